@@ -13,7 +13,13 @@ namespace sealane {
 // What went wrong: a code that callers react to, and words for people (what, where, how to mend).
 class [[nodiscard]] Error {
  public:
-    Error(ErrorCode code, std::string detail = {}) : code_(code), detail_(std::move(detail)) {}
+    // Not inline: nearly every function passes errors on, and hardly any call meets one.
+    Error(ErrorCode code, std::string detail = {});
+    Error(const Error& other);
+    Error(Error&& other) noexcept;
+    Error& operator=(const Error& other);
+    Error& operator=(Error&& other) noexcept;
+    ~Error();
 
     [[nodiscard]] static Error stopped() { return Error(ErrorCode::kStopped); }
 
@@ -34,12 +40,9 @@ template <class T>
 using Result = std::expected<T, Error>;
 using Status = std::expected<void, Error>;
 
-[[nodiscard]] inline std::unexpected<Error> fail(ErrorCode code, std::string detail = {}) {
-    return std::unexpected<Error>(Error(code, std::move(detail)));
-}
-[[nodiscard]] inline std::unexpected<Error> fail(Error error) {
-    return std::unexpected<Error>(std::move(error));
-}
+[[nodiscard]] std::unexpected<Error> fail(ErrorCode code, std::string detail = {});
+[[nodiscard]] std::unexpected<Error> fail(const Error& error);
+[[nodiscard]] std::unexpected<Error> fail(Error&& error) noexcept;
 
 }  // namespace sealane
 

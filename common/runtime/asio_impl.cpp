@@ -1,3 +1,2 @@
 // Asio's non-template code, compiled once for all programs.
 #include <boost/asio/impl/src.hpp>
-#include <boost/asio/ssl/impl/src.hpp>
