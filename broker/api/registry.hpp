@@ -184,7 +184,7 @@ void register_config_apis(ApiRegistry& registry, Services& services);
 // are registered, what each of them needs.
 void register_security_apis(ApiRegistry& registry, Services& services);
 void guard_apis(ApiRegistry& registry, Services& services);
-// Owner: broker/mirrored (mirror_apis.cpp). The private keys 1000 to 1007.
+// Owner: broker/mirrored (mirror_apis.cpp). The private keys 1000 to 1009.
 void register_mirror_apis(ApiRegistry& registry, Services& services);
 
 }  // namespace sealane::broker

@@ -73,14 +73,24 @@ LinkDecision promote(
     LinkState changed = link;
     const bool lost = link.state == kafka::kLinkPromoted && is_fenced(image, link);
     const bool by_force = link.switching_over && !ends_switchover;
+    if (lost && request.takes_authority && link.lease_ms > 0 && !request.source_is_off)
+        return refuse(
+            ErrorCode::kPolicyViolation,
+            "this cluster has not followed since the other one took over, so no lease stops that "
+            "one; if it is off, say so with --other-side-is-off",
+            &link
+        );
     // Also of a link that was promoted without it.
     if (request.takes_authority || by_force) take_authority(changed, lost);
     if (open || (lost && request.takes_authority)) {
         changed.state = kafka::kLinkPromoting;
         changed.reopened = !open;
+        changed.awaits_lease = link.lease_ms > 0 && is_taken(changed) && !ends_switchover;
+        changed.awaits_witness = changed.awaits_lease && link.witnessed;
         changed.switching_over = false;
         ++changed.epoch;
     }
+    if (request.source_is_off) changed.awaits_lease = changed.awaits_witness = false;
     return accept(&link, changed);
 }
 

@@ -40,6 +40,8 @@ LinkDecision upsert(const LinkState* link, const Request& request) {
         made.source_cluster_id = request.source_cluster_id;
         made.source_reign = request.source_reign;
         made.authority_epoch = known_to_source(request);
+        made.lease_ms = request.lease_ms;
+        made.witnessed = request.witnessed;
         return accept(nullptr, made);
     }
     if (link->kind != request.kind)
@@ -62,6 +64,11 @@ LinkDecision upsert(const LinkState* link, const Request& request) {
         link->state != kafka::kLinkPromoting && link->state != kafka::kLinkPromoted;
     if (follows && !link->switching_over)
         changed.authority_epoch = std::max(link->authority_epoch, known_to_source(request));
+    // A failover waits by the terms under which it began.
+    if (!link->awaits_lease) {
+        changed.lease_ms = request.lease_ms;
+        changed.witnessed = request.witnessed;
+    }
     changed.source_reign = std::max(link->source_reign, request.source_reign);
     if (changed.source_reign > link->source_reign) ++changed.epoch;
     return accept(link, changed);
@@ -307,6 +314,7 @@ std::optional<MetadataRecord> finish_promotion(
     changed.state = link->rejoining ? kafka::kLinkRunning : kafka::kLinkPromoted;
     changed.ends = link->rejoining ? std::vector<kafka::MirrorLinkEnd>{} : std::move(ends);
     changed.rejoining = false;
+    changed.awaits_lease = false;
     ++changed.epoch;
     auto record = record_of(changed);
     if (!record) return std::nullopt;

@@ -53,6 +53,11 @@ struct LinkState {
     // What was given up here when the link took its topics back: who has read it goes back behind.
     std::vector<kafka::MirrorCut> cuts;
     LeaderEpoch source_epoch = kNoLeaderEpoch;  // its newest one then
+    std::int32_t lease_ms = 0;  // that this cluster promises the source; 0: it writes without one
+    bool witnessed = false;     // a third cluster promises too
+    // Promoting by force: the source may not know of it, so what it was promised has to run out.
+    bool awaits_lease = false;
+    bool awaits_witness = false;
 
     static void fields(auto& io, auto& m) {
         using kafka::Since;
@@ -72,6 +77,10 @@ struct LinkState {
         io.field("Reopened", m.reopened, Since{0}, kafka::Tagged{7});
         io.field("Cuts", m.cuts, Since{0}, kafka::Tagged{8});
         io.field("SourceEpoch", m.source_epoch, Since{0}, kafka::Tagged{9});
+        io.field("LeaseMs", m.lease_ms, Since{0}, kafka::Tagged{10});
+        io.field("Witnessed", m.witnessed, Since{0}, kafka::Tagged{11});
+        io.field("AwaitsLease", m.awaits_lease, Since{0}, kafka::Tagged{12});
+        io.field("AwaitsWitness", m.awaits_witness, Since{0}, kafka::Tagged{13});
     }
     friend bool operator==(const LinkState&, const LinkState&) = default;
 };

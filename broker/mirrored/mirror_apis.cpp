@@ -6,6 +6,8 @@
 #include "broker/metadata/producer_id_blocks.hpp"
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/rejoin.hpp"
+#include "broker/mirrored/witness.hpp"
+#include "common/base/mutants.hpp"
 
 #include <memory>
 
@@ -84,7 +86,7 @@ Task<Result<kafka::AlterMirrorLinkResponse>> when_promoted(
 Status check_fences(MirrorServices& mirror, std::string_view topic, bool appended = false) {
     const auto image = mirror.broker.metadata.image();
     const FenceTable& fences = mirror.fences.at(image);
-    if (fences.fences().empty()) return {};
+    if (fences.fences().empty() || SEALANE_MUTANT("open-fence")) return {};
     const auto known = image->topic(topic);
     const std::string* link = known == nullptr ? nullptr : fences.link_over(known->id);
     if (link == nullptr) return {};
@@ -100,7 +102,7 @@ Status may_produce(MirrorServices& mirror, std::string_view topic) {
     // First: an old writer that follows meanwhile may write again one day.
     SEALANE_CHECK(check_fences(mirror, topic));
     const LinkState* owner = mirror.table().owner_of(topic);
-    if (owner == nullptr) return {};
+    if (owner == nullptr) return mirror.leases.check(topic);
     return fail(
         ErrorCode::kPolicyViolation,
         "the topic is a replica filled by link " + owner->name + "; promote the link to write here"
@@ -128,6 +130,51 @@ LinkDecision register_link(
     return decision;
 }
 
+// Whoever has lost the other cluster gets no lease from it.
+LinkDecision take_over(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
+    LinkDecision decision = decide_link(image, request);
+    if (decision.records.empty() || !request.takes_authority) return decision;
+    const LinkTable links = LinkTable::of(image);
+    const LinkState& link = *links.find(request.link_name);
+    if (link.lease_ms == 0) return decision;
+    const auto alone = write_alone(image, link);
+    if (!alone) return broker::refuse(alone.error().code(), alone.error().detail(), &link);
+    decision.records.insert(decision.records.end(), alone->begin(), alone->end());
+    return decision;
+}
+
+// All that this cluster keeps for a link as its source or witness.
+LinkDecision release_link(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
+    LinkDecision decision = decide_hold(image, request);
+    for (const std::string_view family : {kLeaseFamily, kWitnessFamily})
+        if (image.extensions(family).contains(request.link_name))
+            decision.records.emplace_back(
+                ExtensionRecord{std::string(family), request.link_name, std::nullopt}
+            );
+    if (decision.records.empty())
+        return broker::refuse(
+            ErrorCode::kResourceNotFound, "nothing is kept for a link " + request.link_name
+        );
+    return decision;
+}
+
+Task<Reply<kafka::MirrorLeaseResponse>> mirror_lease(
+    MirrorServices& mirror, kafka::MirrorLeaseRequest request
+) {
+    co_return mirror.leases.answer(request);
+}
+
+void register_leases(ApiRegistry& registry, const std::shared_ptr<MirrorServices>& mirror) {
+    serve(registry, mirror, &mirror_lease);
+    registry.add_controller<kafka::AlterMirrorLeaseRequest>(
+        ServedVersions(0, 0),
+        [mirror](const RequestContext&, kafka::AlterMirrorLeaseRequest request) {
+            return alter_mirror_lease(*mirror, std::move(request));
+        }
+    );
+    mirror->broker.metric_sources.push_back(&mirror->leases);
+}
+
 LinkDecision decide(
     const Image& image, const kafka::AlterMirrorLinkRequest& request, const Services& broker
 ) {
@@ -139,8 +186,11 @@ LinkDecision decide(
         case kafka::kLinkRejoin:
             return decide_rejoin(image, request);
         case kafka::kLinkHold:
-        case kafka::kLinkRelease:
             return decide_hold(image, request);
+        case kafka::kLinkRelease:
+            return release_link(image, request);
+        case kafka::kLinkPromote:
+            return take_over(image, request);
         default:
             return decide_link(image, request);
     }
@@ -189,6 +239,7 @@ void register_mirror_apis(ApiRegistry& registry, Services& services) {
     serve(registry, mirror, &partition_digest);
     registry.let_nodes_use(kafka::ApiKey::kPartitionDigest);
     serve(registry, mirror, &mirror_runs);
+    register_leases(registry, mirror);
     registry.add_controller<kafka::AlterMirrorLinkRequest>(
         ServedVersions(0, 0),
         [mirror](const RequestContext& context, kafka::AlterMirrorLinkRequest request) {
@@ -225,11 +276,13 @@ void register_mirror_apis(ApiRegistry& registry, Services& services) {
     services.is_replica = [mirror](std::string_view topic) {
         return mirror->table().owner_of(topic) != nullptr;
     };
-    services.may_acknowledge = [mirror](const Image&, std::string_view topic) {
-        return check_fences(*mirror, topic, true);
+    services.may_acknowledge = [mirror](const Image&, std::string_view topic) -> Status {
+        SEALANE_CHECK(check_fences(*mirror, topic, true));
+        return mirror->leases.check(topic);
     };
     services.cuts_transactions = [mirror] {
-        return mirror->fences.at(mirror->broker.metadata.image()).cuts_transactions();
+        return mirror->fences.at(mirror->broker.metadata.image()).cuts_transactions() ||
+               mirror->leases.lacks_any();
     };
     services.on_ready.push_back([mirror] {
         mirror->broker.tasks.spawn([mirror] { return end_abandoned_transactions(*mirror); });

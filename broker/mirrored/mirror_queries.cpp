@@ -103,6 +103,7 @@ Task<Reply<kafka::MirrorLinksResponse>> mirror_links(
         answer.changed_by = link.changed_by;
         answer.changed_at_ms = link.changed_at_ms;
         answer.cuts = link.cuts;
+        answer.awaits_witness = link.awaits_witness;
         response.links.push_back(std::move(answer));
     }
     for (const auto& [name, fence] : mirror.fences.at(mirror.broker.metadata.image()).fences()) {

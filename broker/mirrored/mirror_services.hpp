@@ -8,6 +8,7 @@
 #include "broker/mirrored/appends_under_way.hpp"
 #include "broker/mirrored/fence.hpp"
 #include "broker/mirrored/hold.hpp"
+#include "broker/mirrored/lease_holder.hpp"
 #include "broker/mirrored/link_state.hpp"
 #include "broker/mirrored/origin_index.hpp"
 
@@ -31,18 +32,27 @@ struct Promotion {
 
 struct MirrorServices {
     explicit MirrorServices(Services& services)
-        : broker(services), appends(services.world.waits()) {}
+        : broker(services), leases(services, fences), appends(services.world.waits()) {}
 
     Services& broker;
     LinkView links;
     FenceView fences;
     HoldView holds;
+    LeaseHolder leases;
     AppendsUnderWay appends;
     std::map<std::string, std::shared_ptr<Promotion>, std::less<>> promotions;
 
     [[nodiscard]] const LinkTable& table() { return links.at(broker.metadata.image()); }
     // The partition if this node leads it: kUnknownTopicOrPartition, kNotLeaderOrFollower.
     [[nodiscard]] Result<PartitionPtr> led(std::string_view topic, PartitionId partition) const;
+    // At the active controller only.
+    [[nodiscard]] GivenLeases& given() {
+        given_.rule(broker.quorum.epoch(), broker.world.now());
+        return given_;
+    }
+
+ private:
+    GivenLeases given_;
 };
 
 // One function per API; `mirror` outlives every call.
@@ -67,6 +77,9 @@ struct MirrorServices {
 [[nodiscard]] runtime::Task<Reply<kafka::MirrorRunsResponse>> mirror_runs(
     MirrorServices& mirror, kafka::MirrorRunsRequest request
 );
+[[nodiscard]] runtime::Task<Reply<kafka::AlterMirrorLeaseResponse>> alter_mirror_lease(
+    MirrorServices& mirror, kafka::AlterMirrorLeaseRequest request
+);
 // At a leader: ends the filling of its partitions of a link that is promoting.
 [[nodiscard]] runtime::Task<kafka::MirrorPromoteResponse> mirror_promote(
     MirrorServices& mirror, kafka::MirrorPromoteRequest request
@@ -75,6 +88,8 @@ struct MirrorServices {
 // Runs until the broker stops.
 [[nodiscard]] runtime::Task<void> end_abandoned_transactions(MirrorServices& mirror);
 
+// At the active controller, of a link that is promoting. kBusy: its source may still be written.
+[[nodiscard]] Status check_leases_ended(MirrorServices& mirror, const LinkState& link);
 // At the active controller: promotes a link in state promoting, for as long as that takes and this
 // node is the controller. The one that runs already, if it does.
 [[nodiscard]] std::shared_ptr<Promotion> begin_promotion(MirrorServices& mirror, std::string link);

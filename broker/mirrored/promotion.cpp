@@ -77,6 +77,7 @@ Task<Result<std::vector<Promoted>>> promote_once(MirrorServices& mirror, std::st
     const auto image = metadata.image();
     SEALANE_CO_TRY(const auto by_leader, partitions_to_open(*image, name));
     const LinkState link = *mirror.table().find(name);
+    SEALANE_CO_CHECK(check_leases_ended(mirror, link));
     std::vector<OpenedPartition> opened;
     for (const auto& [leader, partitions] : by_leader) {
         SEALANE_CO_TRY(
@@ -152,6 +153,7 @@ std::shared_ptr<Promotion> begin_promotion(MirrorServices& mirror, std::string l
 
 void resume_promotions(MirrorServices& mirror) {
     if (!mirror.broker.metadata.is_active()) return;
+    (void)mirror.given();  // what other controllers have promised ends a lease from now
     std::vector<std::string> names;
     for (const auto& [name, link] : mirror.table().links())
         if (link.state == kafka::kLinkPromoting) names.push_back(name);

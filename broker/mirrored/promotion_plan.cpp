@@ -3,6 +3,7 @@
 #include "broker/log/epoch_turns.hpp"
 #include "broker/metadata/producer_id_blocks.hpp"
 #include "broker/mirrored/rejoin.hpp"
+#include "common/base/mutants.hpp"
 
 #include <algorithm>
 
@@ -35,6 +36,7 @@ Status for_each_partition(const Image& image, const LinkState& link, Visit visit
 LeaderEpoch first_epoch_of(
     std::int32_t reign, LeaderEpoch last, std::string_view own_id, std::string_view other_id
 ) {
+    if (SEALANE_MUTANT("shared-epochs")) return last + 1;
     // Two multiples for each reign, one for either cluster.
     std::int32_t multiple = std::max(last.value / kEpochsOfOneTurn + 1, 2 * reign - 1);
     if (!is_own_multiple(multiple, own_id, other_id)) ++multiple;

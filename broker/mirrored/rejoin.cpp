@@ -3,6 +3,7 @@
 #include "broker/mirrored/cuts.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 namespace sealane::broker {
@@ -47,17 +48,23 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
     const LinkTable links = LinkTable::of(image);
     const LinkState* link = links.find(request.link_name);
     if (link == nullptr) return refuse(ErrorCode::kResourceNotFound, "no link of this name");
-    const bool fills = link->state == kafka::kLinkRunning && !link->topics.empty();
-    if (link->rejoining || (fills && (request.topics.empty() || link->topics == request.topics)))
+    // What the new writer has made since it took over, the link may be filling already.
+    std::map<std::string, kafka::MirrorLinkTopic> topics;
+    if (link->state != kafka::kLinkPromoted)
+        for (const kafka::MirrorLinkTopic& topic : link->topics) topics[topic.source_topic] = topic;
+    const auto is_filled = [&topics](const kafka::MirrorLinkTopic& topic) {
+        return topics.contains(topic.source_topic);
+    };
+    const bool fills = link->state == kafka::kLinkRunning && !topics.empty();
+    if (link->rejoining || (fills && std::ranges::all_of(request.topics, is_filled)))
         return accept(link, *link);
-    // A link that has topics to fill has copies that are cut by nobody.
-    const bool rests = link->state == kafka::kLinkPromoted ||
-                       (link->topics.empty() &&
-                        (link->state == kafka::kLinkPaused || link->state == kafka::kLinkRunning));
-    if (link->kind != kafka::kReplicaLink || !rests || request.topics.empty())
+    const bool moves = link->state == kafka::kLinkPromoting || link->switching_over;
+    if (link->kind != kafka::kReplicaLink || moves || request.topics.empty() ||
+        std::ranges::any_of(request.topics, is_filled))
         return refuse(
             ErrorCode::kInvalidRequest,
-            "only a replica link that has no topics yet, or is promoted, can take topics back",
+            "only a replica link that does not fill them yet, and is in no move, can take topics "
+            "back",
             link
         );
     const FenceTable fences = FenceTable::of(image);
@@ -70,9 +77,13 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
     LinkState changed = *link;
     changed.state = kafka::kLinkPromoting;
     changed.rejoining = true;
-    changed.switching_over = false;
-    changed.topics = request.topics;
     changed.ends = request.ends;
+    std::erase_if(changed.ends, [&topics](const kafka::MirrorLinkEnd& end) {
+        return topics.contains(end.topic);
+    });
+    for (const kafka::MirrorLinkTopic& topic : request.topics) topics[topic.source_topic] = topic;
+    changed.topics.clear();
+    for (const auto& [name, topic] : topics) changed.topics.push_back(topic);
     note_cuts(image, changed);
     changed.source_epoch = request.source_epoch;
     if (changed.authority_epoch % 2 != 0) ++changed.authority_epoch;  // the source writes

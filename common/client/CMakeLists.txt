@@ -9,7 +9,7 @@ sealane_client_library(sealane_client
     DEPS sealane_client_core sealane_sasl)
 sealane_client_library(sealane_client_admin
     SOURCES access_rights.cpp admin.cpp admin_cluster.cpp admin_groups.cpp admin_reassignments.cpp admin_request.cpp client_quotas.cpp
-            committed_offsets.cpp coordinators.cpp create_topics.cpp fenced_ends.cpp group_consumer.cpp group_request.cpp groups_committed.cpp
+            committed_offsets.cpp coordinators.cpp create_topics.cpp fenced_ends.cpp leases.cpp group_consumer.cpp group_request.cpp groups_committed.cpp
             link_notebook.cpp link_positions.cpp link_topic.cpp list_offsets.cpp log_extents.cpp sasl.cpp scram_users.cpp
             topic_settings.cpp transaction_list.cpp
     DEPS sealane_client)

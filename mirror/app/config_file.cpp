@@ -4,6 +4,7 @@
 #include "common/config/object_reader.hpp"
 #include "common/config/properties.hpp"
 #include "common/config/yaml.hpp"
+#include "common/kafka/messages/mirror_lease.hpp"
 #include "mirror/app/mirrormaker_file.hpp"
 
 #include <array>
@@ -19,7 +20,8 @@ constexpr auto config_names(LinkKind) {
 constexpr auto config_names(HalfRole) {
     return std::array{
         config::EnumName{HalfRole::kConsumer, "consumer"},
-        config::EnumName{HalfRole::kProducer, "producer"}
+        config::EnumName{HalfRole::kProducer, "producer"},
+        config::EnumName{HalfRole::kWitness, "witness"}
     };
 }
 constexpr auto config_names(OnGap) {
@@ -160,6 +162,11 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("other.peer", half.other_peer, config::not_empty());
     reader.optional("other.source", half.other_source, config::not_empty());
     reader.optional("pair.links", half.pair_links, config::not_empty());
+    reader.optional(
+        "lease.ms", half.lease, config::millis(kafka::kShortestLeaseMs, kafka::kLongestLeaseMs)
+    );
+    reader.optional("witness.socket", half.witness_socket);
+    reader.optional("witness.peer", half.witness_peer, config::not_empty());
     read_begin(reader, half);
     read_acls(reader, half);
     out.halves.push_back(std::move(half));

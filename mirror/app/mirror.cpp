@@ -1,8 +1,10 @@
 #include "mirror/app/mirror.hpp"
 
+#include "common/client/leases.hpp"
 #include "mirror/control/mirror_metrics.hpp"
 #include "mirror/link/consumer_half.hpp"
 #include "mirror/link/link_door.hpp"
+#include "mirror/link/link_witness.hpp"
 #include "mirror/link/producer_half.hpp"
 
 #include <algorithm>
@@ -87,7 +89,7 @@ class Mirror::Impl final : public runtime::MetricSource {
         SEALANE_CO_CHECK(co_await begin_missing());
         if (config().links && config().links->address) {
             door_.emplace(world_, *config().links, [this](const LinkDoor::Call& call) {
-                return half_for(call);
+                return call.for_witness ? half_for(witnesses_, call) : half_for(consumers_, call);
             });
             SEALANE_CO_CHECK(co_await door_->start());
         }
@@ -104,6 +106,8 @@ class Mirror::Impl final : public runtime::MetricSource {
         };
         co_await end_unless(producers_, stays);
         co_await end_unless(consumers_, stays);
+        co_await end_unless(witnesses_, stays);
+        co_await waive_ended_leases(next);
         co_await take_changed_clusters(next);
         take_config(std::move(next));
         SEALANE_CO_TRY(const std::size_t begun, co_await begin_missing());
@@ -122,6 +126,7 @@ class Mirror::Impl final : public runtime::MetricSource {
         for (const auto& [name, cluster] : clusters_) co_await cluster->stop();
         for (const auto& half : producers_) co_await half.side->stop();
         for (const auto& half : consumers_) co_await half.side->stop();
+        for (const auto& half : witnesses_) co_await half.side->stop();
         lock_.reset();
     }
 
@@ -189,21 +194,49 @@ class Mirror::Impl final : public runtime::MetricSource {
         }
     }
 
-    [[nodiscard]] Result<ConsumerHalf*> half_for(const LinkDoor::Call& call) const {
-        for (const auto& [half, side] : consumers_) {
+    // Nobody would renew the lease of a link that is taken out of the file.
+    Task<void> waive_ended_leases(const MirrorConfig& next) {
+        for (const HalfConfig& half : config().halves) {
+            const bool stays =
+                std::ranges::find(next.halves, half.link, &HalfConfig::link) != next.halves.end();
+            if (stays || half.role != HalfRole::kConsumer || half.lease == Duration(0)) continue;
+            const Status waived = co_await client::waive_lease(
+                *clusters_.at(half.cluster), half.link, world_.now() + kPatience
+            );
+            if (!waived)
+                world_.log("mirror").error(
+                    "the source still needs the lease of a link that has ended: type sealane "
+                    "cluster release",
+                    {{"link", half.link}, {"error", waived.error()}}
+                );
+        }
+    }
+
+    template <class Side>
+    [[nodiscard]] static Result<LinkDoor::Taker> half_for(
+        const std::vector<RunningHalf<Side>>& halves, const LinkDoor::Call& call
+    ) {
+        for (const auto& [half, side] : halves) {
             const bool other_cluster = !call.source.empty() && call.source != half.cluster;
             if (half.peer.empty() || half.link != call.link || other_cluster) continue;
-            if (half.peer == call.principal) return side.get();
+            const bool is_other =
+                call.for_witness && !half.other_peer.empty() && half.other_peer == call.principal;
+            if (half.peer == call.principal || is_other)
+                return [taker = side.get()](auto stream) { taker->take(std::move(stream)); };
             return fail(
                 ErrorCode::kClusterAuthorizationFailed,
                 "link " + call.link + " is for " + half.peer + ", not for " + call.principal
             );
         }
-        return fail(ErrorCode::kNotFound, "no link " + call.link + " begins here");
+        return fail(
+            ErrorCode::kNotFound,
+            "no link " + call.link + (call.for_witness ? " has its witness here" : " begins here")
+        );
     }
     [[nodiscard]] bool runs(const HalfConfig& half) const {
         const auto is_it = [&half](const auto& one) { return one.config == half; };
-        return std::ranges::any_of(producers_, is_it) || std::ranges::any_of(consumers_, is_it);
+        return std::ranges::any_of(producers_, is_it) || std::ranges::any_of(consumers_, is_it) ||
+               std::ranges::any_of(witnesses_, is_it);
     }
     // The halves of the configuration that do not run yet; how many.
     Task<Result<std::size_t>> begin_missing() {
@@ -220,6 +253,10 @@ class Mirror::Impl final : public runtime::MetricSource {
         if (half.role == HalfRole::kConsumer) {
             consumers_.push_back({half, std::make_unique<ConsumerHalf>(context)});
             co_return co_await consumers_.back().side->start();
+        }
+        if (half.role == HalfRole::kWitness) {
+            witnesses_.push_back({half, std::make_unique<LinkWitness>(context)});
+            co_return co_await witnesses_.back().side->start();
         }
         producers_.push_back({half, std::make_unique<ProducerHalf>(context, ledger_)});
         producers_.back().side->start();
@@ -247,6 +284,7 @@ class Mirror::Impl final : public runtime::MetricSource {
     NearHalves near_;
     std::vector<RunningHalf<ConsumerHalf>> consumers_;
     std::vector<RunningHalf<ProducerHalf>> producers_;
+    std::vector<RunningHalf<LinkWitness>> witnesses_;
     std::optional<LinkDoor> door_;
     bool serving_ = false;
 };

@@ -16,8 +16,9 @@ enum class LinkKind : std::int8_t {
 };
 
 // consumer: reads the source cluster and listens on the link's socket. producer: connects to that
-// socket, writes the target cluster and drives the link.
-enum class HalfRole { kConsumer, kProducer };
+// socket, writes the target cluster and drives the link. witness: answers both for a third cluster,
+// which has a vote on who may write.
+enum class HalfRole { kConsumer, kProducer, kWitness };
 
 // What to do about records that can no longer be had (expired, truncated away, corrupt): stop the
 // partition with its cause, or list them in the gap ledger and go on behind them.

@@ -16,6 +16,44 @@ bool is_loopback(const runtime::Endpoint& socket) {
     return socket.host == "localhost" || socket.host == "::1" || socket.host.starts_with("127.");
 }
 
+Status validate_place(
+    const HalfConfig& half,
+    const MirrorConfig& config,
+    const runtime::Endpoint& socket,
+    const std::string& peer
+) {
+    if (socket.is_unix() && !peer.empty())
+        return bad(half, "a peer has a certificate over the network only; remove peer");
+    if (socket.is_unix() || (peer.empty() && is_loopback(socket))) return {};
+    if (peer.empty())
+        return bad(
+            half,
+            socket.to_string() + " is another host: name the peer, as in User:CN=links,O=seoul"
+        );
+    if (!config.links) return bad(half, "a peer needs a certificate to be shown: links.tls");
+    return {};
+}
+
+Status validate_witness(const HalfConfig& half, const MirrorConfig& config) {
+    const bool has_peer = !half.peer.empty();
+    if (has_peer && !(config.links && config.links->address))
+        return bad(half, "its peers come over the network: links.address is needed");
+    if (half.socket != runtime::Endpoint{}) return validate_place(half, config, half.socket, "");
+    if (!has_peer)
+        return bad(half, "a witness needs a socket, or the halves as peer and other.peer");
+    return {};
+}
+
+Status validate_lease(const HalfConfig& half, const MirrorConfig& config) {
+    if (half.lease > Duration(0) && half.kind != LinkKind::kReplica)
+        return bad(half, "nobody takes over in an aggregate; remove lease.ms");
+    if (!half.witness_socket && !half.witness_peer.empty())
+        return bad(half, "witness.peer needs witness.socket");
+    if (!half.witness_socket) return {};
+    if (half.lease == Duration(0)) return bad(half, "a witness gives leases: lease.ms is needed");
+    return validate_place(half, config, *half.witness_socket, half.witness_peer);
+}
+
 // Between hosts both halves have to know each other by their certificates.
 Status validate_meeting(const HalfConfig& half, const MirrorConfig& config) {
     const bool waits_at_door = half.role == HalfRole::kConsumer && !half.peer.empty();
@@ -26,20 +64,9 @@ Status validate_meeting(const HalfConfig& half, const MirrorConfig& config) {
         return bad(half, "its peer comes over the network: links.address is needed");
     }
     if (half.socket == runtime::Endpoint{}) return bad(half, "a socket is needed");
-    std::vector<std::pair<runtime::Endpoint, std::string>> places{{half.socket, half.peer}};
-    if (half.other_socket) places.emplace_back(*half.other_socket, half.other_peer);
-    for (const auto& [socket, peer] : places) {
-        if (socket.is_unix() && !peer.empty())
-            return bad(half, "a peer has a certificate over the network only; remove peer");
-        if (socket.is_unix() || (peer.empty() && is_loopback(socket))) continue;
-        if (peer.empty())
-            return bad(
-                half,
-                socket.to_string() + " is another host: name the peer, as in User:CN=links,O=seoul"
-            );
-        if (!config.links) return bad(half, "a peer needs a certificate to be shown: links.tls");
-    }
-    return {};
+    SEALANE_CHECK(validate_place(half, config, half.socket, half.peer));
+    if (!half.other_socket) return {};
+    return validate_place(half, config, *half.other_socket, half.other_peer);
 }
 
 Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
@@ -49,7 +76,9 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
     });
     if (!known)
         return bad(half, "cluster '" + half.cluster + "' is not among the clusters of this file");
+    if (half.role == HalfRole::kWitness) return validate_witness(half, config);
     SEALANE_CHECK(validate_meeting(half, config));
+    SEALANE_CHECK(validate_lease(half, config));
     if (half.topics_include.empty())
         return bad(half, "no topics are included; write topics: {include: [\"*\"]}");
     if (half.queue_bytes < kQueueBytesMin)

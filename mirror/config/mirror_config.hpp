@@ -70,7 +70,8 @@ struct HalfConfig {
     std::string cluster;  // name of a ClusterAccess: source (consumer) or target (producer)
     // Where the two halves meet: unix:/run/.../<link>.sock on one host. Over the network a producer
     // half names the address of the other mirror, and a consumer half has none of its own: it is
-    // reached at LinkAccess::address.
+    // reached at LinkAccess::address. A witness is reached at its socket, and there by `peer` and
+    // `other_peer`.
     runtime::Endpoint socket;
     std::string peer = {};    // over the network: the principal of the other half's certificate
     std::string source = {};  // producer half, over the network: the source cluster
@@ -101,6 +102,12 @@ struct HalfConfig {
     std::string other_peer = {};
     std::string other_source = {};
     std::vector<std::string> pair_links = {};
+    // Replica links: clients write at the source only while the target or the witness has promised,
+    // for so long each time, that nobody takes over. 0: they always do.
+    Duration lease{0};
+    std::optional<runtime::Endpoint> witness_socket = std::nullopt;
+    std::string witness_peer = {};
+    [[nodiscard]] std::int32_t lease_ms() const { return static_cast<std::int32_t>(to_ms(lease)); }
     friend bool operator==(const HalfConfig&, const HalfConfig&) = default;
 };
 

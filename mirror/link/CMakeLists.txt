@@ -13,6 +13,7 @@ sealane_client_library(sealane_mirror_link
 # What they do once a round or when something changes.
 sealane_client_library(sealane_mirror_link_rounds
     SOURCES accept_streams.cpp cluster_watch.cpp consumer_half.cpp foreign_link.cpp group_keeper.cpp link_door.cpp link_seat.cpp
+            link_witness.cpp producer_leases.cpp source_lease.cpp witness_call.cpp
             mapped_topic.cpp mirrormaker_positions.cpp producer_moves.cpp producer_status.cpp rights_keeper.cpp
             source_assignments.cpp source_choice.cpp source_fence.cpp source_hold.cpp source_marks.cpp source_pair.cpp source_reports.cpp
             source_rights.cpp target_leaders.cpp topic_beginning.cpp topic_binding.cpp topic_fitting.cpp topic_keeper.cpp

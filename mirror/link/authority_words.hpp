@@ -3,6 +3,7 @@
 // Halves that do not tell leave everything as it is here.
 
 #include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_lease.hpp"
 
 #include <cstdint>
 #include <string>
@@ -42,6 +43,28 @@ struct Farewell {
         io.field("CalledOff", m.called_off, kafka::Since{0});
     }
     friend bool operator==(const Farewell&, const Farewell&) = default;
+};
+
+// A consumer half asks for a promise by a number that rises; the answer has the same.
+struct LeaseWord {
+    std::int64_t round = 0;  // 0: none
+    kafka::LeasePromise promise = {};
+    static void fields(auto& io, auto& m) {
+        io.field("Round", m.round, kafka::Since{0});
+        io.field("Promise", m.promise, kafka::Since{0});
+    }
+    friend bool operator==(const LeaseWord&, const LeaseWord&) = default;
+};
+
+// What a half asks of the link's witness: a promise, or its consent to a failover.
+struct WitnessQuestion {
+    std::int32_t lease_ms = 0;  // 0: nothing
+    std::int32_t claim = 0;     // the failover's authority epoch; 0: a promise
+    static void fields(auto& io, auto& m) {
+        io.field("LeaseMs", m.lease_ms, kafka::Since{0});
+        io.field("Claim", m.claim, kafka::Since{0});
+    }
+    friend bool operator==(const WitnessQuestion&, const WitnessQuestion&) = default;
 };
 
 // Of a consumer half whose cluster takes turns with another one in writing the topics.

@@ -12,7 +12,10 @@ ConsumerHalf::ConsumerHalf(HalfContext context)
       log_(context_.world.log("mirror.source")),
       source_(context_.cluster, context_.config.stalled_after),
       apart_since_(context_.world.now()),
-      tasks_(context_.world) {}
+      tasks_(context_.world),
+      lease_(std::make_unique<SourceLease>(context_, tasks_, [this](LeaseWord asked) {
+          if (session_ && session_->greeted()) session_->ping({}, std::move(asked));
+      })) {}
 
 ConsumerHalf::~ConsumerHalf() = default;
 
@@ -22,6 +25,7 @@ Task<Status> ConsumerHalf::start() {
         if (session_) session_->stop();
     });
     tasks_.spawn([this] { return source_.loop(tasks_); });
+    lease_->start();
     co_return Status{};
 }
 
@@ -64,7 +68,7 @@ void ConsumerHalf::begin(Meeting meeting) {
 }
 
 Task<void> ConsumerHalf::serve(Meeting meeting) {
-    auto session = std::make_shared<SourceSession>(context_, source_, std::move(meeting));
+    auto session = std::make_shared<SourceSession>(context_, source_, *lease_, std::move(meeting));
     session_ = session;
     log_.info("producer half connected", {{"link", context_.half.link}});
     const Status ended = co_await session->run();

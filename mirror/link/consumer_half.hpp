@@ -19,6 +19,7 @@
 namespace sealane::mirror {
 
 class ConsumerHalf;
+class SourceLease;
 class SourceSession;
 
 // The consumer halves of this process by their sockets: a producer half beside them needs none.
@@ -83,6 +84,7 @@ class ConsumerHalf {
     Instant apart_since_;
     std::int64_t sent_before_ = 0;  // by sessions that ended
     runtime::TaskGroup tasks_;
+    std::unique_ptr<SourceLease> lease_;
 };
 
 }  // namespace sealane::mirror

@@ -79,8 +79,9 @@ struct Hello {
     std::vector<std::string> pair_links = {};
     std::string source_cluster_id = {};                     // as the target knows it, if it does
     std::vector<kafka::MirrorLinkTopic> known_topics = {};  // to the target
-    bool only_looks = false;  // nothing is to be read: only who writes is of interest
-    std::string source = {};  // the cluster to be read, where a process has this link twice
+    bool only_looks = false;          // nothing is to be read: only who writes is of interest
+    std::string source = {};          // the cluster to be read, where a process has this link twice
+    WitnessQuestion of_witness = {};  // the connection ends with the answer
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Link", m.link, kafka::Since{0});
@@ -96,6 +97,7 @@ struct Hello {
         io.field("KnownTopics", m.known_topics, kafka::Since{0}, kafka::Tagged{3});
         io.field("OnlyLooks", m.only_looks, kafka::Since{0}, kafka::Tagged{4});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{5});
+        io.field("OfWitness", m.of_witness, kafka::Since{0}, kafka::Tagged{6});
     }
     friend bool operator==(const Hello&, const Hello&) = default;
 };
@@ -127,6 +129,8 @@ struct Welcome {
     bool tells_rights = false;     // as Hello wants it
     PairWord pair = {};
     std::int32_t authority_epoch = 0;  // of a replica link, as the source knows it
+    kafka::LeasePromise promise = {};  // of a witness
+    bool consents = false;             // likewise
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Refusal", m.refusal, kafka::Since{0}, kafka::NullableSince{0});
@@ -138,6 +142,8 @@ struct Welcome {
         io.field("TellsRights", m.tells_rights, kafka::Since{0}, kafka::Tagged{3});
         io.field("Pair", m.pair, kafka::Since{0}, kafka::Tagged{4});
         io.field("AuthorityEpoch", m.authority_epoch, kafka::Since{0}, kafka::Tagged{5});
+        io.field("Promise", m.promise, kafka::Since{0}, kafka::Tagged{6});
+        io.field("Consents", m.consents, kafka::Since{0}, kafka::Tagged{7});
     }
     friend bool operator==(const Welcome&, const Welcome&) = default;
 };
@@ -356,6 +362,7 @@ struct Ping {
     Farewell farewell = {};               // from the consumer half
     std::vector<CarriedTo> carried = {};  // from the producer half: what has moved since
     PairWord pair = {};                   // from the consumer half
+    LeaseWord lease = {};
     static void fields(auto& io, auto& m) {
         io.field("Sequence", m.sequence, kafka::Since{0});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{0});
@@ -363,6 +370,7 @@ struct Ping {
         io.field("Farewell", m.farewell, kafka::Since{0}, kafka::Tagged{2});
         io.field("Carried", m.carried, kafka::Since{0}, kafka::Tagged{3});
         io.field("Pair", m.pair, kafka::Since{0}, kafka::Tagged{4});
+        io.field("Lease", m.lease, kafka::Since{0}, kafka::Tagged{5});
     }
     friend bool operator==(const Ping&, const Ping&) = default;
 };

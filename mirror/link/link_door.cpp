@@ -109,9 +109,11 @@ Task<Status> LinkDoor::hand_over(StreamPtr& stream) {
     SEALANE_CO_TRY(const Frame frame, decode_frame(heard.from(kFrameLengthBytes)));
     const auto* hello = std::get_if<Hello>(&frame);
     if (hello == nullptr) co_return fail(ErrorCode::kMalformed, "the first frame is no Hello");
-    const auto half = half_for_({hello->link, hello->source, stream->peer().principal});
+    const auto half = half_for_(
+        {hello->link, hello->source, stream->peer().principal, hello->of_witness.lease_ms != 0}
+    );
     if (half) {
-        (*half)->take(std::make_unique<HeardStream>(std::move(heard), std::move(stream)));
+        (*half)(std::make_unique<HeardStream>(std::move(heard), std::move(stream)));
         co_return Status{};
     }
     Welcome refusal;

@@ -1,7 +1,7 @@
 #pragma once
-// LinkDoor: the one port at which mirrors of other domains reach the consumer halves of this one.
-// Who connects shows a certificate and names a link; a half hears of it only when that is its peer,
-// so nobody else can disturb a link that runs.
+// LinkDoor: the one port at which mirrors of other domains reach the consumer halves and witnesses
+// of this one. Who connects shows a certificate and names a link; a half hears of it only when that
+// is its peer, so nobody else can disturb a link that runs.
 
 #include "common/runtime/task_group.hpp"
 #include "common/runtime/world.hpp"
@@ -14,17 +14,17 @@
 
 namespace sealane::mirror {
 
-class ConsumerHalf;
-
 class LinkDoor {
  public:
     struct Call {
         std::string link;
         std::string source;     // the cluster to be read; empty: the link has one
         std::string principal;  // of the certificate
+        bool for_witness = false;
     };
+    using Taker = std::function<void(std::unique_ptr<runtime::Stream>)>;
     // Which half it is for, or why there is none.
-    using HalfFor = std::function<Result<ConsumerHalf*>(const Call& call)>;
+    using HalfFor = std::function<Result<Taker>(const Call& call)>;
     LinkDoor(runtime::World& world, LinkAccess access, HalfFor half_for);
 
     // kAddressInUse and the like name the address.

@@ -1,5 +1,6 @@
 #include "mirror/link/producer_half.hpp"
 
+#include "common/base/mutants.hpp"
 #include "common/client/backoff.hpp"
 #include "mirror/link/foreign_appender.hpp"
 
@@ -41,6 +42,7 @@ void ProducerHalf::start() {
     if (half.standby)
         seat_ = std::make_unique<LinkSeat>(board_.context.cluster, half.link, board_.changed);
     if (half.standby) tasks_.spawn([this] { return seat_->loop(tasks_); });
+    if (half.witness_socket) tasks_.spawn([this] { return consent_loop(); });
     tasks_.spawn([this] { return run(); });
 }
 
@@ -112,6 +114,9 @@ Task<Status> ProducerHalf::run_session() {
         session.spawn([&positions] { return positions.loop(); });
         session.spawn([this, &session] { return control_loop(session); });
         session.spawn([this, &session] { return credit_loop(session); });
+        lease_round_ = 0;
+        if (board_.context.half.lease > Duration(0))
+            session.spawn([this, &session] { return promise_loop(session); });
         session.spawn([this, &session] { return group_loop(session); });
         const auto groups = [this] { return groups_.names(); };
         if (board_.context.half.acls)
@@ -207,6 +212,8 @@ Task<Status> ProducerHalf::register_link() {
     request.source_cluster_id = board_.source_cluster_id;
     request.source_reign = reign_;
     request.authority_epoch = authority_at_source_;
+    request.lease_ms = board_.context.half.lease_ms();
+    request.witnessed = board_.context.half.witness_socket.has_value();
     SEALANE_CO_TRY(
         const auto answer,
         co_await board_.context.cluster.send_any(request, board_.world().now() + kPatience)
@@ -255,6 +262,10 @@ Status ProducerHalf::take(const Frame& frame) {
         rights_.on_rights(*rights);
     } else if (const auto* ping = std::get_if<Ping>(&frame)) {
         hear_of_source(ping->source);
+        if (ping->lease.round > 0) {
+            lease_round_ = ping->lease.round;
+            board_.tell();
+        }
         if (ping->farewell.epoch > 0) hear_farewell(ping->farewell);
         if (ping->pair.reign > 0 && !ping->pair.writes)
             return fail(ErrorCode::kNotLeaderOrFollower, "clients write to the other cluster now");
@@ -300,6 +311,7 @@ void ProducerHalf::hear_of_source(const SourceContact& told) {
 
 void ProducerHalf::hear_farewell(const Farewell& told) {
     farewell_ = told;
+    if (SEALANE_MUTANT("early-switchover")) farewell_.ends.clear();
     farewell_told_ = board_.world().now();
     board_.tell();
 }
@@ -344,10 +356,11 @@ Task<void> ProducerHalf::ping_loop(runtime::TaskGroup& session) {
     }
 }
 
-void ProducerHalf::ping() {
+void ProducerHalf::ping(LeaseWord lease) {
     if (board_.stream == nullptr) return;
     Ping said;
     said.authority = authority_;
+    said.lease = std::move(lease);
     for (auto& [key, carried] : board_.copies) {
         const LagGauge& lag = carried.copy.lag();
         const CarriedTo now{carried.copy.assignment(), lag.position()};

@@ -64,7 +64,10 @@ class ProducerHalf {
     // Resumed or unpinned: what was stopped may go on.
     void look_at_all_again();
     void follow_authority(const kafka::MirrorLinksResponse::Link& link);
-    void ping();
+    void ping(LeaseWord lease = {});
+    // In producer_leases.cpp.
+    [[nodiscard]] runtime::Task<void> promise_loop(runtime::TaskGroup& session);
+    [[nodiscard]] runtime::Task<void> consent_loop();
     // Of a source that has ended for a planned move.
     [[nodiscard]] bool has_everything() const;
     [[nodiscard]] runtime::Task<bool> target_has_everything();
@@ -111,6 +114,7 @@ class ProducerHalf {
     AuthorityWord authority_;  // as the target has it
     Farewell farewell_;        // of the source
     Instant farewell_told_;
+    std::int64_t lease_round_ = 0;  // that the source has asked for last; 0: it is answered
     std::int64_t stray_bytes_ = 0;  // data of assignments that are over: credit to give back
 };
 

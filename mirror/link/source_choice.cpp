@@ -48,6 +48,12 @@ Task<Result<Meeting>> meet_at(HalfContext& context, runtime::Endpoint socket, In
     if (near != context.near.end()) co_return near->second->join();
     const HalfConfig& half = context.half;
     const std::string& peer = socket == half.socket ? half.peer : half.other_peer;
+    co_return co_await connect_to(context, socket, peer, deadline);
+}
+
+Task<Result<Meeting>> connect_to(
+    HalfContext& context, runtime::Endpoint socket, std::string peer, Instant deadline
+) {
     std::optional<runtime::TlsIdentity> tls;
     if (!peer.empty()) tls = context.config.links->tls;
     SEALANE_CO_TRY(

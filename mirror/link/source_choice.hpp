@@ -29,6 +29,10 @@ class SourceChoice {
 // To the consumer half at `socket`.
 [[nodiscard]] Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket);
 
+// Another mirror; over the network it has to show the certificate of `peer`.
+[[nodiscard]] runtime::Task<Result<Meeting>> connect_to(
+    HalfContext& context, runtime::Endpoint socket, std::string peer, Instant deadline
+);
 // The consumer half at `socket`, in this process or behind the socket.
 [[nodiscard]] runtime::Task<Result<Meeting>> meet_at(
     HalfContext& context, runtime::Endpoint socket, Instant deadline

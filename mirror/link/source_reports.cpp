@@ -26,10 +26,11 @@ Task<void> SourceSession::ping_loop() {
     while (co_await tasks_.sleep(std::min(kPingEvery, context_.config.stalled_after / 4))) ping();
 }
 
-void SourceSession::ping(Farewell farewell) {
+void SourceSession::ping(Farewell farewell, LeaseWord lease) {
     Ping ping;
     ping.source = source_contact(source_, context_.half.cluster, context_.world.now());
     ping.farewell = std::move(farewell);
+    ping.lease = std::move(lease);
     if (pair_) ping.pair = pair_->word();
     stream_->send(ping);
 }

@@ -46,7 +46,9 @@ BufferSlice one_slice(BufferChain batches) {
 
 }  // namespace
 
-SourceSession::SourceSession(HalfContext& context, const ClusterWatch& source, Meeting meeting)
+SourceSession::SourceSession(
+    HalfContext& context, const ClusterWatch& source, SourceLease& lease, Meeting meeting
+)
     : context_(context),
       source_(source),
       log_(context.world.log("mirror.source")),
@@ -64,6 +66,7 @@ SourceSession::SourceSession(HalfContext& context, const ClusterWatch& source, M
               return topics_.takes(topic) && asked_topics_.takes(topic);
           }
       ),
+      lease_(lease),
       changed_(context.world.waits()),
       credited_(context.world.waits()) {
     tasks_.on_stop([this] {
@@ -191,6 +194,7 @@ Status SourceSession::take(const Frame& frame) {
         fence_.hear(ping->authority, tasks_);
         hold_.hear(ping->authority);
         note_carried(ping->carried);
+        lease_.hear_target(ping->lease);
     } else {
         return fail(ErrorCode::kMalformed, "a frame that only the consumer half sends");
     }

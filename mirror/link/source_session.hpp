@@ -11,6 +11,7 @@
 #include "mirror/link/frame_stream.hpp"
 #include "mirror/link/source_fence.hpp"
 #include "mirror/link/source_hold.hpp"
+#include "mirror/link/source_lease.hpp"
 #include "mirror/link/source_pair.hpp"
 #include "mirror/link/source_rights.hpp"
 
@@ -28,7 +29,9 @@ namespace sealane::mirror {
 
 class SourceSession {
  public:
-    SourceSession(HalfContext& context, const ClusterWatch& source, Meeting meeting);
+    SourceSession(
+        HalfContext& context, const ClusterWatch& source, SourceLease& lease, Meeting meeting
+    );
     SourceSession(const SourceSession&) = delete;
     SourceSession& operator=(const SourceSession&) = delete;
 
@@ -40,6 +43,7 @@ class SourceSession {
     [[nodiscard]] std::size_t assignments() const { return assigned_.size(); }
     [[nodiscard]] std::int64_t credit() const { return credit_; }
     [[nodiscard]] std::int64_t sent_bytes() const { return sent_bytes_; }
+    void ping(Farewell farewell = {}, LeaseWord lease = {});
 
  private:
     struct Assigned {
@@ -86,7 +90,6 @@ class SourceSession {
     [[nodiscard]] runtime::Task<void> forward(client::FetchedPartition fetched);
     [[nodiscard]] runtime::Task<bool> wait_for_credit(std::int64_t assignment, std::int64_t bytes);
     [[nodiscard]] runtime::Task<void> ping_loop();
-    void ping(Farewell farewell = {});
     // Says at once when clients begin or cease to write at this cluster of a pair.
     [[nodiscard]] runtime::Task<void> pair_loop();
     [[nodiscard]] runtime::Task<void> topic_loop();
@@ -124,6 +127,7 @@ class SourceSession {
     SourceRights rights_;
     bool tells_rights_ = false;
     SourceHold hold_;
+    SourceLease& lease_;
     NameFilter asked_topics_{{}, {}};
     NameFilter asked_groups_{{}, {}};
     std::optional<SourcePair> pair_;  // when the source is one

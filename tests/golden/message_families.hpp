@@ -21,6 +21,7 @@
 #include "common/kafka/messages/metadata_records.hpp"
 #include "common/kafka/messages/metadata_security_records.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/produce.hpp"
 #include "common/kafka/messages/producers.hpp"
@@ -265,6 +266,10 @@ using Mirror = MessageList<
     MirrorRunsRequest,
     MirrorRunsResponse,
     MirrorPromoteRequest,
-    MirrorPromoteResponse>;
+    MirrorPromoteResponse,
+    MirrorLeaseRequest,
+    MirrorLeaseResponse,
+    AlterMirrorLeaseRequest,
+    AlterMirrorLeaseResponse>;
 
 }  // namespace sealane::kafka::testing

@@ -24,7 +24,8 @@ DEFINE_uint64(first, 1, "with --minutes and --hours: the first seed");
 DEFINE_string(
     scenario,
     "all",
-    "replicated, outages, transactional, mirrored, pair (two replicated clusters), moves (between "
+    "replicated, outages, transactional, mirrored, pair (two replicated clusters), leases and "
+    "moves (between "
     "two clusters), or all in turn"
 );
 DEFINE_int32(jobs, 1, "so many runs at a time");
@@ -70,7 +71,7 @@ RunRequest request_for(std::uint64_t seed) {
     request.scenario = FLAGS_scenario;
     if (FLAGS_scenario == "all") {
         constexpr const char* kTurns[] = {
-            "replicated", "mirrored", "outages", "pair", "transactional", "moves"
+            "replicated", "mirrored", "outages", "pair", "transactional", "moves", "leases"
         };
         request.scenario = kTurns[seed % std::size(kTurns)];
     }
@@ -129,7 +130,8 @@ void print_result(const RunRequest& request, const ScenarioResult& result) {
 }
 
 void shrink_and_print(const RunRequest& request, const ScenarioResult& failed) {
-    const bool shrinks = request.scenario != "mirrored" && request.scenario != "moves";
+    const bool shrinks = request.scenario != "mirrored" && request.scenario != "moves" &&
+                         request.scenario != "leases";
     if (FLAGS_shrink_seconds <= 0 || !shrinks) return;
     const Shrunk smallest = shrink(request, failed, FLAGS_shrink_seconds);
     std::printf("  shrunk in %d runs to:\n", smallest.runs);
@@ -184,7 +186,7 @@ int usage() {
     std::fprintf(
         stderr,
         "usage: tests/simulation/run "
-        "[--scenario replicated|outages|transactional|mirrored|pair|moves|all] "
+        "[--scenario replicated|outages|transactional|mirrored|pair|moves|leases|all] "
         "--seed N | --seeds A-B | --minutes M | --hours H\n"
     );
     return 64;
@@ -196,7 +198,7 @@ int main(int argc, char** argv) {
     gflags::SetUsageMessage("--seed N | --seeds A-B | --minutes M | --hours H");
     gflags::ParseCommandLineFlags(&argc, &argv, true);
     constexpr std::string_view kScenarios[] = {
-        "all", "mirrored", "moves", "outages", "pair", "replicated", "transactional"
+        "all", "leases", "mirrored", "moves", "outages", "pair", "replicated", "transactional"
     };
     if (std::ranges::find(kScenarios, FLAGS_scenario) == std::end(kScenarios)) return usage();
     if (!FLAGS_mutant.empty() && !sealane::kMutantsBuilt) {

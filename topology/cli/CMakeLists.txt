@@ -8,7 +8,7 @@ sealane_client_library(sealane_topology_cli
             cluster_session.cpp command_table.cpp demo_commands.cpp demo_daemons.cpp
             demo_domains.cpp demo_env.cpp demo_feed.cpp demo_home.cpp demo_topology.cpp demo_up.cpp differences.cpp drift_commands.cpp
             drill_commands.cpp drill_evidence.cpp drill_loss.cpp drill_plan.cpp flags.cpp group_commands.cpp group_places.cpp health_wait.cpp help.cpp host_access.cpp host_plan.cpp last_word.cpp link_choice.cpp link_commands.cpp
-            link_fail_back.cpp link_failover.cpp link_fence.cpp link_hold.cpp link_lag.cpp link_mirrors.cpp link_promotion.cpp link_rejoin.cpp link_renewal.cpp link_report.cpp link_state.cpp link_status.cpp link_switchover.cpp log_files.cpp manual_page.cpp membership_commands.cpp
+            link_fail_back.cpp link_failover.cpp link_fence.cpp link_hold.cpp link_lag.cpp link_lease.cpp link_mirrors.cpp link_promotion.cpp link_rejoin.cpp link_renewal.cpp link_report.cpp link_state.cpp link_status.cpp link_switchover.cpp log_files.cpp manual_page.cpp membership_commands.cpp
             mirror_page.cpp mirror_word.cpp output.cpp parse.cpp question.cpp readiness_reader.cpp reassign_commands.cpp reassignment_file.cpp
             record_json.cpp
             reassignment_run.cpp salvage_commands.cpp shell_commands.cpp

@@ -39,6 +39,7 @@ Result<DrillPlan> plan_drill(
     plan.standby = link.to.value;
     plan.objectives = link.objectives;
     plan.detection.silence = link.detection;
+    plan.lease = link.lease.value_or(Duration(0));
     plan.by = who_sits_here();
     for (const Drill& drill : topology.drills) {
         if (drill.link.value != link.name.value) continue;

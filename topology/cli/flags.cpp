@@ -48,6 +48,11 @@ DEFINE_bool(purge, false, "remove data, keys and logs as well");
 DEFINE_bool(yes, false, "do not ask");
 DEFINE_bool(abort, false, "give up what has begun");
 DEFINE_bool(force, false, "also when that gives up what need not be given up");
+DEFINE_bool(
+    other_side_is_off,
+    false,
+    "your word that the other cluster takes no writes, in the place of a lease"
+);
 DEFINE_int64(partitions, 1, "COUNT: partitions");
 DEFINE_int64(
     replication_factor, -1, "COUNT: replicas of each partition; default: the cluster's own default"
@@ -134,6 +139,7 @@ constexpr std::array kNames = {
     "purge",
     "yes",
     "force",
+    "other_side_is_off",
     "abort",
     "partitions",
     "replication_factor",

@@ -7,6 +7,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/link_fail_back.hpp"
 #include "topology/cli/link_failover.hpp"
+#include "topology/cli/link_lease.hpp"
 #include "topology/cli/link_promotion.hpp"
 #include "topology/cli/link_rejoin.hpp"
 #include "topology/cli/link_renewal.hpp"
@@ -219,8 +220,10 @@ std::vector<CommandSpec> moves() {
              "and\n"
              "nothing is lost. Refused unless the link follows closely. It goes on by itself; "
              "typed\n"
-             "again, the command watches it end. --abort gives it up while the target is not open.",
-         .flags = {"topology", "yes", "abort", "force"},
+             "again, the command watches it end. --abort gives it up while the target is not "
+             "open.\n"
+             "Where the topology has a link that leads back, the old source then follows over it.",
+         .flags = {"topology", "yes", "abort", "force", "other-side-is-off"},
          .arguments_min = 1,
          .arguments_max = 1,
          .body = [](CommandContext context) { return on_link(context, switch_over); }},
@@ -235,8 +238,10 @@ std::vector<CommandSpec> moves() {
              "With the link the other way round (to->from) it gives up a target that was lost "
              "after "
              "it had\n"
-             "taken over: clients write to the old source again, from where it was left.",
-         .flags = {"topology", "yes", "force"},
+             "taken over: clients write to the old source again, from where it was left.\n"
+             "With on_isolation: stop it waits for the end of the source's lease, and for the "
+             "witness.",
+         .flags = {"topology", "yes", "force", "other-side-is-off"},
          .arguments_min = 1,
          .arguments_max = 1,
          .body = failover},
@@ -301,6 +306,15 @@ std::vector<CommandSpec> link_commands() {
         change_command(
             "link resume", "Carry records again after a pause or a mended cause", kafka::kLinkResume
         ),
+        {.words = "link waive",
+         .arguments = "LINK",
+         .summary = "The target is off: let clients of the source write without a lease",
+         .details =
+             "For links with on_isolation: stop. The lease holds again when the target is back.",
+         .flags = {"topology", "yes"},
+         .arguments_min = 1,
+         .arguments_max = 1,
+         .body = [](CommandContext context) { return on_link(context, waive); }},
         {.words = "link renew",
          .arguments = "LINK TOPIC",
          .summary = "Carry a topic anew that was deleted and made again at the source",

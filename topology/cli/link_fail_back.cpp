@@ -3,6 +3,7 @@
 #include "common/client/list_offsets.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/link_fence.hpp"
+#include "topology/cli/link_lease.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
 
@@ -80,7 +81,8 @@ std::string cost_text(const Link& moved, bool lost, std::optional<std::int64_t> 
 Task<ExitCode> go_on(CommandContext context, ClusterPool& pool, const Link& moved, bool lost) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
-    const Status back = co_await take_back(pool, moved, true, *deadline);
+    Status back = co_await waive_lease(pool, moved, *deadline);
+    if (back) back = co_await take_back(pool, moved, true, *deadline);
     if (!back) co_return refused(back.error());
     const auto fence = co_await fence_of(pool, moved, *deadline);
     if (!lost && fence && *fence) {
@@ -142,11 +144,14 @@ Task<ExitCode> fail_back(
         );
         co_return ExitCode::kFailed;
     }
+    if (const Status off = check_target_is_off(context.invocation, moved); !off)
+        co_return refused(off.error());
     note(cost_text(moved, lost, co_await records_kept(pool, moved, **fence, deadline)));
     const auto end = co_await confirm(
         context,
         "Let clients write to " + source + " again?",
-        command + (forced ? " --force --yes" : " --yes")
+        command + (moved.lease ? " --other-side-is-off" : "") +
+            (forced ? " --force --yes" : " --yes")
     );
     if (end) co_return *end;
     co_return co_await go_on(context, pool, moved, lost);

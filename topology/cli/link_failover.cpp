@@ -5,6 +5,7 @@
 #include "topology/cli/last_word.hpp"
 #include "topology/cli/link_fail_back.hpp"
 #include "topology/cli/link_fence.hpp"
+#include "topology/cli/link_lease.hpp"
 #include "topology/cli/link_promotion.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
@@ -123,13 +124,14 @@ boost::json::object cost_json(const Source& source) {
 
 // The target's controller may change meanwhile: the next one goes on with the promotion.
 Task<Result<kafka::AlterMirrorLinkResponse>> promote(
-    ClusterPool& pool, const Link& link, Instant deadline
+    ClusterPool& pool, const Link& link, bool source_is_off, Instant deadline
 ) {
     while (true) {
         kafka::AlterMirrorLinkRequest request;
         request.link_name = link.name.value;
         request.operation = kafka::kLinkPromote;
         request.takes_authority = true;
+        request.source_is_off = source_is_off;
         auto answer = co_await alter_link(pool, link, std::move(request), deadline);
         const bool passes = !answer && (is_retriable(answer.error().code()) ||
                                         answer.error().code() == ErrorCode::kConnectionReset);
@@ -148,11 +150,21 @@ Task<std::optional<ExitCode>> say_cost(
     note(
         cost + "Failing over makes the topics of " + link.to.value + " writable and ends the link."
     );
-    const bool forced = context.invocation.enabled("force");
+    std::string flags = context.invocation.enabled("force") ? " --force" : "";
+    if (context.invocation.enabled(kOtherSideIsOff)) {
+        flags += " --other-side-is-off";
+        note("It is your word that " + link.from.value + " is off: no lease is waited for.");
+    } else if (link.lease) {
+        note(
+            "First the lease of " + link.from.value + " has to run out, within " +
+            config::format_duration(*link.lease) +
+            (link.witness ? ", and witness " + link.witness->value + " has to consent." : ".")
+        );
+    }
     co_return co_await confirm(
         context,
         "Fail over to " + link.to.value + "?",
-        command_for(link, "failover", forced ? " --force --yes" : " --yes")
+        command_for(link, "failover", flags + " --yes")
     );
 }
 
@@ -172,8 +184,11 @@ Task<ExitCode> run(CommandContext context, ClusterPool& pool, const Link& link, 
     const auto state = co_await newest_state(pool, link, moved, deadline);
     if (!state) co_return refused(state.error());
     const bool begun = state->is_taken() && !state->switching_over && state->taken_back_by.empty();
-    if (!begun && state->bound.empty() && moved != nullptr)
-        co_return co_await fail_back(context, pool, *moved, deadline);
+    if (!begun && (state->bound.empty() || state->awaits_rejoin) && moved != nullptr) {
+        const ExitCode code = co_await fail_back(context, pool, *moved, deadline);
+        // Topics that the other side has made since it took over fail over as usual.
+        if (code != ExitCode::kOk || state->bound.empty()) co_return code;
+    }
     if (!begun && state->bound.empty())
         co_return refused(
             {ErrorCode::kInvalidRequest,
@@ -189,11 +204,20 @@ Task<ExitCode> run(CommandContext context, ClusterPool& pool, const Link& link, 
         if (const auto end = co_await say_cost(context, link, source)) co_return *end;
     }
     // Whoever was asked had time to think.
-    const Instant limit = command_deadline(context).value_or(deadline);
-    const auto answer = co_await promote(pool, link, limit);
+    const Instant limit =
+        command_deadline(context).value_or(deadline) + link.lease.value_or(Duration(0));
+    const auto answer =
+        co_await promote(pool, link, context.invocation.enabled(kOtherSideIsOff), limit);
     if (!answer) {
         const ExitCode code = refused(answer.error());
+        if (answer.error().code() == ErrorCode::kPolicyViolation) co_return code;
         note("to go on, type it again: " + command_for(link, "failover"));
+        if (link.witness)
+            note(
+                "It needs the mirror of " + link.to.value + " and witness " + link.witness->value +
+                ". If they cannot be had, and " + link.from.value +
+                " is off: " + command_for(link, "failover", " --other-side-is-off")
+            );
         co_return code;
     }
     const std::string fence = co_await fence_source(pool, link, limit);

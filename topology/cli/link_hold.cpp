@@ -17,13 +17,6 @@ Task<Result<ExitCode>> release(ClusterSession& session) {
     kafka::AlterMirrorLinkRequest request;
     request.link_name = session.context.invocation.arguments.front();
     request.operation = kafka::kLinkRelease;
-    kafka::MirrorLinksRequest question;
-    question.link_name = request.link_name;
-    SEALANE_CO_TRY(const auto known, co_await session.cluster.send_any(question, session.deadline));
-    if (known.holds.empty())
-        co_return fail(
-            ErrorCode::kResourceNotFound, "nothing is kept for a link " + request.link_name
-        );
     SEALANE_CO_TRY(const auto answer, co_await session.cluster.send_any(request, session.deadline));
     if (answer.error_code != ErrorCode::kNone)
         co_return fail(answer.error_code, answer.error_message.value_or(""));
@@ -76,6 +69,7 @@ CommandSpec release_command() {
                    "(sealane.mirror.hold.ms),\n"
                    "and reports what expired all the same. For a link that is gone for good, this "
                    "ends both.\n"
+                   "Clients need its lease no more, and a witness forgets it.\n"
                    "A mirror that still runs has it kept again.",
         .arguments_min = 1,
         .arguments_max = 1,

@@ -1,9 +1,11 @@
 #include "topology/cli/link_rejoin.hpp"
 
+#include "common/base/mutants.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/fenced_ends.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/link_fence.hpp"
+#include "topology/cli/link_lease.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
 #include "topology/recovery/rejoin_steps.hpp"
@@ -33,7 +35,20 @@ struct Return {
     LinkEnds common;                             // where common history ends
     LinkEnds cuts;                               // what the old writer is cut to
     std::vector<SalvagePart> parts;
+    bool planned = false;       // as the end of a switchover
+    bool cuts_nothing = false;  // so that no group can stand behind a cut
 };
+
+void tell_result(const Return& home, const std::string& line) {
+    if (home.context.invocation.json()) return note(line);
+    print(line + "\n");
+}
+
+Task<Status> lower_groups(Return& home, Instant deadline) {
+    if (home.cuts_nothing || SEALANE_MUTANT("groups-above-cut")) co_return Status{};
+    SEALANE_CO_CHECK(co_await set_groups_back(home.old_writer, home.common, deadline));
+    co_return Status{};
+}
 
 // A topic that the link has carried before holds what an earlier return has kept, and is closed
 // now.
@@ -63,14 +78,7 @@ Task<Result<Stage>> find_stage(Return& home, Instant deadline) {
         );
     SEALANE_CO_TRY(const LinkStatus back, co_await link_state(home.pool, home.back, deadline));
     if (back.state == "promoting") co_return Stage::kCuts;
-    if (back.state == "promoted" || back.bound.empty()) co_return Stage::kRests;
-    if (!fills_again(back.bound, home.moved))
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "link " + home.back.name.value + " fills other topics of " + old + ", such as " +
-                back.bound.front().target_topic + "; to leave those to " + old +
-                ": sealane link promote '" + home.back.name.value + "' --yes"
-        );
+    if (back.state == "promoted" || !fills_again(back.bound, home.moved)) co_return Stage::kRests;
     if (back.state == "running") co_return Stage::kFollows;
     co_return fail(
         ErrorCode::kInvalidRequest,
@@ -117,7 +125,7 @@ Task<Status> match_topics(Return& home, LinkEnds& there, Instant deadline) {
 Task<Result<std::int64_t>> keep(Return& home, Instant deadline) {
     client::Admin admin(home.old_writer);
     SalvageWriter writer(home.old_writer, home.old_writer, "kept." + wreck_name(home.moved));
-    if (home.parts.empty()) co_return 0;
+    if (home.parts.empty() || SEALANE_MUTANT("cut-before-kept")) co_return 0;
     SEALANE_CO_CHECK(co_await writer.join(deadline));
     std::int64_t records = 0;
     for (const SalvagePart& part : home.parts) {
@@ -169,6 +177,8 @@ Task<Status> look(Return& home, Instant deadline) {
         home.cuts,
         co_await check_common_history(home.old_writer, home.new_writer, home.common, deadline)
     );
+    constexpr auto kEnd = &kafka::MirrorLinkEnd::end_offset;
+    home.cuts_nothing = std::ranges::equal(there, home.cuts, {}, kEnd, kEnd);
     SEALANE_CO_TRY(
         home.parts,
         co_await find_salvage(
@@ -191,10 +201,11 @@ Task<Result<ExitCode>> follow(Return& home, Instant deadline) {
         request.source_epoch = std::max(request.source_epoch, leader.epoch);
     }
     SEALANE_CO_CHECK(co_await alter_link(home.pool, home.back, std::move(request), deadline));
-    SEALANE_CO_CHECK(co_await set_groups_back(home.old_writer, home.common, deadline));
-    print(
+    SEALANE_CO_CHECK(co_await lower_groups(home, deadline));
+    tell_result(
+        home,
         home.link.from.value + " follows " + home.link.to.value + " over link " +
-        home.back.name.value + "\n"
+            home.back.name.value
     );
     co_return ExitCode::kOk;
 }
@@ -202,36 +213,54 @@ Task<Result<ExitCode>> follow(Return& home, Instant deadline) {
 Task<Result<ExitCode>> go(Return& home, Instant deadline) {
     SEALANE_CO_TRY(const Stage stage, co_await find_stage(home, deadline));
     if (stage == Stage::kFollows) {
-        print(home.link.from.value + " follows " + home.link.to.value + " already\n");
+        tell_result(home, home.link.from.value + " follows " + home.link.to.value + " already");
         co_return ExitCode::kOk;
     }
     // Everything was kept before the cut began.
     home.common = home.moved.ends;
     if (stage == Stage::kCuts) co_return co_await follow(home, deadline);
     SEALANE_CO_CHECK(co_await look(home, deadline));
-    note(plan_text(home));
-    const auto end = co_await confirm(
-        home.context,
-        "Let " + home.link.from.value + " follow?",
-        "sealane link rejoin '" + home.link.name.value + "' --yes"
-    );
-    if (end) co_return *end;
+    if (home.planned && !home.parts.empty())
+        co_return fail(
+            ErrorCode::kInvalidRequest, "it has records that " + home.link.to.value + " never got"
+        );
+    if (!home.planned) {
+        note(plan_text(home));
+        const auto end = co_await confirm(
+            home.context,
+            "Let " + home.link.from.value + " follow?",
+            "sealane link rejoin '" + home.link.name.value + "' --yes"
+        );
+        if (end) co_return *end;
+    }
     SEALANE_CO_TRY(const Instant limit, command_deadline(home.context));
-    SEALANE_CO_CHECK(co_await set_groups_back(home.old_writer, home.common, limit));
+    SEALANE_CO_CHECK(co_await lower_groups(home, limit));
     SEALANE_CO_TRY(const std::int64_t kept, co_await keep(home, limit));
-    if (kept > 0) print(count_text(kept) + " records kept\n");
+    if (kept > 0) tell_result(home, count_text(kept) + " records kept");
+    SEALANE_CO_CHECK(co_await resume_lease(home.pool, home.back, limit));
     co_return co_await follow(home, limit);
 }
 
 Task<Result<ExitCode>> run(
-    CommandContext context, ClusterPool& pool, const Link& link, const Link& back
+    CommandContext context, ClusterPool& pool, const Link& link, const Link& back, bool planned
 ) {
     SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
     SEALANE_CO_TRY(client::ClusterClient* const old_writer, pool.get(link.from.value));
     SEALANE_CO_TRY(client::ClusterClient* const new_writer, pool.get(link.to.value));
     SEALANE_CO_TRY(LinkStatus moved, co_await link_state(pool, link, deadline));
     Return home{
-        context, pool, link, back, *old_writer, *new_writer, std::move(moved), {}, {}, {}, {}
+        context,
+        pool,
+        link,
+        back,
+        *old_writer,
+        *new_writer,
+        std::move(moved),
+        {},
+        {},
+        {},
+        {},
+        planned
     };
     co_return co_await go(home, deadline);
 }
@@ -262,10 +291,11 @@ Task<Result<ExitCode>> begin(
     const bool follows = !moved.is_taken() && moved.authority_epoch > 0 && !moved.bound.empty() &&
                          (moved.state == "running" || moved.state == "promoting");
     if (follows) {
-        print(link.to.value + " follows " + link.from.value + " already\n");
+        if (!context.invocation.json())
+            print(link.to.value + " follows " + link.from.value + " already\n");
         co_return ExitCode::kOk;
     }
-    if (back != nullptr) co_return co_await run(context, pool, link, *back);
+    if (back != nullptr) co_return co_await run(context, pool, link, *back, false);
     co_return fail(
         ErrorCode::kInvalidRequest,
         "the topology has no replica link from " + link.to.value + " back to " + link.from.value +
@@ -275,11 +305,20 @@ Task<Result<ExitCode>> begin(
 
 }  // namespace
 
+Task<Status> follow_planned(
+    CommandContext context, ClusterPool& pool, const Link& link, const Link& back
+) {
+    SEALANE_CO_CHECK(co_await run(context, pool, link, back, true));
+    co_return Status{};
+}
+
 Task<ExitCode> rejoin(CommandContext context, const Topology& topology, const Link& link) {
     ClusterPool pool(context.world, topology);
     const auto code = co_await begin(context, pool, link, way_back(topology, link));
     co_await pool.stop();
     if (!code) co_return refused(code.error());
+    if (*code == ExitCode::kOk && context.invocation.json())
+        print_json(boost::json::object{{"link", link.name.value}, {"follows", true}});
     co_return *code;
 }
 

@@ -11,4 +11,9 @@ namespace sealane::topology {
     CommandContext context, const Topology& topology, const Link& link
 );
 
+// The same without a question, as the end of a switchover. Refused where records would be cut.
+[[nodiscard]] runtime::Task<Status> follow_planned(
+    CommandContext context, ClusterPool& pool, const Link& link, const Link& back
+);
+
 }  // namespace sealane::topology

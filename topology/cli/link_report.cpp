@@ -17,9 +17,20 @@ std::string lag_text(const LinkStatus& link) {
 
 namespace {
 
+boost::json::value lease_json(const std::optional<LeaseStatus>& lease) {
+    if (!lease) return nullptr;
+    return boost::json::object{
+        {"state", lease->state},
+        {"target_left_ms", lease->target_left_ms},
+        {"witness_left_ms", lease->witness_left_ms}
+    };
+}
+
 std::string notes_on(const LinkStatus& link) {
     std::string text;
     if (link.mirrors) text += link.link + ": " + mirrors_text(*link.mirrors) + "\n";
+    if (link.lease && link.lease->words != link.cause)
+        text += link.link + ": " + link.lease->words + "\n";
     if (!link.rights) return text;
     text += link.link + ": " + count_text(static_cast<std::int64_t>(*link.rights)) +
             " access rights follow";
@@ -88,6 +99,7 @@ boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
             {"records_expired", link.expired},
             {"authority_epoch", link.authority_epoch},
             {"fence", std::move(fence)},
+            {"lease", lease_json(link.lease)},
             {"mirrors", std::move(mirrors)},
             {"acls", link.rights ? boost::json::value(*link.rights) : boost::json::value()},
             {"acls_trouble", link.rights_trouble},

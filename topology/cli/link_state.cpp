@@ -16,6 +16,18 @@ namespace {
 using runtime::Task;
 using Answer = kafka::AlterMirrorLinkResponse;
 
+// Whether the link is for some of these topics, and fills none of them.
+bool is_left_out(
+    const Link& link, const LinkStatus& status, const std::vector<kafka::MirrorLinkTopic>& topics
+) {
+    bool selected = false;
+    for (const kafka::MirrorLinkTopic& topic : topics) {
+        if (status.binds(topic.source_topic)) return false;
+        selected = selected || link.topics.selects(topic.source_topic);
+    }
+    return selected && link.kind == LinkKind::kReplica;
+}
+
 // Whether the target keeps links, for us.
 Task<Result<bool>> read_kept_state(
     client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
@@ -35,6 +47,7 @@ Task<Result<bool>> read_kept_state(
         status.authority_epoch = found.authority_epoch;
         status.ends = found.ends;
         status.switching_over = found.switching_over;
+        status.awaits_witness = found.awaits_witness;
         status.changed_by = found.changed_by;
         status.changed_at = WallTime{found.changed_at_ms};
         for (const auto& fence : answer->fences) {
@@ -42,6 +55,9 @@ Task<Result<bool>> read_kept_state(
                 found.state == kafka::kLinkPromoted && client::is_taken_back(found, fence);
             if (is_closed) status.taken_back_by = fence.link;
             if (is_closed && fence.link == status.link) status.closed = fence.topics;
+            if (fence.writer_cluster_id == found.source_cluster_id &&
+                is_left_out(link, status, fence.topics))
+                status.awaits_rejoin = true;
         }
     }
     co_return true;

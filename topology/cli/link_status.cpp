@@ -6,6 +6,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/link_fence.hpp"
 #include "topology/cli/link_lag.hpp"
+#include "topology/cli/link_lease.hpp"
 #include "topology/cli/written_side.hpp"
 
 #include <algorithm>
@@ -184,7 +185,9 @@ Task<void> ClusterPool::stop() {
     for (auto& [name, cluster] : clients_) co_await cluster->stop();
 }
 
-Task<LinkStatus> link_status(ClusterPool& pool, const Link& asked, Instant deadline) {
+namespace {
+
+Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& asked, Instant deadline) {
     const Link link = co_await written_side(pool, asked, deadline);
     LinkStatus status;
     status.link = link.name.value;
@@ -216,7 +219,7 @@ Task<LinkStatus> link_status(ClusterPool& pool, const Link& asked, Instant deadl
         if (partition.next != kNoOffset)
             status.expired += std::max<std::int64_t>(0, partition.source_start - partition.next);
     judge_state(status);
-    if (status.verdict == "BROKEN" && status.bound.empty())
+    if (status.verdict == "BROKEN" && (status.bound.empty() || status.awaits_rejoin))
         co_await judge_way_back(pool, link, status, deadline);
     if (!lag) {
         status.cause = lag.error().in(link.from.value).to_string();
@@ -235,8 +238,24 @@ Task<LinkStatus> link_status(ClusterPool& pool, const Link& asked, Instant deadl
     else if (!status.taken_back_by.empty())
         status.cause = "clients write to " + link.from.value + " again, since link " +
                        status.taken_back_by + " has moved them back";
+    else if (status.state == "promoting" && status.is_taken() && link.lease)
+        status.cause = "failing over: " + link.to.value + " waits for the end of the lease" +
+                       (status.awaits_witness ? ", and for the consent of the witness" : "");
     else if (status.is_taken())
         co_await look_at_fence(pool, link, lag.has_value(), status, deadline);
+    co_return status;
+}
+
+}  // namespace
+
+Task<LinkStatus> link_status(ClusterPool& pool, const Link& link, Instant deadline) {
+    LinkStatus status = co_await status_of_ends(pool, link, deadline);
+    if (!link.lease || status.is_taken() || status.rests) co_return status;
+    status.lease = co_await lease_status(pool, link, deadline);
+    if (status.verdict == "OK" && status.lease->state != "held") {
+        status.verdict = "STALLED";
+        status.cause = status.lease->words;
+    }
     co_return status;
 }
 

@@ -30,6 +30,13 @@ struct SourceFenceStatus {
     std::int64_t records = 0;  // that the target never got
 };
 
+struct LeaseStatus {
+    std::string state;  // held, expired, alone, waived, unknown
+    std::string words;
+    std::int32_t target_left_ms = 0;
+    std::int32_t witness_left_ms = 0;
+};
+
 struct LinkStatus {
     std::string link;
     LinkKind kind = LinkKind::kReplica;
@@ -61,6 +68,10 @@ struct LinkStatus {
     std::string taken_back_by;
     // Of a target that the source has gone on without: its own topics, which are closed.
     std::vector<kafka::MirrorLinkTopic> closed;
+    // The way back: its source has taken topics over from its target, which does not follow yet.
+    bool awaits_rejoin = false;
+    bool awaits_witness = false;       // promoting
+    std::optional<LeaseStatus> lease;  // with on_isolation: stop, while it is the source's turn
     std::optional<SourceFenceStatus> fence;
     std::int64_t expired = 0;                        // records at the source, not carried before
     bool rests = false;                              // the way back, not used yet

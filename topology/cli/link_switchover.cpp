@@ -2,7 +2,9 @@
 
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/link_fence.hpp"
+#include "topology/cli/link_lease.hpp"
 #include "topology/cli/link_promotion.hpp"
+#include "topology/cli/link_rejoin.hpp"
 #include "topology/cli/mirror_word.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
@@ -59,6 +61,35 @@ Task<Status> check_close(
     );
 }
 
+// Clients have moved, whatever comes of the way back.
+Task<ExitCode> turn_round(
+    CommandContext context, ClusterPool& pool, const Link& link, LinkStatus moved, Duration took
+) {
+    const bool json = context.invocation.json();
+    if (!json)
+        print(
+            "clients may write to " + link.to.value + " now, after " + duration_text(took) + "\n"
+        );
+    bool follows = false;
+    if (const Link* back = way_back(pool.topology(), link)) {
+        const Status turned = co_await follow_planned(context, pool, link, *back);
+        follows = turned.has_value();
+        if (!follows)
+            note(
+                link.from.value + " does not follow yet: " + turned.error().to_string() +
+                "\nto go on: sealane link rejoin '" + link.name.value + "'"
+            );
+    }
+    if (json)
+        print_json(boost::json::object{
+            {"link", link.name.value},
+            {"state", moved.state},
+            {"epoch", moved.epoch},
+            {"source_follows", follows}
+        });
+    co_return ExitCode::kOk;
+}
+
 Task<ExitCode> watch(
     CommandContext context, ClusterPool& pool, const Link& link, std::int32_t epoch
 ) {
@@ -66,17 +97,8 @@ Task<ExitCode> watch(
     const auto deadline = command_deadline(context);
     while (deadline && context.world.now() < *deadline && !context.interrupted()) {
         const auto state = co_await link_state(pool, link, *deadline);
-        if (state && has_moved(*state, epoch)) {
-            const std::string took = duration_text(context.world.now() - began);
-            if (context.invocation.json()) {
-                print_json(boost::json::object{
-                    {"link", link.name.value}, {"state", state->state}, {"epoch", state->epoch}
-                });
-            } else {
-                print("clients may write to " + link.to.value + " now, after " + took + "\n");
-            }
-            co_return ExitCode::kOk;
-        }
+        if (state && has_moved(*state, epoch))
+            co_return co_await turn_round(context, pool, link, *state, context.world.now() - began);
         if (state && is_called_off(*state, epoch))
             co_return refused({ErrorCode::kInvalidRequest, "the switchover was called off"});
         co_await context.world.sleep(kLook);
@@ -103,7 +125,9 @@ Task<ExitCode> call_off(
             );
             co_return code;
         }
-        given_up = co_await take_back(pool, link, false, deadline);
+        given_up = check_target_is_off(context.invocation, link);
+        if (given_up) given_up = co_await take_back(pool, link, false, deadline);
+        if (given_up) given_up = co_await waive_lease(pool, link, deadline);
     } else {
         const auto answer = co_await order(pool, link, kafka::kLinkCallOff, deadline);
         if (!answer) given_up = fail(answer.error());

@@ -184,6 +184,18 @@ Task<void> check_link(
     }
     checks.push_back(std::move(check));
     if (!status.lag_is_known || status.rests) co_return;
+    if (link.witness && status.lease) {
+        const std::string& witness = link.witness->value;
+        checks.push_back(
+            status.lease->witness_left_ms > 0
+                ? ReadinessCheck{"witness", Verdict::kOk, status.lease->words, ""}
+                : failed(
+                      "witness",
+                      witness + " does not vote, and a failover needs its consent",
+                      "see that it runs, and its mirror"
+                  )
+        );
+    }
     if (const std::string topic = uncarried(status); !topic.empty())
         checks.push_back(
             failed("topics", topic + " is not carried: its clients have nothing to move to")

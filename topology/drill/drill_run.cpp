@@ -214,7 +214,7 @@ class DrillSession {
         } else if (plan.move == DrillMove::kSwitchover) {
             opened = co_await switch_link_over(clusters, plan.link, limit);
         } else {
-            opened = co_await fail_link_over(clusters, plan.link, limit);
+            opened = co_await fail_link_over(clusters, plan.link, limit + plan.lease);
         }
         if (!opened) co_return fail(opened.error());
         result_.promoted = *std::move(opened);

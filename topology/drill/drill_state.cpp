@@ -67,6 +67,7 @@ json::object write(const DrillPlan& plan) {
         {"rate", plan.probes.records_per_second},
         {"record_bytes", plan.probes.record_bytes},
         {"silence", us(plan.detection.silence)},
+        {"lease", us(plan.lease)},
         {"baseline", us(plan.baseline)},
         {"after", us(plan.after)},
         {"rpo", write(plan.objectives.rpo)},
@@ -93,6 +94,7 @@ DrillPlan read_plan(const json::object& from) {
     plan.probes.records_per_second = from.at("rate").to_number<std::int64_t>();
     plan.probes.record_bytes = from.at("record_bytes").to_number<std::size_t>();
     plan.detection.silence = *read_span(from.at("silence"));
+    if (from.contains("lease")) plan.lease = *read_span(from.at("lease"));
     plan.baseline = *read_span(from.at("baseline"));
     plan.after = *read_span(from.at("after"));
     plan.objectives.rpo = read_span(from.at("rpo"));

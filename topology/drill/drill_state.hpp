@@ -25,6 +25,7 @@ struct DrillPlan {
     std::string standby;
     ProbePlan probes;  // its topic names the drill
     DetectionPlan detection;
+    Duration lease{0};  // that a failover has to wait for
     Duration baseline = 5s;
     Duration after = 5s;
     Objectives objectives;

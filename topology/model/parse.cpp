@@ -23,6 +23,12 @@ constexpr auto config_names(LinkKind) {
         config::EnumName{LinkKind::kAggregate, "aggregate"},
     };
 }
+enum class OnIsolation : std::uint8_t { kWrite, kStop };
+constexpr auto config_names(OnIsolation) {
+    return std::array{
+        config::EnumName{OnIsolation::kWrite, "write"}, config::EnumName{OnIsolation::kStop, "stop"}
+    };
+}
 constexpr auto config_names(OnGap) {
     return std::array{
         config::EnumName{OnGap::kStop, "stop"}, config::EnumName{OnGap::kLedger, "ledger"}
@@ -377,6 +383,28 @@ void read_from(ObjectReader& r, Link& link) {
     if (both.size() > 1) link.or_from = both[1];
 }
 
+void read_isolation(ObjectReader& r, Link& link) {
+    OnIsolation policy = OnIsolation::kWrite;
+    r.optional("on_isolation", policy);
+    r.optional("witness", link.witness);
+    r.optional("lease", link.lease, config::millis(5'000, 600'000));
+    if (policy == OnIsolation::kWrite) {
+        if (link.witness || link.lease)
+            r.wrong(
+                link.witness ? "witness" : "lease",
+                "only of use with on_isolation: stop",
+                "add that, or leave it out"
+            );
+        return;
+    }
+    if (link.kind != LinkKind::kReplica)
+        r.wrong(
+            "on_isolation", "only a replica link has a target that can take over", "leave it out"
+        );
+    // Without a witness, every cut between the two sites that outlasts it stops the writers.
+    if (!link.lease) link.lease = std::chrono::seconds(link.witness ? 15 : 120);
+}
+
 Link read_link(ObjectReader& r) {
     Link link;
     link.mark = r.mark();
@@ -394,6 +422,7 @@ Link read_link(ObjectReader& r) {
     });
     r.optional("detection", link.detection, config::millis(100, 3'600'000));
     r.optional("on_gap", link.on_gap);
+    read_isolation(r, link);
     link.target_topic_mark = r.mark_of("target_topic");
     r.optional("target_topic", link.target_topic);
     r.optional("group_prefix", link.group_prefix);

@@ -64,6 +64,23 @@ std::vector<Link> Topology::flows() const {
     return flows;
 }
 
+Link Link::call_of_witness(const Text& end) const {
+    Link call = *this;
+    call.from = *witness;
+    call.to = end;
+    return call;
+}
+
+std::vector<Link> Topology::meetings() const {
+    std::vector<Link> all = flows();
+    for (const Link& link : links) {
+        if (!link.witness) continue;
+        all.push_back(link.call_of_witness(link.from));
+        all.push_back(link.call_of_witness(link.to));
+    }
+    return all;
+}
+
 std::vector<const Link*> Topology::pair_links(const Link& link) const {
     std::vector<const Link*> between;
     if (!link.or_from) return between;

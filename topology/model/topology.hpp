@@ -133,6 +133,10 @@ struct Link {
     // The source counts as lost after this silence; part of every RTO.
     Duration detection = std::chrono::seconds(10);
     OnGap on_gap = OnGap::kStop;
+    // on_isolation: stop. For so long clients of the source go on writing without a word of the
+    // target or the witness. None: for ever.
+    std::optional<Duration> lease;
+    std::optional<Text> witness;  // a third cluster
     // Aggregate links: names at the target; "{topic}" is the source's name.
     std::string target_topic = "{topic}";
     Mark target_topic_mark;
@@ -148,6 +152,8 @@ struct Link {
     bool standby = false;  // several hosts run its mirror: one carries, the others stand by
     std::int64_t queue_bytes = 32LL << 20U;
     Mark mark;
+    // As in Topology::meetings().
+    [[nodiscard]] Link call_of_witness(const Text& end) const;
 };
 
 struct Drill {
@@ -206,11 +212,14 @@ struct Topology {
     [[nodiscard]] const Link* find_link(std::string_view link) const;
     // The links, one that reads from a pair once for each of the two, as its `from`.
     [[nodiscard]] std::vector<Link> flows() const;
+    // Whose mirrors meet, the one of `to` calling that of `from`: the flows, and each link with a
+    // witness once for either end, with the witness as its `from`.
+    [[nodiscard]] std::vector<Link> meetings() const;
     // The replica links between the two clusters that a link reads from.
     [[nodiscard]] std::vector<const Link*> pair_links(const Link& link) const;
     // Null when the file says nothing about it.
     [[nodiscard]] const MirrorProcess* find_mirror(std::string_view domain) const;
-    // Whether the mirrors of both ends run on different hosts. `link` is one of flows().
+    // Whether the mirrors of both ends run on different hosts. `link` is one of meetings().
     [[nodiscard]] bool crosses_hosts(const Link& link) const;
     // Where mirrors on other hosts reach that of `domain`.
     [[nodiscard]] std::optional<HostPort> reach_of_mirror(std::string_view domain) const;

@@ -38,7 +38,7 @@ Result<std::string> host_of_mirror(const Topology& topology, const std::string& 
 
 // Halves on one host meet at a Unix socket, others at the address of the source's mirror.
 Status check_meetings(const Topology& topology) {
-    for (const Link& link : topology.flows()) {
+    for (const Link& link : topology.meetings()) {
         const std::string from(topology.domain_of(link.from.value));
         const std::string to(topology.domain_of(link.to.value));
         SEALANE_TRY(const std::string one, host_of_mirror(topology, from));

@@ -236,9 +236,11 @@ std::string meeting_block(
         return "    " + before + "socket: " + yaml_quote(link_socket(topology, flow, options)) +
                "\n";
     const auto address = topology.reach_of_mirror(topology.domain_of(flow.from.value));
-    return "    " + before + "socket: " + yaml_quote(address ? address->to_string() : "") + "\n" +
-           "    " + before + "peer: " + quoted_peer(topology, flow.from) + "\n" +  //
-           "    " + before + "source: " + yaml_quote(flow.from.value) + "\n";
+    const std::string out = "    " + before +
+                            "socket: " + yaml_quote(address ? address->to_string() : "") + "\n" +
+                            "    " + before + "peer: " + quoted_peer(topology, flow.from) + "\n";
+    if (flow.witness && flow.witness->value == flow.from.value) return out;
+    return out + "    " + before + "source: " + yaml_quote(flow.from.value) + "\n";
 }
 
 // Where the other consumer half of a link listens that reads from a pair, and what joins the pair.
@@ -274,6 +276,11 @@ std::string half_block(
     if (!link.groups.include.empty())
         out += "    groups: " + selection(link.groups.include, link.groups.exclude);
     if (link.acls) out += "    acls: true\n";
+    if (link.lease) out += "    lease.ms: " + std::to_string(to_ms(*link.lease)) + "\n";
+    if (link.witness)
+        out += meeting_block(
+            topology, link.call_of_witness(producer ? link.to : link.from), "witness.", options
+        );
     if (!producer) return out;
     if (!link.acl_principals.empty())
         out += "    acls.principals: " + yaml_quote(link.acl_principals) + "\n";
@@ -290,6 +297,26 @@ std::string half_block(
     return out;
 }
 
+// Halves on its own host come to a socket, the others to links.address.
+std::string witness_block(
+    const Topology& topology, const Link& link, const RenderOptions& options
+) {
+    std::string socket;
+    std::string peers;
+    for (const Text& end : {link.from, link.to}) {
+        const Link call = link.call_of_witness(end);
+        if (topology.crosses_hosts(call)) {
+            peers += (peers.empty() ? "    peer: " : "    other.peer: ") +
+                     quoted_peer(topology, end) + "\n";
+        } else {
+            socket = meeting_block(topology, call, "", options);
+        }
+    }
+    return "  - link: " + yaml_quote(link.name.value) +
+           "\n    role: witness\n    cluster: " + yaml_quote(link.witness->value) +
+           "\n    kind: replica\n" + socket + peers;
+}
+
 struct Halves {
     std::vector<const Cluster*> clusters;  // in file order
     std::string blocks;
@@ -298,8 +325,7 @@ struct Halves {
 Result<Halves> halves_of(
     const Topology& topology, std::string_view domain, const RenderOptions& options
 ) {
-    Halves halves;
-    for (const Link& link : topology.flows()) {
+    for (const Link& link : topology.meetings()) {
         if (link_socket(topology, link, options).size() > kUnixPathMax + 5) {
             return fail(
                 ErrorCode::kBadConfig,
@@ -307,17 +333,25 @@ Result<Halves> halves_of(
                     std::to_string(kUnixPathMax) + " characters; shorten paths.run"
             );
         }
+    }
+    Halves halves;
+    const auto take_if_here = [&](const Text& name) {
+        const Cluster* cluster = topology.find_cluster(name.value);
+        if (cluster == nullptr || cluster->domain.value != domain) return false;
+        if (std::ranges::find(halves.clusters, cluster) == halves.clusters.end())
+            halves.clusters.push_back(cluster);
+        return true;
+    };
+    for (const Link& link : topology.flows()) {
         const bool is_second =
             link.or_from && topology.find_link(link.name.value)->from.value != link.from.value;
         for (const Role role : {Role::kConsumer, Role::kProducer}) {
             if (is_second && role == Role::kProducer) continue;
-            const Text& end = role == Role::kConsumer ? link.from : link.to;
-            const Cluster* cluster = topology.find_cluster(end.value);
-            if (cluster == nullptr || cluster->domain.value != domain) continue;
-            if (std::ranges::find(halves.clusters, cluster) == halves.clusters.end())
-                halves.clusters.push_back(cluster);
-            halves.blocks += half_block(topology, link, role, options);
+            if (take_if_here(role == Role::kConsumer ? link.from : link.to))
+                halves.blocks += half_block(topology, link, role, options);
         }
+        if (link.witness && take_if_here(*link.witness))
+            halves.blocks += witness_block(topology, link, options);
     }
     return halves;
 }
@@ -359,7 +393,7 @@ Result<std::vector<RenderedFile>> render_brokers(
 
 std::set<std::string> peer_domains(const Topology& topology, std::string_view domain) {
     std::set<std::string> peers;
-    for (const Link& flow : topology.flows()) {
+    for (const Link& flow : topology.meetings()) {
         if (!topology.crosses_hosts(flow)) continue;
         const std::string_view from = topology.domain_of(flow.from.value);
         const std::string_view to = topology.domain_of(flow.to.value);
@@ -410,7 +444,7 @@ Result<std::string> render_mirror(
 std::vector<std::string> mirror_domains(const Topology& topology) {
     std::vector<std::string> domains;
     for (const Domain& domain : topology.domains) {
-        const bool touched = std::ranges::any_of(topology.flows(), [&](const Link& link) {
+        const bool touched = std::ranges::any_of(topology.meetings(), [&](const Link& link) {
             return topology.domain_of(link.from.value) == domain.name.value ||
                    topology.domain_of(link.to.value) == domain.name.value;
         });
@@ -422,7 +456,7 @@ std::vector<std::string> mirror_domains(const Topology& topology) {
 std::string link_socket(const Topology& topology, const Link& link, const RenderOptions& options) {
     std::string file = link.name.value;
     const Link* named = topology.find_link(file);
-    // Each cluster of a pair has a socket of its own.
+    // A witness, and each cluster of a pair, has a socket of its own.
     if (named != nullptr && named->from.value != link.from.value) file += "@" + link.from.value;
     // '+' is no letter of names, so that two links never meet in one socket.
     std::ranges::replace(file, '>', '+');

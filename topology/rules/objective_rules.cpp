@@ -14,6 +14,14 @@ constexpr Duration kRpoLeast = std::chrono::seconds(1);
 void judge_impossible_objectives(Judgement& judgement) {
     for (const Link& link : judgement.topology().links) {
         const auto& rto = link.objectives.rto;
+        if (rto && link.lease && *rto <= *link.lease)
+            judgement.find(
+                link.objectives.mark,
+                "link " + link.name.value,
+                "an rto of " + config::format_duration(*rto) +
+                    " is over before the source's lease of " + config::format_duration(*link.lease),
+                "allow a longer rto, or a shorter lease"
+            );
         if (!rto || link.kind != LinkKind::kReplica || *rto > link.detection) continue;
         judgement.find(
             link.objectives.mark,

@@ -86,6 +86,7 @@ void judge_unknown_names(Judgement& judgement) {
         clusters.check(judgement, "link " + link.name.value, link.from);
         if (link.or_from) clusters.check(judgement, "link " + link.name.value, *link.or_from);
         clusters.check(judgement, "link " + link.name.value, link.to);
+        if (link.witness) clusters.check(judgement, "link " + link.name.value, *link.witness);
     }
     for (const MirrorProcess& mirror : topology.mirrors) {
         domains.check(judgement, "mirror " + mirror.domain.value, mirror.domain);
@@ -130,7 +131,7 @@ void judge_unused_parts(Judgement& judgement) {
         domains.insert(cluster.domain.value);
         datacenters.insert(cluster.datacenter.value);
     }
-    for (const Link& link : topology.flows()) {
+    for (const Link& link : topology.meetings()) {
         mirrored.insert(topology.domain_of(link.from.value));
         mirrored.insert(topology.domain_of(link.to.value));
     }

@@ -30,6 +30,9 @@ void judge_rights_to_others(Judgement& judgement);
 // pair_rules.cpp
 void judge_split_pairs(Judgement& judgement);
 void judge_pairs(Judgement& judgement);
+// lease_rules.cpp
+void judge_leases(Judgement& judgement);
+void judge_witnesses(Judgement& judgement);
 
 // secret_rules.cpp
 void judge_shared_authorities(Judgement& judgement);

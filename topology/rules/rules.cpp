@@ -310,6 +310,24 @@ constexpr std::array kRules{
         "Let a replica link carry the topics, or name one cluster under `from`.",
         judge_pairs
     },
+    Rule{
+        "T033",
+        kError,
+        "a lease that cannot keep two clusters from writing",
+        "`on_isolation: stop` needs a Sealane cluster as the source. After a move the way back "
+        "decides what an isolated writer does, so it has to say the same.",
+        "Write `on_isolation: stop` in both directions between Sealane clusters, or in neither.",
+        judge_leases
+    },
+    Rule{
+        "T034",
+        kError,
+        "a witness that is no third party",
+        "A witness that is lost together with one end leaves the other with one vote of three: it "
+        "can neither go on writing nor take over.",
+        "Name a Sealane cluster in a third domain and datacenter; one small broker will do.",
+        judge_witnesses
+    },
 };
 
 }  // namespace

@@ -87,6 +87,8 @@ enum class ApiKey : std::int16_t {
     kPartitionDigest = 1005,
     kMirrorRuns = 1006,
     kMirrorPromote = 1007,
+    kMirrorLease = 1008,
+    kAlterMirrorLease = 1009,
 };
 
 struct ApiInfo {
@@ -99,7 +101,7 @@ struct ApiInfo {
 
 // Ascending by key. A broker advertises what it serves of this; Produce it advertises from 0.
 // clang-format off
-inline constexpr std::array<ApiInfo, 76> kApis{{
+inline constexpr std::array<ApiInfo, 78> kApis{{
     {ApiKey::kProduce, "Produce", 3, 13, 9},
     {ApiKey::kFetch, "Fetch", 4, 18, 12},
     {ApiKey::kListOffsets, "ListOffsets", 1, 10, 6},
@@ -176,6 +178,8 @@ inline constexpr std::array<ApiInfo, 76> kApis{{
     {ApiKey::kPartitionDigest, "PartitionDigest", 0, 0, 0},
     {ApiKey::kMirrorRuns, "MirrorRuns", 0, 0, 0},
     {ApiKey::kMirrorPromote, "MirrorPromote", 0, 0, 0},
+    {ApiKey::kMirrorLease, "MirrorLease", 0, 0, 0},
+    {ApiKey::kAlterMirrorLease, "AlterMirrorLease", 0, 0, 0},
 }};
 // clang-format on
 

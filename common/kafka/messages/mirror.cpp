@@ -1,6 +1,7 @@
 #include "common/kafka/messages/mirror.hpp"
 
 #include "common/kafka/codec/instantiate.hpp"
+#include "common/kafka/messages/mirror_lease.hpp"
 
 #include <algorithm>
 
@@ -23,6 +24,10 @@ template struct MessageCodec<MirrorRunsResponse>;
 template struct MessageCodec<MirrorPromoteRequest>;
 template struct MessageCodec<MirrorPromoteResponse>;
 template struct MessageCodec<MirrorHold>;
+template struct MessageCodec<MirrorLeaseRequest>;
+template struct MessageCodec<MirrorLeaseResponse>;
+template struct MessageCodec<AlterMirrorLeaseRequest>;
+template struct MessageCodec<AlterMirrorLeaseResponse>;
 
 MirrorHold::Partition& partition_of(MirrorHold& hold, PartitionId index) {
     const auto at = std::ranges::lower_bound(

@@ -342,6 +342,7 @@ struct MirrorLinksResponse {
         std::string changed_by;            // who has paused or resumed it last, in words
         std::int64_t changed_at_ms = -1;
         std::vector<MirrorCut> cuts;  // by partition, the oldest first
+        bool awaits_witness = false;  // promoting: it has not consented yet
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, Since{0});
             io.field("Kind", m.kind, Since{0});
@@ -355,6 +356,7 @@ struct MirrorLinksResponse {
             io.field("ChangedBy", m.changed_by, Since{0}, Tagged{3});
             io.field("ChangedAtMs", m.changed_at_ms, Since{0}, Tagged{4});
             io.field("Cuts", m.cuts, Since{0}, Tagged{5});
+            io.field("AwaitsWitness", m.awaits_witness, Since{0}, Tagged{6});
         }
         friend bool operator==(const Link&, const Link&) = default;
     };
@@ -454,6 +456,9 @@ struct AlterMirrorLinkRequest {
     // Rejoin: the source's newest one. The next turn of the link's target begins above it, also
     // when no record of that epoch has come here.
     LeaderEpoch source_epoch = kNoLeaderEpoch;
+    std::int32_t lease_ms = 0;   // upsert: as in LeaseTerms (mirror_lease.hpp)
+    bool witnessed = false;      // upsert: likewise
+    bool source_is_off = false;  // promote: the operator's word, so that no lease is waited for
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0});
         io.field("Operation", m.operation, Since{0});
@@ -471,6 +476,9 @@ struct AlterMirrorLinkRequest {
         io.field("Holds", m.holds, Since{0}, Tagged{7});
         io.field("SourceReign", m.source_reign, Since{0}, Tagged{8});
         io.field("SourceEpoch", m.source_epoch, Since{0}, Tagged{9});
+        io.field("LeaseMs", m.lease_ms, Since{0}, Tagged{10});
+        io.field("Witnessed", m.witnessed, Since{0}, Tagged{11});
+        io.field("SourceIsOff", m.source_is_off, Since{0}, Tagged{12});
         io.field("Into", m.into, Since{0}, Tagged{20});
     }
     friend bool operator==(const AlterMirrorLinkRequest&, const AlterMirrorLinkRequest&) = default;

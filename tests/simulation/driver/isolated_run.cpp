@@ -114,7 +114,10 @@ ScenarioOptions options_of(const RunRequest& request) {
 }
 
 ScenarioResult run_once(const RunRequest& request) {
-    if (request.scenario == "moves") return run_moves(request.seed, request.options);
+    if (request.scenario == "moves")
+        return run_moves(request.seed, OnIsolation::kWrite, request.options);
+    if (request.scenario == "leases")
+        return run_moves(request.seed, OnIsolation::kStop, request.options);
     if (request.scenario == "pair") return run_replicated_pair(request.seed, request.options);
     if (request.scenario == "transactional")
         return run_transactional_cluster(request.seed, request.options);

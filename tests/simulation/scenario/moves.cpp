@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <fcntl.h>
 #include <unistd.h>
+#include <utility>
 
 namespace sealane::simulation {
 namespace {
@@ -38,12 +39,13 @@ class Silence {
 
 class MovesRun {
  public:
-    MovesRun(std::uint64_t seed, const ScenarioOptions& options)
-        : options_(options),
+    MovesRun(std::uint64_t seed, OnIsolation policy, const ScenarioOptions& options)
+        : policy_(policy),
+          options_(options),
           simulator_(seed, options.verbose),
           network_(simulator_),
           faults_(simulator_, network_, servers_),
-          plan_(draw_moves(simulator_.rng())) {
+          plan_(draw_moves(simulator_.rng(), policy)) {
         result_.seed = seed;
         for (const Move& move : plan_.moves) result_.plan.push_back(to_string(move));
         for (auto& planned : plan_.servers)
@@ -54,6 +56,14 @@ class MovesRun {
             client.partition = {kTopic, PartitionId(i % kMovedPartitions)};
             clients_.push_back(std::move(client));
         }
+        // One stays with each side, as where a name still leads to the old one.
+        for (const std::string cluster : {"alpha", "beta"}) {
+            MovingWriter client = clients_[1];
+            client.name = "w" + std::to_string(clients_.size());
+            client.clusters = {cluster};
+            clients_.insert(clients_.end() - 1, std::move(client));
+        }
+        group_.partition = clients_[1].partition;
     }
 
     ScenarioResult run() {
@@ -70,6 +80,7 @@ class MovesRun {
                 violation("no-progress", "not done: " + to_string(plan_.moves[state_.next]));
             faults_.heal();
             if (moved) finish_clients();
+            if (moved) count_writers();
             if (moved) converge();
         }
         return finish();
@@ -96,10 +107,13 @@ class MovesRun {
         for (std::size_t i = 0; i < clients_.size(); ++i) {
             const bool transactional = i + 1 == clients_.size();
             processes_.push_back(make_process(
-                "c" + std::to_string(i), moving_writer_program(clients_[i], transactional)
+                "c" + std::to_string(i),
+                moving_writer_program(clients_[i], transactional, simulator_)
             ));
             processes_.back()->start();
         }
+        processes_.push_back(make_process("group", moving_group_program(group_)));
+        processes_.back()->start();
     }
     void schedule_faults() {
         Rng& rng = simulator_.rng();
@@ -126,11 +140,52 @@ class MovesRun {
         if (options_.faults) result_.faults = static_cast<int>(plan.size());
         faults_.supervise();
     }
+    // From the standby and the operator, and at times from the third site too. Then a voter may
+    // restart, and has to keep what it has promised.
+    void cut_off(const Move& move) {
+        Rng& rng = simulator_.rng();
+        const std::string mirror = "m-" + move.source();
+        std::vector<std::pair<std::string, std::string>> ways{
+            {mirror, "m-" + move.target()}, {move.source(), kOperator}
+        };
+        if (rng.chance(1, 2)) ways.emplace_back(mirror, "m-region");
+        const Instant end = simulator_.now() + std::chrono::seconds(rng.between(3, 25));
+        for (const auto& [one, other] : ways) {
+            network_.cut(one, other);
+            network_.cut(other, one);
+            simulator_.schedule(end, [this, one, other] {
+                network_.mend(one, other);
+                network_.mend(other, one);
+            });
+        }
+        if (!rng.chance(1, 3)) return;
+        const std::string voter = rng.chance(1, 2) ? move.target() : "region";
+        simulator_.schedule(
+            simulator_.now() + std::chrono::seconds(rng.between(0, 7)),
+            [this, voter] { faults_.bounce(voter, 100ms); }
+        );
+    }
+    // Planned moves never let two clusters acknowledge at once, and with leases no move does.
+    void count_writers() {
+        if (policy_ == OnIsolation::kWrite && !plan_.only_planned) return;
+        const auto moves = std::ranges::count(plan_.moves, Move::Kind::kRejoin, &Move::kind);
+        const std::size_t changes = changes_of_writer(clients_);
+        if (std::cmp_greater(changes, moves))
+            violation(
+                "two-writers",
+                std::to_string(changes) + " changes in " + std::to_string(moves) + " moves"
+            );
+    }
     // The tool is killed now and then, wherever it is, and typed again.
     void operate() {
+        state_.on_done = [this](const Move& move) {
+            if (move.kind == Move::Kind::kRejoin) return;
+            group_.cluster = move.kind == Move::Kind::kFailBack ? move.source() : move.target();
+        };
         state_.on_first_try = [this](const Move& move) {
+            if (move.cuts_source) cut_off(move);
             if (!move.kills_source) return;
-            const std::string source = move.link.substr(0, move.link.find("->"));
+            const std::string source = move.source();
             const Duration away(simulator_.rng().between(500'000'000, 15'000'000'000));
             simulator_.schedule(simulator_.now(), [this, source, away] {
                 faults_.bounce(source, away);
@@ -179,7 +234,7 @@ class MovesRun {
             last = {{"unreadable", "not every cluster can be read"}};
             if (writer.done && standby.done && region.done)
                 last = judge_moves(
-                    {writer, standby, region, clients_, plan_.only_planned, plan_.gives_up}
+                    {writer, standby, region, clients_, group_, plan_.only_planned, plan_.gives_up}
                 );
             if (last.empty()) return;
             simulator_.run_for(2s);
@@ -199,6 +254,7 @@ class MovesRun {
         return std::move(result_);
     }
 
+    OnIsolation policy_;
     ScenarioOptions options_;
     Simulator simulator_;
     SimNetwork network_;
@@ -208,6 +264,7 @@ class MovesRun {
     MovesPlan plan_;
     MoverState state_;
     std::vector<MovingWriter> clients_;
+    MovingGroup group_;
     std::vector<std::unique_ptr<SimProcess>> processes_;
     std::unique_ptr<SimProcess> operator_;
     Instant faults_end_;
@@ -216,10 +273,10 @@ class MovesRun {
 
 }  // namespace
 
-ScenarioResult run_moves(std::uint64_t seed, ScenarioOptions options) {
-    if (options.verbose) return MovesRun(seed, options).run();
+ScenarioResult run_moves(std::uint64_t seed, OnIsolation policy, ScenarioOptions options) {
+    if (options.verbose) return MovesRun(seed, policy, options).run();
     const Silence silence;
-    return MovesRun(seed, options).run();
+    return MovesRun(seed, policy, options).run();
 }
 
 }  // namespace sealane::simulation

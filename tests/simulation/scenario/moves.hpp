@@ -4,10 +4,13 @@
 // aggregates whichever is written. Faults strike brokers, mirrors and the tool. In the end both
 // hold the same, nothing that was acknowledged is gone, and the aggregate has each record once.
 
+#include "tests/simulation/scenario/moves_plan.hpp"
 #include "tests/simulation/scenario/scenario_result.hpp"
 
 namespace sealane::simulation {
 
-[[nodiscard]] ScenarioResult run_moves(std::uint64_t seed, ScenarioOptions options);
+[[nodiscard]] ScenarioResult run_moves(
+    std::uint64_t seed, OnIsolation policy, ScenarioOptions options
+);
 
 }  // namespace sealane::simulation

@@ -87,7 +87,25 @@ std::vector<Violation> judge_moves(const Moved& moved) {
             if (moved.only_planned) findings.add("cut", value);
         }
     }
+    for (const checker::LogRecord& one : moved.writer.logs.at(moved.group.partition))
+        if (!moved.group.read.contains(one.record.text()))
+            findings.add("skipped", one.record.text() + " at " + std::to_string(one.offset.value));
     return findings.take();
+}
+
+std::size_t changes_of_writer(const std::vector<MovingWriter>& clients) {
+    std::vector<Acknowledgement> all;
+    for (const MovingWriter& client : clients)
+        all.insert(all.end(), client.answers.begin(), client.answers.end());
+    std::ranges::sort(all, {}, &Acknowledgement::answered);
+    std::size_t changes = 0;
+    Acknowledgement first_of_turn{"alpha", {}, {}};
+    for (const Acknowledgement& one : all) {
+        if (one.cluster == first_of_turn.cluster || one.sent <= first_of_turn.answered) continue;
+        first_of_turn = one;
+        ++changes;
+    }
+    return changes;
 }
 
 }  // namespace sealane::simulation

@@ -11,6 +11,7 @@ struct Moved {
     const WholeCluster& standby;
     const WholeCluster& region;
     const std::vector<MovingWriter>& clients;
+    const MovingGroup& group;
     bool only_planned = true;
     // A standby was given up after it had taken over: the aggregate reads again what the old writer
     // had alone.
@@ -22,6 +23,10 @@ struct Moved {
 //   not-carried  the aggregate lacks a record of the writer
 //   unexplained  the aggregate has a record that is neither in the writer's log nor kept
 //   cut          a planned move has cut what was acknowledged
+//   skipped      the group has not read a record of the writer
 [[nodiscard]] std::vector<checker::Violation> judge_moves(const Moved& moved);
+
+// How often one cluster has acknowledged what was sent after an acknowledgement of the other.
+[[nodiscard]] std::size_t changes_of_writer(const std::vector<MovingWriter>& clients);
 
 }  // namespace sealane::simulation

@@ -19,8 +19,8 @@ clusters:
   - {name: beta, domain: beta, brokers: [{id: 1, listeners: [{name: plain, address: "beta:9092", tls: none}]}]}
   - {name: region, domain: region, brokers: [{id: 1, listeners: [{name: plain, address: "region:9092", tls: none}]}]}
 links:
-  - {from: alpha, to: beta, kind: replica, topics: ["logs.*"], groups: ["*"], detection: 1s}
-  - {from: beta, to: alpha, kind: replica, topics: ["logs.*"], groups: ["*"], detection: 1s}
+  - {from: alpha, to: beta, kind: replica, topics: ["logs.*", "notes.*"], groups: ["*"], detection: 1s}
+  - {from: beta, to: alpha, kind: replica, topics: ["logs.*", "notes.*"], groups: ["*"], detection: 1s}
   - {from: [alpha, beta], to: region, kind: aggregate, topics: ["logs.*"]}
 )";
 
@@ -46,6 +46,16 @@ mirror::MirrorConfig mirror_config(const topology::Topology& topology, const std
     return *std::move(config);
 }
 
+void add_leases(topology::Topology& topology, Rng& rng) {
+    const Duration lease = std::chrono::seconds(rng.between(5, 10));
+    const bool witnessed = rng.chance(1, 2);
+    for (topology::Link& link : topology.links) {
+        if (link.kind != topology::LinkKind::kReplica) continue;
+        link.lease = lease;
+        if (witnessed) link.witness = topology::Text{"region", {}};
+    }
+}
+
 // Who writes, and who follows or is to follow.
 struct Sides {
     std::string writer = "alpha";
@@ -56,16 +66,20 @@ struct Sides {
 }  // namespace
 
 std::string to_string(const Move& move) {
-    constexpr std::string_view kNames[] = {"switchover", "failover", "fail-back", "rejoin"};
+    constexpr std::string_view kNames[] = {
+        "switchover", "failover", "fail-back", "rejoin", "a topic is made at the target of"
+    };
     return std::string(kNames[static_cast<std::size_t>(move.kind)]) + " " + move.link +
-           (move.kills_source ? ", the source is killed" : "");
+           (move.kills_source ? ", the source is killed" : "") +
+           (move.cuts_source ? ", the source is cut off" : "");
 }
 
-MovesPlan draw_moves(Rng& rng) {
+MovesPlan draw_moves(Rng& rng, OnIsolation policy) {
     MovesPlan plan;
     auto parsed = topology::parse_topology(kTopology, std::string("moves.yaml"));
     SEALANE_ASSERT(parsed);
     plan.topology = *std::move(parsed);
+    if (policy == OnIsolation::kStop) add_leases(plan.topology, rng);
     for (const std::string name : {"alpha", "beta", "region"}) {
         plan.servers.push_back({name, broker_program(broker_config(name, rng))});
         plan.servers.push_back({"m-" + name, mirror_program(mirror_config(plan.topology, name))});
@@ -79,8 +93,14 @@ MovesPlan draw_moves(Rng& rng) {
             std::swap(sides.writer, sides.standby);
         } else {
             plan.only_planned = false;
-            plan.moves.push_back({Move::Kind::kFailover, link, pause(), rng.chance(2, 3)});
-            const bool comes_back = rng.chance(1, 4);
+            const bool kills = rng.chance(2, 5);
+            plan.moves.push_back(
+                {Move::Kind::kFailover, link, pause(), kills, !kills && rng.chance(2, 3)}
+            );
+            // With leases that takes the operator's word that the other side is off.
+            const bool comes_back = policy == OnIsolation::kWrite && rng.chance(1, 4);
+            if (!comes_back && rng.chance(1, 3))
+                plan.moves.push_back({Move::Kind::kNewTopic, link, pause()});
             plan.gives_up = plan.gives_up || comes_back;
             if (comes_back) plan.moves.push_back({Move::Kind::kFailBack, link, pause()});
             if (!comes_back) std::swap(sides.writer, sides.standby);

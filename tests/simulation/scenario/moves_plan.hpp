@@ -15,11 +15,14 @@ namespace sealane::simulation {
 inline constexpr std::int32_t kMovedPartitions = 2;
 
 struct Move {
-    enum class Kind : std::uint8_t { kSwitchover, kFailover, kFailBack, kRejoin };
+    enum class Kind : std::uint8_t { kSwitchover, kFailover, kFailBack, kRejoin, kNewTopic };
     Kind kind = Kind::kSwitchover;
     std::string link;           // from the writer to its standby, as it was before the move
     Duration before{};          // waits so long first
     bool kills_source = false;  // of a failover; it comes back later
+    bool cuts_source = false;   // likewise; its own clients still reach it
+    [[nodiscard]] std::string source() const { return link.substr(0, link.find("->")); }
+    [[nodiscard]] std::string target() const { return link.substr(link.find("->") + 2); }
 };
 [[nodiscard]] std::string to_string(const Move& move);
 
@@ -31,6 +34,8 @@ struct MovesPlan {
     bool only_planned = true;
     bool gives_up = false;  // a standby that had taken over
 };
-[[nodiscard]] MovesPlan draw_moves(Rng& rng);
+// kStop: the pair has leases, and in every other run the aggregate is their witness.
+enum class OnIsolation : std::uint8_t { kWrite, kStop };
+[[nodiscard]] MovesPlan draw_moves(Rng& rng, OnIsolation policy);
 
 }  // namespace sealane::simulation

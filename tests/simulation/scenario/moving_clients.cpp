@@ -1,6 +1,7 @@
 #include "tests/simulation/scenario/moving_clients.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/client/committed_offsets.hpp"
 #include "common/client/consumer.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/client/producer.hpp"
@@ -28,12 +29,13 @@ client::ClientOptions client_options(const std::string& cluster) {
 // Sends to one cluster until that refuses or is silent, then to the other.
 class Writer final : public Program {
  public:
-    Writer(SimWorld& world, MovingWriter& state, bool transactional)
-        : world_(world), state_(state), transactional_(transactional) {}
+    Writer(SimWorld& world, MovingWriter& state, bool transactional, const Simulator& clock)
+        : world_(world), clock_(clock), state_(state), transactional_(transactional) {}
 
     Task<Status> run() override {
-        for (std::size_t side = 0; !state_.stop; side = 1 - side) {
-            client::ClusterClient cluster(world_, client_options(side == 0 ? "alpha" : "beta"));
+        for (std::size_t side = 0; !state_.stop; ++side) {
+            at_ = state_.clusters[side % state_.clusters.size()];
+            client::ClusterClient cluster(world_, client_options(at_));
             if (transactional_) co_await write_transactions(cluster);
             if (!transactional_) co_await write_records(cluster);
             co_await cluster.stop();
@@ -54,11 +56,13 @@ class Writer final : public Program {
         while (takes && !state_.stop) {
             const kafka::Record record = next_record();
             const std::string value(record.value->text());
+            const Instant began = clock_.now();
             const auto sent = co_await producer.send(
                 state_.partition.topic, state_.partition.partition, record, world_.now() + 3s
             );
             takes = sent.has_value();
             if (takes) state_.acknowledged.insert(value);
+            if (takes) state_.answers.push_back({at_, began, clock_.now()});
             co_await world_.sleep(Duration(world_.rng().between(2'000'000, 40'000'000)));
         }
         co_await producer.stop();
@@ -80,15 +84,71 @@ class Writer final : public Program {
             const auto written = co_await producer.write(std::move(parts), world_.now() + 3s);
             if (!written || written->front().error) co_return;
             co_await world_.sleep(Duration(world_.rng().between(1'000'000, 900'000'000)));
+            const Instant began = clock_.now();
             if (!co_await producer.commit(world_.now() + 3s)) co_return;
+            state_.answers.push_back({at_, began, clock_.now()});
             state_.acknowledged.insert(values.begin(), values.end());
         }
     }
 
     SimWorld& world_;
+    const Simulator& clock_;
     MovingWriter& state_;
     bool transactional_;
+    std::string at_;
 };
+
+class GroupReader final : public Program {
+ public:
+    GroupReader(SimWorld& world, MovingGroup& state) : world_(world), state_(state) {}
+
+    Task<Status> run() override {
+        while (true) {
+            const std::string at = state_.cluster;
+            client::ClusterClient cluster(world_, client_options(at));
+            client::Consumer consumer(cluster, {.max_wait = 200ms});
+            (void)co_await read(cluster, consumer, at);  // whatever ends it, it begins again
+            co_await consumer.stop();
+            co_await cluster.stop();
+            co_await world_.sleep(200ms);
+        }
+    }
+
+ private:
+    Task<Status> read(client::ClusterClient& cluster, client::Consumer& consumer, std::string at) {
+        SEALANE_CO_TRY(
+            auto offsets,
+            co_await client::fetch_committed(cluster, "readers", std::nullopt, world_.now() + 2s)
+        );
+        Offset& next = offsets[state_.partition].offset;
+        consumer.assign(state_.partition, client::StartAt::at(std::max(next, Offset(0))));
+        while (true) {
+            SEALANE_CO_TRY(const auto records, co_await consumer.poll(world_.now() + 500ms));
+            if (state_.cluster != at) co_return Status{};
+            if (records.empty()) continue;
+            for (const auto& one : records) state_.read.emplace(one.record.value->text());
+            next = records.back().record.offset + 1;
+            SEALANE_CO_CHECK(
+                co_await client::commit_offsets(cluster, "readers", offsets, {}, world_.now() + 2s)
+            );
+            co_await world_.sleep(300ms);
+        }
+    }
+
+    SimWorld& world_;
+    MovingGroup& state_;
+};
+
+Task<bool> make_topic(SimWorld& world, std::string at, std::string name) {
+    client::ClusterClient cluster(world, client_options(at));
+    client::Admin admin(cluster);
+    client::NewTopic topic;
+    topic.name = std::move(name);
+    topic.partitions = kMovedPartitions;
+    const Status made = co_await admin.create_topic(topic, world.now() + 10s);
+    co_await cluster.stop();
+    co_return made || made.error().code() == ErrorCode::kTopicAlreadyExists;
+}
 
 // Types each command until it says that it is done, also after the tool was killed in the middle.
 class Mover final : public Program {
@@ -108,6 +168,7 @@ class Mover final : public Program {
             const topology::ExitCode code = co_await type(move);
             world_.log("op").info("is told", {{"exit", static_cast<int>(code)}});
             if (code == topology::ExitCode::kOk) {
+                state_.on_done(move);
                 ++state_.next;
                 state_.begun = false;
             } else {
@@ -136,6 +197,11 @@ class Mover final : public Program {
                 co_return co_await topology::fail_back(context, plan_.topology, link);
             case Move::Kind::kRejoin:
                 co_return co_await topology::rejoin(context, plan_.topology, link);
+            case Move::Kind::kNewTopic:
+                if (co_await make_topic(
+                        world_, move.target(), "notes." + std::to_string(state_.next)
+                    ))
+                    co_return topology::ExitCode::kOk;
         }
         co_return topology::ExitCode::kFailed;
     }
@@ -147,30 +213,20 @@ class Mover final : public Program {
 
 class TopicMaker final : public Program {
  public:
-    TopicMaker(SimWorld& world, const std::string& cluster, std::string topic, bool& done)
-        : world_(world),
-          topic_(std::move(topic)),
-          done_(done),
-          cluster_(world, client_options(cluster)) {}
+    TopicMaker(SimWorld& world, std::string cluster, std::string topic, bool& done)
+        : world_(world), cluster_(std::move(cluster)), topic_(std::move(topic)), done_(done) {}
 
     Task<Status> run() override {
-        client::Admin admin(cluster_);
-        client::NewTopic topic;
-        topic.name = topic_;
-        topic.partitions = kMovedPartitions;
-        while (!done_) {
-            const Status made = co_await admin.create_topic(topic, world_.now() + 10s);
-            done_ = made || made.error().code() == ErrorCode::kTopicAlreadyExists;
-            if (!done_) co_await world_.sleep(500ms);
-        }
+        while (!co_await make_topic(world_, cluster_, topic_)) co_await world_.sleep(500ms);
+        done_ = true;
         co_return Status{};
     }
 
  private:
     SimWorld& world_;
+    std::string cluster_;
     std::string topic_;
     bool& done_;
-    client::ClusterClient cluster_;
 };
 
 class WholeReader final : public Program {
@@ -232,10 +288,16 @@ class WholeReader final : public Program {
 
 }  // namespace
 
-SimProcess::Factory moving_writer_program(MovingWriter& state, bool transactional) {
-    return [&state, transactional](SimWorld& world) {
-        return std::make_unique<Writer>(world, state, transactional);
+SimProcess::Factory moving_writer_program(
+    MovingWriter& state, bool transactional, const Simulator& clock
+) {
+    return [&state, transactional, &clock](SimWorld& world) {
+        return std::make_unique<Writer>(world, state, transactional, clock);
     };
+}
+
+SimProcess::Factory moving_group_program(MovingGroup& state) {
+    return [&state](SimWorld& world) { return std::make_unique<GroupReader>(world, state); };
 }
 
 SimProcess::Factory mover_program(const MovesPlan& plan, MoverState& state) {

@@ -14,21 +14,41 @@
 
 namespace sealane::simulation {
 
+struct Acknowledgement {
+    std::string cluster;
+    Instant sent;  // by the simulation's clock
+    Instant answered;
+};
+
 // A record is sent once: one without an answer may be there or not.
 struct MovingWriter {
     std::string name;
     TopicPartition partition;
+    std::vector<std::string> clusters{"alpha", "beta"};  // that it tries in turn
+    std::vector<Acknowledgement> answers;
     std::int64_t sent = 0;
     std::set<std::string> acknowledged;  // values
     bool stop = false;
     bool finished = false;
 };
-[[nodiscard]] SimProcess::Factory moving_writer_program(MovingWriter& state, bool transactional);
+[[nodiscard]] SimProcess::Factory moving_writer_program(
+    MovingWriter& state, bool transactional, const Simulator& clock
+);
+
+// A group that is led to whichever cluster is written, and goes on there from what it finds
+// committed.
+struct MovingGroup {
+    TopicPartition partition;
+    std::string cluster = "alpha";
+    std::set<std::string> read;  // values
+};
+[[nodiscard]] SimProcess::Factory moving_group_program(MovingGroup& state);
 
 struct MoverState {
     std::size_t next = 0;  // of the plan
     bool begun = false;    // the next one was typed at least once
     std::function<void(const Move&)> on_first_try = [](const Move&) {};
+    std::function<void(const Move&)> on_done = [](const Move&) {};
 };
 [[nodiscard]] SimProcess::Factory mover_program(const MovesPlan& plan, MoverState& state);
 

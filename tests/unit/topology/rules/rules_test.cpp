@@ -325,6 +325,17 @@ std::vector<Case> pair_cases() {
         {"APairThatTakesTurns",
          pair_with("  - {from: [a, b], to: r, kind: aggregate, topics: [\"logs.*\"]}\n"),
          ""},
+        {"AWayBackWithoutALease",
+         pair_with("  - {from: b, to: a, kind: replica, topics: [\"logs.*\"], on_isolation: stop}\n"
+         ),
+         "t.yaml:9:5: error[T033]: link a->b: it is the way back of b->a, and lets a cluster write "
+         "that is cut off; add on_isolation: stop\n"},
+        {"AWitnessThatIsLostWithAnEnd",
+         pair_with(
+             "  - {witness: r, from: b, to: a, kind: replica, topics: [x], on_isolation: stop}\n"
+         ),
+         "t.yaml:10:15: error[T034]: link b->a: witness r shares domain d, and so its mirror, with "
+         "b; name a Sealane cluster in a third domain and datacenter\n"},
         {"BothSidesOfAPair",
          pair_with("  - {from: a, to: r, kind: aggregate, topics: [\"logs.*\"]}\n"
                    "  - {from: b, to: r, kind: aggregate, topics: [\"logs.app\"]}\n"),

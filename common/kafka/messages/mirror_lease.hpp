@@ -1,0 +1,160 @@
+#pragma once
+// Leases to write: where a link says so, clients write its topics at the source only while the
+// target or a witness has promised that nobody takes over (broker/mirrored/README.md).
+//
+//   MirrorLease        to each broker of the source: takes a promise, tells what is left
+//   AlterMirrorLease   to an active controller: gives promises, records who needs them
+
+#include "common/base/error_code.hpp"
+#include "common/base/ids.hpp"
+#include "common/kafka/codec/codec.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace sealane::kafka {
+
+struct MirrorLeaseResponse;
+struct AlterMirrorLeaseResponse;
+
+inline constexpr std::int32_t kShortestLeaseMs = 5'000;
+inline constexpr std::int32_t kLongestLeaseMs = 600'000;
+
+// Which topics of a link's source are written with a lease only.
+struct LeaseTerms {
+    std::int32_t lease_ms = 0;  // 0: none
+    bool witnessed = false;     // the target takes over with a witness's consent only
+    std::string target_cluster_id;
+    std::vector<std::string> topics_include;  // globs
+    std::vector<std::string> topics_exclude;
+    static void fields(auto& io, auto& m) {
+        io.field("LeaseMs", m.lease_ms, Since{0});
+        io.field("Witnessed", m.witnessed, Since{0});
+        io.field("TargetClusterId", m.target_cluster_id, Since{0});
+        io.field("TopicsInclude", m.topics_include, Since{0});
+        io.field("TopicsExclude", m.topics_exclude, Since{0});
+    }
+    friend bool operator==(const LeaseTerms&, const LeaseTerms&) = default;
+};
+
+// Of the target or the witness: for so long, no failover above this authority epoch ends.
+struct LeasePromise {
+    std::int32_t lease_ms = 0;  // 0: nothing is promised
+    std::int32_t authority_epoch = 0;
+    std::string cluster_id;  // of who promises
+    bool witnessed = false;  // the target's: as in LeaseTerms
+    static void fields(auto& io, auto& m) {
+        io.field("LeaseMs", m.lease_ms, Since{0});
+        io.field("AuthorityEpoch", m.authority_epoch, Since{0});
+        io.field("ClusterId", m.cluster_id, Since{0});
+        io.field("Witnessed", m.witnessed, Since{0});
+    }
+    friend bool operator==(const LeasePromise&, const LeasePromise&) = default;
+};
+
+// A moment by the clocks of one broker.
+struct LeaseToken {
+    std::int64_t life = 0;  // drawn anew by every process
+    std::int64_t steady_ns = 0;
+    std::int64_t wall_ms = 0;
+    static void fields(auto& io, auto& m) {
+        io.field("Life", m.life, Since{0});
+        io.field("SteadyNs", m.steady_ns, Since{0});
+        io.field("WallMs", m.wall_ms, Since{0});
+    }
+    friend bool operator==(const LeaseToken&, const LeaseToken&) = default;
+};
+
+struct MirrorLeaseRequest {
+    using Response = MirrorLeaseResponse;
+    static constexpr MessageSchema kSchema =
+        request_schema("MirrorLeaseRequest", ApiKey::kMirrorLease);
+
+    std::string link_name;
+    LeasePromise promise;  // none: this is only a question
+    bool of_witness = false;
+    LeaseToken token;  // that the broker gave before the promise was asked for
+    static void fields(auto& io, auto& m) {
+        io.field("LinkName", m.link_name, Since{0});
+        io.field("Promise", m.promise, Since{0});
+        io.field("OfWitness", m.of_witness, Since{0});
+        io.field("Token", m.token, Since{0});
+    }
+    friend bool operator==(const MirrorLeaseRequest&, const MirrorLeaseRequest&) = default;
+};
+
+struct MirrorLeaseResponse {
+    static constexpr MessageSchema kSchema =
+        response_schema("MirrorLeaseResponse", ApiKey::kMirrorLease);
+
+    std::int32_t throttle_time_ms = 0;
+    ErrorCode error_code = ErrorCode::kNone;
+    LeaseToken token;
+    LeaseTerms terms;
+    bool alone = false;  // it has taken over from the target, which does not follow yet
+    std::int32_t target_left_ms = 0;
+    std::int32_t witness_left_ms = 0;
+    static void fields(auto& io, auto& m) {
+        io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
+        io.field("ErrorCode", m.error_code, Since{0});
+        io.field("Token", m.token, Since{0});
+        io.field("Terms", m.terms, Since{0});
+        io.field("Alone", m.alone, Since{0});
+        io.field("TargetLeftMs", m.target_left_ms, Since{0});
+        io.field("WitnessLeftMs", m.witness_left_ms, Since{0});
+    }
+    friend bool operator==(const MirrorLeaseResponse&, const MirrorLeaseResponse&) = default;
+};
+
+// Values of Operation. To the source:
+inline constexpr std::int8_t kLeaseRequire = 0;  // Terms hold from now on
+inline constexpr std::int8_t kLeaseResume = 1;   // it is alone no more
+// To the target:
+inline constexpr std::int8_t kLeasePromise = 2;
+inline constexpr std::int8_t kLeaseConsent = 3;  // of the witness, to AuthorityEpoch
+// To the witness, with the length in Terms:
+inline constexpr std::int8_t kLeaseWitness = 4;  // asks for its promise
+inline constexpr std::int8_t kLeaseClaim = 5;    // asks for its consent to AuthorityEpoch
+
+struct AlterMirrorLeaseRequest {
+    using Response = AlterMirrorLeaseResponse;
+    static constexpr MessageSchema kSchema =
+        request_schema("AlterMirrorLeaseRequest", ApiKey::kAlterMirrorLease);
+
+    std::string link_name;
+    std::int8_t operation = kLeaseRequire;
+    LeaseTerms terms;
+    std::int32_t authority_epoch = 0;
+    static void fields(auto& io, auto& m) {
+        io.field("LinkName", m.link_name, Since{0});
+        io.field("Operation", m.operation, Since{0});
+        io.field("Terms", m.terms, Since{0});
+        io.field("AuthorityEpoch", m.authority_epoch, Since{0});
+    }
+    friend bool operator==(const AlterMirrorLeaseRequest&, const AlterMirrorLeaseRequest&) =
+        default;
+};
+
+struct AlterMirrorLeaseResponse {
+    static constexpr MessageSchema kSchema =
+        response_schema("AlterMirrorLeaseResponse", ApiKey::kAlterMirrorLease);
+
+    std::int32_t throttle_time_ms = 0;
+    ErrorCode error_code = ErrorCode::kNone;
+    std::optional<std::string> error_message;
+    LeasePromise promise;
+    bool consents = false;  // claim: what it had promised has run out
+    static void fields(auto& io, auto& m) {
+        io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
+        io.field("ErrorCode", m.error_code, Since{0});
+        io.field("ErrorMessage", m.error_message, Since{0}, NullableSince{0});
+        io.field("Promise", m.promise, Since{0});
+        io.field("Consents", m.consents, Since{0});
+    }
+    friend bool operator==(const AlterMirrorLeaseResponse&, const AlterMirrorLeaseResponse&) =
+        default;
+};
+
+}  // namespace sealane::kafka
