@@ -130,6 +130,7 @@ Task<void> GroupKeeper::find_replica_places() {
     }
     const TargetPositions positions =
         co_await ask_target_positions(board_, std::move(asked), board_.world().now() + kPatience);
+    if (positions.link_has_stopped && !SEALANE_MUTANT("group-past-takeover")) co_return;
     for (const auto& [target, position] : positions.partitions) {
         const auto source = sources.find(target);
         if (source == sources.end() || position.error_code != ErrorCode::kNone) continue;

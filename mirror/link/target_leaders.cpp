@@ -36,6 +36,7 @@ Task<void> learn_leaders(
 
 void take(TargetPositions& positions, LinkBoard& board, Response answer) {
     positions.cluster_id = std::move(answer.cluster_id);
+    if (answer.link_state != kafka::kLinkRunning) positions.link_has_stopped = true;
     for (Response::Topic& topic : answer.topics) {
         for (Response::Partition& partition : topic.partitions) {
             TopicPartition id{topic.name, partition.partition_index};

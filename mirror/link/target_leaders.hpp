@@ -14,6 +14,8 @@ struct TargetPositions {
     std::string cluster_id;  // of the target; empty when nobody answered
     // By target partition. With kUnknownTopicOrPartition: the target does not have it.
     std::map<TopicPartition, kafka::MirrorPositionsResponse::Partition> partitions;
+    // A leader says that the link does not run: what ends a log may be what clients wrote there.
+    bool link_has_stopped = false;
     // Why some of them are missing, other than by a change of leaders.
     std::optional<Error> trouble;
 };

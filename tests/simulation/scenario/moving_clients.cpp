@@ -122,16 +122,18 @@ class GroupReader final : public Program {
         );
         Offset& next = offsets[state_.partition].offset;
         consumer.assign(state_.partition, client::StartAt::at(std::max(next, Offset(0))));
+        Instant due;
         while (true) {
             SEALANE_CO_TRY(const auto records, co_await consumer.poll(world_.now() + 500ms));
             if (state_.cluster != at) co_return Status{};
             if (records.empty()) continue;
             for (const auto& one : records) state_.read.emplace(one.record.value->text());
             next = records.back().record.offset + 1;
+            if (world_.now() < due) continue;
             SEALANE_CO_CHECK(
                 co_await client::commit_offsets(cluster, "readers", offsets, {}, world_.now() + 2s)
             );
-            co_await world_.sleep(300ms);
+            due = world_.now() + 300ms;
         }
     }
 
