@@ -188,6 +188,11 @@ Task<Status> PartitionLog::Inner::roll_now() {
 }
 
 Task<Status> PartitionLog::Inner::write(BufferSlice bytes) {
+    if (epochs_deferred) {
+        epochs_dirty = true;
+        if (const Status saved = co_await save_epochs(); !saved)
+            co_return refuse_write(saved.error(), true);
+    }
     const SegmentPtr segment = segments.back();
     segment->log_file.pin(opening.config.flush == FlushMode::kSynced);
     SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
@@ -201,12 +206,16 @@ Task<Status> PartitionLog::Inner::write(BufferSlice bytes) {
     // An unknown part of it is in the file: cut it off, or nothing may be appended ever again.
     const auto cut = co_await file->truncate(segment->size);
     const std::string name = files.path(segment->base, kLogSuffix);
-    if (!cut || written.error().code() != ErrorCode::kNoSpace) {
-        go_offline(written.error().in("writing " + name));
-        co_return fail(ErrorCode::kKafkaStorageError, offline->to_string());
+    co_return refuse_write(written.error().in("writing " + name), cut.has_value());
+}
+
+Status PartitionLog::Inner::refuse_write(const Error& cause, bool is_undone) {
+    if (!is_undone || cause.code() != ErrorCode::kNoSpace) {
+        go_offline(cause);
+        return fail(ErrorCode::kKafkaStorageError, offline->to_string());
     }
     ++figures.refused_no_space;
-    co_return fail(written.error().in("writing " + name));
+    return fail(cause);
 }
 
 // What was written is right: it can be sent from the file.

@@ -14,6 +14,8 @@ namespace {
 constexpr std::string_view kRecoveryPointsFile = "recovery-point-offset-checkpoint";
 constexpr std::string_view kHighWatermarksFile = "replication-offset-checkpoint";
 constexpr std::string_view kCleanStopFile = ".kafka_cleanshutdown";
+// Fewer bytes are read again sooner than snapshots are written and read.
+constexpr std::uint64_t kWorthSnapshots = 64U << 10U;
 constexpr std::uint64_t kMaxTextFile = 64U << 20U;
 }  // namespace
 
@@ -72,17 +74,13 @@ Task<Status> LogDirectory::Inner::forget(TopicPartition partition) {
     co_return co_await write_checkpoint(std::move(points));
 }
 
-Task<Status> LogDirectory::Inner::checkpoint() {
+Task<Status> LogDirectory::Inner::checkpoint(Pace pace) {
     if (closed) co_return fail(Error::stopped());
     OffsetCheckpoint points;
+    std::vector<TopicPartition> due;
     // The holder of the turn is the only one that changes `logs`.
     for (const auto& [partition, partition_log] : logs) {
-        if (partition_log->needs_checkpoint()) {
-            if (const auto point = co_await partition_log->prepare_checkpoint(); point) {
-                points.emplace(partition, *point);
-                continue;
-            }
-        }
+        if (partition_log->needs_checkpoint()) due.push_back(partition);
         // Offline or unchanged: what was promised stays promised.
         const auto known = recovery_points.find(partition);
         if (known != recovery_points.end()) points.insert(*known);
@@ -91,8 +89,19 @@ Task<Status> LogDirectory::Inner::checkpoint() {
         const auto known = recovery_points.find(partition);
         if (known != recovery_points.end()) points.insert(*known);
     }
+    const auto prepare = [this, &points](TopicPartition partition) -> Task<void> {
+        if (tasks.stopping()) co_return;  // closing does the same, and faster
+        if (const auto point = co_await logs.at(partition)->prepare_checkpoint())
+            points[partition] = *point;
+    };
+    if (pace == Pace::kAllAtOnce) {
+        co_await for_all_logs(std::move(due), prepare);
+    } else {
+        for (const TopicPartition& partition : due) co_await prepare(partition);
+    }
     SEALANE_CO_CHECK(co_await write_checkpoint(std::move(points)));
     if (config.promise_interval > Duration::zero()) SEALANE_CO_CHECK(co_await write_promises());
+    if (tasks.stopping()) co_return Status{};  // not every point was prepared
     for (const auto& [partition, partition_log] : logs) {
         SEALANE_CO_CHECK(co_await partition_log->note_checkpointed());
     }
@@ -157,31 +166,25 @@ Task<void> LogDirectory::Inner::remove_due(Instant now) {
     }
 }
 
-Task<void> LogDirectory::Inner::close_some(std::vector<PartitionLog*>& left, Closing& closing) {
-    while (!left.empty()) {
-        PartitionLog* partition_log = left.back();
-        left.pop_back();
-        const TopicPartition partition = partition_log->topic_partition();
-        const auto done = co_await partition_log->close();
-        if (done) {
-            closing.points.emplace(partition, partition_log->trusted_end());
-            continue;
-        }
-        const auto known = recovery_points.find(partition);
-        if (known != recovery_points.end()) closing.points.insert(*known);
-        if (closing.result) closing.result = fail(done.error().in(partition.to_string()));
+Task<void> LogDirectory::Inner::close_one(TopicPartition partition, Closing& closing) {
+    PartitionLog& partition_log = *logs.at(partition);
+    const auto done = co_await partition_log.close(logs.size() >= kManyLogs ? kWorthSnapshots : 0);
+    if (done) {
+        closing.points.emplace(partition, partition_log.trusted_end());
+        co_return;
     }
+    const auto known = recovery_points.find(partition);
+    if (known != recovery_points.end()) closing.points.insert(*known);
+    if (closing.result) closing.result = fail(done.error().in(partition.to_string()));
 }
 
 Task<Status> LogDirectory::Inner::close_all() {
     Closing closing;
-    std::vector<PartitionLog*> left;
-    for (const auto& [partition, partition_log] : logs) left.push_back(partition_log.get());
-    runtime::TaskGroup closers(world);
-    for (std::size_t i = 0; i < std::max<std::size_t>(config.open_parallelism, 1); ++i) {
-        closers.spawn([this, &left, &closing] { return close_some(left, closing); });
-    }
-    co_await closers.join();
+    std::vector<TopicPartition> all;
+    for (const auto& [partition, partition_log] : logs) all.push_back(partition);
+    co_await for_all_logs(std::move(all), [this, &closing](TopicPartition partition) {
+        return close_one(std::move(partition), closing);
+    });
     for (const auto& [partition, cause] : failed) {
         const auto known = recovery_points.find(partition);
         if (known != recovery_points.end()) closing.points.insert(*known);

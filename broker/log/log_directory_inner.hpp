@@ -14,15 +14,23 @@
 namespace sealane::broker {
 
 struct LogDirectory::Inner {
+    // From so many on, what counts is the number of files and syncs, not their bytes.
+    static constexpr std::size_t kManyLogs = 256;
+
     Inner(runtime::World& with, LogDirectoryConfig how);
 
     runtime::Task<Status> take_lock();
     runtime::Task<Status> check_identity();
     runtime::Task<Status> read_checkpoint();
     runtime::Task<Status> open_all(LogSettingsOf settings_of);
-    runtime::Task<void> open_some(const LogSettingsOf& settings_of);
+    // At the start and the end, when nobody is served: many logs at once, and their syncs together.
+    runtime::Task<void> for_all_logs(
+        std::vector<TopicPartition> partitions,
+        std::function<runtime::Task<void>(TopicPartition)> body
+    );
     runtime::Task<void> open_one(TopicPartition partition, const LogSettingsOf& settings_of);
-    runtime::Task<Status> checkpoint();
+    enum class Pace : std::uint8_t { kOneByOne, kAllAtOnce };
+    runtime::Task<Status> checkpoint(Pace pace = Pace::kOneByOne);
     // Kafka's text files of offsets; `known`: what the file holds. A damaged one is left out.
     runtime::Task<Status> write_offsets(
         std::string_view name, OffsetCheckpoint next, OffsetCheckpoint& known
@@ -44,7 +52,7 @@ struct LogDirectory::Inner {
         OffsetCheckpoint points;
     };
     runtime::Task<Status> close_all();
-    runtime::Task<void> close_some(std::vector<PartitionLog*>& left, Closing& closing);
+    runtime::Task<void> close_one(TopicPartition partition, Closing& closing);
 
     [[nodiscard]] std::string path(std::string_view name) const {
         return config.path + "/" + std::string(name);
@@ -72,7 +80,6 @@ struct LogDirectory::Inner {
     std::int64_t broker_epoch = -1;           // noted at the next one
     bool opened = false;
     bool closed = false;
-    std::vector<TopicPartition> to_open;
     std::map<TopicPartition, std::unique_ptr<PartitionLog>> logs;
     std::map<TopicPartition, Error> failed;
     std::set<TopicPartition> creating;

@@ -3,6 +3,7 @@
 #include "broker/log/log_directory_inner.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/base/mutants.hpp"
+#include "common/runtime/at_once.hpp"
 
 #include <algorithm>
 
@@ -136,6 +137,7 @@ LogOpening LogDirectory::Inner::opening_of(const TopicPartition& partition, LogS
 
 Task<Status> LogDirectory::Inner::open_all(LogSettingsOf settings_of) {
     SEALANE_CO_TRY(const auto entries, co_await world.files().list(config.path));
+    std::vector<TopicPartition> to_open;
     for (const auto& entry : entries) {
         if (!entry.is_directory) continue;
         if (entry.name.ends_with(kDeletedDirectorySuffix)) {
@@ -146,24 +148,24 @@ Task<Status> LogDirectory::Inner::open_all(LogSettingsOf settings_of) {
             to_open.push_back(*std::move(partition));
         }
     }
-    std::ranges::reverse(to_open);  // taken from the back, in name order
     opened = true;
-    runtime::TaskGroup openers(world);
-    for (std::size_t i = 0; i < std::max<std::size_t>(config.open_parallelism, 1); ++i) {
-        openers.spawn([this, &settings_of] { return open_some(settings_of); });
-    }
-    co_await openers.join();
+    co_await for_all_logs(std::move(to_open), [this, &settings_of](TopicPartition partition) {
+        return open_one(std::move(partition), settings_of);
+    });
+    if (clean_stop) co_return Status{};
     // Recovery has moved the recovery points: keep that, another crash may come soon.
-    if (!clean_stop) SEALANE_CO_CHECK(co_await checkpoint());
-    co_return Status{};
+    co_return co_await checkpoint(Pace::kAllAtOnce);
 }
 
-Task<void> LogDirectory::Inner::open_some(const LogSettingsOf& settings_of) {
-    while (!to_open.empty()) {
-        TopicPartition next = std::move(to_open.back());
-        to_open.pop_back();
-        co_await open_one(std::move(next), settings_of);
-    }
+Task<void> LogDirectory::Inner::for_all_logs(
+    std::vector<TopicPartition> partitions, std::function<Task<void>(TopicPartition)> body
+) {
+    const bool many = partitions.size() >= kManyLogs;
+    const std::size_t at_once =
+        many ? kManyLogs : std::max<std::size_t>(config.open_parallelism, 1);
+    world.files().gather_syncs(many);
+    co_await runtime::for_each_at_once(world, std::move(partitions), std::move(body), at_once);
+    world.files().gather_syncs(false);
 }
 
 Task<void> LogDirectory::Inner::open_one(

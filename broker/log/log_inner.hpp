@@ -32,13 +32,17 @@ struct PartitionLog::Inner {
 
     // log_open.cpp
     runtime::Task<Status> open();
-    runtime::Task<Status> read_directory(std::vector<SegmentPtr>& found);
+    runtime::Task<Status> read_directory();
+    // What open() has found while it runs, and what is there afterwards.
+    runtime::Task<Result<std::vector<runtime::DirectoryEntry>>> list_files();
+    [[nodiscard]] bool was_found(std::string_view name) const;
     runtime::Task<Status> check_topic_id();
     runtime::Task<Status> read_bounds();
     runtime::Task<Status> read_epochs();
     runtime::Task<Status> add_segment(Offset base);
-    runtime::Task<Status> close();
+    runtime::Task<Status> close(std::uint64_t snapshot_from);
     runtime::Task<Status> save_epochs();
+    runtime::Task<Status> note_empty_epochs(bool have_changed);
     runtime::Task<Status> save_bounds(LogBounds next);
     runtime::Task<Status> save_rewritten();
     // Compaction elsewhere leaves holes, batches with fewer records than offsets, and horizons.
@@ -84,6 +88,7 @@ struct PartitionLog::Inner {
     runtime::Task<Status> roll_if_needed(std::size_t bytes, Offset last, WallTime max_timestamp);
     runtime::Task<Status> roll_now();
     runtime::Task<Status> write(BufferSlice batches);
+    Status refuse_write(const Error& cause, bool is_undone);
     void note_written(Segment& segment, const runtime::FileStamp& after);
     void note_appended(const BufferSlice& batches, AppendOrigin origin);
     Status check_usable() const;
@@ -220,9 +225,13 @@ struct PartitionLog::Inner {
     runtime::Event changed;  // durable, offline, syncing
     LogTail tail;
 
+    std::optional<std::vector<runtime::DirectoryEntry>> found_files;  // while it opens
     std::vector<SegmentPtr> segments;
     EpochCache epochs;
     bool epochs_dirty = false;
+    // The file differs only in epochs without records, which an opening drops anyway: it has to be
+    // right before the next record is written, and no sooner.
+    bool epochs_deferred = false;
     LogBounds bounds;  // as in the file
     Offset log_start{0};
     Offset end{0};

@@ -43,11 +43,16 @@ PartitionLog::Inner::Inner(LogShared with, LogOpening how)
 
 Task<Status> PartitionLog::Inner::open() {
     auto& fs = shared.world.files();
-    SEALANE_CO_CHECK(co_await fs.make_directories(files.directory()));
+    auto listed = co_await fs.list(files.directory());
+    if (!listed || listed->empty()) {
+        SEALANE_CO_CHECK(co_await fs.make_directories(files.directory()));
+        listed = co_await fs.list(files.directory());
+    }
+    SEALANE_CO_TRY(found_files, std::move(listed));
     SEALANE_CO_CHECK(co_await check_topic_id());
-    SEALANE_CO_CHECK(co_await read_bounds());
-    SEALANE_CO_CHECK(co_await read_epochs());
-    SEALANE_CO_CHECK(co_await read_directory(segments));
+    if (was_found(kBoundsFile)) SEALANE_CO_CHECK(co_await read_bounds());
+    if (was_found(kEpochsFile)) SEALANE_CO_CHECK(co_await read_epochs());
+    SEALANE_CO_CHECK(co_await read_directory());
     if (bounds.recovery_point_limit != kNoOffset) {
         opening.recovery_point = std::min(opening.recovery_point, bounds.recovery_point_limit);
         opening.promised = std::min(opening.promised, bounds.recovery_point_limit);
@@ -64,9 +69,22 @@ Task<Status> PartitionLog::Inner::open() {
         }
         end = log_start = durable = bounds.log_start;
         SEALANE_CO_CHECK(co_await add_segment(end));
-        co_return co_await restore_states();
+        SEALANE_CO_CHECK(co_await restore_states());
+    } else {
+        SEALANE_CO_CHECK(co_await recover());
     }
-    co_return co_await recover();
+    found_files.reset();
+    co_return Status{};
+}
+
+bool PartitionLog::Inner::was_found(std::string_view name) const {
+    return std::ranges::find(*found_files, name, &runtime::DirectoryEntry::name) !=
+           found_files->end();
+}
+
+Task<Result<std::vector<runtime::DirectoryEntry>>> PartitionLog::Inner::list_files() {
+    if (found_files) co_return *found_files;
+    co_return co_await shared.world.files().list(files.directory());
 }
 
 Task<Status> PartitionLog::Inner::check_topic_id() {
@@ -101,10 +119,7 @@ Task<Status> PartitionLog::Inner::check_topic_id() {
 Task<Status> PartitionLog::Inner::read_bounds() {
     const auto text =
         co_await runtime::read_file(shared.world.files(), path(kBoundsFile), kMaxTextFile);
-    if (!text) {
-        if (text.error().code() == ErrorCode::kNotFound) co_return Status{};
-        co_return fail(text.error());
-    }
+    if (!text) co_return fail(text.error());
     const auto decoded = decode_log_bounds(text->text());
     if (!decoded) {
         // Replaced atomically: damage is not a crash's. Guessing could show deleted records.
@@ -120,10 +135,7 @@ Task<Status> PartitionLog::Inner::read_bounds() {
 Task<Status> PartitionLog::Inner::read_epochs() {
     const auto text =
         co_await runtime::read_file(shared.world.files(), path(kEpochsFile), kMaxTextFile);
-    if (!text) {
-        if (text.error().code() == ErrorCode::kNotFound) co_return Status{};
-        co_return fail(text.error());
-    }
+    if (!text) co_return fail(text.error());
     auto decoded = decode_epoch_checkpoint(text->text());
     if (decoded) {
         epochs = *std::move(decoded);
@@ -138,9 +150,9 @@ Task<Status> PartitionLog::Inner::read_epochs() {
     co_return Status{};
 }
 
-Task<Status> PartitionLog::Inner::read_directory(std::vector<SegmentPtr>& found) {
+Task<Status> PartitionLog::Inner::read_directory() {
     auto& fs = shared.world.files();
-    SEALANE_CO_TRY(auto entries, co_await fs.list(files.directory()));
+    std::vector<runtime::DirectoryEntry>& entries = *found_files;
     SEALANE_CO_TRY(const bool settled, co_await settle_cleanings(entries));
     if (settled) {
         SEALANE_CO_TRY(entries, co_await fs.list(files.directory()));
@@ -161,7 +173,7 @@ Task<Status> PartitionLog::Inner::read_directory(std::vector<SegmentPtr>& found)
         segment->base = name->base;
         segment->size = entry.size;
         segment->synced_size = entry.size;
-        found.push_back(std::move(segment));
+        segments.push_back(std::move(segment));
     }
     // Names of 20 digits: the listing's order is offset order.
     co_return Status{};
@@ -201,7 +213,15 @@ Task<Status> PartitionLog::Inner::save_epochs() {
         BufferSlice::copy_of(encode_epoch_checkpoint(epochs))
     );
     if (!saved) epochs_dirty = true;
+    if (saved) epochs_deferred = false;
     co_return saved;
+}
+
+// A log that has been idle since the start may stay so, and thousands of them need not replace a
+// file each. Any other one spares its next writer the wait.
+Task<Status> PartitionLog::Inner::note_empty_epochs(bool have_changed) {
+    (end == opened_end ? epochs_deferred : epochs_dirty) |= have_changed;
+    return save_epochs();
 }
 
 Task<Status> PartitionLog::Inner::save_bounds(LogBounds next) {
@@ -219,7 +239,7 @@ Task<Status> PartitionLog::Inner::save_rewritten() {
     co_return co_await save_bounds(next);
 }
 
-Task<Status> PartitionLog::Inner::close() {
+Task<Status> PartitionLog::Inner::close(std::uint64_t snapshot_from) {
     Status result;
     {
         const auto turn = co_await turns.take();
@@ -230,7 +250,7 @@ Task<Status> PartitionLog::Inner::close() {
             closed = true;
         } else if (!offline) {
             sync_requested = end;
-            take_snapshots(end);
+            if (active().size >= snapshot_from) take_snapshots(end);
             kick_sync();
             co_await wait_sync_idle();
         }

@@ -326,7 +326,7 @@ Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
         go_offline(cause);
         co_return Status{};
     }
-    if (epochs.truncate_from_end(end)) epochs_dirty = true;
+    epochs_deferred = epochs.truncate_from_end(end);
     log_start = std::min(log_start, end);
     // The log start is durable before the epochs below it are gone from their file.
     if (epochs.truncate_from_start(log_start)) epochs_dirty = true;

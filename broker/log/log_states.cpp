@@ -16,7 +16,7 @@ constexpr std::uint64_t kMaxSnapshot = 256U << 20U;
 
 Task<Status> PartitionLog::Inner::restore_states() {
     if (opening.states.empty()) co_return Status{};
-    SEALANE_CO_TRY(const auto entries, co_await shared.world.files().list(files.directory()));
+    SEALANE_CO_TRY(const auto entries, co_await list_files());
     std::vector<Offset> from;
     for (LogState* state : opening.states) {
         std::vector<Offset> candidates;
@@ -114,7 +114,7 @@ Task<Status> PartitionLog::Inner::remove_snapshots_above(Offset limit) {
     auto& fs = shared.world.files();
     std::erase_if(snapshots_to_write, [limit](const Snapshot& s) { return s.at > limit; });
     if (opening.states.empty()) co_return Status{};
-    SEALANE_CO_TRY(const auto entries, co_await fs.list(files.directory()));
+    SEALANE_CO_TRY(const auto entries, co_await list_files());
     for (const auto& entry : entries) {
         const auto name = parse_segment_file_name(entry.name);
         if (!name || name->base <= limit) continue;

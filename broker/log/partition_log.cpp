@@ -69,16 +69,14 @@ Task<Status> PartitionLog::start_epoch(LeaderEpoch epoch) {
     SEALANE_CO_CHECK(inner_->check_usable());
     const bool begins = inner_->epochs.assign(epoch, inner_->end);
     if (SEALANE_MUTANT("unsaved-epoch-start")) co_return Status{};
-    inner_->epochs_dirty |= begins;
-    co_return co_await inner_->save_epochs();
+    co_return co_await inner_->note_empty_epochs(begins);
 }
 
 Task<Status> PartitionLog::forget_empty_epochs() {
     const Inner::Use use(*inner_);
     const auto turn = co_await inner_->turns.take();
     SEALANE_CO_CHECK(inner_->check_usable());
-    inner_->epochs_dirty |= inner_->epochs.truncate_from_end(inner_->end);
-    co_return co_await inner_->save_epochs();
+    co_return co_await inner_->note_empty_epochs(inner_->epochs.truncate_from_end(inner_->end));
 }
 
 const EpochCache& PartitionLog::epochs() const {
@@ -193,8 +191,8 @@ Task<Status> PartitionLog::note_checkpointed() {
     co_return Status{};
 }
 
-Task<Status> PartitionLog::close() {
-    return inner_->close();
+Task<Status> PartitionLog::close(std::uint64_t snapshot_from) {
+    return inner_->close(snapshot_from);
 }
 
 void PartitionLog::set_config(const LogConfig& config) {

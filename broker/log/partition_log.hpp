@@ -185,7 +185,8 @@ class PartitionLog {
     // failure between old and new takes the log offline, and the next opening completes it.
     [[nodiscard]] runtime::Task<Result<CleaningResult>> clean(CleaningOrder order);
 
-    // A new leadership writes from the log end on (durable when it returns).
+    // A new leadership writes from the log end on; that is durable before its first record is
+    // written.
     [[nodiscard]] runtime::Task<Status> start_epoch(LeaderEpoch epoch);
     // Forgets epochs that began at the log end: nothing of them is in the log. For a replica that
     // stops leading (durable when it returns).
@@ -226,7 +227,8 @@ class PartitionLog {
     // Writes everything out (data, indexes, digest, snapshots) and ends, when every operation under
     // way has ended (those that wait end with kStopped). Afterwards only the observers work. The
     // data directory may then note a clean stop if all logs closed well.
-    [[nodiscard]] runtime::Task<Status> close();
+    // An active segment of fewer than `snapshot_from` bytes gets no snapshots: it is read again.
+    [[nodiscard]] runtime::Task<Status> close(std::uint64_t snapshot_from = 0);
 
     void set_config(const LogConfig& config);
     void set_listener(LogListener* listener);  // null: none

@@ -73,6 +73,9 @@ class FileSystem {
     [[nodiscard]] virtual Task<Result<std::uint64_t>> total_bytes(std::string path) = 0;
     // kLocked when another process (or another holder in this one) has it.
     [[nodiscard]] virtual Task<Result<std::unique_ptr<FileLock>>> lock(std::string path) = 0;
+    // While this is on, many syncs that wait together may be served by one of the whole file
+    // system. That also waits for whatever others have written, so it is not for times of service.
+    virtual void gather_syncs(bool /*on*/) {}
 };
 
 // Replaces `path` so that a crash leaves the old content or the new, never a mix: temporary file,

@@ -13,6 +13,7 @@
 
 #include <chrono>
 #include <csignal>
+#include <sys/resource.h>
 #include <unistd.h>
 
 namespace sealane::asio_runtime {
@@ -23,6 +24,14 @@ constexpr std::size_t kResolverThreads = 3;  // one name that hangs does not hol
 void fill_random(void* into, int size) {
     // Fails only when the system has no entropy source at all: nothing may run then.
     SEALANE_ASSERT(RAND_bytes(static_cast<unsigned char*>(into), size) == 1);
+}
+
+// A shell allows 1,024 for the sake of select(2), which nothing here uses.
+void allow_all_open_files() {
+    rlimit limit{};
+    if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur == limit.rlim_max) return;
+    limit.rlim_cur = limit.rlim_max;
+    (void)::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
 std::uint64_t random_seed() {
@@ -86,6 +95,7 @@ AsioWorld::~AsioWorld() {
 
 int AsioWorld::run(std::function<runtime::Task<int>(StopSignal&)> main_task) {
     (void)std::signal(SIGPIPE, SIG_IGN);
+    allow_all_open_files();
     parts_->main_task = std::move(main_task);
     StopSignal stop(parts_->waits);
     boost::asio::signal_set signals(*parts_->io, SIGINT, SIGTERM);

@@ -7,8 +7,10 @@
 #include <array>
 #include <cerrno>
 #include <fcntl.h>
+#include <linux/openat2.h>
 #include <span>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -107,6 +109,16 @@ Result<std::shared_ptr<OpenFile>> open_file(const std::string& path, runtime::Op
     return std::make_shared<OpenFile>(fd, path);
 }
 
+// RESOLVE_CACHED came with Linux 5.12. O_NONBLOCK means nothing to a regular file.
+std::shared_ptr<OpenFile> open_cached(const std::string& path, runtime::OpenMode mode) {
+    if (mode == runtime::OpenMode::kCreateExclusive) return nullptr;
+    open_how how{};
+    how.flags = static_cast<unsigned>((flags_of(mode) & ~O_CREAT) | O_CLOEXEC | O_NONBLOCK);
+    how.resolve = RESOLVE_CACHED;
+    const long fd = ::syscall(SYS_openat2, AT_FDCWD, path.c_str(), &how, sizeof how);
+    return fd < 0 ? nullptr : std::make_shared<OpenFile>(static_cast<int>(fd), path);
+}
+
 Task<Result<BufferSlice>> LinuxFile::read_at(std::uint64_t at, std::size_t count) {
     if (count > kTrustedReadSize) {
         SEALANE_CO_TRY(const std::uint64_t end, size());
@@ -142,9 +154,8 @@ Task<Status> LinuxFile::write_at(std::uint64_t at, BufferChain bytes) {
 }
 
 Task<Status> LinuxFile::sync() {
-    co_return co_await pool_.run([file = file_] {
-        return status_of(::fdatasync(file->fd) == 0 ? 0 : errno, "fdatasync ", file->path);
-    });
+    const auto file = file_;
+    co_return status_of(co_await syncs_.sync(file, SyncQueue::Of::kFile), "fdatasync ", file->path);
 }
 
 Task<Status> LinuxFile::truncate(std::uint64_t size) {

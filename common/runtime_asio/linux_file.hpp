@@ -3,6 +3,7 @@
 
 #include "common/runtime/file_time.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
+#include "common/runtime_asio/sync_queue.hpp"
 
 #include <memory>
 #include <string>
@@ -24,11 +25,16 @@ struct OpenFile {
 [[nodiscard]] Result<std::shared_ptr<OpenFile>> open_file(
     const std::string& path, runtime::OpenMode mode
 );
+// The same without blocking, for a file that is there and whose name the kernel has in memory; else
+// null.
+[[nodiscard]] std::shared_ptr<OpenFile> open_cached(
+    const std::string& path, runtime::OpenMode mode
+);
 
 class LinuxFile final : public runtime::File, public runtime::FileTime {
  public:
-    LinuxFile(std::shared_ptr<OpenFile> file, BlockingPool& pool)
-        : file_(std::move(file)), pool_(pool) {}
+    LinuxFile(std::shared_ptr<OpenFile> file, BlockingPool& pool, SyncQueue& syncs)
+        : file_(std::move(file)), pool_(pool), syncs_(syncs) {}
 
     [[nodiscard]] runtime::Task<Result<BufferSlice>> read_at(std::uint64_t at, std::size_t count)
         override;
@@ -45,6 +51,7 @@ class LinuxFile final : public runtime::File, public runtime::FileTime {
  private:
     std::shared_ptr<OpenFile> file_;
     BlockingPool& pool_;
+    SyncQueue& syncs_;
     bool can_read_inline_ = true;  // false: the file system knows no RWF_NOWAIT
     std::uint64_t cold_reads_ = 0;
 };

@@ -7,9 +7,11 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <dirent.h>
 #include <fcntl.h>
 #include <filesystem>
 #include <functional>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <system_error>
 #include <unistd.h>
@@ -25,28 +27,30 @@ Status status_of_path(const std::error_code& error, const std::string& what) {
     return fail(file_error(error.value(), what));
 }
 
-Status sync_directory_now(const std::string& path) {
+Result<std::shared_ptr<OpenFile>> open_directory(const std::string& path) {
     const int fd = ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0) return fail(path_error(errno, "open directory", path));
-    const OpenFile closer(fd, path);
-    if (::fsync(fd) != 0) return fail(file_error(errno, "fsync directory " + path));
-    return {};
+    return std::make_shared<OpenFile>(fd, path);
 }
 
 Result<std::vector<runtime::DirectoryEntry>> list_now(const std::string& path) {
-    std::error_code error;
+    const std::unique_ptr<DIR, int (*)(DIR*)> directory(::opendir(path.c_str()), &::closedir);
+    if (directory == nullptr) return fail(path_error(errno, "list", path));
     std::vector<runtime::DirectoryEntry> entries;
-    for (fs::directory_iterator at(path, error), end; !error && at != end; at.increment(error)) {
-        std::error_code gone;  // a file removed since it was listed is left out
-        runtime::DirectoryEntry entry;
-        entry.name = at->path().filename().string();
-        entry.is_directory = at->is_directory(gone);
-        if (!gone && !entry.is_directory) entry.size = at->file_size(gone);
-        const bool irregular = gone && at->exists();
-        if (irregular) entry.size = 0;
-        if (!gone || irregular) entries.push_back(std::move(entry));
+    for (errno = 0; const dirent* const found = ::readdir(directory.get()); errno = 0) {
+        runtime::DirectoryEntry entry{found->d_name, found->d_type == DT_DIR};
+        if (entry.name == "." || entry.name == "..") continue;
+        struct stat status{};
+        if (!entry.is_directory &&
+            ::fstatat(::dirfd(directory.get()), found->d_name, &status, 0) != 0) {
+            if (errno == ENOENT) continue;  // removed since it was listed
+            break;
+        }
+        entry.is_directory = entry.is_directory || S_ISDIR(status.st_mode);
+        if (S_ISREG(status.st_mode)) entry.size = static_cast<std::uint64_t>(status.st_size);
+        entries.push_back(std::move(entry));
     }
-    if (error) return fail(path_error(error.value(), "list", path));
+    if (errno != 0) return fail(path_error(errno, "list", path));
     std::ranges::sort(entries);
     return entries;
 }
@@ -64,8 +68,11 @@ Result<std::uint64_t> space_now(const std::string& path, fsblkcnt_t SpaceStatus:
 Task<Result<std::unique_ptr<runtime::File>>> LinuxFileSystem::open(
     std::string path, runtime::OpenMode mode
 ) {
-    SEALANE_CO_TRY(auto file, co_await pool_.run([path, mode] { return open_file(path, mode); }));
-    co_return std::make_unique<LinuxFile>(std::move(file), pool_);
+    std::shared_ptr<OpenFile> file = open_cached(path, mode);
+    if (file == nullptr) {
+        SEALANE_CO_TRY(file, co_await pool_.run([path, mode] { return open_file(path, mode); }));
+    }
+    co_return std::make_unique<LinuxFile>(std::move(file), pool_, syncs_);
 }
 
 Task<Status> LinuxFileSystem::rename(std::string from, std::string to) {
@@ -100,7 +107,10 @@ Task<Status> LinuxFileSystem::make_directories(std::string path) {
 }
 
 Task<Status> LinuxFileSystem::sync_directory(std::string path) {
-    co_return co_await pool_.run([path] { return sync_directory_now(path); });
+    SEALANE_CO_TRY(auto directory, co_await pool_.run([path] { return open_directory(path); }));
+    const int failure = co_await syncs_.sync(std::move(directory), SyncQueue::Of::kDirectory);
+    if (failure != 0) co_return fail(file_error(failure, "fsync directory " + path));
+    co_return Status{};
 }
 
 Task<Result<std::vector<runtime::DirectoryEntry>>> LinuxFileSystem::list(std::string path) {

@@ -5,12 +5,13 @@
 
 #include "common/runtime/files.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
+#include "common/runtime_asio/sync_queue.hpp"
 
 namespace sealane::asio_runtime {
 
 class LinuxFileSystem final : public runtime::FileSystem {
  public:
-    explicit LinuxFileSystem(BlockingPool& pool) : pool_(pool) {}
+    explicit LinuxFileSystem(BlockingPool& pool) : pool_(pool), syncs_(pool) {}
 
     [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::File>>> open(
         std::string path, runtime::OpenMode mode
@@ -26,9 +27,11 @@ class LinuxFileSystem final : public runtime::FileSystem {
     [[nodiscard]] runtime::Task<Result<std::uint64_t>> total_bytes(std::string path) override;
     [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::FileLock>>> lock(std::string path
     ) override;
+    void gather_syncs(bool on) override { syncs_.gather(on); }
 
  private:
     BlockingPool& pool_;
+    SyncQueue syncs_;
 };
 
 }  // namespace sealane::asio_runtime

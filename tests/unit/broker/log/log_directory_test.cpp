@@ -18,9 +18,7 @@ struct DirectoryBench {
     Status open() {
         drop();
         directory = std::make_unique<LogDirectory>(world, config);
-        return world.run(directory->open([](const TopicPartition&, const Uuid&) {
-            return LogSettings{};
-        }));
+        return world.run(directory->open(settings_of));
     }
     void drop() {
         world.drop_all();
@@ -37,6 +35,7 @@ struct DirectoryBench {
     }
     FakeWorld world;
     LogDirectoryConfig config;
+    LogSettingsOf settings_of = [](const TopicPartition&, const Uuid&) { return LogSettings{}; };
     std::unique_ptr<LogDirectory> directory;
 };
 
@@ -66,6 +65,55 @@ TEST(LogDirectory, FindsItsLogsAgainAfterACleanStop) {
     bench.world.files().crash(rng);
     ASSERT_TRUE(bench.open());  // killed: the note is gone, the tail is checked
     EXPECT_GE(bench.directory->find({"topic", PartitionId(3)})->end_offset(), Offset(4));
+}
+
+TEST(LogDirectory, ManyLogsKeepRecordsAndStatesWithoutSnapshots) {
+    constexpr int kLogs = 300;
+    std::map<TopicPartition, CountingState> states;
+    DirectoryBench bench;
+    ASSERT_TRUE(bench.open());
+    for (int i = 0; i < kLogs; ++i) ASSERT_TRUE(bench.create(i));
+    bench.settings_of = [&states](const TopicPartition& partition, const Uuid&) {
+        LogSettings settings;
+        settings.states = {&states[partition]};
+        return settings;
+    };
+    ASSERT_TRUE(bench.open());
+    for (int i = 0; i < kLogs; ++i)
+        ASSERT_TRUE(bench.append(i, std::string(i == 0 ? 70'000 : 1, 'x')));
+    ASSERT_TRUE(bench.world.run(bench.directory->close()));
+    bench.drop();
+    states.clear();
+    Rng rng(5);
+    bench.world.files().crash(rng);
+    ASSERT_TRUE(bench.open());
+    EXPECT_TRUE(bench.directory->was_clean());
+    ASSERT_EQ(states.size(), std::size_t{kLogs});
+    for (const auto& [partition, state] : states) {
+        EXPECT_EQ(state.records, 1);
+        EXPECT_EQ(state.loads, partition.partition.value == 0 ? 1 : 0);
+    }
+}
+
+TEST(LogDirectory, AnIdleLogSavesItsNewEpochBeforeItsFirstRecord) {
+    DirectoryBench bench;
+    ASSERT_TRUE(bench.open());
+    ASSERT_TRUE(bench.create(0));
+    ASSERT_TRUE(bench.append(0, "x"));
+    ASSERT_TRUE(bench.world.run(bench.directory->close()));
+    ASSERT_TRUE(bench.open());
+    const auto saved = [&bench] {
+        const auto read = bench.world.run(
+            runtime::read_file(bench.world.files(), "/data/topic-0/leader-epoch-checkpoint", 100)
+        );
+        return std::string(read.value().text());
+    };
+    PartitionLog& log = *bench.directory->find({"topic", PartitionId(0)});
+    ASSERT_TRUE(bench.world.run(log.start_epoch(LeaderEpoch(7))));
+    EXPECT_EQ(saved(), "0\n1\n0 0\n");
+    ASSERT_TRUE(bench.world.run(log.append(make_batch("y"), LeaderEpoch(7), AppendOrigin::kClient))
+    );
+    EXPECT_EQ(saved(), "0\n2\n0 0\n7 1\n");
 }
 
 TEST(LogDirectory, RefusesADirectoryThatIsHeldOrForeign) {

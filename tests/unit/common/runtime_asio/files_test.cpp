@@ -1,5 +1,6 @@
 // Linux files: round trips, errors with their paths, locks.
 
+#include "common/runtime/at_once.hpp"
 #include "common/runtime/file_time.hpp"
 #include "common/runtime_asio/error_map.hpp"
 #include "tests/unit/common/runtime_asio/world_fixture.hpp"
@@ -19,6 +20,24 @@ class Files : public WorldTest {
  protected:
     runtime::FileSystem& files() { return world_.files(); }
 };
+
+TEST_F(Files, GatheredSyncsEachGetTheirOwnAnswer) {
+    run([this]() -> Task<void> {
+        std::vector<std::string> names;
+        for (int i = 0; i < 100; ++i)
+            names.push_back(i == 50 ? "/dev/null" : path(std::to_string(i)));
+        std::vector<std::string> refused;
+        const auto write = [this, &refused](std::string name) -> Task<void> {
+            const auto file = *co_await files().open(name, OpenMode::kCreate);
+            EXPECT_TRUE(co_await file->write_at(0, BufferSlice::copy_of(name)));
+            if (!co_await file->sync()) refused.push_back(name);
+            EXPECT_TRUE(co_await files().sync_directory(path("")));
+        };
+        files().gather_syncs(true);
+        co_await runtime::for_each_at_once<std::string>(world_, names, write, 20);
+        EXPECT_EQ(refused, std::vector<std::string>{"/dev/null"}) << "which cannot be synced";
+    });
+}
 
 TEST_F(Files, WhatIsWrittenIsRead) {
     run([this]() -> Task<void> {

@@ -1,0 +1,43 @@
+#pragma once
+// SyncQueue: syncs of files and directories. Each is a call on the pool, unless they are gathered:
+// then all that wait are served by one syncfs(2), and thousands of small files cost one flush.
+
+#include "common/runtime/event.hpp"
+#include "common/runtime_asio/blocking_pool.hpp"
+
+#include <memory>
+#include <optional>
+#include <vector>
+
+namespace sealane::asio_runtime {
+
+struct OpenFile;
+
+class SyncQueue {
+ public:
+    enum class Of : unsigned char { kFile, kDirectory };
+    struct Request {
+        std::shared_ptr<OpenFile> file;
+        Of what;
+        std::optional<int> failure = std::nullopt;  // none: it has to sync by itself
+    };
+
+    explicit SyncQueue(BlockingPool& pool) : pool_(pool), served_(pool.waits()) {}
+    void gather(bool on) { gathers_ = on; }
+    // 0 or the error number.
+    [[nodiscard]] runtime::Task<int> sync(std::shared_ptr<OpenFile> file, Of what);
+
+ private:
+    struct Round {
+        std::vector<Request> requests;
+        bool over = false;
+    };
+
+    BlockingPool& pool_;
+    bool gathers_ = false;
+    bool serving_ = false;
+    std::shared_ptr<Round> next_ = std::make_shared<Round>();
+    runtime::Event served_;
+};
+
+}  // namespace sealane::asio_runtime
