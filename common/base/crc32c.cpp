@@ -14,9 +14,8 @@ using Matrix = std::array<std::uint32_t, 32>;
 
 constexpr std::uint32_t times(const Matrix& m, std::uint32_t v) {
     std::uint32_t sum = 0;
-    for (std::size_t i = 0; v != 0; ++i, v >>= 1U) {
-        if ((v & 1U) != 0) sum ^= m[i];
-    }
+    // Without a branch: the bits of a checksum cannot be predicted.
+    for (std::size_t i = 0; i < m.size(); ++i) sum ^= m[i] & (0U - ((v >> i) & 1U));
     return sum;
 }
 

@@ -90,6 +90,9 @@ struct HalfConfig {
     // Producer half: name of the source topic's target, "{topic}" stands for the source's name.
     // Aggregate links only; a replica keeps the name.
     std::string target_topic = "{topic}";
+    // Consumer half: after a small fetch the next waits so long. A fetch, and the append that it
+    // ends in, cost nearly the same whatever they hold.
+    Duration linger = std::chrono::milliseconds(2);
     BeginAt begin = {};  // producer half
     // Access control entries of carried topics and groups follow, if both halves say so.
     bool acls = false;

@@ -16,18 +16,16 @@ namespace {
 constexpr Duration kFirstPatience = 1s;
 // What a frame holds is appended whole, also over a slow line.
 constexpr std::size_t kDataFrameBytes = 512U << 10U;
-// A fetch, and the append that it ends in, cost the same whatever they hold.
-constexpr Duration kGather = 2ms;
 constexpr int kFailuresInARow = 10;
 constexpr Duration kFailurePause = 100ms;
 
 // A replica is the source's log, open transactions included; an aggregate has no place for those.
-client::ConsumerOptions consumer_options(LinkKind kind) {
+client::ConsumerOptions consumer_options(const HalfConfig& half) {
     client::ConsumerOptions options;
-    if (kind == LinkKind::kAggregate) options.isolation = client::Isolation::kReadCommitted;
+    if (half.kind == LinkKind::kAggregate) options.isolation = client::Isolation::kReadCommitted;
     options.max_wait = 250ms;
     options.quiet_wait = 1s;
-    options.gather = kGather;
+    options.gather = half.linger;
     options.buffer_bytes = 16U << 20U;
     return options;
 }
@@ -54,7 +52,7 @@ SourceSession::SourceSession(
       log_(context.world.log("mirror.source")),
       tasks_(context.world),
       stream_(frames_over(context.world, tasks_, std::move(meeting))),
-      consumer_(context.cluster, consumer_options(context.half.kind)),
+      consumer_(context.cluster, consumer_options(context.half)),
       admin_(context.cluster),
       topics_(context.half.topics_include, context.half.topics_exclude),
       groups_(context.half.groups_include, context.half.groups_exclude),

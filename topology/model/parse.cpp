@@ -432,6 +432,7 @@ Link read_link(ObjectReader& r) {
     if (kind_known) check_renaming(r, link);
     if (kind_known && link.kind == LinkKind::kReplica && link.or_from)
         r.wrong("from", "a replica has one source", "name one cluster");
+    r.optional("linger", link.linger, config::millis(0, 1000));
     r.optional("queue_bytes", link.queue_bytes, config::bytes(1 << 20U, std::int64_t{4} << 30U));
     return link;
 }

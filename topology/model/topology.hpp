@@ -150,6 +150,8 @@ struct Link {
     Mark acls_mark;
     std::string acl_principals;
     bool standby = false;  // several hosts run its mirror: one carries, the others stand by
+    std::optional<Duration>
+        linger;  // for which small records are gathered; none: as the mirror has it
     std::int64_t queue_bytes = 32LL << 20U;
     Mark mark;
     // As in Topology::meetings().

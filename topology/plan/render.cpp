@@ -281,6 +281,8 @@ std::string half_block(
         out += meeting_block(
             topology, link.call_of_witness(producer ? link.to : link.from), "witness.", options
         );
+    if (!producer && link.linger)
+        out += "    linger.ms: " + std::to_string(to_ms(*link.linger)) + "\n";
     if (!producer) return out;
     if (!link.acl_principals.empty())
         out += "    acls.principals: " + yaml_quote(link.acl_principals) + "\n";
