@@ -3,6 +3,7 @@
 import html
 import statistics
 
+from driver import stolen
 from driver.spread import differ, in_words, number, spread, times_better
 
 OURS, THEIRS = "sealane", "kafka"
@@ -11,7 +12,8 @@ LONGEST = 160  # of a cause in the table; all of it is in the JSON file
 
 
 def of_metric(rounds, key):
-    return [one[key] for one in rounds if key in one]
+    counted = stolen.undisturbed(rounds) if key in stolen.TAILS else rounds
+    return [one[key] for one in counted if key in one]
 
 
 def both(workload, shown):
@@ -43,6 +45,9 @@ def lines(result):
             if ours or theirs:
                 made.append((workload["name"], f"{shown['label']}, {shown['unit']}", spread(ours), spread(theirs),
                              _ratio(ours, theirs, shown), _share(ours, shown)))
+            if shown["key"] == "p99_ms":
+                taken = [stolen.in_words(workload["peers"].get(peer, [])) for peer in NAMES]
+                made.append((workload["name"], "taken by the host meanwhile, %", *taken, "", ""))
         for peer, causes in workload.get("errors", {}).items():
             if causes:
                 made.append((workload["name"], f"{NAMES[peer]} FAILED, {len(causes)} x", "", "", "",

@@ -191,6 +191,7 @@ class Half:
     socket: str  # where the link's halves meet
     bootstrap: str
     domain: Domain = None  # with it TLS is used
+    linger_ms: int = None  # of a consumer half; none: its default
 
 
 class Mirror(Daemon):
@@ -202,7 +203,8 @@ class Mirror(Daemon):
         for half in halves:
             security = f", tls: {half.domain.client_yaml()}" if half.domain else ""
             clusters[half.cluster] = f"  - {{name: {half.cluster}, bootstrap: [{half.bootstrap}]{security}}}\n"
-            parts += (f"  - {{link: {half.link}, role: {half.role}, cluster: {half.cluster}, "
+            linger = "" if half.linger_ms is None else f"linger.ms: {half.linger_ms}, "
+            parts += (f"  - {{link: {half.link}, {linger}role: {half.role}, cluster: {half.cluster}, "
                       f"socket: \"unix:{half.socket}\", kind: {kind}, topics: {{include: [\"bench*\"]}}}}\n")
         with open(f"{directory}/mirror.yaml", "w", encoding="utf-8") as config:
             config.write(f"domain: bench\ndata.dir: {directory}/data\ntopic.interval.ms: 500\n"

@@ -50,7 +50,8 @@ def records_in(peer, topic, partitions=PARTITIONS):
 def wait_led(peer, topic, partitions=PARTITIONS, records=0, patience=60):
     """Until every leader answers for its partitions, which hold that many records: metadata may name a
     leader before it knows of that itself."""
-    deadline = time.monotonic() + patience
+    began = time.monotonic()
+    deadline = began + patience
     while True:
         try:
             found = records_in(peer, topic, partitions)
@@ -61,4 +62,4 @@ def wait_led(peer, topic, partitions=PARTITIONS, records=0, patience=60):
             missing = str(reason) or type(reason).__name__
         if time.monotonic() > deadline:
             raise Failed(f"{topic} is not served after {patience} s: {missing}")
-        time.sleep(LOOK)
+        time.sleep(max(LOOK, (time.monotonic() - began) / 50))  # asking takes the brokers' processors too

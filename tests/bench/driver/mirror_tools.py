@@ -35,6 +35,7 @@ class Work:
     lz4: bool = False  # the records are compressed so, and shall be at the target
     consumer: dict = dataclasses.field(default_factory=lambda: CONSUMER)  # settings of MirrorMaker's clients
     producer: dict = dataclasses.field(default_factory=lambda: PRODUCER)
+    linger_ms: int = None  # of sealane-mirror
 
 
 class Tool:
@@ -66,7 +67,7 @@ def _sealane_mirror(bench, work, directory):
         for halves, role, cluster, peer in ((consumers, "consumer", f"source{number}", source),
                                             (producers, "producer", "target", work.target)):
             halves.append(Half(f"bench{number}", role, cluster, f"{directory}/{number}.sock", peer.bootstrap(work.tls),
-                               peer.domain if work.tls else None))
+                               peer.domain if work.tls else None, work.linger_ms))
     groups = [consumers, producers] if work.tls else [consumers + producers]
     return [Mirror(f"{bench.programs}/sealane-mirror", f"{directory}/{number}", "aggregate", halves)
             for number, halves in enumerate(groups)]

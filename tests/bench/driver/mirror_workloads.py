@@ -112,7 +112,7 @@ def _drain_far(mb, partitions, clients):
     return measure
 
 
-def _steady(seconds, tls):
+def _steady(seconds, tls, linger_ms=None):
     """From before the send at the source until consumed at the target, while records come all the time."""
     def measure(bench, peer, _mb):
         with peers.SealanePeer(bench, 1) as source, peers.SealanePeer(bench, 1) as target:
@@ -120,7 +120,7 @@ def _steady(seconds, tls):
                 _create(one, PARTITIONS)
             before = _fill(bench, source, PARTITIONS, WARM_MB, 1000, False)
             _settle(bench, WARM_MB)
-            with Tool(bench, peer.name, Work([source], target, tls=tls)) as tool:
+            with Tool(bench, peer.name, Work([source], target, tls=tls, linger_ms=linger_ms)) as tool:
                 if _wait(lambda: records_in(target, TOPIC), before, START) < before:
                     raise Failed(f"the backlog did not arrive within {START} s: {tool.last_words()}")
                 cost = Cost(tool, target)
@@ -167,6 +167,7 @@ def workloads(chosen):
         (FULL, "drain, 1 KiB, from Kafka brokers, TLS", _drain(mb, "kafka", tls=True), OVER_TLS),
         (FULL, "drain, 1 KiB, four clusters into one", _drain(mb, clusters=4), LOCAL),
         (USUAL, f"steady {STEADY_MB_PER_S} MB/s", _steady(chosen.seconds, False), LATENCIES),
+        (FULL, f"steady {STEADY_MB_PER_S} MB/s, linger 10 ms", _steady(chosen.seconds, False, 10), LATENCIES),
         (FULL, f"steady {STEADY_MB_PER_S} MB/s, TLS", _steady(chosen.seconds, True), LATENCIES),
     ]
     for partitions, number in ((1, "one partition"), (PARTITIONS, "six partitions")):

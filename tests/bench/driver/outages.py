@@ -65,8 +65,10 @@ def _many(partitions, brokers, mb):
             topics = _create_many(fresh, partitions)
             created = time.monotonic() - began
             full, share = _at_rest(fresh)
+            began = time.monotonic()
             fresh.stop()
-            found = {"create_s": created, "kib_each": (full - empty) / 1024 / partitions,
+            found = {"stop_s": time.monotonic() - began, "create_s": created,
+                     "kib_each": (full - empty) / 1024 / partitions,
                      "idle_cpu_percent": share * 100, "restart_s": _restart(fresh, topics)}
             for name, (count, _) in topics.items():
                 topics[name] = (count, _fill(bench, fresh, name, count, 1, 100, 1 << 10))
@@ -145,6 +147,7 @@ def workloads(chosen, brokers):
     made.append(Workload(name, _many(chosen.partitions, brokers, chosen.recover_mb), [
         Shown("create_s", "created and led", "s", False), Shown("kib_each", "memory of each", "KiB", False),
         Shown("idle_cpu_percent", "CPU, idle", "% of a processor", False),
+        Shown("stop_s", "clean end", "s", False),
         Shown("restart_s", "clean end, start until all are led", "s", False),
         Shown("recover_s", "kill -9, start until all is served", "s", False),
         Shown("recover_cpu_s", "brokers' CPU of that", "s", False),

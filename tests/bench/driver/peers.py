@@ -9,7 +9,7 @@ import tempfile
 import uuid
 from typing import Callable
 
-from driver import kafka, memory
+from driver import kafka, memory, stolen
 from driver.broker_peer import BrokerPeer
 from driver.cluster import CLUSTER_ID, Node, free_ports, questions
 from driver.daemons import TRUSTED, Failed
@@ -171,7 +171,8 @@ def run_workload(bench, workload, peers, described, say):
         try:
             if peer.cause:
                 raise Failed(peer.cause)
-            into.append(workload.measure(bench, peer, mb))
+            before = stolen.ticks()
+            into.append(workload.measure(bench, peer, mb) | {stolen.KEY: stolen.percent_since(before)})
         except FAILURES as reason:
             errors[peer.name].append(_mended(peer, str(reason)))
 
