@@ -45,7 +45,8 @@ struct Farewell {
     friend bool operator==(const Farewell&, const Farewell&) = default;
 };
 
-// A consumer half asks for a promise by a number that rises; the answer has the same.
+// A consumer half asks for a promise by a number that rises; the answer has the same. An answer
+// without a promise: the target heeds no leases.
 struct LeaseWord {
     std::int64_t round = 0;  // 0: none
     kafka::LeasePromise promise = {};

@@ -262,10 +262,7 @@ Status ProducerHalf::take(const Frame& frame) {
         rights_.on_rights(*rights);
     } else if (const auto* ping = std::get_if<Ping>(&frame)) {
         hear_of_source(ping->source);
-        if (ping->lease.round > 0) {
-            lease_round_ = ping->lease.round;
-            board_.tell();
-        }
+        if (ping->lease.round > 0) hear_lease_question(ping->lease.round);
         if (ping->farewell.epoch > 0) hear_farewell(ping->farewell);
         if (ping->pair.reign > 0 && !ping->pair.writes)
             return fail(ErrorCode::kNotLeaderOrFollower, "clients write to the other cluster now");

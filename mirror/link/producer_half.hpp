@@ -66,6 +66,7 @@ class ProducerHalf {
     void follow_authority(const kafka::MirrorLinksResponse::Link& link);
     void ping(LeaseWord lease = {});
     // In producer_leases.cpp.
+    void hear_lease_question(std::int64_t round);
     [[nodiscard]] runtime::Task<void> promise_loop(runtime::TaskGroup& session);
     [[nodiscard]] runtime::Task<void> consent_loop();
     // Of a source that has ended for a planned move.

@@ -16,6 +16,13 @@ constexpr Duration kLookForClaim = 500ms;
 constexpr Duration kPromisePatience = 3s;
 }  // namespace
 
+// A target that gives no leases says so, or the source's writers would stop for nothing.
+void ProducerHalf::hear_lease_question(std::int64_t round) {
+    if (board_.context.half.lease == Duration(0)) return ping({round});
+    lease_round_ = round;
+    board_.tell();
+}
+
 Task<void> ProducerHalf::promise_loop(runtime::TaskGroup& session) {
     HalfContext& context = board_.context;
     while (!session.stopping()) {

@@ -97,28 +97,32 @@ void SourceLease::bring(const kafka::LeasePromise& promise, bool of_witness, con
     }
 }
 
-// The source is bound to a lease only once it has one, so that its writers do not notice.
 Task<void> SourceLease::bring_to(BrokerId broker, kafka::MirrorLeaseRequest request) {
     const Instant deadline = context_.world.now() + kHolderPatience;
     const auto held =
         co_await context_.cluster.send_to(broker, client::Lane::kControl, request, deadline);
-    if (!held || request.of_witness || held->target_left_ms == 0) co_return;
+    if (!held || request.of_witness) co_return;
     const HalfConfig& half = context_.half;
     const kafka::LeasePromise& promise = request.promise;
     auto order = client::lease_order(half.link, kafka::kLeaseRequire);
-    order.terms = {
-        promise.lease_ms,
-        promise.witnessed,
-        promise.cluster_id,
-        half.topics_include,
-        half.topics_exclude
-    };
-    if (order.terms == held->terms) co_return;
+    if (promise.lease_ms > 0) {
+        // The source is bound to a lease only once it has one, so that its writers do not notice.
+        if (held->target_left_ms == 0) co_return;
+        order.terms = {
+            promise.lease_ms,
+            promise.witnessed,
+            promise.cluster_id,
+            half.topics_include,
+            half.topics_exclude
+        };
+    }
+    if (order.terms == held->terms || std::exchange(requiring_, true)) co_return;
     if (co_await client::alter_lease(context_.cluster, std::move(order), deadline))
         log_.info(
-            "clients of the source write with a lease",
+            "the source has taken the target's terms of lease",
             {{"link", half.link}, {"lease_ms", promise.lease_ms}, {"witnessed", promise.witnessed}}
         );
+    requiring_ = false;
 }
 
 }  // namespace sealane::mirror

@@ -39,6 +39,7 @@ class SourceLease {
     runtime::Log log_;
     Tokens tokens_;
     std::set<BrokerId> looked_at_;  // that have not answered yet
+    bool requiring_ = false;        // new terms are on their way to the source
     bool target_due_ = false;
     std::int32_t witness_due_ms_ = 0;  // the length to ask for; 0: none is due
     std::int64_t round_ = 0;

@@ -3,6 +3,7 @@
 #include "common/client/leases.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/cli/cluster_session.hpp"
+#include "topology/cli/link_fence.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
 
@@ -96,8 +97,12 @@ Task<LeaseStatus> lease_status(ClusterPool& pool, const Link& link, Instant dead
         co_return LeaseStatus{
             "waived", from + " writes without a lease until its mirror brings one from " + to
         };
-    if (held->alone)
-        co_return LeaseStatus{"alone", from + " needs no lease until " + to + " follows"};
+    if (held->alone) {
+        std::string words = from + " writes without a lease until " + to + " has rejoined";
+        if (const Link* moved = way_back(pool.topology(), link))
+            words += ": sealane link rejoin '" + moved->name.value + "'";
+        co_return LeaseStatus{"alone", std::move(words)};
+    }
     if (held->target_left_ms == 0 && held->witness_left_ms == 0)
         co_return LeaseStatus{
             "expired",

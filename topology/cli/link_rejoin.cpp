@@ -213,6 +213,8 @@ Task<Result<ExitCode>> follow(Return& home, Instant deadline) {
 Task<Result<ExitCode>> go(Return& home, Instant deadline) {
     SEALANE_CO_TRY(const Stage stage, co_await find_stage(home, deadline));
     if (stage == Stage::kFollows) {
+        // With new disks it has begun to follow by itself.
+        SEALANE_CO_CHECK(co_await resume_lease(home.pool, home.back, deadline));
         tell_result(home, home.link.from.value + " follows " + home.link.to.value + " already");
         co_return ExitCode::kOk;
     }
