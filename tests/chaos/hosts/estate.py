@@ -1,9 +1,11 @@
 """Hosts in three datacenters, as network namespaces, and the operator who makes them what one file says."""
+import contextlib
 import datetime
 import json
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import threading
@@ -65,15 +67,15 @@ def first_topology(directory):
 
 
 class Estate:
-    def __init__(self, options):
+    def __init__(self, options, hosts=9):
         self.directory, self.binaries = options.directory, options.bin
         self.hosts = self.directory / "hosts"
-        self.network = Network(range(1, 10))
+        self.network = Network(range(1, hosts + 1))
         for number in self.network.nodes:
             folder = self.hosts / address(number)
             (folder / "bin").mkdir(parents=True)
             (folder / "inside").write_text(f"ip netns exec {namespace(number)}")
-            if options.older and number in BROKERS["seoul"]:
+            if getattr(options, "older", None) and number in BROKERS["seoul"]:
                 shutil.copy(options.older, folder / "bin")
         (self.directory / "run").mkdir()
         self.topology = first_topology(self.directory)
@@ -137,12 +139,12 @@ class Estate:
         shutil.copy(program, folder / "bin" / "sealane-broker")
         self.restart(number)
 
-    def restart(self, number):
+    def restart(self, number, unit="sealane-broker", flags=""):
         done = subprocess.run(
-            [PRETEND_HOST, self.hosts, address(number), "sh", "-s"], input="systemctl restart sealane-broker\n",
+            [PRETEND_HOST, self.hosts, address(number), "sh", "-s"], input=f"systemctl restart {flags} {unit}\n",
             env=self.environment, text=True, capture_output=True, timeout=120, check=False,
         )  # fmt: skip
-        check(done.returncode == 0, f"broker on host {number}: {done.stderr[-500:]}")
+        check(done.returncode == 0, f"{unit} on host {number}: {done.stderr[-500:]}")
 
     def set_clock(self, number, hours):
         """The broker there begins anew with a clock that is wrong."""
@@ -187,3 +189,8 @@ class Estate:
         ended = self.last_words()
         if ended:
             raise Failed(ended)
+
+    def close(self):
+        for file in self.hosts.glob("*/*.pid"):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(int(file.read_text()), signal.SIGKILL)

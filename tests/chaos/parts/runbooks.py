@@ -116,15 +116,19 @@ class Turns:
         check(not self.write(other, f"late-{tag}", 1), "two clusters write")
 
 
-def come_home(turns, report, after, kept):
+def rejoin(turns, report, kept):
     page = Runbook("come-home.md")
-    with report.case("runbooks", f"after a {after}", "come-home.md: The old source follows") as saw:
+    with report.case("runbooks", "after a failover", "come-home.md: The old source follows") as saw:
         saw(line_with(turns.follow(page.commands("The old source follows")), "korea follows tokyo"))
         turns.wait_equal()
         check(len(turns.read("korea", "salvage.orders")) == kept, "the difference was not kept")
+
+
+def come_home(turns, report, after):
+    page = Runbook("come-home.md")
     with report.case("runbooks", f"and after the {after}", "come-home.md: Home again") as saw:
         turns.wait(BACK, "OK")
-        saw(turns.follow(page.commands("Home again")).strip().splitlines()[-1])
+        saw(line_with(turns.follow(page.commands("Home again")), "tokyo follows korea"))
         turns.only_writer("korea", "tokyo", f"home-{after}")
         turns.wait_equal()
 
@@ -132,8 +136,12 @@ def come_home(turns, report, after, kept):
 def switch_over(turns, report):
     with report.case("runbooks", "both live", "switch-over.md") as saw:
         commands = Runbook("switch-over.md").commands("Switch over to the standby")
-        saw(line_with(turns.follow(commands), "clients may write to tokyo now"))
+        said = turns.follow(commands)
+        saw(line_with(said, "clients may write to tokyo now"))
+        saw(line_with(said, "korea follows tokyo"))
         turns.only_writer("tokyo", "korea", "moved")
+        turns.wait_equal()
+        check(not turns.read("korea", "salvage.orders"), "a planned move has left records behind")
 
 
 def fail_over(turns, report):
@@ -156,8 +164,9 @@ def run(bench, report):
     turns = Turns(bench)
     try:
         switch_over(turns, report)
-        come_home(turns, report, "switchover", 0)
+        come_home(turns, report, "switchover")
         fail_over(turns, report)
-        come_home(turns, report, "failover", 50)
+        rejoin(turns, report, 50)
+        come_home(turns, report, "failover")
     finally:
         bench.must("demo", "down", "--purge")
