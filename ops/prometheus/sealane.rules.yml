@@ -122,6 +122,20 @@ groups:
         annotations:
           summary: "records for {{ $labels.link }} expired at {{ $labels.instance }} before they were carried"
           description: The source waits for a link only so long. Start its mirror; see sealane cluster health.
+      - alert: SealaneLeaseVoterLost
+        expr: sealane_mirror_lease_seconds == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no lease from the {{ $labels.voter }} of {{ $labels.link }}"
+          description: Writers stop when no voter is left, and a failover needs the witness. See sealane link status.
+      - alert: SealaneLeaseExpired
+        expr: max without (voter) (sealane_mirror_lease_seconds) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "clients cannot write the topics of {{ $labels.link }} at {{ $labels.instance }}"
+          description: Its lease has run out. See sealane link status; if the target is off, sealane link waive.
 
   # Written by `sealane topology drift --metrics=FILE`.
   - name: sealane-topology

@@ -103,3 +103,19 @@ tests:
         eval_time: 48h
         exp_samples:
           - {labels: '{alertname="SealaneDriftUnknown"}', value: 1}
+
+  - name: the standby gives no lease, and later the witness neither
+    interval: 30s
+    input_series:
+      - {series: 'sealane_mirror_lease_seconds{link="a->b", voter="target"}', values: "0x60"}
+      - {series: 'sealane_mirror_lease_seconds{link="a->b", voter="witness"}', values: "14x30 0x30"}
+    promql_expr_test:
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="SealaneLeaseVoterLost"}', value: 1}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SealaneLeaseVoterLost"}', value: 2}
+          - {labels: '{alertname="SealaneLeaseExpired"}', value: 1}
