@@ -160,7 +160,9 @@ Task<Status> PartitionLog::Inner::read_directory() {
     for (const auto& entry : entries) {
         if (entry.is_directory) continue;
         if (is_left_over(entry.name)) {
-            SEALANE_CO_CHECK(co_await fs.remove(path(entry.name)));
+            // That of a topic id which has been written since the listing is gone.
+            const Status removed = co_await fs.remove(path(entry.name));
+            if (!removed && removed.error().code() != ErrorCode::kNotFound) co_return removed;
             continue;
         }
         unsynced |= entry.name == kUnsyncedFile;
