@@ -32,9 +32,12 @@ WallTime latest_timestamp(const std::vector<kafka::RecordBatchView>& batches) {
     return latest;
 }
 
+// Of what clients have written: a mirror's announcement grows with its run, and nobody could send
+// a smaller one.
 std::size_t largest_size(const std::vector<kafka::RecordBatchView>& batches) {
     std::size_t largest = 0;
-    for (const auto& batch : batches) largest = std::max(largest, batch.size());
+    for (const auto& batch : batches)
+        if (!batch.is_control()) largest = std::max(largest, batch.size());
     return largest;
 }
 

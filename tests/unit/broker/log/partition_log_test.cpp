@@ -192,6 +192,18 @@ TEST(PartitionLog, RefusesMoreThanASegmentHolds) {
     EXPECT_EQ(done.error().code(), ErrorCode::kRecordListTooLarge);
 }
 
+TEST(PartitionLog, TakesAnAnnouncementThatIsLargerThanASegment) {
+    LogBench bench(small_segments());
+    ASSERT_TRUE(bench.open());
+    kafka::RecordBatchBuilder builder({.control = true});
+    ASSERT_TRUE(
+        builder.add(kafka::text_record("k", std::string(3000, 'x'), WallTime{FakeWorld::kEpoch}))
+    );
+    const BufferSlice batch = BufferSlice::copy_of(std::move(builder).build()->bytes().view());
+    EXPECT_TRUE(bench.world.run(bench.log->append(batch, LeaderEpoch(0), AppendOrigin::kCoordinator)
+    ));
+}
+
 TEST(PartitionLog, StampsAppendTimeWhenToldTo) {
     LogConfig config;
     config.timestamp_type = kafka::TimestampType::kLogAppendTime;
