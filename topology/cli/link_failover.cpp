@@ -21,6 +21,7 @@ using runtime::Task;
 
 constexpr Duration kLookAgain = 500ms;
 constexpr Duration kTryAgain = 500ms;
+constexpr Duration kLastLook = 2s;
 
 struct Source {
     SourceLife life = SourceLife::kLost;
@@ -168,6 +169,24 @@ Task<std::optional<ExitCode>> say_cost(
     );
 }
 
+Task<ExitCode> break_off(ClusterPool& pool, const Link& link, Error why) {
+    if (why.code() == ErrorCode::kPolicyViolation) co_return refused(why);
+    if (link.witness) {
+        const auto state = co_await link_state(pool, link, pool.world().now() + kLastLook);
+        if (state && state->awaits_witness)
+            why = Error(
+                ErrorCode::kDeadlineExceeded,
+                "witness " + link.witness->value +
+                    " has not consented: it must run, with its mirror and that of " +
+                    link.to.value + ".\nIf that cannot be, and " + link.from.value +
+                    " is off: " + command_for(link, "failover", " --other-side-is-off")
+            );
+    }
+    const ExitCode code = refused(why);
+    note("to go on, type it again: " + command_for(link, "failover"));
+    co_return code;
+}
+
 // A target that has taken over once may have been away while the source did so.
 Task<Result<LinkStatus>> newest_state(
     ClusterPool& pool, const Link& link, const Link* back, Instant deadline
@@ -208,18 +227,7 @@ Task<ExitCode> run(CommandContext context, ClusterPool& pool, const Link& link, 
         command_deadline(context).value_or(deadline) + link.lease.value_or(Duration(0));
     const auto answer =
         co_await promote(pool, link, context.invocation.enabled(kOtherSideIsOff), limit);
-    if (!answer) {
-        const ExitCode code = refused(answer.error());
-        if (answer.error().code() == ErrorCode::kPolicyViolation) co_return code;
-        note("to go on, type it again: " + command_for(link, "failover"));
-        if (link.witness)
-            note(
-                "It needs the mirror of " + link.to.value + " and witness " + link.witness->value +
-                ". If they cannot be had, and " + link.from.value +
-                " is off: " + command_for(link, "failover", " --other-side-is-off")
-            );
-        co_return code;
-    }
+    if (!answer) co_return co_await break_off(pool, link, answer.error());
     const std::string fence = co_await fence_source(pool, link, limit);
     if (context.invocation.json()) {
         boost::json::object out = altered_json(link, *answer);

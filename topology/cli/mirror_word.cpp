@@ -67,6 +67,10 @@ void judge_half(
     if (rights != nullptr && rights->is_object())
         status.rights_trouble = text_of(rights->get_object(), "trouble");
     const std::string verdict = text_of(*entry, "verdict");
+    // A way back that rests is refused the topics that clients write at its target. Only that
+    // target can tell whether it rests, and the mirror's advice would be to delete them.
+    if (verdict == "BROKEN" && status.kind == LinkKind::kReplica && status.state == "unknown")
+        return;
     if (verdict == "BROKEN" || verdict == "STALLED" || verdict.ends_with("_LOST")) {
         status.verdict = verdict;
         status.cause = text_of(*entry, "cause");

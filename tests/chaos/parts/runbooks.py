@@ -153,6 +153,7 @@ def fail_over(turns, report):
         said = turns.follow(page.commands("Fail over to the standby"))
         saw(line_with(said, "clients may write to tokyo now"))
         check(turns.write("tokyo", "new", 10), "tokyo refuses writers")
+        check("delete" not in turns.type("sealane link status"), "somebody is told to delete what only korea has")
     with report.case("runbooks", "korea is back", "fail-over.md: When the source is back") as saw:
         turns.up()
         said = turns.follow(page.commands("When the source is back"))
