@@ -167,7 +167,7 @@ def workloads(chosen):
         (FULL, "drain, 1 KiB, from Kafka brokers, TLS", _drain(mb, "kafka", tls=True), OVER_TLS),
         (FULL, "drain, 1 KiB, four clusters into one", _drain(mb, clusters=4), LOCAL),
         (USUAL, f"steady {STEADY_MB_PER_S} MB/s", _steady(chosen.seconds, False), LATENCIES),
-        (FULL, f"steady {STEADY_MB_PER_S} MB/s, linger 10 ms", _steady(chosen.seconds, False, 10), LATENCIES),
+        (FULL, f"steady {STEADY_MB_PER_S} MB/s, linger 5 ms", _steady(chosen.seconds, False, 5), LATENCIES),
         (FULL, f"steady {STEADY_MB_PER_S} MB/s, TLS", _steady(chosen.seconds, True), LATENCIES),
     ]
     for partitions, number in ((1, "one partition"), (PARTITIONS, "six partitions")):
