@@ -97,7 +97,7 @@ Task<Result<LinkEnds>> close_old_writer(Return& home, Instant deadline) {
     co_return ends;
 }
 
-// Leaves out topics that the new writer has deleted.
+// Leaves out topics that the new writer has deleted, or that the way back is not for.
 Task<Status> match_topics(Return& home, LinkEnds& there, Instant deadline) {
     client::Admin admin(home.new_writer);
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
@@ -107,18 +107,18 @@ Task<Status> match_topics(Return& home, LinkEnds& there, Instant deadline) {
         };
         if (std::ranges::none_of(there, has)) continue;
         const auto now = std::ranges::find(topics, bound.target_topic, &client::TopicInfo::name);
-        if (now != topics.end()) {
+        if (now != topics.end() && home.back.topics.selects(now->name)) {
             home.topics.push_back({now->name, now->id, bound.source_topic});
             continue;
         }
         std::erase_if(there, has);
-        note(
-            home.link.to.value + " has deleted " + bound.target_topic + "; " +
-            home.link.from.value + " keeps it as it is"
-        );
+        const std::string why = now == topics.end()
+                                    ? home.link.to.value + " has deleted "
+                                    : "link " + home.back.name.value + " does not carry ";
+        note(why + bound.target_topic + "; " + home.link.from.value + " keeps it as it is");
     }
     if (!home.topics.empty()) co_return Status{};
-    co_return fail(ErrorCode::kInvalidRequest, "no topic of the link is left in both clusters");
+    co_return fail(ErrorCode::kInvalidRequest, "no topic of the link is left that could follow");
 }
 
 // Into topics of their own at the old writer, each record once.

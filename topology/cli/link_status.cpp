@@ -251,6 +251,16 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& asked, Instant de
 Task<LinkStatus> link_status(ClusterPool& pool, const Link& link, Instant deadline) {
     LinkStatus status = co_await status_of_ends(pool, link, deadline);
     if (!link.lease || status.is_taken() || status.rests) co_return status;
+    const Link* there = way_back(pool.topology(), link);
+    if (there != nullptr && status.state == "unknown" && pool.silent(link.from.value) == nullptr) {
+        // The target cannot say that this is the way back; the source can, that it is a standby.
+        const auto other = co_await link_state(pool, *there, deadline);
+        const auto is_for = [&link](const auto& topic) {
+            return link.topics.selects(topic.target_topic);
+        };
+        if (other && other->state != "promoted" && std::ranges::any_of(other->bound, is_for))
+            co_return status;
+    }
     status.lease = co_await lease_status(pool, link, deadline);
     if (status.verdict == "OK" && status.lease->state != "held") {
         status.verdict = "STALLED";
