@@ -10,6 +10,7 @@
 #include "common/base/mutants.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::broker {
 
@@ -33,6 +34,28 @@ std::size_t segment_of(const std::vector<SegmentPtr>& segments, Offset at) {
 bool is_outlived(const EpochCache& epochs, const kafka::RecordBatchView& batch) {
     return batch.leader_epoch() != kNoLeaderEpoch &&
            batch.leader_epoch() < epochs.epoch_at(batch.base_offset());
+}
+
+// Takes the files beside that segment out of a listing: after its scan they may have other sizes.
+IndexSizes take_sizes(std::vector<runtime::DirectoryEntry>& listed, Offset base) {
+    const auto take = [&listed, base](std::string_view suffix) -> std::optional<std::uint64_t> {
+        const auto found = std::ranges::find(
+            listed, segment_file_name(base, suffix), &runtime::DirectoryEntry::name
+        );
+        if (found == listed.end() || found->is_directory) return std::nullopt;
+        const std::uint64_t size = found->size;
+        listed.erase(found);
+        return size;
+    };
+    return {take(kIndexSuffix), take(kTimeIndexSuffix), take(kDigestSuffix)};
+}
+
+// Of the first batch of a segment; none if that cannot be read.
+Task<WallTime> first_time(std::shared_ptr<runtime::File> file, std::uint64_t size) {
+    BatchStream head(std::move(file), 0, size, CrcCheck::kNo);
+    const auto first = co_await head.next();
+    if (!first || !*first) co_return WallTime{};
+    co_return broker::latest_time((*first)->view());
 }
 
 struct ByteRange {
@@ -142,12 +165,12 @@ Task<Result<bool>> PartitionLog::Inner::begin_scan(
         }
     }
     segment->active->created = shared.world.wall();
+    segment->active->indexes_dirty = true;  // their files may be in the page cache only
+    if (opening.recovery_point <= segment->base) co_return loaded;  // nothing is compared
     SEALANE_CO_CHECK(
         co_await written.open(shared.world.files(), files.path(segment->base, kDigestSuffix))
     );
     SEALANE_CO_CHECK(co_await written.load_from(static_cast<std::uint32_t>(segment->size)));
-    SEALANE_CO_CHECK(co_await files.trim_files(*segment));
-    segment->active->indexes_dirty = true;  // their files may be in the page cache only
     co_return loaded;
 }
 
@@ -170,12 +193,12 @@ Task<Status> PartitionLog::Inner::scan_segment(
     const std::uint64_t file_size = segment->size;
     DigestReader written(opening.topic_id, segment->base);
     SEALANE_CO_TRY(const bool loaded, co_await begin_scan(segment, trusted, written));
+    // An opening cuts the files only before it writes to them: those of an idle log stay untouched.
+    std::optional<IndexSizes> untrimmed;
+    if (found_files && !unsynced) untrimmed = take_sizes(*found_files, segment->base);
+    if (!untrimmed) SEALANE_CO_CHECK(co_await files.trim_files(*segment));
     SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
-    if (loaded) {
-        BatchStream head(file, 0, file_size, CrcCheck::kNo);
-        const auto first = co_await head.next();
-        if (first && *first) segment->active->first_timestamp = latest_time((*first)->view());
-    }
+    if (loaded) segment->active->first_timestamp = co_await first_time(file, file_size);
     end = segment->base;
     const std::uint64_t begin = segment->size;
     bool after_another = begin == 0;  // `end` is where the batch before ended
@@ -220,7 +243,13 @@ Task<Status> PartitionLog::Inner::scan_segment(
         if (check_crc && after_another) note_thinned(batch);
         after_another = true;
         end = batch.next_offset();
-        if (files.save_is_due(*segment)) SEALANE_CO_CHECK(co_await files.save_indexes(*segment));
+        if (!files.save_is_due(*segment)) continue;
+        if (std::exchange(untrimmed, {})) SEALANE_CO_CHECK(co_await files.trim_files(*segment));
+        SEALANE_CO_CHECK(co_await files.save_indexes(*segment));
+    }
+    if (untrimmed) {
+        SEALANE_CO_CHECK(co_await files.keep_digest(*segment, untrimmed->digest.value_or(0)));
+        SEALANE_CO_CHECK(co_await files.trim_files(*segment, *untrimmed));
     }
     if (check_crc) {
         figures.recovered_bytes += segment->size - begin;
@@ -341,8 +370,8 @@ Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
             directory_dirty = true;
             durable = Offset(0);
             sync_requested = end;
+            // Indexes are synced by the checkpoint that comes to trust them.
             SEALANE_CO_CHECK(co_await sync_pass());
-            SEALANE_CO_CHECK(co_await files.sync_indexes(active()));
             if (unsynced)
                 SEALANE_CO_CHECK(co_await shared.world.files().remove(path(kUnsyncedFile)));
             unsynced = false;

@@ -60,6 +60,31 @@ bool SegmentFiles::save_is_due(const Segment& segment) const {
            active.pending_digest.size() >= kDigestPiece;
 }
 
+BufferChain SegmentFiles::unsaved_digest(const Segment& segment) const {
+    const ActiveParts& active = *segment.active;
+    BufferChain bytes;
+    if (active.saved_digest == 0) {
+        bytes.append(DigestHeader{segment.base, topic_id_, active.before}.encode());
+    }
+    bytes.append(BufferSlice::copy_of(active.pending_digest));
+    return bytes;
+}
+
+Task<Status> SegmentFiles::keep_digest(Segment& segment, std::uint64_t size) const {
+    ActiveParts& active = *segment.active;
+    const BufferChain unsaved = unsaved_digest(segment);
+    if (size != active.saved_digest + unsaved.size()) co_return Status{};
+    const std::string name = path(segment.base, kDigestSuffix);
+    SEALANE_CO_TRY(
+        const auto file, co_await cache_->use(active.digest_file, name, OpenMode::kCreate)
+    );
+    SEALANE_CO_TRY(const auto stored, co_await file->read_at(active.saved_digest, unsaved.size()));
+    if (stored != unsaved.joined()) co_return Status{};
+    active.saved_digest = size;
+    active.pending_digest.clear();
+    co_return Status{};
+}
+
 Task<Status> SegmentFiles::save_digest(Segment& segment) const {
     ActiveParts& active = *segment.active;
     if (active.pending_digest.empty()) co_return Status{};
@@ -69,11 +94,7 @@ Task<Status> SegmentFiles::save_digest(Segment& segment) const {
             active.digest_file, path(segment.base, kDigestSuffix), OpenMode::kCreate
         )
     );
-    BufferChain bytes;
-    if (active.saved_digest == 0) {
-        bytes.append(DigestHeader{segment.base, topic_id_, active.before}.encode());
-    }
-    bytes.append(BufferSlice::copy_of(active.pending_digest));
+    BufferChain bytes = unsaved_digest(segment);
     const std::uint64_t size = bytes.size();
     SEALANE_CO_CHECK(co_await file->write_at(active.saved_digest, std::move(bytes)));
     active.saved_digest += size;
@@ -126,23 +147,31 @@ Task<Status> SegmentFiles::finish_indexes(Segment& segment) const {
     co_return co_await trim_files(segment);
 }
 
-Task<Status> SegmentFiles::trim_files(Segment& segment) const {
+Task<Status> SegmentFiles::trim_files(Segment& segment, IndexSizes known) const {
     ActiveParts& active = *segment.active;
     struct Part {
         CachedFile& slot;
         std::string_view suffix;
         std::uint64_t size;
+        std::optional<std::uint64_t> known;
     };
     const std::array<Part, 3> parts{
-        Part{active.index_file, kIndexSuffix, active.saved_index * OffsetIndex::kEntrySize},
+        Part{
+            active.index_file,
+            kIndexSuffix,
+            active.saved_index * OffsetIndex::kEntrySize,
+            known.index
+        },
         Part{
             active.time_index_file,
             kTimeIndexSuffix,
-            active.saved_time_index * TimeIndex::kEntrySize
+            active.saved_time_index * TimeIndex::kEntrySize,
+            known.time_index
         },
-        Part{active.digest_file, kDigestSuffix, active.saved_digest},
+        Part{active.digest_file, kDigestSuffix, active.saved_digest, known.digest},
     };
     for (const Part& part : parts) {
+        if (part.known == part.size) continue;
         SEALANE_CO_TRY(
             auto file,
             co_await cache_->use(part.slot, path(segment.base, part.suffix), OpenMode::kCreate)

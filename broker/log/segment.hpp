@@ -51,6 +51,13 @@ struct Segment {
     std::unique_ptr<ActiveParts> active;  // null: sealed
 };
 
+// Of the files beside a segment, as far as they are known without a look.
+struct IndexSizes {
+    std::optional<std::uint64_t> index = {};
+    std::optional<std::uint64_t> time_index = {};
+    std::optional<std::uint64_t> digest = {};
+};
+
 // The file operations on segments of one log. Holds no state of its own.
 class SegmentFiles {
  public:
@@ -81,7 +88,9 @@ class SegmentFiles {
     [[nodiscard]] runtime::Task<Result<bool>> load_active(Segment& segment, Offset trusted) const;
     // Makes the index and digest files of the active segment end with their last saved entry:
     // nothing stale may follow when new entries are written.
-    [[nodiscard]] runtime::Task<Status> trim_files(Segment& segment) const;
+    [[nodiscard]] runtime::Task<Status> trim_files(Segment& segment, IndexSizes known = {}) const;
+    // Where the digest file, of that size, ends with just the entries that are not saved, they are.
+    [[nodiscard]] runtime::Task<Status> keep_digest(Segment& segment, std::uint64_t size) const;
 
     // A position at or before the batch that holds `offset`.
     [[nodiscard]] runtime::Task<Result<std::uint32_t>> floor_position(
@@ -108,6 +117,7 @@ class SegmentFiles {
  private:
     static void note_time(Segment& segment, WallTime time, Offset last_offset);
     [[nodiscard]] runtime::Task<Status> look_at_end(Segment& segment, Offset end) const;
+    [[nodiscard]] BufferChain unsaved_digest(const Segment& segment) const;
     [[nodiscard]] runtime::Task<Status> save_digest(Segment& segment) const;
     [[nodiscard]] runtime::Task<Result<bool>> load_digest(Segment& segment, std::uint32_t until)
         const;

@@ -154,6 +154,8 @@ Task<Result<bool>> SegmentFiles::load_digest(Segment& segment, std::uint32_t unt
 }
 
 Task<Result<bool>> SegmentFiles::load_active(Segment& segment, Offset trusted) const {
+    // No entry could spare any of the scan.
+    if (segment.size <= index_interval_ || trusted <= segment.base) co_return false;
     ActiveParts& active = *segment.active;
     const auto read = [this, &segment](std::string_view suffix) {
         return runtime::read_file(cache_->files(), path(segment.base, suffix), kMaxIndexFile);

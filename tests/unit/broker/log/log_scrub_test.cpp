@@ -57,6 +57,24 @@ TEST(LogScrub, ADamagedDigestProvesNothing) {
     EXPECT_TRUE(bench.scrub());
 }
 
+TEST(LogScrub, AnIdleLogKeepsItsDigestOverStarts) {
+    LogBench bench;
+    ASSERT_TRUE(bench.open());
+    ASSERT_TRUE(bench.append(make_batch("only")));
+    ASSERT_TRUE(bench.world.run(bench.log->close()));
+    const std::string name = bench.path("00000000000000000000.digest");
+    const auto written = bench.world.files().content(name);
+    ASSERT_FALSE(written.empty());
+    for (const bool clean : {true, false}) {
+        ASSERT_TRUE(bench.open(Offset(1), clean));
+        EXPECT_EQ(bench.world.files().content(name), written);
+    }
+    bench.world.files().content(name).back() ^= 0x10;
+    ASSERT_TRUE(bench.open(Offset(1)));
+    ASSERT_TRUE(bench.world.run(bench.log->close()));
+    EXPECT_EQ(bench.world.files().content(name), written);
+}
+
 TEST(LogScrub, EndsEarlyWhenToldTo) {
     ScrubBench bench;
     const auto read = bench.world.run(bench.log->scrub([](std::uint64_t) -> runtime::Task<bool> {
