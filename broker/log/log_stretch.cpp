@@ -12,11 +12,13 @@ using runtime::Task;
 Task<Result<std::optional<LogReadOutcome>>> PartitionLog::Inner::read_stretch(
     SegmentPtr segment, LogRead request
 ) {
-    const auto begin = known_position(*segment, request.from);
-    if (!begin) co_return std::nullopt;
     SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
     VerifiedRuns& verified = segment->log_file.verified();
     verified.look(file->stamp());
+    auto begin = known_position(*segment, request.from);
+    if (!begin)
+        begin = verified.position_of(static_cast<std::uint32_t>(request.from - segment->base));
+    if (!begin) co_return std::nullopt;
     const auto most = std::min<std::size_t>(request.max_bytes, UINT32_MAX - *begin);
     const auto up_to = std::min<std::int64_t>(request.up_to - segment->base, UINT32_MAX);
     const auto last = verified.find(

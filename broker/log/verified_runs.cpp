@@ -36,6 +36,19 @@ std::optional<VerifiedRun::End> VerifiedRun::last_end(std::uint32_t from, End li
     return *std::prev(beyond);
 }
 
+std::optional<std::uint32_t> VerifiedRun::position_of(std::uint32_t next) const {
+    const auto found = std::ranges::lower_bound(ends_, next, {}, &End::next);
+    if (found == ends_.end() || found->next != next) return std::nullopt;
+    return found->position;
+}
+
+std::optional<std::uint32_t> VerifiedRuns::position_of(std::uint32_t next) const {
+    for (const VerifiedRun& run : runs_) {
+        if (const auto position = run.position_of(next)) return position;
+    }
+    return std::nullopt;
+}
+
 void VerifiedRuns::look(const runtime::FileStamp& now) {
     if (now.is_known() && now == stamp_) return;
     clear();

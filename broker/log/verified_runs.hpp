@@ -29,6 +29,7 @@ class VerifiedRun {
     }
     // The last end after `from` that lies at or before both limits.
     [[nodiscard]] std::optional<End> last_end(std::uint32_t from, End limits) const;
+    [[nodiscard]] std::optional<std::uint32_t> position_of(std::uint32_t next) const;
 
  private:
     std::uint32_t begin_;
@@ -47,6 +48,8 @@ class VerifiedRuns {
     void add(VerifiedRun run);
     void clear() { runs_.clear(); }
 
+    // Where that offset begins, if find() may have ended there: any number of readers go on so.
+    [[nodiscard]] std::optional<std::uint32_t> position_of(std::uint32_t next) const;
     // Where the longest run of batches from `begin` ends that stays within both limits.
     [[nodiscard]] std::optional<VerifiedRun::End> find(std::uint32_t begin, VerifiedRun::End limits)
         const;

@@ -37,6 +37,16 @@ TEST_F(LogStretch, WhatWasWrittenHereIsNotReadAgain) {
     EXPECT_EQ(rest.outcome->next_offset, Offset(4));
 }
 
+TEST_F(LogStretch, ManyReadersGoOnWhereTheyWere) {
+    for (int i = 4; i < 20; ++i) ASSERT_TRUE(bench_.append(large_batch(i)));
+    for (int reader = 18; reader > 0; --reader) {
+        const auto sent = bench_.send(Offset(reader), 100'000);
+        EXPECT_TRUE(sent.outcome->records.has_stretches()) << reader;
+        EXPECT_EQ(sent.outcome->next_offset, Offset(reader + 1));
+        EXPECT_EQ(sent.records, 1);
+    }
+}
+
 TEST_F(LogStretch, AfterARestartItIsReadOnce) {
     ASSERT_TRUE(bench_.open());
     const auto first = bench_.send(Offset(0));
