@@ -221,6 +221,14 @@ struct Pending {
     std::vector<std::vector<Appended>> appended;  // per topic
 };
 
+bool is_durable(const Pending& pending) {
+    return std::ranges::all_of(pending.appended, [](const std::vector<Appended>& topic) {
+        return std::ranges::all_of(topic, [](const Appended& one) {
+            return !one.partition || one.partition->high_watermark() >= one.end;
+        });
+    });
+}
+
 Task<Result<Response>> when_durable(std::shared_ptr<Pending> pending, Instant deadline) {
     for (std::size_t t = 0; t < pending->appended.size(); ++t) {
         for (Appended& one : pending->appended[t]) {
@@ -265,6 +273,7 @@ Task<Reply<Response>> mirror_append(MirrorServices& mirror, Request request) {
     }
     const std::int32_t wait_ms = std::clamp(request.timeout_ms, 1, kLongestWaitMs);
     const Instant deadline = mirror.broker.world.now() + std::chrono::milliseconds(wait_ms);
+    if (is_durable(*pending)) co_return *co_await when_durable(pending, deadline);
     co_return Reply<Response>::later([pending, deadline]() {
         return when_durable(pending, deadline);
     });
