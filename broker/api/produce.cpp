@@ -187,8 +187,10 @@ class ProduceCall {
         if (!data.records) co_return fail(ErrorCode::kInvalidRecord, "no records");
         const auto rules =
             rules_for(partition->config(), services_.world.wall(), context_.api_version);
-        SEALANE_CO_TRY(const kafka::RecordBatch batch, kafka::produced_batch(*data.records, rules));
-        SEALANE_CO_CHECK(co_await inspect(batch, rules.records));
+        SEALANE_CO_TRY(
+            const kafka::RecordBatch batch,
+            accept(co_await inspector_.inspect(*data.records, rules))
+        );
         SEALANE_CO_CHECK(gate_.check(*partition, batch.view()));
         const std::uint64_t reign = partition->reign();
         // Again, and nothing waits from here until the log has taken the call: who asks for the end
@@ -216,19 +218,18 @@ class ProduceCall {
         co_return Status{};
     }
 
-    // The records, and that the header knows their largest time: not every client says it.
-    Task<Status> inspect(kafka::RecordBatch batch, kafka::RecordRules rules) {
-        Inspection found = co_await inspector_.inspect(batch, rules);
+    // The batch, with the largest time of its records in the header: not every client says it.
+    Result<kafka::RecordBatch> accept(Inspection found) {
         for (kafka::RecordFault& fault : found.faults) {
             auto& told = current().record_errors.emplace_back();
             told.batch_index = fault.index;
             told.batch_index_error_message = std::move(fault.why);
         }
-        SEALANE_CO_CHECK(found.verdict);
+        SEALANE_TRY(kafka::RecordBatch batch, std::move(found.batch));
         if (found.max_timestamp != batch->max_timestamp()) {
             kafka::patch(kafka::writable(batch.view()), {.max_timestamp = found.max_timestamp});
         }
-        co_return Status{};
+        return batch;
     }
 
     Services& services_;

@@ -6,6 +6,7 @@
 #include "broker/app/exporter_figures.hpp"
 #include "broker/app/named_files.hpp"
 #include "broker/config/settings.hpp"
+#include "common/runtime/shards.hpp"
 #include "common/runtime_asio/asio_world.hpp"
 #include "common/telemetry/admin_server.hpp"
 #include "common/telemetry/configuration_file.hpp"
@@ -87,6 +88,7 @@ Task<int> serve(
     const telemetry::ProcessMetrics process({"sealane-broker", kVersion, ""});
     metrics.add(process);
     metrics.add(file);
+    metrics.add(world.shards());
     metrics.add(broker.metrics());
     telemetry::AdminOptions options;
     if (config.admin_address) options.address = *config.admin_address;
@@ -193,7 +195,9 @@ int main(int argc, char** argv) {
     mallopt(M_MMAP_THRESHOLD, kKeepBytes);
     mallopt(M_TRIM_THRESHOLD, kKeepBytes);
     telemetry::SpdlogSink sink(log_options);
-    asio_runtime::AsioWorld world(sink, {.tls = tls_versions(config->tls_protocols)});
+    asio_runtime::AsioWorld world(
+        sink, {.tls = tls_versions(config->tls_protocols), .shards = config->limits.shards}
+    );
     return world.run([&world, &config, &file](asio_runtime::StopSignal& stop) {
         return serve(world, *config, file, stop);
     });

@@ -16,6 +16,7 @@ struct ServerLimits {
     std::size_t connection_requests = 256;                     // requests not yet answered
     std::size_t max_connections = 10'000;                      // max.connections
     std::size_t max_connections_per_ip = 5'000;                // max.connections.per.ip
+    std::uint32_t shards = 0;                                  // sealane.shards
     Duration idle = std::chrono::minutes(10);                  // connections.max.idle.ms
     Duration handshake = std::chrono::seconds(10);             // TLS handshake
     Duration first_request = std::chrono::seconds(30);         // from accept to a whole request

@@ -138,6 +138,13 @@ constexpr auto kNodeRows = std::to_array<Setting>({
      .dynamic = true,
      .meaning = "Connections of one address at the same time.",
      .place = kAt<&B::limits, &ServerLimits::max_connections_per_ip>},
+    {.broker = {{{"sealane.shards"}}},
+     .type = Type::kInt,
+     .least = 0,
+     .most = 256,
+     .meaning = "Event loops at most; only as many work as the load needs. 0: one for each "
+                "processor, up to 32.",
+     .place = kAt<&B::limits, &ServerLimits::shards>},
     {.broker = {{{"connections.max.idle.ms"}}},
      .type = Type::kLong,
      .unit = kMillis,

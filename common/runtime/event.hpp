@@ -27,9 +27,8 @@ class Event {
         co_return false;
     }
     void notify_all() {
-        std::vector<WaitQueue::WaitId> woken;
-        woken.swap(waiting_);
-        for (const auto id : woken) queue_->signal(id);
+        for (const auto id : waiting_) queue_->signal(id);  // nobody resumes inside it
+        waiting_.clear();
     }
 
  private:

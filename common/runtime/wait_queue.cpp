@@ -4,35 +4,72 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include <algorithm>
+
 namespace sealane::runtime {
 
 WaitQueue::WaitQueue(Executor executor, std::function<void(Instant)> rearm)
     : executor_(std::move(executor)), rearm_(std::move(rearm)) {}
 
 Task<WaitQueue::Outcome> WaitQueue::wait(Instant deadline, std::function<void(WaitId)> announce) {
-    const WaitId id = next_id_++;
-    auto initiate = [this, id, deadline, &announce](auto handler) {
-        waits_.emplace(id, Wait{deadline, Handler(std::move(handler))});
-        if (deadline != Instant::never()) {
-            const bool earliest =
-                by_deadline_.empty() || deadline < by_deadline_.begin()->first.first;
-            by_deadline_.emplace(std::pair(deadline, id), id);
-            if (earliest) rearm_(deadline);
-        }
+    auto initiate = [this, deadline, announce = std::move(announce)](auto handler) {
+        const WaitId id = add(deadline, Handler(std::move(handler)));
         if (announce) announce(id);
     };
-    co_return co_await boost::asio::
-        async_initiate<decltype(boost::asio::use_awaitable), void(Outcome)>(
-            std::move(initiate), boost::asio::use_awaitable
-        );
+    return boost::asio::async_initiate<decltype(boost::asio::use_awaitable), void(Outcome)>(
+        std::move(initiate), boost::asio::use_awaitable
+    );
+}
+
+WaitQueue::WaitId WaitQueue::add(Instant deadline, Handler handler) {
+    if (free_.empty()) {
+        SEALANE_ASSERT(slots_.size() >> kSlotBits == 0);
+        free_.push_back(slots_.size());
+        slots_.emplace_back();
+    }
+    constexpr WaitId kOne = WaitId{1} << kSlotBits;
+    counted_ = std::max(counted_ + kOne, kOne);  // not 0 when it wraps
+    const WaitId id = counted_ | free_.back();
+    free_.pop_back();
+    Wait& wait = slots_[slot_of(id)];
+    wait.id = id;
+    wait.handler.swap(handler);  // Boost 1.81 cannot assign one
+    wait.due_at = kNoDeadline;
+    if (deadline == Instant::never()) return id;
+    const bool earliest = deadline < next_deadline();
+    due_.emplace_back();
+    sift(due_.size() - 1, {deadline, id});
+    if (earliest) rearm_(deadline);
+    return id;
+}
+
+void WaitQueue::sift(std::size_t hole, Due due) {
+    const auto fill = [this, &hole](Due with) {
+        due_[hole] = with;
+        slots_[slot_of(with.second)].due_at = hole;
+    };
+    for (; hole > 0 && due < due_[(hole - 1) / 2]; hole = (hole - 1) / 2)
+        fill(due_[(hole - 1) / 2]);
+    for (std::size_t child = hole * 2 + 1; child < due_.size(); child = hole * 2 + 1) {
+        if (child + 1 < due_.size() && due_[child + 1] < due_[child]) ++child;
+        if (due < due_[child]) break;
+        fill(due_[child]);
+        hole = child;
+    }
+    fill(due);
 }
 
 WaitQueue::Handler WaitQueue::take(WaitId id) {
-    const auto found = waits_.find(id);
-    if (found == waits_.end()) return {};
-    Wait wait = std::move(found->second);
-    waits_.erase(found);
-    if (wait.deadline != Instant::never()) by_deadline_.erase({wait.deadline, id});
+    const std::size_t slot = slot_of(id);
+    if (id == 0 || slot >= slots_.size() || slots_[slot].id != id) return {};
+    Wait& wait = slots_[slot];
+    wait.id = 0;
+    free_.push_back(slot);
+    if (wait.due_at != kNoDeadline) {
+        const Due last = due_.back();
+        due_.pop_back();
+        if (last.second != id) sift(wait.due_at, last);
+    }
     return std::move(wait.handler);
 }
 
@@ -61,30 +98,27 @@ bool WaitQueue::resume(WaitId id) {
 }
 
 void WaitQueue::expire(Instant now) {
-    while (!by_deadline_.empty() && by_deadline_.begin()->first.first <= now) {
-        finish(by_deadline_.begin()->second, Outcome::kExpired);
-    }
-    if (!by_deadline_.empty()) rearm_(next_deadline());
+    while (!due_.empty() && due_.front().first <= now)
+        finish(due_.front().second, Outcome::kExpired);
+    if (!due_.empty()) rearm_(next_deadline());
 }
 
 Instant WaitQueue::next_deadline() const {
-    return by_deadline_.empty() ? Instant::never() : by_deadline_.begin()->first.first;
+    return due_.empty() ? Instant::never() : due_.front().first;
 }
 
 void WaitQueue::drop_all() {
     // Destroying a frame may signal other waits; keep going until nothing is left.
-    while (!waits_.empty() || !ready_.empty()) {
-        by_deadline_.clear();
-        while (!waits_.empty()) {
-            Wait wait = std::move(waits_.begin()->second);
-            waits_.erase(waits_.begin());
-        }
+    while (size() != 0) {
+        std::vector<WaitId> oldest_first(slots_.size());
+        std::ranges::transform(slots_, oldest_first.begin(), &Wait::id);
+        std::ranges::sort(oldest_first);
+        for (const WaitId id : oldest_first) (void)take(id);
         while (!ready_.empty()) {
             Ready next = std::move(ready_.front());
             ready_.pop_front();
         }
     }
-    by_deadline_.clear();
 }
 
 }  // namespace sealane::runtime

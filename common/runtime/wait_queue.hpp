@@ -14,9 +14,9 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <utility>
+#include <vector>
 
 namespace sealane::runtime {
 
@@ -43,17 +43,23 @@ class WaitQueue {
 
     void expire(Instant now);
     [[nodiscard]] Instant next_deadline() const;
-    [[nodiscard]] std::size_t size() const { return waits_.size() + ready_.size(); }
+    [[nodiscard]] std::size_t size() const { return slots_.size() - free_.size() + ready_.size(); }
     [[nodiscard]] Executor executor() const { return executor_; }
     // Destroys all continuations without running them. Asio unwinds their frames through the
     // executor: poll it before the objects that the frames refer to are destroyed.
     void drop_all();
 
  private:
+    // Slots are used again, so that a wait takes no memory of its own. The low bits of an id name
+    // the slot, the others count the waits.
+    static constexpr unsigned kSlotBits = 24;
     struct Wait {
-        Instant deadline;
+        WaitId id = 0;  // 0: the slot is free
         Handler handler;
+        std::size_t due_at = kNoDeadline;  // in due_
     };
+    static constexpr std::size_t kNoDeadline = SIZE_MAX;
+    using Due = std::pair<Instant, WaitId>;
     struct Ready {
         Handler handler;
         Outcome outcome;
@@ -61,12 +67,17 @@ class WaitQueue {
     bool finish(WaitId id, Outcome outcome);
     [[nodiscard]] Handler take(WaitId id);  // empty when it has ended already
     void resume_one();
+    [[nodiscard]] WaitId add(Instant deadline, Handler handler);
+    [[nodiscard]] static std::size_t slot_of(WaitId id) { return id & ((1U << kSlotBits) - 1); }
+    // Puts `due` into the heap, which has a hole there.
+    void sift(std::size_t hole, Due due);
 
     Executor executor_;
     std::function<void(Instant)> rearm_;
-    WaitId next_id_ = 1;
-    std::map<WaitId, Wait> waits_;
-    std::map<std::pair<Instant, WaitId>, WaitId> by_deadline_;
+    WaitId counted_ = 0;  // above the bits of the slot
+    std::vector<Wait> slots_;
+    std::vector<std::size_t> free_;
+    std::vector<Due> due_;  // a binary heap, the earliest first
     std::deque<Ready>
         ready_;  // ended, not yet resumed: still owned here, so that a crash drops them
     std::shared_ptr<WaitQueue*> self_ = std::make_shared<WaitQueue*>(this);

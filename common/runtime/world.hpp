@@ -1,5 +1,5 @@
 #pragma once
-// World: the only door to time, randomness, network and disk. One per shard of a process. The
+// World: the only door to time, randomness, network and disk. One per process. The
 // real one is in common/runtime_asio, the simulated one in tests/simulation.
 
 #include "common/base/rng.hpp"
@@ -10,6 +10,8 @@
 #include "common/runtime/wait_queue.hpp"
 
 namespace sealane::runtime {
+
+class Shards;
 
 class World {
  public:
@@ -24,6 +26,7 @@ class World {
     [[nodiscard]] virtual WaitQueue& waits() = 0;
     [[nodiscard]] virtual Executor executor() = 0;
     [[nodiscard]] virtual LogSink& log_sink() = 0;
+    [[nodiscard]] virtual Shards& shards() = 0;
 
     [[nodiscard]] Log log(std::string_view module) { return {log_sink(), module}; }
     [[nodiscard]] Task<void> sleep_until(Instant at);

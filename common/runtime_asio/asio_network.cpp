@@ -34,18 +34,14 @@ class PlainListener final : public runtime::Listener {
 class TlsListener final : public runtime::Listener {
  public:
     TlsListener(
-        std::unique_ptr<SocketListener> listener,
-        runtime::TlsIdentity identity,
-        std::shared_ptr<TlsScratch> scratch,
-        BlockingPool& pool
+        std::unique_ptr<SocketListener> listener, runtime::TlsIdentity identity, BlockingPool& pool
     )
         : listener_(std::move(listener)),
           identity_(std::make_shared<const runtime::TlsIdentity>(std::move(identity))),
-          scratch_(std::move(scratch)),
           pool_(pool) {}
     [[nodiscard]] Task<Result<std::unique_ptr<runtime::Stream>>> accept() override {
         SEALANE_CO_TRY(auto plain, co_await listener_->accept());
-        co_return std::make_unique<TlsStream>(pool_, std::move(plain), identity_, scratch_);
+        co_return std::make_unique<TlsStream>(pool_, std::move(plain), identity_);
     }
     [[nodiscard]] runtime::Endpoint local() const override { return listener_->local(); }
     void close() override { listener_->close(); }
@@ -53,7 +49,6 @@ class TlsListener final : public runtime::Listener {
  private:
     std::unique_ptr<SocketListener> listener_;
     std::shared_ptr<const runtime::TlsIdentity> identity_;
-    std::shared_ptr<TlsScratch> scratch_;
     BlockingPool& pool_;
 };
 
@@ -90,6 +85,7 @@ Task<Result<std::unique_ptr<SocketStream>>> AsioNetwork::connect_one(
     const int fd = ::socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (fd < 0) co_return fail(socket_error(errno, what));
     auto descriptor = std::make_shared<Descriptor>(waits_, fd);
+    if (!descriptor->is_open()) co_return fail(socket_error(ENOMEM, what));
     int failure = ::connect(fd, address.get(), address.size()) == 0 ? 0 : errno;
     if (failure == EINPROGRESS) {
         if (co_await descriptor->wait(Way::kWrite, deadline) == Outcome::kExpired) {
@@ -108,7 +104,7 @@ Task<Result<std::unique_ptr<SocketStream>>> AsioNetwork::connect_one(
     runtime::Peer peer;
     peer.address = address.to_string();
     if (address.family() == AF_UNIX) peer.unix_uid = unix_peer_uid(fd);
-    co_return std::make_unique<SocketStream>(pool_, std::move(descriptor), std::move(peer));
+    co_return std::make_unique<SocketStream>(std::move(descriptor), std::move(peer));
 }
 
 Task<Result<std::unique_ptr<SocketStream>>> AsioNetwork::connect_plain(
@@ -144,10 +140,7 @@ Task<Result<std::unique_ptr<runtime::Stream>>> AsioNetwork::connect(
     SEALANE_CO_TRY(auto plain, co_await connect_plain(to, deadline));
     if (!tls) co_return std::move(plain);
     auto stream = std::make_unique<TlsStream>(
-        pool_,
-        std::move(plain),
-        std::make_shared<const runtime::TlsIdentity>(*std::move(tls)),
-        scratch_
+        pool_, std::move(plain), std::make_shared<const runtime::TlsIdentity>(*std::move(tls))
     );
     TlsStream::Handshake how{std::move(context), TlsRole::kClient, to.host};
     SEALANE_CO_CHECK(co_await stream->handshake(std::move(how), deadline));
@@ -157,7 +150,7 @@ Task<Result<std::unique_ptr<runtime::Stream>>> AsioNetwork::connect(
 Task<Result<std::unique_ptr<SocketListener>>> AsioNetwork::listen_plain(runtime::Endpoint at) {
     if (at.is_unix()) {
         SEALANE_CO_TRY(const int fd, open_unix_listener(at.unix_path));
-        co_return std::make_unique<SocketListener>(pool_, fd, at);
+        co_return std::make_unique<SocketListener>(waits_, fd, at);
     }
     SEALANE_CO_TRY(
         const std::vector<SocketAddress> addresses,
@@ -166,7 +159,7 @@ Task<Result<std::unique_ptr<SocketListener>>> AsioNetwork::listen_plain(runtime:
     SEALANE_CO_TRY(const int fd, open_tcp_listener(addresses.front(), at.to_string()));
     runtime::Endpoint local = SocketAddress::local_of(fd).endpoint();
     if (!at.host.empty()) local.host = at.host;
-    co_return std::make_unique<SocketListener>(pool_, fd, std::move(local));
+    co_return std::make_unique<SocketListener>(waits_, fd, std::move(local));
 }
 
 Task<Result<std::unique_ptr<runtime::Listener>>> AsioNetwork::listen(
@@ -176,7 +169,7 @@ Task<Result<std::unique_ptr<runtime::Listener>>> AsioNetwork::listen(
     if (tls) SEALANE_CO_CHECK(contexts_.get(*tls, TlsRole::kServer));
     SEALANE_CO_TRY(auto listener, co_await listen_plain(std::move(at)));
     if (!tls) co_return std::make_unique<PlainListener>(std::move(listener));
-    co_return std::make_unique<TlsListener>(std::move(listener), *std::move(tls), scratch_, pool_);
+    co_return std::make_unique<TlsListener>(std::move(listener), *std::move(tls), pool_);
 }
 
 Task<Status> AsioNetwork::handshake(runtime::Stream& accepted, Instant deadline) {

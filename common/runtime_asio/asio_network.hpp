@@ -59,7 +59,6 @@ class AsioNetwork final : public runtime::Network, public runtime::Resolver {
     BlockingPool& pool_;
     BlockingPool& resolver_;
     TlsContexts contexts_;
-    std::shared_ptr<TlsScratch> scratch_ = std::make_shared<TlsScratch>();
 };
 
 }  // namespace sealane::asio_runtime

@@ -1,18 +1,20 @@
 #include "common/runtime_asio/asio_world.hpp"
 
+#include "common/runtime/roaming_network.hpp"
 #include "common/runtime_asio/asio_network.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
 #include "common/runtime_asio/linux_files.hpp"
 #include "common/runtime_asio/steady_clock.hpp"
+#include "common/runtime_asio/thread_loops.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <openssl/rand.h>
 
 #include <chrono>
 #include <csignal>
+#include <cstdlib>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -40,65 +42,58 @@ std::uint64_t random_seed() {
     return seed;
 }
 
+std::optional<Rng> restlessness(const AsioWorldOptions& options) {
+    if (!options.restless && ::secure_getenv("SEALANE_RESTLESS_SHARDS") == nullptr)
+        return std::nullopt;
+    return Rng(random_seed());
+}
+
 }  // namespace
 
 // In the order of construction; ~AsioWorld says how they go.
 struct AsioWorld::Parts {
-    Parts(runtime::LogSink& log_sink, const Options& options)
+    Parts(AsioWorld& world, runtime::LogSink& log_sink, const Options& options)
         : sink(log_sink),
-          timer(std::in_place, *io),
-          waits(io->get_executor(), [this](Instant at) { arm(at); }),
+          loops(owner, options.shards),
+          shards(world, loops, restlessness(options)),
           rng(random_seed()),
-          pool(waits, options.pool_threads, LoopRelief(options.relief)),
-          resolver(waits, kResolverThreads),
-          network(waits, pool, resolver, log_sink, options.tls),
-          files(pool) {}
-
-    // One timer for the whole queue. It is moved only to come earlier: when it comes too early,
-    // expire() says when to come again, so waits that end in time cost no timer operation.
-    void arm(Instant at) {
-        if (armed_at <= at) return;
-        armed_at = at;
-        timer->expires_at(std::chrono::steady_clock::time_point(Duration(at.ns)));
-        timer->async_wait([this](const boost::system::error_code& error) {
-            if (error) return;  // moved to an earlier instant
-            armed_at = Instant::never();
-            waits.expire(steady_now());
-        });
-    }
+          pool(owner.waits(), options.pool_threads),
+          resolver(owner.waits(), kResolverThreads),
+          network(owner.waits(), pool, resolver, log_sink, options.tls),
+          roaming(shards, network, network),
+          files(pool, shards) {}
 
     runtime::LogSink& sink;
-    std::unique_ptr<boost::asio::io_context> io = std::make_unique<boost::asio::io_context>(1);
-    std::optional<boost::asio::steady_timer> timer;
-    Instant armed_at = Instant::never();
-    runtime::WaitQueue waits;
+    EventLoop owner;
+    ThreadLoops loops;
+    runtime::Shards shards;
     Rng rng;
     BlockingPool pool;
     BlockingPool resolver;
     AsioNetwork network;
+    runtime::RoamingNetwork roaming;
     LinuxFileSystem files;
     std::function<runtime::Task<int>(StopSignal&)> main_task;
 };
 
 AsioWorld::AsioWorld(runtime::LogSink& sink, Options options)
-    : parts_(std::make_unique<Parts>(sink, options)) {}
+    : parts_(std::make_unique<Parts>(*this, sink, options)) {}
 
 AsioWorld::~AsioWorld() {
-    // Threads first, for they post to the shard; then tasks that wait; then those about to resume,
-    // which the event loop owns, while queue, network and files still exist.
+    // Threads first, for they post to the owner; then its tasks, while network and files still
+    // exist.
     parts_->pool.stop();
     parts_->resolver.stop();
-    parts_->waits.drop_all();
-    parts_->timer.reset();
-    parts_->io.reset();
+    parts_->loops.stop();
+    parts_->owner.end();
 }
 
 int AsioWorld::run(std::function<runtime::Task<int>(StopSignal&)> main_task) {
     (void)std::signal(SIGPIPE, SIG_IGN);
     allow_all_open_files();
     parts_->main_task = std::move(main_task);
-    StopSignal stop(parts_->waits);
-    boost::asio::signal_set signals(*parts_->io, SIGINT, SIGTERM);
+    StopSignal stop(parts_->owner.waits());
+    boost::asio::signal_set signals(parts_->owner.io(), SIGINT, SIGTERM);
     std::function<void()> await_signal = [&] {
         signals.async_wait([&](const boost::system::error_code& error, int signal) {
             if (error) return;
@@ -111,17 +106,17 @@ int AsioWorld::run(std::function<runtime::Task<int>(StopSignal&)> main_task) {
     int exit_code = 1;
     std::exception_ptr thrown;
     boost::asio::co_spawn(
-        *parts_->io,
+        parts_->owner.io(),
         parts_->main_task(stop),
         [&](const std::exception_ptr& failure, int value) {
             thrown = failure;
             exit_code = value;
             signals.cancel();
-            parts_->io->stop();
+            parts_->owner.io().stop();
         }
     );
-    parts_->io->restart();
-    parts_->io->run();
+    parts_->owner.io().restart();
+    parts_->owner.io().run();
     if (thrown) std::rethrow_exception(thrown);
     return exit_code;
 }
@@ -152,7 +147,8 @@ Uuid AsioWorld::random_uuid() {
 }
 
 runtime::Network& AsioWorld::network() {
-    return parts_->network;
+    if (parts_->loops.count() == 1) return parts_->network;
+    return parts_->roaming;
 }
 
 runtime::FileSystem& AsioWorld::files() {
@@ -160,15 +156,19 @@ runtime::FileSystem& AsioWorld::files() {
 }
 
 runtime::WaitQueue& AsioWorld::waits() {
-    return parts_->waits;
+    return parts_->owner.waits();
 }
 
 runtime::Executor AsioWorld::executor() {
-    return parts_->io->get_executor();
+    return parts_->owner.io().get_executor();
 }
 
 runtime::LogSink& AsioWorld::log_sink() {
     return parts_->sink;
+}
+
+runtime::Shards& AsioWorld::shards() {
+    return parts_->shards;
 }
 
 }  // namespace sealane::asio_runtime

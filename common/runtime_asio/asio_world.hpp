@@ -1,7 +1,7 @@
 #pragma once
-// The real World: one Boost.Asio event loop on the calling thread, Linux sockets and files, OpenSSL
-// TLS, a small pool for calls that block. One per process for now; main() makes it, calls run(),
-// and returns what run() returned.
+// The real World: a Boost.Asio event loop on the calling thread and helpers for it, Linux sockets
+// and files, OpenSSL TLS, a small pool for calls that block. main() makes it, calls run(), and
+// returns what run() returned.
 //
 //     int main(int argc, char** argv) {
 //         asio_runtime::AsioWorld world(sink);
@@ -9,7 +9,6 @@
 //     }
 
 #include "common/runtime/world.hpp"
-#include "common/runtime_asio/loop_relief.hpp"
 #include "common/runtime_asio/stop_signal.hpp"
 #include "common/runtime_asio/tls_versions.hpp"
 
@@ -21,7 +20,10 @@ namespace sealane::asio_runtime {
 struct AsioWorldOptions {
     std::size_t pool_threads = 4;  // for fsync, cold reads and other calls that block
     TlsVersions tls = {};
-    LoopRelief::When relief = LoopRelief::When::kLoopIsFull;  // kAlways is for tests
+    std::uint32_t shards = 1;  // event loops at most; 0: one for each processor
+    // For tests: work changes shards by chance. SEALANE_RESTLESS_SHARDS in the environment says so
+    // too.
+    bool restless = false;
 };
 
 class AsioWorld final : public runtime::World {
@@ -50,6 +52,7 @@ class AsioWorld final : public runtime::World {
     [[nodiscard]] runtime::WaitQueue& waits() override;
     [[nodiscard]] runtime::Executor executor() override;
     [[nodiscard]] runtime::LogSink& log_sink() override;
+    [[nodiscard]] runtime::Shards& shards() override;
 
  private:
     struct Parts;

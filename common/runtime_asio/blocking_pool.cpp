@@ -1,24 +1,10 @@
 #include "common/runtime_asio/blocking_pool.hpp"
 
-#include "common/runtime_asio/steady_clock.hpp"
-
 #include <boost/asio/post.hpp>
 
-#include <ctime>
-
 namespace sealane::asio_runtime {
-namespace {
 
-Duration spent_by_this_thread() {
-    timespec spent{};
-    if (::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &spent) != 0) return {};
-    return std::chrono::seconds(spent.tv_sec) + std::chrono::nanoseconds(spent.tv_nsec);
-}
-
-}  // namespace
-
-BlockingPool::BlockingPool(runtime::WaitQueue& waits, std::size_t threads, LoopRelief relief)
-    : waits_(waits), relief_(relief) {
+BlockingPool::BlockingPool(runtime::WaitQueue& waits, std::size_t threads) : waits_(waits) {
     threads_.reserve(threads);
     for (std::size_t i = 0; i < threads; ++i) threads_.emplace_back([this] { serve(); });
 }
@@ -38,16 +24,8 @@ void BlockingPool::stop() {
     threads_.clear();
 }
 
-bool BlockingPool::relieves(std::size_t bytes) {
-    if (bytes < LoopRelief::kLeastBytes) return false;
-    const Instant now = steady_now();
-    if (relief_.is_due(now)) relief_.look(now, spent_by_this_thread());
-    return relief_.helps(now);
-}
-
 runtime::Task<bool> BlockingPool::run_erased(std::function<void()> work, Instant deadline) {
     auto ticket = std::make_shared<Ticket>();
-    ticket->asked = steady_now();
     {
         const std::lock_guard guard(mutex_);
         queue_.push_back({std::move(work), ticket});
@@ -71,12 +49,10 @@ void BlockingPool::serve() {
             item = std::move(queue_.front());
             queue_.pop_front();
         }
-        item.ticket->begun = steady_now();
         item.work();
         item.work = nullptr;  // what it captured dies here, not on the shard
         boost::asio::post(waits_.executor(), [this, ticket = std::move(item.ticket)] {
             ticket->done = true;
-            relief_.began_after(ticket->begun - ticket->asked, steady_now());
             waits_.resume(ticket->waiter);
         });
     }

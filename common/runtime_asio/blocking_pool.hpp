@@ -1,11 +1,9 @@
 #pragma once
-// Threads for calls that block (fdatasync, cold reads, directory work, name look-ups), and for
-// large pieces of work when the shard has too much. The only threads of a World besides the shard's
-// own; work is handed over whole and its result comes back to the shard through the executor. The
-// work must touch nothing that the shard touches meanwhile.
+// Threads for calls that block (fdatasync, cold reads, directory work, name look-ups). Work is
+// handed over whole and its result comes back to the shard through the executor. The work must
+// touch nothing that the shard touches meanwhile.
 
 #include "common/runtime/wait_queue.hpp"
-#include "common/runtime_asio/loop_relief.hpp"
 
 #include <condition_variable>
 #include <deque>
@@ -21,7 +19,7 @@ namespace sealane::asio_runtime {
 
 class BlockingPool {
  public:
-    BlockingPool(runtime::WaitQueue& waits, std::size_t threads, LoopRelief relief = LoopRelief());
+    BlockingPool(runtime::WaitQueue& waits, std::size_t threads);
     ~BlockingPool();
     BlockingPool(const BlockingPool&) = delete;
     BlockingPool& operator=(const BlockingPool&) = delete;
@@ -49,20 +47,14 @@ class BlockingPool {
         co_return done ? std::move(*value) : std::nullopt;
     }
 
-    // Whether work on so many bytes had better be done by run() than by the shard itself. What it
-    // works on may be the waiting task's: tasks end before their World, or after stop().
-    [[nodiscard]] bool relieves(std::size_t bytes);
-
     // Finishes the work already begun, forgets the rest, ends the threads.
     void stop();
     [[nodiscard]] runtime::WaitQueue& waits() { return waits_; }
 
  private:
-    struct Ticket {  // touched by the shard, and by the thread while it has the work
+    struct Ticket {  // touched by the shard only
         bool done = false;
         runtime::WaitQueue::WaitId waiter = 0;
-        Instant asked;
-        Instant begun;
     };
     struct Item {
         std::function<void()> work;
@@ -74,7 +66,6 @@ class BlockingPool {
     void serve();
 
     runtime::WaitQueue& waits_;
-    LoopRelief relief_;
     std::mutex mutex_;
     std::condition_variable changed_;
     std::deque<Item> queue_;

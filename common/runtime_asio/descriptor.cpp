@@ -1,9 +1,15 @@
 #include "common/runtime_asio/descriptor.hpp"
 
+#include <unistd.h>
+
 namespace sealane::asio_runtime {
 
 Descriptor::Descriptor(runtime::WaitQueue& waits, int fd)
-    : waits_(waits), descriptor_(waits.executor(), fd) {}
+    : waits_(waits), descriptor_(waits.executor()) {
+    boost::system::error_code refused;
+    if (fd >= 0) descriptor_.assign(fd, refused);
+    if (refused) ::close(fd);
+}
 
 void Descriptor::arm(Way way) {
     using Base = boost::asio::posix::stream_descriptor;

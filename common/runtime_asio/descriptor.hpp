@@ -19,7 +19,8 @@ enum class Way { kRead, kWrite };
 
 class Descriptor final : public std::enable_shared_from_this<Descriptor> {
  public:
-    // Takes over `fd`, which must be non-blocking. Always owned by a shared_ptr.
+    // Takes over `fd`, which must be non-blocking; closed from the start if that is -1, or the loop
+    // can watch no more. Always owned by a shared_ptr.
     Descriptor(runtime::WaitQueue& waits, int fd);
 
     [[nodiscard]] int fd() { return descriptor_.native_handle(); }  // only while open
@@ -34,6 +35,8 @@ class Descriptor final : public std::enable_shared_from_this<Descriptor> {
     void close();
     // Closes the socket only; for destructors, when nobody waits any more.
     void abandon();
+    // Gives the socket away, open; when nobody waits. -1: it was closed.
+    [[nodiscard]] int release() { return is_open() ? descriptor_.release() : -1; }
 
  private:
     struct Direction {

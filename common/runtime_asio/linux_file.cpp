@@ -144,11 +144,11 @@ Task<Result<BufferSlice>> LinuxFile::read_at(std::uint64_t at, std::size_t count
 }
 
 Task<Status> LinuxFile::write_at(std::uint64_t at, BufferChain bytes) {
-    if (pool_.relieves(bytes.size())) {
-        const int failure = co_await pool_.run([file = file_, at, bytes] {
-            return write_all(file->fd, at, bytes);
-        });
-        co_return status_of(failure, "write ", file_->path);
+    if (const auto helper = shards_.helper_for(bytes.size()); helper != runtime::kOwnerShard) {
+        const auto file = file_;
+        int failure = 0;
+        co_await shards_.run(helper, [&] { failure = write_all(file->fd, at, bytes); });
+        co_return status_of(failure, "write ", file->path);
     }
     co_return status_of(write_all(file_->fd, at, bytes), "write ", file_->path);
 }

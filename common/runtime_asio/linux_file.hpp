@@ -2,6 +2,7 @@
 // LinuxFile: one open file (runtime::File) and the descriptor that it shares with work on the pool.
 
 #include "common/runtime/file_time.hpp"
+#include "common/runtime/shards.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
 #include "common/runtime_asio/sync_queue.hpp"
 
@@ -33,8 +34,13 @@ struct OpenFile {
 
 class LinuxFile final : public runtime::File, public runtime::FileTime {
  public:
-    LinuxFile(std::shared_ptr<OpenFile> file, BlockingPool& pool, SyncQueue& syncs)
-        : file_(std::move(file)), pool_(pool), syncs_(syncs) {}
+    LinuxFile(
+        std::shared_ptr<OpenFile> file,
+        BlockingPool& pool,
+        SyncQueue& syncs,
+        runtime::Shards& shards
+    )
+        : file_(std::move(file)), pool_(pool), syncs_(syncs), shards_(shards) {}
 
     [[nodiscard]] runtime::Task<Result<BufferSlice>> read_at(std::uint64_t at, std::size_t count)
         override;
@@ -52,6 +58,7 @@ class LinuxFile final : public runtime::File, public runtime::FileTime {
     std::shared_ptr<OpenFile> file_;
     BlockingPool& pool_;
     SyncQueue& syncs_;
+    runtime::Shards& shards_;
     bool can_read_inline_ = true;  // false: the file system knows no RWF_NOWAIT
     std::uint64_t cold_reads_ = 0;
 };

@@ -72,7 +72,7 @@ Task<Result<std::unique_ptr<runtime::File>>> LinuxFileSystem::open(
     if (file == nullptr) {
         SEALANE_CO_TRY(file, co_await pool_.run([path, mode] { return open_file(path, mode); }));
     }
-    co_return std::make_unique<LinuxFile>(std::move(file), pool_, syncs_);
+    co_return std::make_unique<LinuxFile>(std::move(file), pool_, syncs_, shards_);
 }
 
 Task<Status> LinuxFileSystem::rename(std::string from, std::string to) {

@@ -4,6 +4,7 @@
 // pool. Paths stand in every error.
 
 #include "common/runtime/files.hpp"
+#include "common/runtime/shards.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
 #include "common/runtime_asio/sync_queue.hpp"
 
@@ -11,7 +12,8 @@ namespace sealane::asio_runtime {
 
 class LinuxFileSystem final : public runtime::FileSystem {
  public:
-    explicit LinuxFileSystem(BlockingPool& pool) : pool_(pool), syncs_(pool) {}
+    LinuxFileSystem(BlockingPool& pool, runtime::Shards& shards)
+        : pool_(pool), shards_(shards), syncs_(pool) {}
 
     [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::File>>> open(
         std::string path, runtime::OpenMode mode
@@ -31,6 +33,7 @@ class LinuxFileSystem final : public runtime::FileSystem {
 
  private:
     BlockingPool& pool_;
+    runtime::Shards& shards_;
     SyncQueue syncs_;
 };
 

@@ -106,9 +106,9 @@ std::optional<std::uint32_t> unix_peer_uid(int fd) {
     return credentials.uid;
 }
 
-SocketListener::SocketListener(BlockingPool& pool, int fd, runtime::Endpoint local)
-    : pool_(pool),
-      descriptor_(std::make_shared<Descriptor>(pool.waits(), fd)),
+SocketListener::SocketListener(runtime::WaitQueue& waits, int fd, runtime::Endpoint local)
+    : waits_(waits),
+      descriptor_(std::make_shared<Descriptor>(waits, fd)),
       local_(std::move(local)) {
     struct stat status{};
     if (local_.is_unix() && ::lstat(local_.unix_path.c_str(), &status) == 0) {
@@ -133,7 +133,7 @@ runtime::Task<Result<std::unique_ptr<SocketStream>>> SocketListener::accept() {
         const int fd = ::accept4(descriptor_->fd(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
         if (fd >= 0) {
             tune_connected(fd);
-            co_return std::make_unique<SocketStream>(pool_, fd, peer_of(fd));
+            co_return std::make_unique<SocketStream>(waits_, fd, peer_of(fd));
         }
         const int error_number = errno;
         if (is_transient(error_number)) continue;
@@ -143,7 +143,7 @@ runtime::Task<Result<std::unique_ptr<SocketStream>>> SocketListener::accept() {
         }
         // Out of descriptors: the connection stays in the backlog, so readiness would come at once
         // and a caller that tries again would spin.
-        (void)co_await pool_.waits().wait(steady_now() + kPauseWithoutDescriptors, nullptr);
+        (void)co_await waits_.wait(steady_now() + kPauseWithoutDescriptors, nullptr);
         if (!descriptor_->is_open()) break;
         co_return fail(socket_error(error_number, "accept on " + local_.to_string()));
     }

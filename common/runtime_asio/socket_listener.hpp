@@ -13,7 +13,7 @@ namespace sealane::asio_runtime {
 
 class SocketListener {
  public:
-    SocketListener(BlockingPool& pool, int fd, runtime::Endpoint local);
+    SocketListener(runtime::WaitQueue& waits, int fd, runtime::Endpoint local);
     ~SocketListener();
     SocketListener(const SocketListener&) = delete;
     SocketListener& operator=(const SocketListener&) = delete;
@@ -29,7 +29,7 @@ class SocketListener {
     [[nodiscard]] runtime::Peer peer_of(int fd) const;
     void remove_socket_file();
 
-    BlockingPool& pool_;
+    runtime::WaitQueue& waits_;
     std::shared_ptr<Descriptor> descriptor_;
     runtime::Endpoint local_;
     dev_t file_device_ = 0;

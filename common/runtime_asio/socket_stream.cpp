@@ -6,11 +6,11 @@
 
 #include <array>
 #include <cerrno>
-#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/sendfile.h>
 #include <sys/socket.h>
+#include <unistd.h>
 #include <utility>
 #include <vector>
 
@@ -100,17 +100,6 @@ SentFile send_file(int to, int from, off_t at, std::size_t left) {
     return {};
 }
 
-std::size_t size_of(std::span<const iovec> parts) {
-    std::size_t size = 0;
-    for (const iovec& part : parts) size += part.iov_len;
-    return size;
-}
-
-// For a thread: the number of the original may be another connection's before it is done.
-std::shared_ptr<const OpenFile> second_descriptor(int fd) {
-    return std::make_shared<const OpenFile>(::fcntl(fd, F_DUPFD_CLOEXEC, 0), std::string());
-}
-
 }  // namespace
 
 void tune_connected(int fd) {
@@ -128,16 +117,23 @@ void tune_connected(int fd) {
     }
 }
 
-SocketStream::SocketStream(BlockingPool& pool, int fd, runtime::Peer peer)
-    : SocketStream(pool, std::make_shared<Descriptor>(pool.waits(), fd), std::move(peer)) {}
+SocketStream::SocketStream(runtime::WaitQueue& waits, int fd, runtime::Peer peer)
+    : SocketStream(std::make_shared<Descriptor>(waits, fd), std::move(peer)) {}
 
-SocketStream::SocketStream(
-    BlockingPool& pool, std::shared_ptr<Descriptor> connected, runtime::Peer peer
-)
-    : pool_(pool), descriptor_(std::move(connected)), peer_(std::move(peer)) {}
+SocketStream::SocketStream(std::shared_ptr<Descriptor> connected, runtime::Peer peer)
+    : descriptor_(std::move(connected)), peer_(std::move(peer)) {}
 
 SocketStream::~SocketStream() {
-    descriptor_->abandon();
+    if (descriptor_) descriptor_->abandon();
+    if (travelling_ >= 0) ::close(travelling_);
+}
+
+void SocketStream::leave_loop() {
+    travelling_ = std::exchange(descriptor_, nullptr)->release();
+}
+
+void SocketStream::enter_loop(runtime::WaitQueue& waits) {
+    descriptor_ = std::make_shared<Descriptor>(waits, std::exchange(travelling_, -1));
 }
 
 void SocketStream::close() {
@@ -228,14 +224,7 @@ runtime::Task<Status> SocketStream::send_stretch(const StoredBytes& bytes, Insta
     const auto from = stretch->file();
     SentFile sent{static_cast<off_t>(stretch->at()), stretch->size()};
     while (descriptor_->is_open()) {
-        const int fd = descriptor_->fd();
-        if (pool_.relieves(sent.left)) {
-            sent = co_await pool_.run([to = second_descriptor(fd), from, sent] {
-                return send_file(to->fd, from->fd, sent.at, sent.left);
-            });
-        } else {
-            sent = send_file(fd, from->fd, sent.at, sent.left);
-        }
+        sent = send_file(descriptor_->fd(), from->fd, sent.at, sent.left);
         if (sent.left == 0) co_return Status{};
         if (sent.failure == ESPIPE)
             co_return fail(ErrorCode::kIo, "a file became shorter while it was sent");
@@ -264,15 +253,7 @@ runtime::Task<Status> SocketStream::write_parts(
         (void)co_await descriptor_->yield();
     }
     while (descriptor_->is_open()) {
-        const int fd = descriptor_->fd();
-        Sent sent;
-        if (pool_.relieves(size_of(parts))) {
-            sent = co_await pool_.run([to = second_descriptor(fd), parts, flags] {
-                return send_all(to->fd, parts, flags);
-            });
-        } else {
-            sent = send_all(fd, parts, flags);
-        }
+        const Sent sent = send_all(descriptor_->fd(), parts, flags);
         if (sent.failure == 0) co_return Status{};
         if (sent.failure != EAGAIN)
             co_return fail(socket_error(sent.failure, "write to " + peer_.address));

@@ -2,7 +2,6 @@
 // SocketStream: runtime::Stream over a TCP or Unix socket, plain bytes.
 
 #include "common/runtime/network.hpp"
-#include "common/runtime_asio/blocking_pool.hpp"
 #include "common/runtime_asio/descriptor.hpp"
 
 #include <memory>
@@ -15,8 +14,8 @@ namespace sealane::asio_runtime {
 class SocketStream final : public runtime::Stream {
  public:
     // `fd`: connected and non-blocking; taken over.
-    SocketStream(BlockingPool& pool, int fd, runtime::Peer peer);
-    SocketStream(BlockingPool& pool, std::shared_ptr<Descriptor> connected, runtime::Peer peer);
+    SocketStream(runtime::WaitQueue& waits, int fd, runtime::Peer peer);
+    SocketStream(std::shared_ptr<Descriptor> connected, runtime::Peer peer);
     ~SocketStream() override;
 
     [[nodiscard]] runtime::Task<Result<std::size_t>> read_some(
@@ -43,6 +42,9 @@ class SocketStream final : public runtime::Stream {
     // No more writes: the peer sees the end of the stream behind what was written.
     void finish_writing();
     [[nodiscard]] bool is_open() const { return descriptor_->is_open(); }
+    // Each on its loop's thread; in between the stream may only be destroyed.
+    void leave_loop();
+    void enter_loop(runtime::WaitQueue& waits);
 
  private:
     // `flags`: of send(2).
@@ -55,8 +57,8 @@ class SocketStream final : public runtime::Stream {
     // After `outcome` ended a wait: go on, or why not.
     [[nodiscard]] Status check(Outcome outcome, std::string_view what) const;
 
-    BlockingPool& pool_;
-    std::shared_ptr<Descriptor> descriptor_;
+    std::shared_ptr<Descriptor> descriptor_;  // null between two loops
+    int travelling_ = -1;                     // the socket meanwhile
     runtime::Peer peer_;
     bool expect_nothing_ = false;  // the last read took all there was
     unsigned reads_in_a_row_ = 0;  // without waiting

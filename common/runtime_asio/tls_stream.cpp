@@ -2,6 +2,9 @@
 
 #include "common/runtime_asio/steady_clock.hpp"
 
+#include <array>
+#include <vector>
+
 namespace sealane::asio_runtime {
 namespace {
 
@@ -10,6 +13,8 @@ using Step = TlsSession::Step;
 
 constexpr std::size_t kBatchSize = 256 << 10;    // plaintext a system call
 constexpr std::size_t kScratchSize = 272 << 10;  // the same encrypted
+constexpr std::size_t kStagingSize = 4 * kTlsRecordSize;
+constexpr std::size_t kMostARead = 1 << 20;
 constexpr std::size_t kSpareScratches = 4;
 constexpr std::byte kHandshakeRecord{0x16};  // RFC 8446, 5.1
 constexpr auto kPartingLimit = 500ms;
@@ -30,7 +35,23 @@ class Mark {
     bool& flag_;
 };
 
-}  // namespace
+// Buffers that all TLS streams of a thread share, because only a few need them at one time.
+class TlsScratch {
+ public:
+    // For plaintext on its way to records; used between two awaits only.
+    [[nodiscard]] MutableByteView staging() { return staging_.view(); }
+    [[nodiscard]] std::vector<std::byte> take();
+    void give(std::vector<std::byte> buffer);
+
+ private:
+    MutableBuffer staging_{kStagingSize};
+    std::vector<std::vector<std::byte>> spare_;
+};
+
+TlsScratch& scratch() {
+    thread_local TlsScratch own;
+    return own;
+}
 
 std::vector<std::byte> TlsScratch::take() {
     std::vector<std::byte> buffer;
@@ -49,18 +70,14 @@ void TlsScratch::give(std::vector<std::byte> buffer) {
     spare_.push_back(std::move(buffer));
 }
 
+}  // namespace
+
 TlsStream::TlsStream(
     BlockingPool& pool,
     std::unique_ptr<SocketStream> plain,
-    std::shared_ptr<const runtime::TlsIdentity> identity,
-    std::shared_ptr<TlsScratch> scratch
+    std::shared_ptr<const runtime::TlsIdentity> identity
 )
-    : pool_(pool),
-      plain_(std::move(plain)),
-      identity_(std::move(identity)),
-      scratch_(std::move(scratch)),
-      peer_(plain_->peer()),
-      session_back_(pool.waits()) {
+    : pool_(pool), plain_(std::move(plain)), identity_(std::move(identity)), peer_(plain_->peer()) {
     peer_.tls = true;
 }
 
@@ -150,12 +167,9 @@ Task<Result<std::size_t>> TlsStream::read_some(MutableByteView into, Instant dea
     const Mark mark(reading_);
     if (plain_->reads_too_long()) co_await plain_->take_read_turn();
     while (plain_->is_open()) {
-        if (session_lent_) {
-            co_await wait_for_session();
-            continue;
-        }
         std::size_t count = 0;
         const Step step = session_->read(into, count);
+        if (count >= kTlsRecordSize) count += read_arrived(into.subspan(count));
         if (session_->has_output()) flush_now();  // an answer of the protocol itself
         switch (step) {
             case Step::kDone:
@@ -172,6 +186,20 @@ Task<Result<std::size_t>> TlsStream::read_some(MutableByteView into, Instant dea
     co_return fail(Error::stopped());
 }
 
+// Whatever goes wrong here is met again by the next read.
+std::size_t TlsStream::read_arrived(MutableByteView into) {
+    std::size_t all = 0;
+    while (all < std::min(into.size(), kMostARead) && !session_->has_input()) {
+        const auto came = plain_->read_now(session_->input_space());
+        if (!came || *came == 0) break;
+        session_->input_came(*came);
+        std::size_t count = 0;
+        if (session_->read(into.subspan(all), count) != Step::kDone) break;
+        all += count;
+    }
+    return all;
+}
+
 Task<Status> TlsStream::write(BufferChain bytes, Instant deadline) {
     SEALANE_ASSERT(session_);
     const Mark mark(writing_);
@@ -184,52 +212,23 @@ Task<Status> TlsStream::write(BufferChain bytes, Instant deadline) {
 }
 
 Task<Status> TlsStream::write_slices(BufferChain bytes, Instant deadline) {
-    const bool relieved = pool_.relieves(bytes.size());
-    MutableBuffer own(relieved ? kTlsRecordSize : 0);
-    RecordPieces pieces(bytes, relieved ? own.view() : scratch_->staging());
+    RecordPieces pieces(bytes, scratch().staging().first(kTlsRecordSize));
     while (!pieces.at_end()) {
         if (!plain_->is_open()) co_return fail(Error::stopped());
-        SEALANE_CO_CHECK(co_await encrypt(relieved, [this, &pieces] {
-            return encrypt_batch(pieces);
-        }));
+        SEALANE_CO_CHECK(encrypt_batch(pieces));
         SEALANE_CO_CHECK(co_await send_encrypted(deadline));
     }
     co_return Status{};
 }
 
 Task<Status> TlsStream::write_stretch(const StoredBytes& bytes, Instant deadline) {
-    const bool relieved = pool_.relieves(bytes.size());
-    MutableBuffer own(relieved ? kTlsRecordSize : 0);
-    const MutableByteView staging = relieved ? own.view() : scratch_->staging();
     for (std::size_t sent = 0; sent < bytes.size();) {
         if (!plain_->is_open()) co_return fail(Error::stopped());
-        SEALANE_CO_TRY(
-            const std::size_t count,
-            co_await encrypt(
-                relieved,
-                [this, &bytes, sent, staging] { return encrypt_stretch(bytes, sent, staging); }
-            )
-        );
+        SEALANE_CO_TRY(const std::size_t count, encrypt_stretch(bytes, sent));
         SEALANE_CO_CHECK(co_await send_encrypted(deadline));
         sent += count;
     }
     co_return Status{};
-}
-
-template <class Work>
-Task<std::invoke_result_t<Work&>> TlsStream::encrypt(bool relieved, Work work) {
-    while (session_lent_) co_await wait_for_session();
-    if (!session_->has_output()) (void)session_->take_output(scratch_->take());
-    if (!relieved) co_return work();
-    session_lent_ = true;
-    auto done = co_await pool_.run(std::move(work));
-    session_lent_ = false;
-    session_back_.notify_all();
-    co_return done;
-}
-
-Task<void> TlsStream::wait_for_session() {
-    (void)co_await session_back_.wait_until(Instant::never());
 }
 
 Task<Status> TlsStream::send_encrypted(Instant deadline) {
@@ -238,23 +237,23 @@ Task<Status> TlsStream::send_encrypted(Instant deadline) {
     co_return Status{};
 }
 
-Result<std::size_t> TlsStream::encrypt_stretch(
-    const StoredBytes& bytes, std::size_t from, MutableByteView staging
-) {
+Result<std::size_t> TlsStream::encrypt_stretch(const StoredBytes& bytes, std::size_t from) {
+    if (!session_->has_output()) (void)session_->take_output(scratch().take());
     const std::size_t count = std::min(bytes.size() - from, kBatchSize);
     for (std::size_t done = 0; done < count;) {
-        const std::size_t size = std::min(count - done, kTlsRecordSize);
-        const MutableByteView record = staging.first(size);
-        if (!bytes.copy_to(record, from + done)) {
+        const std::size_t size = std::min(count - done, kStagingSize);
+        const MutableByteView records = scratch().staging().first(size);
+        if (!bytes.copy_to(records, from + done)) {
             return fail(ErrorCode::kIo, "a file became shorter while it was sent");
         }
-        if (session_->write(record) != Step::kDone) return fail(*session_->error());
+        if (session_->write(records) != Step::kDone) return fail(*session_->error());
         done += size;
     }
     return count;
 }
 
 Status TlsStream::encrypt_batch(RecordPieces& pieces) {
+    if (!session_->has_output()) (void)session_->take_output(scratch().take());
     for (std::size_t left = kBatchSize; left > 0 && !pieces.at_end();) {
         const ByteView piece = pieces.next(left);
         if (session_->write(piece) != Step::kDone) return fail(*session_->error());
@@ -269,7 +268,7 @@ Task<Status> TlsStream::flush(Instant deadline) {
     while (status && session_->has_output()) {
         std::vector<std::byte> sending = session_->take_output({});
         status = co_await plain_->write_view(sending, deadline);
-        scratch_->give(std::move(sending));
+        scratch().give(std::move(sending));
     }
     co_return status;
 }
@@ -286,7 +285,7 @@ Error TlsStream::reason_for(Error write_error) {
     if (write_error.code() != ErrorCode::kConnectionReset || reading_) return write_error;
     while (!session_->error()) {
         std::size_t count = 0;
-        if (session_->read(scratch_->staging(), count) == Step::kDone) continue;
+        if (session_->read(scratch().staging(), count) == Step::kDone) continue;
         if (session_->error()) break;
         const auto came = plain_->read_now(session_->input_space());
         if (!came || *came == 0) return write_error;
@@ -296,7 +295,7 @@ Error TlsStream::reason_for(Error write_error) {
 }
 
 void TlsStream::close() {
-    if (session_ && !handshaking_ && !session_lent_ && plain_->is_open()) {
+    if (session_ && !handshaking_ && plain_->is_open()) {
         session_->say_goodbye();
         flush_now();
     }

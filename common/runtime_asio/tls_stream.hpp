@@ -1,33 +1,17 @@
 #pragma once
 // TlsStream: runtime::Stream over TLS over a SocketStream. Writes encrypt up to 256 KiB (16
 // records) before each system call. An idle stream holds no buffers of its own: large ones are
-// borrowed from the TlsScratch of the World.
+// borrowed from its thread.
 
-#include "common/runtime/event.hpp"
 #include "common/runtime/network.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
 #include "common/runtime_asio/socket_stream.hpp"
 #include "common/runtime_asio/tls_records.hpp"
 #include "common/runtime_asio/tls_session.hpp"
 
-#include <array>
 #include <memory>
-#include <vector>
 
 namespace sealane::asio_runtime {
-
-// Buffers that all TLS streams of a shard share, because only a few need them at one time.
-class TlsScratch {
- public:
-    // For gathering one record; used between two awaits only.
-    [[nodiscard]] MutableByteView staging() { return staging_; }
-    [[nodiscard]] std::vector<std::byte> take();
-    void give(std::vector<std::byte> buffer);
-
- private:
-    std::array<std::byte, kTlsRecordSize> staging_{};
-    std::vector<std::vector<std::byte>> spare_;
-};
 
 class TlsStream final : public runtime::Stream {
  public:
@@ -35,8 +19,7 @@ class TlsStream final : public runtime::Stream {
     TlsStream(
         BlockingPool& pool,
         std::unique_ptr<SocketStream> plain,
-        std::shared_ptr<const runtime::TlsIdentity> identity,
-        std::shared_ptr<TlsScratch> scratch
+        std::shared_ptr<const runtime::TlsIdentity> identity
     );
 
     // `server_name`: of clients, what the certificate must be for. The arithmetic of the handshake
@@ -58,6 +41,7 @@ class TlsStream final : public runtime::Stream {
     // After the handshake.
     [[nodiscard]] Status still_trusted(SSL_CTX& now) const { return session_->still_trusted(now); }
     [[nodiscard]] bool is_established() const { return established_; }
+    [[nodiscard]] SocketStream& socket() { return *plain_; }
 
  private:
     [[nodiscard]] runtime::Task<Status> exchange_flights(TlsRole role, Instant deadline);
@@ -68,16 +52,11 @@ class TlsStream final : public runtime::Stream {
     [[nodiscard]] runtime::Task<Status> write_slices(BufferChain bytes, Instant deadline);
     [[nodiscard]] runtime::Task<Status> write_stretch(const StoredBytes& bytes, Instant deadline);
     [[nodiscard]] runtime::Task<Status> send_encrypted(Instant deadline);
-    // Both use `staging`, of a record's size, where records have to be gathered. The second takes
-    // up to a batch from there on, and says how much that was.
+    // Each takes up to a batch. The second says how much that was.
     [[nodiscard]] Status encrypt_batch(RecordPieces& pieces);
-    [[nodiscard]] Result<std::size_t> encrypt_stretch(
-        const StoredBytes& bytes, std::size_t from, MutableByteView staging
-    );
-    // Encrypts with the session to itself, on a thread of the pool if that relieves the shard.
-    template <class Work>
-    [[nodiscard]] runtime::Task<std::invoke_result_t<Work&>> encrypt(bool relieved, Work work);
-    [[nodiscard]] runtime::Task<void> wait_for_session();
+    [[nodiscard]] Result<std::size_t> encrypt_stretch(const StoredBytes& bytes, std::size_t from);
+    // Decrypts what else has arrived, without waiting; how much that was.
+    [[nodiscard]] std::size_t read_arrived(MutableByteView into);
     [[nodiscard]] runtime::Task<Status> flush(Instant deadline);
     void flush_now();
     [[nodiscard]] Error reason_for(Error write_error);
@@ -85,15 +64,12 @@ class TlsStream final : public runtime::Stream {
     BlockingPool& pool_;
     std::unique_ptr<SocketStream> plain_;
     std::shared_ptr<const runtime::TlsIdentity> identity_;  // of all streams of a listener
-    std::shared_ptr<TlsScratch> scratch_;
     runtime::Peer peer_;
     std::shared_ptr<TlsSession> session_;  // shared with the pool during the handshake
     bool handshaking_ = false;
     bool established_ = false;
     bool reading_ = false;
     bool writing_ = false;
-    bool session_lent_ = false;  // to a thread
-    runtime::Event session_back_;
 };
 
 }  // namespace sealane::asio_runtime

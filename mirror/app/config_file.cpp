@@ -187,6 +187,7 @@ Result<MirrorConfig> parse_config(std::string_view text, std::string file) {
     reader.optional("admin.address", config.admin_address);
     reader.optional("topic.interval.ms", config.topic_interval, config::millis(100));
     reader.optional("group.interval.ms", config.group_interval, config::millis(100));
+    reader.optional("shards", config.shards, config::range(0, 256));
     reader.optional("stalled.after.ms", config.stalled_after, config::millis(1000));
     reader.optional("lagging.records", config.lagging_records, config::at_least(1));
     reader.optional("lagging.age.ms", config.lagging_age, config::millis(100));

@@ -3,6 +3,7 @@
 // wrong flags or configuration.
 
 #include "common/identity/file_stamp.hpp"
+#include "common/runtime/shards.hpp"
 #include "common/runtime_asio/asio_world.hpp"
 #include "common/telemetry/admin_server.hpp"
 #include "common/telemetry/configuration_file.hpp"
@@ -106,6 +107,7 @@ Task<int> serve(
     const telemetry::ProcessMetrics process({"sealane-mirror", kVersion, ""});
     metrics.add(process);
     metrics.add(file);
+    metrics.add(world.shards());
     metrics.add(mirror.metrics());
     telemetry::AdminOptions options;
     if (config.admin_address) options.address = *config.admin_address;
@@ -189,7 +191,7 @@ int main(int argc, char** argv) {
     mallopt(M_MMAP_THRESHOLD, kKeepBytes);
     mallopt(M_TRIM_THRESHOLD, kKeepBytes);
     telemetry::SpdlogSink sink(log_options);
-    asio_runtime::AsioWorld world(sink);
+    asio_runtime::AsioWorld world(sink, {.shards = static_cast<std::uint32_t>(config->shards)});
     source.use(*text);
     return world.run([&world, &config, &source](asio_runtime::StopSignal& stop) {
         return serve(world, *config, source, stop);

@@ -60,6 +60,7 @@ Status check_same_process(const MirrorConfig& now, const MirrorConfig& next) {
                        : now.data_dir != next.data_dir           ? "data.dir"
                        : now.admin_address != next.admin_address ? "admin.address"
                        : now.links != next.links                 ? "links"
+                       : now.shards != next.shards               ? "shards"
                                                                  : nullptr;
     if (what == nullptr) return {};
     return fail(ErrorCode::kBadConfig, std::string(what) + " changes with a restart only");

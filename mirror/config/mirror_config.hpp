@@ -124,6 +124,7 @@ struct MirrorConfig {
     std::vector<std::string> notes = {};  // a line for each key of the file without a meaning here
     Duration topic_interval = std::chrono::seconds(2);  // new topics, partitions, configs
     Duration group_interval = std::chrono::seconds(1);  // group offsets
+    std::int32_t shards = 0;  // event loops at most; 0: one for each processor
     Duration stalled_after = std::chrono::seconds(30);  // no progress although there is data
     std::int64_t lagging_records = 10'000;              // verdict LAGGING from here on
     Duration lagging_age = std::chrono::seconds(10);    // or when the oldest is this old

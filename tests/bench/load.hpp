@@ -23,6 +23,7 @@ struct Load {
     std::size_t record_bytes = 1024;     // of one value
     std::size_t batch_bytes = 64 << 10;  // before compression
     std::size_t request_batches = 1;     // batches of one request, each for another partition
+    std::size_t clients = 1;             // of prebuilt batches, each with its own connections
     std::size_t in_flight = 8;           // requests to each leader
     kafka::Codec codec = kafka::Codec::kNone;
     std::int64_t total_bytes = 256LL << 20;  // of values

@@ -34,6 +34,7 @@ DEFINE_uint64(record_bytes, 1024, "bytes of a value");
 DEFINE_uint64(batch_bytes, 65536, "bytes of a batch before compression");
 DEFINE_uint64(request_batches, 1, "produce-batches: batches of one request");
 DEFINE_uint64(in_flight, 8, "produce-batches: requests to each leader not yet answered");
+DEFINE_uint64(clients, 1, "produce-batches: so many side by side");
 DEFINE_string(codec, "none", "how batches are compressed: gzip, snappy, lz4, zstd");
 DEFINE_int64(total_mb, 256, "produce: megabytes of values");
 DEFINE_int32(rate, 1000, "latency: records a second");
@@ -73,6 +74,7 @@ Result<bench::Load> load_from_flags() {
     load.record_bytes = FLAGS_record_bytes;
     load.batch_bytes = FLAGS_batch_bytes;
     load.request_batches = FLAGS_request_batches;
+    load.clients = FLAGS_clients;
     load.in_flight = FLAGS_in_flight;
     load.total_bytes = FLAGS_total_mb * 1'000'000;
     load.rate = FLAGS_rate;

@@ -113,17 +113,22 @@ Task<Status> send_to_leader(const Load& load, Lane& lane, Sent& sent, Instant de
     co_return Status{};
 }
 
-Task<Result<Report>> send_batches(client::ClusterClient& cluster, const Load& load) {
-    runtime::World& world = cluster.world();
+Task<Result<Report>> send_batches(
+    runtime::World& world, std::deque<client::ClusterClient>& clients, const Load& load
+) {
     const Instant deadline = world.now() + kPatience;
-    SEALANE_CO_TRY(Lanes lanes, co_await lanes_of(cluster, load, deadline));
+    std::deque<Lane> lanes;
+    for (client::ClusterClient& cluster : clients) {
+        SEALANE_CO_TRY(Lanes own, co_await lanes_of(cluster, load, deadline));
+        for (auto& [leader, lane] : own) lanes.push_back(std::move(lane));
+    }
     Sent sent;
     Status outcome{};
     const double cpu_before = own_cpu_seconds();
     const Instant start = world.now();
     runtime::TaskGroup group(world);
     for (auto& each : lanes) {
-        group.spawn([&, to = &each.second]() -> Task<void> {
+        group.spawn([&, to = &each]() -> Task<void> {
             const Status done = co_await send_to_leader(load, *to, sent, deadline);
             if (!done) outcome = done;
         });
@@ -168,9 +173,10 @@ Task<Result<Report>> send_records(
 }  // namespace
 
 Task<Result<Report>> produce_batches(runtime::World& world, Access access, Load load) {
-    client::ClusterClient cluster(world, std::move(access));
-    auto report = co_await send_batches(cluster, load);
-    co_await cluster.stop();
+    std::deque<client::ClusterClient> clients;
+    while (clients.size() < load.clients) clients.emplace_back(world, access);
+    auto report = co_await send_batches(world, clients, load);
+    for (client::ClusterClient& cluster : clients) co_await cluster.stop();
     co_return report;
 }
 

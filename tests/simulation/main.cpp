@@ -33,6 +33,7 @@ DEFINE_int32(jobs, 1, "so many runs at a time");
 DECLARE_bool(verbose);
 // Likewise: of a replicated cluster.
 DECLARE_int64(brokers);
+DEFINE_uint32(shards, 0, "of every process; 0: three for every fifth seed, else one");
 DEFINE_bool(no_faults, false, "nothing breaks: a run that fails so is no matter of faults");
 DEFINE_bool(lying_disks, false, "disks lose what they said was synced: such runs must fail");
 DEFINE_bool(twice, false, "run each seed twice and compare the hashes");
@@ -65,6 +66,12 @@ int asked_brokers() {
     return asked ? static_cast<int>(FLAGS_brokers) : 0;
 }
 
+// Mutants are replayed as they are hunted, on one.
+std::uint32_t shards_for(std::uint64_t seed) {
+    if (FLAGS_shards != 0) return FLAGS_shards;
+    return seed % 5 == 0 && FLAGS_mutant.empty() ? 3 : 1;
+}
+
 RunRequest request_for(std::uint64_t seed) {
     RunRequest request;
     request.seed = seed;
@@ -76,6 +83,7 @@ RunRequest request_for(std::uint64_t seed) {
         request.scenario = kTurns[seed % std::size(kTurns)];
     }
     request.options.verbose = FLAGS_verbose;
+    request.options.shards = shards_for(seed);
     request.options.faults = !FLAGS_no_faults;
     request.options.lying_disks = FLAGS_lying_disks;
     request.options.brokers = asked_brokers();
@@ -91,6 +99,7 @@ std::string replay_flags(const RunRequest& request) {
         "--scenario " + request.scenario + " --seed " + std::to_string(request.seed);
     if (request.options.brokers != 0 && request.scenario != "mirrored")
         flags += " --brokers " + std::to_string(request.options.brokers);
+    if (FLAGS_shards != 0) flags += " --shards " + std::to_string(FLAGS_shards);
     if (!request.options.faults) flags += " --no_faults";
     if (request.options.lying_disks) flags += " --lying_disks";
     if (!request.options.without.empty()) flags += " --without " + request.options.without;

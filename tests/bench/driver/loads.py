@@ -137,6 +137,8 @@ def _produce_workloads(replicas):
                        _speed(size, _synced), form=QUICK if size == 1024 else USUAL)
     yield Workload("produce 1024 B, acks all, TLS 1.3, librdkafka",
                    _produce("rdkafka", 1024, "all", replicas, tls=True), _speed(1024, _encrypted), form=QUICK)
+    yield Workload("produce 1024 B, acks all, TLS 1.3, prebuilt batches",
+                   _produce("native", 1024, "all", replicas, tls=True), _speed(1024, _encrypted))
 
 
 def _consume_workloads(replicas):
@@ -144,6 +146,7 @@ def _consume_workloads(replicas):
                                ("java", True, FULL)):
         yield Workload(f"consume 1024 B, {'cold' if cold else 'from memory'}, {CLIENTS[client]}",
                        _consume(client, 1024, cold, replicas), _speed(1024, _sent), form=form)
+    yield Workload("consume 100 B, from memory, librdkafka", _consume("rdkafka", 100, False, replicas), _speed(100, _sent))
     yield Workload("consume 1024 B, TLS 1.3, librdkafka", _consume("rdkafka", 1024, False, replicas, tls=True),
                    _speed(1024, _encrypted), form=QUICK)
 

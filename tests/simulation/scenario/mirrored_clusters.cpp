@@ -40,7 +40,7 @@ class Run {
  public:
     Run(std::uint64_t seed, ScenarioOptions options)
         : options_(options),
-          simulator_(seed, options.verbose),
+          simulator_(seed, options.verbose, options.shards),
           network_(simulator_),
           faults_(simulator_, network_, servers_) {
         result_.seed = seed;

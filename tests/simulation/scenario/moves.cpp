@@ -42,7 +42,7 @@ class MovesRun {
     MovesRun(std::uint64_t seed, OnIsolation policy, const ScenarioOptions& options)
         : policy_(policy),
           options_(options),
-          simulator_(seed, options.verbose),
+          simulator_(seed, options.verbose, options.shards),
           network_(simulator_),
           faults_(simulator_, network_, servers_),
           plan_(draw_moves(simulator_.rng(), policy)) {

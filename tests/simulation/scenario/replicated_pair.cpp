@@ -113,7 +113,7 @@ class PairRun {
  public:
     PairRun(std::uint64_t seed, const ScenarioOptions& options)
         : plan_(plan_of(seed, options)),
-          simulator_(seed, options.verbose),
+          simulator_(seed, options.verbose, options.shards),
           network_(simulator_),
           faults_(simulator_, network_, servers_),
           source_(simulator_, network_, faults_, servers_, plan_.source, options.lying_disks),

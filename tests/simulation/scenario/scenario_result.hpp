@@ -25,8 +25,9 @@ struct ScenarioResult {
 };
 
 struct ScenarioOptions {
-    bool verbose = false;  // every line of the trace to stderr
-    bool faults = true;    // without them a run shows whether the programs work at all
+    std::uint32_t shards = 1;  // of every process
+    bool verbose = false;      // every line of the trace to stderr
+    bool faults = true;        // without them a run shows whether the programs work at all
     // Disks keep nothing of the topics that they said was synced: a run with crashes must fail, or
     // the checks are worth nothing.
     bool lying_disks = false;

@@ -10,7 +10,7 @@ SingleClusterRun::SingleClusterRun(
     std::uint64_t seed, const ScenarioOptions& options, ReplicatedPlan plan
 )
     : options_(options),
-      simulator_(seed, options.verbose),
+      simulator_(seed, options.verbose, options.shards),
       network_(simulator_),
       faults_(simulator_, network_, servers_),
       cluster_(simulator_, network_, faults_, servers_, std::move(plan), options.lying_disks) {

@@ -19,7 +19,10 @@ SimWorld::SimWorld(
       name_(std::move(name)),
       clock_(clock),
       rng_(simulator.rng().fork()),
-      waits_(simulator.executor(), [this](Instant at) { arm(at); }) {}
+      waits_(simulator.executor(), [this](Instant at) { arm(at); }),
+      loops_(simulator, waits_),
+      shards_(*this, loops_, loops_.count() > 1 ? std::optional(rng_.fork()) : std::nullopt),
+      roaming_(shards_, *this, *this) {}
 
 // One event is under way at a time for the earliest wait. A later one may be all that is left when
 // it comes, so expire() always looks and arms again.
@@ -38,6 +41,7 @@ void SimWorld::arm(Instant at) {
 
 void SimWorld::resume() {
     paused_ = false;
+    loops_.resume();
     waits_.expire(simulator_.now());
 }
 

@@ -4,9 +4,11 @@
 // what the disk had not synced.
 
 #include "common/runtime/resolver.hpp"
+#include "common/runtime/roaming_network.hpp"
 #include "common/runtime/world.hpp"
 #include "tests/simulation/world/disk.hpp"
 #include "tests/simulation/world/network.hpp"
+#include "tests/simulation/world/sim_loops.hpp"
 #include "tests/simulation/world/simulator.hpp"
 
 #include <memory>
@@ -52,11 +54,15 @@ class SimWorld final : public runtime::World,
     [[nodiscard]] WallTime wall() const override;
     [[nodiscard]] Rng& rng() override { return rng_; }
     [[nodiscard]] Uuid random_uuid() override;
-    [[nodiscard]] runtime::Network& network() override { return *this; }
+    [[nodiscard]] runtime::Network& network() override {
+        if (loops_.count() == 1) return *this;
+        return roaming_;
+    }
     [[nodiscard]] runtime::FileSystem& files() override { return *this; }
     [[nodiscard]] runtime::WaitQueue& waits() override { return waits_; }
     [[nodiscard]] runtime::Executor executor() override { return simulator_.executor(); }
     [[nodiscard]] runtime::LogSink& log_sink() override { return *this; }
+    [[nodiscard]] runtime::Shards& shards() override { return shards_; }
 
     [[nodiscard]] const std::string& host() const { return host_; }
     [[nodiscard]] Disk& disk() { return disk_; }
@@ -65,7 +71,10 @@ class SimWorld final : public runtime::World,
     [[nodiscard]] std::uint64_t error_lines() const { return error_lines_; }
     // SIGSTOP and SIGCONT: no event of this process runs in between, everything that was due runs
     // then. The scenario pauses the host's network with it. From an event of the simulator only.
-    void pause() { paused_ = true; }
+    void pause() {
+        paused_ = true;
+        loops_.pause();
+    }
     void resume();
     // Destroys every pending continuation. Call before the program is destroyed, from an event
     // (never from a coroutine): Asio unwinds dropped frames through the executor.
@@ -123,6 +132,9 @@ class SimWorld final : public runtime::World,
     Instant armed_ = Instant::never();  // when the next wake-up is scheduled
     std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
     runtime::WaitQueue waits_;
+    SimLoops loops_;
+    runtime::Shards shards_;
+    runtime::RoamingNetwork roaming_;
 };
 
 }  // namespace sealane::simulation

@@ -18,8 +18,11 @@ namespace sealane::simulation {
 
 class Simulator {
  public:
-    Simulator(std::uint64_t seed, bool verbose) : rng_(seed), trace_(verbose) {}
+    // `shards`: of every process.
+    Simulator(std::uint64_t seed, bool verbose, std::uint32_t shards = 1)
+        : rng_(seed), trace_(verbose), shards_(shards) {}
 
+    [[nodiscard]] std::uint32_t shards() const { return shards_; }
     [[nodiscard]] Instant now() const { return now_; }
     [[nodiscard]] Rng& rng() { return rng_; }
     [[nodiscard]] Trace& trace() { return trace_; }
@@ -43,6 +46,7 @@ class Simulator {
     std::map<std::pair<Instant, std::uint64_t>, std::function<void()>> events_;
     Rng rng_;
     Trace trace_;
+    std::uint32_t shards_;
 };
 
 }  // namespace sealane::simulation

@@ -54,6 +54,10 @@ class FakeWorld : public runtime::World {
         ADD_FAILURE() << "no network here";
         std::abort();
     }
+    [[nodiscard]] runtime::Shards& shards() override {
+        ADD_FAILURE() << "no shards here";
+        std::abort();
+    }
     [[nodiscard]] FakeFileSystem& files() override { return files_; }
     [[nodiscard]] runtime::WaitQueue& waits() override { return waits_; }
     [[nodiscard]] runtime::Executor executor() override { return context_.get_executor(); }

@@ -22,8 +22,11 @@ struct Pair {
     std::unique_ptr<Stream> server;
 };
 
-class Sockets : public WorldTest {
+// With one shard, and with streams that go to and fro between three.
+class Sockets : public WorldTest, public testing::WithParamInterface<std::uint32_t> {
  protected:
+    Sockets() : WorldTest({.shards = GetParam(), .restless = true}) {}
+
     Task<Pair> connected(Endpoint at) {
         Pair pair;
         auto listener = co_await world_.network().listen(at, std::nullopt);
@@ -37,6 +40,8 @@ class Sockets : public WorldTest {
         EXPECT_TRUE(server) << server.error().to_string();
         pair.server = *std::move(server);
         EXPECT_TRUE(co_await world_.network().handshake(*pair.server, soon()));
+        // Streams move while they are used.
+        for (int i = 0; i < 20; ++i) co_await expect_echo(pair);
         co_return pair;
     }
 
@@ -58,7 +63,9 @@ class Sockets : public WorldTest {
     Endpoint unix_socket() const { return {.host = {}, .port = 0, .unix_path = path("socket")}; }
 };
 
-TEST_F(Sockets, EchoOverTcp) {
+INSTANTIATE_TEST_SUITE_P(Shards, Sockets, testing::Values(1U, 3U));
+
+TEST_P(Sockets, EchoOverTcp) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         co_await expect_echo(pair);
@@ -70,14 +77,14 @@ TEST_F(Sockets, EchoOverTcp) {
 }
 
 // Head, stretch, slice, stretch: everything arrives in this order.
-TEST_F(Sockets, StretchesOfFilesTravelBetweenSlices) {
+TEST_P(Sockets, StretchesOfFilesTravelBetweenSlices) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         co_await expect_stretches(world_, path("stored"), *pair.server, *pair.client);
     });
 }
 
-TEST_F(Sockets, AFileThatBecameShorterBreaksTheStream) {
+TEST_P(Sockets, AFileThatBecameShorterBreaksTheStream) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         auto file = *co_await world_.files().open(path("stored"), runtime::OpenMode::kCreate);
@@ -93,7 +100,7 @@ TEST_F(Sockets, AFileThatBecameShorterBreaksTheStream) {
     });
 }
 
-TEST_F(Sockets, EchoOverIpv6AndByName) {
+TEST_P(Sockets, EchoOverIpv6AndByName) {
     run([this]() -> Task<void> {
         Pair six = co_await connected({.host = "::1", .port = 0, .unix_path = {}});
         co_await expect_echo(six);
@@ -103,7 +110,7 @@ TEST_F(Sockets, EchoOverIpv6AndByName) {
     });
 }
 
-TEST_F(Sockets, EchoOverUnixSocketTellsTheUser) {
+TEST_P(Sockets, EchoOverUnixSocketTellsTheUser) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(unix_socket());
         co_await expect_echo(pair);
@@ -118,7 +125,7 @@ TEST_F(Sockets, EchoOverUnixSocketTellsTheUser) {
     });
 }
 
-TEST_F(Sockets, ReadEndsAtItsDeadlineAndTheStreamLivesOn) {
+TEST_P(Sockets, ReadEndsAtItsDeadlineAndTheStreamLivesOn) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         std::array<std::byte, 4> got{};
@@ -131,7 +138,7 @@ TEST_F(Sockets, ReadEndsAtItsDeadlineAndTheStreamLivesOn) {
     });
 }
 
-TEST_F(Sockets, BytesThatAreThereAreReadWhateverTheDeadline) {
+TEST_P(Sockets, BytesThatAreThereAreReadWhateverTheDeadline) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         std::array<std::byte, 8> got{};
@@ -145,7 +152,7 @@ TEST_F(Sockets, BytesThatAreThereAreReadWhateverTheDeadline) {
     });
 }
 
-TEST_F(Sockets, WriteEndsAtItsDeadlineWhenThePeerDoesNotRead) {
+TEST_P(Sockets, WriteEndsAtItsDeadlineWhenThePeerDoesNotRead) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         const BufferSlice much = BufferSlice::copy_of(std::string(64 << 20, 'x'));
@@ -156,7 +163,7 @@ TEST_F(Sockets, WriteEndsAtItsDeadlineWhenThePeerDoesNotRead) {
     });
 }
 
-TEST_F(Sockets, CloseEndsPendingReadWriteAndAccept) {
+TEST_P(Sockets, CloseEndsPendingReadWriteAndAccept) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         runtime::TaskGroup group(world_);
@@ -190,7 +197,7 @@ TEST_F(Sockets, CloseEndsPendingReadWriteAndAccept) {
     });
 }
 
-TEST_F(Sockets, OrderlyCloseIsEndOfStreamAndHalfAMessageIsReset) {
+TEST_P(Sockets, OrderlyCloseIsEndOfStreamAndHalfAMessageIsReset) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         EXPECT_TRUE(co_await pair.client->write(BufferSlice::copy_of("ab"), soon()));
@@ -203,7 +210,7 @@ TEST_F(Sockets, OrderlyCloseIsEndOfStreamAndHalfAMessageIsReset) {
     });
 }
 
-TEST_F(Sockets, PeerThatDiesWithUnreadBytesIsAReset) {
+TEST_P(Sockets, PeerThatDiesWithUnreadBytesIsAReset) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         EXPECT_TRUE(co_await pair.client->write(BufferSlice::copy_of("unread"), soon()));
@@ -216,7 +223,7 @@ TEST_F(Sockets, PeerThatDiesWithUnreadBytesIsAReset) {
     });
 }
 
-TEST_F(Sockets, RefusalsNameTheAddress) {
+TEST_P(Sockets, RefusalsNameTheAddress) {
     run([this]() -> Task<void> {
         auto listener = co_await world_.network().listen(loopback(), std::nullopt);
         const Endpoint at = (*listener)->local();
@@ -238,7 +245,7 @@ TEST_F(Sockets, RefusalsNameTheAddress) {
     });
 }
 
-TEST_F(Sockets, StaleUnixSocketIsReplacedAndALiveOneIsNot) {
+TEST_P(Sockets, StaleUnixSocketIsReplacedAndALiveOneIsNot) {
     run([this]() -> Task<void> {
         const int dead = ::socket(AF_UNIX, SOCK_STREAM, 0);
         sockaddr_un address{};
@@ -253,7 +260,7 @@ TEST_F(Sockets, StaleUnixSocketIsReplacedAndALiveOneIsNot) {
     });
 }
 
-TEST_F(Sockets, AFileThatIsNoSocketIsNeverReplaced) {
+TEST_P(Sockets, AFileThatIsNoSocketIsNeverReplaced) {
     run([this]() -> Task<void> {
         std::ofstream(path("socket")) << "precious";
         auto listener = co_await world_.network().listen(unix_socket(), std::nullopt);
@@ -262,7 +269,7 @@ TEST_F(Sockets, AFileThatIsNoSocketIsNeverReplaced) {
     });
 }
 
-TEST_F(Sockets, ManySlicesArriveInOrder) {
+TEST_P(Sockets, ManySlicesArriveInOrder) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         BufferChain chain;
@@ -287,7 +294,7 @@ TEST_F(Sockets, ManySlicesArriveInOrder) {
     });
 }
 
-TEST_F(Sockets, ABusyStreamLetsOtherTasksRun) {
+TEST_P(Sockets, ABusyStreamLetsOtherTasksRun) {
     run([this]() -> Task<void> {
         Pair pair = co_await connected(loopback());
         EXPECT_TRUE(

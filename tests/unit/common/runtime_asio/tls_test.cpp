@@ -24,17 +24,17 @@ TEST_F(Tls, MutualTlsNamesThePrincipal) {
     });
 }
 
-class RelievedTls : public Tls {
+class RestlessTls : public Tls {
  protected:
-    RelievedTls() : Tls({.relief = LoopRelief::When::kAlways}) {}
+    RestlessTls() : Tls({.shards = 3, .restless = true}) {}
 };
 
 TEST_F(Tls, StretchesOfFilesAreEncryptedWithTheRest) {
     run([this]() -> Task<void> { co_await send_both_ways(); });
 }
 
-// The same with encryption, sending and writing on the pool's threads.
-TEST_F(RelievedTls, ThreadsDoTheSame) {
+// The same with encryption, sending and writing on other shards.
+TEST_F(RestlessTls, ThreadsDoTheSame) {
     run([this]() -> Task<void> { co_await send_both_ways(); });
 }
 
