@@ -139,6 +139,9 @@ std::vector<bool> FetchSessions::close(const FetchPlan& plan, const std::vector<
         }
         next = std::next(place);
         Entry& entry = *place;
+        // A replica drops the answer that was on its way when its epoch changed.
+        if (session.by_replica && entry.sent_epoch != target.current_leader_epoch)
+            entry.told_high_watermark = kNoOffset;
         entry.sent_epoch = target.current_leader_epoch;
         entry.sent_to = std::max({news[i].next_offset, target.read_from, target.offset});
         told[i] = !plan.incremental || differs(entry, news[i]);

@@ -61,6 +61,21 @@ TEST_F(FetchSessionsTest, SessionlessRequestsLeaveNothingBehind) {
     EXPECT_EQ(sessions.size(), 0U);
 }
 
+TEST_F(FetchSessionsTest, AReplicaHearsTheHighWatermarkAgainInANewEpoch) {
+    SessionRequest first = request(0, 0, {target(0)});
+    first.by_replica = true;
+    const auto plan = sessions.open(first, now);
+    ASSERT_TRUE(plan.has_value());
+    (void)sessions.close(*plan, {quiet()});
+    FetchTarget later = target(0);
+    later.current_leader_epoch = LeaderEpoch(5);
+    for (const std::int32_t round : {1, 2}) {
+        const auto next = sessions.open(request(plan->session_id, round, {later}), now);
+        ASSERT_TRUE(next.has_value());
+        EXPECT_EQ(sessions.close(*next, {quiet()}), std::vector{round == 1});
+    }
+}
+
 TEST_F(FetchSessionsTest, ReadingOnBeginsWhereTheLastAnswerEnded) {
     const std::int32_t id = opened({target(0), target(1, 7)});
     const auto ask = [&](std::int32_t epoch, std::vector<FetchTarget> targets) {
