@@ -1,4 +1,4 @@
-"""One shard beside two, under loads that the broker limits; and what more processors would bring."""
+"""One shard beside two, under loads that the broker limits."""
 
 import concurrent.futures
 import re
