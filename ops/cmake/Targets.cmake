@@ -43,8 +43,14 @@ target_compile_options(sealane_options INTERFACE
     -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
     -Wold-style-cast -Wcast-qual -Wundef -Wimplicit-fallthrough -Woverloaded-virtual -Werror)
 target_link_options(sealane_options INTERFACE -fuse-ld=lld-19)
+# Only what is small is inlined, and instructions are chosen the quick way.
+if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
+    set(SEALANE_LIGHTLY "SHELL:-mllvm -inline-threshold=25 -mllvm -fast-isel")
+endif()
 if(SEALANE_SANITIZE)
-    target_compile_options(sealane_options INTERFACE -fsanitize=${SEALANE_SANITIZE} -fno-sanitize-recover=all)
+    # Every inlined copy would get checks of its own.
+    target_compile_options(sealane_options INTERFACE
+        -fsanitize=${SEALANE_SANITIZE} -fno-sanitize-recover=all ${SEALANE_LIGHTLY})
     target_link_options(sealane_options INTERFACE -fsanitize=${SEALANE_SANITIZE})
 endif()
 if(SEALANE_FUZZ)
@@ -67,7 +73,7 @@ function(sealane_precompile name kind)
 endfunction()
 
 # Code that no record passes: it runs once a command, a heartbeat, or when somebody changes something. Optimised
-# lightly, with only what is small inlined and instructions chosen the quick way, it compiles in half the time.
+# lightly, it compiles in half the time.
 set(SEALANE_SELDOM_FOLDERS
     topology common/config common/identity common/telemetry common/placement mirror/app mirror/control
     broker/app broker/config broker/metadata broker/quorum broker/groups
@@ -78,9 +84,7 @@ function(sealane_seldom name)
     if(SEALANE_OPTIMIZE STREQUAL "-O2")
         set_property(TARGET ${name} PROPERTY SEALANE_OPTIMIZE -O1)
     endif()
-    if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
-        target_compile_options(${name} PRIVATE "SHELL:-mllvm -inline-threshold=25 -mllvm -fast-isel")
-    endif()
+    target_compile_options(${name} PRIVATE ${SEALANE_LIGHTLY})
 endfunction()
 
 # sealane_library(NAME SOURCES a.cpp ... DEPS target ...)
