@@ -42,6 +42,8 @@ target_compile_options(sealane_options INTERFACE
     $<IF:$<BOOL:${own_level}>,${own_level},${SEALANE_OPTIMIZE}> ${SEALANE_DEBUG_INFO} ${SEALANE_PROCESSOR} -fno-omit-frame-pointer
     -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wnon-virtual-dtor
     -Wold-style-cast -Wcast-qual -Wundef -Wimplicit-fallthrough -Woverloaded-virtual -Werror)
+# Assertions name files from the top of the tree: programs do not tell where they were built, and clones share ccache.
+target_compile_options(sealane_options INTERFACE -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
 target_link_options(sealane_options INTERFACE -fuse-ld=lld-19)
 # Only what is small is inlined, and instructions are chosen the quick way.
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
