@@ -3,6 +3,7 @@
 One function a rule; each yields (file, line, message). A message names the replacement.
 """
 import collections
+import concurrent.futures
 import pathlib
 import re
 import subprocess
@@ -251,11 +252,14 @@ def rule_metrics():
 
 
 def rule_format():
-    for begin in range(0, len(SOURCES), 40):
-        out = subprocess.run(["clang-format-19", "--dry-run", *SOURCES[begin:begin + 40]],
-                             cwd=ROOT, capture_output=True, text=True).stderr
-        for found in re.finditer(r"^(\S+?):(\d+):\d+: warning", out, re.M):
-            yield found.group(1), int(found.group(2)), "not formatted: clang-format-19 -i FILE"
+    def check(begin):
+        return subprocess.run(["clang-format-19", "--dry-run", *SOURCES[begin:begin + 40]],
+                              cwd=ROOT, capture_output=True, text=True).stderr
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        out = "".join(pool.map(check, range(0, len(SOURCES), 40)))
+    for found in re.finditer(r"^(\S+?):(\d+):\d+: warning", out, re.M):
+        yield found.group(1), int(found.group(2)), "not formatted: clang-format-19 -i FILE"
 
 
 def percentile(numbers, share):
