@@ -12,6 +12,11 @@ namespace {
 constexpr double kFull = 0.7;
 constexpr double kRoomy = 0.5;
 constexpr double kEven = 0.06;  // loops that differ by less stay as they are
+// Streams that cost helpers less than this part of the owner's other work are not worth the changes
+// of thread. They come home when so many looks in a row have shown it, and stay for so many.
+constexpr double kWorthMoving = 0.35;
+constexpr int kLooksToGiveUp = 8;
+constexpr int kLooksAtHome = 200;
 
 // One stream's requests are served one after the other: more threads would only wait for each
 // other.
@@ -35,7 +40,11 @@ double sum_of(const Range& parts) {
 void ShardPlan::look(std::span<const double> busy, std::span<StreamLoad> streams) {
     resize(busy, streams);
     std::vector<double> expected(busy.begin(), busy.end());
-    const bool moved = move_streams(expected, streams);
+    const bool at_home = stay_at_home(busy, streams);
+    if (at_home) {
+        for (StreamLoad& stream : streams) stream.shard = kOwnerShard;
+    }
+    const bool moved = !at_home && move_streams(expected, streams);
     if (in_use_ == 1) handed_ = 0;
     if (in_use_ == 1 || moved) return;
     const double ahead = busy[kOwnerShard] - sum_of(busy.subspan(1)) / (in_use_ - 1);
@@ -49,6 +58,24 @@ void ShardPlan::resize(std::span<const double> busy, std::span<const StreamLoad>
         return static_cast<ShardId>(std::clamp(std::ceil(all / each), 1.0, most));
     };
     in_use_ = is_one_stream(streams) ? 1 : std::clamp(in_use_, loops(kFull), loops(kRoomy));
+}
+
+bool ShardPlan::stay_at_home(std::span<const double> busy, std::span<const StreamLoad> streams) {
+    if (in_use_ == 1) looks_at_home_ = 0;
+    if (looks_at_home_ > 0) return --looks_at_home_ > 0;
+    double all = 0;
+    double away = 0;
+    for (const StreamLoad& stream : streams) {
+        all += static_cast<double>(stream.weight);
+        if (stream.shard != kOwnerShard) away += static_cast<double>(stream.weight);
+    }
+    const bool in_vain =
+        away > 0 && sum_of(busy.subspan(1)) * all / away < kWorthMoving * busy[kOwnerShard];
+    looks_in_vain_ = in_vain ? looks_in_vain_ + 1 : 0;
+    if (looks_in_vain_ < kLooksToGiveUp) return false;
+    looks_in_vain_ = 0;
+    looks_at_home_ = kLooksAtHome;
+    return true;
 }
 
 bool ShardPlan::move_streams(std::span<double> busy, std::span<StreamLoad> streams) const {

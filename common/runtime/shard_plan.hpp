@@ -29,6 +29,8 @@ class ShardPlan {
 
  private:
     void resize(std::span<const double> busy, std::span<const StreamLoad> streams);
+    // Whether moving streams has lately been tried in vain.
+    bool stay_at_home(std::span<const double> busy, std::span<const StreamLoad> streams);
     // Leaves in `busy` what is expected after the moves. False: there are none.
     bool move_streams(std::span<double> busy, std::span<StreamLoad> streams) const;
 
@@ -36,6 +38,8 @@ class ShardPlan {
     double handed_ = 0;  // the part of the pieces that helpers do
     double owed_ = 0;    // to them, less than a piece
     ShardId turn_ = 0;
+    int looks_in_vain_ = 0;
+    int looks_at_home_ = 0;  // still to come
 };
 
 }  // namespace sealane::runtime

@@ -77,6 +77,20 @@ TEST(ShardPlan, EveryProcessorComesToBeUsed) {
     }
 }
 
+// Many small requests in each read: the owner would spend on handing over what it saves.
+TEST(ShardPlan, StreamsThatAreLittleOfTheWorkComeHomeAndAreTriedAgain) {
+    Machine machine(2, 64);
+    machine.serve({.own = 1, .streams = 0.2});
+    EXPECT_TRUE(machine.all_at_home());
+    double served = 0;
+    for (int second = 0; second < 6; ++second) served = machine.serve({.own = 0.5, .streams = 1.4});
+    EXPECT_GT(served, 0.95);
+}
+
+TEST(ShardPlan, PiecesAreHandedOverWhileStreamsStayAtHome) {
+    EXPECT_GT(Machine(4, 64).serve({.own = 0.2, .streams = 0.1, .pieces = 3}), 0.95);
+}
+
 TEST(ShardPlan, AllComesHomeWhenTheLoadEnds) {
     Machine machine(16, 100);
     EXPECT_EQ(machine.serve({.own = 0.5, .streams = 2, .pieces = 2}), 1);
