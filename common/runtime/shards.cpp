@@ -26,7 +26,8 @@ Shards::Shards(World& world, Loops& loops, std::optional<Rng> restless)
 
 ShardId Shards::helper_for(std::size_t bytes) {
     if (restless_) return static_cast<ShardId>(restless_->below(loops_.count()));
-    return bytes < kLeastPiece ? kOwnerShard : plan_.next_helper();
+    if (bytes < kLeastPiece) return kOwnerShard;
+    return takes_all_ ? *takes_all_ : plan_.next_helper();
 }
 
 Task<void> Shards::run(ShardId on, std::function<void()> work) {
@@ -84,6 +85,10 @@ void Shards::wake(ShardId from, WaitQueue::WaitId waiter) {
 void Shards::note(Seat& seat, std::size_t bytes) {
     if (restless_) {
         if (restless_->below(8) == 0) seat.load.shard = helper_for(bytes);
+        return;
+    }
+    if (takes_all_) {
+        seat.load.shard = *takes_all_;
         return;
     }
     if (seat.load.weight == 0) {

@@ -24,6 +24,9 @@ class Shards final : public MetricSource {
 
     // With `restless` work goes to and fro by chance, whatever the load: for tests.
     Shards(World& world, Loops& loops, std::optional<Rng> restless);
+    // The last shard gets all that can leave the owner, whatever the load: for measuring what
+    // stays.
+    void hand_over_all() { takes_all_ = loops_.count() - 1; }
 
     [[nodiscard]] ShardId in_use() const { return restless_ ? loops_.count() : plan_.in_use(); }
     // Who had best do work that takes as long as copying so many bytes; mostly the owner.
@@ -63,6 +66,7 @@ class Shards final : public MetricSource {
     Loops& loops_;
     std::vector<Crew> crews_;
     std::optional<Rng> restless_;
+    std::optional<ShardId> takes_all_;
     ShardPlan plan_;
     Instant looked_;
     std::vector<Duration> spent_;  // then

@@ -61,7 +61,9 @@ struct AsioWorld::Parts {
           resolver(owner.waits(), kResolverThreads),
           network(owner.waits(), pool, resolver, log_sink, options.tls),
           roaming(shards, network, network),
-          files(pool, shards) {}
+          files(pool, shards) {
+        if (::secure_getenv("SEALANE_HAND_OVER_ALL") != nullptr) shards.hand_over_all();
+    }
 
     runtime::LogSink& sink;
     EventLoop owner;

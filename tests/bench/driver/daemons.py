@@ -24,6 +24,7 @@ class Daemon:
         self.directory = directory
         os.makedirs(directory, exist_ok=True)
         self.command = command
+        self.environment = None  # this process's
         self.process = None
         self.ready = ""
 
@@ -37,7 +38,7 @@ class Daemon:
     def spawn(self):
         """Starts it and does not wait: a node alone is no quorum."""
         with open(f"{self.directory}/log", "ab") as log:
-            self.process = subprocess.Popen(self.command, stdout=subprocess.PIPE, stderr=log)
+            self.process = subprocess.Popen(self.command, stdout=subprocess.PIPE, stderr=log, env=self.environment)
 
     def wait_ready(self, patience=120.0):
         self.ready = self._ready_line(patience)
