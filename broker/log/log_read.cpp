@@ -15,6 +15,7 @@ namespace {
 constexpr std::size_t kHeader = kafka::batch_layout::kHeaderSize;
 // Read beyond max_bytes, because the position from the index may lie a little before the batch.
 constexpr std::size_t kSlack = 16U << 10U;
+constexpr std::size_t kWorthAStretch = 256U << 10U;
 
 // The run of batches of `bytes` that answers a read.
 struct Run {
@@ -69,6 +70,17 @@ Run select(ByteView bytes, const LogRead& request, Offset log_end) {
         run.next = batch->next_offset();
     }
     return run;
+}
+
+// Of batches that were just read there and found right. Many go out of the file: that spares the
+// socket a copy, and the next read finds their buffer free and in the processor's cache.
+BufferChain to_send(runtime::File& file, std::uint64_t position, const BufferSlice& batches) {
+    auto stretch =
+        batches.size() < kWorthAStretch ? nullptr : file.stretch(position, batches.size());
+    if (stretch == nullptr) return batches;
+    BufferChain chain;
+    chain.append(std::move(stretch));
+    return chain;
 }
 
 }  // namespace
@@ -198,12 +210,15 @@ Task<Result<LogReadOutcome>> PartitionLog::Inner::read_segment(
             VerifiedRun found(static_cast<std::uint32_t>(position + run.begin));
             SEALANE_CO_CHECK(co_await verify(segment, answer, request.from, found));
             const runtime::FileStamp after = file->stamp();
-            if (segment->log_file.is_open() && after.same_bytes(before)) {
-                segment->log_file.verified().look(after);
-                segment->log_file.verified().add(std::move(found));
-            }
             remember_position(run.next, *segment, position + run.end);
-            co_return LogReadOutcome{answer, run.next};
+            if (!segment->log_file.is_open() || !after.same_bytes(before))
+                co_return LogReadOutcome{answer, run.next};
+            segment->log_file.verified().look(after);
+            segment->log_file.verified().add(std::move(found));
+            const bool from_file = request.to_be_sent && after.is_known();
+            co_return LogReadOutcome{
+                from_file ? to_send(*file, position + run.begin, answer) : answer, run.next
+            };
         }
         const bool short_file = bytes.size() < count || run.begin + run.wanted > left;
         if (run.damage.empty() && !short_file) {

@@ -6,6 +6,8 @@ namespace sealane::broker {
 namespace {
 
 constexpr std::string_view kFirst = "00000000000000000000.log";
+// Bytes that go out as a copy when they had to be read.
+constexpr std::size_t kFew = 220'000;
 
 // Larger than what the tail cache keeps of a log, so that reads go to the file.
 BufferSlice large_batch(int number) {
@@ -49,12 +51,22 @@ TEST_F(LogStretch, ManyReadersGoOnWhereTheyWere) {
 
 TEST_F(LogStretch, AfterARestartItIsReadOnce) {
     ASSERT_TRUE(bench_.open());
-    const auto first = bench_.send(Offset(0));
+    const auto first = bench_.send(Offset(0), kFew);
     ASSERT_TRUE(first.outcome);
     EXPECT_FALSE(first.outcome->records.has_stretches());
-    const auto second = bench_.send(Offset(0));
+    const auto second = bench_.send(Offset(0), kFew);
     EXPECT_TRUE(second.outcome->records.has_stretches());
-    EXPECT_EQ(second.records, 4);
+    EXPECT_EQ(second.records, 3);
+}
+
+TEST_F(LogStretch, MuchThatWasJustReadGoesOutOfTheFile) {
+    ASSERT_TRUE(bench_.append(large_batch(4)));
+    ASSERT_TRUE(bench_.open());
+    const auto sent = bench_.send(Offset(1));
+    ASSERT_TRUE(sent.outcome);
+    EXPECT_TRUE(sent.outcome->records.has_stretches());
+    EXPECT_EQ(sent.outcome->next_offset, Offset(5));
+    EXPECT_EQ(sent.records, 4);
 }
 
 TEST_F(LogStretch, AChangeByAnybodyElseIsFound) {
@@ -67,10 +79,10 @@ TEST_F(LogStretch, AChangeByAnybodyElseIsFound) {
 
 TEST_F(LogStretch, WhatLeftTheMemoryIsReadAndLookedAt) {
     bench_.world.files().evict(bench_.path(kFirst));
-    const auto cold = bench_.send(Offset(0));
+    const auto cold = bench_.send(Offset(0), kFew);
     ASSERT_TRUE(cold.outcome);
     EXPECT_FALSE(cold.outcome->records.has_stretches());
-    EXPECT_TRUE(bench_.send(Offset(0)).outcome->records.has_stretches());
+    EXPECT_TRUE(bench_.send(Offset(0), kFew).outcome->records.has_stretches());
 }
 
 TEST_F(LogStretch, NothingOfACutLogGoesOut) {
