@@ -185,6 +185,7 @@ Task<void> LogDirectory::Inner::open_one(
     }
     LogOpening opening = opening_of(partition, settings_of(partition, *topic_id));
     opening.topic_id = *topic_id;
+    opening.topic_id_is_stored = true;
     auto opened_log = co_await PartitionLog::open(shared(), std::move(opening));
     if (opened_log) {
         logs.emplace(std::move(partition), *std::move(opened_log));

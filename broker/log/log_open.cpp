@@ -49,7 +49,7 @@ Task<Status> PartitionLog::Inner::open() {
         listed = co_await fs.list(files.directory());
     }
     SEALANE_CO_TRY(found_files, std::move(listed));
-    SEALANE_CO_CHECK(co_await check_topic_id());
+    if (!opening.topic_id_is_stored) SEALANE_CO_CHECK(co_await check_topic_id());
     if (was_found(kBoundsFile)) SEALANE_CO_CHECK(co_await read_bounds());
     if (was_found(kEpochsFile)) SEALANE_CO_CHECK(co_await read_epochs());
     SEALANE_CO_CHECK(co_await read_directory());

@@ -43,6 +43,7 @@ struct LogOpening {
     std::string directory;  // of this partition; made when absent
     TopicPartition topic_partition;
     Uuid topic_id;  // zero: take it from partition.metadata, where it must then be
+    bool topic_id_is_stored = false;  // it was read from that file just now
     LogConfig config;
     // From the checkpoint of the data directory: everything below was durable.
     Offset recovery_point{0};
