@@ -92,10 +92,12 @@ def _transactions(replicas):
 MEMORY = Shown("peak_mb", "brokers' memory at most", "MB", False)
 
 
-def _speed(record_bytes, limit):
+def _speed(record_bytes, limit, sent_by=None):
+    """`sent_by`: the way of sending whose processor time is the least that a broker can take."""
     first = (Shown("records_per_s", "records", "1/s", True, lambda found: limit(found) * 1e6 / record_bytes)
              if record_bytes < 1024 else Shown("mb_per_s", "values", "MB/s", True, limit))
-    return [first, Shown("broker_cpu_s_per_gb", "brokers' CPU", "s/GB", False), MEMORY]
+    least = sent_by and (lambda found: found[f"{sent_by}_sender_cpu_s_per_gb"])
+    return [first, Shown("broker_cpu_s_per_gb", "brokers' CPU", "s/GB", False, least), MEMORY]
 
 
 def _delay(synced=False):
@@ -145,10 +147,11 @@ def _consume_workloads(replicas):
     for client, cold, form in (("rdkafka", False, QUICK), ("rdkafka", True, USUAL), ("java", False, FULL),
                                ("java", True, FULL)):
         yield Workload(f"consume 1024 B, {'cold' if cold else 'from memory'}, {CLIENTS[client]}",
-                       _consume(client, 1024, cold, replicas), _speed(1024, _sent), form=form)
-    yield Workload("consume 100 B, from memory, librdkafka", _consume("rdkafka", 100, False, replicas), _speed(100, _sent))
+                       _consume(client, 1024, cold, replicas), _speed(1024, _sent, "sendfile"), form=form)
+    yield Workload("consume 100 B, from memory, librdkafka", _consume("rdkafka", 100, False, replicas),
+                   _speed(100, _sent, "sendfile"))
     yield Workload("consume 1024 B, TLS 1.3, librdkafka", _consume("rdkafka", 1024, False, replicas, tls=True),
-                   _speed(1024, _encrypted), form=QUICK)
+                   _speed(1024, _encrypted, "tls"), form=QUICK)
 
 
 def _latency_workloads(replicas):

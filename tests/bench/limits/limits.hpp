@@ -23,6 +23,8 @@ void measure_file(Report& report, const std::string& directory, std::int64_t byt
 // One direction of a connection over loopback, a thread at each end.
 void measure_loopback(Report& report, std::int64_t bytes);
 void measure_tls(Report& report, std::int64_t bytes);
+// The same with sendfile, out of a file in `directory` that is in the page cache.
+void measure_sendfile(Report& report, const std::string& directory, std::int64_t bytes);
 
 // 100 bytes there and back, a thread at each end.
 void measure_round_trips(Report& report, int count);

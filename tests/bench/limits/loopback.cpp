@@ -4,9 +4,12 @@
 
 #include <arpa/inet.h>
 #include <array>
+#include <ctime>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string_view>
+#include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <thread>
 
@@ -74,18 +77,23 @@ void measure_stream(
     const std::span<const std::byte> piece = block.bytes();
     Block into(kStreamPiece);
     std::int64_t got = 0;
+    timespec sending{};
     const Stopwatch watch;
     std::jthread writer([&] {
         for (std::int64_t sent = 0; sent < bytes && stream.write(piece);
              sent += std::ssize(piece)) {
         }
         stream.close();
+        (void)::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &sending);
     });
     while (const std::size_t count = stream.read(into.bytes()))
         got += static_cast<std::int64_t>(count);
     writer.join();
     check(got >= bytes, "the stream broke off");
     watch.add_to(report, prefix, got);
+    const double ns =
+        static_cast<double>(sending.tv_sec) * 1e9 + static_cast<double>(sending.tv_nsec);
+    report.add(prefix + "sender_cpu_s_per_gb", ns / static_cast<double>(got));
 }
 
 void measure_loopback(Report& report, std::int64_t bytes) {
@@ -95,6 +103,28 @@ void measure_loopback(Report& report, std::int64_t bytes) {
         "loopback_",
         bytes,
         {[&](auto piece) { return write_all(ends.near, piece); },
+         [&](auto into) { return read_some(ends.far, into); },
+         [&] { ends.near.close(); }}
+    );
+}
+
+void measure_sendfile(Report& report, const std::string& directory, std::int64_t bytes) {
+    const Descriptor file(
+        ::open(directory.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, 0600), directory
+    );
+    Block block = noise(kAppend);
+    for (std::int64_t size = 0; size < bytes + std::int64_t{kStreamPiece};
+         size += std::int64_t{kAppend})
+        check(::write(file.get(), block.bytes().data(), kAppend) == std::int64_t{kAppend}, "write");
+    Loopback ends = connect_loopback();
+    off_t at = 0;
+    measure_stream(
+        report,
+        "sendfile_",
+        bytes,
+        {[&](auto piece) {
+             return ::sendfile(ends.near.get(), file.get(), &at, piece.size()) == std::ssize(piece);
+         },
          [&](auto into) { return read_some(ends.far, into); },
          [&] { ends.near.close(); }}
     );

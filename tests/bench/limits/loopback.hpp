@@ -23,6 +23,7 @@ struct Stream {
     std::function<std::size_t(std::span<std::byte>)> read;
     std::function<void()> close;
 };
+// Adds PREFIXsender_cpu_s_per_gb to what a Stopwatch does.
 void measure_stream(
     Report& report, const std::string& prefix, std::int64_t bytes, const Stream& stream
 );

@@ -23,6 +23,7 @@ int main(int argc, char** argv) {
     try {
         measure_loopback(report, bytes * 2);
         measure_tls(report, bytes);
+        measure_sendfile(report, FLAGS_directory, bytes);
         measure_round_trips(report, kRoundTrips);
         measure_file(report, FLAGS_directory, bytes);
         measure_memory(report);
