@@ -123,6 +123,7 @@ def _steady(seconds, tls, linger_ms=None):
             with Tool(bench, peer.name, Work([source], target, tls=tls, linger_ms=linger_ms)) as tool:
                 if _wait(lambda: records_in(target, TOPIC), before, START) < before:
                     raise Failed(f"the backlog did not arrive within {START} s: {tool.last_words()}")
+                _settle(bench, round(2 * STEADY_MB_PER_S * (SETTLED + seconds)))  # source and target write
                 cost = Cost(tool, target)
                 flags = [*source.flags(), f"--target_bootstrap={target.bootstrap()}", f"--partitions={PARTITIONS}",
                          "--record_bytes=1000", f"--rate={STEADY_MB_PER_S * 1000}", f"--warm_up_seconds={SETTLED}",

@@ -4,6 +4,7 @@ import re
 import time
 import urllib.request
 
+from driver import memory
 from driver.daemons import PARTITIONS, Failed
 from driver.mirroring import Link, finish
 
@@ -28,6 +29,7 @@ def stream(bench, kind, partitions, rate, record_bytes, around=None):
         finish(link.await_command(first["records"], 1024, filled))
         flags = [*link.source.flags(False), *link.target.flags(False, "target_"), f"--record_bytes={record_bytes}",
                  f"--partitions={partitions}", f"--rate={rate}", f"--seconds={bench.options.seconds}"]
+        memory.warm(bench.directory, round(2 * rate * record_bytes * bench.options.seconds / 1e6))
         before, began = _costs(link), time.monotonic()
         if around:
             with around(link):
