@@ -112,8 +112,10 @@ Task<void> Connection::renew_session(std::shared_ptr<Connection> self, Duration 
         if (!self->is_open()) co_return;
         const std::string nonce = self->world_.random_uuid().to_string();
         self->renewing_ = true;
+        // It may outlast the session: brokers then refuse only other requests, and those are held.
+        const Instant deadline = self->world_.now() + std::max<Duration>(lifetime / 10, 10s);
         const auto renewed = co_await authenticate(
-            self, *self->options_.sasl, self->stream_->peer().tls, nonce, due + lifetime / 10
+            self, *self->options_.sasl, self->stream_->peer().tls, nonce, deadline
         );
         if (!renewed) {
             self->fail_all(renewed.error());
