@@ -93,11 +93,11 @@ MEMORY = Shown("peak_mb", "brokers' memory at most", "MB", False)
 
 
 def _speed(record_bytes, limit, sent_by=None):
-    """`sent_by`: the way of sending whose processor time is the least that a broker can take."""
+    """`sent_by`: the bare way of sending whose processor time stands beside the brokers'."""
     first = (Shown("records_per_s", "records", "1/s", True, lambda found: limit(found) * 1e6 / record_bytes)
              if record_bytes < 1024 else Shown("mb_per_s", "values", "MB/s", True, limit))
-    least = sent_by and (lambda found: found[f"{sent_by}_sender_cpu_s_per_gb"])
-    return [first, Shown("broker_cpu_s_per_gb", "brokers' CPU", "s/GB", False, least), MEMORY]
+    bare = sent_by and (lambda found: found[f"{sent_by}_sender_cpu_s_per_gb"])
+    return [first, Shown("broker_cpu_s_per_gb", "brokers' CPU", "s/GB", False, bare), MEMORY]
 
 
 def _delay(synced=False):
