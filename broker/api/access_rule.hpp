@@ -24,7 +24,7 @@ struct AccessVerdict {
     // An empty answer, to be filled.
     template <class Response>
     Response& answer_with() {
-        return answer.emplace(std::make_shared<Response>()).template as<Response>();
+        return answer.emplace(AnyMessage::make<Response>()).template as<Response>();
     }
     template <class Response, class Change>
     void amend_with(Change change) {

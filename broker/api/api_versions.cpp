@@ -18,7 +18,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr auto kKey = static_cast<std::int16_t>(kafka::ApiKey::kApiVersions);
+constexpr auto kApiVersionsKey = static_cast<std::int16_t>(kafka::ApiKey::kApiVersions);
 const ServedVersions kServed{0, 5};
 constexpr std::int16_t kFeaturesSince = 3;
 constexpr std::int16_t kZeroLevelsSince = 4;
@@ -87,7 +87,7 @@ void add_features(const Services& services, std::int16_t version, ApiVersionsRes
 BufferChain unsupported_version() {
     ApiVersionsResponse response;
     response.error_code = ErrorCode::kUnsupportedVersion;
-    response.api_keys.push_back(row(kKey, kServed));
+    response.api_keys.push_back(row(kApiVersionsKey, kServed));
     auto body = kafka::encode(response, 0);
     SEALANE_ASSERT(body.has_value());
     return BufferChain(*std::move(body));
@@ -115,7 +115,7 @@ void add_api_versions(ApiRegistry& registry, Services& services) {
             co_return response;
         }
     );
-    registry.answer_unsupported(kKey, unsupported_version);
+    registry.answer_unsupported(kApiVersionsKey, unsupported_version);
 }
 
 }  // namespace sealane::broker

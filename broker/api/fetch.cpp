@@ -122,7 +122,7 @@ BrokerId replica_of(const FetchRequest& request, std::int16_t version) {
 }
 
 // Each partition says so too: old versions have no other place for it.
-FetchResponse refused(
+FetchResponse refused_fetch(
     const FetchRequest& request, std::int16_t version, ErrorCode all, ErrorCode each
 ) {
     FetchResponse response;
@@ -143,7 +143,7 @@ FetchResponse refused(
 
 // To who asks as a replica and is no node.
 FetchResponse no_node(const FetchRequest& request, std::int16_t version) {
-    return refused(
+    return refused_fetch(
         request,
         version,
         ErrorCode::kClusterAuthorizationFailed,
@@ -267,7 +267,7 @@ class FetchCall {
         if (session_error_ == ErrorCode::kClusterAuthorizationFailed)
             return no_node(request_, context_.api_version);
         if (session_error_ == ErrorCode::kInvalidRequest)
-            return refused(request_, context_.api_version, session_error_, session_error_);
+            return refused_fetch(request_, context_.api_version, session_error_, session_error_);
         FetchResponse response;
         response.error_code = wire_code(session_error_, kFetchApi, context_.api_version);
         if (session_error_ != ErrorCode::kNone) return response;

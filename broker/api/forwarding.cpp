@@ -13,8 +13,8 @@ using runtime::Task;
 
 namespace {
 
-constexpr Duration kPatience = 30s;  // of clients, by default
-constexpr Duration kNobody = 3s;     // longer than any election
+constexpr Duration kForwardPatience = 30s;  // of clients, by default
+constexpr Duration kNobody = 3s;            // longer than any election
 constexpr Duration kOneTry = 10s;
 constexpr Duration kPause = 50ms;
 
@@ -84,7 +84,7 @@ Task<RawReply> Forwarding::forward(
 Task<Result<BufferChain>> Forwarding::ask_controller(
     const ApiEntry* entry, RequestContext context, BufferSlice body
 ) {
-    const Instant deadline = context.received + kPatience;
+    const Instant deadline = context.received + kForwardPatience;
     Error last(ErrorCode::kNotController, "the active controller is not known");
     SEALANE_CO_TRY(const EnvelopeRequest envelope, envelope_of(context, body));
     while (world_.now() < deadline) {
@@ -201,7 +201,7 @@ class OpenedEnvelope {
     const EnvelopeRights& rights_;
 };
 
-EnvelopeResponse refused(const Error& error) {
+EnvelopeResponse refused_envelope(const Error& error) {
     EnvelopeResponse response;
     response.error_code = plain_code(error.code());
     return response;
@@ -215,11 +215,11 @@ Task<Reply<EnvelopeResponse>> unwrap(
 ) {
     auto opened = std::make_shared<OpenedEnvelope>(registry, rights);
     if (const Status done = opened->open(outside, std::move(request)); !done) {
-        co_return refused(done.error());
+        co_return refused_envelope(done.error());
     }
     RawReply reply = co_await opened->entry->here(opened->context, opened->body);
     RawReply::Form form = std::move(reply).take();
-    if (auto* error = std::get_if<Error>(&form)) co_return refused(*error);
+    if (auto* error = std::get_if<Error>(&form)) co_return refused_envelope(*error);
     if (auto* ready = std::get_if<BufferChain>(&form)) co_return opened->close(*ready);
     if (auto* later = std::get_if<RawReply::Later>(&form)) {
         co_return Reply<EnvelopeResponse>::later(

@@ -20,7 +20,7 @@ using OffsetAnswer = ListOffsetsResponse::ListOffsetsPartitionResponse;
 
 namespace {
 
-constexpr kafka::ApiKey kApi = kafka::ApiKey::kListOffsets;
+constexpr kafka::ApiKey kListOffsetsApi = kafka::ApiKey::kListOffsets;
 constexpr std::int64_t kMaxTimestamp = -3;   // version 7
 constexpr std::int64_t kEarliestLocal = -4;  // version 8
 constexpr std::int64_t kLatestTiered = -5;   // version 9
@@ -50,7 +50,7 @@ void at_record(OffsetAnswer& answer, const std::optional<TimestampOffset>& found
     answer.leader_epoch = found->epoch;
 }
 
-Task<Status> look_up(
+Task<Status> look_up_offset(
     PartitionPtr partition, std::int64_t timestamp, Offset end, OffsetAnswer* answer
 ) {
     switch (timestamp) {
@@ -152,7 +152,7 @@ Task<Status> list_one(Services& services, OffsetQuery query, OffsetAnswer* answe
     if (query.version == 0) {
         co_return co_await look_up_old_style(partition, query.partition, end, answer);
     }
-    co_return co_await look_up(partition, query.partition.timestamp, end, answer);
+    co_return co_await look_up_offset(partition, query.partition.timestamp, end, answer);
 }
 
 bool is_isolation(std::int8_t level) {
@@ -189,7 +189,8 @@ Task<Reply<ListOffsetsResponse>> list_offsets(
                 done = co_await list_one(services, std::move(query), &answer);
             }
             if (!done)
-                answer.error_code = wire_code(done.error().code(), kApi, context.api_version);
+                answer.error_code =
+                    wire_code(done.error().code(), kListOffsetsApi, context.api_version);
             topic_answer.partitions.push_back(answer);
         }
     }

@@ -6,14 +6,14 @@ namespace sealane::broker {
 
 namespace {
 
-std::string name_of(const TopicState& topic, PartitionId partition) {
+std::string partition_text(const TopicState& topic, PartitionId partition) {
     return topic.name + "-" + std::to_string(partition.value);
 }
 
 Result<const PartitionState*> find_state(const TopicState& topic, PartitionId partition) {
     const auto count = static_cast<std::int32_t>(topic.partitions.size());
     if (partition.value < 0 || partition.value >= count) {
-        return fail(ErrorCode::kUnknownTopicOrPartition, name_of(topic, partition));
+        return fail(ErrorCode::kUnknownTopicOrPartition, partition_text(topic, partition));
     }
     return &topic.partitions[static_cast<std::size_t>(partition.value)];
 }
@@ -25,7 +25,7 @@ std::unexpected<Error> absent(
 ) {
     const auto& state = topic.partitions[static_cast<std::size_t>(partition.value)];
     const BrokerId self = services.config.node_id;
-    const std::string name = name_of(topic, partition);
+    const std::string name = partition_text(topic, partition);
     if (std::ranges::find(state.replicas, self) == state.replicas.end()) {
         return fail(ErrorCode::kNotLeaderOrFollower, name + " is on other nodes");
     }
@@ -64,12 +64,13 @@ Result<PartitionPtr> find_replica(
     if (found->role() == ReplicaRole::kNone && found->log().offline_cause()) {
         return fail(
             ErrorCode::kKafkaStorageError,
-            name_of(*known, partition) + ": " + found->log().offline_cause()->to_string()
+            partition_text(*known, partition) + ": " + found->log().offline_cause()->to_string()
         );
     }
     if (found->role() == ReplicaRole::kNone) {
         return fail(
-            ErrorCode::kNotLeaderOrFollower, name_of(*known, partition) + " changes its leader"
+            ErrorCode::kNotLeaderOrFollower,
+            partition_text(*known, partition) + " changes its leader"
         );
     }
     return found;

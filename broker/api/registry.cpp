@@ -59,8 +59,10 @@ void ApiRegistry::add_any(ServedVersions versions, Make make, AnyHandler handler
 ApiRegistry::AnyHandler ApiRegistry::waiting(AnyHandler handler) {
     const auto shared = std::make_shared<const AnyHandler>(std::move(handler));
     return [shared](RequestContext context, AnyMessage request) -> Task<AnyReply> {
-        co_return AnyReply::later([shared, context, request]() {
-            return awaited((*shared)(context, request));
+        // Called once; shared because a std::function must be able to copy it.
+        const auto held = std::make_shared<AnyMessage>(std::move(request));
+        co_return AnyReply::later([shared, context, held]() {
+            return awaited((*shared)(context, std::move(*held)));
         });
     };
 }

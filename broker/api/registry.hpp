@@ -69,7 +69,7 @@ class ApiRegistry {
     // the connection.
     template <class Request, class Handler>
     void add(ServedVersions versions, Handler handler) {
-        add_any(versions, make<Request>, without_types<Request>(std::move(handler)));
+        add_any(versions, AnyMessage::make<Request>, without_types<Request>(std::move(handler)));
     }
     // The same for handlers that wait for a coordinator: until its log is replicated, or a member's
     // turn has come. That time is not work of this broker, so it does not count against its
@@ -77,7 +77,9 @@ class ApiRegistry {
     // Coordinators take what is asked in the order in which it came.
     template <class Request, class Handler>
     void add_waiting(ServedVersions versions, Handler handler) {
-        add_any(versions, make<Request>, waiting(without_types<Request>(std::move(handler))));
+        add_any(
+            versions, AnyMessage::make<Request>, waiting(without_types<Request>(std::move(handler)))
+        );
     }
     // The same for requests that only the active controller can answer (KIP-590).
     template <class Request, class Handler>
@@ -144,10 +146,6 @@ class ApiRegistry {
         AnyHandler handler;
         std::shared_ptr<AccessRule> rule;
     };
-    template <class Request>
-    static AnyMessage make() {
-        return AnyMessage(std::make_shared<Request>());
-    }
     template <class Request, class Handler>
     static AnyHandler without_types(Handler handler) {
         return [handler = std::move(handler)](RequestContext context, AnyMessage request) {

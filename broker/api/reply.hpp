@@ -20,12 +20,12 @@ class AnyMessage {
  public:
     template <class Message>
         requires requires { Message::kSchema; }
-    AnyMessage(Message message) : AnyMessage(std::make_shared<Message>(std::move(message))) {}
+    AnyMessage(Message message) : AnyMessage(new Message(std::move(message))) {}
+    // With the defaults of its fields.
     template <class Message>
-    explicit AnyMessage(std::shared_ptr<Message> message)
-        : schema_(&Message::kSchema),
-          table_(&kafka::MessageCodec<Message>::table()),
-          message_(std::move(message)) {}
+    [[nodiscard]] static AnyMessage make() {
+        return AnyMessage(new Message());
+    }
     // It has this type.
     template <class Message>
     [[nodiscard]] Message& as() {
@@ -36,9 +36,20 @@ class AnyMessage {
     [[nodiscard]] kafka::MessageView view() const { return {message_.get(), *schema_, *table_}; }
 
  private:
+    // One type of pointer for all: one for each message would be compiled two hundred times.
+    template <class Message>
+    explicit AnyMessage(Message* owned)
+        : schema_(&Message::kSchema),
+          table_(&kafka::MessageCodec<Message>::table()),
+          message_(static_cast<void*>(owned), &destroy<Message>) {}
+    template <class Message>
+    static void destroy(void* message) {
+        delete static_cast<Message*>(message);
+    }
+
     const kafka::MessageSchema* schema_;
     const kafka::FieldTable* table_;
-    std::shared_ptr<void> message_;
+    std::unique_ptr<void, void (*)(void*)> message_;
 };
 
 // `Content`: what is sent, or the task that brings it. An Error closes the connection (the log says

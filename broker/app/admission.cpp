@@ -6,7 +6,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr Duration kPatience = 30s;
+constexpr Duration kAdmissionPatience = 30s;
 
 bool is_for_everybody(std::int16_t key) {
     return kafka::ApiKey{key} == kafka::ApiKey::kApiVersions ||
@@ -52,7 +52,7 @@ Task<RawReply> Admission::wait(const ApiEntry* entry, RequestContext context, Bu
         co_return RawReply(Error(ErrorCode::kUnsupported, "this node has the role controller only")
         );
     }
-    const Instant deadline = context.received + kPatience;
+    const Instant deadline = context.received + kAdmissionPatience;
     if (!co_await wait_open(deadline)) {
         co_return RawReply(
             closed_ ? Error::stopped()

@@ -16,7 +16,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr Duration kPatience = 2s;
+constexpr Duration kFiguresPatience = 2s;
 constexpr std::int64_t kLatest = -1;
 constexpr BrokerId kConsumer{-1};
 
@@ -50,7 +50,7 @@ Task<void> ExporterFigures::refresh() {
                 elsewhere[state->leader].insert(partition);
         }
     }
-    const Instant deadline = services_.world.now() + kPatience;
+    const Instant deadline = services_.world.now() + kFiguresPatience;
     for (const auto& [leader, partitions] : elsewhere)
         co_await ask(leader, partitions, deadline, ends);
     groups_ = std::move(groups);

@@ -13,7 +13,7 @@ namespace {
 // Members whose end could not be written are looked at again after this.
 constexpr Duration kRetryFencing = 1s;
 
-ConsumerHeartbeatReply refused(const Error& error) {
+ConsumerHeartbeatReply refused_heartbeat(const Error& error) {
     ConsumerHeartbeatReply reply;
     reply.error = error.code();
     reply.message = error.detail();
@@ -28,7 +28,7 @@ void take(std::vector<ConsumerRecord>& from, std::vector<CoordinatorRecord>& to)
 
 void CoordinatorCore::on_request(Step step, Ticket ticket, ConsumerHeartbeatRequest request) {
     const auto refuse = [&](const Error& error) {
-        step.out.answers.push_back({ticket, refused(error)});
+        step.out.answers.push_back({ticket, refused_heartbeat(error)});
     };
     if (const Status checked = check_heartbeat(config_.consumer, request); !checked)
         return refuse(checked.error());

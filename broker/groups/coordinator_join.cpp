@@ -8,7 +8,7 @@
 namespace sealane::broker::groups {
 namespace {
 
-JoinReply refused(ErrorCode error, std::string member_id = {}) {
+JoinReply refused_join(ErrorCode error, std::string member_id = {}) {
     JoinReply reply;
     reply.error = error;
     reply.member_id = std::move(member_id);
@@ -19,7 +19,7 @@ JoinReply refused(ErrorCode error, std::string member_id = {}) {
 
 void CoordinatorCore::on_request(Step step, Ticket ticket, JoinRequest request) {
     const auto refuse = [&](ErrorCode error) {
-        step.out.answers.push_back({ticket, refused(error, request.member_id)});
+        step.out.answers.push_back({ticket, refused_join(error, request.member_id)});
     };
     if (request.group_id.empty()) return refuse(ErrorCode::kInvalidGroupId);
     if (request.session_timeout_ms < config_.min_session_timeout_ms ||
@@ -87,12 +87,14 @@ void CoordinatorCore::join_new(Step step, Group& group, Ticket ticket, JoinReque
     // Two steps (KIP-394): an id that nobody comes back with costs only this entry.
     group.live.pending[request.member_id] =
         step.clock.now + std::chrono::milliseconds(request.session_timeout_ms);
-    step.out.answers.push_back({ticket, refused(ErrorCode::kMemberIdRequired, request.member_id)});
+    step.out.answers.push_back(
+        {ticket, refused_join(ErrorCode::kMemberIdRequired, request.member_id)}
+    );
 }
 
 void CoordinatorCore::join_known(Step step, Group& group, Ticket ticket, JoinRequest& request) {
     const auto refuse = [&](ErrorCode error) {
-        step.out.answers.push_back({ticket, refused(error, request.member_id)});
+        step.out.answers.push_back({ticket, refused_join(error, request.member_id)});
     };
     if (group.live.pending.contains(request.member_id)) {
         if (request.instance_id) return refuse(ErrorCode::kUnknownMemberId);
@@ -132,7 +134,7 @@ void CoordinatorCore::join_replacing(Step step, Group& group, Ticket ticket, Joi
     GroupMember& member = live.rename_static(old_id, request.member_id);
     if (member.parked_join) {
         step.out.answers.push_back(
-            {*member.parked_join, refused(ErrorCode::kFencedInstanceId, old_id)}
+            {*member.parked_join, refused_join(ErrorCode::kFencedInstanceId, old_id)}
         );
         member.parked_join.reset();
     }
@@ -179,7 +181,7 @@ void CoordinatorCore::rejoin(Step step, GroupMember& member, Ticket ticket, Join
     if (member.parked_join) {
         // The client gave up on the earlier request and sent it again.
         step.out.answers.push_back(
-            {*member.parked_join, refused(ErrorCode::kRebalanceInProgress, member.member_id)}
+            {*member.parked_join, refused_join(ErrorCode::kRebalanceInProgress, member.member_id)}
         );
     }
     member.protocols = kept(request.protocols);

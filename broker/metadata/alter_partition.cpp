@@ -8,15 +8,15 @@ namespace sealane::broker {
 
 namespace {
 
-using Request = kafka::AlterPartitionRequest;
-using Response = kafka::AlterPartitionResponse;
-using Member = Request::BrokerState;
+using AlterRequest = kafka::AlterPartitionRequest;
+using AlterResponse = kafka::AlterPartitionResponse;
+using Member = AlterRequest::BrokerState;
 
 constexpr std::int8_t kRecovered = 0;
 constexpr std::int8_t kRecovering = 1;
 
 // The proposed set with broker epochs, whichever version it came in.
-std::vector<Member> members_of(const Request::PartitionData& asked) {
+std::vector<Member> members_of(const AlterRequest::PartitionData& asked) {
     std::vector<Member> members = asked.new_isr_with_epochs;
     for (const BrokerId id : asked.new_isr) members.push_back({id, kNoBrokerEpoch});
     return members;
@@ -29,12 +29,12 @@ BrokerIds ids_of(const std::vector<Member>& members) {
 }
 
 // A member that leaves names the others; it leads no longer, if it did.
-bool leaves(const PartitionState& now, const Request::PartitionData& asked, BrokerId sender) {
+bool leaves(const PartitionState& now, const AlterRequest::PartitionData& asked, BrokerId sender) {
     return has(now.isr, sender) && !has(ids_of(members_of(asked)), sender);
 }
 
 ErrorCode check_position(
-    const PartitionState& now, const Request::PartitionData& asked, BrokerId sender
+    const PartitionState& now, const AlterRequest::PartitionData& asked, BrokerId sender
 ) {
     // What the sender knows was committed, so this controller has missed it.
     if (asked.leader_epoch > now.leader_epoch || asked.partition_epoch > now.partition_epoch) {
@@ -49,7 +49,7 @@ ErrorCode check_position(
 ErrorCode check_members(
     const Image& image,
     const PartitionState& now,
-    const Request::PartitionData& asked,
+    const AlterRequest::PartitionData& asked,
     BrokerId sender
 ) {
     const std::vector<Member> members = members_of(asked);
@@ -78,7 +78,7 @@ ErrorCode check_members(
     return ErrorCode::kNone;
 }
 
-void describe(Response::PartitionData& answer, const PartitionState& state) {
+void tell_state(AlterResponse::PartitionData& answer, const PartitionState& state) {
     answer.leader_id = state.leader;
     answer.leader_epoch = state.leader_epoch;
     answer.isr = state.isr;
@@ -91,8 +91,10 @@ class Alteration {
     Alteration(const Image& image, const ClusterPolicy& policy, BrokerId sender)
         : image_(image), policy_(policy), sender_(sender) {}
 
-    Response::PartitionData run(const Uuid& topic_id, const Request::PartitionData& asked) {
-        Response::PartitionData answer;
+    AlterResponse::PartitionData run(
+        const Uuid& topic_id, const AlterRequest::PartitionData& asked
+    ) {
+        AlterResponse::PartitionData answer;
         answer.partition_index = asked.partition_index;
         const Image::TopicPtr topic = image_.topic(topic_id);
         const PartitionState* now = image_.partition(topic_id, asked.partition_index);
@@ -117,8 +119,8 @@ class Alteration {
     void apply(
         const TopicState& topic,
         const PartitionState& now,
-        const Request::PartitionData& asked,
-        Response::PartitionData& answer
+        const AlterRequest::PartitionData& asked,
+        AlterResponse::PartitionData& answer
     ) {
         const ActiveBrokers active{.image = image_};
         const TopicRules rules = rules_of(policy_, topic);
@@ -138,7 +140,7 @@ class Alteration {
         if (after.leader != now.leader) {
             answer.error_code = ErrorCode::kNewLeaderElected;
         } else {
-            describe(answer, after);
+            tell_state(answer, after);
         }
         if (record) records.emplace_back(*std::move(record));
     }
@@ -151,12 +153,12 @@ class Alteration {
 
 }  // namespace
 
-std::optional<Request::PartitionData> withdrawal(
+std::optional<AlterRequest::PartitionData> withdrawal(
     const PartitionState& now, PartitionId partition, BrokerId replica
 ) {
     const BrokerIds others = without(now.isr, {replica});
     if (!has(now.isr, replica) || others.empty() || now.leader == kNoBroker) return std::nullopt;
-    Request::PartitionData asked;
+    AlterRequest::PartitionData asked;
     asked.partition_index = partition;
     asked.leader_epoch = now.leader_epoch;
     asked.partition_epoch = now.partition_epoch;
@@ -165,7 +167,7 @@ std::optional<Request::PartitionData> withdrawal(
 }
 
 AlterPartitionDecision alter_partition(
-    const Image& image, const ClusterPolicy& policy, const Request& request
+    const Image& image, const ClusterPolicy& policy, const AlterRequest& request
 ) {
     AlterPartitionDecision decision;
     const BrokerState* sender = image.broker(request.broker_id);

@@ -13,7 +13,7 @@ template struct sealane::kafka::MessageCodec<sealane::broker::LinkState>;
 namespace sealane::broker {
 namespace {
 
-constexpr std::int16_t kVersion = 0;
+constexpr std::int16_t kLinkStateVersion = 0;
 
 using Request = kafka::AlterMirrorLinkRequest;
 using Response = kafka::AlterMirrorLinkResponse;
@@ -188,7 +188,7 @@ LinkDecision unpin(const Image& image, const LinkState& link, const Request& req
     return accept(&link, changed);
 }
 
-LinkDecision remove(const LinkState& link) {
+LinkDecision remove_link(const LinkState& link) {
     if (link.state != kafka::kLinkPaused && link.state != kafka::kLinkPromoted)
         return refuse(ErrorCode::kInvalidRequest, "pause or promote the link first", &link);
     LinkDecision decision;
@@ -221,14 +221,14 @@ LinkDecision accept(const LinkState* before, const LinkState& changed) {
 }
 
 Result<MetadataRecord> record_of(const LinkState& link) {
-    SEALANE_TRY(BufferSlice value, kafka::encode(link, kVersion));
+    SEALANE_TRY(BufferSlice value, kafka::encode(link, kLinkStateVersion));
     return ExtensionRecord{std::string(kLinkFamily), link.name, std::move(value)};
 }
 
 LinkTable LinkTable::of(const Image& image) {
     LinkTable table;
     for (const auto& [name, value] : image.extensions(kLinkFamily)) {
-        auto link = kafka::decode<LinkState>(value, kVersion);
+        auto link = kafka::decode<LinkState>(value, kLinkStateVersion);
         if (!link) {
             table.damaged_.push_back(name + ": " + link.error().to_string());
             continue;
@@ -295,7 +295,7 @@ LinkDecision decide_link(const Image& image, const Request& request) {
         case kafka::kLinkUnpinTopics:
             return unpin(image, *link, request);
         case kafka::kLinkDelete:
-            return remove(*link);
+            return remove_link(*link);
         case kafka::kLinkSplit:
             if (!open) return refuse(ErrorCode::kInvalidRequest, "the link is promoted", link);
             return split_off(image, links, *link, request);

@@ -31,7 +31,7 @@ void serve(
 // Long enough for leaders to be elected and followers to catch up, and shorter than clients wait.
 constexpr Duration kPromotionPatience = 25s;
 
-void refuse(kafka::AlterMirrorLinkResponse& response, const Error& error) {
+void refuse_request(kafka::AlterMirrorLinkResponse& response, const Error& error) {
     response.error_code = plain_code(error.code());
     response.error_message = error.detail();
 }
@@ -62,7 +62,7 @@ Task<Result<kafka::AlterMirrorLinkResponse>> when_promoted(
     if (promotion->done) {
         response.promoted = *promotion->done;
     } else if (promotion->running) {
-        refuse(
+        refuse_request(
             response,
             Error(
                 ErrorCode::kRequestTimedOut,
@@ -70,7 +70,7 @@ Task<Result<kafka::AlterMirrorLinkResponse>> when_promoted(
             )
         );
     } else if (promotion->trouble.code() != ErrorCode::kNone) {
-        refuse(response, promotion->trouble);
+        refuse_request(response, promotion->trouble);
     }
     if (const LinkState* now = mirror.table().find(link)) {
         response.link_state = now->state;
@@ -131,7 +131,7 @@ LinkDecision register_link(
 }
 
 // Whoever has lost the other cluster gets no lease from it.
-LinkDecision take_over(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
+LinkDecision take_link_over(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
     LinkDecision decision = decide_link(image, request);
     if (decision.records.empty() || !request.takes_authority) return decision;
     const LinkTable links = LinkTable::of(image);
@@ -175,7 +175,7 @@ void register_leases(ApiRegistry& registry, const std::shared_ptr<MirrorServices
     mirror->broker.metric_sources.push_back(&mirror->leases);
 }
 
-LinkDecision decide(
+LinkDecision decide_link(
     const Image& image, const kafka::AlterMirrorLinkRequest& request, const Services& broker
 ) {
     switch (request.operation) {
@@ -190,7 +190,7 @@ LinkDecision decide(
         case kafka::kLinkRelease:
             return release_link(image, request);
         case kafka::kLinkPromote:
-            return take_over(image, request);
+            return take_link_over(image, request);
         default:
             return decide_link(image, request);
     }
@@ -216,12 +216,12 @@ Task<Reply<kafka::AlterMirrorLinkResponse>> alter_mirror_link(
     kafka::AlterMirrorLinkResponse response;
     const Status changed = co_await mirror.broker.metadata.change(
         [&](const Image& image) -> Result<std::vector<MetadataRecord>> {
-            LinkDecision decision = decide(image, request, mirror.broker);
+            LinkDecision decision = decide_link(image, request, mirror.broker);
             response = std::move(decision.answer);
             return std::move(decision.records);
         }
     );
-    if (!changed) refuse(response, changed.error());
+    if (!changed) refuse_request(response, changed.error());
     const bool waits =
         request.operation == kafka::kLinkPromote || request.operation == kafka::kLinkRejoin;
     if (response.error_code != ErrorCode::kNone || !waits) co_return response;

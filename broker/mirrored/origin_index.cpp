@@ -21,7 +21,7 @@ constexpr std::size_t kCrcsAt = 18;
 constexpr std::int32_t kCompleteRun = -2;
 
 template <class T>
-void put(ByteWriter& to, T number) {
+void put_number(ByteWriter& to, T number) {
     std::array<std::byte, sizeof(T)> room;
     store_be(room.data(), number);
     to.append(room);
@@ -186,17 +186,17 @@ void OriginIndex::clear() {
 
 BufferSlice OriginIndex::snapshot(Offset) const {
     ByteWriter rest;
-    put(rest, awaited_ ? awaited_->next_target.value : -1);
+    put_number(rest, awaited_ ? awaited_->next_target.value : -1);
     const std::size_t left = awaited_ ? awaited_->crcs.size() - awaited_->at : 0;
     const bool complete = awaited_ && awaited_->complete_to != kNoOffset;
-    put(rest, complete ? kCompleteRun : static_cast<std::int32_t>(left));
-    if (complete) put(rest, awaited_->complete_to.value);
-    for (std::size_t i = 0; i < left; ++i) put(rest, awaited_->crcs[awaited_->at + i]);
+    put_number(rest, complete ? kCompleteRun : static_cast<std::int32_t>(left));
+    if (complete) put_number(rest, awaited_->complete_to.value);
+    for (std::size_t i = 0; i < left; ++i) put_number(rest, awaited_->crcs[awaited_->at + i]);
     rest.append(map_.save().view());
     const BufferSlice body = std::move(rest).freeze();
     ByteWriter all(kCrcEnd + body.size());
-    put(all, kSnapshotVersion);
-    put(all, crc32c(body.view()));
+    put_number(all, kSnapshotVersion);
+    put_number(all, crc32c(body.view()));
     all.append(body.view());
     return std::move(all).freeze();
 }

@@ -13,16 +13,16 @@ namespace {
 
 using runtime::Task;
 using Promoted = kafka::AlterMirrorLinkResponse::PromotedPartition;
-using Request = kafka::MirrorPromoteRequest;
-using Response = kafka::MirrorPromoteResponse;
+using PromoteRequest = kafka::MirrorPromoteRequest;
+using PromoteResponse = kafka::MirrorPromoteResponse;
 
 constexpr Duration kLeaderPatience = 5s;
 constexpr Duration kAnswerMargin = 1s;  // for the way there and back
-constexpr Duration kFirstPause = 50ms;
+constexpr Duration kFirstPromotionPause = 50ms;
 constexpr Duration kLongestPause = 1s;
 
-Request request_for(const LinkState& link, const std::vector<TopicPartition>& partitions) {
-    Request request;
+PromoteRequest request_for(const LinkState& link, const std::vector<TopicPartition>& partitions) {
+    PromoteRequest request;
     request.link_name = link.name;
     request.link_epoch = link.epoch;
     request.timeout_ms = static_cast<std::int32_t>(kLeaderPatience / 1ms);
@@ -34,12 +34,12 @@ Request request_for(const LinkState& link, const std::vector<TopicPartition>& pa
     return request;
 }
 
-Result<std::vector<OpenedPartition>> opened_by(const Response& response) {
+Result<std::vector<OpenedPartition>> opened_by(const PromoteResponse& response) {
     if (response.error_code != ErrorCode::kNone)
         return fail(response.error_code, response.error_message.value_or(""));
     std::vector<OpenedPartition> opened;
-    for (const Response::Topic& topic : response.topics) {
-        for (const Response::Partition& partition : topic.partitions) {
+    for (const PromoteResponse::Topic& topic : response.topics) {
+        for (const PromoteResponse::Partition& partition : topic.partitions) {
             OpenedPartition one;
             one.id = {topic.name, partition.partition_index};
             if (partition.error_code != ErrorCode::kNone)
@@ -60,13 +60,13 @@ Result<std::vector<OpenedPartition>> opened_by(const Response& response) {
 }
 
 Task<Result<std::vector<OpenedPartition>>> ask_leader(
-    MirrorServices& mirror, BrokerId leader, Request request
+    MirrorServices& mirror, BrokerId leader, PromoteRequest request
 ) {
     if (leader == mirror.broker.config.node_id)
         co_return opened_by(co_await mirror_promote(mirror, std::move(request)));
     const Instant deadline = mirror.broker.world.now() + kLeaderPatience + kAnswerMargin;
     SEALANE_CO_TRY(
-        const Response response,
+        const PromoteResponse response,
         co_await mirror.broker.peers.send(leader, PeerLane::kForward, std::move(request), deadline)
     );
     co_return opened_by(response);
@@ -110,7 +110,7 @@ Task<void> run_promotion(
 ) {
     Services& broker = mirror.broker;
     runtime::Log log = broker.world.log("mirrored");
-    Duration pause = kFirstPause;
+    Duration pause = kFirstPromotionPause;
     while (!broker.tasks.stopping() && is_promoting(mirror, name)) {
         auto promoted = Result<std::vector<Promoted>>(fail(ErrorCode::kNotController));
         if (broker.metadata.is_active()) promoted = co_await promote_once(mirror, name);

@@ -10,7 +10,7 @@ using runtime::Task;
 
 namespace {
 
-constexpr Duration kPatience = 10s;
+constexpr Duration kComparisonPatience = 10s;
 
 bool follows(const Partition& partition, LeaderEpoch epoch) {
     return !partition.closed() && partition.role() == ReplicaRole::kFollower &&
@@ -61,7 +61,10 @@ Task<ReplicaComparison::Look> ReplicaComparison::same(PartitionPtr partition, Ra
     request.start_offset = range.from;
     request.end_offset = range.to;
     const auto answer = co_await peers_.send(
-        partition->leader(), PeerLane::kController, std::move(request), world_.now() + kPatience
+        partition->leader(),
+        PeerLane::kController,
+        std::move(request),
+        world_.now() + kComparisonPatience
     );
     if (!answer || answer->error_code != ErrorCode::kNone || !follows(*partition, epoch)) {
         co_return Look{};

@@ -21,7 +21,7 @@ void ProducerEntry::add(const ProducedBatch& batch) {
 
 namespace {
 
-std::string name_of(const kafka::RecordBatchView& batch) {
+std::string batch_text(const kafka::RecordBatchView& batch) {
     return "producer " + std::to_string(batch.producer_id().value) + " epoch " +
            std::to_string(batch.producer_epoch().value);
 }
@@ -57,7 +57,7 @@ Result<std::optional<DuplicateAppend>> ProducerState::admit_data(
         if (batch.producer_epoch() < entry.epoch) {
             return fail(
                 ErrorCode::kInvalidProducerEpoch,
-                name_of(batch) + ": the current epoch is " + std::to_string(entry.epoch.value)
+                batch_text(batch) + ": the current epoch is " + std::to_string(entry.epoch.value)
             );
         }
         // Where this cluster has taken over from another one, it may still have to abort what was
@@ -65,8 +65,8 @@ Result<std::optional<DuplicateAppend>> ProducerState::admit_data(
         if (batch.producer_epoch() > entry.epoch && entry.in_transaction()) {
             return fail(
                 ErrorCode::kNotEnoughReplicas,
-                name_of(batch) + ": a transaction of epoch " + std::to_string(entry.epoch.value) +
-                    " has not ended yet"
+                batch_text(batch) + ": a transaction of epoch " +
+                    std::to_string(entry.epoch.value) + " has not ended yet"
             );
         }
         // What a coordinator writes for a producer has no sequence.
@@ -95,7 +95,7 @@ Result<std::optional<DuplicateAppend>> ProducerState::check_sequence(
         }
     }
     if (entry.in_transaction() && !batch.is_transactional()) {
-        return fail(ErrorCode::kInvalidTxnState, name_of(batch) + ": a transaction is open");
+        return fail(ErrorCode::kInvalidTxnState, batch_text(batch) + ": a transaction is open");
     }
     const ProducedBatch* latest = entry.latest();
     if (latest != nullptr && latest->last_sequence < 0) return std::nullopt;
@@ -116,7 +116,7 @@ Status ProducerState::check_gap(
     if (gaps_.may_lack_after(last) && is_later_sequence(first, expected)) return gaps_.admit(batch);
     return fail(
         ErrorCode::kOutOfOrderSequenceNumber,
-        name_of(batch) + ": sequence " + std::to_string(first) + ", expected " +
+        batch_text(batch) + ": sequence " + std::to_string(first) + ", expected " +
             std::to_string(expected)
     );
 }
@@ -128,7 +128,7 @@ Status ProducerState::check_verified(const kafka::RecordBatchView& batch) const 
                           found->second.epoch == batch.producer_epoch();
     if (verified) return {};
     return fail(
-        ErrorCode::kInvalidTxnState, name_of(batch) + ": the transaction has ended meanwhile"
+        ErrorCode::kInvalidTxnState, batch_text(batch) + ": the transaction has ended meanwhile"
     );
 }
 
@@ -146,14 +146,14 @@ Status ProducerState::admit_marker(const kafka::RecordBatchView& batch, AppendOr
     if (batch.producer_epoch() < entry.epoch || late) {
         return fail(
             ErrorCode::kInvalidProducerEpoch,
-            name_of(batch) + ": a marker below the current epoch " +
+            batch_text(batch) + ": a marker below the current epoch " +
                 std::to_string(entry.epoch.value)
         );
     }
     if (marker->coordinator_epoch >= entry.coordinator_epoch) return {};
     return fail(
         ErrorCode::kTransactionCoordinatorFenced,
-        name_of(batch) + ": a marker of coordinator epoch " +
+        batch_text(batch) + ": a marker of coordinator epoch " +
             std::to_string(marker->coordinator_epoch) + ", there was one of " +
             std::to_string(entry.coordinator_epoch)
     );

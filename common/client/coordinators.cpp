@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::int16_t kByKey = 3;   // later versions ask for several at once
 constexpr std::int16_t kByKeys = 4;  // KIP-699
-constexpr std::size_t kAtOnce = 1000;
+constexpr std::size_t kKeysAtOnce = 1000;
 
 }  // namespace
 
@@ -54,7 +54,7 @@ Task<void> ClusterClient::find_coordinators(std::vector<std::string> groups, Ins
     std::erase_if(groups, [this](const std::string& group) {
         return known_coordinator(group).has_value();
     });
-    for (std::size_t begin = 0; begin < groups.size(); begin += kAtOnce) {
+    for (std::size_t begin = 0; begin < groups.size(); begin += kKeysAtOnce) {
         const auto open = co_await any_connection(deadline);
         if (!open) co_return;
         const auto version = (*open)->apis().choose(kafka::FindCoordinatorRequest::kSchema);
@@ -62,7 +62,7 @@ Task<void> ClusterClient::find_coordinators(std::vector<std::string> groups, Ins
         kafka::FindCoordinatorRequest request;
         const auto end = groups.begin() + std::ssize(groups);
         const auto from = groups.begin() + static_cast<std::ptrdiff_t>(begin);
-        const auto to = end - from > std::ptrdiff_t{kAtOnce} ? from + kAtOnce : end;
+        const auto to = end - from > std::ptrdiff_t{kKeysAtOnce} ? from + kKeysAtOnce : end;
         request.coordinator_keys.assign(from, to);
         const auto answer = co_await (*open)->send(std::move(request), deadline);
         if (!answer) co_return;

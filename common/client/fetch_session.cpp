@@ -9,7 +9,7 @@ namespace {
 
 using Fetched = FetchSession::Fetched;
 
-const TopicPartition& partition_of(const Fetched& fetched) {
+const TopicPartition& fetched_partition(const Fetched& fetched) {
     return fetched.what.partition;
 }
 
@@ -24,8 +24,8 @@ bool differs(const Fetched& known, const Fetched& now) {
 
 template <class All>
 auto find(All& all, const TopicPartition& partition) {
-    const auto found = std::ranges::lower_bound(all, partition, {}, partition_of);
-    return found == all.end() || partition_of(*found) != partition ? all.end() : found;
+    const auto found = std::ranges::lower_bound(all, partition, {}, fetched_partition);
+    return found == all.end() || fetched_partition(*found) != partition ? all.end() : found;
 }
 
 }  // namespace
@@ -66,9 +66,10 @@ FetchSession::Question FetchSession::changes() {
     Question question;
     auto known = known_.begin();
     for (const Fetched& now : *coming_) {
-        for (; known != known_.end() && partition_of(*known) < partition_of(now); ++known)
+        for (; known != known_.end() && fetched_partition(*known) < fetched_partition(now); ++known)
             question.forgotten.push_back(*known);
-        const bool is_new = known == known_.end() || partition_of(*known) != partition_of(now);
+        const bool is_new =
+            known == known_.end() || fetched_partition(*known) != fetched_partition(now);
         if (is_new) {
             question.named.push_back(now);
             continue;

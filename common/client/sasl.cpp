@@ -12,7 +12,7 @@ namespace {
 using identity::ScramMechanism;
 using runtime::Task;
 
-Error refused(const Connection& connection, ErrorCode code, std::string_view said) {
+Error refused_login(const Connection& connection, ErrorCode code, std::string_view said) {
     return Error(code, concat("SASL at ", connection.broker().to_string(), ": ", said));
 }
 
@@ -34,7 +34,7 @@ Task<Result<kafka::SaslAuthenticateResponse>> send_token(
     request.auth_bytes = BufferSlice::copy_of(token);
     SEALANE_CO_TRY(auto answer, co_await connection->send(std::move(request), deadline));
     if (answer.error_code != ErrorCode::kNone) {
-        co_return fail(refused(
+        co_return fail(refused_login(
             *connection, answer.error_code, answer.error_message.value_or("no reason given")
         ));
     }
@@ -57,7 +57,7 @@ Task<Result<Duration>> by_one_token(
     SEALANE_CO_TRY(const auto answer, co_await send_token(connection, std::move(token), deadline));
     // OAUTHBEARER says in a challenge what is wrong with a token.
     if (!answer.auth_bytes.empty()) {
-        co_return fail(refused(
+        co_return fail(refused_login(
             *connection,
             ErrorCode::kSaslAuthenticationFailed,
             answer.auth_bytes.text().substr(0, 256)
@@ -90,7 +90,7 @@ Task<Result<Duration>> authenticate(
     if (offered.error_code != ErrorCode::kNone) {
         std::string list;
         for (const std::string& one : offered.mechanisms) list += " " + one;
-        co_return fail(refused(
+        co_return fail(refused_login(
             *connection,
             offered.error_code,
             concat(name_of(options.mechanism), " is not offered; offered are:", list)

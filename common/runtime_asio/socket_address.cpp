@@ -15,7 +15,7 @@ namespace {
 
 // Reads a sockaddr of a certain family out of the storage without aliasing tricks.
 template <class Address>
-Address as(const sockaddr_storage& storage) {
+Address address_in(const sockaddr_storage& storage) {
     Address address{};
     std::memcpy(&address, &storage, sizeof address);
     return address;
@@ -67,10 +67,10 @@ const sockaddr* SocketAddress::get() const {
 
 bool SocketAddress::is_loopback() const {
     if (family() == AF_INET) {
-        return (ntohl(as<sockaddr_in>(storage_).sin_addr.s_addr) >> 24U) == 127;
+        return (ntohl(address_in<sockaddr_in>(storage_).sin_addr.s_addr) >> 24U) == 127;
     }
     if (family() != AF_INET6) return false;
-    const in6_addr address = as<sockaddr_in6>(storage_).sin6_addr;
+    const in6_addr address = address_in<sockaddr_in6>(storage_).sin6_addr;
     static constexpr unsigned char kMappedLoopback[] = {
         0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 127
     };
@@ -82,11 +82,11 @@ runtime::Endpoint SocketAddress::endpoint() const {
     char text[INET6_ADDRSTRLEN] = {};
     runtime::Endpoint endpoint;
     if (family() == AF_INET) {
-        const auto v4 = as<sockaddr_in>(storage_);
+        const auto v4 = address_in<sockaddr_in>(storage_);
         endpoint.host = ::inet_ntop(AF_INET, &v4.sin_addr, text, sizeof text);
         endpoint.port = ntohs(v4.sin_port);
     } else if (family() == AF_INET6) {
-        const auto v6 = as<sockaddr_in6>(storage_);
+        const auto v6 = address_in<sockaddr_in6>(storage_);
         // IPv4 peers of a dual-stack listener are shown as IPv4.
         const std::string host = ::inet_ntop(AF_INET6, &v6.sin6_addr, text, sizeof text);
         const bool mapped = host.starts_with("::ffff:") && host.find('.') != std::string::npos;

@@ -38,7 +38,7 @@ constexpr std::string_view kNoConnect = "of no meaning here: there is no Kafka C
 constexpr std::string_view kOwnClients = "of no meaning here: the mirror sets its clients itself";
 constexpr std::string_view kSettings =
     "of no meaning here: the settings that a reader sees always follow";
-constexpr std::string_view kAtOnce = "of no meaning here: changes are seen within seconds";
+constexpr std::string_view kSeenSoon = "of no meaning here: changes are seen within seconds";
 constexpr std::string_view kNoHeartbeats =
     "of no meaning here: /status and the metrics tell lag and verdict";
 constexpr std::string_view kOwnPositions =
@@ -60,11 +60,11 @@ constexpr std::array kRows{
     Row{"config.properties.", kSettings},
     Row{"sync.topic.configs.", kSettings},
     Row{"use.incremental.alter.configs", kSettings},
-    Row{"sync.topic.acls.", kAtOnce},
+    Row{"sync.topic.acls.", kSeenSoon},
     Row{"replication.factor", "of no meaning here: new topics have the target's default"},
-    Row{"refresh.topics.", kAtOnce},
-    Row{"refresh.groups.", kAtOnce},
-    Row{"sync.group.offsets.interval.seconds", kAtOnce},
+    Row{"refresh.topics.", kSeenSoon},
+    Row{"refresh.groups.", kSeenSoon},
+    Row{"sync.group.offsets.interval.seconds", kSeenSoon},
     Row{"emit.heartbeats.", kNoHeartbeats},
     Row{"heartbeats.", kNoHeartbeats},
     Row{"emit.checkpoints.", "of no meaning here: sync.group.offsets.enabled moves the groups"},

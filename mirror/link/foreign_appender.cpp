@@ -9,14 +9,14 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::size_t kPartBytes = 8U << 20U;
+constexpr std::size_t kForeignPartBytes = 8U << 20U;
 // A transaction costs the target a marker in every partition, so what trickles in is gathered.
 constexpr Duration kGathered = 50ms;
 constexpr std::size_t kWorthOne = 1U << 20U;
 constexpr std::size_t kCombinedBytes = 128U << 10U;
 // Of a transaction, before it counts as too large for the line.
-constexpr Duration kLate = 20s;
-constexpr Duration kPause = 500ms;  // after the target could not be joined
+constexpr Duration kLateTransaction = 20s;
+constexpr Duration kPauseAfterJoin = 500ms;  // after the target could not be joined
 
 // Batches are not joined beyond what the topic takes.
 std::size_t combined_bytes(const CarriedTopic& topic) {
@@ -33,7 +33,7 @@ std::size_t combined_bytes(const CarriedTopic& topic) {
 }  // namespace
 
 std::size_t ForeignAppender::part_bytes() const {
-    return pace_.is_slow() ? pace_.bytes() : kPartBytes;
+    return pace_.is_slow() ? pace_.bytes() : kForeignPartBytes;
 }
 
 std::optional<std::size_t> ForeignAppender::ready_bytes() const {
@@ -58,7 +58,7 @@ Task<void> ForeignAppender::loop() {
         if (!target.joined()) {
             const Status joined = co_await target.join(board_.world().now() + kForeignPatience);
             board_.tell();
-            if (!joined) co_await tasks_.sleep(kPause);
+            if (!joined) co_await tasks_.sleep(kPauseAfterJoin);
             continue;
         }
         const std::optional<std::size_t> ready = ready_bytes();
@@ -77,7 +77,7 @@ Task<void> ForeignAppender::loop() {
         const Instant ended = board_.world().now();
         const Instant rested = std::max(ended, target.producer().rests_until());
         if (committed) pace_.on_done(sent, rested - now);
-        if (!committed && ended - now >= kLate) pace_.on_late();
+        if (!committed && ended - now >= kLateTransaction) pace_.on_late();
         next = ended + kGathered;
         if (rested > ended) co_await tasks_.sleep(rested - ended);
     }

@@ -34,7 +34,7 @@ std::string text_in(const json::object& object, const char* key) {
 }
 
 // The source partition that a key is about.
-std::optional<TopicPartition> partition_of(
+std::optional<TopicPartition> partition_in_key(
     const std::optional<json::value>& key, const std::string& alias
 ) {
     const json::array* const list = key ? key->if_array() : nullptr;
@@ -78,7 +78,7 @@ Task<Result<LogEnds>> ends_of(client::ClusterClient& target, std::string name, I
 void apply_connect_offset(
     MirrorMakerPositions& positions, const std::string& alias, const kafka::Record& record
 ) {
-    const auto partition = partition_of(parsed(record.key), alias);
+    const auto partition = partition_in_key(parsed(record.key), alias);
     if (!partition) return;
     const auto value = parsed(record.value);
     const json::object* const said = value ? value->if_object() : nullptr;

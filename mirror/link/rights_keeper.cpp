@@ -8,7 +8,7 @@ using identity::ResourceType;
 using runtime::Task;
 
 namespace {
-constexpr Duration kLookEvery = 10s;
+constexpr Duration kCompareRightsEvery = 10s;
 }  // namespace
 
 RightsKeeper::RightsKeeper(LinkBoard& board)
@@ -28,7 +28,7 @@ Task<void> RightsKeeper::loop(
     std::function<std::vector<std::string>()> groups, runtime::TaskGroup& tasks
 ) {
     while (!tasks.stopping()) {
-        const Instant next = board_.world().now() + kLookEvery;
+        const Instant next = board_.world().now() + kCompareRightsEvery;
         fresh_ = false;
         // What cannot be read at the source stays at the target as it was.
         if (told_ && told_->trouble.empty() && board_.running()) {

@@ -13,8 +13,8 @@ namespace sealane::mirror {
 using runtime::Task;
 
 namespace {
-constexpr Duration kPingEvery = 1s;
-constexpr Duration kLookAtPair = 500ms;
+constexpr Duration kReportEvery = 1s;
+constexpr Duration kLookAtWriter = 500ms;
 constexpr int kConfigsEvery = 5;  // rounds of topics
 // The end of a partition that is read was told so long ago at most: a quiet leader answers each
 // second.
@@ -23,7 +23,7 @@ constexpr Duration kEndsHold = 2s;
 
 Task<void> SourceSession::ping_loop() {
     // Says that this half lives even when the source does not, however long its work takes.
-    while (co_await tasks_.sleep(std::min(kPingEvery, context_.config.stalled_after / 4))) ping();
+    while (co_await tasks_.sleep(std::min(kReportEvery, context_.config.stalled_after / 4))) ping();
 }
 
 void SourceSession::ping(Farewell farewell, LeaseWord lease) {
@@ -36,7 +36,7 @@ void SourceSession::ping(Farewell farewell, LeaseWord lease) {
 }
 
 Task<void> SourceSession::pair_loop() {
-    while (co_await tasks_.sleep(kLookAtPair)) {
+    while (co_await tasks_.sleep(kLookAtWriter)) {
         const PairWord before = pair_->word();
         (void)co_await pair_->look(context_.world.now() + kPatience);
         if (pair_->word() != before) ping();

@@ -8,7 +8,7 @@ using identity::ResourceType;
 using runtime::Task;
 
 namespace {
-constexpr Duration kLookEvery = 5s;
+constexpr Duration kReadRightsEvery = 5s;
 }  // namespace
 
 Task<Result<std::set<AclEntry>>> SourceRights::read() {
@@ -32,7 +32,7 @@ Task<void> SourceRights::loop(LeavingNames names, FrameStream& stream, runtime::
         if (entries) now.entries = rights_that_leave(*entries, names);
         if (told_ != now) stream.send(now);
         told_ = std::move(now);
-        co_await tasks.sleep(kLookEvery);
+        co_await tasks.sleep(kReadRightsEvery);
     }
 }
 

@@ -1,22 +1,30 @@
 # Several sources in one translation unit: what they include and instantiate is compiled once, which halves
 # a first build. The dev preset compiles each file alone, so that a small change is quick.
 option(SEALANE_UNITY "several sources in one translation unit" ON)
-set(SEALANE_UNITY_LINES 4800)  # about as many, in one unit
+set(SEALANE_UNITY_LINES 14000 CACHE STRING "about as many lines in one unit; it takes up to 1.3 GB to compile")
 
 # What a source declares at the beginning of a line: sources that have such a name in common are kept
-# apart, because each may have it for itself. Aliases may be said twice, as NAME=TYPE here.
+# apart, because each may have it for itself. Aliases may be said twice, as NAME=TYPE here, and
+# functions that a header declares may be overloaded, as NAME=public.
 function(sealane_declared_names source result)
-    file(STRINGS ${source} lines REGEX "^[A-Za-z]")
+    file(STRINGS ${source} lines REGEX "^([A-Za-z]|}  // namespace$)")
     set(names)
+    set(linkage =public)
     foreach(line IN LISTS lines)
-        if(line MATCHES "^using ([A-Za-z_0-9]+) = ([^;]+)")
+        if(line STREQUAL "namespace {")
+            set(linkage "")
+        elseif(line STREQUAL "}  // namespace")
+            set(linkage =public)
+        elseif(line MATCHES "^using ([A-Za-z_0-9]+) = ([^;]+)")
             list(APPEND names "${CMAKE_MATCH_1}=${CMAKE_MATCH_2}")
         elseif(line MATCHES "^(struct|class|enum class) ([A-Za-z_0-9]+)([ :]*{|;|$| final| : )")
             list(APPEND names ${CMAKE_MATCH_2})
         elseif(line MATCHES "^(constexpr|const) [^=({]*[ *&]([A-Za-z_0-9]+)( =|{|\\(|\\[)")
             list(APPEND names ${CMAKE_MATCH_2})
-        elseif(line MATCHES "^([A-Za-z_][^=;(]*)[ *&]([a-z_0-9]+)\\(")
+        elseif(line MATCHES "^(static) [^=;(]*[ *&]([a-z_0-9]+)\\(")
             list(APPEND names ${CMAKE_MATCH_2})
+        elseif(line MATCHES "^([A-Za-z_][^=;(]*)[ *&]([a-z_0-9]+)\\(")
+            list(APPEND names ${CMAKE_MATCH_2}${linkage})
         endif()
     endforeach()
     list(REMOVE_DUPLICATES names)

@@ -60,7 +60,7 @@ bool any_work(const Planned& planned) {
     return std::ranges::any_of(planned.processes, &PlannedProcess::has_work) ||
            std::ranges::any_of(planned.contents, &ContentPlan::has_work, &PlannedContents::plan);
 }
-std::string text_of(const Planned& planned) {
+std::string planned_text(const Planned& planned) {
     return contents_text(planned.contents) + plan_text(planned.processes);
 }
 
@@ -73,7 +73,7 @@ Task<ExitCode> plan(CommandContext context) {
             {"contents", contents_json(planned->contents)}
         });
     } else {
-        print(text_of(*planned));
+        print(planned_text(*planned));
     }
     if (any_unknown(*planned)) co_return ExitCode::kUnreachable;
     if (!any_work(*planned)) co_return ExitCode::kOk;
@@ -160,7 +160,7 @@ Task<ExitCode> apply(CommandContext context) {
         context.invocation.has("timeout") ? *deadline - context.world.now() : kUsualPatience;
     const auto planned = co_await look(context);
     if (!planned) co_return refused(planned.error());
-    print(text_of(*planned));
+    print(planned_text(*planned));
     if (any_unknown(*planned)) {
         note("nothing was changed: first every host has to answer");
         co_return ExitCode::kUnreachable;

@@ -19,7 +19,7 @@ namespace {
 
 using runtime::Task;
 
-Task<Status> read_topics(
+Task<Status> read_held_topics(
     client::ClusterClient& client, const Cluster& wanted, HeldContents& held, Instant deadline
 ) {
     if (wanted.topics.empty()) co_return Status{};
@@ -63,11 +63,11 @@ Task<void> read_copies(client::ClusterClient& client, HeldContents& held, Instan
     }
 }
 
-Task<Result<ContentPlan>> look(
+Task<Result<ContentPlan>> look_at_contents(
     client::ClusterClient& client, const Cluster& cluster, Instant deadline
 ) {
     HeldContents held;
-    SEALANE_CO_CHECK(co_await read_topics(client, cluster, held, deadline));
+    SEALANE_CO_CHECK(co_await read_held_topics(client, cluster, held, deadline));
     co_await read_copies(client, held, deadline);
     if (!cluster.quotas.empty()) {
         SEALANE_CO_TRY(const auto quotas, co_await client::list_quotas(client, deadline));
@@ -88,7 +88,7 @@ Task<void> look_at(
     }
     have_little_patience(*options);
     client::ClusterClient client(context.world, *std::move(options));
-    auto found = co_await look(client, cluster, deadline);
+    auto found = co_await look_at_contents(client, cluster, deadline);
     co_await client.stop();
     if (found) {
         planned.plan = *std::move(found);

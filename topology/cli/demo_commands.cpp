@@ -200,7 +200,7 @@ Task<ExitCode> up(CommandContext context) {
     co_return exit_code_for(status.error());
 }
 
-Task<ExitCode> status(CommandContext context) {
+Task<ExitCode> demo_status(CommandContext context) {
     const DemoHome home = DemoHome::from(context.invocation);
     const auto state = home.load();
     const auto deadline = command_deadline(context);
@@ -380,7 +380,7 @@ std::vector<CommandSpec> demo_commands() {
          .summary = "Show the demo's processes and links",
          .details = "",
          .flags = {"exit-code"},
-         .body = status},
+         .body = demo_status},
         {.words = "demo env",
          .arguments = "",
          .summary = "Print addresses and certificates for other clients",

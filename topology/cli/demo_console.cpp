@@ -12,7 +12,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kLook = 10ms;
+constexpr Duration kLookAtConsole = 10ms;
 constexpr Duration kStopPatience = 5s;
 
 std::string stdout_of(const DemoHome& home) {
@@ -65,7 +65,7 @@ Task<Result<std::string>> start_at(DemoRun& run, std::uint16_t port, Instant dea
             );
         if (run.context.world.now() >= deadline)
             co_return fail(ErrorCode::kDeadlineExceeded, "the console does not serve yet");
-        co_await run.context.world.sleep(kLook);
+        co_await run.context.world.sleep(kLookAtConsole);
     }
     co_return printed_address(run.home);
 }
@@ -94,9 +94,9 @@ Task<void> stop_demo_console(runtime::World& world, const DemoState& state) {
     signal_child(console.pid, console.program, SIGTERM);
     const Instant limit = world.now() + kStopPatience;
     while (is_running(console.pid, console.program) && world.now() < limit)
-        co_await world.sleep(kLook);
+        co_await world.sleep(kLookAtConsole);
     signal_child(console.pid, console.program, SIGKILL);
-    while (is_running(console.pid, console.program)) co_await world.sleep(kLook);
+    while (is_running(console.pid, console.program)) co_await world.sleep(kLookAtConsole);
 }
 
 }  // namespace sealane::topology

@@ -106,7 +106,7 @@ Task<Entries> read_journals(CommandContext context, const Topology& topology, In
     co_return all;
 }
 
-Task<ExitCode> list(CommandContext context) {
+Task<ExitCode> list_drills(CommandContext context) {
     const auto topology = command_topology(context);
     const auto deadline = command_deadline(context);
     if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
@@ -199,7 +199,7 @@ std::vector<CommandSpec> evidence_commands() {
          .summary = "List the drills that the clusters of the topology know of",
          .details = "",
          .flags = {"topology"},
-         .body = list},
+         .body = list_drills},
         {.words = "drill show",
          .arguments = "DRILL",
          .summary = "Print the report of a drill as the clusters keep it, as JSON",

@@ -13,8 +13,8 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kLook = 50ms;
-constexpr Duration kPatience = 2s;
+constexpr Duration kLookAtLoss = 50ms;
+constexpr Duration kLossPatience = 2s;
 
 Task<Result<std::string>> kill_brokers(DemoHome home, std::string primary) {
     SEALANE_CO_TRY(const DemoState state, home.load());
@@ -39,7 +39,7 @@ Task<Status> run_shell(CommandContext context, std::string command) {
     int ended = 0;
     while (waitpid(child, &ended, WNOHANG) == 0) {
         if (context.interrupted()) co_return fail(Error::stopped());
-        co_await context.world.sleep(kLook);
+        co_await context.world.sleep(kLookAtLoss);
     }
     if (WIFEXITED(ended) && WEXITSTATUS(ended) == 0) co_return Status{};
     const std::string how = WIFEXITED(ended) ? "exit code " + std::to_string(WEXITSTATUS(ended))
@@ -83,7 +83,7 @@ Task<Status> check_lost(CommandContext context, ClusterPool& pool, const Link& l
     const auto addresses = mirror_addresses(pool.topology(), context.invocation);
     const Instant began = context.world.now();
     while (true) {
-        const Instant limit = context.world.now() + 2 * kPatience;
+        const Instant limit = context.world.now() + 2 * kLossPatience;
         const auto word = co_await ask_last_word(pool, link, addresses, limit);
         SourceSigns signs;
         signs.heard_ago = word ? word->heard_ago : std::nullopt;
@@ -96,7 +96,7 @@ Task<Status> check_lost(CommandContext context, ClusterPool& pool, const Link& l
                 link.from.value +
                     " does not answer here, but its link still hears it; nothing was moved"
             );
-        co_await context.world.sleep(kLook);
+        co_await context.world.sleep(kLookAtLoss);
     }
 }
 

@@ -14,7 +14,7 @@ namespace {
 
 using runtime::Task;
 
-Task<Result<ExitCode>> list(ClusterSession& session) {
+Task<Result<ExitCode>> show_groups(ClusterSession& session) {
     client::Admin admin(session.cluster);
     SEALANE_CO_TRY(const auto groups, co_await admin.list_groups(session.deadline));
     Table table({"GROUP", "STATE", "PROTOCOL"});
@@ -95,7 +95,7 @@ std::vector<CommandSpec> group_commands() {
          .summary = "List consumer groups",
          .details = "",
          .flags = access,
-         .body = [](CommandContext context) { return with_cluster(context, list); }},
+         .body = [](CommandContext context) { return with_cluster(context, show_groups); }},
         {.words = "group describe",
          .arguments = "GROUP",
          .summary = "Show a group's committed offsets and lag",

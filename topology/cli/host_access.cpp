@@ -18,7 +18,7 @@ namespace {
 using runtime::Task;
 
 // The command is not the World's; between two looks at it Ctrl-C gets through.
-constexpr Duration kLook = 5ms;
+constexpr Duration kLookAtCommand = 5ms;
 constexpr std::size_t kMostAnswer = std::size_t{16} << 20U;
 
 // A pair of connected sockets: writing to a command that has ended is an error there, not a signal.
@@ -150,7 +150,7 @@ Task<Result<std::string>> run_on_host(
         if (context.interrupted()) co_return fail(Error::stopped());
         if (context.world.now() >= deadline)
             co_return fail(ErrorCode::kDeadlineExceeded, "it did not answer in time");
-        co_await context.world.sleep(kLook);
+        co_await context.world.sleep(kLookAtCommand);
     }
 }
 

@@ -124,7 +124,7 @@ boost::json::object cost_json(const Source& source) {
 }
 
 // The target's controller may change meanwhile: the next one goes on with the promotion.
-Task<Result<kafka::AlterMirrorLinkResponse>> promote(
+Task<Result<kafka::AlterMirrorLinkResponse>> promote_target(
     ClusterPool& pool, const Link& link, bool source_is_off, Instant deadline
 ) {
     while (true) {
@@ -197,7 +197,9 @@ Task<Result<LinkStatus>> newest_state(
     co_return co_await link_state(pool, link, deadline);
 }
 
-Task<ExitCode> run(CommandContext context, ClusterPool& pool, const Link& link, Instant deadline) {
+Task<ExitCode> run_failover(
+    CommandContext context, ClusterPool& pool, const Link& link, Instant deadline
+) {
     const Link* const moved = way_back(pool.topology(), link);
     // The target alone decides; a source that is gone holds nothing up.
     const auto state = co_await newest_state(pool, link, moved, deadline);
@@ -226,7 +228,7 @@ Task<ExitCode> run(CommandContext context, ClusterPool& pool, const Link& link, 
     const Instant limit =
         command_deadline(context).value_or(deadline) + link.lease.value_or(Duration(0));
     const auto answer =
-        co_await promote(pool, link, context.invocation.enabled(kOtherSideIsOff), limit);
+        co_await promote_target(pool, link, context.invocation.enabled(kOtherSideIsOff), limit);
     if (!answer) co_return co_await break_off(pool, link, answer.error());
     const std::string fence = co_await fence_source(pool, link, limit);
     if (context.invocation.json()) {
@@ -254,7 +256,7 @@ Task<ExitCode> fail_over(CommandContext context, const Topology& topology, const
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
     ClusterPool pool(context.world, topology);
-    const ExitCode code = co_await run(context, pool, link, *deadline);
+    const ExitCode code = co_await run_failover(context, pool, link, *deadline);
     co_await pool.stop();
     co_return code;
 }

@@ -14,7 +14,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kLook = 100ms;
+constexpr Duration kLookAtLag = 100ms;
 
 // `epoch`: of the switchover. A broker that answers may not have heard of it yet.
 bool has_moved(const LinkStatus& state, std::int32_t epoch) {
@@ -101,7 +101,7 @@ Task<ExitCode> watch(
             co_return co_await turn_round(context, pool, link, *state, context.world.now() - began);
         if (state && is_called_off(*state, epoch))
             co_return refused({ErrorCode::kInvalidRequest, "the switchover was called off"});
-        co_await context.world.sleep(kLook);
+        co_await context.world.sleep(kLookAtLag);
     }
     note(
         "The switchover goes on, and writers of " + link.from.value +
@@ -139,7 +139,9 @@ Task<ExitCode> call_off(
     co_return ExitCode::kOk;
 }
 
-Task<ExitCode> run(CommandContext context, ClusterPool& pool, const Link& link, Instant deadline) {
+Task<ExitCode> run_switchover(
+    CommandContext context, ClusterPool& pool, const Link& link, Instant deadline
+) {
     if (context.invocation.enabled("abort"))
         co_return co_await call_off(context, pool, link, deadline);
     const auto state = co_await link_state(pool, link, deadline);
@@ -175,7 +177,7 @@ Task<ExitCode> switch_over(CommandContext context, const Topology& topology, con
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
     ClusterPool pool(context.world, topology);
-    const ExitCode code = co_await run(context, pool, link, *deadline);
+    const ExitCode code = co_await run_switchover(context, pool, link, *deadline);
     co_await pool.stop();
     co_return code;
 }

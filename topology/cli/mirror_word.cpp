@@ -19,7 +19,7 @@ namespace {
 using runtime::Task;
 namespace json = boost::json;
 
-constexpr Duration kPatience = 5s;
+constexpr Duration kMirrorPatience = 5s;
 constexpr Duration kLinkPatience = 10s;
 
 // Only links that should move can be worse than they look. Of one whose cluster does not answer the
@@ -126,7 +126,7 @@ Task<std::optional<json::value>> ask_mirror(
 ) {
     const auto to = runtime::Endpoint::parse(address);
     if (!to) co_return std::nullopt;
-    const Instant limit = std::min(deadline, world.now() + kPatience);
+    const Instant limit = std::min(deadline, world.now() + kMirrorPatience);
     const auto page = co_await telemetry::http_get(world.network(), *to, "/status", limit);
     if (!page || page->status != 200) co_return std::nullopt;
     boost::system::error_code broken;

@@ -11,7 +11,7 @@ namespace {
 using runtime::Task;
 
 // The terminal is not the World's; between two looks at it Ctrl-C gets through.
-constexpr Duration kLook = 50ms;
+constexpr Duration kLookAtTerminal = 50ms;
 
 bool has_input() {
     pollfd input{STDIN_FILENO, POLLIN, 0};
@@ -28,7 +28,7 @@ Task<bool> ask_yes(CommandContext context, std::string question) {
     while (!answer.ends_with('\n')) {
         while (!has_input()) {
             if (context.interrupted()) co_return false;
-            co_await context.world.sleep(kLook);
+            co_await context.world.sleep(kLookAtTerminal);
         }
         char letter = 0;
         if (::read(STDIN_FILENO, &letter, 1) != 1) co_return false;

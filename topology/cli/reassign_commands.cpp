@@ -48,7 +48,7 @@ std::int64_t bytes_of(const ReassignmentPlan& plan, const std::map<BrokerId, Bro
     return bytes;
 }
 
-std::string plan_text(const ReassignmentPlan& plan) {
+std::string moves_text(const ReassignmentPlan& plan) {
     Table table({"PARTITION", "FROM", "TO", "COPIED TO", "LEADER"});
     for (const ReplicaMove& move : plan) {
         const std::string added = id_list(move.added());
@@ -98,7 +98,7 @@ Task<Result<ExitCode>> plan(ClusterSession& session) {
     if (invocation.json()) {
         print_json(document);
     } else if (!moves.empty()) {
-        print(plan_text(moves));
+        print(moves_text(moves));
     }
     if (moves.empty()) {
         note(session.name + " is balanced: nothing to move");
@@ -161,7 +161,7 @@ std::optional<std::int64_t> percent_copied(
     return least;
 }
 
-Task<Result<ExitCode>> status(ClusterSession& session) {
+Task<Result<ExitCode>> reassign_status(ClusterSession& session) {
     SEALANE_CO_TRY(
         const ClusterState state, co_await read_cluster_state(session, session.deadline)
     );
@@ -311,7 +311,7 @@ std::vector<CommandSpec> reassign_commands() {
         cluster_command({
             .words = "reassign status",
             .summary = "List the partitions that are being moved",
-            .body = status,
+            .body = reassign_status,
         }),
         cluster_command({
             .words = "reassign cancel",

@@ -10,7 +10,7 @@ namespace {
 using runtime::Task;
 
 constexpr std::size_t kBatch = 500;  // partitions of one request
-constexpr Duration kLook = std::chrono::milliseconds(500);
+constexpr Duration kLookAtMoves = std::chrono::milliseconds(500);
 
 std::string outcome_text(const client::PartitionOutcome& outcome) {
     return outcome.partition.to_string() + ": " + Error(outcome.error, outcome.message).to_string();
@@ -76,9 +76,9 @@ Task<Status> await_moves(
         );
         if (session.context.interrupted())
             co_return fail(still_moving(session, ErrorCode::kStopped, left));
-        if (session.context.world.now() + kLook >= deadline)
+        if (session.context.world.now() + kLookAtMoves >= deadline)
             co_return fail(still_moving(session, ErrorCode::kDeadlineExceeded, left));
-        co_await session.context.world.sleep(kLook);
+        co_await session.context.world.sleep(kLookAtMoves);
     }
 }
 

@@ -32,7 +32,7 @@ struct Wreck {
 };
 using WreckBody = std::function<Task<Result<ExitCode>>(Wreck&)>;
 
-Task<Result<ExitCode>> look(
+Task<Result<ExitCode>> look_at_wreck(
     CommandContext context, ClusterPool& pool, const Link& link, WreckBody body
 ) {
     SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
@@ -75,7 +75,7 @@ Task<ExitCode> with_wreck(CommandContext context, WreckBody body) {
     const auto link = named_link(*topology, context.invocation.arguments.front());
     if (!link) co_return refused(link.error());
     ClusterPool pool(context.world, *topology);
-    const auto code = co_await look(context, pool, **link, std::move(body));
+    const auto code = co_await look_at_wreck(context, pool, **link, std::move(body));
     co_await pool.stop();
     if (!code) co_return refused(code.error());
     co_return *code;

@@ -51,7 +51,7 @@ Task<Result<ExitCode>> create(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
-Task<Result<ExitCode>> remove(ClusterSession& session) {
+Task<Result<ExitCode>> remove_topics(ClusterSession& session) {
     client::Admin admin(session.cluster);
     const std::string& name = session.context.invocation.arguments.front();
     SEALANE_CO_CHECK(co_await admin.delete_topic(name, session.deadline));
@@ -97,7 +97,7 @@ std::vector<TopicPartition> partitions_of(const std::vector<client::TopicInfo>& 
     return partitions;
 }
 
-Task<Result<ExitCode>> list(ClusterSession& session) {
+Task<Result<ExitCode>> list_topics(ClusterSession& session) {
     client::Admin admin(session.cluster);
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(session.deadline));
     SEALANE_CO_TRY(const auto ranges, co_await extents(session, partitions_of(topics)));
@@ -220,7 +220,9 @@ std::vector<CommandSpec> topic_commands() {
             {"partitions", "replication-factor", "config"},
             create
         ),
-        command("topic list", "", "List topics with their partitions and records", 0, {}, list),
+        command(
+            "topic list", "", "List topics with their partitions and records", 0, {}, list_topics
+        ),
         command(
             "topic describe",
             "TOPIC",
@@ -245,7 +247,7 @@ std::vector<CommandSpec> topic_commands() {
             {"partition", "offset", "count", "exit", "key-separator"},
             consume_records
         ),
-        command("topic delete", "TOPIC", "Delete a topic and its records", 1, {}, remove),
+        command("topic delete", "TOPIC", "Delete a topic and its records", 1, {}, remove_topics),
     };
 }
 

@@ -18,14 +18,14 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kPatience = 5s;  // with one broker
+constexpr Duration kBrokerPatience = 5s;  // with one broker
 
 struct Upgrade {
     std::vector<FeatureLevel> levels;
     std::vector<BrokerId> silent;
 };
 
-Task<Result<Upgrade>> look(ClusterSession& session) {
+Task<Result<Upgrade>> read_upgrade(ClusterSession& session) {
     SEALANE_CO_TRY(
         const ClusterState state, co_await read_cluster_state(session, session.deadline)
     );
@@ -37,7 +37,7 @@ Task<Result<Upgrade>> look(ClusterSession& session) {
         request.client_software_name = "sealane";
         request.client_software_version = SEALANE_VERSION;
         const Instant deadline =
-            std::min(session.deadline, session.context.world.now() + kPatience);
+            std::min(session.deadline, session.context.world.now() + kBrokerPatience);
         BrokerFeatures& features = brokers.emplace_back(BrokerFeatures{.broker = broker.id});
         if (broker.fenced) {
             found.silent.push_back(broker.id);
@@ -100,8 +100,8 @@ std::string next_step(const ClusterSession& session, const Upgrade& upgrade) {
            session.access + "\n";
 }
 
-Task<Result<ExitCode>> status(ClusterSession& session) {
-    SEALANE_CO_TRY(const Upgrade upgrade, co_await look(session));
+Task<Result<ExitCode>> upgrade_status(ClusterSession& session) {
+    SEALANE_CO_TRY(const Upgrade upgrade, co_await read_upgrade(session));
     Table table({"FEATURE", "IN USE", "ALL KNOW", "NEWEST", "OLDER BROKERS"});
     boost::json::array rows;
     for (const FeatureLevel& one : upgrade.levels) {
@@ -132,7 +132,7 @@ Task<Result<ExitCode>> status(ClusterSession& session) {
 }
 
 Task<Result<ExitCode>> finish(ClusterSession& session) {
-    SEALANE_CO_TRY(const Upgrade upgrade, co_await look(session));
+    SEALANE_CO_TRY(const Upgrade upgrade, co_await read_upgrade(session));
     const std::vector<FeatureLevel> raised = to_raise(upgrade);
     if (!upgrade.silent.empty() || !older(upgrade).empty()) {
         std::string why = next_step(session, upgrade);
@@ -184,7 +184,7 @@ std::vector<CommandSpec> upgrade_commands() {
             .summary = "Show which features wait for all brokers to be of the new version",
             .details = "Brokers are restarted with the new version one after the other; until "
                        "upgrade finish the old one\nmay come back.",
-            .body = status,
+            .body = upgrade_status,
         }),
         cluster_command({
             .words = "upgrade finish",

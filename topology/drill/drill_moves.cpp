@@ -61,7 +61,9 @@ Opened words_for(const kafka::AlterMirrorLinkResponse& answer) {
     return opened;
 }
 
-Task<Result<Opened>> promote(client::ClusterClient& standby, std::string link, Instant deadline) {
+Task<Result<Opened>> promote_standby(
+    client::ClusterClient& standby, std::string link, Instant deadline
+) {
     kafka::AlterMirrorLinkRequest request;
     request.link_name = std::move(link);
     request.operation = kafka::kLinkPromote;
@@ -215,7 +217,7 @@ Task<Result<Opened>> switch_link_over(DrillClusters clusters, std::string link, 
 }
 
 Task<Result<Opened>> fail_link_over(DrillClusters clusters, std::string link, Instant deadline) {
-    return promote(clusters.standby, std::move(link), deadline);
+    return promote_standby(clusters.standby, std::move(link), deadline);
 }
 
 Task<Result<Opened>> move_probes(
@@ -232,7 +234,7 @@ Task<Result<Opened>> move_probes(
     split.into = part.name;
     const auto done = co_await alter(clusters.standby, std::move(split), deadline);
     if (!done) co_return fail(done.error());
-    auto opened = co_await promote(clusters.standby, part.name, deadline);
+    auto opened = co_await promote_standby(clusters.standby, part.name, deadline);
     if (opened && part.can_fence) SEALANE_CO_CHECK(co_await fence(clusters, part, false, deadline));
     co_return opened;
 }

@@ -9,7 +9,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kPatience = 30s;
+constexpr Duration kNotesPatience = 30s;
 constexpr Duration kPrimaryPatience = 5s;
 
 std::string probes_key(const std::string& drill, int number) {
@@ -47,13 +47,13 @@ std::vector<DrillJournal::Entry> DrillNotes::changed_probes() {
 Task<Status> DrillNotes::note_probes() {
     auto entries = changed_probes();
     if (entries.empty()) co_return Status{};
-    co_return co_await journal_.write(std::move(entries), world_.now() + kPatience);
+    co_return co_await journal_.write(std::move(entries), world_.now() + kNotesPatience);
 }
 
 Task<Status> DrillNotes::note() {
     auto entries = changed_probes();
     entries.emplace_back(state_.plan.probes.topic, state_json(state_));
-    co_return co_await journal_.write(std::move(entries), world_.now() + kPatience);
+    co_return co_await journal_.write(std::move(entries), world_.now() + kNotesPatience);
 }
 
 Task<Status> DrillNotes::close(client::ClusterClient& primary, std::string report) {
@@ -62,7 +62,7 @@ Task<Status> DrillNotes::close(client::ClusterClient& primary, std::string repor
     if (!report.empty()) kept.emplace_back(report_key(drill), std::move(report));
     std::vector<DrillJournal::Entry> entries = kept;
     for (int i = 0; i < state_.notes; ++i) entries.emplace_back(probes_key(drill, i), std::nullopt);
-    SEALANE_CO_CHECK(co_await journal_.write(std::move(entries), world_.now() + kPatience));
+    SEALANE_CO_CHECK(co_await journal_.write(std::move(entries), world_.now() + kNotesPatience));
     // A primary that is lost has no copy.
     if (!co_await answers(primary)) co_return Status{};
     DrillJournal copy(primary);

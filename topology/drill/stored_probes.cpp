@@ -9,7 +9,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kPatience = 10s;
+constexpr Duration kProbesPatience = 10s;
 
 Task<Status> read_partition(
     RecordStream& records, PartitionId partition, std::vector<StoredProbe>& stored, Instant deadline
@@ -45,7 +45,7 @@ Task<Result<std::vector<StoredProbe>>> read_stored_probes(
 
 Task<void> learn_sent_probes(client::ClusterClient& cluster, ProbePlan plan, DrillLog& log) {
     const Instant now = cluster.world().now();
-    const auto stored = co_await read_stored_probes(cluster, plan, now + kPatience);
+    const auto stored = co_await read_stored_probes(cluster, plan, now + kProbesPatience);
     if (!stored) co_return;
     for (const StoredProbe& one : *stored) {
         while (one.number >= static_cast<std::int64_t>(log.probes.size())) {

@@ -13,7 +13,7 @@ std::string whole(std::string_view script) {
     return "{\n" + std::string(script) + "} </dev/null\n";
 }
 
-constexpr std::string_view kLook = R"sh(d=/etc/sealane
+constexpr std::string_view kLookScript = R"sh(d=/etc/sealane
 digest() { set -- "$(sha256sum <"$d/$1")"; printf '%s' "${1%% *}"; }
 key() { [ ! -f "$d/$1" ] || printf 'file %s 0 %s\n' "$(digest "$1")" "$1"; }
 text() {
@@ -80,7 +80,7 @@ std::string shell_word(std::string_view text) {
 
 std::string look_script(std::string_view unit, const std::vector<WantedFile>& files) {
     const std::string program(unit.substr(0, unit.find('@')));
-    std::string script(kLook);
+    std::string script(kLookScript);
     script += "program=no; ! command -v " + program + " >/dev/null 2>&1 || program=yes\n";
     script += "printf '" + std::string(kAnswer) +
               "%s %s\\n' \"$program\" \"$(systemctl is-active " + shell_word(unit) +

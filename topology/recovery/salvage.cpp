@@ -13,7 +13,7 @@ using runtime::Task;
 
 constexpr std::size_t kBatchBytes = 256U << 10U;
 constexpr Duration kTransactionTimeout = 60s;
-constexpr Duration kLookAgain = 50ms;
+constexpr Duration kLookAtSalvage = 50ms;
 
 std::string salvage_name(std::string_view wreck) {
     return "salvage." + std::string(wreck);
@@ -54,11 +54,11 @@ Task<Result<Offset>> when_all_ended(
             co_await client::list_offset(new_writer, partition, latest, deadline, true)
         );
         if (stable.offset >= end) co_return stable.offset;
-        if (new_writer.world().now() + kLookAgain >= deadline)
+        if (new_writer.world().now() + kLookAtSalvage >= deadline)
             co_return fail(
                 ErrorCode::kDeadlineExceeded, "a transaction is open in " + partition.to_string()
             );
-        if (!co_await new_writer.pause(kLookAgain)) co_return fail(Error::stopped());
+        if (!co_await new_writer.pause(kLookAtSalvage)) co_return fail(Error::stopped());
     }
 }
 

@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t kMostPartitions = 2000;  // max.request.partition.size.limit
 
-Row describe(const Image& image, const PartitionState& state, std::size_t index) {
+Row partition_row(const Image& image, const PartitionState& state, std::size_t index) {
     Row row;
     row.partition_index = PartitionId(static_cast<std::int32_t>(index));
     row.leader_id = is_alive(image, state.leader) ? state.leader : kNoBroker;
@@ -85,7 +85,7 @@ class Page {
                 turn_page(name, i);
                 return false;
             }
-            answer.partitions.push_back(describe(image_, topic->partitions[i], i));
+            answer.partitions.push_back(partition_row(image_, topic->partitions[i], i));
             --room_;
         }
         return true;
@@ -104,7 +104,7 @@ class Page {
 };
 
 // The whole page is refused, topic by topic: the answer has no other place for an error.
-DescribeTopicPartitionsResponse refused(const DescribeTopicPartitionsRequest& request) {
+DescribeTopicPartitionsResponse refused_page(const DescribeTopicPartitionsRequest& request) {
     DescribeTopicPartitionsResponse response;
     for (const auto& topic : request.topics) {
         Topic& answer = response.topics.emplace_back();
@@ -123,7 +123,7 @@ void add_describe_topic_partitions(ApiRegistry& registry, Services& services) {
             RequestContext, DescribeTopicPartitionsRequest request
         ) -> Task<Reply<DescribeTopicPartitionsResponse>> {
             if (request.cursor && request.cursor->partition_index < PartitionId(0)) {
-                co_return refused(request);
+                co_return refused_page(request);
             }
             const MetadataStore::ImagePtr image = services.metadata.image();
             co_return Page(*image, request).fill();

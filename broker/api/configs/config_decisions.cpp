@@ -71,7 +71,7 @@ std::vector<std::string> items(std::string_view list) {
     return found;
 }
 
-std::string joined(const std::vector<std::string>& list) {
+std::string comma_list(const std::vector<std::string>& list) {
     std::string text;
     for (const std::string& item : list) text += (text.empty() ? "" : ",") + item;
     return text;
@@ -95,7 +95,7 @@ Result<std::string> changed_list(const ConfigOverrides& before, const ConfigEdit
         std::erase(list, item);
         if (append) list.push_back(item);
     }
-    return joined(list);
+    return comma_list(list);
 }
 
 Result<std::optional<std::string>> edited_value(

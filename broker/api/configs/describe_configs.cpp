@@ -29,7 +29,7 @@ void tell_min_insync(
         std::to_string(effective_min_isr(topic.partitions[0], defaults.min_insync_replicas));
 }
 
-Described describe(
+Described describe_setting(
     const Image& image,
     const ConfigLayers& layers,
     const DescribeConfigsRequest::DescribeConfigsResource& resource,
@@ -81,7 +81,7 @@ DescribeConfigsResponse describe_all(
         result.resource_type = resource.resource_type;
         result.resource_name = resource.resource_name;
         result.error_message.reset();
-        auto described = describe(*image, layers, resource, options);
+        auto described = describe_setting(*image, layers, resource, options);
         if (described) {
             result.configs = *std::move(described);
         } else {

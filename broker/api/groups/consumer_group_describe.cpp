@@ -52,7 +52,9 @@ ConsumerGroupDescribeResponse::Member shown(
     return answer;
 }
 
-Task<Answer> describe(GroupServicesPtr services, std::string group_id, std::int16_t version) {
+Task<Answer> describe_consumer_group(
+    GroupServicesPtr services, std::string group_id, std::int16_t version
+) {
     Answer answer;
     answer.group_id = group_id;
     if (group_id.empty()) {
@@ -85,7 +87,7 @@ Task<Reply<ConsumerGroupDescribeResponse>> describe_all(
 ) {
     ConsumerGroupDescribeResponse response;
     for (std::string& group_id : wire.group_ids) {
-        auto answer = co_await describe(services, std::move(group_id), version);
+        auto answer = co_await describe_consumer_group(services, std::move(group_id), version);
         if (wire.include_authorized_operations && answer.error_code == ErrorCode::kNone)
             answer.authorized_operations = all_operations(ResourceType::kGroup);
         response.groups.push_back(std::move(answer));

@@ -12,7 +12,7 @@ using runtime::Task;
 
 constexpr std::int16_t kGroupNotFound = 6;
 
-Task<DescribeGroupsResponse::DescribedGroup> describe(
+Task<DescribeGroupsResponse::DescribedGroup> describe_classic_group(
     GroupServicesPtr services, std::string group_id, std::int16_t version
 ) {
     DescribeGroupsResponse::DescribedGroup answer;
@@ -50,7 +50,7 @@ Task<Reply<DescribeGroupsResponse>> describe_groups(
 ) {
     DescribeGroupsResponse response;
     for (std::string& group_id : wire.groups) {
-        auto answer = co_await describe(services, std::move(group_id), version);
+        auto answer = co_await describe_classic_group(services, std::move(group_id), version);
         if (wire.include_authorized_operations)
             answer.authorized_operations = all_operations(ResourceType::kGroup);
         response.groups.push_back(std::move(answer));

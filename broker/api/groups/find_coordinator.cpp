@@ -19,7 +19,7 @@ constexpr std::string_view kTransactionsTopic = "__transaction_state";
 constexpr std::int16_t kFirstBatchedVersion = 4;
 constexpr std::size_t kMaxKeys = 10'000;
 
-FindCoordinatorResponse::Coordinator refused(std::string key, const Error& error) {
+FindCoordinatorResponse::Coordinator no_coordinator(std::string key, const Error& error) {
     FindCoordinatorResponse::Coordinator answer;
     answer.key = std::move(key);
     answer.node_id = kNoBroker;
@@ -75,7 +75,7 @@ FindCoordinatorResponse::Coordinator located(
         const auto* there = listener_of(*image->broker(node), context.listener);
         if (there != nullptr) return at(std::move(key), node, {there->host, there->port, ""});
     }
-    return refused(
+    return no_coordinator(
         std::move(key),
         Error(ErrorCode::kCoordinatorNotAvailable, "its partition has no leader to be reached")
     );
@@ -94,7 +94,7 @@ Task<Reply<FindCoordinatorResponse>> find_coordinator(
     for (std::string& key : keys) {
         response.coordinators.push_back(
             usable ? located(services, context, request.key_type, std::move(key))
-                   : refused(std::move(key), usable.error())
+                   : no_coordinator(std::move(key), usable.error())
         );
     }
     if (batched) co_return response;

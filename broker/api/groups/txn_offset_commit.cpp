@@ -12,8 +12,8 @@ using kafka::TxnOffsetCommitResponse;
 using runtime::Task;
 using Entry = groups::CommitRequest::Entry;
 
-constexpr kafka::ApiKey kApi = kafka::ApiKey::kTxnOffsetCommit;
-constexpr Duration kPatience = 5s;
+constexpr kafka::ApiKey kTxnOffsetCommitApi = kafka::ApiKey::kTxnOffsetCommit;
+constexpr Duration kVerifyPatience = 5s;
 
 std::vector<Entry> entries_of(const Services& broker, const TxnOffsetCommitRequest& wire) {
     std::vector<Entry> entries;
@@ -59,13 +59,13 @@ Task<ErrorCode> verify(
     question.transactional_id = wire.transactional_id;
     question.producer = {id, epoch};
     question.partitions = {offsets};
-    question.adds = adds_partitions(kApi, version);
-    question.deadline = broker.world.now() + kPatience;
+    question.adds = adds_partitions(kTxnOffsetCommitApi, version);
+    question.deadline = broker.world.now() + kVerifyPatience;
     const auto answer = co_await broker.transactions.ask(std::move(question));
     if (partition->closed()) co_return ErrorCode::kNotCoordinator;
     const bool outdated = partition->producers().is_outdated(id, answer.coordinator_epoch);
     const ErrorCode error = outdated ? ErrorCode::kNetworkException : answer.errors.front();
-    if (error != ErrorCode::kNone) co_return verification_code(error, kApi, version);
+    if (error != ErrorCode::kNone) co_return verification_code(error, kTxnOffsetCommitApi, version);
     co_return partition->producers().confirm(id, epoch, token) ? ErrorCode::kNone
                                                                : ErrorCode::kInvalidTxnState;
 }
@@ -96,7 +96,7 @@ Task<Reply<TxnOffsetCommitResponse>> txn_offset_commit(
         for (const auto& partition : topic.partitions) {
             const ErrorCode error = all == ErrorCode::kNone ? reply->errors.at(at++) : all;
             topic_answer.partitions.push_back(
-                {partition.partition_index, wire_code(error, kApi, version)}
+                {partition.partition_index, wire_code(error, kTxnOffsetCommitApi, version)}
             );
         }
     }

@@ -11,8 +11,8 @@ using runtime::Task;
 
 namespace {
 
-constexpr Duration kGathering = 500ms;  // changes of the metadata come in bursts
-constexpr Duration kPatience = 6s;      // for one; a name server that is away takes five
+constexpr Duration kGathering = 500ms;    // changes of the metadata come in bursts
+constexpr Duration kLookUpPatience = 6s;  // for one; a name server that is away takes five
 constexpr Duration kRenewal = std::chrono::minutes(5);
 constexpr Duration kRetry = 30s;
 
@@ -51,7 +51,7 @@ Task<void> LimitedHosts::renew(std::set<std::string> hosts, const runtime::TaskG
     HostAddresses found;
     for (const std::string& host : hosts) {
         if (tasks.stopping()) co_return;
-        found.merge(co_await look_up(world_, {host}, world_.now() + kPatience));
+        found.merge(co_await look_up(world_, {host}, world_.now() + kLookUpPatience));
     }
     bool all = true;
     for (auto& [host, addresses] : found) {

@@ -91,7 +91,7 @@ Task<Reply<kafka::DeleteAclsResponse>> remove(
     co_return response;
 }
 
-Task<Reply<kafka::DescribeAclsResponse>> describe(
+Task<Reply<kafka::DescribeAclsResponse>> describe_acls(
     Services& services, kafka::DescribeAclsRequest request
 ) {
     if (services.access.enabled()) co_return describe_acls(*services.metadata.image(), request);
@@ -166,7 +166,7 @@ void register_security_apis(ApiRegistry& registry, Services& services) {
     registry.add<kafka::SaslAuthenticateRequest>(
         {0, 2}, illegal_state<kafka::SaslAuthenticateRequest>()
     );
-    registry.add<kafka::DescribeAclsRequest>({0, 3}, with(services, &describe));
+    registry.add<kafka::DescribeAclsRequest>({0, 3}, with(services, &describe_acls));
     registry.add_controller<kafka::CreateAclsRequest>({0, 3}, with(services, &create));
     registry.add_controller<kafka::DeleteAclsRequest>({0, 3}, with(services, &remove));
     registry.add_controller<kafka::AlterUserScramCredentialsRequest>(

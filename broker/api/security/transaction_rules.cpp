@@ -45,7 +45,7 @@ AccessVerdict init_rule(
 }
 
 template <class Topic>
-AddPartitionsToTxnResponse::AddPartitionsToTxnTopicResult refused(
+AddPartitionsToTxnResponse::AddPartitionsToTxnTopicResult refused_topic(
     const Topic& topic, ErrorCode code
 ) {
     AddPartitionsToTxnResponse::AddPartitionsToTxnTopicResult result;
@@ -69,7 +69,7 @@ AccessVerdict add_partitions_rule(const Asker& asker, AddPartitionsToTxnRequest&
     if (!asker.transaction(AclOperation::kWrite, request.v3_and_below_transactional_id)) {
         auto& answer = verdict.answer_with<AddPartitionsToTxnResponse>();
         for (const auto& topic : topics) {
-            answer.results_by_topic_v3_and_below.push_back(refused(topic, kNoTransaction));
+            answer.results_by_topic_v3_and_below.push_back(refused_topic(topic, kNoTransaction));
         }
         return verdict;
     }
@@ -78,9 +78,9 @@ AccessVerdict add_partitions_rule(const Asker& asker, AddPartitionsToTxnRequest&
     });
     if (denied.empty()) return verdict;
     auto& results = verdict.answer_with<AddPartitionsToTxnResponse>().results_by_topic_v3_and_below;
-    for (const auto& topic : denied) results.push_back(refused(topic, kTopicDenied));
+    for (const auto& topic : denied) results.push_back(refused_topic(topic, kTopicDenied));
     for (const auto& topic : topics) {
-        results.push_back(refused(topic, ErrorCode::kOperationNotAttempted));
+        results.push_back(refused_topic(topic, ErrorCode::kOperationNotAttempted));
     }
     return verdict;
 }

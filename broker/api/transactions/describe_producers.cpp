@@ -12,7 +12,7 @@ using kafka::DescribeProducersRequest;
 using kafka::DescribeProducersResponse;
 using runtime::Task;
 
-DescribeProducersResponse::PartitionResponse describe(
+DescribeProducersResponse::PartitionResponse producers_of(
     const Services& broker, const std::string& topic, PartitionId index
 ) {
     DescribeProducersResponse::PartitionResponse answer;
@@ -54,7 +54,9 @@ void add_describe_producers(ApiRegistry& registry, TransactionServicesPtr servic
                 auto& answer = response.topics.emplace_back();
                 answer.name = topic.name;
                 for (const PartitionId partition : topic.partition_indexes)
-                    answer.partitions.push_back(describe(services->broker, topic.name, partition));
+                    answer.partitions.push_back(
+                        producers_of(services->broker, topic.name, partition)
+                    );
             }
             co_return response;
         }

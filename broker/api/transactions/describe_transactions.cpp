@@ -47,7 +47,7 @@ DescribeTransactionsResponse::TransactionState shown(
     return state;
 }
 
-Task<Reply<DescribeTransactionsResponse>> describe(
+Task<Reply<DescribeTransactionsResponse>> describe_transactions(
     TransactionServicesPtr services, DescribeTransactionsRequest wire
 ) {
     DescribeTransactionsResponse response;
@@ -115,7 +115,7 @@ void add_describe_transactions(ApiRegistry& registry, TransactionServicesPtr ser
         [services](
             RequestContext /*context*/, DescribeTransactionsRequest request
         ) -> Task<Reply<DescribeTransactionsResponse>> {
-            return describe(services, std::move(request));
+            return describe_transactions(services, std::move(request));
         }
     );
 }

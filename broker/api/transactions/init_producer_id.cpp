@@ -12,11 +12,11 @@ using kafka::InitProducerIdRequest;
 using kafka::InitProducerIdResponse;
 using runtime::Task;
 
-constexpr kafka::ApiKey kApi = kafka::ApiKey::kInitProducerId;
+constexpr kafka::ApiKey kInitProducerIdApi = kafka::ApiKey::kInitProducerId;
 
 InitProducerIdResponse refused(ErrorCode error, std::int16_t version) {
     InitProducerIdResponse response;
-    response.error_code = wire_code(error, kApi, version);
+    response.error_code = wire_code(error, kInitProducerIdApi, version);
     response.producer_id = kNoProducerId;
     response.producer_epoch = kNoProducerEpoch;
     return response;

@@ -12,7 +12,7 @@ namespace {
 namespace json = boost::json;
 using runtime::Task;
 
-constexpr Duration kPatience = 3s;
+constexpr Duration kFiguresPatience = 3s;
 constexpr Duration kFresh = 900ms;  // what was measured since serves a second page too
 // Rates are of about this time.
 constexpr Duration kWindow = 20s;
@@ -222,7 +222,7 @@ Task<void> ClusterFigures::measure(std::string cluster, const ClusterState& stat
     if (!client) co_return;
     ClusterMeasure measure;
     measure.at = world.now();
-    const Instant limit = measure.at + kPatience;
+    const Instant limit = measure.at + kFiguresPatience;
     const auto pages = broker_pages(state_.topology(), cluster, state_.context().invocation);
     for (const auto& [id, address] : pages) measure.brokers[id];
     runtime::TaskGroup questions(world);

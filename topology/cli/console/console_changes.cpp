@@ -12,8 +12,8 @@ namespace {
 namespace json = boost::json;
 using runtime::Task;
 
-constexpr Duration kPatience = 15s;
-constexpr Duration kLook = 200ms;
+constexpr Duration kChangePatience = 15s;
+constexpr Duration kLookAtChange = 200ms;
 
 std::string words_file() {
     return drills_home() + "/console.log";
@@ -48,7 +48,7 @@ Task<Result<json::object>> ConsoleChanges::alter(
     kafka::AlterMirrorLinkRequest order;
     order.link_name = link->name.value;
     order.operation = operation;
-    const Instant limit = state_.context().world.now() + kPatience;
+    const Instant limit = state_.context().world.now() + kChangePatience;
     SEALANE_CO_TRY(
         const auto answer, co_await alter_link(state_.pool(), *link, std::move(order), limit)
     );
@@ -106,7 +106,7 @@ Task<void> ConsoleChanges::follow(std::string link, pid_t process, std::string p
                 {"link", link}, {"begun_at_ms", begun_ms}, {"runs", runs}, {"said", said_so_far()}
             }
         );
-        if (runs) (void)co_await state_.tasks().sleep(kLook);
+        if (runs) (void)co_await state_.tasks().sleep(kLookAtChange);
     }
     rehearses_ = false;
 }

@@ -15,7 +15,7 @@ namespace {
 namespace json = boost::json;
 using runtime::Task;
 
-constexpr Duration kPatience = 5s;
+constexpr Duration kWatchPatience = 5s;
 constexpr std::string_view kReport = "/report";
 
 // How long a phase takes, as far as the plan says.
@@ -74,7 +74,7 @@ Task<void> DrillWatch::watch(std::string cluster) {
         const auto client = state_.pool().get(cluster);
         if (has_drills && client) {
             DrillJournal reader(**client);
-            const auto entries = co_await reader.read_on(place, begun + kPatience);
+            const auto entries = co_await reader.read_on(place, begun + kWatchPatience);
             co_await reader.stop();
             if (entries)
                 for (const auto& [key, text] : *entries)

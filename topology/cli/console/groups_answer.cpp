@@ -13,7 +13,7 @@ namespace json = boost::json;
 using client::GroupOffsets;
 using runtime::Task;
 
-constexpr Duration kPatience = 8s;
+constexpr Duration kGroupsPatience = 8s;
 constexpr std::size_t kGroupsShown = 500;
 constexpr std::size_t kPartitionsShown = 500;
 
@@ -61,7 +61,7 @@ Task<Result<json::object>> answer_groups(ConsoleState& state, telemetry::HttpReq
     SEALANE_CO_TRY(
         client::ClusterClient* const cluster, state.pool().get(request.parameter("cluster"))
     );
-    const Instant deadline = state.context().world.now() + kPatience;
+    const Instant deadline = state.context().world.now() + kGroupsPatience;
     client::Admin admin(*cluster);
     SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
     std::vector<std::string> names;
@@ -92,7 +92,7 @@ Task<Result<json::object>> answer_group(ConsoleState& state, telemetry::HttpRequ
         client::ClusterClient* const cluster, state.pool().get(request.parameter("cluster"))
     );
     const std::string name = request.parameter("name");
-    const Instant deadline = state.context().world.now() + kPatience;
+    const Instant deadline = state.context().world.now() + kGroupsPatience;
     client::Admin admin(*cluster);
     SEALANE_CO_TRY(const auto group, co_await admin.describe_group(name, deadline));
     const Committed committed = co_await client::fetch_all_committed(*cluster, {name}, deadline);
@@ -127,7 +127,7 @@ Task<Result<json::object>> answer_link_groups(ConsoleState& state, telemetry::Ht
     const std::string from = status != nullptr ? status->from : link->from.value;
     SEALANE_CO_TRY(client::ClusterClient* const source, state.pool().get(from));
     SEALANE_CO_TRY(client::ClusterClient* const target, state.pool().get(link->to.value));
-    const Instant deadline = state.context().world.now() + kPatience;
+    const Instant deadline = state.context().world.now() + kGroupsPatience;
     client::Admin admin(*source);
     SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
     std::vector<std::string> names;

@@ -17,7 +17,7 @@ using client::ConsumerRecord;
 using client::StartAt;
 using runtime::Task;
 
-constexpr Duration kPatience = 8s;
+constexpr Duration kRecordsPatience = 8s;
 constexpr std::int64_t kCountUsual = 50;
 constexpr std::int64_t kCountMax = 500;
 constexpr std::size_t kBytesRead = 4U << 20U;
@@ -198,7 +198,7 @@ Task<Result<json::object>> answer_records(ConsoleState& state, telemetry::HttpRe
     SEALANE_CO_TRY(
         client::ClusterClient* const cluster, state.pool().get(request.parameter("cluster"))
     );
-    const Instant deadline = state.context().world.now() + kPatience;
+    const Instant deadline = state.context().world.now() + kRecordsPatience;
     SEALANE_CO_TRY(const Spans spans, co_await spans_of(*cluster, question, deadline));
     SEALANE_CO_TRY(Found found, co_await read(*cluster, spans, question.count, deadline));
     auto& records = found.records;

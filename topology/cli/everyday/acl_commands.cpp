@@ -113,7 +113,7 @@ Result<std::vector<AclEntry>> entries_of(const Invocation& invocation) {
     return entries;
 }
 
-Task<Result<ExitCode>> list(ClusterSession& session) {
+Task<Result<ExitCode>> list_rules(ClusterSession& session) {
     Table table({"PRINCIPAL", "MAY", "OPERATION", "RESOURCE", "NAME", "FROM"});
     boost::json::array rows;
     SEALANE_CO_TRY(
@@ -149,7 +149,7 @@ Task<Result<ExitCode>> list(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
-Task<Result<ExitCode>> add(ClusterSession& session) {
+Task<Result<ExitCode>> add_rules(ClusterSession& session) {
     SEALANE_CO_TRY(const auto entries, entries_of(session.context.invocation));
     SEALANE_CO_CHECK(co_await client::add_acls(session.cluster, entries, session.deadline));
     if (identity::is_host_name(entries.front().host)) {
@@ -164,7 +164,7 @@ Task<Result<ExitCode>> add(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
-Task<Result<ExitCode>> remove(ClusterSession& session) {
+Task<Result<ExitCode>> remove_rules(ClusterSession& session) {
     SEALANE_CO_TRY(const auto entries, entries_of(session.context.invocation));
     SEALANE_CO_TRY(
         const auto known,
@@ -218,9 +218,9 @@ std::vector<CommandSpec> acl_commands() {
          .summary = "List who may do what",
          .details = "",
          .flags = with_access(),
-         .body = [](CommandContext context) { return with_cluster(context, list); }},
-        change_command("acl add", "Let a principal do something, or forbid it", add),
-        change_command("acl remove", "Remove rules, named as they were added", remove),
+         .body = [](CommandContext context) { return with_cluster(context, list_rules); }},
+        change_command("acl add", "Let a principal do something, or forbid it", add_rules),
+        change_command("acl remove", "Remove rules, named as they were added", remove_rules),
     };
 }
 

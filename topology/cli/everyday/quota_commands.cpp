@@ -19,7 +19,7 @@ using runtime::Task;
 constexpr std::size_t kLimitsMax = 10;
 constexpr std::string_view kEverybody = "*";
 
-Task<Result<ExitCode>> list(ClusterSession& session) {
+Task<Result<ExitCode>> list_quotas(ClusterSession& session) {
     SEALANE_CO_TRY(
         const auto quotas, co_await client::list_quotas(session.cluster, session.deadline)
     );
@@ -94,7 +94,7 @@ std::vector<CommandSpec> quota_commands() {
          .summary = "List what clients may use up",
          .details = "",
          .flags = with_access(),
-         .body = [](CommandContext context) { return with_cluster(context, list); }},
+         .body = [](CommandContext context) { return with_cluster(context, list_quotas); }},
         {.words = "quota set",
          .arguments = "[LIMIT=VALUE ...]",
          .summary = "Limit what a user, a client id or a host may use up",

@@ -27,7 +27,7 @@ std::string partitions_of(const TransactionDescription& transaction) {
     return text;
 }
 
-Task<Result<ExitCode>> list(ClusterSession& session) {
+Task<Result<ExitCode>> show_transactions(ClusterSession& session) {
     SEALANE_CO_TRY(
         const auto all, co_await client::list_transactions(session.cluster, session.deadline)
     );
@@ -91,7 +91,7 @@ std::vector<CommandSpec> transaction_commands() {
          .summary = "List transactional ids and what they have open",
          .details = "A transaction that stays open holds up readers of committed records.",
          .flags = with_access(),
-         .body = [](CommandContext context) { return with_cluster(context, list); }},
+         .body = [](CommandContext context) { return with_cluster(context, show_transactions); }},
         {.words = "transaction abort",
          .arguments = "TRANSACTIONAL_ID",
          .summary = "Fence a producer and abort its open transaction",

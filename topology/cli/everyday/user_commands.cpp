@@ -27,7 +27,7 @@ std::string mechanisms_of(const client::ScramUser& user) {
     return text;
 }
 
-Task<Result<ExitCode>> list(ClusterSession& session) {
+Task<Result<ExitCode>> list_users(ClusterSession& session) {
     SEALANE_CO_TRY(
         const auto users, co_await client::list_scram_users(session.cluster, session.deadline)
     );
@@ -81,7 +81,7 @@ Task<Result<ExitCode>> set(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
-Task<Result<ExitCode>> remove(ClusterSession& session) {
+Task<Result<ExitCode>> remove_user(ClusterSession& session) {
     const std::string& name = session.context.invocation.arguments.front();
     SEALANE_CO_TRY(
         const auto users, co_await client::list_scram_users(session.cluster, session.deadline)
@@ -103,7 +103,7 @@ std::vector<CommandSpec> user_commands() {
          .summary = "List who logs in with a password (SCRAM)",
          .details = "",
          .flags = with_access(),
-         .body = [](CommandContext context) { return with_cluster(context, list); }},
+         .body = [](CommandContext context) { return with_cluster(context, list_users); }},
         {.words = "user set",
          .arguments = "USER",
          .summary = "Give a user a password; makes the user when there is none of that name",
@@ -120,7 +120,7 @@ std::vector<CommandSpec> user_commands() {
          .flags = with_access(),
          .arguments_min = 1,
          .arguments_max = 1,
-         .body = [](CommandContext context) { return with_cluster(context, remove); }},
+         .body = [](CommandContext context) { return with_cluster(context, remove_user); }},
     };
 }
 

@@ -8,7 +8,6 @@ namespace {
 using runtime::Task;
 using testing::LinkBench;
 
-const TopicPartition kLog0{"log", PartitionId(0)};
 const TopicPartition kOther{"other", PartitionId(0)};
 
 // Two topics with some records, copied.

@@ -9,8 +9,6 @@ using runtime::Task;
 using testing::LinkBench;
 using testing::Target;
 
-const TopicPartition kLog0{"log", PartitionId(0)};
-const TopicPartition kLog1{"log", PartitionId(1)};
 const TopicPartition kNew0{"new", PartitionId(0)};
 
 struct Kind {

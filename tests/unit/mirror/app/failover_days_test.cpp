@@ -75,7 +75,7 @@ TEST(Failover, APromotionWithoutAuthorityLeavesTheSourceAlone) {
     });
 }
 
-Task<void> order(LinkBench& b, std::int8_t operation) {
+Task<void> order_move(LinkBench& b, std::int8_t operation) {
     const auto answer = co_await b.alter(operation);
     EXPECT_EQ(answer.error_code, ErrorCode::kNone) << answer.error_message.value_or("");
 }
@@ -111,7 +111,7 @@ TEST(Switchover, LosesNothingThatWasAcknowledgedWhoeverCrashes) {
                 co_await b.create("source", "log", 1);
                 EXPECT_TRUE(co_await b.produce("source", kLog, "a", 5));
                 EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
-                co_await order(b, kafka::kLinkSwitchOver);
+                co_await order_move(b, kafka::kLinkSwitchOver);
                 if (!victim.empty())
                     b.crash_soon(victim == "mirror" ? b.mirror() : b.broker(victim), after, 5s);
                 const auto acknowledged = co_await write_until_refused(b);
@@ -148,7 +148,7 @@ TEST(Switchover, GivesATransactionAMomentToEnd) {
             client::TransactionalProducer producer(b.cluster("source"), "me", 60s);
             co_await open_transaction(b, producer);
             EXPECT_TRUE(co_await b.produce("source", kLog, "behind", 3));
-            co_await order(b, kafka::kLinkSwitchOver);
+            co_await order_move(b, kafka::kLinkSwitchOver);
             EXPECT_TRUE(co_await becomes_fenced(b));
             if (ends) EXPECT_TRUE(co_await producer.commit(b.soon()));
             EXPECT_TRUE(co_await becomes_promoted(b));
@@ -166,9 +166,9 @@ TEST(Switchover, IsCalledOffWhileItWaits) {
         EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
         client::TransactionalProducer producer(b.cluster("source"), "me", 60s);
         co_await open_transaction(b, producer);
-        co_await order(b, kafka::kLinkSwitchOver);
+        co_await order_move(b, kafka::kLinkSwitchOver);
         EXPECT_TRUE(co_await becomes_fenced(b));
-        co_await order(b, kafka::kLinkCallOff);
+        co_await order_move(b, kafka::kLinkCallOff);
         EXPECT_TRUE(co_await b.produce("source", kLog, "b", 5)) << "producers retry until then";
         // The one that was open may have been aborted.
         co_await open_transaction(b, producer);

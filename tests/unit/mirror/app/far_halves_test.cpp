@@ -7,7 +7,6 @@ namespace {
 using runtime::Task;
 using testing::LinkBench;
 
-const TopicPartition kLog0{"log", PartitionId(0)};
 const runtime::Endpoint kDoor{.host = "mirror", .port = 9790, .unix_path = {}};
 
 // One half, and who its process is to others: the simulated network takes the certificate's path

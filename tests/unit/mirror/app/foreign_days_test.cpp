@@ -10,9 +10,6 @@ using runtime::Task;
 using testing::LinkBench;
 using testing::Target;
 
-const TopicPartition kLog0{"log", PartitionId(0)};
-const TopicPartition kLog1{"log", PartitionId(1)};
-
 TEST(ForeignTarget, HoldsExactlyWhatTheSourceHolds) {
     LinkBench bench(LinkKind::kAggregate, OnGap::kStop, 1, Target::kForeign);
     bench.run([](LinkBench& b) -> Task<void> {

@@ -7,9 +7,6 @@ namespace {
 using runtime::Task;
 using testing::LinkBench;
 
-const TopicPartition kLog0{"log", PartitionId(0)};
-const TopicPartition kLog1{"log", PartitionId(1)};
-
 TEST(Link, AnAggregateHoldsExactlyWhatTheSourceHolds) {
     LinkBench bench(LinkKind::kAggregate);
     bench.run([](LinkBench& b) -> Task<void> {

@@ -8,8 +8,6 @@ namespace {
 using runtime::Task;
 using testing::LinkBench;
 
-const TopicPartition kLog0{"log", PartitionId(0)};
-
 // Records are 20 s old at most, and a segment holds two of them.
 std::map<std::string, std::string> short_lived(std::string hold_ms) {
     return {

@@ -18,6 +18,14 @@
 #include <string>
 #include <vector>
 
+namespace sealane::mirror {
+
+// Of the topic that most tests carry.
+inline const TopicPartition kLog0{"log", PartitionId(0)};
+inline const TopicPartition kLog1{"log", PartitionId(1)};
+
+}  // namespace sealane::mirror
+
 namespace sealane::mirror::testing {
 
 using runtime::Task;

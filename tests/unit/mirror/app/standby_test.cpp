@@ -8,8 +8,6 @@ using runtime::Task;
 using testing::LinkBench;
 using testing::Target;
 
-const TopicPartition kLog0{"log", PartitionId(0)};
-
 Verdict verdict_of(testing::SimProcess& mirror) {
     return LinkBench::status_of(mirror).verdict;
 }

@@ -11,7 +11,6 @@ using testing::LinkBench;
 using testing::Target;
 using Writer = testing::TransactionalWriter;
 
-const TopicPartition kLog0{"log", PartitionId(0)};
 constexpr Target kTargets[] = {Target::kSealane, Target::kForeign};
 
 TEST(Transactions, CommittedRecordsArriveOnceAndAbortedOnesNever) {

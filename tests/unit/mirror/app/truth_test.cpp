@@ -9,8 +9,6 @@ using runtime::Task;
 using testing::LinkBench;
 using testing::Target;
 
-const TopicPartition kLog0{"log", PartitionId(0)};
-
 Task<void> copied_log(LinkBench& b, int records, std::map<std::string, std::string> configs = {}) {
     co_await b.create("source", "log", 1, std::move(configs));
     EXPECT_TRUE(co_await b.produce("source", kLog0, "a", records));
