@@ -38,6 +38,7 @@ class Watch {
         : to_end_(reader.by_replica()),
           committed_only_(reader.asker().committed_only),
           event_(services.world.waits()) {
+        watched_.reserve(plan.targets.size());
         for (const FetchTarget& target : plan.targets) {
             auto found = reader.find(target);
             if (!found) {
@@ -175,6 +176,19 @@ struct Collected {
     std::vector<PartitionPtr> from;   // whose they are
     std::size_t bytes = 0;
     bool urgent = false;  // an error or a divergence: answer at once
+
+    // Empties it, and keeps the memory of an earlier read.
+    void begin(std::size_t targets) {
+        const auto empty = [targets](auto& list) {
+            list.clear();
+            list.reserve(targets);
+        };
+        empty(data);
+        empty(next);
+        empty(from);
+        bytes = 0;
+        urgent = false;
+    }
 };
 
 class FetchCall {
@@ -212,17 +226,18 @@ class FetchCall {
     }
 
     Task<void> collect() {
-        collected_ = {};
+        collected_.begin(plan_.targets.size());
         const auto limit = static_cast<std::size_t>(
             std::max(0, std::min(request_.max_bytes, services_.config.fetch_max_bytes))
         );
         for (const FetchTarget& target : plan_.targets) {
             const std::size_t left = limit > collected_.bytes ? limit - collected_.bytes : 0;
             const bool at_least_one = collected_.bytes == 0;
-            auto quiet = reader_.nothing_new(target);
-            if (quiet) collected_.data.push_back(*std::move(quiet));
-            if (!quiet)
-                collected_.data.push_back(co_await reader_.read(target, left, at_least_one));
+            auto found = reader_.find(target);
+            auto answer = found ? reader_.nothing_new(target, *found) : std::nullopt;
+            if (!answer)
+                answer = co_await reader_.read(target, std::move(found), left, at_least_one);
+            collected_.data.push_back(*std::move(answer));
             collected_.next.push_back(reader_.next_offset());
             collected_.from.push_back(reader_.partition());
             PartitionData& data = collected_.data.back();

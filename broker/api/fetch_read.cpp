@@ -106,31 +106,30 @@ PartitionData FetchReader::failure(const FetchTarget& target, const Error& error
     return data;
 }
 
-std::optional<PartitionData> FetchReader::nothing_new(const FetchTarget& target) {
+std::optional<PartitionData> FetchReader::nothing_new(
+    const FetchTarget& target, const PartitionPtr& partition
+) {
     // These may be told something else.
     if (by_replica() || !asker_.rack.empty() || target.last_fetched_epoch.value >= 0)
         return std::nullopt;
-    const auto partition = find(target);
-    if (!partition) return std::nullopt;
     const Offset end =
-        asker_.committed_only ? (*partition)->last_stable() : (*partition)->high_watermark();
+        asker_.committed_only ? partition->last_stable() : partition->high_watermark();
     if (target.offset != end) return std::nullopt;
     next_offset_ = kNoOffset;
-    partition_ = *partition;
+    partition_ = partition;
     PartitionData data;
     data.partition_index = target.partition;
     data.records.emplace();
     if (asker_.committed_only) data.aborted_transactions.emplace();
-    add_bounds(**partition, data);
+    add_bounds(*partition, data);
     return data;
 }
 
 Task<PartitionData> FetchReader::read(
-    const FetchTarget& target, std::size_t limit, bool at_least_one
+    const FetchTarget& target, Result<PartitionPtr> found, std::size_t limit, bool at_least_one
 ) {
     next_offset_ = kNoOffset;
     partition_ = nullptr;
-    auto found = find(target);
     if (!found) co_return failure(target, found.error());
     const PartitionPtr partition = *std::move(found);
     partition_ = partition;

@@ -39,11 +39,11 @@ class FetchReader {
     // Of a consumer that has read all there is for it, and gets its answer without reading;
     // nothing: read().
     [[nodiscard]] std::optional<kafka::FetchResponse::PartitionData> nothing_new(
-        const FetchTarget& target
+        const FetchTarget& target, const PartitionPtr& partition
     );
-    // Errors are in the answer. `target` outlives the task.
+    // `found`: by find(), just now. Errors are in the answer. `target` outlives the task.
     [[nodiscard]] runtime::Task<kafka::FetchResponse::PartitionData> read(
-        const FetchTarget& target, std::size_t limit, bool at_least_one
+        const FetchTarget& target, Result<PartitionPtr> found, std::size_t limit, bool at_least_one
     );
     // After the records of the last read(); kNoOffset: it had none.
     [[nodiscard]] Offset next_offset() const { return next_offset_; }

@@ -28,6 +28,7 @@ Result<std::vector<kafka::RecordBatch>> check_run(
     SEALANE_TRY(auto batches, kafka::split_batches(run.records, kafka::Truncation::kIsError));
     if (batches.empty()) return fail(ErrorCode::kInvalidRequest, "a run without batches");
     Offset next = run.source_base_offset;
+    announced.batch_crcs.reserve(batches.size());
     for (const kafka::RecordBatch& batch : batches) {
         SEALANE_CHECK(check_batch(batch.view(), append.max_batch_bytes));
         if (batch->base_offset() != next)

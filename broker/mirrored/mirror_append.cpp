@@ -231,6 +231,8 @@ bool is_durable(const Pending& pending) {
 
 Task<Result<Response>> when_durable(std::shared_ptr<Pending> pending, Instant deadline) {
     for (std::size_t t = 0; t < pending->appended.size(); ++t) {
+        auto& answers = pending->response.topics[t].partitions;
+        answers.reserve(pending->appended[t].size());
         for (Appended& one : pending->appended[t]) {
             if (one.partition) {
                 const Status seen =
@@ -241,7 +243,7 @@ Task<Result<Response>> when_durable(std::shared_ptr<Pending> pending, Instant de
                 }
                 one.answer.high_watermark = one.partition->high_watermark();
             }
-            pending->response.topics[t].partitions.push_back(one.answer);
+            answers.push_back(one.answer);
         }
     }
     co_return std::move(pending->response);
@@ -266,6 +268,7 @@ Task<Reply<Response>> mirror_append(MirrorServices& mirror, Request request) {
         answered.name = topic.name;
         pending->response.topics.push_back(std::move(answered));
         auto& appended = pending->appended.emplace_back();
+        appended.reserve(topic.partitions.size());
         for (const Request::Partition& partition : topic.partitions) {
             Appended one = co_await append_partition(mirror, link, topic.name, partition);
             appended.push_back(std::move(one));

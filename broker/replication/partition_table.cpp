@@ -193,7 +193,7 @@ Task<Status> PartitionTable::open(const Change& change) {
         high_watermark = directory_.high_watermark(change.id).value_or(log->log_start_offset());
         high_watermark = std::min(high_watermark, log->trusted_end());
     }
-    partitions_.insert_or_assign(
+    insert(
         change.id,
         std::make_shared<Partition>(context_, *log, std::move(states.mapped()), high_watermark)
     );
@@ -256,7 +256,7 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone) {
             tell(partition, ReplicaRole::kNone);
             partition->close();
         }
-        partitions_.erase(id);
+        erase(id);
         failures_.erase(id);
         auto removed = co_await directory_.remove(id);
         if (!removed) {
@@ -352,7 +352,7 @@ Task<Status> PartitionTable::rebuild(TopicPartition id) {
     if (partition != nullptr) {
         tell(partition, ReplicaRole::kNone);
         partition->close();
-        partitions_.erase(id);
+        erase(id);
     }
     auto kept = co_await directory_.set_aside(id);
     if (!kept) {
@@ -370,12 +370,22 @@ Task<Status> PartitionTable::rebuild(TopicPartition id) {
 }
 
 PartitionPtr PartitionTable::find(const TopicPartition& partition) const {
-    const auto found = partitions_.find(partition);
-    return found == partitions_.end() ? nullptr : found->second;
+    return find(partition.topic, partition.partition);
 }
 
 PartitionPtr PartitionTable::find(std::string_view topic, PartitionId partition) const {
-    return find(TopicPartition{std::string(topic), partition});
+    const auto found = by_name_.find({topic, partition});
+    return found == by_name_.end() ? nullptr : *found->second;
+}
+
+void PartitionTable::insert(const TopicPartition& id, PartitionPtr partition) {
+    const auto& [key, held] = *partitions_.insert_or_assign(id, std::move(partition)).first;
+    by_name_.emplace(Name{key.topic, key.partition}, &held);
+}
+
+void PartitionTable::erase(const TopicPartition& id) {
+    by_name_.erase({id.topic, id.partition});
+    partitions_.erase(id);
 }
 
 const Error* PartitionTable::failure(const TopicPartition& partition) const {

@@ -15,6 +15,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <unordered_map>
 
 namespace sealane::broker {
 
@@ -118,6 +119,16 @@ class PartitionTable {
     [[nodiscard]] runtime::Task<void> remove(std::vector<TopicPartition> gone);
     [[nodiscard]] bool is_here(const PartitionState& state) const;
     void tell(const PartitionPtr& partition, ReplicaRole role) const;
+    void insert(const TopicPartition& id, PartitionPtr partition);
+    void erase(const TopicPartition& id);
+
+    using Name = std::pair<std::string_view, PartitionId>;
+    struct NameHash {
+        std::size_t operator()(const Name& name) const noexcept {
+            return std::hash<std::string_view>{}(name.first) +
+                   std::hash<PartitionId>{}(name.second);
+        }
+    };
 
     runtime::World& world_;
     runtime::Log log_lines_;
@@ -135,6 +146,8 @@ class PartitionTable {
     // Made by settings_for, taken over when the image names the partition.
     std::map<TopicPartition, std::unique_ptr<PartitionStates>> made_states_;
     std::map<TopicPartition, PartitionPtr, std::less<>> partitions_;
+    // Every request looks here, for each of its partitions. Both sides point into partitions_.
+    std::unordered_map<Name, const PartitionPtr*, NameHash> by_name_;
     std::map<TopicPartition, Error, std::less<>> failures_;  // of those whose logs did not open
     std::set<std::string, std::less<>> unfinished_;  // topics that lack space for a partition
     std::vector<PartitionPtr> not_removed_;          // their logs still refer to their states
