@@ -3,7 +3,7 @@ has a topic of its own."""
 
 import os
 
-from driver import kafka_tools
+from driver import kafka_tools, memory
 from driver.daemons import PARTITIONS
 from driver.peers import FULL, QUICK, USUAL, Cost, Shown, Topic, Workload
 
@@ -57,6 +57,7 @@ def _consume(client, record_bytes, cold, replicas, tls=False):
             sent = topic.fill(mb, record_bytes)
             if cold:
                 _drop_cache(peer)
+                memory.warm(bench.directory, mb)  # the page cache takes as much again
             with Cost(peer) as cost:
                 if client == "java":
                     found = kafka_tools.consumer_performance(peer.bootstrap(), topic.name, int(sent["records"]),
