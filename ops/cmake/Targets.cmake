@@ -179,7 +179,7 @@ function(sealane_test name)
     if(ARG_TIMEOUT)
         set(limit ${ARG_TIMEOUT})
     endif()
-    set_tests_properties(${name} PROPERTIES TIMEOUT ${limit})
+    set_tests_properties(${name} PROPERTIES TIMEOUT ${limit} COST ${limit})  # long ones begin first
 endfunction()
 
 # sealane_fuzz(NAME SOURCES x_fuzz.cpp DEPS ...): only in the fuzz preset.

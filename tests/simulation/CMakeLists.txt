@@ -28,8 +28,8 @@ endif()
 add_test(NAME simulation_seeds COMMAND sealane-simulation --seeds 1-6 ${twice})
 add_test(NAME simulation_transactions
     COMMAND sealane-simulation --scenario transactional --seeds 1-4 ${twice})
-set_tests_properties(simulation_transactions PROPERTIES TIMEOUT 300)
-set_tests_properties(simulation_seeds PROPERTIES TIMEOUT 300)
+set_tests_properties(simulation_transactions PROPERTIES TIMEOUT 300 COST 300)
+set_tests_properties(simulation_seeds PROPERTIES TIMEOUT 300 COST 300)
 # The checks must see loss where there is some.
 add_test(NAME simulation_sees_loss
     COMMAND sealane-simulation --scenario mirrored --seeds 4-4 --lying_disks)
