@@ -63,7 +63,7 @@ Task<void> read_copies(client::ClusterClient& client, HeldContents& held, Instan
     }
 }
 
-Task<Result<ContentPlan>> look_at_contents(
+Task<Result<ContentPlan>> plan_of_cluster(
     client::ClusterClient& client, const Cluster& cluster, Instant deadline
 ) {
     HeldContents held;
@@ -88,7 +88,7 @@ Task<void> look_at(
     }
     have_little_patience(*options);
     client::ClusterClient client(context.world, *std::move(options));
-    auto found = co_await look_at_contents(client, cluster, deadline);
+    auto found = co_await plan_of_cluster(client, cluster, deadline);
     co_await client.stop();
     if (found) {
         planned.plan = *std::move(found);
