@@ -7,7 +7,6 @@
 #include "common/base/endian.hpp"
 #include "common/kafka/records/batch_patch.hpp"
 
-#include <array>
 #include <map>
 
 namespace sealane::broker {
@@ -19,13 +18,6 @@ constexpr std::size_t kAwaitedAt = 6;
 constexpr std::size_t kCountAt = 14;
 constexpr std::size_t kCrcsAt = 18;
 constexpr std::int32_t kCompleteRun = -2;
-
-template <class T>
-void put_number(ByteWriter& to, T number) {
-    std::array<std::byte, sizeof(T)> room;
-    store_be(room.data(), number);
-    to.append(room);
-}
 
 Error does_not_continue(const kafka::MirrorRunRecord& run, std::optional<Offset> next) {
     return Error(
@@ -186,17 +178,17 @@ void OriginIndex::clear() {
 
 BufferSlice OriginIndex::snapshot(Offset) const {
     ByteWriter rest;
-    put_number(rest, awaited_ ? awaited_->next_target.value : -1);
+    append_be(rest, awaited_ ? awaited_->next_target.value : -1);
     const std::size_t left = awaited_ ? awaited_->crcs.size() - awaited_->at : 0;
     const bool complete = awaited_ && awaited_->complete_to != kNoOffset;
-    put_number(rest, complete ? kCompleteRun : static_cast<std::int32_t>(left));
-    if (complete) put_number(rest, awaited_->complete_to.value);
-    for (std::size_t i = 0; i < left; ++i) put_number(rest, awaited_->crcs[awaited_->at + i]);
+    append_be(rest, complete ? kCompleteRun : static_cast<std::int32_t>(left));
+    if (complete) append_be(rest, awaited_->complete_to.value);
+    for (std::size_t i = 0; i < left; ++i) append_be(rest, awaited_->crcs[awaited_->at + i]);
     rest.append(map_.save().view());
     const BufferSlice body = std::move(rest).freeze();
     ByteWriter all(kCrcEnd + body.size());
-    put_number(all, kSnapshotVersion);
-    put_number(all, crc32c(body.view()));
+    append_be(all, kSnapshotVersion);
+    append_be(all, crc32c(body.view()));
     all.append(body.view());
     return std::move(all).freeze();
 }

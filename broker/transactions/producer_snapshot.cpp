@@ -14,13 +14,6 @@ constexpr std::int32_t kTrailerMagic = 0x534c5031;  // "SLP1"
 constexpr std::size_t kAbortedEntry = 4 * 8;
 constexpr std::size_t kKafkaEntry = 8 + 2 + 4 + 8 + 4 + 8 + 4 + 8;
 
-template <std::integral T>
-void put(ByteWriter& out, T number) {
-    std::array<std::byte, sizeof(T)> bytes{};
-    store_be(bytes.data(), number);
-    out.append(bytes);
-}
-
 class Reader {
  public:
     explicit Reader(ByteView bytes) : left_(bytes) {}
@@ -47,14 +40,14 @@ void put_kafka_entry(ByteWriter& out, ProducerId id, const ProducerEntry& entry)
     ProducedBatch none;
     none.last_offset = kNoOffset;
     const ProducedBatch& batch = latest == nullptr ? none : *latest;
-    put(out, id.value);
-    put(out, entry.epoch.value);
-    put(out, batch.last_sequence);
-    put(out, batch.last_offset.value);
-    put(out, batch.offset_delta);
-    put(out, entry.last_timestamp.ms);
-    put(out, entry.coordinator_epoch);
-    put(out, entry.open_transaction_start.value);
+    append_be(out, id.value);
+    append_be(out, entry.epoch.value);
+    append_be(out, batch.last_sequence);
+    append_be(out, batch.last_offset.value);
+    append_be(out, batch.offset_delta);
+    append_be(out, entry.last_timestamp.ms);
+    append_be(out, entry.coordinator_epoch);
+    append_be(out, entry.open_transaction_start.value);
 }
 
 ProducerEntry take_kafka_entry(Reader& in) {
@@ -79,14 +72,14 @@ ProducerEntry take_kafka_entry(Reader& in) {
 
 void put_older(ByteWriter& out, const ProducerEntry& entry) {
     const std::size_t older = entry.count == 0 ? 0 : entry.count - 1;
-    put(out, static_cast<std::int8_t>(older));
+    append_be(out, static_cast<std::int8_t>(older));
     for (std::size_t i = 0; i < older; ++i) {
         const ProducedBatch& batch = entry.batches.at(i);
-        put(out, batch.first_sequence);
-        put(out, batch.last_sequence);
-        put(out, batch.last_offset.value);
-        put(out, batch.offset_delta);
-        put(out, batch.timestamp.ms);
+        append_be(out, batch.first_sequence);
+        append_be(out, batch.last_sequence);
+        append_be(out, batch.last_offset.value);
+        append_be(out, batch.offset_delta);
+        append_be(out, batch.timestamp.ms);
     }
 }
 
@@ -137,19 +130,19 @@ BufferSlice write_producer_snapshot(const ProducerSnapshot& state) {
         kBodyAt + 16 + state.entries.size() * (kKafkaEntry + 32) +
         state.aborted.size() * kAbortedEntry
     );
-    put(out, kVersion);
-    put(out, std::uint32_t{0});
-    put(out, static_cast<std::int32_t>(state.entries.size()));
+    append_be(out, kVersion);
+    append_be(out, std::uint32_t{0});
+    append_be(out, static_cast<std::int32_t>(state.entries.size()));
     for (const auto& [id, entry] : state.entries) put_kafka_entry(out, id, entry);
-    put(out, kTrailerMagic);
-    put(out, state.next_unused_id);
+    append_be(out, kTrailerMagic);
+    append_be(out, state.next_unused_id);
     for (const auto& [id, entry] : state.entries) put_older(out, entry);
-    put(out, static_cast<std::int32_t>(state.aborted.size()));
+    append_be(out, static_cast<std::int32_t>(state.aborted.size()));
     for (const AbortedTransaction& aborted : state.aborted) {
-        put(out, aborted.producer.value);
-        put(out, aborted.first.value);
-        put(out, aborted.last.value);
-        put(out, aborted.last_stable.value);
+        append_be(out, aborted.producer.value);
+        append_be(out, aborted.first.value);
+        append_be(out, aborted.last.value);
+        append_be(out, aborted.last_stable.value);
     }
     const MutableByteView all = out.view();
     store_be<std::uint32_t>(all.data() + kCrcAt, crc32c(all.subspan(kBodyAt)));

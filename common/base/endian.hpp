@@ -3,6 +3,7 @@
 
 #include "common/base/buffer.hpp"
 
+#include <array>
 #include <bit>
 #include <concepts>
 #include <cstring>
@@ -23,6 +24,13 @@ inline void store_be(std::byte* to, T number) {
     auto raw = static_cast<std::make_unsigned_t<T>>(number);
     if constexpr (sizeof raw > 1) raw = std::byteswap(raw);
     std::memcpy(to, &raw, sizeof raw);
+}
+
+template <std::integral T>
+inline void append_be(ByteWriter& to, T number) {
+    std::array<std::byte, sizeof(T)> bytes{};
+    store_be(bytes.data(), number);
+    to.append(bytes);
 }
 
 static_assert(std::endian::native == std::endian::little);

@@ -14,10 +14,6 @@ constexpr std::int16_t kLastByName = 12;
 // Bytes of an answer: more is not worth waiting for.
 constexpr std::size_t kLittle = 256U << 10U;
 
-const TopicPartition& partition_of(const FetchSession::Fetched& fetched) {
-    return fetched.what.partition;
-}
-
 // Errors that pass once the metadata is fresh.
 bool passes_with_metadata(ErrorCode code) {
     switch (code) {
@@ -71,7 +67,10 @@ kafka::FetchRequest Consumer::next_request(BrokerId leader, std::int16_t& versio
     Reading& reading = leaders_[leader];
     FetchSession::Question question = reading.session.next();
     std::ranges::rotate(
-        question.named, std::ranges::upper_bound(question.named, reading.served, {}, partition_of)
+        question.named,
+        std::ranges::upper_bound(
+            question.named, reading.served, {}, &FetchSession::Fetched::partition
+        )
     );
     kafka::FetchRequest request = request_for(question.named, version_cap);
     // Of the whole session, also while nothing is named.

@@ -9,10 +9,6 @@ namespace {
 
 using Fetched = FetchSession::Fetched;
 
-const TopicPartition& fetched_partition(const Fetched& fetched) {
-    return fetched.what.partition;
-}
-
 // Another assignment, or another topic of the name: nothing that was said before holds.
 bool is_another(const Fetched& known, const Fetched& now) {
     return known.what.generation != now.what.generation || known.topic_id != now.topic_id;
@@ -24,8 +20,8 @@ bool differs(const Fetched& known, const Fetched& now) {
 
 template <class All>
 auto find(All& all, const TopicPartition& partition) {
-    const auto found = std::ranges::lower_bound(all, partition, {}, fetched_partition);
-    return found == all.end() || fetched_partition(*found) != partition ? all.end() : found;
+    const auto found = std::ranges::lower_bound(all, partition, {}, &Fetched::partition);
+    return found == all.end() || found->partition() != partition ? all.end() : found;
 }
 
 }  // namespace
@@ -66,10 +62,9 @@ FetchSession::Question FetchSession::changes() {
     Question question;
     auto known = known_.begin();
     for (const Fetched& now : *coming_) {
-        for (; known != known_.end() && fetched_partition(*known) < fetched_partition(now); ++known)
+        for (; known != known_.end() && known->partition() < now.partition(); ++known)
             question.forgotten.push_back(*known);
-        const bool is_new =
-            known == known_.end() || fetched_partition(*known) != fetched_partition(now);
+        const bool is_new = known == known_.end() || known->partition() != now.partition();
         if (is_new) {
             question.named.push_back(now);
             continue;

@@ -16,6 +16,7 @@ class FetchSession {
     struct Fetched {
         FetchPositions::Wanted what;
         Uuid topic_id;
+        [[nodiscard]] const TopicPartition& partition() const { return what.partition; }
     };
     // What is to be fetched from the next question on, by partition.
     void want(std::vector<Fetched> all) { coming_ = std::move(all); }

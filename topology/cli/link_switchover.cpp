@@ -14,7 +14,7 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kLookAtLag = 100ms;
+constexpr Duration kLookAtLink = 100ms;
 
 // `epoch`: of the switchover. A broker that answers may not have heard of it yet.
 bool has_moved(const LinkStatus& state, std::int32_t epoch) {
@@ -101,7 +101,7 @@ Task<ExitCode> watch(
             co_return co_await turn_round(context, pool, link, *state, context.world.now() - began);
         if (state && is_called_off(*state, epoch))
             co_return refused({ErrorCode::kInvalidRequest, "the switchover was called off"});
-        co_await context.world.sleep(kLookAtLag);
+        co_await context.world.sleep(kLookAtLink);
     }
     note(
         "The switchover goes on, and writers of " + link.from.value +

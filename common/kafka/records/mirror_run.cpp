@@ -5,8 +5,6 @@
 #include "common/kafka/records/control_record.hpp"
 #include "common/kafka/records/record_reader.hpp"
 
-#include <array>
-
 namespace sealane::kafka {
 
 template struct MessageCodec<MirrorRunRecord>;
@@ -18,10 +16,8 @@ constexpr std::size_t kRunVersionSize = sizeof kRunVersion;
 
 Result<RecordBatch> build_run_batch(const MirrorRunRecord& run, WallTime at) {
     SEALANE_TRY(const BufferSlice body, encode(run, kRunVersion));
-    std::array<std::byte, kRunVersionSize> version;
-    store_be(version.data(), kRunVersion);
     ByteWriter value(kRunVersionSize + body.size());
-    value.append(version);
+    append_be(value, kRunVersion);
     value.append(body.view());
     const BufferSlice bytes = std::move(value).freeze();
     return build_control_batch({}, kRunControlType, at, bytes.view());

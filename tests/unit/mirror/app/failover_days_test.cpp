@@ -13,8 +13,6 @@ namespace {
 using runtime::Task;
 using testing::LinkBench;
 
-const TopicPartition kLog{"log", PartitionId(0)};
-
 Task<void> fail_over(LinkBench& b) {
     kafka::AlterMirrorLinkRequest request;
     request.link_name = "link";
@@ -44,18 +42,18 @@ TEST(Failover, TheSourceIsFencedWhenItIsBack) {
     bench.run([](LinkBench& b) -> Task<void> {
         co_await b.create("source", "log", 1);
         co_await b.create("source", "__own", 1);  // no topic of the link
-        EXPECT_TRUE(co_await b.produce("source", kLog, "a", 5));
-        EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 5));
+        EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
         b.crash_soon(b.broker("source"), 0s, 60s);
         co_await b.sleep(5s);
         co_await fail_over(b);
-        EXPECT_TRUE(co_await b.produce("target", kLog, "new", 3));
+        EXPECT_TRUE(co_await b.produce("target", kLog0, "new", 3));
         co_await b.sleep(55s);
         EXPECT_TRUE(co_await becomes_fenced(b));
-        const Status refused = co_await b.produce("source", kLog, "late", 1);
+        const Status refused = co_await b.produce("source", kLog0, "late", 1);
         EXPECT_FALSE(refused) << "two clusters write one topic";
-        EXPECT_EQ((co_await b.read("source", kLog)).size(), 5U);
-        EXPECT_EQ((co_await b.read("target", kLog)).size(), 8U);
+        EXPECT_EQ((co_await b.read("source", kLog0)).size(), 5U);
+        EXPECT_EQ((co_await b.read("target", kLog0)).size(), 8U);
     });
 }
 
@@ -63,12 +61,12 @@ TEST(Failover, APromotionWithoutAuthorityLeavesTheSourceAlone) {
     LinkBench bench(LinkKind::kReplica);
     bench.run([](LinkBench& b) -> Task<void> {
         co_await b.create("source", "log", 1);
-        EXPECT_TRUE(co_await b.produce("source", kLog, "a", 5));
-        EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 5));
+        EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
         EXPECT_EQ((co_await b.alter(kafka::kLinkPromote)).link_state, kafka::kLinkPromoted);
         co_await b.sleep(10s);
         EXPECT_FALSE(co_await is_fenced(b));
-        EXPECT_TRUE(co_await b.produce("source", kLog, "b", 1));
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "b", 1));
         // And is taken later, if somebody asks for it.
         co_await fail_over(b);
         EXPECT_TRUE(co_await becomes_fenced(b));
@@ -96,7 +94,7 @@ Task<std::vector<std::string>> write_until_refused(LinkBench& b) {
     std::vector<std::string> acknowledged;
     for (int i = 0; i < 2000; ++i) {
         const std::string tag = "n" + std::to_string(i) + ".";
-        if (!co_await b.produce("source", kLog, tag, 1)) break;
+        if (!co_await b.produce("source", kLog0, tag, 1)) break;
         acknowledged.push_back(tag + "0");
     }
     co_return acknowledged;
@@ -109,18 +107,18 @@ TEST(Switchover, LosesNothingThatWasAcknowledgedWhoeverCrashes) {
             LinkBench bench(LinkKind::kReplica);
             bench.run([&](LinkBench& b) -> Task<void> {
                 co_await b.create("source", "log", 1);
-                EXPECT_TRUE(co_await b.produce("source", kLog, "a", 5));
-                EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
+                EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 5));
+                EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
                 co_await order_move(b, kafka::kLinkSwitchOver);
                 if (!victim.empty())
                     b.crash_soon(victim == "mirror" ? b.mirror() : b.broker(victim), after, 5s);
                 const auto acknowledged = co_await write_until_refused(b);
                 EXPECT_TRUE(co_await becomes_promoted(b)) << victim;
-                const auto there = co_await b.read("target", kLog);
+                const auto there = co_await b.read("target", kLog0);
                 for (const std::string& text : acknowledged)
                     EXPECT_EQ(std::ranges::count(there, text), 1) << text << ", " << victim;
-                EXPECT_TRUE(co_await b.produce("target", kLog, "new", 1));
-                EXPECT_FALSE(co_await b.produce("source", kLog, "late", 1));
+                EXPECT_TRUE(co_await b.produce("target", kLog0, "new", 1));
+                EXPECT_FALSE(co_await b.produce("source", kLog0, "late", 1));
             });
         }
     }
@@ -133,7 +131,7 @@ Task<void> open_transaction(LinkBench& b, client::TransactionalProducer& produce
     const auto batch = std::move(builder).build();
     EXPECT_TRUE(co_await producer.begin_anew(b.soon()));
     std::vector<client::TransactionalProducer::Batches> parts;
-    parts.push_back({kLog, {batch->bytes()}});
+    parts.push_back({kLog0, {batch->bytes()}});
     const auto written = co_await producer.write(std::move(parts), b.soon());
     EXPECT_TRUE(written && !written->at(0).error);
 }
@@ -143,17 +141,17 @@ TEST(Switchover, GivesATransactionAMomentToEnd) {
         LinkBench bench(LinkKind::kReplica);
         bench.run([ends](LinkBench& b) -> Task<void> {
             co_await b.create("source", "log", 1);
-            EXPECT_TRUE(co_await b.produce("source", kLog, "a", 1));
-            EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
+            EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 1));
+            EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
             client::TransactionalProducer producer(b.cluster("source"), "me", 60s);
             co_await open_transaction(b, producer);
-            EXPECT_TRUE(co_await b.produce("source", kLog, "behind", 3));
+            EXPECT_TRUE(co_await b.produce("source", kLog0, "behind", 3));
             co_await order_move(b, kafka::kLinkSwitchOver);
             EXPECT_TRUE(co_await becomes_fenced(b));
             if (ends) EXPECT_TRUE(co_await producer.commit(b.soon()));
             EXPECT_TRUE(co_await becomes_promoted(b));
             if (!ends) EXPECT_FALSE(co_await producer.commit(b.soon())) << "it was aborted";
-            EXPECT_EQ((co_await b.read("target", kLog)).size(), ends ? 5U : 4U);
+            EXPECT_EQ((co_await b.read("target", kLog0)).size(), ends ? 5U : 4U);
         });
     }
 }
@@ -162,18 +160,18 @@ TEST(Switchover, IsCalledOffWhileItWaits) {
     LinkBench bench(LinkKind::kReplica);
     bench.run([](LinkBench& b) -> Task<void> {
         co_await b.create("source", "log", 1);
-        EXPECT_TRUE(co_await b.produce("source", kLog, "a", 1));
-        EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 1));
+        EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
         client::TransactionalProducer producer(b.cluster("source"), "me", 60s);
         co_await open_transaction(b, producer);
         co_await order_move(b, kafka::kLinkSwitchOver);
         EXPECT_TRUE(co_await becomes_fenced(b));
         co_await order_move(b, kafka::kLinkCallOff);
-        EXPECT_TRUE(co_await b.produce("source", kLog, "b", 5)) << "producers retry until then";
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "b", 5)) << "producers retry until then";
         // The one that was open may have been aborted.
         co_await open_transaction(b, producer);
         EXPECT_TRUE(co_await producer.commit(b.soon()));
-        EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog)) << "the link runs as before";
+        EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0)) << "the link runs as before";
     });
 }
 
@@ -235,32 +233,32 @@ TEST(WayHome, TheOldSourceFollowsWithoutItsTailAndTakesOverAgain) {
     add_way_back(bench);
     bench.run([](LinkBench& b) -> Task<void> {
         co_await b.create("source", "log", 1);
-        EXPECT_TRUE(co_await b.produce("source", kLog, "a", 5));
-        EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 5));
+        EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
         kafka::AlterMirrorLinkRequest pause;
         pause.operation = kafka::kLinkPause;
         (void)co_await ask(b, "source", pause);
         // The target takes over while nothing is carried.
         b.crash_soon(b.mirror(), 0s, 20s);
         co_await b.sleep(1s);
-        EXPECT_TRUE(co_await b.produce("source", kLog, "tail", 3));
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "tail", 3));
         co_await fail_over(b);
-        EXPECT_TRUE(co_await b.produce("target", kLog, "new", 4));
+        EXPECT_TRUE(co_await b.produce("target", kLog0, "new", 4));
         EXPECT_TRUE(co_await becomes_fenced(b));
         co_await rejoin(b, "source", Offset(5));
-        EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
-        EXPECT_EQ((co_await b.read("source", kLog)).size(), 9U);
-        EXPECT_FALSE(co_await b.produce("source", kLog, "late", 1));
+        EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
+        EXPECT_EQ((co_await b.read("source", kLog0)).size(), 9U);
+        EXPECT_FALSE(co_await b.produce("source", kLog0, "late", 1));
         co_await switch_to(b, "source");
-        EXPECT_TRUE(co_await b.produce("source", kLog, "home", 2));
-        EXPECT_FALSE(co_await b.produce("target", kLog, "late", 1));
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "home", 2));
+        EXPECT_FALSE(co_await b.produce("target", kLog0, "late", 1));
         co_await rejoin(b, "target", Offset(9));
-        EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
-        EXPECT_EQ((co_await b.read("target", kLog)).size(), 11U);
+        EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
+        EXPECT_EQ((co_await b.read("target", kLog0)).size(), 11U);
         // And once more, as from the beginning.
         co_await switch_to(b, "target");
-        EXPECT_TRUE(co_await b.produce("target", kLog, "again", 1));
-        EXPECT_FALSE(co_await b.produce("source", kLog, "late", 1));
+        EXPECT_TRUE(co_await b.produce("target", kLog0, "again", 1));
+        EXPECT_FALSE(co_await b.produce("source", kLog0, "late", 1));
     });
 }
 
@@ -290,16 +288,16 @@ TEST(WayHome, ATransactionOfBeforeLeavesNothingInTheCopy) {
     add_way_back(bench);
     bench.run([](LinkBench& b) -> Task<void> {
         co_await b.create("source", "log", 1);
-        EXPECT_TRUE(co_await b.produce("source", kLog, "a", 5));
-        EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 5));
+        EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
         co_await forget_transaction(b, 60'000);
         co_await fail_over(b);
         EXPECT_TRUE(co_await becomes_fenced(b));
         co_await rejoin(b, "source", Offset(5));
         co_await b.sleep(70s);
-        EXPECT_TRUE(co_await b.produce("target", kLog, "new", 4));
-        EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
-        EXPECT_EQ((co_await b.read("source", kLog)).size(), 9U);
+        EXPECT_TRUE(co_await b.produce("target", kLog0, "new", 4));
+        EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
+        EXPECT_EQ((co_await b.read("source", kLog0)).size(), 9U);
     });
 }
 
