@@ -21,6 +21,13 @@ Task<WaitQueue::Outcome> WaitQueue::wait(Instant deadline, std::function<void(Wa
     );
 }
 
+Task<void> WaitQueue::give_way() {
+    (void)co_await wait(Instant::never(), [this](WaitId id) {
+        rounds_left_ = 0;
+        signal(id);
+    });
+}
+
 WaitQueue::WaitId WaitQueue::add(Instant deadline, Handler handler) {
     if (free_.empty()) {
         SEALANE_ASSERT(slots_.size() >> kSlotBits == 0);
@@ -77,17 +84,32 @@ bool WaitQueue::finish(WaitId id, Outcome outcome) {
     Handler handler = take(id);
     if (!handler) return false;
     ready_.push_back({std::move(handler), outcome});
-    boost::asio::post(executor_, [self = std::weak_ptr(self_)] {
-        if (const auto queue = self.lock()) (*queue)->resume_one();
-    });
+    ask_for_turn();
     return true;
 }
 
-void WaitQueue::resume_one() {
-    if (ready_.empty()) return;  // dropped meanwhile
-    Ready next = std::move(ready_.front());
-    ready_.pop_front();
-    std::move(next.handler)(next.outcome);
+void WaitQueue::ask_for_turn() {
+    if (std::exchange(has_turn_, true)) return;
+    boost::asio::post(executor_, [self = std::weak_ptr(self_)] {
+        if (const auto queue = self.lock()) (*queue)->take_turn();
+    });
+}
+
+// Those who are ready, then those whom they woke, for a few rounds: between two turns Asio asks
+// the kernel for events, which costs more than most tasks do.
+void WaitQueue::take_turn() {
+    constexpr unsigned kRoundsInATurn = 4;
+    for (rounds_left_ = kRoundsInATurn; rounds_left_ > 0;) {
+        --rounds_left_;
+        // A task may drop the others.
+        for (std::size_t left = ready_.size(); left > 0 && !ready_.empty(); --left) {
+            Ready next = std::move(ready_.front());
+            ready_.pop_front();
+            std::move(next.handler)(next.outcome);
+        }
+    }
+    has_turn_ = false;
+    if (!ready_.empty()) ask_for_turn();
 }
 
 bool WaitQueue::resume(WaitId id) {

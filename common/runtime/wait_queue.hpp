@@ -32,6 +32,9 @@ class WaitQueue {
 
     // Waits until signal(id), stop(id) or the deadline. `announce(id)` runs before suspending.
     [[nodiscard]] Task<Outcome> wait(Instant deadline, std::function<void(WaitId)> announce);
+    // Goes on when those who are ready have run, and the event loop has looked at sockets and
+    // timers.
+    [[nodiscard]] Task<void> give_way();
 
     // Ends a wait; false when it has ended already. The waiter resumes from the executor, in the
     // order of the calls, never inside them.
@@ -66,7 +69,8 @@ class WaitQueue {
     };
     bool finish(WaitId id, Outcome outcome);
     [[nodiscard]] Handler take(WaitId id);  // empty when it has ended already
-    void resume_one();
+    void ask_for_turn();
+    void take_turn();
     [[nodiscard]] WaitId add(Instant deadline, Handler handler);
     [[nodiscard]] static std::size_t slot_of(WaitId id) { return id & ((1U << kSlotBits) - 1); }
     // Puts `due` into the heap, which has a hole there.
@@ -79,7 +83,9 @@ class WaitQueue {
     std::vector<std::size_t> free_;
     std::vector<Due> due_;  // a binary heap, the earliest first
     std::deque<Ready>
-        ready_;  // ended, not yet resumed: still owned here, so that a crash drops them
+        ready_;              // ended, not yet resumed: still owned here, so that a crash drops them
+    bool has_turn_ = false;  // asked for, or under way
+    unsigned rounds_left_ = 0;  // of the turn under way
     std::shared_ptr<WaitQueue*> self_ = std::make_shared<WaitQueue*>(this);
 };
 

@@ -40,7 +40,7 @@ runtime::Task<Outcome> Descriptor::wait(Way way, Instant deadline) {
 
 runtime::Task<Outcome> Descriptor::yield() {
     const auto self = shared_from_this();
-    (void)co_await waits_.wait(Instant::never(), [this](auto id) { waits_.signal(id); });
+    co_await waits_.give_way();
     co_return self->is_open() ? Outcome::kSignalled : Outcome::kStopped;
 }
 

@@ -3,7 +3,9 @@
 #include "common/base/rng.hpp"
 
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
 #include <gtest/gtest.h>
 
 #include <set>
@@ -40,6 +42,34 @@ TEST(WaitQueue, WaitsExpireByDeadlineThenByAgeAndOldIdsEndNothing) {
     io.run();
     EXPECT_TRUE(expired == std::vector(open.begin(), open.end()));
     EXPECT_EQ(queue.size(), 0U);
+}
+
+// How many waits of a task end before a handler runs that the task has posted.
+int waits_before_others(const std::function<Task<void>(WaitQueue&)>& wait) {
+    boost::asio::io_context io(1);
+    WaitQueue queue(io.get_executor(), [](Instant) {});
+    int ended = 0;
+    int seen = -1;
+    const auto task = [&]() -> Task<void> {
+        co_await wait(queue);
+        boost::asio::post(io, [&] { seen = ended; });
+        for (; ended < 100; ++ended) co_await wait(queue);
+    };
+    boost::asio::co_spawn(io, task(), boost::asio::detached);
+    io.run();
+    EXPECT_EQ(ended, 100);
+    return seen;
+}
+
+TEST(WaitQueue, TasksThatWakeEachOtherShareATurnButDoNotKeepTheLoop) {
+    const int ended = waits_before_others([](WaitQueue& queue) -> Task<void> {
+        (void)co_await queue.wait(Instant::never(), [&queue](auto id) { queue.signal(id); });
+    });
+    EXPECT_EQ(ended, 3);
+}
+
+TEST(WaitQueue, WhoGivesWayEndsTheTurn) {
+    EXPECT_EQ(waits_before_others([](WaitQueue& queue) { return queue.give_way(); }), 0);
 }
 
 }  // namespace
