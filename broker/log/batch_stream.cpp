@@ -3,7 +3,8 @@
 namespace sealane::broker {
 
 namespace {
-constexpr std::size_t kPiece = 1U << 20U;
+// So much is still in the processor's cache when its checksums are computed.
+constexpr std::size_t kPiece = 256U << 10U;
 constexpr std::size_t kHeader = kafka::batch_layout::kHeaderSize;
 // Bounds on looking for batches behind damage: hostile bytes must not make it quadratic.
 constexpr std::uint64_t kSearchBytes = 256U << 20U;
@@ -15,9 +16,9 @@ std::unexpected<Error> corrupt(std::string why) {
 }  // namespace
 
 runtime::Task<Status> BatchStream::fill(std::size_t wanted) {
-    const std::uint64_t left = end_ - position_;
-    const auto count =
-        static_cast<std::size_t>(std::min<std::uint64_t>(std::max(wanted, kPiece), left));
+    // A batch that a piece cuts off is read again: large ones come alone, with the next header.
+    const std::size_t piece = wanted < kPiece / 4 ? kPiece : wanted + kHeader;
+    const auto count = static_cast<std::size_t>(std::min<std::uint64_t>(piece, end_ - position_));
     SEALANE_CO_TRY(window_, co_await file_->read_at(position_, count));
     // A file shorter than what was written to it: what lies behind its end is gone.
     if (window_.size() < count) end_ = position_ + window_.size();

@@ -1,6 +1,6 @@
 #pragma once
-// BatchStream: the batches of a segment file in order, read in large pieces. For recovery, searches
-// and rebuilding; readers of the log have their own path.
+// BatchStream: the batches of a segment file in order, read in pieces. For recovery, searches,
+// rebuilding and checking; readers who need the bytes have their own path.
 
 #include "common/kafka/records/record_batch.hpp"
 #include "common/runtime/files.hpp"

@@ -9,14 +9,30 @@ using runtime::Task;
 Task<Result<CheckedStream>> CheckedStream::open(
     const SegmentFiles& files, std::shared_ptr<Segment> segment, Uuid topic_id
 ) {
-    SEALANE_CO_TRY(auto file, co_await files.log(*segment));
+    const Offset base = segment->base;
+    return open_at(files, std::move(segment), topic_id, 0, base);
+}
+
+Task<Result<CheckedStream>> CheckedStream::open_at(
+    const SegmentFiles& files,
+    std::shared_ptr<Segment> segment,
+    Uuid topic_id,
+    std::uint32_t position,
+    Offset from
+) {
+    const std::uint64_t end = segment->size;
     DigestReader digest(topic_id, segment->base);
+    // What is not in the file yet, as it is before the first wait.
+    if (segment->active != nullptr)
+        digest.append(BufferSlice::copy_of(segment->active->pending_digest));
+    SEALANE_CO_TRY(auto file, co_await files.log(*segment));
     SEALANE_CO_CHECK(
         co_await digest.open(files.cache().files(), files.path(segment->base, kDigestSuffix))
     );
+    if (position > 0) SEALANE_CO_CHECK(co_await digest.seek(from));
     co_return CheckedStream(
         files.path(segment->base, kLogSuffix),
-        BatchStream(std::move(file), 0, segment->size, CrcCheck::kYes),
+        BatchStream(std::move(file), position, end, CrcCheck::kYes),
         std::move(digest)
     );
 }

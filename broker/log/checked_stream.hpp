@@ -1,6 +1,7 @@
 #pragma once
-// CheckedStream: the batches of a sealed segment in order, their checksums checked, and that each
-// is the one its digest entry was made for (as far as there are entries).
+// CheckedStream: the batches of a segment in order, their checksums checked, and that each is the
+// one its digest entry was made for (as far as there are entries). It ends where the segment did
+// when the stream was opened.
 
 #include "broker/log/batch_stream.hpp"
 #include "broker/log/digest_reader.hpp"
@@ -14,6 +15,14 @@ class CheckedStream {
  public:
     [[nodiscard]] static runtime::Task<Result<CheckedStream>> open(
         const SegmentFiles& files, std::shared_ptr<Segment> segment, Uuid topic_id
+    );
+    // From the batch at `position` on, which holds `from` or is the first after it.
+    [[nodiscard]] static runtime::Task<Result<CheckedStream>> open_at(
+        const SegmentFiles& files,
+        std::shared_ptr<Segment> segment,
+        Uuid topic_id,
+        std::uint32_t position,
+        Offset from
     );
     // The next batch; nothing at the end. kCorrupt names file and position; the disk's errors.
     [[nodiscard]] runtime::Task<Result<std::optional<kafka::RecordBatch>>> next();

@@ -110,6 +110,7 @@ struct PartitionLog::Inner {
     }
 
     // log_read.cpp
+    static constexpr std::size_t kWorthAStretch = 256U << 10U;
     runtime::Task<Result<LogReadOutcome>> read(LogRead request);
     std::optional<LogReadOutcome> read_tail(const LogRead& request);
     // next_offset is kNoOffset when the segment has no more; `from`: what is next does not fit.
@@ -131,6 +132,11 @@ struct PartitionLog::Inner {
     runtime::Task<Result<std::optional<LogReadOutcome>>> read_stretch(
         SegmentPtr segment, LogRead request
     );
+
+    // log_check_ahead.cpp; `next`: what a reader of that segment will probably ask for.
+    void start_checking_ahead(const SegmentPtr& segment, const LogRead& next);
+    // The batch that holds `request.from` is at `begin`.
+    runtime::Task<Status> check_ahead(SegmentPtr segment, LogRead request, std::uint32_t begin);
 
     // log_search.cpp
     runtime::Task<Result<std::optional<TimestampOffset>>> offset_for_timestamp(
@@ -222,7 +228,7 @@ struct PartitionLog::Inner {
     runtime::Log log;
     runtime::TaskGroup tasks;
     TurnLock turns;
-    runtime::Event changed;  // durable, offline, syncing
+    runtime::Event changed;  // durable, offline, syncing, checking_ahead
     LogTail tail;
 
     std::optional<std::vector<runtime::DirectoryEntry>> found_files;  // while it opens
@@ -282,6 +288,7 @@ struct PartitionLog::Inner {
     };
     std::array<Hint, 4> hints;
     std::size_t next_hint = 0;
+    Offset checking_ahead = kNoOffset;  // from where, while it goes on
 };
 
 }  // namespace sealane::broker

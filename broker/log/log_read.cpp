@@ -15,7 +15,6 @@ namespace {
 constexpr std::size_t kHeader = kafka::batch_layout::kHeaderSize;
 // Read beyond max_bytes, because the position from the index may lie a little before the batch.
 constexpr std::size_t kSlack = 16U << 10U;
-constexpr std::size_t kWorthAStretch = 256U << 10U;
 
 // The run of batches of `bytes` that answers a read.
 struct Run {
@@ -72,11 +71,10 @@ Run select(ByteView bytes, const LogRead& request, Offset log_end) {
     return run;
 }
 
-// Of batches that were just read there and found right. Many go out of the file: that spares the
-// socket a copy, and the next read finds their buffer free and in the processor's cache.
+// Of batches that were just read there and found right. Out of the file, they spare the socket a
+// copy, and the next read finds their buffer free and in the processor's cache.
 BufferChain to_send(runtime::File& file, std::uint64_t position, const BufferSlice& batches) {
-    auto stretch =
-        batches.size() < kWorthAStretch ? nullptr : file.stretch(position, batches.size());
+    auto stretch = file.stretch(position, batches.size());
     if (stretch == nullptr) return batches;
     BufferChain chain;
     chain.append(std::move(stretch));
@@ -112,9 +110,15 @@ Task<Result<LogReadOutcome>> PartitionLog::Inner::read(LogRead request) {
             figures.read_bytes += hit->records.size();
             co_return *std::move(hit);
         }
+        if (now.from == checking_ahead) {
+            (void)co_await changed.wait_until(Instant::never());
+            continue;
+        }
         const std::uint64_t cuts_before = cuts;
-        const std::size_t i = segment_index(now.from);
-        auto outcome = co_await read_segment(segments[i], now);
+        const SegmentPtr segment = segments[segment_index(now.from)];
+        // Who has jumped to a place may never want the next one.
+        const bool goes_on = known_position(*segment, now.from).has_value();
+        auto outcome = co_await read_segment(segment, now);
         if (cuts != cuts_before) continue;
         // Each segment begins where the one before it ends.
         if (outcome && outcome->next_offset == kNoOffset) {
@@ -137,6 +141,12 @@ Task<Result<LogReadOutcome>> PartitionLog::Inner::read(LogRead request) {
         }
         if (outcome->records.empty()) outcome->next_offset = request.from;
         figures.read_bytes += outcome->records.size();
+        // A batch beyond max_bytes is never sent unread, and the next may be another such.
+        const bool fitted = outcome->records.size() <= now.max_bytes;
+        if (goes_on && fitted && outcome->records.has_stretches()) {
+            now.from = outcome->next_offset;
+            start_checking_ahead(segment, now);
+        }
         co_return *std::move(outcome);
     }
 }
@@ -215,7 +225,8 @@ Task<Result<LogReadOutcome>> PartitionLog::Inner::read_segment(
                 co_return LogReadOutcome{answer, run.next};
             segment->log_file.verified().look(after);
             segment->log_file.verified().add(std::move(found));
-            const bool from_file = request.to_be_sent && after.is_known();
+            const bool from_file =
+                request.to_be_sent && after.is_known() && answer.size() >= kWorthAStretch;
             co_return LogReadOutcome{
                 from_file ? to_send(*file, position + run.begin, answer) : answer, run.next
             };

@@ -45,6 +45,8 @@ class VerifiedRuns {
     // Whether to note an append of so many bytes, which costs two looks at the file. Small ones
     // are noted for a while, lest one of them makes everything before it unknown.
     [[nodiscard]] bool is_worth_noting(std::size_t bytes);
+    // Somebody will come for what is known: small appends are noted again for a while.
+    void expect_reader() { small_in_a_row_ = 0; }
     void add(VerifiedRun run);
     void clear() { runs_.clear(); }
 

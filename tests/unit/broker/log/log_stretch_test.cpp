@@ -94,5 +94,100 @@ TEST_F(LogStretch, NothingOfACutLogGoesOut) {
     EXPECT_EQ(now.records, 3);
 }
 
+// Twenty batches that nobody has looked at since the start, and answers of five.
+class LogCheckAhead : public LogStretch {
+ protected:
+    static constexpr std::size_t kAnswer = 360'000;
+
+    void SetUp() override {
+        LogStretch::SetUp();
+        for (int i = 4; i < 20; ++i) ASSERT_TRUE(bench_.append(large_batch(i)));
+        ASSERT_TRUE(bench_.sync());
+        ASSERT_TRUE(bench_.open(Offset(20)));
+    }
+    // Few bytes go out of the file only if they were checked before.
+    bool is_checked(Offset from) {
+        const auto sent = bench_.send(from, kFew);
+        EXPECT_TRUE(sent.outcome);
+        return sent.outcome && sent.outcome->records.has_stretches();
+    }
+    // The first answer, and `then` while the second is being checked.
+    template <class T>
+    T after_first_answer(runtime::Task<T> then) {
+        const auto both = [](PartitionLog& log, runtime::Task<T> second) -> runtime::Task<T> {
+            EXPECT_TRUE(co_await log.read({Offset(0), kAnswer, log.end_offset(), true, true}));
+            co_return co_await std::move(second);
+        };
+        return bench_.world.run(both(*bench_.log, std::move(then)));
+    }
+    void change_byte(int batch, std::size_t at) {
+        std::string& stored = bench_.world.files().content(bench_.path(kFirst));
+        ++stored[static_cast<std::size_t>(batch) * large_batch(0).size() + at];
+    }
+};
+
+TEST_F(LogCheckAhead, OneAnswerIsCheckedAheadAndNoMore) {
+    EXPECT_EQ(bench_.send(Offset(0), kAnswer).outcome->next_offset, Offset(5));
+    EXPECT_TRUE(is_checked(Offset(5)));
+    const auto rest = bench_.send(Offset(8), kFew);
+    EXPECT_TRUE(rest.outcome->records.has_stretches());
+    EXPECT_EQ(rest.outcome->next_offset, Offset(10));
+    EXPECT_FALSE(is_checked(Offset(10)));
+}
+
+TEST_F(LogCheckAhead, NotAfterAJump) {
+    EXPECT_EQ(bench_.send(Offset(2), kAnswer).outcome->next_offset, Offset(7));
+    EXPECT_FALSE(is_checked(Offset(7)));
+}
+
+TEST_F(LogCheckAhead, AReaderThatComesMeanwhileWaitsForIt) {
+    const auto second =
+        after_first_answer(bench_.log->read({Offset(5), kFew, Offset(20), true, true}));
+    ASSERT_TRUE(second);
+    EXPECT_TRUE(second->records.has_stretches());
+    EXPECT_EQ(second->next_offset, Offset(8));
+}
+
+TEST_F(LogCheckAhead, DamageIsToldToWhoAsksForIt) {
+    // In the records, and in the leader epoch, which only the digest covers.
+    for (const std::size_t at : {std::size_t{1000}, kafka::batch_layout::kLeaderEpoch + 3}) {
+        const std::string whole = bench_.world.files().content(bench_.path(kFirst));
+        change_byte(7, at);
+        EXPECT_EQ(bench_.send(Offset(0), kAnswer).records, 5);
+        const auto damaged = bench_.send(Offset(5), kAnswer);
+        ASSERT_FALSE(damaged.outcome) << at;
+        EXPECT_EQ(damaged.outcome.error().code(), ErrorCode::kCorrupt);
+        bench_.world.files().content(bench_.path(kFirst)) = whole;
+    }
+}
+
+TEST_F(LogCheckAhead, DamageAfterTheCheckIsFound) {
+    EXPECT_EQ(bench_.send(Offset(0), kAnswer).records, 5);
+    change_byte(7, 1000);
+    EXPECT_FALSE(bench_.send(Offset(5), kAnswer).outcome);
+}
+
+TEST_F(LogCheckAhead, ASmallAppendDoesNotUndoIt) {
+    EXPECT_EQ(bench_.send(Offset(0), kAnswer).records, 5);
+    for (int i = 0; i < 50; ++i) ASSERT_TRUE(bench_.append(make_batch("small")));
+    EXPECT_EQ(bench_.send(Offset(5), kAnswer).records, 5);
+    for (int i = 0; i < 50; ++i) ASSERT_TRUE(bench_.append(make_batch("small")));
+    EXPECT_TRUE(is_checked(Offset(10)));
+}
+
+TEST_F(LogCheckAhead, NothingThatWasCutMeanwhileGoesOut) {
+    ASSERT_TRUE(after_first_answer(bench_.log->truncate_to(Offset(6))));
+    ASSERT_TRUE(bench_.append(make_batch("instead")));
+    const auto now = bench_.send(Offset(5), kAnswer);
+    ASSERT_TRUE(now.outcome);
+    EXPECT_EQ(now.outcome->next_offset, Offset(7));
+    EXPECT_EQ(now.records, 2);
+}
+
+TEST_F(LogCheckAhead, TheLogClosesMeanwhile) {
+    EXPECT_TRUE(after_first_answer(bench_.log->close()));
+    EXPECT_EQ(bench_.file_cache->open_files(), 0U);
+}
+
 }  // namespace
 }  // namespace sealane::broker
