@@ -21,11 +21,16 @@ Status check_batch(const kafka::RecordBatchView& batch, std::size_t max_batch_by
     return batch.check_crc();
 }
 
-// Checks one run's batches and notes what the announcement has to say.
-Result<std::vector<kafka::RecordBatch>> check_run(
+// Checks one run's batches, clears their producer fields where they lie, and notes what the
+// announcement has to say.
+Status prepare_run(
     const AggregateAppend& append, const Run& run, kafka::MirrorRunRecord& announced
 ) {
-    SEALANE_TRY(auto batches, kafka::split_batches(run.records, kafka::Truncation::kIsError));
+    kafka::BatchPatch cleared;
+    cleared.producer_id = kNoProducerId;
+    cleared.producer_epoch = kNoProducerEpoch;
+    cleared.base_sequence = kafka::kNoSequence;
+    SEALANE_TRY(const auto batches, kafka::split_batches(run.records, kafka::Truncation::kIsError));
     if (batches.empty()) return fail(ErrorCode::kInvalidRequest, "a run without batches");
     Offset next = run.source_base_offset;
     announced.batch_crcs.reserve(batches.size());
@@ -40,16 +45,15 @@ Result<std::vector<kafka::RecordBatch>> check_run(
                 ErrorCode::kInvalidRequest, "control and transactional batches are not aggregated"
             );
         next = batch->next_offset();
+        kafka::patch(kafka::writable(batch.view()), cleared);
         announced.batch_crcs.push_back(static_cast<std::int32_t>(batch->crc()));
         announced.source_epoch = batch->leader_epoch();
     }
     announced.source_last_offset = next - 1;
-    return batches;
+    return {};
 }
 
-// The announcement and then the run's batches, if any, with their producer fields cleared. The
-// batches are copied once: the announcement gets its place before its checksums are known, which do
-// not change its size.
+// The announcement and then the run's batches, if any.
 Status append_run(
     const AggregateAppend& append,
     const Run& run,
@@ -59,31 +63,12 @@ Status append_run(
     if (run.records.empty() && run.expected_source_offset != run.source_base_offset) {
         announced.source_last_offset = run.source_base_offset - 1;
         announced.source_epoch = run.source_epoch;
-        SEALANE_TRY(const auto control, kafka::build_run_batch(announced, append.now));
-        all.append(control.bytes().view());
-        return {};
-    }
-    SEALANE_TRY(const auto batches, check_run(append, run, announced));
-    SEALANE_TRY(const auto place, kafka::build_run_batch(announced, append.now));
-    const std::size_t begin = all.size();
-    all.append(place.bytes().view());
-    std::size_t at = all.size();
-    all.append(run.records.view());
-    kafka::BatchPatch cleared;
-    cleared.producer_id = kNoProducerId;
-    cleared.producer_epoch = kNoProducerEpoch;
-    cleared.base_sequence = kafka::kNoSequence;
-    announced.batch_crcs.clear();
-    for (const kafka::RecordBatch& batch : batches) {
-        const MutableByteView copy = all.view().subspan(at, batch.size());
-        kafka::patch(copy, cleared);
-        SEALANE_TRY(const auto patched, kafka::RecordBatchView::parse(copy));
-        announced.batch_crcs.push_back(static_cast<std::int32_t>(patched.crc()));
-        at += batch.size();
+    } else {
+        SEALANE_CHECK(prepare_run(append, run, announced));
     }
     SEALANE_TRY(const auto control, kafka::build_run_batch(announced, append.now));
-    SEALANE_ASSERT(control.size() == place.size());
-    std::ranges::copy(control.bytes().view(), all.view().subspan(begin).begin());
+    all.append(control.bytes().view());
+    all.append(run.records.view());
     return {};
 }
 

@@ -7,7 +7,6 @@
 #include "common/kafka/codec/instantiate.hpp"
 #include "common/kafka/records/record.hpp"
 
-#include <array>
 #include <optional>
 
 namespace sealane::kafka {
@@ -16,10 +15,8 @@ template <class Message>
 Result<BufferSlice> versioned(const Message& message) {
     constexpr std::int16_t kFirstVersion = 0;
     SEALANE_TRY(const BufferSlice body, encode(message, kFirstVersion));
-    std::array<std::byte, sizeof kFirstVersion> version;
-    store_be(version.data(), kFirstVersion);
-    ByteWriter bytes(version.size() + body.size());
-    bytes.append(version);
+    ByteWriter bytes(sizeof kFirstVersion + body.size());
+    append_be(bytes, kFirstVersion);
     bytes.append(body.view());
     return std::move(bytes).freeze();
 }
