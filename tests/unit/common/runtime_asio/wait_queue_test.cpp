@@ -3,7 +3,6 @@
 #include "common/base/rng.hpp"
 
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <gtest/gtest.h>
@@ -55,7 +54,9 @@ int waits_before_others(const std::function<Task<void>(WaitQueue&)>& wait) {
         boost::asio::post(io, [&] { seen = ended; });
         for (; ended < 100; ++ended) co_await wait(queue);
     };
-    boost::asio::co_spawn(io, task(), boost::asio::detached);
+    boost::asio::co_spawn(io, task(), [](const std::exception_ptr& failure) {
+        EXPECT_FALSE(failure);
+    });
     io.run();
     EXPECT_EQ(ended, 100);
     return seen;
