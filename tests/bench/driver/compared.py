@@ -89,10 +89,12 @@ def heading(result):
             f"{versions['java']}; {result['rounds']} round(s), {result['mb']} MB a round; {result['when']}. Others "
             f"used {others['median']:.0%} of the processors between the rounds at the median, "
             f"{others['most']:.0%} at most.")
+    for part in result.get("resumed", []):
+        said += f" Resumed {part['when']}, commit {part['commit']}."
     if others["median"] > 0.2:
         said += " THE MACHINE WAS BUSY: read CPU seconds, not speeds."
     if result["interrupted"]:
-        said += " INTERRUPTED: the last workload has fewer rounds, others are missing."
+        said += " INTERRUPTED: the last workload has fewer rounds, others are missing; --resume adds them."
     return said
 
 
