@@ -94,7 +94,8 @@ def heading(result):
     if others["median"] > 0.2:
         said += " THE MACHINE WAS BUSY: read CPU seconds, not speeds."
     if result["interrupted"]:
-        said += " INTERRUPTED: the last workload has fewer rounds, others are missing; --resume adds them."
+        short = "" if result["workloads"][-1].get("finished") else "the last workload has fewer rounds, "
+        said += f" INTERRUPTED: {short}some workloads are missing; --resume adds them."
     return said
 
 
