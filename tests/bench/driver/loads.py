@@ -1,6 +1,7 @@
 """Load on brokers that stay up, so that a JVM is warm: throughput, latency, transactions. Every measurement
 has a topic of its own."""
 
+import contextlib
 import os
 
 from driver import kafka_tools, memory
@@ -8,6 +9,8 @@ from driver.daemons import PARTITIONS
 from driver.peers import FULL, QUICK, USUAL, Cost, Shown, Topic, Workload
 
 CLIENTS = {"rdkafka": "librdkafka", "java": "Kafka's own", "native": "prebuilt batches"}
+CLIENT_MB = 600  # of memory: a JVM with its heap
+COLD_MB_PER_S = 1000
 
 
 def _produce(client, record_bytes, acks, replicas, **topic_is):
@@ -57,8 +60,9 @@ def _consume(client, record_bytes, cold, replicas, tls=False):
             sent = topic.fill(mb, record_bytes)
             if cold:
                 _drop_cache(peer)
-                memory.warm(bench.directory, mb)  # the page cache takes as much again
-            with Cost(peer) as cost:
+            # The page cache takes as much again.
+            there = memory.reserve(mb + CLIENT_MB, COLD_MB_PER_S) if cold else contextlib.nullcontext()
+            with there, Cost(peer) as cost:
                 if client == "java":
                     found = kafka_tools.consumer_performance(peer.bootstrap(), topic.name, int(sent["records"]),
                                                              record_bytes)
