@@ -83,7 +83,7 @@ runtime::Task<Inspection> RecordInspector::inspect_in_steps(
     const runtime::ShardId helper = shards.helper_for(batch.size() * kDecompressing);
     for (bool ended = false; !ended;) {
         co_await shards.run(helper, [&] { ended = check.go_on(kStepBytes); });
-        if (!ended && helper == runtime::kOwnerShard) co_await world_.sleep(Duration::zero());
+        if (!ended && helper == runtime::kOwnerShard) co_await world_.waits().give_way();
     }
     co_return found_by(check, std::move(batch));
 }

@@ -6,6 +6,20 @@ namespace sealane::broker {
 
 using runtime::Task;
 
+Task<Result<DigestReader>> digest_from(
+    const SegmentFiles& files, const Segment& segment, Uuid topic_id, Offset from
+) {
+    DigestReader digest(topic_id, segment.base);
+    // What is not in the file yet, as it is before the first wait.
+    if (segment.active != nullptr)
+        digest.append(BufferSlice::copy_of(segment.active->pending_digest));
+    SEALANE_CO_CHECK(
+        co_await digest.open(files.cache().files(), files.path(segment.base, kDigestSuffix))
+    );
+    if (from > segment.base) SEALANE_CO_CHECK(co_await digest.seek(from));
+    co_return digest;
+}
+
 Task<Result<CheckedStream>> CheckedStream::open(
     const SegmentFiles& files, std::shared_ptr<Segment> segment, Uuid topic_id
 ) {
@@ -21,15 +35,8 @@ Task<Result<CheckedStream>> CheckedStream::open_at(
     Offset from
 ) {
     const std::uint64_t end = segment->size;
-    DigestReader digest(topic_id, segment->base);
-    // What is not in the file yet, as it is before the first wait.
-    if (segment->active != nullptr)
-        digest.append(BufferSlice::copy_of(segment->active->pending_digest));
+    SEALANE_CO_TRY(auto digest, co_await digest_from(files, *segment, topic_id, from));
     SEALANE_CO_TRY(auto file, co_await files.log(*segment));
-    SEALANE_CO_CHECK(
-        co_await digest.open(files.cache().files(), files.path(segment->base, kDigestSuffix))
-    );
-    if (position > 0) SEALANE_CO_CHECK(co_await digest.seek(from));
     co_return CheckedStream(
         files.path(segment->base, kLogSuffix),
         BatchStream(std::move(file), position, end, CrcCheck::kYes),

@@ -11,6 +11,12 @@
 
 namespace sealane::broker {
 
+// The entries of a segment's digest, from that of the batch which holds `from` on, in its file or
+// not yet.
+[[nodiscard]] runtime::Task<Result<DigestReader>> digest_from(
+    const SegmentFiles& files, const Segment& segment, Uuid topic_id, Offset from
+);
+
 class CheckedStream {
  public:
     [[nodiscard]] static runtime::Task<Result<CheckedStream>> open(

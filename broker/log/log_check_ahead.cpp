@@ -57,13 +57,8 @@ Task<Status> PartitionLog::Inner::check_ahead(
         gave_way_at = position;
         co_await shared.world.waits().give_way();
     }
-    const runtime::FileStamp after = file->stamp();
-    if (has_changed() || !segment->log_file.is_open() || !after.same_bytes(before))
-        co_return Status{};
-    VerifiedRuns& verified = segment->log_file.verified();
-    verified.look(after);
-    verified.add(std::move(found));
-    verified.expect_reader();
+    if (!has_changed() && note_verified(*segment, std::move(found), before, file->stamp()))
+        segment->log_file.verified().expect_reader();
     co_return Status{};
 }
 

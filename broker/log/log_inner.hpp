@@ -125,6 +125,13 @@ struct PartitionLog::Inner {
     runtime::Task<Status> check_stored(
         SegmentPtr segment, BufferSlice bytes, Offset from, VerifiedRun& found
     );
+    // `found` was read between the two stamps. False: the file changed or was closed meanwhile.
+    static bool note_verified(
+        Segment& segment,
+        VerifiedRun found,
+        const runtime::FileStamp& before,
+        const runtime::FileStamp& after
+    );
     std::size_t segment_index(Offset offset) const;
     void remember_position(Offset next, const Segment& segment, std::uint64_t position);
 

@@ -221,12 +221,9 @@ Task<Result<LogReadOutcome>> PartitionLog::Inner::read_segment(
             SEALANE_CO_CHECK(co_await verify(segment, answer, request.from, found));
             const runtime::FileStamp after = file->stamp();
             remember_position(run.next, *segment, position + run.end);
-            if (!segment->log_file.is_open() || !after.same_bytes(before))
-                co_return LogReadOutcome{answer, run.next};
-            segment->log_file.verified().look(after);
-            segment->log_file.verified().add(std::move(found));
+            const bool noted = note_verified(*segment, std::move(found), before, after);
             const bool from_file =
-                request.to_be_sent && after.is_known() && answer.size() >= kWorthAStretch;
+                noted && request.to_be_sent && after.is_known() && answer.size() >= kWorthAStretch;
             co_return LogReadOutcome{
                 from_file ? to_send(*file, position + run.begin, answer) : answer, run.next
             };

@@ -65,7 +65,7 @@ Task<Result<std::optional<TimestampOffset>>> PartitionLog::Inner::search_timesta
             const bool hidden = hides_times(batch->view());
             if (batch->view().max_timestamp() < at && !hidden) continue;
             // The index knows nothing of these: there may be many to look into.
-            if (hidden) co_await shared.world.sleep(Duration::zero());
+            if (hidden) co_await shared.world.waits().give_way();
             SEALANE_CO_TRY(const auto found, first_record_at(*batch, at, log_start));
             if (found && found->offset >= limit) co_return std::nullopt;
             if (found) co_return found;

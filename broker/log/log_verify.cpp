@@ -2,7 +2,7 @@
 // which their digest entries were made for. Checksums leave offsets out, and a batch of another
 // place or partition has a good one; a batch that was dropped has none.
 
-#include "broker/log/digest_reader.hpp"
+#include "broker/log/checked_stream.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/segment_name.hpp"
 
@@ -28,15 +28,7 @@ Task<Status> PartitionLog::Inner::verify(
 Task<Status> PartitionLog::Inner::check_stored(
     SegmentPtr segment, BufferSlice bytes, Offset from, VerifiedRun& found
 ) {
-    DigestReader digest(opening.topic_id, segment->base);
-    // What is not in the file yet, as it is before the first wait.
-    if (segment->active != nullptr) {
-        digest.append(BufferSlice::copy_of(segment->active->pending_digest));
-    }
-    SEALANE_CO_CHECK(
-        co_await digest.open(shared.world.files(), files.path(segment->base, kDigestSuffix))
-    );
-    SEALANE_CO_CHECK(co_await digest.seek(std::max(from, segment->base)));
+    SEALANE_CO_TRY(auto digest, co_await digest_from(files, *segment, opening.topic_id, from));
     std::uint32_t position = found.begin();
     for (std::size_t i = 0; i < bytes.size();) {
         const auto batch = kafka::RecordBatchView::parse(bytes.view().subspan(i));
@@ -62,6 +54,18 @@ Task<Status> PartitionLog::Inner::check_stored(
         found.add({position, static_cast<std::uint32_t>(batch->next_offset() - segment->base)});
     }
     co_return Status{};
+}
+
+bool PartitionLog::Inner::note_verified(
+    Segment& segment,
+    VerifiedRun found,
+    const runtime::FileStamp& before,
+    const runtime::FileStamp& after
+) {
+    if (!segment.log_file.is_open() || !after.same_bytes(before)) return false;
+    segment.log_file.verified().look(after);
+    segment.log_file.verified().add(std::move(found));
+    return true;
 }
 
 }  // namespace sealane::broker

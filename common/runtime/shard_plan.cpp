@@ -35,6 +35,21 @@ double sum_of(const Range& parts) {
     return std::accumulate(parts.begin(), parts.end(), 0.0);
 }
 
+// Of all streams, and of those that helpers have.
+struct Weights {
+    double all = 0;
+    double away = 0;
+};
+
+Weights weigh(std::span<const StreamLoad> streams) {
+    Weights found;
+    for (const StreamLoad& stream : streams) {
+        found.all += static_cast<double>(stream.weight);
+        if (stream.shard != kOwnerShard) found.away += static_cast<double>(stream.weight);
+    }
+    return found;
+}
+
 }  // namespace
 
 void ShardPlan::look(std::span<const double> busy, std::span<StreamLoad> streams) {
@@ -63,12 +78,7 @@ void ShardPlan::resize(std::span<const double> busy, std::span<const StreamLoad>
 bool ShardPlan::stay_at_home(std::span<const double> busy, std::span<const StreamLoad> streams) {
     if (in_use_ == 1) looks_at_home_ = 0;
     if (looks_at_home_ > 0) return --looks_at_home_ > 0;
-    double all = 0;
-    double away = 0;
-    for (const StreamLoad& stream : streams) {
-        all += static_cast<double>(stream.weight);
-        if (stream.shard != kOwnerShard) away += static_cast<double>(stream.weight);
-    }
+    const auto [all, away] = weigh(streams);
     const bool in_vain =
         away > 0 && sum_of(busy.subspan(1)) * all / away < kWorthMoving * busy[kOwnerShard];
     looks_in_vain_ = in_vain ? looks_in_vain_ + 1 : 0;
@@ -79,18 +89,13 @@ bool ShardPlan::stay_at_home(std::span<const double> busy, std::span<const Strea
 }
 
 bool ShardPlan::move_streams(std::span<double> busy, std::span<StreamLoad> streams) const {
-    std::vector<double> weights(busy.size());
     std::vector<StreamLoad*> heavy_first;
-    for (StreamLoad& stream : streams) {
-        weights[stream.shard] += static_cast<double>(stream.weight);
-        heavy_first.push_back(&stream);
-    }
+    for (StreamLoad& stream : streams) heavy_first.push_back(&stream);
     std::ranges::sort(heavy_first, [](const StreamLoad* a, const StreamLoad* b) {
         return a->weight != b->weight ? a->weight > b->weight : a < b;
     });
     // What streams cost shows on the helpers. The owner has other work too: taken to be half.
-    const double all = sum_of(weights);
-    const double away = all - weights[kOwnerShard];
+    const auto [all, away] = weigh(streams);
     const double price =
         away > 0 ? sum_of(busy.subspan(1)) / away : busy[kOwnerShard] / 2 / std::max(all, 1.0);
     // An owner that hands pieces over takes them back before it takes streams.
