@@ -7,6 +7,7 @@
 
 #include "broker/api/fetch_read.hpp"
 #include "broker/api/fetch_session.hpp"
+#include "broker/api/fetch_watch.hpp"
 #include "broker/api/handlers.hpp"
 #include "broker/api/replica_polls.hpp"
 #include "broker/api/rights.hpp"
@@ -30,86 +31,7 @@ constexpr std::int16_t kErrorOfAllSince = 7;
 constexpr std::int8_t kReadUncommitted = 0;
 constexpr std::int8_t kReadCommitted = 1;
 constexpr Duration kNewsDelay = 50ms;
-
-// Told when any of the partitions of one fetch moves; takes itself off when it goes.
-class Watch {
- public:
-    Watch(const Services& services, const FetchReader& reader, const FetchPlan& plan)
-        : to_end_(reader.by_replica()),
-          committed_only_(reader.asker().committed_only),
-          event_(services.world.waits()) {
-        watched_.reserve(plan.targets.size());
-        for (const FetchTarget& target : plan.targets) {
-            auto found = reader.find(target);
-            if (!found) {
-                all_found_ = false;
-                continue;
-            }
-            Watched one;
-            one.partition = *std::move(found);
-            one.role = one.partition->role();
-            one.epoch = one.partition->leader_epoch();
-            to_end_ ? one.partition->watch_end(event_) : one.partition->watch(event_);
-            watched_.push_back(std::move(one));
-        }
-    }
-    ~Watch() {
-        for (const Watched& one : watched_) {
-            to_end_ ? one.partition->unwatch_end(event_) : one.partition->unwatch(event_);
-        }
-    }
-    Watch(const Watch&) = delete;
-    Watch& operator=(const Watch&) = delete;
-    runtime::Event& event() { return event_; }
-
-    // Bytes ever appended to all of them: how much more a new read could find at most.
-    [[nodiscard]] std::uint64_t appended() const {
-        std::uint64_t sum = 0;
-        for (const Watched& one : watched_) sum += one.partition->appended_bytes();
-        return sum;
-    }
-    // Whether a consumer's read now would say just what `data` does, which came from one.
-    [[nodiscard]] bool is_as_read(const std::vector<PartitionData>& data) const {
-        if (to_end_ || !all_found_ || any_changed()) return false;
-        for (std::size_t i = 0; i < data.size(); ++i) {
-            const Partition& partition = *watched_[i].partition;
-            const bool same = data[i].error_code == ErrorCode::kNone &&
-                              data[i].high_watermark == partition.high_watermark() &&
-                              data[i].last_stable_offset == partition.last_stable() &&
-                              data[i].log_start_offset == partition.log_start();
-            if (!same) return false;
-        }
-        return true;
-    }
-    // Whether a read now would see all of it.
-    [[nodiscard]] bool all_visible() const {
-        return to_end_ || std::ranges::all_of(watched_, [this](const Watched& one) {
-                   const Partition& partition = *one.partition;
-                   const Offset seen =
-                       committed_only_ ? partition.last_stable() : partition.high_watermark();
-                   return seen == partition.log_end();
-               });
-    }
-    // A leadership ended or began: the next read may fail.
-    [[nodiscard]] bool any_changed() const {
-        return std::ranges::any_of(watched_, [](const Watched& one) {
-            return one.partition->closed() || one.partition->role() != one.role ||
-                   one.partition->leader_epoch() != one.epoch;
-        });
-    }
-
- private:
-    struct Watched {
-        PartitionPtr partition;
-        ReplicaRole role = ReplicaRole::kNone;
-        LeaderEpoch epoch;
-    };
-    bool to_end_;
-    bool committed_only_;
-    bool all_found_ = true;
-    runtime::Event event_;
-    std::vector<Watched> watched_;
-};
+constexpr Duration kLongestRound = 500ms;
 
 bool asks_metadata_log(const FetchRequest& request) {
     return !request.topics.empty() && std::ranges::all_of(request.topics, [](const auto& topic) {
@@ -163,6 +85,13 @@ FetchAsker asker_of(const RequestContext& context, const FetchRequest& request) 
     return asker;
 }
 
+// A follower counts as caught up with a resting partition as of the last visit, which may be a
+// round and a long poll ago: far less than it may lag.
+Duration round_of_visits(const ClusterConfig& cluster) {
+    const Duration spare = cluster.replica_lag_time_max - cluster.replica_fetch_wait;
+    return std::clamp<Duration>(spare / 8, Duration::zero(), kLongestRound);
+}
+
 // What all fetches of a broker share.
 struct FetchShared {
     FetchSessions sessions;
@@ -171,9 +100,14 @@ struct FetchShared {
 };
 
 struct Collected {
+    struct Source {
+        PartitionPtr partition;
+        Offset next;  // after the records
+        // Of the partition by then, if nothing was left to read.
+        std::optional<std::uint64_t> changes;
+    };
     std::vector<PartitionData> data;  // one for each target, same order
-    std::vector<Offset> next;         // after the records of each
-    std::vector<PartitionPtr> from;   // whose they are
+    std::vector<Source> from;
     std::size_t bytes = 0;
     bool urgent = false;  // an error or a divergence: answer at once
 
@@ -184,10 +118,15 @@ struct Collected {
             list.reserve(targets);
         };
         empty(data);
-        empty(next);
         empty(from);
         bytes = 0;
         urgent = false;
+    }
+    // Forgets those behind so many.
+    void keep(std::size_t targets) {
+        if (targets >= data.size()) return;
+        data.resize(targets);
+        from.resize(targets);
     }
 };
 
@@ -221,7 +160,7 @@ class FetchCall {
             return false;
         }
         plan_ = *std::move(opened);
-        if (reader_.by_replica() && plan_.targets.empty()) polls_.end(reader_.asker().replica);
+        if (reader_.by_replica() && plan_.is_of_nothing()) polls_.end(reader_.asker().replica);
         return true;
     }
 
@@ -238,8 +177,9 @@ class FetchCall {
             if (!answer)
                 answer = co_await reader_.read(target, std::move(found), left, at_least_one);
             collected_.data.push_back(*std::move(answer));
-            collected_.next.push_back(reader_.next_offset());
-            collected_.from.push_back(reader_.partition());
+            const PartitionPtr& partition = reader_.partition();
+            auto& source = collected_.from.emplace_back(partition, reader_.next_offset());
+            if (reader_.has_all(target)) source.changes = partition->next_change().changes();
             PartitionData& data = collected_.data.back();
             collected_.bytes += data.records->size();
             if (is_urgent(data)) collected_.urgent = true;
@@ -248,33 +188,42 @@ class FetchCall {
     }
 
     [[nodiscard]] bool enough() const {
-        return collected_.urgent || plan_.targets.empty() || services_.world.now() >= deadline_ ||
-               collected_.bytes >= static_cast<std::size_t>(std::max(request_.min_bytes, 0));
+        return collected_.urgent || plan_.is_of_nothing() || services_.world.now() >= deadline_ ||
+               collected_.bytes >= min_bytes();
     }
 
     Task<Result<FetchResponse>> wait_for_data() {
-        Watch watch(services_, reader_, plan_);
+        runtime::Event event(services_.world.waits());
         std::optional<ReplicaPolls::Waiting> poll;
-        if (reader_.by_replica()) poll.emplace(polls_, reader_.asker().replica, watch.event());
-        // What arrived between the first read and now.
-        std::uint64_t seen = watch.appended();
-        if (!watch.is_as_read(collected_.data)) co_await collect();
-        if (poll && has_news()) tell_soon();
-        while (!enough()) {
-            const bool told = co_await watch.event().wait_until(deadline_);
-            const Instant now = services_.world.now();
-            if (poll && poll->ended()) deadline_ = now;
-            const auto wanted = static_cast<std::uint64_t>(std::max(request_.min_bytes, 0));
-            const std::uint64_t more = watch.appended() - seen;
-            if (poll && told && more == 0) tell_soon();
-            const bool worth = !told || now >= deadline_ || watch.any_changed() ||
-                               collected_.bytes + more >= wanted;
-            if (!worth) continue;
-            if (now >= deadline_ && watch.is_as_read(collected_.data)) break;
-            // What is not visible yet still counts as more to come.
-            if (watch.all_visible()) seen = watch.appended();
-            co_await collect();
-        }
+        if (reader_.by_replica()) poll.emplace(polls_, reader_.asker().replica, event);
+        do {
+            SessionWatch session(event);
+            const bool more_targets = sessions_.renew(plan_, session);
+            collected_.keep(plan_.targets.size());
+            const FetchWatch watch(reader_, plan_, event);
+            std::uint64_t seen = watch.appended();
+            // Those bytes will come without another append.
+            const bool some_hidden = !watch.all_visible();
+            // What arrived between the last read and now.
+            if (more_targets || !watch.is_as_read(collected_.data)) co_await collect();
+            if (poll && (more_targets || has_news())) tell_soon();
+            while (!enough() && !session.told()) {
+                const bool told = co_await event.wait_until(deadline_);
+                const Instant now = services_.world.now();
+                if (poll && poll->ended()) deadline_ = now;
+                if (session.told()) break;
+                const std::uint64_t more = watch.appended() - seen;
+                if (poll && told && more == 0) tell_soon();
+                const bool worth = !told || now >= deadline_ || watch.any_changed() ||
+                                   collected_.bytes + more >= min_bytes() ||
+                                   (some_hidden && collected_.bytes == 0);
+                if (!worth) continue;
+                if (now >= deadline_ && watch.is_as_read(collected_.data)) break;
+                // What is not visible yet still counts as more to come.
+                if (watch.all_visible()) seen = watch.appended();
+                co_await collect();
+            }
+        } while (!enough());
         co_return respond();
     }
 
@@ -299,8 +248,8 @@ class FetchCall {
                 answer.topic = topic.name;
                 answer.topic_id = topic.id;
             }
-            if (!reader_.by_replica() && collected_.from[i])
-                collected_.from[i]->note_sent(collected_.data[i].records->size());
+            if (!reader_.by_replica() && collected_.from[i].partition)
+                collected_.from[i].partition->note_sent(collected_.data[i].records->size());
             const BrokerId leader = collected_.data[i].current_leader.leader_id;
             if (leader != kNoBroker) leaders.insert(leader);
             response.responses.back().partitions.push_back(std::move(collected_.data[i]));
@@ -313,6 +262,9 @@ class FetchCall {
 
  private:
     [[nodiscard]] bool is_node() const { return rights_of(services_.config, context_).node; }
+    [[nodiscard]] std::size_t min_bytes() const {
+        return static_cast<std::size_t>(std::max(request_.min_bytes, 0));
+    }
     // Over its quota: no records now, and the session stays as it is.
     [[nodiscard]] bool throttled(FetchResponse& response) {
         if (reader_.by_replica() || !services_.quotas.active()) return false;
@@ -369,14 +321,19 @@ class FetchCall {
 
     [[nodiscard]] std::vector<TargetNews> news() const {
         std::vector<TargetNews> all;
+        all.reserve(collected_.data.size());
         for (std::size_t i = 0; i < collected_.data.size(); ++i) {
             const PartitionData& data = collected_.data[i];
+            const Collected::Source& source = collected_.from[i];
+            const bool unchanged =
+                source.changes && *source.changes == source.partition->next_change().changes();
             all.push_back(TargetNews{
                 .has_records = !data.records->empty(),
                 .must_tell = is_urgent(data),
                 .high_watermark = data.high_watermark,
                 .log_start = data.log_start_offset,
-                .next_offset = collected_.next[i],
+                .next_offset = source.next,
+                .next_change = unchanged ? &source.partition->next_change() : nullptr,
             });
         }
         return all;
@@ -413,7 +370,8 @@ void add_fetch(ApiRegistry& registry, Services& services) {
     auto shared = std::make_shared<FetchShared>(FetchShared{
         FetchSessions(
             static_cast<std::size_t>(services.config.fetch_session_slots),
-            services.world.rng().next()
+            services.world.rng().next(),
+            round_of_visits(services.config.cluster)
         ),
         ReplicaPolls{},
     });

@@ -43,6 +43,10 @@ Result<bool> diverges(
     return true;
 }
 
+Offset visible_end(const Partition& partition, const FetchAsker& consumer) {
+    return consumer.committed_only ? partition.last_stable() : partition.high_watermark();
+}
+
 void add_bounds(const Partition& partition, PartitionData& data) {
     data.high_watermark = partition.high_watermark();
     data.last_stable_offset = partition.last_stable();
@@ -112,9 +116,7 @@ std::optional<PartitionData> FetchReader::nothing_new(
     // These may be told something else.
     if (by_replica() || !asker_.rack.empty() || target.last_fetched_epoch.value >= 0)
         return std::nullopt;
-    const Offset end =
-        asker_.committed_only ? partition->last_stable() : partition->high_watermark();
-    if (target.offset != end) return std::nullopt;
+    if (target.offset != visible_end(*partition, asker_)) return std::nullopt;
     next_offset_ = kNoOffset;
     partition_ = partition;
     PartitionData data;
@@ -178,6 +180,13 @@ Task<PartitionData> FetchReader::read(
     if (up_to == Partition::UpTo::kLastStable && !SEALANE_MUTANT("aborted-not-listed"))
         add_aborted(*partition, target.offset, std::max(target.offset, next_offset_), data);
     co_return data;
+}
+
+bool FetchReader::has_all(const FetchTarget& target) const {
+    if (partition_ == nullptr || partition_->closed()) return false;
+    const Partition& partition = *partition_;
+    if (!by_replica()) return target.offset == visible_end(partition, asker_);
+    return target.offset == partition.log_end() && partition.leadership().is_insync(asker_.replica);
 }
 
 // Whether the replica that asks is not in sync.

@@ -49,6 +49,8 @@ class FetchReader {
     [[nodiscard]] Offset next_offset() const { return next_offset_; }
     // Where the last read() looked; null: nowhere.
     [[nodiscard]] const PartitionPtr& partition() const { return partition_; }
+    // Whether the asker has all that he may read there, and a replica is in sync too.
+    [[nodiscard]] bool has_all(const FetchTarget& target) const;
     // What the request says about the replica has been taken in: later reads are for its long poll.
     void counted() { counted_ = true; }
 

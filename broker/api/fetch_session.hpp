@@ -1,14 +1,18 @@
 #pragma once
 // Fetch sessions (KIP-227): a client names its partitions once and then only changes;
 // the answers carry only partitions that have news. A bounded cache of them. Deciders only.
+//
+// A fetch costs what its busy partitions cost. One that had nothing to say several times in a row
+// rests: plans leave it out until it changes or a request names it. Every plan visits some of those
+// in turn, for what no change announces: a right that was taken, and that a replica still keeps up.
 
 #include "broker/api/topic_name.hpp"
+#include "broker/replication/change_watchers.hpp"
 #include "common/base/result.hpp"
 #include "common/base/rng.hpp"
 #include "common/base/time.hpp"
 
 #include <cstdint>
-#include <list>
 #include <map>
 #include <vector>
 
@@ -41,7 +45,12 @@ struct SessionRequest {
 struct FetchPlan {
     std::int32_t session_id = 0;  // 0: none
     bool incremental = false;
+    bool read_on = false;
     std::vector<FetchTarget> targets;
+    std::size_t visited = 0;  // so many at their end rest
+    std::uint64_t wakes = 0;  // of the session, as far as the plan knows them
+    // Then there is nothing to wait for.
+    [[nodiscard]] bool is_of_nothing() const { return session_id == 0 && targets.empty(); }
 };
 
 // What one target's answer will say.
@@ -51,17 +60,25 @@ struct TargetNews {
     Offset high_watermark;
     Offset log_start;
     Offset next_offset = kNoOffset;  // after the records; -1: there are none
+    // Nothing was left to read and nothing has changed since: these hear when it does.
+    ChangeWatchers* next_change = nullptr;
 };
 
 class FetchSessions {
  public:
     static constexpr Duration kIdle = std::chrono::seconds(120);
+    static constexpr unsigned kQuietAnswers = 3;  // until a partition rests
 
-    FetchSessions(std::size_t slots, std::uint64_t seed) : slots_(slots), rng_(seed) {}
+    // `round`: while fetches come, all resting partitions are visited within so long.
+    FetchSessions(std::size_t slots, std::uint64_t seed, Duration round = {})
+        : slots_(slots), rng_(seed), round_(round) {}
 
     // kFetchSessionIdNotFound, kInvalidFetchSessionEpoch, kFetchSessionTopicIdError: answered at
     // the top of the response.
     [[nodiscard]] Result<FetchPlan> open(SessionRequest request, Instant now);
+    // For a fetch that waits: the visited targets go, and those come that have woken since. True:
+    // some have. `watcher` hears of the next that does.
+    [[nodiscard]] bool renew(FetchPlan& plan, ChangeWatcher& watcher);
     // Which targets of the plan go into the answer: all of a full one, those with news of an
     // incremental one. Remembers what was told; partitions with records go to the end of the line.
     [[nodiscard]] std::vector<bool> close(
@@ -77,8 +94,17 @@ class FetchSessions {
 
  private:
     using Key = std::pair<TopicName, PartitionId>;
-    struct Entry {
+    struct Session;
+    struct Entry final : ChangeWatcher {
+        explicit Entry(Session& of) : session(&of) {}
+        void on_change() override;
+        void wake();
+        Session* session;
         FetchTarget target;
+        std::uint64_t place = 0;  // in the order of reading
+        std::uint64_t woke = 0;  // as which of the session's wakes; 0: a request has named it since
+        unsigned quiet = 0;      // answers in a row
+        [[nodiscard]] bool rests() const { return quiet >= kQuietAnswers; }
         Offset told_high_watermark = kNoOffset;
         Offset told_log_start = kNoOffset;
         // Where the records of the last answer ended, and in which leadership.
@@ -90,8 +116,12 @@ class FetchSessions {
         bool by_topic_id = false;
         bool by_replica = false;
         Instant used;
-        std::list<Entry> line;  // in the order of reading
-        std::map<Key, std::list<Entry>::iterator> where;
+        std::map<Key, Entry> entries;
+        std::map<std::uint64_t, Entry*> line;  // those that do not rest, by their places
+        std::uint64_t places = 0;
+        std::uint64_t wakes = 0;
+        ChangeWatchers next_wake;
+        Key visited;  // last
     };
     [[nodiscard]] static Key key_of(const FetchTarget& target);
     [[nodiscard]] static bool differs(const Entry& entry, const TargetNews& news);
@@ -99,9 +129,13 @@ class FetchSessions {
     [[nodiscard]] bool make_room(Instant now, bool for_replica);
     [[nodiscard]] Result<FetchPlan> continue_session(SessionRequest request, Instant now);
     static void put(Session& session, FetchTarget target);
+    static void add_to(FetchPlan& plan, const Entry& entry);
+    void visit(Session& session, Duration passed, FetchPlan& plan) const;
+    static void note_quiet(Entry& entry, ChangeWatchers& next_change);
 
     std::size_t slots_;
     Rng rng_;
+    Duration round_;
     std::uint64_t evictions_ = 0;
     std::map<std::int32_t, Session> sessions_;
 };

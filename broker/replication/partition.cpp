@@ -75,6 +75,7 @@ Task<Status> Partition::lead(PartitionState state, LogEpochs epochs) {
     // Appends that were admitted before this line are in the log before the epoch begins, later
     // ones carry it: the log serves its callers in their order.
     if (!leads_on) role_ = ReplicaRole::kNone;
+    ++context_.upsets;
     leader_ = context_.self;
     leader_epoch_ = epoch;
     // A leader's log is what the others are compared with: all of it counts, also what an unclean
@@ -124,6 +125,7 @@ Task<Status> Partition::follow(PartitionState state) {
 
 void Partition::end_reign() {
     ++reign_;
+    ++context_.upsets;
     role_ = ReplicaRole::kNone;
 }
 
@@ -161,7 +163,7 @@ PartitionLeader::Position Partition::position() const {
 void Partition::appended() {
     if (closed_) return;
     advance();
-    for (runtime::Event* watcher : end_watchers_) watcher->notify_all();
+    notify_end();
 }
 
 Status Partition::check_appends() const {
@@ -332,6 +334,7 @@ Task<Result<std::size_t>> Partition::apply_retention(WallTime now, const LogHold
 void Partition::note_damage(const Error& cause) {
     if (damage_) return;
     damage_ = cause;
+    ++context_.upsets;
     context_.damaged.notify_all();
 }
 
@@ -341,6 +344,7 @@ void Partition::on_durable(Offset /*durable_offset*/) {
 
 void Partition::on_offline(const Error& /*cause*/) {
     notify();
+    ++context_.upsets;
     context_.damaged.notify_all();
 }
 
@@ -357,7 +361,12 @@ void Partition::advance() {
 void Partition::notify() {
     changed_.notify_all();
     for (runtime::Event* watcher : watchers_) watcher->notify_all();
+    notify_end();
+}
+
+void Partition::notify_end() {
     for (runtime::Event* watcher : end_watchers_) watcher->notify_all();
+    next_change_.tell();
 }
 
 }  // namespace sealane::broker

@@ -17,6 +17,7 @@
 #include "broker/config/topic_config.hpp"
 #include "broker/log/partition_log.hpp"
 #include "broker/metadata/image.hpp"
+#include "broker/replication/change_watchers.hpp"
 #include "broker/replication/partition_follower.hpp"
 #include "broker/replication/partition_leader.hpp"
 #include "broker/transactions/producer_state.hpp"
@@ -75,8 +76,12 @@ struct ReplicaContext {
     // with kNotLeaderOrFollower: it is about to hand over, and of the requests that a producer has
     // on their way all have to go to the next leader, not just those that did not fit.
     bool disk_full = false;
+    // Counts whatever may end a replica's fetching without its fetcher having a hand in it: another
+    // role, damage, a full disk.
+    std::uint64_t upsets = 0;
     void note_full_disk() {
         disk_full = true;
+        ++upsets;
         lacks_room.notify_all();
     }
 };
@@ -239,6 +244,8 @@ class Partition final : public LogListener {
     // Also told of appends that are not visible yet: replicas read up to the log end.
     void watch_end(runtime::Event& event) { end_watchers_.push_back(&event); }
     void unwatch_end(runtime::Event& event) { std::erase(end_watchers_, &event); }
+    // Told of the same as those, once.
+    [[nodiscard]] ChangeWatchers& next_change() { return next_change_; }
 
     void on_durable(Offset durable_offset) override;
     void on_offline(const Error& cause) override;
@@ -256,6 +263,7 @@ class Partition final : public LogListener {
     void end_reign();
     void advance();
     void notify();
+    void notify_end();
     void appended();
 
     ReplicaContext& context_;
@@ -277,6 +285,7 @@ class Partition final : public LogListener {
     runtime::Event changed_;
     std::vector<runtime::Event*> watchers_;
     std::vector<runtime::Event*> end_watchers_;
+    ChangeWatchers next_change_;
 };
 
 }  // namespace sealane::broker

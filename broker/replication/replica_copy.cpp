@@ -53,6 +53,7 @@ Task<void> ReplicaFetcher::take(FetchResponse response) {
 Task<void> ReplicaFetcher::take_one(Key key, PartitionData data) {
     Followed* followed = find(key);
     if (followed == nullptr || followed->partition->closed()) co_return;
+    awake_.emplace(key, followed);
     const PartitionPtr partition = followed->partition;
     const LeaderEpoch epoch = followed->told.current_leader_epoch;
     if (partition->leader_epoch() != epoch) co_return;
@@ -185,7 +186,7 @@ Task<void> ReplicaFetcher::ask_bounds(Key key) {
 
 Task<Result<Offset>> ReplicaFetcher::ask_offset(PartitionPtr partition, std::int64_t timestamp) {
     kafka::ListOffsetsRequest request;
-    request.replica_id = context_.self;
+    request.replica_id = context_.replicas.self;
     auto& topic = request.topics.emplace_back();
     topic.name = partition->id().topic;
     auto& asked = topic.partitions.emplace_back();

@@ -91,6 +91,7 @@ void ReplicaFetcher::assign(std::vector<Assigned> partitions) {
         forgotten_.emplace_back(key, followed.partition->id().topic);
     }
     followed_ = std::move(next);
+    wake_all();
     ++assignment_;
     wake_.notify_all();
     const bool polling = !flights_.empty();
@@ -99,10 +100,21 @@ void ReplicaFetcher::assign(std::vector<Assigned> partitions) {
     }
 }
 
+void ReplicaFetcher::wake_all() {
+    upsets_ = context_.replicas.upsets;
+    awake_.clear();
+    for (auto& [key, followed] : followed_) awake_.emplace_hint(awake_.end(), key, &followed);
+}
+
+const std::map<ReplicaFetcher::Key, ReplicaFetcher::Followed*>& ReplicaFetcher::awake() {
+    if (upsets_ != context_.replicas.upsets) wake_all();
+    return awake_;
+}
+
 // A fetch of nothing makes the leader answer this node's long polls: the next one has everything.
 Task<void> ReplicaFetcher::end_long_poll() {
     FetchRequest nothing;
-    nothing.replica_state = {context_.self, context_.broker_epoch()};
+    nothing.replica_state = {context_.replicas.self, context_.broker_epoch()};
     (void)co_await context_.peers.send(
         leader_, PeerLane::kController, std::move(nothing), context_.world.now() + 1s
     );
@@ -177,14 +189,14 @@ ReplicaFetcher::FetchPartition ReplicaFetcher::position_of(
 }
 
 FetchRequest ReplicaFetcher::make_request(Instant now, Reading reading) {
-    std::size_t insync = 0;
+    std::size_t insync = followed_.size() - awake().size();
     std::size_t behind = 0;
-    for (const auto& [key, followed] : followed_) {
-        if (ready(followed, now, reading)) ++(followed.insync ? insync : behind);
+    for (const auto& [key, followed] : awake_) {
+        if (ready(*followed, now, reading)) ++(followed->insync ? insync : behind);
     }
     const bool small = insync != 0 && behind != 0;
     FetchRequest request;
-    request.replica_state = {context_.self, context_.broker_epoch()};
+    request.replica_state = {context_.replicas.self, context_.broker_epoch()};
     request.max_wait_ms = static_cast<std::int32_t>(to_ms(context_.config.fetch_wait));
     request.min_bytes = 1;
     request.max_bytes = context_.config.fetch_response_max_bytes;
@@ -207,8 +219,12 @@ FetchRequest ReplicaFetcher::make_request(Instant now, Reading reading) {
         topic_in(request.forgotten_topics_data, key, name).push_back(key.second);
     }
     forgotten_.clear();
-    for (auto& [key, followed] : followed_) {
-        const std::string& name = followed.partition->id().topic;
+    for (auto next = awake_.begin(); next != awake_.end();) {
+        const auto at = next++;
+        const Key key = at->first;
+        Followed& followed = *at->second;
+        const Partition& partition = *followed.partition;
+        const std::string& name = partition.id().topic;
         if (!ready(followed, now, reading) || needs_bounds(followed)) {
             if (!followed.in_session) continue;
             followed.in_session = false;
@@ -216,7 +232,12 @@ FetchRequest ReplicaFetcher::make_request(Instant now, Reading reading) {
             continue;
         }
         FetchPartition asked = position_of(followed, small, reading);
-        if (followed.in_session && asked == followed.told) continue;
+        if (followed.in_session && asked == followed.told) {
+            const bool holds_all =
+                !partition.compares() && partition.reached() == partition.log_end();
+            if (followed.insync && holds_all) awake_.erase(at);
+            continue;
+        }
         followed.in_session = true;
         followed.told = asked;
         topic_in(request.topics, key, name).push_back(std::move(asked));
@@ -232,8 +253,8 @@ bool ReplicaFetcher::needs_bounds(const Followed& followed) const {
 // A log that is compared must not go beyond its leader's: what it has more would never be fetched.
 Task<void> ReplicaFetcher::bound_compared() {
     std::vector<Key> asked;
-    for (const auto& [key, followed] : followed_) {
-        if (ready(followed, context_.world.now()) && needs_bounds(followed)) asked.push_back(key);
+    for (const auto& [key, followed] : awake()) {
+        if (needs_bounds(*followed) && ready(*followed, context_.world.now())) asked.push_back(key);
     }
     for (const Key& key : asked) {
         if (tasks_.stopping()) co_return;
@@ -328,6 +349,7 @@ void ReplicaFetcher::forget_session() {
     session_epoch_ = 0;
     forgotten_.clear();
     for (auto& [key, followed] : followed_) followed.in_session = false;
+    wake_all();
 }
 
 void ReplicaFetcher::note_trouble(const Error& error) {

@@ -11,6 +11,9 @@
 //
 // A partition in trouble pauses alone. While some partitions catch up and others are in sync,
 // answers are kept small, so that acks=all on the latter does not wait for bulk.
+//
+// A partition that is in sync and of which the session knows all rests: no fetch looks at it until
+// an answer names it, the assignment or the session changes, or something upsets the node.
 
 #include "broker/peers/peers.hpp"
 #include "broker/replication/catch_up_throttle.hpp"
@@ -40,7 +43,7 @@ struct FetcherFigures {
 struct FetcherContext {
     runtime::World& world;
     Peers& peers;
-    BrokerId self;
+    const ReplicaContext& replicas;
     const ReplicationConfig& config;
     const std::function<BrokerEpoch()>& broker_epoch;
     CatchUpThrottle& throttle;  // of all fetchers of the node together
@@ -116,12 +119,16 @@ class ReplicaFetcher {
     void settle(const Key& key, const Status& done);
     void pause(Followed& followed);
     void forget_session();
+    void wake_all();
+    [[nodiscard]] const std::map<Key, Followed*>& awake();
     void note_trouble(const Error& error);
 
     const FetcherContext& context_;
     BrokerId leader_;
     runtime::Log log_;
     std::map<Key, Followed> followed_;
+    std::map<Key, Followed*> awake_;                      // those of them that do not rest
+    std::uint64_t upsets_ = 0;                            // of the node, when all were woken last
     std::vector<std::pair<Key, std::string>> forgotten_;  // and the session does not know yet
     std::vector<Written> written_;
     std::vector<Key> out_of_range_;

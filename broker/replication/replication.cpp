@@ -25,7 +25,7 @@ struct Replication::Parts {
           config(how),
           ports(std::move(to)),
           fetching{
-              with, peers, partitions.context().self, config, ports.broker_epoch, throttle, figures
+              with, peers, partitions.context(), config, ports.broker_epoch, throttle, figures
           },
           proposals(with, partitions, config, ports),
           rebuilds(with, partitions, ports),
@@ -106,7 +106,7 @@ void Replication::Parts::assign() {
         bool insync = false;
         if (topic != nullptr && index < topic->partitions.size()) {
             const auto& isr = topic->partitions[index].isr;
-            insync = std::ranges::find(isr, fetching.self) != isr.end();
+            insync = std::ranges::find(isr, fetching.replicas.self) != isr.end();
         }
         by_leader[partition->leader()].push_back({partition, insync});
     }

@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
+#include <set>
 
 namespace sealane::broker {
 namespace {
@@ -198,6 +200,144 @@ TEST_F(FetchSessionsTest, ClosingIsByEpochMinusOneOrANewOne) {
     const auto closed = sessions.open(request(renewed->session_id, -1, {target(0)}), now);
     EXPECT_EQ(closed->session_id, 0);
     EXPECT_EQ(sessions.size(), 0U);
+}
+
+class CountedChanges final : public ChangeWatcher {
+ public:
+    void on_change() override { ++count; }
+    int count = 0;
+};
+
+// A session of a hundred partitions that have had nothing to say for long enough.
+class RestingPartitions : public testing::Test {
+ protected:
+    static constexpr std::int32_t kPartitions = 100;
+    static constexpr Duration kRound = 500ms;
+
+    void SetUp() override {
+        std::vector<FetchTarget> all;
+        all.reserve(kPartitions);
+        for (std::int32_t i = 0; i < kPartitions; ++i) all.push_back(target(i));
+        const FetchPlan first = ask(all);
+        id_ = first.session_id;
+        answer(first);
+        for (unsigned i = 0; i < FetchSessions::kQuietAnswers; ++i) {
+            const FetchPlan plan = ask();
+            ASSERT_EQ(busy(plan).size(), kPartitions);
+            answer(plan);
+        }
+    }
+    FetchPlan ask(std::vector<FetchTarget> named = {}) {
+        return sessions_.open(request(id_, epoch_++, std::move(named)), now_).value();
+    }
+    // Nothing is left to read, but in that partition.
+    void answer(const FetchPlan& plan, std::int32_t special = -1, TargetNews its = {}) {
+        std::vector<TargetNews> news;
+        for (const FetchTarget& one : plan.targets) {
+            news.push_back(quiet());
+            news.back().next_change = &changes(one.partition.value);
+            if (one.partition.value == special) news.back() = its;
+        }
+        (void)sessions_.close(plan, news);
+    }
+    ChangeWatchers& changes(std::int32_t partition) { return partitions_[partition]; }
+    static std::vector<std::int32_t> busy(const FetchPlan& plan) {
+        std::vector<std::int32_t> numbers;
+        for (std::size_t i = 0; i + plan.visited < plan.targets.size(); ++i)
+            numbers.push_back(plan.targets[i].partition.value);
+        return numbers;
+    }
+
+    FetchSessions sessions_{2, 1, kRound};
+    std::map<std::int32_t, ChangeWatchers> partitions_;
+    Instant now_{1};
+    std::int32_t id_ = 0;
+    std::int32_t epoch_ = 0;
+};
+
+TEST_F(RestingPartitions, AreLeftOutOfPlansThatStillWait) {
+    const FetchPlan plan = ask();
+    EXPECT_TRUE(busy(plan).empty());
+    EXPECT_LE(plan.targets.size(), 1U);
+    EXPECT_FALSE(plan.is_of_nothing());
+}
+
+TEST_F(RestingPartitions, ComeBackToTheirPlaceWhenTheyChangeOrAreNamed) {
+    changes(70).tell();
+    changes(5).tell();
+    const FetchPlan plan = ask({target(30, 4)});
+    EXPECT_EQ(busy(plan), (std::vector{5, 30, 70}));
+    answer(plan, 5, records());
+    EXPECT_EQ(busy(ask()), (std::vector{30, 70, 5}));
+}
+
+TEST_F(RestingPartitions, AreAllVisitedWithinARound) {
+    for (const std::int64_t fetches : {1, 7, 1000}) {
+        std::set<PartitionId> visited;
+        for (std::int64_t i = 0; i < fetches; ++i) {
+            now_ = now_ + (kRound / fetches);
+            const FetchPlan plan = ask();
+            EXPECT_LE(plan.targets.size(), static_cast<std::size_t>((kPartitions / fetches) + 1));
+            for (const FetchTarget& one : plan.targets) visited.insert(one.partition);
+            answer(plan);
+        }
+        EXPECT_EQ(visited.size(), kPartitions) << fetches;
+    }
+}
+
+TEST_F(RestingPartitions, WakeWhenAVisitFindsAnError) {
+    now_ = now_ + kRound;
+    TargetNews refused = quiet();
+    refused.must_tell = true;
+    answer(ask(), 9, refused);
+    EXPECT_EQ(busy(ask()), std::vector{9});
+}
+
+TEST_F(RestingPartitions, StayAwakeWhileSomethingIsLeftToRead) {
+    changes(9).tell();
+    for (unsigned i = 0; i <= FetchSessions::kQuietAnswers; ++i) answer(ask(), 9, quiet());
+    EXPECT_EQ(busy(ask()), std::vector{9});
+}
+
+TEST_F(RestingPartitions, JoinAFetchThatWaits) {
+    FetchPlan plan = ask({target(1)});
+    CountedChanges poll;
+    EXPECT_FALSE(sessions_.renew(plan, poll));
+    EXPECT_EQ(plan.targets.size(), 1U);
+    changes(40).tell();
+    EXPECT_EQ(poll.count, 1);
+    EXPECT_TRUE(sessions_.renew(plan, poll));
+    EXPECT_EQ(busy(plan), (std::vector{1, 40}));
+}
+
+TEST_F(RestingPartitions, AreInAWaitingPlanOnceWhateverLaterFetchesDid) {
+    FetchPlan waiting = ask({target(1)});
+    for (unsigned i = 0; i < FetchSessions::kQuietAnswers; ++i) answer(ask());
+    changes(1).tell();
+    changes(2).tell();
+    (void)ask({target(2, 8)});  // what is there is for this one to bring
+    CountedChanges poll;
+    (void)sessions_.renew(waiting, poll);
+    EXPECT_EQ(busy(waiting), std::vector{1});
+}
+
+TEST_F(RestingPartitions, DoNotRestByAnAnswerForAnotherOffset) {
+    changes(3).tell();
+    const std::array earlier{ask(), ask(), ask()};
+    (void)ask({target(3, 8)});
+    for (const FetchPlan& plan : earlier) answer(plan);
+    EXPECT_EQ(busy(ask()), std::vector{3});
+}
+
+TEST_F(RestingPartitions, AreForgottenLikeOthersAndEndWithTheirSession) {
+    SessionRequest forgets = request(id_, epoch_++);
+    forgets.forgotten.emplace_back(target(4).topic, PartitionId(4));
+    ASSERT_TRUE(sessions_.open(forgets, now_));
+    changes(4).tell();
+    EXPECT_TRUE(busy(ask()).empty());
+    ASSERT_TRUE(sessions_.open(request(id_, -1), now_));
+    changes(5).tell();
+    EXPECT_EQ(sessions_.size(), 0U);
 }
 
 }  // namespace

@@ -167,6 +167,52 @@ TEST_F(ReplicationTest, FollowersServeConsumersAndSendProducersToTheLeader) {
     stop_asking();
 }
 
+TEST_F(ReplicationTest, AFetchThatComesBetweenAppendAndCommitIsAnsweredAtTheCommit) {
+    start_all(3);
+    create_topic();
+    write(1);
+    const std::size_t at = leader();
+    run([&]() -> Task<void> {
+        (void)co_await ask(at, produce(at, 1));
+        EXPECT_EQ(replica(at)->high_watermark(), Offset(1)) << "the followers have not synced";
+        const Instant asked = client_world_.now();
+        const auto read = co_await ask(at, fetch(at, Offset(1)));
+        EXPECT_FALSE(read.responses.at(0).partitions.at(0).records->empty());
+        EXPECT_LT(client_world_.now() - asked, 200ms);
+    });
+    stop_asking();
+}
+
+TEST_F(ReplicationTest, WhatComesAfterALongRestIsCopiedAndReadAtOnce) {
+    start_all(3);
+    create_topic();
+    const std::size_t at = leader();
+    kafka::FetchRequest asked = fetch(at, Offset(0));
+    asked.session_epoch = 0;
+    runtime::TaskGroup reader(client_world_);
+    bool has_read = false;
+    reader.spawn([&]() -> Task<void> {
+        while (!has_read) {
+            const auto read = co_await peers_.send_to(
+                {host(at), kPort, ""}, PeerLane::kReplication, asked, client_world_.now() + 20s
+            );
+            asked.session_id = read.value().session_id;
+            ++asked.session_epoch;
+            asked.topics.clear();
+            for (const auto& topic : read->responses)
+                has_read = !topic.partitions.at(0).records->empty();
+        }
+    });
+    simulator_.run_for(60s + 100ms);
+    EXPECT_EQ(in_sync(at), 3U);
+    const Instant sent = simulator_.now();
+    write(1);
+    ASSERT_TRUE(run_until([&] { return has_read; }));
+    EXPECT_LT(simulator_.now() - sent, 200ms);
+    simulator_.settle();
+    stop_asking();
+}
+
 TEST_F(ReplicationTest, ConsumersAreSentToTheReplicaInTheirRack) {
     make(3);
     for (std::size_t i = 0; i < 3; ++i) {
