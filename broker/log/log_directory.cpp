@@ -157,8 +157,7 @@ std::optional<Offset> LogDirectory::high_watermark(const TopicPartition& partiti
 }
 
 Task<Status> LogDirectory::checkpoint() {
-    const auto turn = co_await inner_->turns.take();
-    co_return co_await inner_->checkpoint();
+    return inner_->checkpoint();
 }
 
 Task<Status> LogDirectory::close() {

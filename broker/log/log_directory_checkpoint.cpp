@@ -64,6 +64,7 @@ Task<Status> LogDirectory::Inner::read_high_watermarks() {
 
 // The promise about its records goes: a log that is made again under this name is empty.
 Task<Status> LogDirectory::Inner::forget(TopicPartition partition) {
+    prepared_points.erase(partition);
     OffsetCheckpoint marks = high_watermarks;
     marks.erase(partition);
     SEALANE_CO_CHECK(co_await write_offsets(kHighWatermarksFile, std::move(marks), high_watermarks)
@@ -74,32 +75,41 @@ Task<Status> LogDirectory::Inner::forget(TopicPartition partition) {
     co_return co_await write_checkpoint(std::move(points));
 }
 
-Task<Status> LogDirectory::Inner::checkpoint(Pace pace) {
-    if (closed) co_return fail(Error::stopped());
-    OffsetCheckpoint points;
+// Each costs syncs, and thousands of them a minute: logs are made and removed in between.
+Task<void> LogDirectory::Inner::prepare_points(Pace pace) {
     std::vector<TopicPartition> due;
-    // The holder of the turn is the only one that changes `logs`.
     for (const auto& [partition, partition_log] : logs) {
         if (partition_log->needs_checkpoint()) due.push_back(partition);
-        // Offline or unchanged: what was promised stays promised.
-        const auto known = recovery_points.find(partition);
-        if (known != recovery_points.end()) points.insert(*known);
     }
-    for (const auto& [partition, cause] : failed) {
-        const auto known = recovery_points.find(partition);
-        if (known != recovery_points.end()) points.insert(*known);
-    }
-    const auto prepare = [this, &points](TopicPartition partition) -> Task<void> {
-        if (tasks.stopping()) co_return;  // closing does the same, and faster
-        if (const auto point = co_await logs.at(partition)->prepare_checkpoint())
-            points[partition] = *point;
+    const auto prepare = [this](TopicPartition partition) -> Task<void> {
+        const auto found = logs.find(partition);
+        // Closing does the same, and faster.
+        if (found == logs.end() || closed || tasks.stopping()) co_return;
+        if (const auto point = co_await found->second->prepare_checkpoint())
+            prepared_points[partition] = *point;
     };
     if (pace == Pace::kAllAtOnce) {
-        co_await for_all_logs(std::move(due), prepare);
-    } else {
-        for (const TopicPartition& partition : due) co_await prepare(partition);
+        const auto turn = co_await turns.take();
+        co_return co_await for_all_logs(std::move(due), prepare);
+    }
+    for (const TopicPartition& partition : due) {
+        const auto turn = co_await turns.take();
+        co_await prepare(partition);
+    }
+}
+
+Task<Status> LogDirectory::Inner::checkpoint(Pace pace) {
+    const auto one_at_a_time = co_await checkpoint_turns.take();
+    co_await prepare_points(pace);
+    const auto turn = co_await turns.take();
+    if (closed) co_return fail(Error::stopped());
+    OffsetCheckpoint points = prepared_points;
+    // Offline or unchanged: what was promised stays promised.
+    for (const auto& known : recovery_points) {
+        if (logs.contains(known.first) || failed.contains(known.first)) points.insert(known);
     }
     SEALANE_CO_CHECK(co_await write_checkpoint(std::move(points)));
+    prepared_points.clear();
     if (config.promise_interval > Duration::zero()) SEALANE_CO_CHECK(co_await write_promises());
     if (tasks.stopping()) co_return Status{};  // not every point was prepared
     for (const auto& [partition, partition_log] : logs) {
@@ -110,7 +120,6 @@ Task<Status> LogDirectory::Inner::checkpoint(Pace pace) {
 
 Task<void> LogDirectory::Inner::keep_checkpointing() {
     while (co_await tasks.sleep(config.checkpoint_interval)) {
-        const auto turn = co_await turns.take();
         if (const auto done = co_await checkpoint(); !done) {
             // A full disk: the old checkpoint stays true, a restart scans more.
             ++checkpoint_failures;
@@ -155,9 +164,15 @@ Task<void> LogDirectory::Inner::remove_due(Instant now) {
             log.warning("cannot remove", {{"path", gone}, {"cause", removed.error()}});
         }
     }
+    std::vector<TopicPartition> due;
     for (const auto& [partition, partition_log] : logs) {
-        if (!partition_log->has_deleted_files()) continue;
-        if (const auto removed = co_await partition_log->remove_deleted_files(now); !removed) {
+        if (partition_log->has_deleted_files()) due.push_back(partition);
+    }
+    for (const TopicPartition& partition : due) {
+        const auto turn = co_await turns.take();
+        const auto found = logs.find(partition);
+        if (found == logs.end()) continue;
+        if (const auto removed = co_await found->second->remove_deleted_files(now); !removed) {
             log.warning(
                 "cannot remove deleted segments",
                 {{"partition", partition.to_string()}, {"cause", removed.error()}}

@@ -1,5 +1,6 @@
 #pragma once
-// The inside of LogDirectory. Holders of the turn create, remove, checkpoint and close.
+// The inside of LogDirectory. Holders of the turn create, remove, checkpoint and close: only they
+// change `logs`, and nobody holds it for the syncs of more than one log while clients are served.
 
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/file_cache.hpp"
@@ -30,7 +31,9 @@ struct LogDirectory::Inner {
     );
     runtime::Task<void> open_one(TopicPartition partition, const LogSettingsOf& settings_of);
     enum class Pace : std::uint8_t { kOneByOne, kAllAtOnce };
+    // These two take the turn themselves.
     runtime::Task<Status> checkpoint(Pace pace = Pace::kOneByOne);
+    runtime::Task<void> prepare_points(Pace pace);
     // Kafka's text files of offsets; `known`: what the file holds. A damaged one is left out.
     runtime::Task<Status> write_offsets(
         std::string_view name, OffsetCheckpoint next, OffsetCheckpoint& known
@@ -66,11 +69,13 @@ struct LogDirectory::Inner {
     runtime::TaskGroup tasks;
     TurnLock turns;
     TurnLock promise_turns;  // writes of that file
+    TurnLock checkpoint_turns{world.waits()};
     FileCache file_cache;
     TailCache tail_cache;
     std::unique_ptr<runtime::FileLock> lock;
     DirectoryIdentity identity;
     OffsetCheckpoint recovery_points;  // as in the file
+    OffsetCheckpoint prepared_points;  // not yet
     OffsetCheckpoint high_watermarks;  // as in the file
     OffsetCheckpoint promises;         // as in its file: durable offsets
     TwinFile promise_file;

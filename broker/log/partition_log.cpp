@@ -159,7 +159,7 @@ Task<Result<Offset>> PartitionLog::prepare_checkpoint() {
     const auto turn = co_await inner_->turns.take();
     SEALANE_CO_CHECK(inner_->check_usable());
     const Offset point = inner_->recovery_point();
-    inner_->checkpointed_cuts = inner_->cuts;
+    const std::uint64_t cuts = inner_->cuts;
     // Recovery trusts indexes below the point: they must be as durable as the batches.
     SEALANE_CO_CHECK(co_await inner_->files.save_indexes(inner_->active()));
     if (const auto synced = co_await inner_->files.sync_indexes(inner_->active()); !synced) {
@@ -168,12 +168,14 @@ Task<Result<Offset>> PartitionLog::prepare_checkpoint() {
     }
     SEALANE_CO_CHECK(co_await inner_->save_epochs());
     SEALANE_CO_CHECK(co_await inner_->save_rewritten());
+    inner_->checkpointed_cuts = cuts;
     inner_->checkpointed_point = point;
     co_return point;
 }
 
 Task<Status> PartitionLog::note_checkpointed() {
     const Inner::Use use(*inner_);
+    if (inner_->checkpointed_point == kNoOffset) co_return Status{};  // it had no part in it
     const auto is_cut = [this] { return inner_->cuts != inner_->checkpointed_cuts; };
     if (inner_->bounds.recovery_point_limit != kNoOffset) {
         const auto turn = co_await inner_->turns.take();
@@ -185,9 +187,7 @@ Task<Status> PartitionLog::note_checkpointed() {
         SEALANE_CO_CHECK(co_await inner_->save_bounds(next));
     }
     // Only now: with its limit, an opening would begin below the point, where the cleaner may work.
-    if (!is_cut() && inner_->checkpointed_point != kNoOffset) {
-        inner_->written_point = inner_->checkpointed_point;
-    }
+    if (!is_cut()) inner_->written_point = inner_->checkpointed_point;
     co_return Status{};
 }
 

@@ -173,6 +173,52 @@ TEST(LogDirectory, DeletedLogsGoInTwoStepsAndMayBeMadeAgain) {
     EXPECT_EQ(left(), 0);
 }
 
+// So many logs with a durable record each, which no checkpoint knows yet.
+void fill(DirectoryBench& bench, int logs) {
+    for (int number = 1; number <= logs; ++number) {
+        ASSERT_TRUE(bench.create(number));
+        ASSERT_TRUE(bench.append(number, "x"));
+        ASSERT_TRUE(bench.world.run(bench.directory->find({"topic", PartitionId(number)})->sync()));
+    }
+}
+
+TEST(LogDirectory, LogsAreRemovedAndMadeWhileACheckpointGoesThroughMany) {
+    DirectoryBench bench;
+    ASSERT_TRUE(bench.open());
+    fill(bench, 100);
+    const TopicPartition first{"topic", PartitionId(1)};
+    std::optional<Status> checkpointed;
+    runtime::TaskGroup tasks(bench.world);
+    tasks.spawn([&]() -> runtime::Task<void> {
+        checkpointed = co_await bench.directory->checkpoint();
+    });
+    tasks.spawn([&]() -> runtime::Task<void> {
+        while (bench.directory->find(first)->needs_checkpoint())
+            co_await bench.world.waits().give_way();
+        EXPECT_TRUE(co_await bench.directory->remove(first));
+        EXPECT_TRUE(co_await bench.directory->create(first, id(200), {}));
+        EXPECT_FALSE(checkpointed) << "they have waited for all of it";
+    });
+    bench.world.settle();
+    ASSERT_TRUE(checkpointed.value_or(fail(ErrorCode::kNotFound)));
+    ASSERT_TRUE(bench.open());  // the point that was prepared is not the new log's
+    EXPECT_FALSE(bench.directory->find(first)->offline_cause());
+    EXPECT_EQ(bench.directory->find(first)->end_offset(), Offset(0));
+}
+
+TEST(LogDirectory, PointsThatDidNotFitOnTheDiskAreInTheNextCheckpoint) {
+    const std::string file = "/data/recovery-point-offset-checkpoint";
+    DirectoryBench bench;
+    ASSERT_TRUE(bench.open());
+    fill(bench, 1);
+    bench.world.files().fail_matching("write", file, ErrorCode::kNoSpace);
+    ASSERT_FALSE(bench.world.run(bench.directory->checkpoint()));
+    bench.world.files().heal();
+    ASSERT_TRUE(bench.world.run(bench.directory->checkpoint()));
+    ASSERT_TRUE(bench.world.files().has(file));
+    EXPECT_EQ(bench.world.files().content(file), "0\n1\ntopic 1 1\n");
+}
+
 TEST(LogDirectory, OneBadLogDoesNotFailTheOthers) {
     DirectoryBench bench;
     ASSERT_TRUE(bench.open());
