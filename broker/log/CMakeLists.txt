@@ -11,6 +11,6 @@ sealane_library(sealane_broker_log
             log_check_ahead.cpp log_clean.cpp log_read.cpp log_recover.cpp log_scrub.cpp log_stretch.cpp log_sync.cpp
             partition_log.cpp segment.cpp segment_search.cpp segment_times.cpp tail_cache.cpp
     SELDOM log_clean_swap.cpp log_cut.cpp log_directory.cpp log_directory_checkpoint.cpp log_directory_open.cpp
-           log_directory_promises.cpp log_metrics.cpp log_open.cpp log_search.cpp log_states.cpp log_verify.cpp
+           log_directory_promises.cpp log_directory_remove.cpp log_metrics.cpp log_open.cpp log_search.cpp log_states.cpp log_verify.cpp
            twin_file.cpp
     DEPS sealane_broker_log_core sealane_runtime)

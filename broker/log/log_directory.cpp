@@ -101,51 +101,6 @@ Task<Result<PartitionLog*>> LogDirectory::reopen(TopicPartition partition, LogSe
     co_return opened;
 }
 
-Task<Status> LogDirectory::remove(TopicPartition partition) {
-    Inner& in = *inner_;
-    const auto turn = co_await in.turns.take();
-    const auto found = in.logs.find(partition);
-    if (found == in.logs.end()) {
-        co_return fail(ErrorCode::kUnknownTopicOrPartition, partition.to_string());
-    }
-    const std::unique_ptr<PartitionLog> log = std::move(found->second);
-    in.logs.erase(found);
-    // Its last sync may fail: it is going away all the same.
-    if (const auto closed = co_await log->close(); !closed) {
-        in.log.warning(
-            "a log that is deleted did not close",
-            {{"partition", partition.to_string()}, {"cause", closed.error()}}
-        );
-    }
-    SEALANE_CO_CHECK(co_await in.forget(partition));
-    const Duration delay = std::chrono::milliseconds(log->config().file_delete_delay_ms);
-    co_return co_await in.set_aside_deleted(log->directory(), delay);
-}
-
-Task<Result<std::string>> LogDirectory::set_aside(TopicPartition partition) {
-    Inner& in = *inner_;
-    const auto turn = co_await in.turns.take();
-    if (in.closed) co_return fail(Error::stopped());
-    const auto found = in.logs.find(partition);
-    if (found == in.logs.end() && !in.failed.contains(partition)) {
-        co_return fail(ErrorCode::kUnknownTopicOrPartition, partition.to_string());
-    }
-    if (found != in.logs.end()) {
-        const std::unique_ptr<PartitionLog> log = std::move(found->second);
-        in.logs.erase(found);
-        (void)co_await log->close();  // it is damaged: it may fail
-    }
-    // Still failed until it is out of the way: nobody may open it again.
-    in.failed.insert_or_assign(partition, Error(ErrorCode::kCorrupt, "being moved aside"));
-    SEALANE_CO_CHECK(co_await in.forget(partition));
-    SEALANE_CO_TRY(
-        std::string kept,
-        co_await in.rename_aside(in.path(partition.to_string()), kDamagedDirectorySuffix)
-    );
-    in.failed.erase(partition);
-    co_return kept;
-}
-
 void LogDirectory::set_high_watermarks(std::function<HighWatermarks()> current) {
     inner_->current_high_watermarks = std::move(current);
 }

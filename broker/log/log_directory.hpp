@@ -57,6 +57,10 @@ class LogDirectory : public runtime::MetricSource {
     // Closes the log and renames its directory to `-delete`; the files go after
     // file.delete.delay.ms. kUnknownTopicOrPartition when it is not here.
     [[nodiscard]] runtime::Task<Status> remove(TopicPartition partition);
+    // The same, with one write of the files that name all logs. Returns those that failed.
+    [[nodiscard]] runtime::Task<std::map<TopicPartition, Error>> remove_all(
+        std::vector<TopicPartition> partitions
+    );
     // Takes a damaged log out of use: its directory is kept as `<topic>-<p>.<id>-damaged`, and
     // create() may make an empty one. Returns where it is now. kUnknownTopicOrPartition.
     [[nodiscard]] runtime::Task<Result<std::string>> set_aside(TopicPartition partition);

@@ -1,8 +1,7 @@
 // Recovery points of all logs in one file (Kafka's recovery-point-offset-checkpoint: one sync for
-// ten thousand partitions), the clean stop note, and removing what was deleted.
+// ten thousand partitions), and the clean stop note.
 
 #include "broker/log/log_directory_inner.hpp"
-#include "broker/log/segment_name.hpp"
 
 #include <vector>
 
@@ -62,15 +61,17 @@ Task<Status> LogDirectory::Inner::read_high_watermarks() {
     return read_offsets(kHighWatermarksFile, high_watermarks);
 }
 
-// The promise about its records goes: a log that is made again under this name is empty.
-Task<Status> LogDirectory::Inner::forget(TopicPartition partition) {
-    prepared_points.erase(partition);
+// The promise about their records goes: a log that is made again under such a name is empty.
+Task<Status> LogDirectory::Inner::forget(std::vector<TopicPartition> partitions) {
     OffsetCheckpoint marks = high_watermarks;
-    marks.erase(partition);
+    OffsetCheckpoint points = recovery_points;
+    for (const TopicPartition& partition : partitions) {
+        prepared_points.erase(partition);
+        marks.erase(partition);
+        points.erase(partition);
+    }
     SEALANE_CO_CHECK(co_await write_offsets(kHighWatermarksFile, std::move(marks), high_watermarks)
     );
-    OffsetCheckpoint points = recovery_points;
-    points.erase(partition);
     SEALANE_CO_CHECK(co_await write_promises());
     co_return co_await write_checkpoint(std::move(points));
 }
@@ -126,58 +127,6 @@ Task<void> LogDirectory::Inner::keep_checkpointing() {
             log.warning("no checkpoint", {{"directory", config.path}, {"cause", done.error()}});
         }
         co_await remove_due(world.now());
-    }
-}
-
-Task<Result<std::string>> LogDirectory::Inner::rename_aside(
-    std::string directory, std::string_view kind
-) {
-    const std::string suffix = "." + world.random_uuid().to_string() + std::string(kind);
-    // Directory names have at most 255 characters: a long topic name gives way.
-    constexpr std::size_t kMaxName = 255;
-    std::string name = directory.substr(directory.rfind('/') + 1);
-    name.resize(std::min(name.size(), kMaxName - suffix.size()));
-    const std::string target = path(name + suffix);
-    SEALANE_CO_CHECK(co_await world.files().rename(std::move(directory), target));
-    SEALANE_CO_CHECK(co_await world.files().sync_directory(config.path));
-    co_return target;
-}
-
-Task<Status> LogDirectory::Inner::set_aside_deleted(std::string directory, Duration delay) {
-    SEALANE_CO_TRY(
-        const std::string target,
-        co_await rename_aside(std::move(directory), kDeletedDirectorySuffix)
-    );
-    deleted.push_back({target, world.now() + delay});
-    co_return Status{};
-}
-
-Task<void> LogDirectory::Inner::remove_due(Instant now) {
-    for (std::size_t i = 0; i < deleted.size();) {
-        if (deleted[i].remove_at > now) {
-            ++i;
-            continue;
-        }
-        const std::string gone = std::move(deleted[i].path);
-        deleted.erase(deleted.begin() + static_cast<std::ptrdiff_t>(i));
-        if (const auto removed = co_await world.files().remove_tree(gone); !removed) {
-            log.warning("cannot remove", {{"path", gone}, {"cause", removed.error()}});
-        }
-    }
-    std::vector<TopicPartition> due;
-    for (const auto& [partition, partition_log] : logs) {
-        if (partition_log->has_deleted_files()) due.push_back(partition);
-    }
-    for (const TopicPartition& partition : due) {
-        const auto turn = co_await turns.take();
-        const auto found = logs.find(partition);
-        if (found == logs.end()) continue;
-        if (const auto removed = co_await found->second->remove_deleted_files(now); !removed) {
-            log.warning(
-                "cannot remove deleted segments",
-                {{"partition", partition.to_string()}, {"cause", removed.error()}}
-            );
-        }
     }
 }
 

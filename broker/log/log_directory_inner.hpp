@@ -46,9 +46,9 @@ struct LogDirectory::Inner {
     runtime::Task<Status> read_promises();
     runtime::Task<Status> write_promises();
     runtime::Task<void> keep_promising();
-    runtime::Task<Status> forget(TopicPartition partition);
+    runtime::Task<Status> forget(std::vector<TopicPartition> partitions);
+    // Durable with the next sync of the data directory.
     runtime::Task<Result<std::string>> rename_aside(std::string directory, std::string_view kind);
-    runtime::Task<Status> set_aside_deleted(std::string directory, Duration delay);
     runtime::Task<void> remove_due(Instant now);
     struct Closing {
         Status result;

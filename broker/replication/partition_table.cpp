@@ -250,19 +250,22 @@ std::vector<TopicPartition> PartitionTable::gone(const Image* before, const Imag
 }
 
 Task<void> PartitionTable::remove(std::vector<TopicPartition> gone) {
+    std::map<TopicPartition, PartitionPtr> closed;  // their states live until their logs have gone
     for (const TopicPartition& id : gone) {
-        const PartitionPtr partition = find(id);  // its states live until its log has gone
+        const PartitionPtr& partition = closed[id] = find(id);
         if (partition != nullptr) {
             tell(partition, ReplicaRole::kNone);
             partition->close();
         }
         erase(id);
         failures_.erase(id);
-        auto removed = co_await directory_.remove(id);
-        if (!removed) {
+    }
+    const auto left = co_await directory_.remove_all(std::move(gone));
+    for (const auto& [id, partition] : closed) {
+        if (const auto failed = left.find(id); failed != left.end()) {
             log_lines_.error(
                 "partition not removed",
-                {{"topic", id.topic}, {"partition", id.partition}, {"error", removed.error()}}
+                {{"topic", id.topic}, {"partition", id.partition}, {"error", failed->second}}
             );
             if (partition != nullptr) not_removed_.push_back(partition);
             continue;

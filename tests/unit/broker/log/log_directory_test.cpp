@@ -206,6 +206,32 @@ TEST(LogDirectory, LogsAreRemovedAndMadeWhileACheckpointGoesThroughMany) {
     EXPECT_EQ(bench.directory->find(first)->end_offset(), Offset(0));
 }
 
+// File operations of removing so many of 200 logs.
+std::uint64_t steps_of_removing(int count) {
+    DirectoryBench bench;
+    EXPECT_TRUE(bench.open());
+    fill(bench, 200);
+    EXPECT_TRUE(bench.world.run(bench.directory->checkpoint()));
+    const TopicPartition unknown{"other", PartitionId(0)};
+    std::vector going{unknown};
+    for (int number = 1; number <= count; ++number) going.push_back({"topic", PartitionId(number)});
+    const std::uint64_t before = bench.world.files().steps();
+    const auto left = bench.world.run(bench.directory->remove_all(going));
+    const std::uint64_t steps = bench.world.files().steps() - before;
+    EXPECT_EQ(left.size(), 1U);
+    EXPECT_TRUE(left.contains(unknown));
+    Rng rng(1);
+    bench.drop();
+    bench.world.files().crash(rng);
+    EXPECT_TRUE(bench.open());
+    EXPECT_EQ(bench.directory->logs().size(), static_cast<std::size_t>(200 - count));
+    return steps;
+}
+
+TEST(LogDirectory, LogsThatGoTogetherShareTheWritesOfTheCheckpoints) {
+    EXPECT_LT(steps_of_removing(100), 50 * steps_of_removing(1));
+}
+
 TEST(LogDirectory, PointsThatDidNotFitOnTheDiskAreInTheNextCheckpoint) {
     const std::string file = "/data/recovery-point-offset-checkpoint";
     DirectoryBench bench;

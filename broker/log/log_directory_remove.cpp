@@ -1,0 +1,140 @@
+// Logs that go: deleted ones in two steps, damaged ones aside.
+
+#include "broker/log/log_directory_inner.hpp"
+#include "broker/log/segment_name.hpp"
+#include "common/runtime/at_once.hpp"
+
+#include <algorithm>
+#include <vector>
+
+namespace sealane::broker {
+
+using runtime::Task;
+
+Task<Status> LogDirectory::remove(TopicPartition partition) {
+    const std::vector<TopicPartition> one{partition};
+    const auto left = co_await remove_all(one);
+    if (!left.empty()) co_return fail(left.begin()->second);
+    co_return Status{};
+}
+
+Task<std::map<TopicPartition, Error>> LogDirectory::remove_all(
+    std::vector<TopicPartition> partitions
+) {
+    Inner& in = *inner_;
+    std::map<TopicPartition, Error> left;
+    if (partitions.empty()) co_return left;
+    const auto turn = co_await in.turns.take();
+    std::map<TopicPartition, std::unique_ptr<PartitionLog>> going;
+    std::vector<TopicPartition> found;
+    for (TopicPartition& partition : partitions) {
+        if (going.insert(in.logs.extract(partition)).inserted) {
+            found.push_back(std::move(partition));
+        } else {
+            left.emplace(
+                partition, Error(ErrorCode::kUnknownTopicOrPartition, partition.to_string())
+            );
+        }
+    }
+    const auto close = [&in, &going](TopicPartition partition) -> Task<void> {
+        constexpr std::uint64_t kNoSnapshots = UINT64_MAX;
+        // Its last sync may fail: it is going away all the same.
+        if (const auto closed = co_await going.at(partition)->close(kNoSnapshots); !closed) {
+            in.log.warning(
+                "a log that is deleted did not close",
+                {{"partition", partition.to_string()}, {"cause", closed.error()}}
+            );
+        }
+    };
+    co_await runtime::for_each_at_once<TopicPartition>(
+        in.world, found, close, std::max<std::size_t>(in.config.open_parallelism, 1)
+    );
+    Status done = co_await in.forget(found);
+    std::vector<Inner::DeletedDirectory> renamed;
+    for (const auto& [partition, log] : going) {
+        if (!done) break;
+        auto path = co_await in.rename_aside(log->directory(), kDeletedDirectorySuffix);
+        const Duration delay = std::chrono::milliseconds(log->config().file_delete_delay_ms);
+        if (path) {
+            renamed.push_back({*std::move(path), in.world.now() + delay});
+        } else {
+            left.emplace(partition, std::move(path).error());
+        }
+    }
+    if (done) done = co_await in.world.files().sync_directory(in.config.path);
+    if (done) {
+        std::ranges::move(renamed, std::back_inserter(in.deleted));
+    } else {
+        for (const TopicPartition& partition : found) left.emplace(partition, done.error());
+    }
+    co_return left;
+}
+
+Task<Result<std::string>> LogDirectory::set_aside(TopicPartition partition) {
+    Inner& in = *inner_;
+    const auto turn = co_await in.turns.take();
+    if (in.closed) co_return fail(Error::stopped());
+    const auto found = in.logs.find(partition);
+    if (found == in.logs.end() && !in.failed.contains(partition)) {
+        co_return fail(ErrorCode::kUnknownTopicOrPartition, partition.to_string());
+    }
+    if (found != in.logs.end()) {
+        const std::unique_ptr<PartitionLog> log = std::move(found->second);
+        in.logs.erase(found);
+        (void)co_await log->close();  // it is damaged: it may fail
+    }
+    // Still failed until it is out of the way: nobody may open it again.
+    in.failed.insert_or_assign(partition, Error(ErrorCode::kCorrupt, "being moved aside"));
+    SEALANE_CO_CHECK(co_await in.forget({partition}));
+    SEALANE_CO_TRY(
+        std::string kept,
+        co_await in.rename_aside(in.path(partition.to_string()), kDamagedDirectorySuffix)
+    );
+    SEALANE_CO_CHECK(co_await in.world.files().sync_directory(in.config.path));
+    in.failed.erase(partition);
+    co_return kept;
+}
+
+Task<Result<std::string>> LogDirectory::Inner::rename_aside(
+    std::string directory, std::string_view kind
+) {
+    const std::string suffix = "." + world.random_uuid().to_string() + std::string(kind);
+    // Directory names have at most 255 characters: a long topic name gives way.
+    constexpr std::size_t kMaxName = 255;
+    std::string name = directory.substr(directory.rfind('/') + 1);
+    name.resize(std::min(name.size(), kMaxName - suffix.size()));
+    const std::string target = path(name + suffix);
+    SEALANE_CO_CHECK(co_await world.files().rename(std::move(directory), target));
+    co_return target;
+}
+
+Task<void> LogDirectory::Inner::remove_due(Instant now) {
+    for (std::size_t i = 0; i < deleted.size();) {
+        if (deleted[i].remove_at > now) {
+            ++i;
+            continue;
+        }
+        const std::string gone = std::move(deleted[i].path);
+        deleted.erase(deleted.begin() + static_cast<std::ptrdiff_t>(i));
+        if (const auto removed = co_await world.files().remove_tree(gone); !removed) {
+            log.warning("cannot remove", {{"path", gone}, {"cause", removed.error()}});
+        }
+    }
+    std::vector<TopicPartition> due;
+    for (const auto& [partition, partition_log] : logs) {
+        if (partition_log->has_deleted_files()) due.push_back(partition);
+    }
+    for (const TopicPartition& partition : due) {
+        const auto turn = co_await turns.take();
+        const auto found = logs.find(partition);
+        if (found == logs.end()) continue;
+        if (const auto removed = co_await found->second->remove_deleted_files(now); !removed) {
+            log.warning(
+                "cannot remove deleted segments",
+                {{"partition", partition.to_string()}, {"cause", removed.error()}}
+            );
+        }
+    }
+}
+
+}  // namespace sealane::broker
