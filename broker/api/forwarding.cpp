@@ -15,7 +15,7 @@ namespace {
 
 constexpr Duration kForwardPatience = 30s;  // of clients, by default
 constexpr Duration kNobody = 3s;            // longer than any election
-constexpr Duration kOneTry = 10s;
+constexpr Duration kOneTry = 10s;           // at least
 constexpr Duration kPause = 50ms;
 
 BufferSlice bytes_of(std::string_view text) {
@@ -121,12 +121,19 @@ Task<Result<BufferChain>> Forwarding::run_here(
 Task<Result<BufferChain>> Forwarding::send(
     BrokerId controller, const RequestContext& context, EnvelopeRequest envelope
 ) {
-    SEALANE_CO_TRY(
-        EnvelopeResponse response,
-        co_await peers_.send(
-            controller, PeerLane::kForward, std::move(envelope), world_.now() + kOneTry
-        )
-    );
+    // A controller that is slow is waited for: asked again, it would say that the topic exists.
+    const Instant deadline = std::max(context.received + kForwardPatience, world_.now() + kOneTry);
+    runtime::TaskGroup watch(world_);
+    watch.spawn([this, controller, &watch]() -> Task<void> {
+        for (Duration pause = kOneTry; co_await watch.sleep(pause); pause = kPause) {
+            if (ports_.active() == controller) continue;
+            peers_.disconnect(controller, PeerLane::kForward);
+            co_return;
+        }
+    });
+    auto sent = co_await peers_.send(controller, PeerLane::kForward, std::move(envelope), deadline);
+    co_await watch.stop_and_join();
+    SEALANE_CO_TRY(EnvelopeResponse response, std::move(sent));
     if (response.error_code != ErrorCode::kNone) {
         co_return fail(response.error_code, "the envelope was refused");
     }

@@ -213,6 +213,24 @@ TEST_F(ReplicationTest, WhatComesAfterALongRestIsCopiedAndReadAtOnce) {
     stop_asking();
 }
 
+TEST_F(ReplicationTest, ATopicThatTakesTheControllerLongIsAskedForOnce) {
+    start_all(3);
+    const std::size_t active = controller();
+    nodes_[active]->disk.faults.sync_latency = 200ms;
+    kafka::CreateTopicsRequest request;
+    auto& topic = request.topics.emplace_back();
+    topic.name = kTopic;
+    topic.num_partitions = 240;
+    topic.replication_factor = 3;
+    const Instant asked = simulator_.now();
+    run([&]() -> Task<void> {
+        const auto answer = co_await ask((active + 1) % 3, request);
+        EXPECT_EQ(answer.topics.at(0).error_code, ErrorCode::kNone);
+    });
+    EXPECT_GT(simulator_.now() - asked, 11s);
+    stop_asking();
+}
+
 TEST_F(ReplicationTest, ConsumersAreSentToTheReplicaInTheirRack) {
     make(3);
     for (std::size_t i = 0; i < 3; ++i) {
