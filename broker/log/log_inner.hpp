@@ -71,6 +71,10 @@ struct PartitionLog::Inner {
 
     // log_states.cpp
     runtime::Task<Status> restore_states();
+    // `expected`: where the batch before it ended.
+    void check_replayed(
+        const Segment& segment, const kafka::RecordBatchView& batch, Offset expected
+    );
     runtime::Task<Offset> load_newest_snapshot(LogState& state, std::vector<Offset> candidates);
     void take_snapshots(Offset at);
     // Of the files that states keep beside a segment: they go when it goes.
@@ -268,6 +272,7 @@ struct PartitionLog::Inner {
     Offset checkpointed_point = kNoOffset;  // what that one returned
     Offset written_point{0};                // and what the data directory's file holds at least
     std::optional<Error> offline;
+    std::optional<Error> replayed_damage;  // the first damaged batch that went into the states
     LogListener* listener = nullptr;
     LogFigures figures;
 

@@ -37,9 +37,11 @@ Task<Status> PartitionLog::Inner::restore_states() {
         );
         SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
         BatchStream stream(file, position, segment->size, CrcCheck::kNo);
-        for (;;) {
+        for (Offset expected = segment->base;;) {
             SEALANE_CO_TRY(const auto batch, co_await stream.next());
             if (!batch) break;
+            check_replayed(*segment, batch->view(), expected);
+            expected = batch->view().next_offset();
             for (std::size_t s = 0; s < opening.states.size(); ++s) {
                 if (batch->view().base_offset() < from[s]) continue;
                 opening.states[s]->apply(batch->view(), AppendOrigin::kAsIs);
@@ -47,6 +49,27 @@ Task<Status> PartitionLog::Inner::restore_states() {
         }
     }
     co_return Status{};
+}
+
+// One wrong bit of a producer's id is a transaction that never ends. The log stays in use, for
+// without another replica there is nothing better, and most damage is in the records.
+void PartitionLog::Inner::check_replayed(
+    const Segment& segment, const kafka::RecordBatchView& batch, Offset expected
+) {
+    if (replayed_damage) return;
+    Status right = batch.check_crc();
+    if (right && batch.base_offset() < expected)
+        right = fail(ErrorCode::kCorrupt, "offsets go back at " + std::to_string(expected.value));
+    if (right) return;
+    replayed_damage = Error(
+        ErrorCode::kCorrupt, files.path(segment.base, kLogSuffix) + ": " + right.error().detail()
+    );
+    ++figures.corrupt_reads;
+    log.error(
+        "stored batch is corrupt; what is known of producers and transactions may be wrong",
+        {{"partition", opening.topic_partition.to_string()}, {"cause", *replayed_damage}}
+    );
+    if (listener != nullptr) listener->on_damage(*replayed_damage);
 }
 
 Task<Offset> PartitionLog::Inner::load_newest_snapshot(

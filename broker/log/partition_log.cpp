@@ -201,6 +201,8 @@ void PartitionLog::set_config(const LogConfig& config) {
 }
 void PartitionLog::set_listener(LogListener* listener) {
     inner_->listener = listener;
+    if (listener != nullptr && inner_->replayed_damage)
+        listener->on_damage(*inner_->replayed_damage);
 }
 
 const LogConfig& PartitionLog::config() const {

@@ -109,6 +109,8 @@ class LogListener {
     virtual ~LogListener() = default;
     virtual void on_durable(Offset durable_offset) = 0;
     virtual void on_offline(const Error& cause) = 0;
+    // The states were made from a damaged batch and may be wrong. Also told to who comes later.
+    virtual void on_damage(const Error& cause) = 0;
 };
 
 // Plain counters, for metrics.

@@ -137,6 +137,7 @@ struct Quorum::Inner : LogListener {
         durable_news = true;
         work.notify_all();
     }
+    void on_damage(const Error& /*cause*/) override {}  // its log has no states
     void on_offline(const Error& cause) override {
         offline_news = cause;
         work.notify_all();

@@ -233,7 +233,7 @@ class Partition final : public LogListener {
         Offset leaders_high_watermark, Offset leaders_log_start, LeaderEpoch epoch
     );
 
-    // Set when a read found damage below the durable end.
+    // Set when a read or a replay found damage below the durable end.
     [[nodiscard]] const std::optional<Error>& damage() const { return damage_; }
     void note_damage(const Error& cause);
     [[nodiscard]] bool disk_full() const { return context_.disk_full; }
@@ -249,6 +249,7 @@ class Partition final : public LogListener {
 
     void on_durable(Offset durable_offset) override;
     void on_offline(const Error& cause) override;
+    void on_damage(const Error& cause) override { note_damage(cause); }
 
  private:
     void count_appended(const AppendOutcome& outcome, std::size_t bytes);

@@ -451,6 +451,24 @@ TEST_F(ReplicationTest, ALeaderWhoseRecordsRotHandsOver) {
     stop_asking();
 }
 
+TEST_F(ReplicationTest, AReplicaWhoseProducersComeFromARottenBatchIsCopiedAnew) {
+    start_all(3);
+    create_topic();
+    write(200);
+    simulator_.run_for(10s);  // a checkpoint: recovery does not look at the first batches
+    const std::size_t victim = follower();
+    kill(victim);
+    const std::string name = "/data/orders-0/00000000000000000000.log";
+    auto inode = nodes_[victim]->disk.open(name, runtime::OpenMode::kRead);
+    ASSERT_TRUE(inode);
+    constexpr std::size_t kInProducerId = 49;
+    (*inode)->flip_bit(kInProducerId);
+    start(victim);
+    ASSERT_TRUE(run_until([&] { return keeps_damaged_log(victim) && in_sync(leader()) == 3; }));
+    expect_equal_logs();
+    stop_asking();
+}
+
 TEST_F(ReplicationTest, ReplicationGoesOnThroughRestartsOfEveryBroker) {
     start_all(3);
     create_topic({{"segment.bytes", "2048"}});
