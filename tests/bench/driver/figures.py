@@ -1,5 +1,6 @@
 """The measurements of one broker: produce, fetch, latency, memory, start and recovery."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -26,6 +27,7 @@ class Bench:
         self.domain, self.second_domain = domains
         self.options = options
         self.limits = {}
+        self.of_workload = contextlib.ExitStack()  # what the rounds of a comparison's workload share
 
     def broker(self, node=1, domain=None, **settings):
         at = tempfile.mkdtemp(prefix="broker-", dir=self.directory)

@@ -1,7 +1,6 @@
 """Records carried between clusters by sealane-mirror and by MirrorMaker 2: a backlog drained, near and far, from
-one cluster and from four; a steady stream. Brokers are fresh for each, and of the same kind for both."""
+one cluster and from four; a steady stream. Targets are fresh for each round; a backlog serves all rounds of both."""
 
-import contextlib
 import functools
 import os
 import time
@@ -82,14 +81,18 @@ def _drained(bench, peer, work, partitions, records, record_bytes):
 
 def _drain(mb, kind="sealane", record_bytes=1024, clusters=1, **work_is):
     """A backlog of `mb` megabytes in source clusters of one kind, each with its part."""
+    @functools.cache
+    def backlog(bench):
+        sources = [bench.of_workload.enter_context(peers.KINDS[kind](bench, 1)) for _ in range(clusters)]
+        records = 0
+        for source in sources:
+            _create(source, PARTITIONS)
+            records += _fill(bench, source, PARTITIONS, mb // clusters, record_bytes, work_is.get("lz4", False))
+        return sources, records
+
     def measure(bench, peer, _mb):
-        with contextlib.ExitStack() as stack:
-            sources = [stack.enter_context(peers.KINDS[kind](bench, 1)) for _ in range(clusters)]
-            target = stack.enter_context(peers.SealanePeer(bench, 1))
-            records = 0
-            for source in sources:
-                _create(source, PARTITIONS)
-                records += _fill(bench, source, PARTITIONS, mb // clusters, record_bytes, work_is.get("lz4", False))
+        sources, records = backlog(bench)
+        with peers.SealanePeer(bench, 1) as target:
             _create(target, PARTITIONS)
             return _drained(bench, peer, Work(sources, target, **work_is), PARTITIONS, records, record_bytes)
 
@@ -98,16 +101,19 @@ def _drain(mb, kind="sealane", record_bytes=1024, clusters=1, **work_is):
 
 def _drain_far(mb, partitions, clients):
     """The source is far away; the mirror runs beside its target."""
+    @functools.cache
+    def backlog(bench):
+        way = bench.of_workload.enter_context(distance.Distance(bench.programs, ROUND_TRIP_MS))
+        with way.near.inside():
+            source = bench.of_workload.enter_context(peers.SealanePeer(bench, 1, way.near.address))
+            _create(source, partitions)
+            return way.far, source, _fill(bench, source, partitions, mb, 1024, False)
+
     def measure(bench, peer, _mb):
-        with distance.Distance(bench.programs, ROUND_TRIP_MS) as way, contextlib.ExitStack() as stack:
-            with way.near.inside():
-                source = stack.enter_context(peers.SealanePeer(bench, 1, way.near.address))
-                _create(source, partitions)
-                records = _fill(bench, source, partitions, mb, 1024, False)
-            with way.far.inside():
-                target = stack.enter_context(peers.SealanePeer(bench, 1, way.far.address))
-                _create(target, partitions)
-                return _drained(bench, peer, Work([source], target, **clients), partitions, records, 1024)
+        far, source, records = backlog(bench)
+        with far.inside(), peers.SealanePeer(bench, 1, far.address) as target:
+            _create(target, partitions)
+            return _drained(bench, peer, Work([source], target, **clients), partitions, records, 1024)
 
     return measure
 

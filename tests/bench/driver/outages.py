@@ -16,6 +16,7 @@ from parts.wire import Wire
 REST = 1.5  # seconds before a broker counts as idle, and while it is watched
 TOPIC = 1000  # partitions of one topic, where there are many
 REPLICAS = 3
+BUSY = 2  # seconds of writing that do not count, and as many that do
 STEADY = 1  # seconds of writing before something fails
 
 
@@ -65,6 +66,7 @@ def _many(partitions, brokers, mb):
             topics = _create_many(fresh, partitions)
             created = time.monotonic() - began
             full, share = _at_rest(fresh)
+            beside = _busy_beside(bench, fresh)
             began = time.monotonic()
             fresh.stop()
             found = {"stop_s": time.monotonic() - began, "create_s": created,
@@ -76,15 +78,26 @@ def _many(partitions, brokers, mb):
             topics["large"] = (PARTITIONS, _fill(bench, fresh, "large", PARTITIONS, mb, 1024, 1 << 20))
             for node in fresh.nodes:
                 node.end(signal.SIGKILL)
-            return {**found, "recover_s": _restart(fresh, topics), "recover_cpu_s": fresh.tree().cpu_seconds(),
+            return {**found, **beside, "recover_s": _restart(fresh, topics), "recover_cpu_s": fresh.tree().cpu_seconds(),
                     "peak_mb": fresh.tree().peak_bytes() / 1e6}
 
     return measure
 
 
+def _busy_beside(bench, peer):
+    """What one partition's writer and reader notice of all the others."""
+    create_topic(peer, "busy", 1, len(peer.nodes))
+    flags = [*peer.flags(), f"--target_bootstrap={peer.bootstrap()}", "--topic=busy", "--partitions=1",
+             "--record_bytes=100", "--rate=1000", f"--warm_up_seconds={BUSY}", f"--seconds={BUSY}"]
+    before = peer.tree().cpu_seconds()
+    found = bench.run("native", flags, "end-to-end")
+    return {"busy_p50_ms": found["p50_ms"],
+            "busy_cpu_percent": (peer.tree().cpu_seconds() - before) / (2 * BUSY) * 100}
+
+
 def _fill(bench, peer, topic, partitions, mb, record_bytes, batch_bytes):
-    """How many records were acknowledged."""
-    return bench.run("native", [*peer.flags(), f"--topic={topic}", f"--partitions={partitions}", "--acks=1",
+    """How many records were acknowledged, by all replicas: any of them may lead next."""
+    return bench.run("native", [*peer.flags(), f"--topic={topic}", f"--partitions={partitions}", "--acks=-1",
                                 f"--record_bytes={record_bytes}", f"--batch_bytes={batch_bytes}",
                                 f"--total_mb={mb}"], "produce-batches")["records"]
 
@@ -147,6 +160,8 @@ def workloads(chosen, brokers):
     made.append(Workload(name, _many(chosen.partitions, brokers, chosen.recover_mb), [
         Shown("create_s", "created and led", "s", False), Shown("kib_each", "memory of each", "KiB", False),
         Shown("idle_cpu_percent", "CPU, idle", "% of a processor", False),
+        Shown("busy_p50_ms", "one more at 1,000/s, acks all: end to end, p50", "ms", False),
+        Shown("busy_cpu_percent", "brokers' CPU of that", "% of a processor", False),
         Shown("stop_s", "clean end", "s", False),
         Shown("restart_s", "clean end, start until all are led", "s", False),
         Shown("recover_s", "kill -9, start until all is served", "s", False),
