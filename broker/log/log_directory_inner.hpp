@@ -1,6 +1,6 @@
 #pragma once
 // The inside of LogDirectory. Holders of the turn create, remove, checkpoint and close: only they
-// change `logs`, and nobody holds it for the syncs of more than one log while clients are served.
+// change `logs`, and while clients are served a checkpoint takes it anew for each log.
 
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/file_cache.hpp"
