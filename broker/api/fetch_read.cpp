@@ -43,10 +43,6 @@ Result<bool> diverges(
     return true;
 }
 
-Offset visible_end(const Partition& partition, const FetchAsker& consumer) {
-    return consumer.committed_only ? partition.last_stable() : partition.high_watermark();
-}
-
 void add_bounds(const Partition& partition, PartitionData& data) {
     data.high_watermark = partition.high_watermark();
     data.last_stable_offset = partition.last_stable();

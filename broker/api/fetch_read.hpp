@@ -23,6 +23,10 @@ struct FetchAsker {
     const RequestContext* context = nullptr;  // whose rights count; outlives the reader
 };
 
+inline Offset visible_end(const Partition& partition, const FetchAsker& consumer) {
+    return consumer.committed_only ? partition.last_stable() : partition.high_watermark();
+}
+
 class FetchReader {
  public:
     // `throttle`: what replicas that are not in sync may copy from this node.

@@ -12,9 +12,7 @@ namespace sealane::broker {
 class FetchWatch {
  public:
     FetchWatch(const FetchReader& reader, const FetchPlan& plan, runtime::Event& event)
-        : to_end_(reader.by_replica()),
-          committed_only_(reader.asker().committed_only),
-          event_(event) {
+        : to_end_(reader.by_replica()), asker_(reader.asker()), event_(event) {
         watched_.reserve(plan.targets.size());
         for (const FetchTarget& target : plan.targets) {
             auto found = reader.find(target);
@@ -61,10 +59,7 @@ class FetchWatch {
     // Whether a read now would see all of it.
     [[nodiscard]] bool all_visible() const {
         return to_end_ || std::ranges::all_of(watched_, [this](const Watched& one) {
-                   const Partition& partition = *one.partition;
-                   const Offset seen =
-                       committed_only_ ? partition.last_stable() : partition.high_watermark();
-                   return seen == partition.log_end();
+                   return visible_end(*one.partition, asker_) == one.partition->log_end();
                });
     }
     // A leadership ended or began: the next read may fail.
@@ -82,7 +77,7 @@ class FetchWatch {
         LeaderEpoch epoch;
     };
     bool to_end_;
-    bool committed_only_;
+    const FetchAsker& asker_;
     bool all_found_ = true;
     runtime::Event& event_;
     std::vector<Watched> watched_;

@@ -54,10 +54,9 @@ class LogDirectory : public runtime::MetricSource {
     [[nodiscard]] runtime::Task<Result<PartitionLog*>> reopen(
         TopicPartition partition, LogSettings settings
     );
-    // Closes the log and renames its directory to `-delete`; the files go after
-    // file.delete.delay.ms. kUnknownTopicOrPartition when it is not here.
-    [[nodiscard]] runtime::Task<Status> remove(TopicPartition partition);
-    // The same, with one write of the files that name all logs. Returns those that failed.
+    // Closes the logs and renames their directories to `-delete`, with one write of the files that
+    // name all logs; the files go after file.delete.delay.ms. Returns those that failed:
+    // kUnknownTopicOrPartition when one is not here.
     [[nodiscard]] runtime::Task<std::map<TopicPartition, Error>> remove_all(
         std::vector<TopicPartition> partitions
     );

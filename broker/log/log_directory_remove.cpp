@@ -11,13 +11,6 @@ namespace sealane::broker {
 
 using runtime::Task;
 
-Task<Status> LogDirectory::remove(TopicPartition partition) {
-    const std::vector<TopicPartition> one{partition};
-    const auto left = co_await remove_all(one);
-    if (!left.empty()) co_return fail(left.begin()->second);
-    co_return Status{};
-}
-
 Task<std::map<TopicPartition, Error>> LogDirectory::remove_all(
     std::vector<TopicPartition> partitions
 ) {

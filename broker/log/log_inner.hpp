@@ -70,10 +70,14 @@ struct PartitionLog::Inner {
     runtime::Task<Status> settle_opened(bool clean);
 
     // log_states.cpp
-    runtime::Task<Status> restore_states();
+    // `checked_from`: the checksums of the batches from there on were compared just now.
+    runtime::Task<Status> restore_states(Offset checked_from = Offset(INT64_MAX));
     // `expected`: where the batch before it ended.
     void check_replayed(
-        const Segment& segment, const kafka::RecordBatchView& batch, Offset expected
+        const Segment& segment,
+        const kafka::RecordBatchView& batch,
+        Offset expected,
+        Offset checked_from
     );
     runtime::Task<Offset> load_newest_snapshot(LogState& state, std::vector<Offset> candidates);
     void take_snapshots(Offset at);

@@ -380,7 +380,7 @@ Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
         SEALANE_CO_CHECK(co_await save_epochs());
     }
     SEALANE_CO_CHECK(co_await remove_snapshots_above(end));
-    SEALANE_CO_CHECK(co_await restore_states());
+    SEALANE_CO_CHECK(co_await restore_states(std::max(scanned_from, opening.recovery_point)));
     // With a limit the checkpoint says more than is true: it has to be written again.
     const bool limited = bounds.recovery_point_limit != kNoOffset;
     checkpointed_point = limited ? kNoOffset : opening.recovery_point;

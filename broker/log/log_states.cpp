@@ -14,7 +14,7 @@ namespace {
 constexpr std::uint64_t kMaxSnapshot = 256U << 20U;
 }
 
-Task<Status> PartitionLog::Inner::restore_states() {
+Task<Status> PartitionLog::Inner::restore_states(Offset checked_from) {
     if (opening.states.empty()) co_return Status{};
     SEALANE_CO_TRY(const auto entries, co_await list_files());
     std::vector<Offset> from;
@@ -40,7 +40,7 @@ Task<Status> PartitionLog::Inner::restore_states() {
         for (Offset expected = segment->base;;) {
             SEALANE_CO_TRY(const auto batch, co_await stream.next());
             if (!batch) break;
-            check_replayed(*segment, batch->view(), expected);
+            check_replayed(*segment, batch->view(), expected, checked_from);
             expected = batch->view().next_offset();
             for (std::size_t s = 0; s < opening.states.size(); ++s) {
                 if (batch->view().base_offset() < from[s]) continue;
@@ -54,10 +54,13 @@ Task<Status> PartitionLog::Inner::restore_states() {
 // One wrong bit of a producer's id is a transaction that never ends. The log stays in use, for
 // without another replica there is nothing better, and most damage is in the records.
 void PartitionLog::Inner::check_replayed(
-    const Segment& segment, const kafka::RecordBatchView& batch, Offset expected
+    const Segment& segment,
+    const kafka::RecordBatchView& batch,
+    Offset expected,
+    Offset checked_from
 ) {
     if (replayed_damage) return;
-    Status right = batch.check_crc();
+    Status right = batch.base_offset() < checked_from ? batch.check_crc() : Status{};
     if (right && batch.base_offset() < expected)
         right = fail(ErrorCode::kCorrupt, "offsets go back at " + std::to_string(expected.value));
     if (right) return;

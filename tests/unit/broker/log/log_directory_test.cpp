@@ -29,6 +29,10 @@ struct DirectoryBench {
             {"topic", PartitionId(number)}, id(static_cast<std::uint8_t>(number)), {}
         ));
     }
+    Status remove(const TopicPartition& partition) {
+        const auto left = world.run(directory->remove_all({partition}));
+        return left.empty() ? Status{} : Status(fail(left.at(partition)));
+    }
     Result<AppendOutcome> append(int number, std::string_view text) {
         return world.run(directory->find({"topic", PartitionId(number)})
                              ->append(make_batch(text), LeaderEpoch(0), AppendOrigin::kClient));
@@ -148,7 +152,7 @@ TEST(LogDirectory, DeletedLogsGoInTwoStepsAndMayBeMadeAgain) {
     for (int i = 0; i < 5; ++i) ASSERT_TRUE(bench.append(1, "x"));
     ASSERT_TRUE(bench.world.run(bench.directory->find({"topic", PartitionId(1)})->sync()));
     ASSERT_TRUE(bench.world.run(bench.directory->checkpoint()));
-    ASSERT_TRUE(bench.world.run(bench.directory->remove({"topic", PartitionId(1)})));
+    ASSERT_TRUE(bench.remove({"topic", PartitionId(1)}));
     EXPECT_EQ(bench.directory->find({"topic", PartitionId(1)}), nullptr);
     const auto left = [&bench] {
         return std::ranges::count_if(bench.world.files().paths(), [](const std::string& path) {
@@ -157,8 +161,7 @@ TEST(LogDirectory, DeletedLogsGoInTwoStepsAndMayBeMadeAgain) {
     };
     EXPECT_GT(left(), 0);
     EXPECT_EQ(
-        bench.world.run(bench.directory->remove({"topic", PartitionId(1)})).error().code(),
-        ErrorCode::kUnknownTopicOrPartition
+        bench.remove({"topic", PartitionId(1)}).error().code(), ErrorCode::kUnknownTopicOrPartition
     );
     ASSERT_TRUE(bench.create(1));
     EXPECT_EQ(bench.append(1, "new")->base_offset, Offset(0));
@@ -195,7 +198,8 @@ TEST(LogDirectory, LogsAreRemovedAndMadeWhileACheckpointGoesThroughMany) {
     tasks.spawn([&]() -> runtime::Task<void> {
         while (bench.directory->find(first)->needs_checkpoint())
             co_await bench.world.waits().give_way();
-        EXPECT_TRUE(co_await bench.directory->remove(first));
+        const std::vector<TopicPartition> going{first};
+        EXPECT_TRUE((co_await bench.directory->remove_all(going)).empty());
         EXPECT_TRUE(co_await bench.directory->create(first, id(200), {}));
         EXPECT_FALSE(checkpointed) << "they have waited for all of it";
     });
@@ -288,7 +292,7 @@ TEST(LogDirectory, CrashAtEveryOperationOfADirectorysLife) {
             if (!bench.world.run(bench.directory->checkpoint())) return;
         }
         durable.erase(1);
-        if (!bench.world.run(bench.directory->remove({"topic", PartitionId(1)}))) return;
+        if (!bench.remove({"topic", PartitionId(1)})) return;
         (void)bench.world.run(bench.directory->close());
     };
     std::uint64_t steps = 0;
@@ -339,7 +343,7 @@ TEST(LogDirectory, HighWatermarksAreKeptWithTheCheckpoints) {
     ASSERT_TRUE(bench.open());
     EXPECT_EQ(bench.directory->high_watermark(one), Offset(42));
     // Of a log that is gone nothing is known, also after a crash right now.
-    ASSERT_TRUE(bench.world.run(bench.directory->remove(one)));
+    ASSERT_TRUE(bench.remove(one));
     ASSERT_TRUE(bench.open());
     EXPECT_FALSE(bench.directory->high_watermark(one));
 }
