@@ -8,6 +8,7 @@ from driver.spread import differ, in_words, number, spread, times_better
 
 OURS, THEIRS = "sealane", "kafka"
 NAMES = {OURS: "Sealane", THEIRS: "Apache Kafka"}
+FEWEST = 3  # rounds of each that count: fewer agree by chance as often as not
 LONGEST = 160  # of a cause in the table; all of it is in the JSON file
 
 
@@ -24,6 +25,8 @@ def _ratio(ours, theirs, shown):
     times = times_better(ours, theirs, shown["more_is_better"]) if ours and theirs else None
     if times is None:
         return ""
+    if min(len(ours), len(theirs)) < FEWEST:
+        return f"{in_words(times)}, of too few rounds"
     return in_words(times) + ("" if differ(ours, theirs) else ", within the spread")
 
 
