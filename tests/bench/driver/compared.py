@@ -8,7 +8,7 @@ from driver.spread import differ, in_words, number, spread, times_better
 
 OURS, THEIRS = "sealane", "kafka"
 NAMES = {OURS: "Sealane", THEIRS: "Apache Kafka"}
-FEWEST = 3  # rounds of each that count: fewer agree by chance as often as not
+FEWEST = 3  # rounds of each that count: fewer often agree by chance
 LONGEST = 160  # of a cause in the table; all of it is in the JSON file
 
 
