@@ -1,8 +1,7 @@
 #include "broker/replication/isr_proposals.hpp"
 
-#include <map>
+#include <algorithm>
 #include <string>
-#include <utility>
 
 namespace sealane::broker {
 
@@ -110,25 +109,29 @@ bool IsrProposals::take(const std::vector<Proposed>& all, const AlterPartitionRe
         log_.info("in-sync sets refused", {{"error", Error(answer.error_code)}});
         return false;
     }
-    std::map<std::pair<Uuid, PartitionId>, const Proposed*> unanswered;
-    for (const Proposed& proposed : all) {
-        const Partition& partition = *proposed.partition;
-        unanswered.emplace(std::pair(partition.topic_id(), partition.id().partition), &proposed);
-    }
+    std::vector<bool> answered(all.size(), false);
     bool again = false;
     for (const auto& topic : answer.topics) {
         for (const auto& data : topic.partitions) {
-            const auto found = unanswered.extract({topic.topic_id, data.partition_index});
-            if (found.empty()) continue;
-            take_one(*found.mapped(), data);
+            const auto found = std::ranges::find_if(all, [&](const Proposed& proposed) {
+                return proposed.partition->topic_id() == topic.topic_id &&
+                       proposed.partition->id().partition == data.partition_index;
+            });
+            if (found == all.end()) continue;
+            answered[static_cast<std::size_t>(found - all.begin())] = true;
+            take_one(*found, data);
             // Whoever refuses now may well refuse in the next moment: a controller on this very
             // node answers without a wait, and asking it at once would keep everybody else from
             // running.
             again = again || data.error_code != ErrorCode::kNone;
         }
     }
-    for (const auto& [key, proposed] : unanswered) proposed->partition->on_isr_unanswered();
-    return !again && unanswered.empty();
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        if (answered[i]) continue;
+        all[i].partition->on_isr_unanswered();
+        again = true;
+    }
+    return !again;
 }
 
 void IsrProposals::take_one(
