@@ -43,8 +43,9 @@ Task<void> MarkerWriter::watch() {
             (void)co_await shard_->changed().wait_until(Instant::never());
             continue;
         }
-        auto prepared =
-            co_await shard_->read([](const TransactionCore& core) { return core.to_complete(); });
+        // What runs at the look may be complete, and its successor open, when the read returns.
+        const auto look = [this](const TransactionCore& core) { return not_running(core); };
+        auto prepared = co_await shard_->read(look);
         if (tasks_.stopping()) co_return;
         if (!prepared) {
             (void)co_await shard_->changed().wait_until(world_.now() + kLookAgain);
@@ -52,20 +53,21 @@ Task<void> MarkerWriter::watch() {
         }
         bool waits = false;
         for (Completion& completion : *prepared) {
-            if (running_.contains(completion.id)) continue;
             waits = running_.size() >= kMaxRunning;
             if (waits) break;
             running_.insert(completion.id);
             tasks_.spawn([this, completion] { return complete(completion); });
         }
         // What was prepared while this looked has told the event before anybody waited for it.
-        const bool again = !waits && shard_->loaded() && shard_->shows([this](const auto& core) {
-            return std::ranges::any_of(core.to_complete(), [this](const Completion& one) {
-                return !running_.contains(one.id);
-            });
-        });
+        const bool again = !waits && shard_->loaded() && !shard_->shows(look).empty();
         if (!again) (void)co_await shard_->changed().wait_until(Instant::never());
     }
+}
+
+std::vector<Completion> MarkerWriter::not_running(const TransactionCore& core) const {
+    std::vector<Completion> prepared = core.to_complete();
+    std::erase_if(prepared, [this](const Completion& one) { return running_.contains(one.id); });
+    return prepared;
 }
 
 Task<void> MarkerWriter::complete(Completion completion) {
@@ -74,12 +76,14 @@ Task<void> MarkerWriter::complete(Completion completion) {
         const auto reply =
             co_await shard_->submit(CompleteRequest{completion.id, completion.producer});
         if (tasks_.stopping()) break;
-        // Also when it is complete already: the answer to an earlier try got lost.
-        const bool done =
-            reply && (std::get<CompleteReply>(*reply).error == ErrorCode::kNone ||
-                      std::get<CompleteReply>(*reply).error == ErrorCode::kInvalidTxnState);
-        if (done) break;
+        const ErrorCode error =
+            reply ? std::get<CompleteReply>(*reply).error : reply.error().code();
+        if (error == ErrorCode::kNone) break;
         (void)co_await shard_->changed().wait_until(world_.now() + kLookAgain);
+        // Only what the log has refused is asked again. After any other failure watch() looks
+        // whether something is still prepared, and has its markers written first.
+        const bool refused = reply && error == ErrorCode::kCoordinatorNotAvailable;
+        if (!refused) break;
     }
     running_.erase(completion.id);
     shard_->changed().notify_all();

@@ -5,6 +5,10 @@
 //
 // What it sees of the shard is durable (CoordinatorShard::read), so no marker is written for a
 // decision that another coordinator may not know.
+//
+// Without transaction.version 2 a producer's transactions share one epoch, so neither a marker nor
+// a CompleteRequest says which of them it means. Both are sent only while the transaction that was
+// seen is certain to be the prepared one: until its completion may have reached the log.
 
 #include "broker/coordinator/coordinator_shard.hpp"
 #include "broker/transactions/transaction_machine.hpp"
@@ -52,6 +56,7 @@ class MarkerWriter {
     using RoundPtr = std::shared_ptr<Round>;
 
     [[nodiscard]] runtime::Task<void> watch();
+    [[nodiscard]] std::vector<Completion> not_running(const TransactionCore& core) const;
     [[nodiscard]] runtime::Task<void> complete(Completion completion);
     [[nodiscard]] runtime::Task<bool> write_markers(const Completion& completion);
     [[nodiscard]] runtime::Task<void> ask(

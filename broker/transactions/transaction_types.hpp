@@ -99,7 +99,8 @@ struct EndReply {
     TransactionalProducer producer{kNoProducerId, kNoProducerEpoch};  // of the next transaction
 };
 
-// Every partition has its marker.
+// Every partition has its marker. Not to be repeated if it may have been written: it would complete
+// the producer's next transaction.
 struct CompleteRequest {
     std::string id;
     TransactionalProducer producer;  // of the markers
