@@ -1,7 +1,8 @@
 #include "broker/replication/isr_proposals.hpp"
 
-#include <algorithm>
+#include <map>
 #include <string>
+#include <utility>
 
 namespace sealane::broker {
 
@@ -109,29 +110,25 @@ bool IsrProposals::take(const std::vector<Proposed>& all, const AlterPartitionRe
         log_.info("in-sync sets refused", {{"error", Error(answer.error_code)}});
         return false;
     }
-    std::vector<bool> answered(all.size(), false);
+    std::map<std::pair<Uuid, PartitionId>, const Proposed*> unanswered;
+    for (const Proposed& proposed : all) {
+        const Partition& partition = *proposed.partition;
+        unanswered.emplace(std::pair(partition.topic_id(), partition.id().partition), &proposed);
+    }
     bool again = false;
     for (const auto& topic : answer.topics) {
         for (const auto& data : topic.partitions) {
-            const auto found = std::ranges::find_if(all, [&](const Proposed& proposed) {
-                return proposed.partition->topic_id() == topic.topic_id &&
-                       proposed.partition->id().partition == data.partition_index;
-            });
-            if (found == all.end()) continue;
-            answered[static_cast<std::size_t>(found - all.begin())] = true;
-            take_one(*found, data);
+            const auto found = unanswered.extract({topic.topic_id, data.partition_index});
+            if (found.empty()) continue;
+            take_one(*found.mapped(), data);
             // Whoever refuses now may well refuse in the next moment: a controller on this very
             // node answers without a wait, and asking it at once would keep everybody else from
             // running.
             again = again || data.error_code != ErrorCode::kNone;
         }
     }
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        if (answered[i]) continue;
-        all[i].partition->on_isr_unanswered();
-        again = true;
-    }
-    return !again;
+    for (const auto& [key, proposed] : unanswered) proposed->partition->on_isr_unanswered();
+    return !again && unanswered.empty();
 }
 
 void IsrProposals::take_one(

@@ -4,7 +4,6 @@
 
 #include "broker/replication/replica_fetcher.hpp"
 #include "common/base/mutants.hpp"
-#include "common/kafka/messages/list_offsets.hpp"
 
 #include <algorithm>
 
@@ -44,9 +43,7 @@ Task<void> ReplicaFetcher::take(FetchResponse response) {
             co_await take_one(key, std::move(data));
         }
     }
-    for (const Key& key : std::vector<Key>(out_of_range_)) {
-        if (!tasks_.stopping()) co_await ask_bounds(key);
-    }
+    if (!out_of_range_.empty()) co_await ask_bounds(out_of_range_);
 }
 
 // Assignments may change at every await: entries are looked up again after each.
@@ -156,55 +153,6 @@ Task<Status> ReplicaFetcher::step(PartitionPtr partition, FollowerStep next) {
     ++(anew ? context_.figures.restarts : context_.figures.truncations);
     if (anew) co_return co_await partition->restart_fetched(next.to, epoch);
     co_return co_await partition->cut_fetched(next.to, epoch);
-}
-
-Task<void> ReplicaFetcher::ask_bounds(Key key) {
-    const Followed* followed = find(key);
-    if (followed == nullptr || followed->partition->closed()) co_return;
-    const PartitionPtr partition = followed->partition;
-    const LeaderEpoch epoch = partition->leader_epoch();
-    const auto start = co_await ask_offset(partition, kafka::kEarliestTimestamp);
-    Result<Offset> end = fail(ErrorCode::kNotFound);
-    if (start) end = co_await ask_offset(partition, kafka::kLatestTimestamp);
-    if (partition->closed() || partition->leader_epoch() != epoch) co_return;
-    FollowerStep next;
-    if (start && end) next = on_bounds(partition->whole_log(), {*start, *end});
-    if (next.kind == FollowerStep::Kind::kTryAgain && start && partition->compares() &&
-        partition->follower_log().end < *start) {
-        next = {FollowerStep::Kind::kRestart, *start};  // the leader has not kept what to compare
-    }
-    Followed* still = find(key);
-    if (next.kind == FollowerStep::Kind::kTryAgain) {
-        const bool inside = start && end && partition->log_end() <= *end;
-        if (still != nullptr && inside) still->bounded_epoch = epoch;
-        if (still != nullptr && !(inside && partition->compares())) pause(*still);
-        co_return;
-    }
-    const Status done = co_await step(partition, next);
-    settle(key, done);
-}
-
-Task<Result<Offset>> ReplicaFetcher::ask_offset(PartitionPtr partition, std::int64_t timestamp) {
-    kafka::ListOffsetsRequest request;
-    request.replica_id = context_.replicas.self;
-    auto& topic = request.topics.emplace_back();
-    topic.name = partition->id().topic;
-    auto& asked = topic.partitions.emplace_back();
-    asked.partition_index = partition->id().partition;
-    asked.current_leader_epoch = partition->leader_epoch();
-    asked.timestamp = timestamp;
-    SEALANE_CO_TRY(
-        const auto answer,
-        co_await context_.peers.send(
-            leader_, PeerLane::kReplication, std::move(request), context_.world.now() + 5s
-        )
-    );
-    if (answer.topics.size() != 1 || answer.topics[0].partitions.size() != 1) {
-        co_return fail(ErrorCode::kCorrupt, "ListOffsets did not answer what was asked");
-    }
-    const auto& found = answer.topics[0].partitions[0];
-    if (found.error_code != ErrorCode::kNone) co_return fail(found.error_code);
-    co_return found.offset;
 }
 
 // The syncs run beside each other; waiting for one after the other costs as much as the slowest.

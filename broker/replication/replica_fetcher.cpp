@@ -84,8 +84,8 @@ void ReplicaFetcher::assign(std::vector<Assigned> partitions) {
         followed.partition = std::move(one.partition);
         followed.insync = one.insync;
         next.emplace(key, std::move(followed));
-        std::erase_if(forgotten_, [&key](const auto& gone) { return gone.first == key; });
     }
+    std::erase_if(forgotten_, [&next](const auto& gone) { return next.contains(gone.first); });
     for (const auto& [key, followed] : followed_) {
         if (next.contains(key) || !followed.in_session) continue;
         forgotten_.emplace_back(key, followed.partition->id().topic);
@@ -243,23 +243,6 @@ FetchRequest ReplicaFetcher::make_request(Instant now, Reading reading) {
         topic_in(request.topics, key, name).push_back(std::move(asked));
     }
     return request;
-}
-
-bool ReplicaFetcher::needs_bounds(const Followed& followed) const {
-    return followed.partition->compares() &&
-           followed.bounded_epoch != followed.partition->leader_epoch();
-}
-
-// A log that is compared must not go beyond its leader's: what it has more would never be fetched.
-Task<void> ReplicaFetcher::bound_compared() {
-    std::vector<Key> asked;
-    for (const auto& [key, followed] : awake()) {
-        if (needs_bounds(*followed) && ready(*followed, context_.world.now())) asked.push_back(key);
-    }
-    for (const Key& key : asked) {
-        if (tasks_.stopping()) co_return;
-        co_await ask_bounds(key);
-    }
 }
 
 void ReplicaFetcher::send(Reading reading) {

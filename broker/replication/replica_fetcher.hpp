@@ -83,6 +83,13 @@ class ReplicaFetcher {
         PartitionPtr partition;
         Offset end;
     };
+    // For the leader's bounds, in that leadership.
+    struct Asked {
+        Key key;
+        PartitionPtr partition;
+        LeaderEpoch epoch;
+    };
+    using Offsets = std::map<TopicPartition, Offset>;
 
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<void> bound_compared();
@@ -108,10 +115,14 @@ class ReplicaFetcher {
     [[nodiscard]] runtime::Task<void> take_one(Key key, PartitionData data);
     [[nodiscard]] runtime::Task<Status> append(Followed& followed, PartitionData data);
     [[nodiscard]] runtime::Task<Status> step(PartitionPtr partition, FollowerStep step);
-    [[nodiscard]] runtime::Task<void> ask_bounds(Key key);
-    [[nodiscard]] bool needs_bounds(const Followed& followed) const;
-    [[nodiscard]] runtime::Task<Result<Offset>> ask_offset(
-        PartitionPtr partition, std::int64_t timestamp
+    [[nodiscard]] static bool needs_bounds(const Followed& followed);
+    [[nodiscard]] runtime::Task<void> ask_bounds(std::vector<Key> keys);
+    // Without those for which the leader has no answer.
+    [[nodiscard]] runtime::Task<Offsets> ask_offsets(
+        std::vector<Asked> asked, std::int64_t timestamp
+    );
+    [[nodiscard]] runtime::Task<void> fit_bounds(
+        Asked asked, std::optional<Offset> start, std::optional<Offset> end
     );
     [[nodiscard]] runtime::Task<void> wait_written();
     [[nodiscard]] runtime::Task<void> end_long_poll();

@@ -18,13 +18,15 @@ const TopicPartition kFirst{kTopic, PartitionId(0)};
 
 class ReplicationTest : public BrokerCluster {
  protected:
-    void create_topic(std::map<std::string, std::string> configs = {}) {
+    void create_topic(
+        std::map<std::string, std::string> configs = {}, std::int32_t partitions = 1
+    ) {
         run([&]() -> Task<void> {
             client::ClusterClient cluster(client_world_, client_options());
             client::Admin admin(cluster);
             client::NewTopic topic;
             topic.name = kTopic;
-            topic.partitions = 1;
+            topic.partitions = partitions;
             topic.replication = 3;
             topic.configs = configs;
             const Status made = co_await admin.create_topic(topic, client_world_.now() + 20s);
@@ -515,7 +517,47 @@ TEST_F(ReplicationTest, AFarFollowerCatchesUpFasterThanAnAnswerARoundTrip) {
     stop_asking();
 }
 
-// A kill -9, and a disk that dropped a write which it had confirmed: each checksum is right.
+// In virtual time: the round trip is 40 ms.
+TEST_F(ReplicationTest, AFarFollowerThatWasKilledNeedsNoRoundTripForEachPartition) {
+    constexpr std::int32_t kPartitions = 200;
+    start_all(3);
+    create_topic({{"sealane.flush", "os"}}, kPartitions);
+    const auto all_have = [&](std::size_t seen_from, std::size_t members) {
+        return std::ranges::all_of(
+            services(seen_from).metadata.image()->topic(kTopic)->partitions,
+            [&](const PartitionState& one) { return one.isr.size() == members; }
+        );
+    };
+    run([&]() -> Task<void> {
+        for (std::int32_t number = 0; number < kPartitions; ++number) {
+            const std::size_t to = index_of(state(0, kTopic, number)->leader);
+            kafka::ProduceRequest request = produce(to, -1);
+            request.topic_data[0].partition_data[0].index = PartitionId(number);
+            const auto answer = co_await ask(to, std::move(request));
+            EXPECT_EQ(
+                answer.responses.at(0).partition_responses.at(0).error_code, ErrorCode::kNone
+            );
+        }
+    });
+    const std::size_t witness = controller();
+    const std::size_t victim = (witness + 1) % 3;
+    // The process alone: what it wrote is still there, and has to be compared.
+    drop(*nodes_[victim]);
+    network_.reset_host(host(victim));
+    ASSERT_TRUE(run_until([&] { return all_have(witness, 2); }));
+    network_.latency_min = network_.latency_max = 20ms;
+    start(victim);
+    wait_serving(victim);
+    const auto compared = std::ranges::count_if(services(victim).partitions.all(), [](auto& one) {
+        return one.second->log().trusted_end() < one.second->log_end();
+    });
+    EXPECT_GT(compared, kPartitions / 2);
+    const Instant begun = simulator_.now();
+    ASSERT_TRUE(run_until([&] { return all_have(witness, 3); }));
+    EXPECT_LT(simulator_.now() - begun, 30 * 40ms);
+    stop_asking();
+}
+
 TEST_F(ReplicationTest, ThrottlesSetAtRunTimeBoundWhatCatchingUpTakes) {
     constexpr std::int64_t kRate = 1000;
     make(3);
@@ -558,6 +600,7 @@ TEST_F(ReplicationTest, ThrottlesSetAtRunTimeBoundWhatCatchingUpTakes) {
     stop_asking();
 }
 
+// A kill -9, and a disk that dropped a write which it had confirmed: each checksum is right.
 TEST_F(ReplicationTest, AHoleThatACrashLeftIsFilledFromTheLeader) {
     start_all(3);
     create_topic();
