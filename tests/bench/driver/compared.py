@@ -4,11 +4,10 @@ import html
 import statistics
 
 from driver import stolen
-from driver.spread import differ, in_words, number, spread, times_better
+from driver.spread import differ, doubt, in_words, number, spread, times_better
 
 OURS, THEIRS = "sealane", "kafka"
 NAMES = {OURS: "Sealane", THEIRS: "Apache Kafka"}
-FEWEST = 3  # rounds of each that count: fewer often agree by chance
 LONGEST = 160  # of a cause in the table; all of it is in the JSON file
 
 
@@ -25,9 +24,7 @@ def _ratio(ours, theirs, shown):
     times = times_better(ours, theirs, shown["more_is_better"]) if ours and theirs else None
     if times is None:
         return ""
-    if min(len(ours), len(theirs)) < FEWEST:
-        return f"{in_words(times)}, of too few rounds"
-    return in_words(times) + ("" if differ(ours, theirs) else ", within the spread")
+    return in_words(times) + (doubt(ours, theirs) or ("" if differ(ours, theirs) else ", within the spread"))
 
 
 def _share(ours, shown):
@@ -66,7 +63,8 @@ def behind(result):
             ours, theirs = both(workload, shown)
             times = times_better(ours, theirs, shown["more_is_better"]) if ours and theirs else None
             if times is not None and times < 1 and differ(ours, theirs):
-                found.append((times, f"  {in_words(times)}: {workload['name']}: {shown['label']}"))
+                where = f"{workload['name']}: {shown['label']}"
+                found.append((times, f"  {in_words(times)}{doubt(ours, theirs)}: {where}"))
     few = "" if result["rounds"] >= 5 else " of few rounds, which may be chance"
     if not found:
         return "Sealane is nowhere behind beyond the spread, where both were measured."

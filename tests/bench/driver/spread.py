@@ -3,6 +3,7 @@
 import statistics
 
 AGREED = 0.9
+FEWEST = 3  # rounds of each: fewer often agree by chance
 
 
 def number(value):
@@ -22,6 +23,11 @@ def spread(values):
         return "-"
     middle = number(statistics.median(values))
     return middle if len(values) == 1 else f"{middle} ({number(min(values))}-{number(max(values))})"
+
+
+def doubt(some, others):
+    """What to say behind a difference that nobody can tell from chance."""
+    return ", of too few rounds" if min(len(some), len(others)) < FEWEST else ""
 
 
 def differ(some, others):
