@@ -20,7 +20,8 @@ class Coordinated {
           world(simulator, network, disk, "a", "a"),
           topic(world),
           leaders_changed_(world.waits()),
-          coordinator_(world, {.topic_partitions = 1}, topic, ports()) {
+          coordinator_(world, {.topic_partitions = 1}, topic, ports()),
+          others_(world) {
         coordinator_.start();
         const InitRequest request{"id", 900'000, std::nullopt, ProducerId(7)};
         me_ = until_done<InitReply>([&] { return coordinator_.init(request); }).producer;
@@ -29,6 +30,7 @@ class Coordinated {
     Coordinated& operator=(const Coordinated&) = delete;
     ~Coordinated() {
         run([this] { return coordinator_.stop(); });
+        run([this] { return others_.stop_and_join(); });
     }
 
     void begin() {
@@ -39,6 +41,12 @@ class Coordinated {
         const EndRequest request{"id", me_, commit, 0, std::nullopt};
         (void)until_done<EndReply>([&] { return coordinator_.end(request); });
     }
+    // Writes to the same log, and has no transactions.
+    void start_another_producer() {
+        others_.spawn([this]() -> Task<void> {
+            (void)co_await coordinator_.init({"another", 900'000, std::nullopt, ProducerId(8)});
+        });
+    }
 
     simulation::Simulator simulator;
     simulation::SimNetwork network;
@@ -46,6 +54,7 @@ class Coordinated {
     simulation::SimWorld world;
     groups::MemoryOffsetsTopic topic;
     std::vector<bool> markers;  // that the partition has got: whether they commit
+    Duration marker_time = 1ms;
     std::function<void()> on_marker = [] {};
 
  private:
@@ -61,7 +70,7 @@ class Coordinated {
     }
     Task<Result<kafka::WriteTxnMarkersResponse>> write(bool commit) {
         markers.push_back(commit);
-        co_await world.sleep(1ms);
+        co_await world.sleep(marker_time);
         on_marker();
         kafka::WriteTxnMarkersResponse response;
         auto& written = response.markers.emplace_back().topics.emplace_back();
@@ -93,6 +102,7 @@ class Coordinated {
 
     runtime::Event leaders_changed_;
     TransactionCoordinator coordinator_;
+    runtime::TaskGroup others_;
     TransactionalProducer me_;
 };
 
@@ -127,7 +137,7 @@ TEST(MarkerWriter, ACompletionThatTheLogRefusesBringsNoMoreMarkers) {
     EXPECT_EQ(here.markers, std::vector{true});
 }
 
-// From now on the log fails in another way every few milliseconds.
+// From now on the log is slow or fails in another way every few milliseconds.
 void trouble(Coordinated& here, Rng& rng) {
     const auto perhaps = [&rng](ErrorCode error) {
         return rng.chance(1, 5) ? std::optional(error) : std::nullopt;
@@ -136,7 +146,9 @@ void trouble(Coordinated& here, Rng& rng) {
     groups::Faults& faults = here.topic.faults;
     faults.append = perhaps(breaks ? ErrorCode::kKafkaStorageError : ErrorCode::kNotEnoughReplicas);
     faults.sync = perhaps(breaks ? ErrorCode::kKafkaStorageError : ErrorCode::kRequestTimedOut);
-    faults.sync_time = std::chrono::milliseconds(rng.between(1, 10));
+    faults.sync_time = std::chrono::milliseconds(rng.between(1, rng.chance(1, 4) ? 300 : 10));
+    here.marker_time = std::chrono::milliseconds(rng.between(1, 100));
+    if (rng.chance(1, 2)) here.start_another_producer();
     here.topic.in_touch = rng.chance(2, 3);
     const Instant next = here.simulator.now() + std::chrono::milliseconds(rng.between(1, 40));
     here.simulator.schedule(next, [&here, &rng] { trouble(here, rng); });
