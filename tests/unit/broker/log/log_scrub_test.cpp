@@ -75,6 +75,31 @@ TEST(LogScrub, AnIdleLogKeepsItsDigestOverStarts) {
     EXPECT_EQ(bench.world.files().content(name), written);
 }
 
+// The scan checks what lies above the recovery point, the making of states what lies below.
+TEST(LogRecovery, NoRottenBatchGoesIntoTheStatesUnnoticed) {
+    constexpr std::size_t kBatches = 12;
+    for (std::size_t point = 0; point <= kBatches; ++point) {
+        for (std::size_t rotten = 0; rotten < kBatches; ++rotten) {
+            LogBench bench;
+            ASSERT_TRUE(bench.open());
+            for (std::size_t i = 0; i < kBatches; ++i) {
+                ASSERT_TRUE(bench.append(make_batch(std::string(2'000, 'r'))));
+                if (i + 1 != point) continue;
+                ASSERT_TRUE(bench.sync());
+                ASSERT_TRUE(bench.world.run(bench.log->prepare_checkpoint()));
+            }
+            bench.drop();
+            std::string& bytes =
+                bench.world.files().content(bench.path("00000000000000000000.log"));
+            bytes[bytes.size() / kBatches * rotten + 100] ^= 1;
+            ASSERT_TRUE(bench.open(Offset(static_cast<std::int64_t>(point))));
+            const bool left_out = std::cmp_less_equal(bench.state.records, rotten);
+            EXPECT_TRUE(left_out || bench.log->figures().corrupt_reads == 1)
+                << "batch " << rotten << ", recovery point " << point;
+        }
+    }
+}
+
 TEST(LogScrub, EndsEarlyWhenToldTo) {
     ScrubBench bench;
     const auto read = bench.world.run(bench.log->scrub([](std::uint64_t) -> runtime::Task<bool> {
