@@ -159,6 +159,14 @@ endfunction()
 # All that ctest runs, without benchmarks and other tools.
 add_custom_target(sealane_tests)
 
+# A limit ends a test that hangs, and says nothing of speed: sanitizers and a busy host together slow one down fiftyfold.
+function(sealane_time_limit name seconds)
+    if(SEALANE_SANITIZE)
+        math(EXPR seconds "${seconds} * 3")
+    endif()
+    set_tests_properties(${name} PROPERTIES TIMEOUT ${seconds} COST ${seconds})  # long ones begin first
+endfunction()
+
 # sealane_test(NAME SOURCES x_test.cpp ... DEPS target ...): one GoogleTest binary, one ctest entry. LONG: it runs for
 # longer than optimising it takes.
 function(sealane_test name)
@@ -179,7 +187,7 @@ function(sealane_test name)
     if(ARG_TIMEOUT)
         set(limit ${ARG_TIMEOUT})
     endif()
-    set_tests_properties(${name} PROPERTIES TIMEOUT ${limit} COST ${limit})  # long ones begin first
+    sealane_time_limit(${name} ${limit})
 endfunction()
 
 # sealane_fuzz(NAME SOURCES x_fuzz.cpp DEPS ...): only in the fuzz preset.

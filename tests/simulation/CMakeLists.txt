@@ -21,16 +21,16 @@ sealane_test(simulation_plan_test
 sealane_program(sealane-simulation
     SOURCES main.cpp driver/isolated_run.cpp driver/mutant_table.cpp driver/shrink.cpp
     DEPS sealane_simulation_scenario gflags)
-# Twice: the same each time. Sanitizers, which make it ten times as slow, see nothing new in that.
+# Twice: the same each time. Sanitizers, which make it ten times as slow, get the first seeds once: transactions are among them.
 if(NOT SEALANE_SANITIZE)
     set(twice --twice)
+    add_test(NAME simulation_transactions COMMAND sealane-simulation --scenario transactional --seeds 1-4 --twice)
+    sealane_time_limit(simulation_transactions 300)
 endif()
 add_test(NAME simulation_seeds COMMAND sealane-simulation --seeds 1-6 ${twice})
-add_test(NAME simulation_transactions
-    COMMAND sealane-simulation --scenario transactional --seeds 1-4 ${twice})
-set_tests_properties(simulation_transactions PROPERTIES TIMEOUT 300 COST 300)
-set_tests_properties(simulation_seeds PROPERTIES TIMEOUT 300 COST 300)
+sealane_time_limit(simulation_seeds 300)
 # The checks must see loss where there is some.
 add_test(NAME simulation_sees_loss
     COMMAND sealane-simulation --scenario mirrored --seeds 4-4 --lying_disks)
-set_tests_properties(simulation_sees_loss PROPERTIES TIMEOUT 300 WILL_FAIL TRUE)
+set_tests_properties(simulation_sees_loss PROPERTIES WILL_FAIL TRUE)
+sealane_time_limit(simulation_sees_loss 120)
