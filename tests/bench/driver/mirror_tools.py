@@ -10,7 +10,7 @@ from driver.daemons import PARTITIONS, Daemon, Half, Mirror
 from driver.processes import Tree
 
 TOPIC = "bench"
-HEAP = "-Xms256M -Xmx2G"  # of connect-mirror-maker.sh
+HEAP_GB = 2  # for each source: connect-mirror-maker.sh gives so much, and the buffers of one source's tasks need it
 
 ONE_REPLICA = dict.fromkeys(
     ("replication.factor", "checkpoints.topic.replication.factor", "heartbeats.topic.replication.factor",
@@ -91,7 +91,8 @@ def _mirror_maker(_bench, work, directory):
     properties = f"{directory}/mm2.properties"
     with open(properties, "w", encoding="utf-8") as file:
         file.writelines(f"{key} = {value}\n" for key, value in settings.items())
-    return [Daemon(kafka.java("org.apache.kafka.connect.mirror.MirrorMaker", properties, heap=HEAP), directory)]
+    heap = f"-Xms256M -Xmx{HEAP_GB * len(names)}G"
+    return [Daemon(kafka.java("org.apache.kafka.connect.mirror.MirrorMaker", properties, heap=heap), directory)]
 
 
 MADE = {"sealane": _sealane_mirror, "kafka": _mirror_maker}

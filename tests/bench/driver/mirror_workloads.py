@@ -156,6 +156,7 @@ def _shown(limit):
 
 LOCAL = _shown(lambda found: min(found["write_mb_per_s"], found["loopback_mb_per_s"]))
 OVER_TLS = _shown(lambda found: min(found["write_mb_per_s"], found["tls_mb_per_s"]))
+COMPRESSED = _shown(None)  # values count, and fewer bytes are moved
 FAR = _shown(lambda _: _line_mb_per_s())
 LATENCIES = [Shown("p50_ms", "end to end, p50", "ms", False), Shown("p99_ms", "end to end, p99", "ms", False),
              Shown("p999_ms", "end to end, p99.9", "ms", False), Shown("behind_max", "lag at most", "records", False),
@@ -167,9 +168,9 @@ def workloads(chosen):
     made = [
         (QUICK, "drain, 1 KiB", _drain(mb), LOCAL),
         (FULL, "drain, 100 B", _drain(mb, record_bytes=100), LOCAL),
-        (FULL, "drain, 1 KiB, lz4", _drain(mb, lz4=True), LOCAL),
+        (FULL, "drain, 1 KiB, lz4", _drain(mb, lz4=True), COMPRESSED),
         (FULL, "drain, 1 KiB, TLS", _drain(mb, tls=True), OVER_TLS),
-        (FULL, "drain, 1 KiB, lz4, TLS", _drain(mb, lz4=True, tls=True), OVER_TLS),
+        (FULL, "drain, 1 KiB, lz4, TLS", _drain(mb, lz4=True, tls=True), COMPRESSED),
         (FULL, "drain, 1 KiB, from Kafka brokers", _drain(mb, "kafka"), LOCAL),
         (FULL, "drain, 1 KiB, from Kafka brokers, TLS", _drain(mb, "kafka", tls=True), OVER_TLS),
         (FULL, "drain, 1 KiB, four clusters into one", _drain(mb, clusters=4), LOCAL),
