@@ -4,6 +4,8 @@
 #include "broker/replication/partition.hpp"
 #include "common/base/mutants.hpp"
 
+#include <cstring>
+
 namespace sealane::broker {
 
 using runtime::Task;
@@ -113,7 +115,8 @@ Task<Result<BufferSlice>> Partition::compare_fetched(BufferSlice batches, Leader
                 const auto theirs = kafka::RecordBatchView::parse(batches.view().subspan(same));
                 if (!theirs || theirs->size() > bytes.size() - same) break;
                 const ByteView mine = bytes.view().subspan(same, theirs->size());
-                if (!std::ranges::equal(theirs->bytes(), mine)) break;
+                // std::ranges::equal compares std::byte one at a time.
+                if (std::memcmp(theirs->bytes().data(), mine.data(), mine.size()) != 0) break;
                 same += theirs->size();
                 next = theirs->next_offset();
             }
