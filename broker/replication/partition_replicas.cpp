@@ -4,8 +4,6 @@
 #include "broker/replication/partition.hpp"
 #include "common/base/mutants.hpp"
 
-#include <cstring>
-
 namespace sealane::broker {
 
 using runtime::Task;
@@ -114,9 +112,7 @@ Task<Result<BufferSlice>> Partition::compare_fetched(BufferSlice batches, Leader
             while (same < batches.size() && same < bytes.size()) {
                 const auto theirs = kafka::RecordBatchView::parse(batches.view().subspan(same));
                 if (!theirs || theirs->size() > bytes.size() - same) break;
-                const ByteView mine = bytes.view().subspan(same, theirs->size());
-                // std::ranges::equal compares std::byte one at a time.
-                if (std::memcmp(theirs->bytes().data(), mine.data(), mine.size()) != 0) break;
+                if (!same_bytes(theirs->bytes(), bytes.view().subspan(same, theirs->size()))) break;
                 same += theirs->size();
                 next = theirs->next_offset();
             }

@@ -26,6 +26,10 @@ using MutableByteView = std::span<std::byte>;
 [[nodiscard]] inline std::string_view as_text(ByteView bytes) {
     return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
+// By memcmp: std::ranges::equal compares std::byte one at a time.
+[[nodiscard]] inline bool same_bytes(ByteView a, ByteView b) {
+    return as_text(a) == as_text(b);
+}
 
 class BufferSlice {
  public:
@@ -50,7 +54,7 @@ class BufferSlice {
     }
     [[nodiscard]] BufferSlice from(std::size_t first) const { return slice(first, size() - first); }
     friend bool operator==(const BufferSlice& a, const BufferSlice& b) {
-        return std::ranges::equal(a.view_, b.view_);
+        return same_bytes(a.view_, b.view_);
     }
 
  private:
