@@ -1,6 +1,6 @@
 #include "broker/api/producer_ids.hpp"
 
-#include "tests/simulation/world/sim_world.hpp"
+#include "tests/simulation/world/run_to_end.hpp"
 
 #include <gtest/gtest.h>
 
@@ -40,16 +40,7 @@ class ProducerIdBlocks : public ::testing::Test {
         next_ += block_;
         co_return answer;
     }
-    void run(std::function<Task<void>()> body) {
-        bool done = false;
-        runtime::TaskGroup group(world_);
-        group.spawn([&]() -> Task<void> {
-            co_await body();
-            done = true;
-        });
-        ASSERT_TRUE(simulator_.run_until([&] { return done; }, simulator_.now() + 1h));
-        simulator_.settle();
-    }
+    void run(const std::function<Task<void>()>& body) { simulation::run_to_end(world_, body); }
     // The id, or the error.
     Result<ProducerId> next() {
         Result<ProducerId> id = fail(ErrorCode::kUnknownServerError);

@@ -2,7 +2,7 @@
 // A coordinator over __consumer_offsets in memory, in virtual time.
 
 #include "broker/groups/group_coordinator.hpp"
-#include "tests/simulation/world/sim_world.hpp"
+#include "tests/simulation/world/run_to_end.hpp"
 #include "tests/unit/broker/groups/memory_offsets_topic.hpp"
 
 #include <gtest/gtest.h>
@@ -46,17 +46,7 @@ class GroupShell : public ::testing::Test {
         stop();
         start();
     }
-    // Runs a coroutine to its end.
-    void run(std::function<Task<void>()> body) {
-        bool done = false;
-        runtime::TaskGroup group(world_);
-        group.spawn([&]() -> Task<void> {
-            co_await body();
-            done = true;
-        });
-        ASSERT_TRUE(simulator_.run_until([&] { return done; }, simulator_.now() + 5h));
-        simulator_.settle();
-    }
+    void run(const std::function<Task<void>()>& body) { simulation::run_to_end(world_, body); }
     // Asks until the groups are loaded.
     ErrorCode commit(std::int64_t offset, std::string topic = "t", std::string group = "g") {
         ErrorCode error = ErrorCode::kNone;

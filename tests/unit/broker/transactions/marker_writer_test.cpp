@@ -2,7 +2,7 @@
 // but their order tells them apart.
 
 #include "broker/transactions/transaction_coordinator.hpp"
-#include "tests/simulation/world/sim_world.hpp"
+#include "tests/simulation/world/run_to_end.hpp"
 #include "tests/unit/broker/groups/memory_offsets_topic.hpp"
 
 #include <gtest/gtest.h>
@@ -78,16 +78,7 @@ class Coordinated {
         written.partitions.emplace_back().partition_index = PartitionId(0);
         co_return response;
     }
-    void run(const std::function<Task<void>()>& body) {
-        bool done = false;
-        runtime::TaskGroup group(world);
-        group.spawn([&]() -> Task<void> {
-            co_await body();
-            done = true;
-        });
-        SEALANE_ASSERT(simulator.run_until([&] { return done; }, simulator.now() + 1h));
-        simulator.settle();
-    }
+    void run(const std::function<Task<void>()>& body) { simulation::run_to_end(world, body); }
     template <class R>
     R until_done(const std::function<Task<Result<R>>()>& ask) {
         Result<R> reply;
