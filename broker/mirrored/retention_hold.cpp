@@ -42,7 +42,7 @@ Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime
     }
     const auto gone = co_await partition->apply_retention(now, hold);
     const bool lost =
-        carried && gone && *gone != 0 && !partition->closed() && partition->log_start() > *carried;
+        carried && gone && *gone != 0 && partition->leads() && partition->log_start() > *carried;
     if (lost)
         log_.error(
             "records expired that a link has not carried",

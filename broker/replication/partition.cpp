@@ -325,8 +325,8 @@ Task<Status> Partition::delete_records(Offset new_start) {
 
 Task<Result<std::size_t>> Partition::apply_retention(WallTime now, const LogHold& hold) {
     if (closed_) co_return not_leader(id_);
-    if (!leads()) co_return std::size_t{0};
-    auto gone = co_await log_->apply_retention(now, high_watermark_, hold);
+    const Offset bound = leads() ? high_watermark_ : log_start();
+    auto gone = co_await log_->apply_retention(now, bound, hold);
     if (!closed_ && gone && *gone != 0) notify();
     co_return gone;
 }

@@ -192,7 +192,7 @@ class Partition final : public LogListener {
     [[nodiscard]] runtime::Task<Status> truncate_to(Offset end);
     [[nodiscard]] runtime::Task<Status> restart_at(Offset start);
     [[nodiscard]] runtime::Task<Status> delete_records(Offset new_start);
-    // Expires whole segments; how many went. Followers go with their leader's log start.
+    // Expires whole segments; how many went. A follower's only below its leader's log start.
     [[nodiscard]] runtime::Task<Result<std::size_t>> apply_retention(
         WallTime now, const LogHold& hold = {}
     );

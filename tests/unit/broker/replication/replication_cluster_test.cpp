@@ -392,6 +392,22 @@ TEST_F(ReplicationTest, DeleteRecordsIsAnsweredWhenAllReplicasHaveFollowed) {
     stop_asking();
 }
 
+TEST_F(ReplicationTest, RecordsThatHaveAllExpiredLeaveTheFollowersDisksToo) {
+    make(3);
+    for (const auto& node : nodes_) node->config.retention_check_interval = 1s;
+    for (std::size_t i = 0; i < 3; ++i) start(i);
+    for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
+    create_topic({{"retention.ms", "5000"}});
+    write(3);
+    ASSERT_GT(replica(follower())->log().size_bytes(), 0U);
+    for (std::size_t i = 0; i < 3; ++i) {
+        EXPECT_TRUE(run_until([&] { return replica(i)->log().size_bytes() == 0; }, 20s)) << host(i);
+        EXPECT_EQ(replica(i)->log_start(), Offset(3)) << host(i);
+    }
+    write(1);
+    for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(replica(i)->log_end(), Offset(4)) << host(i);
+}
+
 TEST_F(ReplicationTest, AReplicaWhoseRecordsRotIsCopiedAnew) {
     start_all(3);
     create_topic();
