@@ -133,6 +133,8 @@ Task<Status> PartitionLog::Inner::restart_at(Offset start) {
 
 Task<Status> PartitionLog::Inner::raise_log_start(Offset start) {
     if (start <= log_start) co_return Status{};
+    // A log that ends below its start has lost durable records, as far as an opening can tell.
+    SEALANE_CO_CHECK(co_await wait_synced(start, Instant::never()));
     LogBounds next = bounds;
     next.log_start = start;
     SEALANE_CO_CHECK(co_await save_bounds(next));
@@ -174,8 +176,8 @@ Task<Result<std::size_t>> PartitionLog::Inner::apply_retention(
         SEALANE_CO_TRY(fact.newest, co_await files.newest_time(*segment, end_of(i)));
         ages = is_too_old(opening.config, fact, now);
     }
-    const Offset bound = std::min(high_watermark, durable);
-    const RetentionPlan plan = plan_retention(opening.config, facts, log_start, bound, now, hold);
+    const RetentionPlan plan =
+        plan_retention(opening.config, facts, log_start, high_watermark, now, hold);
     if (plan.segments == 0) co_return std::size_t{0};
     if (plan.roll_first) SEALANE_CO_CHECK(co_await roll_now());
     SEALANE_CO_CHECK(co_await raise_log_start(end_of(plan.segments - 1)));

@@ -175,6 +175,36 @@ TEST(LogCut, RetentionMayEmptyTheLogAndOffsetsGoOn) {
     EXPECT_EQ(bench.all()->size(), 1U);
 }
 
+TEST(LogCut, RetentionTakesAnActiveSegmentThatWasLeftToThePageCache) {
+    LogConfig config;
+    config.flush = FlushMode::kOs;
+    config.retention_ms = 100;
+    LogBench bench(config);
+    ASSERT_TRUE(bench.open());
+    fill(bench, 3);
+    const WallTime later{FakeWorld::kEpoch + 100'000};
+    ASSERT_TRUE(bench.world.run(bench.log->apply_retention(later, Offset(6))));
+    EXPECT_EQ(bench.log->log_start_offset(), Offset(6));
+    EXPECT_EQ(bench.log->size_bytes(), 0U);
+}
+
+TEST(LogCut, APowerLossAfterDeletingUnsyncedRecordsLeavesTheLogInUse) {
+    for (std::uint64_t seed = 0; seed < 10; ++seed) {
+        LogConfig config;
+        config.flush = FlushMode::kOs;
+        LogBench bench(config);
+        ASSERT_TRUE(bench.open());
+        fill(bench, 5);
+        ASSERT_TRUE(bench.world.run(bench.log->delete_records(Offset(8))));
+        bench.drop();
+        Rng rng(seed);
+        bench.world.files().crash(rng);
+        ASSERT_TRUE(bench.open());
+        EXPECT_FALSE(bench.log->offline_cause()) << seed;
+        EXPECT_EQ(bench.log->log_start_offset(), Offset(8)) << seed;
+    }
+}
+
 TEST(LogCut, RetentionBySize) {
     LogConfig config = small_segments();
     config.retention_ms = -1;
