@@ -16,6 +16,7 @@ LogDirectoryConfig directory_config(const BrokerConfig& config) {
     directory.cluster_id = Uuid::parse(config.cluster_id).value_or(Uuid{});
     directory.default_log = log_config(config.topic_defaults);
     directory.checkpoint_interval = config.checkpoint_interval;
+    directory.snapshot_bytes = config.log_snapshot_bytes;
     return directory;
 }
 

@@ -118,6 +118,7 @@ struct BrokerConfig {
     ServerLimits limits;
     Duration retention_check_interval = std::chrono::minutes(5);
     Duration checkpoint_interval = std::chrono::seconds(5);
+    std::uint64_t log_snapshot_bytes = 256U << 20U;  // LogDirectoryConfig::snapshot_bytes
     Duration producer_id_expiration = std::chrono::hours(24);
     // Kafka has 50; on a broker of one they cost files and syncs and buy nothing.
     std::int32_t offsets_topic_partitions = 4;

@@ -250,6 +250,8 @@ void PartitionLog::Inner::note_appended(const BufferSlice& bytes, AppendOrigin o
     figures.appended_batches += batches.size();
     figures.appended_bytes += bytes.size();
     batches.clear();
+    last_snapshot.bytes_above += bytes.size();
+    if (bytes_to_snapshot() >= opening.snapshot_bytes) snapshot_end();
     kick_sync();
 }
 

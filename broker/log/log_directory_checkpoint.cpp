@@ -3,6 +3,8 @@
 
 #include "broker/log/log_directory_inner.hpp"
 
+#include <algorithm>
+#include <ranges>
 #include <vector>
 
 namespace sealane::broker {
@@ -15,6 +17,10 @@ constexpr std::string_view kHighWatermarksFile = "replication-offset-checkpoint"
 constexpr std::string_view kCleanStopFile = ".kafka_cleanshutdown";
 // Fewer bytes are read again sooner than snapshots are written and read.
 constexpr std::uint64_t kWorthSnapshots = 64U << 10U;
+constexpr std::uint64_t kMuchIsOneOf = 16;  // of snapshot_bytes
+constexpr std::ptrdiff_t kFewLogs = 64;
+// Half a minute as a rule: by then Linux writes the pages back anyway.
+constexpr int kSlowCheckpoints = 6;
 constexpr std::uint64_t kMaxTextFile = 64U << 20U;
 }  // namespace
 
@@ -76,32 +82,87 @@ Task<Status> LogDirectory::Inner::forget(std::vector<TopicPartition> partitions)
     co_return co_await write_checkpoint(std::move(points));
 }
 
-// Each costs syncs, and thousands of them a minute: logs are made and removed in between.
-Task<void> LogDirectory::Inner::prepare_points(Pace pace) {
-    std::vector<TopicPartition> due;
+std::vector<TopicPartition> LogDirectory::Inner::furthest_behind(
+    const std::function<std::uint64_t(const PartitionLog&)>& bytes_of
+) const {
+    std::vector<std::pair<std::uint64_t, TopicPartition>> behind;
     for (const auto& [partition, partition_log] : logs) {
-        if (partition_log->needs_checkpoint()) due.push_back(partition);
+        const std::uint64_t bytes = bytes_of(*partition_log);
+        if (bytes > config.snapshot_bytes / kMuchIsOneOf) behind.emplace_back(bytes, partition);
     }
-    const auto prepare = [this](TopicPartition partition) -> Task<void> {
-        const auto found = logs.find(partition);
-        // Closing does the same, and faster.
-        if (found == logs.end() || closed || tasks.stopping()) co_return;
-        if (const auto point = co_await found->second->prepare_checkpoint())
-            prepared_points[partition] = *point;
+    std::ranges::sort(behind, std::ranges::greater{});
+    std::vector<TopicPartition> first;
+    for (auto& [bytes, partition] : behind | std::views::take(kFewLogs))
+        first.push_back(std::move(partition));
+    return first;
+}
+
+Task<void> LogDirectory::Inner::snapshot_slow_logs() {
+    const auto bytes_if_old = [this](const PartitionLog& one) -> std::uint64_t {
+        const Duration age = world.now() - one.last_snapshot();
+        return age >= config.checkpoint_interval * kSlowCheckpoints ? one.bytes_to_snapshot() : 0;
     };
-    if (pace == Pace::kAllAtOnce) {
+    for (const TopicPartition& partition : furthest_behind(bytes_if_old)) {
         const auto turn = co_await turns.take();
-        co_return co_await for_all_logs(std::move(due), prepare);
+        const auto found = logs.find(partition);
+        if (found != logs.end()) co_await found->second->snapshot();
     }
+}
+
+Task<void> LogDirectory::Inner::prepare_point(TopicPartition partition) {
+    const auto found = logs.find(partition);
+    // Closing does the same, and faster.
+    if (found == logs.end() || closed || tasks.stopping()) co_return;
+    if (const auto point = co_await found->second->prepare_checkpoint())
+        prepared_points[partition] = *point;
+}
+
+Task<void> LogDirectory::Inner::prepare_large_points() {
+    const auto bytes_if_due = [](const PartitionLog& one) -> std::uint64_t {
+        return one.needs_checkpoint() ? one.bytes_above_checkpoint() : 0;
+    };
+    for (const TopicPartition& partition : furthest_behind(bytes_if_due)) {
+        const auto turn = co_await turns.take();
+        co_await prepare_point(partition);
+    }
+}
+
+// Each costs syncs, and thousands of them take minutes: logs are made and removed in between, and
+// those that grow fast do not wait for the end.
+Task<Status> LogDirectory::Inner::prepare_one_by_one(std::vector<TopicPartition> due) {
+    Instant written = world.now();
     for (const TopicPartition& partition : due) {
+        const Duration interval = config.checkpoint_interval;
+        if (interval > Duration::zero() && world.now() - written >= interval) {
+            co_await snapshot_slow_logs();
+            co_await prepare_large_points();
+            SEALANE_CO_CHECK(co_await write_points());
+            written = world.now();
+        }
         const auto turn = co_await turns.take();
-        co_await prepare(partition);
+        co_await prepare_point(partition);
     }
+    co_return Status{};
 }
 
 Task<Status> LogDirectory::Inner::checkpoint(Pace pace) {
     const auto one_at_a_time = co_await checkpoint_turns.take();
-    co_await prepare_points(pace);
+    std::vector<TopicPartition> due;
+    for (const auto& [partition, partition_log] : logs) {
+        if (partition_log->needs_checkpoint()) due.push_back(partition);
+    }
+    if (pace == Pace::kAllAtOnce) {
+        const auto turn = co_await turns.take();
+        co_await for_all_logs(std::move(due), [this](TopicPartition partition) {
+            return prepare_point(std::move(partition));
+        });
+    } else {
+        SEALANE_CO_CHECK(co_await prepare_one_by_one(std::move(due)));
+    }
+    co_return co_await write_points();
+}
+
+Task<Status> LogDirectory::Inner::write_points() {
     const auto turn = co_await turns.take();
     if (closed) co_return fail(Error::stopped());
     OffsetCheckpoint points = prepared_points;
@@ -126,6 +187,7 @@ Task<void> LogDirectory::Inner::keep_checkpointing() {
             ++checkpoint_failures;
             log.warning("no checkpoint", {{"directory", config.path}, {"cause", done.error()}});
         }
+        co_await snapshot_slow_logs();
         co_await remove_due(world.now());
     }
 }

@@ -31,9 +31,17 @@ struct LogDirectory::Inner {
     );
     runtime::Task<void> open_one(TopicPartition partition, const LogSettingsOf& settings_of);
     enum class Pace : std::uint8_t { kOneByOne, kAllAtOnce };
-    // These two take the turn themselves.
+    // These take the turn themselves.
     runtime::Task<Status> checkpoint(Pace pace = Pace::kOneByOne);
-    runtime::Task<void> prepare_points(Pace pace);
+    runtime::Task<Status> prepare_one_by_one(std::vector<TopicPartition> due);
+    runtime::Task<void> prepare_large_points();
+    runtime::Task<void> snapshot_slow_logs();
+    runtime::Task<Status> write_points();
+    runtime::Task<void> prepare_point(TopicPartition partition);
+    // A few logs of which a crash would have much read again, those with most first.
+    [[nodiscard]] std::vector<TopicPartition> furthest_behind(
+        const std::function<std::uint64_t(const PartitionLog&)>& bytes_of
+    ) const;
     // Kafka's text files of offsets; `known`: what the file holds. A damaged one is left out.
     runtime::Task<Status> write_offsets(
         std::string_view name, OffsetCheckpoint next, OffsetCheckpoint& known

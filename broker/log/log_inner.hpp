@@ -80,7 +80,13 @@ struct PartitionLog::Inner {
         Offset checked_from
     );
     runtime::Task<Offset> load_newest_snapshot(LogState& state, std::vector<Offset> candidates);
+    // At a roll or the end: the states, and the files that they keep beside the segment.
     void take_snapshots(Offset at);
+    void queue_states(Offset at);
+    void snapshot_end();
+    [[nodiscard]] std::uint64_t bytes_to_snapshot() const;
+    [[nodiscard]] bool is_segment_base(Offset offset) const;
+    runtime::Task<void> replace_interim_snapshots(Offset at, std::string_view suffix);
     // Of the files that states keep beside a segment: they go when it goes.
     [[nodiscard]] std::vector<std::string> state_suffixes() const;
     runtime::Task<void> write_snapshots();
@@ -290,7 +296,14 @@ struct PartitionLog::Inner {
         BufferSlice bytes;
     };
     std::vector<Snapshot> snapshots_to_write;
-    Offset closing_snapshot = kNoOffset;  // loaded at opening and at no segment's base
+    // Files that are at no segment's base: each goes when a later one is there.
+    std::vector<std::pair<Offset, std::string_view>> interim_snapshots;
+    struct LastSnapshot {
+        Instant taken;
+        std::uint64_t size = 0;         // of all states; zero when it was not taken by this process
+        std::uint64_t bytes_above = 0;  // of the log
+    };
+    LastSnapshot last_snapshot;
     struct DeletedFile {
         std::string path;
         Instant remove_at;

@@ -39,7 +39,8 @@ PartitionLog::Inner::Inner(LogShared with, LogOpening how)
       tasks(shared.world),
       turns(shared.world.waits()),
       changed(shared.world.waits()),
-      tail(shared.tail_cache) {}
+      tail(shared.tail_cache),
+      last_snapshot{shared.world.now()} {}
 
 Task<Status> PartitionLog::Inner::open() {
     auto& fs = shared.world.files();

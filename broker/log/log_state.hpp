@@ -1,8 +1,8 @@
 #pragma once
 // LogState: what a partition derives from its log and must find again after a restart (idempotent
 // producers, origins of mirrored batches). The log drives it: admit() and apply() on appends, a
-// snapshot file at every roll and clean stop, and at recovery load() of the newest snapshot at or
-// below the recovery point followed by apply() of every batch after it.
+// snapshot file at every roll and clean stop and after much growth, and at recovery load() of the
+// newest snapshot followed by apply() of every batch after it.
 
 #include "common/base/buffer.hpp"
 #include "common/base/ids.hpp"

@@ -5,6 +5,7 @@
 #include "broker/log/segment_name.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::broker {
 
@@ -12,19 +13,24 @@ using runtime::Task;
 
 namespace {
 constexpr std::uint64_t kMaxSnapshot = 256U << 20U;
-}
+// Between two rolls, snapshots add at most one byte to so many of the log.
+constexpr std::uint64_t kLogBytesForOne = 16;
+}  // namespace
 
 Task<Status> PartitionLog::Inner::restore_states(Offset checked_from) {
     if (opening.states.empty()) co_return Status{};
     SEALANE_CO_TRY(const auto entries, co_await list_files());
+    interim_snapshots.clear();
+    last_snapshot.bytes_above = 0;
     std::vector<Offset> from;
     for (LogState* state : opening.states) {
         std::vector<Offset> candidates;
         for (const auto& entry : entries) {
             const auto name = parse_segment_file_name(entry.name);
-            if (name && name->suffix == state->suffix() && name->base <= end) {
-                candidates.push_back(name->base);
-            }
+            if (!name || name->suffix != state->suffix() || name->base > end) continue;
+            candidates.push_back(name->base);
+            if (!is_segment_base(name->base))
+                interim_snapshots.emplace_back(name->base, state->suffix());
         }
         from.push_back(co_await load_newest_snapshot(*state, std::move(candidates)));
         state->log_starts_at(log_start);
@@ -36,6 +42,8 @@ Task<Status> PartitionLog::Inner::restore_states(Offset checked_from) {
             const std::uint32_t position, co_await files.floor_position(*segment, begin)
         );
         SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
+        last_snapshot.bytes_above +=
+            segment->size - std::min<std::uint64_t>(position, segment->size);
         BatchStream stream(file, position, segment->size, CrcCheck::kNo);
         for (Offset expected = segment->base;;) {
             SEALANE_CO_TRY(const auto batch, co_await stream.next());
@@ -84,11 +92,7 @@ Task<Offset> PartitionLog::Inner::load_newest_snapshot(
         const std::string name = files.path(at, state.suffix());
         auto bytes = co_await runtime::read_file(shared.world.files(), name, kMaxSnapshot);
         const auto loaded = bytes ? state.load(*std::move(bytes)) : Status(fail(bytes.error()));
-        if (loaded) {
-            const auto is_base = [at](const SegmentPtr& segment) { return segment->base == at; };
-            if (std::ranges::none_of(segments, is_base)) closing_snapshot = at;
-            co_return std::max(at, segments.front()->base);
-        }
+        if (loaded) co_return std::max(at, segments.front()->base);
         log.warning("ignoring a snapshot", {{"file", name}, {"reason", loaded.error()}});
     }
     state.clear();
@@ -112,8 +116,47 @@ void PartitionLog::Inner::take_snapshots(Offset at) {
         if (BufferSlice file = state->segment_file(base, at); !file.empty()) {
             snapshots_to_write.push_back({at, base, state->segment_suffix(), std::move(file)});
         }
-        snapshots_to_write.push_back({at, at, state->suffix(), state->snapshot(at)});
     }
+    queue_states(at);
+}
+
+void PartitionLog::Inner::queue_states(Offset at) {
+    last_snapshot = {.taken = shared.world.now()};
+    for (const LogState* state : opening.states) {
+        snapshots_to_write.push_back({at, at, state->suffix(), state->snapshot(at)});
+        last_snapshot.size += snapshots_to_write.back().bytes.size();
+    }
+}
+
+void PartitionLog::Inner::snapshot_end() {
+    if (replayed_damage) {
+        last_snapshot = {.taken = shared.world.now()};  // the next opening is to find it too
+    } else {
+        queue_states(end);
+    }
+    sync_requested = end;
+    kick_sync();
+}
+
+std::uint64_t PartitionLog::Inner::bytes_to_snapshot() const {
+    const bool pays = last_snapshot.bytes_above >= last_snapshot.size * kLogBytesForOne;
+    return pays && snapshots_to_write.empty() && !offline ? last_snapshot.bytes_above : 0;
+}
+
+bool PartitionLog::Inner::is_segment_base(Offset offset) const {
+    return !segments.empty() && segments[segment_index(offset)]->base == offset;
+}
+
+Task<void> PartitionLog::Inner::replace_interim_snapshots(Offset at, std::string_view suffix) {
+    for (const auto& older : std::exchange(interim_snapshots, {})) {
+        if (older.second != suffix) {
+            interim_snapshots.push_back(older);
+        } else if (older.first != at && !is_segment_base(older.first)) {
+            // One that stays is found by the next opening.
+            (void)co_await shared.world.files().remove(files.path(older.first, suffix));
+        }
+    }
+    if (!is_segment_base(at)) interim_snapshots.emplace_back(at, suffix);
 }
 
 Task<void> PartitionLog::Inner::write_snapshots() {
@@ -129,9 +172,8 @@ Task<void> PartitionLog::Inner::write_snapshots() {
             log.warning(
                 "no snapshot: a restart replays more", {{"file", name}, {"cause", written.error()}}
             );
-        } else if (snapshot.name == snapshot.at && closing_snapshot != kNoOffset &&
-                   closing_snapshot != snapshot.at) {
-            (void)co_await fs.remove(files.path(closing_snapshot, snapshot.suffix));
+        } else if (snapshot.name == snapshot.at) {
+            co_await replace_interim_snapshots(snapshot.at, snapshot.suffix);
         }
     }
 }
@@ -141,6 +183,7 @@ Task<Status> PartitionLog::Inner::remove_snapshots_above(Offset limit) {
     std::erase_if(snapshots_to_write, [limit](const Snapshot& s) { return s.at > limit; });
     if (opening.states.empty()) co_return Status{};
     SEALANE_CO_TRY(const auto entries, co_await list_files());
+    bool removed = false;
     for (const auto& entry : entries) {
         const auto name = parse_segment_file_name(entry.name);
         if (!name || name->base <= limit) continue;
@@ -148,7 +191,10 @@ Task<Status> PartitionLog::Inner::remove_snapshots_above(Offset limit) {
             return state->suffix() == name->suffix || state->segment_suffix() == name->suffix;
         });
         if (ours) SEALANE_CO_CHECK(co_await fs.remove(path(entry.name)));
+        removed |= ours;
     }
+    // None may come back with a power loss when other records have taken those offsets.
+    if (removed) SEALANE_CO_CHECK(co_await fs.sync_directory(files.directory()));
     co_return Status{};
 }
 

@@ -62,7 +62,7 @@ Task<Status> PartitionLog::Inner::sync_pass() {
             co_return fail(synced.error().in("syncing " + files.path(segment->base, kLogSuffix)));
         }
         segment->synced_size = size;
-        segment->log_file.pin(segment->synced_size < segment->size);
+        segment->log_file.pin(opening.config.flush == FlushMode::kSynced && size < segment->size);
     }
     advance_durable(target);
     for (const SegmentPtr& segment : now) {

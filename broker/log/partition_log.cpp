@@ -5,6 +5,8 @@
 #include "broker/log/log_inner.hpp"
 #include "common/base/mutants.hpp"
 
+#include <ranges>
+
 namespace sealane::broker {
 
 using runtime::Task;
@@ -140,6 +142,20 @@ Task<Status> PartitionLog::sync() {
     co_return co_await inner_->wait_synced(inner_->end, Instant::never());
 }
 
+Task<void> PartitionLog::snapshot() {
+    const Inner::Use use(*inner_);
+    const auto turn = co_await inner_->turns.take();
+    if (inner_->check_usable()) inner_->snapshot_end();
+}
+
+std::uint64_t PartitionLog::bytes_to_snapshot() const {
+    return inner_->bytes_to_snapshot();
+}
+
+Instant PartitionLog::last_snapshot() const {
+    return inner_->last_snapshot.taken;
+}
+
 Task<Status> PartitionLog::remove_deleted_files(Instant now) {
     const Inner::Use use(*inner_);
     co_return co_await inner_->remove_deleted_files(now);
@@ -154,6 +170,19 @@ bool PartitionLog::needs_checkpoint() const {
            inner_->checkpointed_cuts != inner_->cuts || inner_->epochs_dirty;
 }
 
+std::uint64_t PartitionLog::bytes_above_checkpoint() const {
+    std::uint64_t bytes = 0;
+    for (const SegmentPtr& segment : inner_->segments | std::views::reverse) {
+        bytes += segment->size;
+        const std::int64_t below = inner_->checkpointed_point - segment->base;
+        if (below < 0) continue;
+        if (segment->active == nullptr || below > INT32_MAX) break;
+        const std::uint64_t done = segment->active->index.floor(static_cast<std::uint32_t>(below));
+        return bytes - std::min(done, segment->size);
+    }
+    return bytes;
+}
+
 Task<Result<Offset>> PartitionLog::prepare_checkpoint() {
     const Inner::Use use(*inner_);
     const auto turn = co_await inner_->turns.take();
@@ -161,10 +190,12 @@ Task<Result<Offset>> PartitionLog::prepare_checkpoint() {
     const Offset point = inner_->recovery_point();
     const std::uint64_t cuts = inner_->cuts;
     // Recovery trusts indexes below the point: they must be as durable as the batches.
-    SEALANE_CO_CHECK(co_await inner_->files.save_indexes(inner_->active()));
-    if (const auto synced = co_await inner_->files.sync_indexes(inner_->active()); !synced) {
-        inner_->go_offline(synced.error().in("syncing indexes of " + directory()));
-        co_return fail(synced.error());
+    if (point > inner_->active().base) {
+        SEALANE_CO_CHECK(co_await inner_->files.save_indexes(inner_->active()));
+        if (const auto synced = co_await inner_->files.sync_indexes(inner_->active()); !synced) {
+            inner_->go_offline(synced.error().in("syncing indexes of " + directory()));
+            co_return fail(synced.error());
+        }
     }
     SEALANE_CO_CHECK(co_await inner_->save_epochs());
     SEALANE_CO_CHECK(co_await inner_->save_rewritten());

@@ -51,6 +51,7 @@ struct LogOpening {
     // that their absence is damage. Recovery begins at the recovery point all the same.
     Offset promised{0};
     bool clean_stop = false;  // the last process closed every log: nothing to scan
+    std::uint64_t snapshot_bytes = UINT64_MAX;  // appended from one snapshot() to the next, at most
     // Outlive the log.
     std::vector<LogState*> states;
 };
@@ -218,11 +219,19 @@ class PartitionLog {
     [[nodiscard]] runtime::Task<Status> wait_synced(Offset offset, Instant deadline);
     // Syncs what is there now, whatever sealane.flush says.
     [[nodiscard]] runtime::Task<Status> sync();
+    // Begins to sync what is there and to save the states as they are: recovery then need not go
+    // back to the beginning of the active segment.
+    [[nodiscard]] runtime::Task<void> snapshot();
+    // What snapshot() would spare recovery; zero while that is not worth what it has to write.
+    [[nodiscard]] std::uint64_t bytes_to_snapshot() const;
+    [[nodiscard]] Instant last_snapshot() const;  // or the opening
     [[nodiscard]] bool has_deleted_files() const;
     // Removes files whose file.delete.delay.ms has passed. Called by LogDirectory.
     [[nodiscard]] runtime::Task<Status> remove_deleted_files(Instant now);
     // Whether anything became durable or was cut since the last prepare_checkpoint().
     [[nodiscard]] bool needs_checkpoint() const;
+    // About so much lies above the point that the last prepare_checkpoint() returned.
+    [[nodiscard]] std::uint64_t bytes_above_checkpoint() const;
     // Saves what recovery needs and returns the recovery point that may be written into the
     // checkpoint of the data directory; note_checkpointed() once that file is durable.
     [[nodiscard]] runtime::Task<Result<Offset>> prepare_checkpoint();

@@ -1,6 +1,7 @@
 #include "tests/simulation/scenario/cluster_plan.hpp"
 
 #include "tests/simulation/scenario/programs.hpp"
+#include "tests/simulation/scenario/snapshot_knob.hpp"
 
 namespace sealane::simulation {
 namespace {
@@ -18,6 +19,7 @@ broker::BrokerConfig broker_config(const std::string& host, Rng& rng) {
     config.offsets_topic_partitions = 1;
     config.topic_defaults.segment_bytes = rng.between(4, 64) * 1024;
     config.checkpoint_interval = std::chrono::milliseconds(rng.between(50, 5'000));
+    snapshot_within_segments(config);
     return config;
 }
 

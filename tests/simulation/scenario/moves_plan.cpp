@@ -3,6 +3,7 @@
 #include "common/base/assert.hpp"
 #include "mirror/app/config_file.hpp"
 #include "tests/simulation/scenario/programs.hpp"
+#include "tests/simulation/scenario/snapshot_knob.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/plan/render.hpp"
 
@@ -34,6 +35,7 @@ broker::BrokerConfig broker_config(const std::string& host, Rng& rng) {
     config.transactions_topic_partitions = 1;
     config.topic_defaults.segment_bytes = rng.between(4, 64) * 1024;
     config.checkpoint_interval = std::chrono::milliseconds(rng.between(50, 5'000));
+    snapshot_within_segments(config);
     return config;
 }
 

@@ -128,6 +128,28 @@ TEST(CrashMatrix, PowerLossAtEveryOperationKeepsWhatWasSynced) {
     }
 }
 
+TEST(CrashMatrix, PowerLossAtEveryOperationBetweenSnapshotsWithinASegment) {
+    for (const FlushMode flush : {FlushMode::kSynced, FlushMode::kOs}) {
+        bool died = true;
+        for (std::uint64_t step = 1; died; ++step) {
+            LogBench bench(tiny_segments());
+            bench.config.flush = flush;
+            bench.snapshot_bytes = 200;
+            bench.world.files().die_at(step);
+            Script script;
+            if (bench.open()) (void)bench.world.run(play(bench, script));
+            died = bench.world.files().dead();
+            bench.drop();
+            Rng rng(step);
+            bench.world.files().crash(rng);
+            const std::string where = "step " + std::to_string(step);
+            ASSERT_TRUE(bench.open(script.checkpoint)) << where;
+            check(bench, script, where);
+            if (HasFatalFailure()) return;
+        }
+    }
+}
+
 TEST(CrashMatrix, KillAtEveryOperationLosesNothingAppended) {
     const std::uint64_t steps = steps_of_script();
     for (std::uint64_t step = 1; step <= steps; ++step) {

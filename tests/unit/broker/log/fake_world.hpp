@@ -42,7 +42,9 @@ class FakeWorld : public runtime::World {
           files_(context_.get_executor(), [this] { return wall(); }) {}
     ~FakeWorld() override { waits_.drop_all(); }
 
-    [[nodiscard]] Instant now() const override { return now_; }
+    [[nodiscard]] Instant now() const override {
+        return now_ + operation_time * static_cast<std::int64_t>(files_.steps());
+    }
     [[nodiscard]] WallTime wall() const override { return {kEpoch + now_.ns / 1'000'000}; }
     [[nodiscard]] Rng& rng() override { return rng_; }
     [[nodiscard]] Uuid random_uuid() override {
@@ -107,6 +109,7 @@ class FakeWorld : public runtime::World {
     }
 
     static constexpr std::int64_t kEpoch = 1'700'000'000'000;
+    Duration operation_time{0};  // of each file operation; it ends no wait
 
  private:
     void turn() {

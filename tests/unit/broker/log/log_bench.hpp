@@ -33,13 +33,16 @@ class CountingState : public LogState {
         EXPECT_LE(next, batch.base_offset());
         next = batch.next_offset();
         records += batch.record_count();
+        ++applied;
     }
     void clear() override {
         next = Offset(0);
         records = 0;
     }
     [[nodiscard]] BufferSlice snapshot(Offset) const override {
-        return BufferSlice::copy_of(std::to_string(next.value) + " " + std::to_string(records));
+        return BufferSlice::copy_of(
+            std::to_string(next.value) + " " + std::to_string(records) + std::string(padding, ' ')
+        );
     }
     [[nodiscard]] Status load(BufferSlice bytes) override {
         ++loads;
@@ -53,6 +56,8 @@ class CountingState : public LogState {
     Offset next{0};
     std::int64_t records = 0;
     int loads = 0;
+    int applied = 0;
+    std::size_t padding = 0;  // of its snapshots
 };
 
 struct StoredRecord {
@@ -78,6 +83,7 @@ class LogBench {
         opening.config = config;
         opening.recovery_point = recovery_point;
         opening.clean_stop = clean;
+        opening.snapshot_bytes = snapshot_bytes;
         opening.states = {&state};
         auto opened =
             world.run(PartitionLog::open({world, *file_cache, *tail_cache}, std::move(opening)));
@@ -154,6 +160,7 @@ class LogBench {
 
     FakeWorld world;
     LogConfig config;
+    std::uint64_t snapshot_bytes = UINT64_MAX;
     CountingState state;
     std::unique_ptr<FileCache> file_cache;
     std::unique_ptr<TailCache> tail_cache;

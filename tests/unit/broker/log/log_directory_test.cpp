@@ -210,6 +210,57 @@ TEST(LogDirectory, LogsAreRemovedAndMadeWhileACheckpointGoesThroughMany) {
     EXPECT_EQ(bench.directory->find(first)->end_offset(), Offset(0));
 }
 
+TEST(LogDirectory, ALogThatGrowsFastDoesNotWaitForACheckpointOfMany) {
+    const std::string file = "/data/recovery-point-offset-checkpoint";
+    DirectoryBench bench;
+    bench.config.snapshot_bytes = 160'000;
+    bench.world.operation_time = 50ms;
+    ASSERT_TRUE(bench.open());
+    ASSERT_TRUE(bench.create(0));
+    fill(bench, 100);
+    PartitionLog& fast = *bench.directory->find({"topic", PartitionId(0)});
+    bool ended = false;
+    std::optional<Duration> waited;
+    runtime::TaskGroup tasks(bench.world);
+    tasks.spawn([&]() -> runtime::Task<void> {
+        EXPECT_TRUE(co_await bench.directory->checkpoint());
+        ended = true;
+    });
+    tasks.spawn([&]() -> runtime::Task<void> {
+        auto large = make_batch(std::string(20'000, 'x'));
+        EXPECT_TRUE(co_await fast.append(large, LeaderEpoch(0), AppendOrigin::kClient));
+        const Instant written = bench.world.now();
+        FakeFileSystem& files = bench.world.files();
+        while (!ended && !(files.has(file) && files.content(file).contains("topic 0 1\n")))
+            co_await bench.world.waits().give_way();
+        if (!ended) waited = bench.world.now() - written;
+    });
+    bench.world.settle();
+    EXPECT_TRUE(ended);
+    EXPECT_LT(waited.value_or(1h), 2 * bench.config.checkpoint_interval);
+}
+
+TEST(LogDirectory, ASlowLogThatIsLeftToThePageCacheIsSyncedAfterHalfAMinute) {
+    DirectoryBench bench;
+    bench.config.snapshot_bytes = 160'000;
+    ASSERT_TRUE(bench.open());
+    LogConfig config;
+    config.flush = FlushMode::kOs;
+    PartitionLog& slow = *bench.create(0).value();
+    PartitionLog& nearly_idle = *bench.create(1).value();
+    slow.set_config(config);
+    nearly_idle.set_config(config);
+    ASSERT_TRUE(bench.append(0, std::string(20'000, 'x')));
+    ASSERT_TRUE(bench.append(1, "x"));
+    for (int i = 0; i < 5; ++i) bench.world.advance(bench.config.checkpoint_interval);
+    EXPECT_EQ(slow.durable_offset(), Offset(0));
+    for (int i = 0; i < 2; ++i) bench.world.advance(bench.config.checkpoint_interval);
+    EXPECT_EQ(nearly_idle.durable_offset(), Offset(0));
+    const std::string& points =
+        bench.world.files().content("/data/recovery-point-offset-checkpoint");
+    EXPECT_TRUE(points.contains("topic 0 1\n")) << points;
+}
+
 // File operations of removing so many of 200 logs.
 std::uint64_t steps_of_removing(int count) {
     DirectoryBench bench;
