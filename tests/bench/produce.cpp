@@ -25,7 +25,7 @@ class Requests {
     [[nodiscard]] kafka::ProduceRequest next() {
         kafka::ProduceRequest request;
         request.acks = load_.acks;
-        request.timeout_ms = 30'000;
+        request.timeout_ms = static_cast<std::int32_t>(to_ms(kPatience));
         auto& topic = request.topic_data.emplace_back();
         topic.name = load_.topic;
         topic.topic_id = topic_id_;

@@ -34,6 +34,10 @@ class BrokerPeer:
             node.end(signal.SIGKILL)
         shutil.rmtree(self.directory, ignore_errors=True)
 
+    def sized_for(self, _partitions):
+        """Itself, with what an operator would set before it starts to hold so many partitions."""
+        return self
+
     def spawn(self):
         """Starts those that do not run, and does not wait."""
         for node in self.nodes:

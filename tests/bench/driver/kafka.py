@@ -20,6 +20,7 @@ CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw"
 PERFORMANCE = ("-server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 "
                "-XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=15 -Djava.awt.headless=true")
 BROKER_HEAP = "-Xmx1G -Xms1G"
+REPLICAS_A_GB = 10_000  # with each so many in the cluster, its brokers may take another GB of heap
 TOOL_HEAP = "-Xmx512M"
 
 
@@ -73,6 +74,7 @@ class KafkaNode:
     def __init__(self, directory, number, ports, domain):
         """`ports`: of plain clients, of TLS clients and of the controller, for each node."""
         self.directory, self.number, self.process = directory, number, None
+        self.heap = BROKER_HEAP
         os.makedirs(directory)
         plain, tls, controller = (f"127.0.0.1:{port}" for port in ports[number - 1])
         self.address, self.tls_address, replicas = plain, tls, len(ports)
@@ -104,7 +106,7 @@ class KafkaNode:
 
     def spawn(self):
         with open(f"{self.directory}/log", "ab") as log:
-            command = java("kafka.Kafka", self.properties, heap=BROKER_HEAP)
+            command = java("kafka.Kafka", self.properties, heap=self.heap)
             self.process = subprocess.Popen(command, stdout=log, stderr=log)
 
     def end(self, number=signal.SIGTERM):
@@ -128,6 +130,11 @@ class KafkaPeer(BrokerPeer):
         ports = list(zip(free[:brokers], free[brokers:2 * brokers], free[2 * brokers:]))
         nodes = [KafkaNode(f"{directory}/{n}", n, ports, bench.domain) for n in range(1, brokers + 1)]
         super().__init__(directory, nodes, bench.domain)
+
+    def sized_for(self, partitions):
+        for node in self.nodes:
+            node.heap = f"-Xmx{1 + partitions * len(self.nodes) // REPLICAS_A_GB}G -Xms1G"
+        return self
 
     def flush_flag(self):
         return ["--flush="]  # it has no such setting of a topic

@@ -42,7 +42,6 @@ def _produce_synced(record_bytes, replicas):
 
 def _drop_cache(peer):
     """What is on disk is not in the page cache any more."""
-    os.sync()
     for root in peer.data():
         for folder, _, names in os.walk(root):
             for name in names:
@@ -58,6 +57,7 @@ def _consume(client, record_bytes, cold, replicas, tls=False):
     def measure(bench, peer, mb):
         with Topic(bench, peer, PARTITIONS, replicas, tls=tls) as topic:
             sent = topic.fill(mb, record_bytes)
+            os.sync()  # writing back is no part of reading
             if cold:
                 _drop_cache(peer)
             # The page cache takes as much again.

@@ -60,7 +60,7 @@ def _many(partitions, brokers, mb):
     """Many partitions at rest, after a clean end, and after a kill with a large log beside them. What is
     written then was acknowledged from the page cache."""
     def measure(bench, peer, _mb):
-        with KINDS[peer.name](bench, brokers) as fresh:
+        with KINDS[peer.name](bench, brokers).sized_for(partitions) as fresh:
             time.sleep(REST)
             empty, began = fresh.tree().memory_bytes(), time.monotonic()
             topics = _create_many(fresh, partitions)
