@@ -32,7 +32,7 @@ DEFINE_string(flush, "synced", "create: synced or os; empty: not said");
 DEFINE_int32(acks, -1, "-1 (all), 1");
 DEFINE_uint64(record_bytes, 1024, "bytes of a value");
 DEFINE_uint64(batch_bytes, 65536, "bytes of a batch before compression");
-DEFINE_uint64(request_batches, 1, "produce-batches: batches of one request");
+DEFINE_uint64(request_batches, 1, "produce-batches: partitions of one request, at most");
 DEFINE_uint64(in_flight, 8, "produce-batches: requests to each leader not yet answered");
 DEFINE_uint64(clients, 1, "produce-batches: so many side by side");
 DEFINE_string(codec, "none", "how batches are compressed: gzip, snappy, lz4, zstd");

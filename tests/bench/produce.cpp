@@ -5,6 +5,7 @@
 #include "common/runtime/task_group.hpp"
 #include "tests/bench/load.hpp"
 
+#include <algorithm>
 #include <deque>
 #include <map>
 
@@ -29,7 +30,7 @@ class Requests {
         auto& topic = request.topic_data.emplace_back();
         topic.name = load_.topic;
         topic.topic_id = topic_id_;
-        for (std::size_t i = 0; i < load_.request_batches; ++i) {
+        for (std::size_t i = 0; i < batches(); ++i) {
             topic.partition_data.push_back(
                 {partitions_[turn_++ % partitions_.size()], batch_.bytes()}
             );
@@ -40,8 +41,11 @@ class Requests {
     [[nodiscard]] std::int64_t records() const { return records_times(1); }
 
  private:
+    [[nodiscard]] std::size_t batches() const {
+        return std::min(load_.request_batches, partitions_.size());
+    }
     [[nodiscard]] std::int64_t records_times(std::size_t factor) const {
-        return batch_->record_count() * static_cast<std::int64_t>(load_.request_batches * factor);
+        return batch_->record_count() * static_cast<std::int64_t>(batches() * factor);
     }
     const Load& load_;
     kafka::RecordBatch batch_;

@@ -17,6 +17,7 @@ REST = 1.5  # seconds before a broker counts as idle, and while it is watched
 TOPIC = 1000  # partitions of one topic, where there are many
 REPLICAS = 3
 BUSY = 2  # seconds of writing that do not count, and as many that do
+WRITERS = 8  # of a large log
 STEADY = 1  # seconds of writing before something fails
 
 
@@ -35,7 +36,7 @@ def _restart(peer, topics):
     began = time.monotonic()
     peer.spawn()
     for name, (partitions, records) in topics.items():
-        wait_led(peer, name, partitions, records, patience=300)
+        wait_led(peer, name, partitions, records, patience=600)
     return time.monotonic() - began
 
 
@@ -96,9 +97,12 @@ def _busy_beside(bench, peer):
 
 
 def _fill(bench, peer, topic, partitions, mb, record_bytes, batch_bytes):
-    """How many records were acknowledged, by all replicas: any of them may lead next."""
+    """How many records were acknowledged, by all replicas: any of them may lead next. Beside thousands of
+    partitions Kafka answers few requests a second on a connection, so each is for all partitions of its leader."""
+    clients = 1 if mb * 1e6 < WRITERS * partitions * batch_bytes else WRITERS
     return bench.run("native", [*peer.flags(), f"--topic={topic}", f"--partitions={partitions}", "--acks=-1",
                                 f"--record_bytes={record_bytes}", f"--batch_bytes={batch_bytes}",
+                                f"--request_batches={partitions}", f"--clients={clients}", "--in_flight=1",
                                 f"--total_mb={mb}"], "produce-batches")["records"]
 
 
