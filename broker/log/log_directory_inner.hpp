@@ -31,13 +31,13 @@ struct LogDirectory::Inner {
     );
     runtime::Task<void> open_one(TopicPartition partition, const LogSettingsOf& settings_of);
     enum class Pace : std::uint8_t { kOneByOne, kAllAtOnce };
-    // These take the turn themselves.
+    // These five take the turn themselves.
     runtime::Task<Status> checkpoint(Pace pace = Pace::kOneByOne);
     runtime::Task<Status> prepare_one_by_one(std::vector<TopicPartition> due);
     runtime::Task<void> prepare_large_points();
     runtime::Task<void> snapshot_slow_logs();
     runtime::Task<Status> write_points();
-    runtime::Task<void> prepare_point(TopicPartition partition);
+    runtime::Task<void> prepare_point(TopicPartition partition);  // its caller has the turn
     // A few logs of which a crash would have much read again, those with most first.
     [[nodiscard]] std::vector<TopicPartition> furthest_behind(
         const std::function<std::uint64_t(const PartitionLog&)>& bytes_of
