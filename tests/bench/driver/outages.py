@@ -73,7 +73,7 @@ def _many(partitions, brokers, mb):
             found = {"stop_s": time.monotonic() - began, "create_s": created,
                      "kib_each": (full - empty) / 1024 / partitions,
                      "idle_cpu_percent": share * 100, "restart_s": _restart(fresh, topics)}
-            _wait_in_sync(fresh, topics)
+            _wait_in_sync(fresh, topics, patience=300)
             for name, (count, _) in topics.items():
                 topics[name] = (count, _fill(bench, fresh, name, count, 1, 100, 1 << 10))
             create_topic(fresh, "large", PARTITIONS, brokers)
@@ -123,13 +123,13 @@ def _leader(peer, topic):
     return peer.nodes[min(leaders, key=lambda number: (number == quorum, number)) - 1]
 
 
-def _wait_in_sync(peer, topics):
+def _wait_in_sync(peer, topics, patience=60):
     def missing():
         behind = [part.name for part in _ask(peer, questions.metadata)[2]
                   if part.topic in topics and len(part.isr) < len(part.replicas)]
         return f"{len(behind)} partitions, {behind[0]}" if behind else ""
 
-    wait_until("in sync", missing, 300)
+    wait_until("in sync", missing, patience)
 
 
 def _fail_over(bench, peer, _mb):

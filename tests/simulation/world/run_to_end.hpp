@@ -8,15 +8,17 @@
 
 namespace sealane::simulation {
 
-// Runs the coroutine, and everything else, until it has ended; that must not take five hours.
-inline void run_to_end(SimWorld& world, const std::function<runtime::Task<void>()>& body) {
+// Runs the coroutine, and everything else, until it has ended; that must be within `limit`.
+inline void run_to_end(
+    SimWorld& world, const std::function<runtime::Task<void>()>& body, Duration limit = 1h
+) {
     bool done = false;
     runtime::TaskGroup group(world);
     group.spawn([&]() -> runtime::Task<void> {
         co_await body();
         done = true;
     });
-    const bool ended = world.simulator().run_until([&] { return done; }, world.now() + 5h);
+    const bool ended = world.simulator().run_until([&] { return done; }, world.now() + limit);
     SEALANE_ASSERT(ended);
     world.simulator().settle();
 }

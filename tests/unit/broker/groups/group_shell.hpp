@@ -46,7 +46,7 @@ class GroupShell : public ::testing::Test {
         stop();
         start();
     }
-    void run(const std::function<Task<void>()>& body) { simulation::run_to_end(world_, body); }
+    void run(const std::function<Task<void>()>& body) { simulation::run_to_end(world_, body, 5h); }
     // Asks until the groups are loaded.
     ErrorCode commit(std::int64_t offset, std::string topic = "t", std::string group = "g") {
         ErrorCode error = ErrorCode::kNone;
