@@ -192,8 +192,7 @@ Task<Status> PartitionLog::Inner::roll_now() {
 
 Task<Status> PartitionLog::Inner::write(BufferSlice bytes) {
     if (epochs_deferred) {
-        epochs_dirty = true;
-        if (const Status saved = co_await save_epochs(); !saved)
+        if (const Status saved = co_await save_deferred_epochs(); !saved)
             co_return refuse_write(saved.error(), true);
     }
     const SegmentPtr segment = segments.back();
@@ -251,7 +250,7 @@ void PartitionLog::Inner::note_appended(const BufferSlice& bytes, AppendOrigin o
     figures.appended_bytes += bytes.size();
     batches.clear();
     last_snapshot.bytes_above += bytes.size();
-    if (bytes_to_snapshot() >= opening.snapshot_bytes) snapshot_end();
+    if (snapshot_need(opening.limits, snapshot_facts()) == SnapshotNeed::kNow) snapshot_end();
     kick_sync();
 }
 

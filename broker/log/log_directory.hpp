@@ -22,9 +22,8 @@ struct LogDirectoryConfig {
     std::size_t tail_cache_bytes = 64U << 20U;
     std::size_t tail_cache_bytes_per_log = 4U << 20U;
     Duration checkpoint_interval = 5s;
-    // A log that has grown by so much is synced and its states are saved, so that recovery may
-    // begin there. For a slow one a sixteenth of that is enough, when six checkpoint intervals have
-    // passed since the last time.
+    // A log that has grown by so much is synced, and its states and its recovery point are saved,
+    // so that recovery may begin there. Slow logs: checkpoint_plan.hpp.
     std::uint64_t snapshot_bytes = 256U << 20U;
     Duration promise_interval = 200ms;  // of the file that says what is durable; zero: never
 };

@@ -17,10 +17,7 @@ constexpr std::string_view kHighWatermarksFile = "replication-offset-checkpoint"
 constexpr std::string_view kCleanStopFile = ".kafka_cleanshutdown";
 // Fewer bytes are read again sooner than snapshots are written and read.
 constexpr std::uint64_t kWorthSnapshots = 64U << 10U;
-constexpr std::uint64_t kMuchIsOneOf = 16;  // of snapshot_bytes
 constexpr std::ptrdiff_t kFewLogs = 64;
-// Half a minute as a rule: by then Linux writes the pages back anyway.
-constexpr int kSlowCheckpoints = 6;
 constexpr std::uint64_t kMaxTextFile = 64U << 20U;
 }  // namespace
 
@@ -88,7 +85,7 @@ std::vector<TopicPartition> LogDirectory::Inner::furthest_behind(
     std::vector<std::pair<std::uint64_t, TopicPartition>> behind;
     for (const auto& [partition, partition_log] : logs) {
         const std::uint64_t bytes = bytes_of(*partition_log);
-        if (bytes > config.snapshot_bytes / kMuchIsOneOf) behind.emplace_back(bytes, partition);
+        if (bytes > 0) behind.emplace_back(bytes, partition);
     }
     std::ranges::sort(behind, std::ranges::greater{});
     std::vector<TopicPartition> first;
@@ -98,11 +95,11 @@ std::vector<TopicPartition> LogDirectory::Inner::furthest_behind(
 }
 
 Task<void> LogDirectory::Inner::snapshot_slow_logs() {
-    const auto bytes_if_old = [this](const PartitionLog& one) -> std::uint64_t {
-        const Duration age = world.now() - one.last_snapshot();
-        return age >= config.checkpoint_interval * kSlowCheckpoints ? one.bytes_to_snapshot() : 0;
+    const auto bytes_if_due = [this](const PartitionLog& one) -> std::uint64_t {
+        const SnapshotFacts last = one.snapshot_facts();
+        return snapshot_need(limits(), last) == SnapshotNeed::kNone ? 0 : last.bytes_above;
     };
-    for (const TopicPartition& partition : furthest_behind(bytes_if_old)) {
+    for (const TopicPartition& partition : furthest_behind(bytes_if_due)) {
         const auto turn = co_await turns.take();
         const auto found = logs.find(partition);
         if (found != logs.end()) co_await found->second->snapshot();
@@ -117,27 +114,31 @@ Task<void> LogDirectory::Inner::prepare_point(TopicPartition partition) {
         prepared_points[partition] = *point;
 }
 
-Task<void> LogDirectory::Inner::prepare_large_points() {
-    const auto bytes_if_due = [](const PartitionLog& one) -> std::uint64_t {
-        return one.needs_checkpoint() ? one.bytes_above_checkpoint() : 0;
+Task<Status> LogDirectory::Inner::checkpoint_fast_logs() {
+    is_asked = false;
+    const auto bytes_if_due = [this](const PartitionLog& one) -> std::uint64_t {
+        const std::uint64_t bytes = one.needs_checkpoint() ? one.bytes_above_checkpoint() : 0;
+        return checkpoint_need(limits(), bytes) == CheckpointNeed::kInTurn ? 0 : bytes;
     };
     for (const TopicPartition& partition : furthest_behind(bytes_if_due)) {
         const auto turn = co_await turns.take();
         co_await prepare_point(partition);
     }
+    co_return co_await write_points();
 }
 
 // Each costs syncs, and thousands of them take minutes: logs are made and removed in between, and
 // those that grow fast do not wait for the end.
 Task<Status> LogDirectory::Inner::prepare_one_by_one(std::vector<TopicPartition> due) {
+    const Duration interval = config.checkpoint_interval;
     Instant written = world.now();
     for (const TopicPartition& partition : due) {
-        const Duration interval = config.checkpoint_interval;
         if (interval > Duration::zero() && world.now() - written >= interval) {
             co_await snapshot_slow_logs();
-            co_await prepare_large_points();
-            SEALANE_CO_CHECK(co_await write_points());
+            SEALANE_CO_CHECK(co_await checkpoint_fast_logs());
             written = world.now();
+        } else if (is_asked) {
+            SEALANE_CO_CHECK(co_await checkpoint_fast_logs());
         }
         const auto turn = co_await turns.take();
         co_await prepare_point(partition);
@@ -181,14 +182,25 @@ Task<Status> LogDirectory::Inner::write_points() {
 }
 
 Task<void> LogDirectory::Inner::keep_checkpointing() {
-    while (co_await tasks.sleep(config.checkpoint_interval)) {
-        if (const auto done = co_await checkpoint(); !done) {
-            // A full disk: the old checkpoint stays true, a restart scans more.
-            ++checkpoint_failures;
-            log.warning("no checkpoint", {{"directory", config.path}, {"cause", done.error()}});
+    // A full disk: the old checkpoint stays true, a restart scans more.
+    const auto note = [this](const Status& done) {
+        if (done) return;
+        ++checkpoint_failures;
+        log.warning("no checkpoint", {{"directory", config.path}, {"cause", done.error()}});
+    };
+    tasks.on_stop([this] { asked.notify_all(); });
+    Instant next = world.now() + config.checkpoint_interval;
+    while (!tasks.stopping()) {
+        if (world.now() >= next) {
+            note(co_await checkpoint());
+            co_await snapshot_slow_logs();
+            co_await remove_due(world.now());
+            next = world.now() + config.checkpoint_interval;
+        } else if (is_asked) {
+            note(co_await checkpoint_fast_logs());
+        } else {
+            (void)co_await asked.wait_until(next);
         }
-        co_await snapshot_slow_logs();
-        co_await remove_due(world.now());
     }
 }
 

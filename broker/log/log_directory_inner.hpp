@@ -31,14 +31,14 @@ struct LogDirectory::Inner {
     );
     runtime::Task<void> open_one(TopicPartition partition, const LogSettingsOf& settings_of);
     enum class Pace : std::uint8_t { kOneByOne, kAllAtOnce };
-    // These five take the turn themselves.
+    // These take the turn themselves.
     runtime::Task<Status> checkpoint(Pace pace = Pace::kOneByOne);
     runtime::Task<Status> prepare_one_by_one(std::vector<TopicPartition> due);
-    runtime::Task<void> prepare_large_points();
+    runtime::Task<Status> checkpoint_fast_logs();
     runtime::Task<void> snapshot_slow_logs();
     runtime::Task<Status> write_points();
     runtime::Task<void> prepare_point(TopicPartition partition);  // its caller has the turn
-    // A few logs of which a crash would have much read again, those with most first.
+    // A few logs, those with most bytes first, and none with zero.
     [[nodiscard]] std::vector<TopicPartition> furthest_behind(
         const std::function<std::uint64_t(const PartitionLog&)>& bytes_of
     ) const;
@@ -68,6 +68,9 @@ struct LogDirectory::Inner {
     [[nodiscard]] std::string path(std::string_view name) const {
         return config.path + "/" + std::string(name);
     }
+    [[nodiscard]] RecoveryLimits limits() const {
+        return {config.snapshot_bytes, config.checkpoint_interval};
+    }
     [[nodiscard]] LogShared shared() { return {world, file_cache, tail_cache}; }
     [[nodiscard]] LogOpening opening_of(const TopicPartition& partition, LogSettings settings);
 
@@ -78,6 +81,8 @@ struct LogDirectory::Inner {
     TurnLock turns;
     TurnLock promise_turns;  // writes of that file
     TurnLock checkpoint_turns{world.waits()};
+    runtime::Event asked{world.waits()};
+    bool is_asked = false;  // for a checkpoint, by a log that has grown fast
     FileCache file_cache;
     TailCache tail_cache;
     std::unique_ptr<runtime::FileLock> lock;

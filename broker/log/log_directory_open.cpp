@@ -126,7 +126,11 @@ LogOpening LogDirectory::Inner::opening_of(const TopicPartition& partition, LogS
     opening.config = settings.config;
     opening.states = std::move(settings.states);
     opening.clean_stop = clean_stop;
-    opening.snapshot_bytes = config.snapshot_bytes;
+    opening.limits = limits();
+    opening.ask_for_checkpoint = [this] {
+        is_asked = true;
+        asked.notify_all();
+    };
     const auto point = recovery_points.find(partition);
     if (point != recovery_points.end()) opening.recovery_point = point->second;
     const auto promise = promises.find(partition);

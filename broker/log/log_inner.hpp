@@ -1,7 +1,7 @@
 #pragma once
 // The inside of PartitionLog: its state and its operations, which stand in one file per concern
-// (log_open, log_recover, log_append, log_sync, log_read, log_search, log_cut, log_clean). Only
-// they include this.
+// (log_open, log_recover, log_append, log_sync, log_checkpoint, log_read, log_search, log_cut,
+// log_clean). Only they include this.
 //
 // A  segments are in base offset order, the last one is active; `end` is the active one's end.
 // B  log_start <= end, durable <= end; durable never moves back but by truncation.
@@ -42,6 +42,7 @@ struct PartitionLog::Inner {
     runtime::Task<Status> add_segment(Offset base);
     runtime::Task<Status> close(std::uint64_t snapshot_from);
     runtime::Task<Status> save_epochs();
+    runtime::Task<Status> save_deferred_epochs();
     runtime::Task<Status> note_empty_epochs(bool have_changed);
     runtime::Task<Status> save_bounds(LogBounds next);
     runtime::Task<Status> save_rewritten();
@@ -84,12 +85,13 @@ struct PartitionLog::Inner {
     void take_snapshots(Offset at);
     void queue_states(Offset at);
     void snapshot_end();
-    [[nodiscard]] std::uint64_t bytes_to_snapshot() const;
+    [[nodiscard]] SnapshotFacts snapshot_facts() const;
     [[nodiscard]] bool is_segment_base(Offset offset) const;
     runtime::Task<void> replace_interim_snapshots(Offset at, std::string_view suffix);
     // Of the files that states keep beside a segment: they go when it goes.
     [[nodiscard]] std::vector<std::string> state_suffixes() const;
-    runtime::Task<void> write_snapshots();
+    [[nodiscard]] bool has_snapshot_to_write() const;
+    runtime::Task<void> write_snapshot();
     runtime::Task<Status> remove_snapshots_above(Offset end);
     runtime::Task<Status> remove_segment_files(Offset base);
 
@@ -113,15 +115,27 @@ struct PartitionLog::Inner {
     Offset sync_goal() const;
     runtime::Task<void> run_sync();
     runtime::Task<Status> sync_pass();
+    runtime::Task<void> note_failed_sync(Error cause);
     runtime::Task<Status> wait_synced(Offset offset, Instant deadline);
     runtime::Task<void> wait_sync_idle();
     void advance_durable(Offset to);
     void go_offline(Error cause);
-    Offset recovery_point() const;
     void trust_to(Offset to) {
         trusted_to = std::max(trusted_to, to);
         if (trusted_to >= end) trusted_to = Offset(INT64_MAX);
     }
+
+    // log_checkpoint.cpp
+    // Of the sealed segments; the active one when all of theirs are synced.
+    [[nodiscard]] std::size_t first_unsynced_indexes() const;
+    [[nodiscard]] bool has_indexes_to_sync() const;
+    void kick_saving();
+    runtime::Task<void> run_saving();
+    runtime::Task<Status> sync_indexes(SegmentPtr segment);
+    [[nodiscard]] Offset recovery_point() const;
+    [[nodiscard]] std::uint64_t bytes_above_checkpoint() const;
+    runtime::Task<Result<Offset>> prepare_checkpoint();
+    runtime::Task<Status> note_checkpointed();
 
     // log_read.cpp
     static constexpr std::size_t kWorthAStretch = 256U << 10U;
@@ -249,7 +263,7 @@ struct PartitionLog::Inner {
     runtime::Log log;
     runtime::TaskGroup tasks;
     TurnLock turns;
-    runtime::Event changed;  // durable, offline, syncing, checking_ahead
+    runtime::Event changed;  // durable, offline, syncing, saving, checkpointing, checking_ahead
     LogTail tail;
 
     std::optional<std::vector<runtime::DirectoryEntry>> found_files;  // while it opens
@@ -267,6 +281,8 @@ struct PartitionLog::Inner {
     Offset rewritten_to{0};        // of PartitionLog::rewritten_end(); bounds has the saved one
     Offset sync_requested{0};      // by wait_synced and sync, whatever the flush mode
     bool syncing = false;
+    bool saving = false;             // indexes of sealed segments, and snapshots
+    bool checkpointing = false;      // indexes of the active one are being synced
     bool directory_dirty = false;    // a name was made that is not durable yet
     Offset scanned_from{INT64_MAX};  // recovery found the batches from here on
     Offset opened_end = kNoOffset;

@@ -220,6 +220,11 @@ Task<Status> PartitionLog::Inner::save_epochs() {
     co_return saved;
 }
 
+Task<Status> PartitionLog::Inner::save_deferred_epochs() {
+    epochs_dirty |= epochs_deferred;
+    return save_epochs();
+}
+
 // A log that has been idle since the start may stay so, and thousands of them need not replace a
 // file each. Any other one spares its next writer the wait.
 Task<Status> PartitionLog::Inner::note_empty_epochs(bool have_changed) {

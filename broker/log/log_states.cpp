@@ -13,8 +13,6 @@ using runtime::Task;
 
 namespace {
 constexpr std::uint64_t kMaxSnapshot = 256U << 20U;
-// Between two rolls, snapshots add at most one byte to so many of the log.
-constexpr std::uint64_t kLogBytesForOne = 16;
 }  // namespace
 
 Task<Status> PartitionLog::Inner::restore_states(Offset checked_from) {
@@ -138,9 +136,13 @@ void PartitionLog::Inner::snapshot_end() {
     kick_sync();
 }
 
-std::uint64_t PartitionLog::Inner::bytes_to_snapshot() const {
-    const bool pays = last_snapshot.bytes_above >= last_snapshot.size * kLogBytesForOne;
-    return pays && snapshots_to_write.empty() && !offline ? last_snapshot.bytes_above : 0;
+SnapshotFacts PartitionLog::Inner::snapshot_facts() const {
+    if (offline || !snapshots_to_write.empty()) return {};
+    return {
+        .bytes_above = last_snapshot.bytes_above,
+        .size = last_snapshot.size,
+        .age = shared.world.now() - last_snapshot.taken,
+    };
 }
 
 bool PartitionLog::Inner::is_segment_base(Offset offset) const {
@@ -159,22 +161,23 @@ Task<void> PartitionLog::Inner::replace_interim_snapshots(Offset at, std::string
     if (!is_segment_base(at)) interim_snapshots.emplace_back(at, suffix);
 }
 
-Task<void> PartitionLog::Inner::write_snapshots() {
-    auto& fs = shared.world.files();
-    while (!snapshots_to_write.empty()) {
-        // A snapshot says what lies below it: it must not outlive records that are not durable.
-        if (snapshots_to_write.front().at > durable) co_return;
-        const Snapshot snapshot = std::move(snapshots_to_write.front());
-        snapshots_to_write.erase(snapshots_to_write.begin());
-        const std::string name = files.path(snapshot.name, snapshot.suffix);
-        const auto written = co_await runtime::write_file_atomically(fs, name, snapshot.bytes);
-        if (!written) {
-            log.warning(
-                "no snapshot: a restart replays more", {{"file", name}, {"cause", written.error()}}
-            );
-        } else if (snapshot.name == snapshot.at) {
-            co_await replace_interim_snapshots(snapshot.at, snapshot.suffix);
-        }
+// A snapshot says what lies below it: it must not outlive records that are not durable.
+bool PartitionLog::Inner::has_snapshot_to_write() const {
+    return !snapshots_to_write.empty() && snapshots_to_write.front().at <= durable;
+}
+
+Task<void> PartitionLog::Inner::write_snapshot() {
+    const Snapshot snapshot = std::move(snapshots_to_write.front());
+    snapshots_to_write.erase(snapshots_to_write.begin());
+    const std::string name = files.path(snapshot.name, snapshot.suffix);
+    const auto written =
+        co_await runtime::write_file_atomically(shared.world.files(), name, snapshot.bytes);
+    if (!written) {
+        log.warning(
+            "no snapshot: a restart replays more", {{"file", name}, {"cause", written.error()}}
+        );
+    } else if (snapshot.name == snapshot.at) {
+        co_await replace_interim_snapshots(snapshot.at, snapshot.suffix);
     }
 }
 

@@ -16,23 +16,27 @@ Offset PartitionLog::Inner::sync_goal() const {
 }
 
 void PartitionLog::Inner::kick_sync() {
-    if (syncing || closed || offline || segments.empty()) return;
-    if (durable >= sync_goal() && snapshots_to_write.empty()) return;
+    if (closed || offline || segments.empty()) return;
+    kick_saving();
+    if (syncing || durable >= sync_goal()) return;
     syncing = true;
     tasks.spawn([this] { return run_sync(); });
 }
 
 Task<void> PartitionLog::Inner::run_sync() {
-    while (!offline && (durable < sync_goal() || !snapshots_to_write.empty())) {
-        if (const auto passed = co_await sync_pass(); !passed) {
-            go_offline(passed.error());
-            // Whoever opens the log next has to know, unless the machine restarts.
-            (void)co_await shared.world.files().open(path(kUnsyncedFile), OpenMode::kCreate);
-        }
-        co_await write_snapshots();
+    while (!offline && durable < sync_goal()) {
+        if (const auto passed = co_await sync_pass(); !passed)
+            co_await note_failed_sync(passed.error());
+        kick_saving();
     }
     syncing = false;
     changed.notify_all();
+}
+
+Task<void> PartitionLog::Inner::note_failed_sync(Error cause) {
+    go_offline(std::move(cause));
+    // Whoever opens the log next has to know, unless the machine restarts.
+    (void)co_await shared.world.files().open(path(kUnsyncedFile), OpenMode::kCreate);
 }
 
 Task<Status> PartitionLog::Inner::sync_pass() {
@@ -45,7 +49,8 @@ Task<Status> PartitionLog::Inner::sync_pass() {
         const auto synced = co_await shared.world.files().sync_directory(files.directory());
         if (!synced) co_return fail(synced.error().in("syncing " + files.directory()));
     }
-    const std::vector<SegmentPtr> now = segments;
+    const auto first = segments.begin() + static_cast<std::ptrdiff_t>(segment_index(durable));
+    const std::vector<SegmentPtr> now(first, segments.end());
     // Retention may drop segments meanwhile: what happens to their files is no failure of the log.
     for (const SegmentPtr& segment : now) {
         const bool is_sealed = segment->active == nullptr;
@@ -65,13 +70,6 @@ Task<Status> PartitionLog::Inner::sync_pass() {
         segment->log_file.pin(opening.config.flush == FlushMode::kSynced && size < segment->size);
     }
     advance_durable(target);
-    for (const SegmentPtr& segment : now) {
-        if (segment->dropped || segment->active != nullptr || segment->indexes_synced) continue;
-        const auto synced = co_await files.sync_indexes(*segment);
-        if (!synced && !segment->dropped)
-            co_return fail(synced.error().in("syncing indexes of " + files.directory()));
-        segment->indexes_synced = true;
-    }
     co_return Status{};
 }
 
@@ -112,19 +110,8 @@ Task<Status> PartitionLog::Inner::wait_synced(Offset offset, Instant deadline) {
 }
 
 Task<void> PartitionLog::Inner::wait_sync_idle() {
-    // Ends: a pass waits for the disk only, and the holder of the turn keeps appends out.
-    while (syncing) (void)co_await changed.wait_until(Instant::never());
-}
-
-Offset PartitionLog::Inner::recovery_point() const {
-    if (SEALANE_MUTANT("early-recovery-point")) return end;
-    const Offset good = std::min(durable, trusted_to);
-    for (const SegmentPtr& segment : segments) {
-        if (segment->active == nullptr && !segment->indexes_synced) {
-            return std::min(good, segment->base);
-        }
-    }
-    return good;
+    // Ends: they wait for the disk only, and the holder of the turn keeps appends out.
+    while (syncing || saving || checkpointing) (void)co_await changed.wait_until(Instant::never());
 }
 
 }  // namespace sealane::broker

@@ -5,8 +5,6 @@
 #include "broker/log/log_inner.hpp"
 #include "common/base/mutants.hpp"
 
-#include <ranges>
-
 namespace sealane::broker {
 
 using runtime::Task;
@@ -81,6 +79,17 @@ Task<Status> PartitionLog::forget_empty_epochs() {
     co_return co_await inner_->note_empty_epochs(inner_->epochs.truncate_from_end(inner_->end));
 }
 
+bool PartitionLog::is_ready_for_writes() const {
+    return !inner_->epochs_deferred;
+}
+
+Task<Status> PartitionLog::prepare_for_writes() {
+    const Inner::Use use(*inner_);
+    const auto turn = co_await inner_->turns.take();
+    SEALANE_CO_CHECK(inner_->check_usable());
+    co_return co_await inner_->save_deferred_epochs();
+}
+
 const EpochCache& PartitionLog::epochs() const {
     return inner_->epochs;
 }
@@ -148,12 +157,8 @@ Task<void> PartitionLog::snapshot() {
     if (inner_->check_usable()) inner_->snapshot_end();
 }
 
-std::uint64_t PartitionLog::bytes_to_snapshot() const {
-    return inner_->bytes_to_snapshot();
-}
-
-Instant PartitionLog::last_snapshot() const {
-    return inner_->last_snapshot.taken;
+SnapshotFacts PartitionLog::snapshot_facts() const {
+    return inner_->snapshot_facts();
 }
 
 Task<Status> PartitionLog::remove_deleted_files(Instant now) {
@@ -171,55 +176,17 @@ bool PartitionLog::needs_checkpoint() const {
 }
 
 std::uint64_t PartitionLog::bytes_above_checkpoint() const {
-    std::uint64_t bytes = 0;
-    for (const SegmentPtr& segment : inner_->segments | std::views::reverse) {
-        bytes += segment->size;
-        const std::int64_t below = inner_->checkpointed_point - segment->base;
-        if (below < 0) continue;
-        if (segment->active == nullptr || below > INT32_MAX) break;
-        const std::uint64_t done = segment->active->index.floor(static_cast<std::uint32_t>(below));
-        return bytes - std::min(done, segment->size);
-    }
-    return bytes;
+    return inner_->bytes_above_checkpoint();
 }
 
 Task<Result<Offset>> PartitionLog::prepare_checkpoint() {
     const Inner::Use use(*inner_);
-    const auto turn = co_await inner_->turns.take();
-    SEALANE_CO_CHECK(inner_->check_usable());
-    const Offset point = inner_->recovery_point();
-    const std::uint64_t cuts = inner_->cuts;
-    // Recovery trusts indexes below the point: they must be as durable as the batches.
-    if (point > inner_->active().base) {
-        SEALANE_CO_CHECK(co_await inner_->files.save_indexes(inner_->active()));
-        if (const auto synced = co_await inner_->files.sync_indexes(inner_->active()); !synced) {
-            inner_->go_offline(synced.error().in("syncing indexes of " + directory()));
-            co_return fail(synced.error());
-        }
-    }
-    SEALANE_CO_CHECK(co_await inner_->save_epochs());
-    SEALANE_CO_CHECK(co_await inner_->save_rewritten());
-    inner_->checkpointed_cuts = cuts;
-    inner_->checkpointed_point = point;
-    co_return point;
+    co_return co_await inner_->prepare_checkpoint();
 }
 
 Task<Status> PartitionLog::note_checkpointed() {
     const Inner::Use use(*inner_);
-    if (inner_->checkpointed_point == kNoOffset) co_return Status{};  // it had no part in it
-    const auto is_cut = [this] { return inner_->cuts != inner_->checkpointed_cuts; };
-    if (inner_->bounds.recovery_point_limit != kNoOffset) {
-        const auto turn = co_await inner_->turns.take();
-        if (inner_->closed || inner_->offline) co_return Status{};
-        // Cut since: the point that was written may be too high.
-        if (is_cut()) co_return Status{};
-        LogBounds next = inner_->bounds;
-        next.recovery_point_limit = kNoOffset;
-        SEALANE_CO_CHECK(co_await inner_->save_bounds(next));
-    }
-    // Only now: with its limit, an opening would begin below the point, where the cleaner may work.
-    if (!is_cut()) inner_->written_point = inner_->checkpointed_point;
-    co_return Status{};
+    co_return co_await inner_->note_checkpointed();
 }
 
 Task<Status> PartitionLog::close(std::uint64_t snapshot_from) {

@@ -12,6 +12,7 @@
 // what was durable go on. A full disk does not: the torn part is cut off, the append answers
 // kNoSpace, and the next one tries again.
 
+#include "broker/log/checkpoint_plan.hpp"
 #include "broker/log/cleaning.hpp"
 #include "broker/log/epoch_cache.hpp"
 #include "broker/log/log_config.hpp"
@@ -51,7 +52,9 @@ struct LogOpening {
     // that their absence is damage. Recovery begins at the recovery point all the same.
     Offset promised{0};
     bool clean_stop = false;  // the last process closed every log: nothing to scan
-    std::uint64_t snapshot_bytes = UINT64_MAX;  // appended from one snapshot() to the next, at most
+    RecoveryLimits limits;
+    // Told when the recovery point could move a long way; must not suspend.
+    std::function<void()> ask_for_checkpoint;
     // Outlive the log.
     std::vector<LogState*> states;
 };
@@ -195,6 +198,9 @@ class PartitionLog {
     // Forgets epochs that began at the log end: nothing of them is in the log. For a replica that
     // stops leading (durable when it returns).
     [[nodiscard]] runtime::Task<Status> forget_empty_epochs();
+    // Until it is ready, an append first waits for prepare_for_writes(), which saves the epochs.
+    [[nodiscard]] bool is_ready_for_writes() const;
+    [[nodiscard]] runtime::Task<Status> prepare_for_writes();
     [[nodiscard]] const EpochCache& epochs() const;
     [[nodiscard]] EpochEnd end_offset_for_epoch(LeaderEpoch epoch) const;
 
@@ -222,9 +228,8 @@ class PartitionLog {
     // Begins to sync what is there and to save the states as they are: recovery then need not go
     // back to the beginning of the active segment.
     [[nodiscard]] runtime::Task<void> snapshot();
-    // What snapshot() would spare recovery; zero while that is not worth what it has to write.
-    [[nodiscard]] std::uint64_t bytes_to_snapshot() const;
-    [[nodiscard]] Instant last_snapshot() const;  // or the opening
+    // Of the last one, or the opening. Nothing lies above it while no other can be taken.
+    [[nodiscard]] SnapshotFacts snapshot_facts() const;
     [[nodiscard]] bool has_deleted_files() const;
     // Removes files whose file.delete.delay.ms has passed. Called by LogDirectory.
     [[nodiscard]] runtime::Task<Status> remove_deleted_files(Instant now);
@@ -233,7 +238,8 @@ class PartitionLog {
     // About so much lies above the point that the last prepare_checkpoint() returned.
     [[nodiscard]] std::uint64_t bytes_above_checkpoint() const;
     // Saves what recovery needs and returns the recovery point that may be written into the
-    // checkpoint of the data directory; note_checkpointed() once that file is durable.
+    // checkpoint of the data directory; note_checkpointed() once that file is durable. One at a
+    // time; appends go on meanwhile.
     [[nodiscard]] runtime::Task<Result<Offset>> prepare_checkpoint();
     [[nodiscard]] runtime::Task<Status> note_checkpointed();
     // Writes everything out (data, indexes, digest, snapshots) and ends, when every operation under

@@ -106,24 +106,29 @@ std::uint64_t steps_of_script() {
     return bench.world.files().steps();
 }
 
+// False: the script had ended before that operation.
+bool lose_power_at(LogBench& bench, std::uint64_t step, std::uint64_t seed) {
+    bench.world.files().die_at(step);
+    Script script;
+    if (bench.open()) (void)bench.world.run(play(bench, script));
+    const bool died = bench.world.files().dead();
+    bench.drop();
+    Rng rng(seed);
+    bench.world.files().crash(rng);
+    const std::string where = "step " + std::to_string(step) + " seed " + std::to_string(seed);
+    const auto opened = bench.open(script.checkpoint);
+    EXPECT_TRUE(opened) << where << ": " << opened.error().to_string();
+    if (opened) check(bench, script, where);
+    return died;
+}
+
 TEST(CrashMatrix, PowerLossAtEveryOperationKeepsWhatWasSynced) {
     const std::uint64_t steps = steps_of_script();
     ASSERT_GT(steps, 100U);
     for (std::uint64_t step = 1; step <= steps; ++step) {
-        for (std::uint64_t seed = 0; seed < 6; ++seed) {
+        for (std::uint64_t seed = 0; seed < 6 && !HasFailure(); ++seed) {
             LogBench bench(tiny_segments());
-            bench.world.files().die_at(step);
-            Script script;
-            if (bench.open()) (void)bench.world.run(play(bench, script));
-            bench.drop();
-            Rng rng(step * 1000 + seed);
-            bench.world.files().crash(rng);
-            const std::string where =
-                "step " + std::to_string(step) + " seed " + std::to_string(seed);
-            const auto opened = bench.open(script.checkpoint);
-            ASSERT_TRUE(opened) << where << ": " << opened.error().to_string();
-            check(bench, script, where);
-            if (HasFatalFailure()) return;
+            lose_power_at(bench, step, step * 1000 + seed);
         }
     }
 }
@@ -131,21 +136,11 @@ TEST(CrashMatrix, PowerLossAtEveryOperationKeepsWhatWasSynced) {
 TEST(CrashMatrix, PowerLossAtEveryOperationBetweenSnapshotsWithinASegment) {
     for (const FlushMode flush : {FlushMode::kSynced, FlushMode::kOs}) {
         bool died = true;
-        for (std::uint64_t step = 1; died; ++step) {
+        for (std::uint64_t step = 1; died && !HasFailure(); ++step) {
             LogBench bench(tiny_segments());
             bench.config.flush = flush;
             bench.snapshot_bytes = 200;
-            bench.world.files().die_at(step);
-            Script script;
-            if (bench.open()) (void)bench.world.run(play(bench, script));
-            died = bench.world.files().dead();
-            bench.drop();
-            Rng rng(step);
-            bench.world.files().crash(rng);
-            const std::string where = "step " + std::to_string(step);
-            ASSERT_TRUE(bench.open(script.checkpoint)) << where;
-            check(bench, script, where);
-            if (HasFatalFailure()) return;
+            died = lose_power_at(bench, step, step);
         }
     }
 }

@@ -69,6 +69,7 @@ class FakeFile : public runtime::File, public runtime::FileTime {
         // read is still there, but counts as written: no later sync writes it (fsyncgate).
         const std::size_t covered = inode_->pending.size();
         co_await files_.yield();
+        if (files_.during_sync) co_await files_.during_sync(path_);
         bool half = false;
         const Status done = files_.step("sync", path_, half);
         auto& pending = inode_->pending;

@@ -41,6 +41,8 @@ class FakeFileSystem : public runtime::FileSystem {
         match_kind_.clear();
         dead_ = false;
     }
+    // Awaited in every sync of a file: a test makes a slow disk of it.
+    std::function<runtime::Task<void>(std::string path)> during_sync;
     [[nodiscard]] std::uint64_t steps() const { return steps_; }
     [[nodiscard]] bool dead() const { return dead_; }
 

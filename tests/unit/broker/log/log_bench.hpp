@@ -83,7 +83,7 @@ class LogBench {
         opening.config = config;
         opening.recovery_point = recovery_point;
         opening.clean_stop = clean;
-        opening.snapshot_bytes = snapshot_bytes;
+        opening.limits.snapshot_bytes = snapshot_bytes;
         opening.states = {&state};
         auto opened =
             world.run(PartitionLog::open({world, *file_cache, *tail_cache}, std::move(opening)));

@@ -240,6 +240,26 @@ TEST(LogDirectory, ALogThatGrowsFastDoesNotWaitForACheckpointOfMany) {
     EXPECT_LT(waited.value_or(1h), 2 * bench.config.checkpoint_interval);
 }
 
+TEST(LogDirectory, ABurstMovesTheRecoveryPointBeforeTheNextCheckpoint) {
+    for (const FlushMode flush : {FlushMode::kSynced, FlushMode::kOs}) {
+        CountingState state;
+        DirectoryBench bench;
+        bench.config.snapshot_bytes = 100'000;
+        ASSERT_TRUE(bench.open());
+        LogSettings settings{.config = {}, .states = {&state}};
+        settings.config.flush = flush;
+        const TopicPartition partition{"topic", PartitionId(0)};
+        ASSERT_TRUE(bench.world.run(bench.directory->create(partition, id(0), settings)));
+        for (int i = 0; i < 200; ++i) ASSERT_TRUE(bench.append(0, std::string(10'000, 'x')));
+        bench.world.settle();
+        ASSERT_EQ(bench.world.now(), Instant{});
+        ASSERT_TRUE(bench.open());
+        const PartitionLog& log = *bench.directory->find(partition);
+        EXPECT_EQ(log.end_offset(), Offset(200));
+        EXPECT_LT(log.figures().recovered_bytes, bench.config.snapshot_bytes);
+    }
+}
+
 TEST(LogDirectory, ASlowLogThatIsLeftToThePageCacheIsSyncedAfterHalfAMinute) {
     DirectoryBench bench;
     bench.config.snapshot_bytes = 160'000;
