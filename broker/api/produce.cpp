@@ -10,6 +10,7 @@
 #include "broker/api/record_inspector.hpp"
 #include "broker/api/transaction_gate.hpp"
 #include "broker/errors/error_map.hpp"
+#include "broker/replication/first_writes.hpp"
 #include "common/base/mutants.hpp"
 #include "common/kafka/records/batch_patch.hpp"
 #include "common/kafka/records/produce_validation.hpp"
@@ -182,9 +183,22 @@ class ProduceCall {
         return partition;
     }
 
+    [[nodiscard]] std::vector<PartitionPtr> admitted() const {
+        std::vector<PartitionPtr> partitions;
+        for (const auto& topic : request_.topic_data) {
+            const TopicName name{topic.name, topic.topic_id};
+            for (const auto& data : topic.partition_data) {
+                if (auto found = admit(name, data.index)) partitions.push_back(*std::move(found));
+            }
+        }
+        return partitions;
+    }
+
     Task<Status> append_one(const TopicName& name, ProduceRequest::PartitionProduceData& data) {
         SEALANE_CO_TRY(const PartitionPtr partition, admit(name, data.index));
         if (!data.records) co_return fail(ErrorCode::kInvalidRecord, "no records");
+        if (awaits_first_write(*partition) && !std::exchange(prepared_, true))
+            co_await prepare_first_writes(services_.world, admitted());
         const auto rules =
             rules_for(partition->config(), services_.world.wall(), context_.api_version);
         SEALANE_CO_TRY(
@@ -241,6 +255,7 @@ class ProduceCall {
     std::vector<Waiting> waiting_;
     std::set<BrokerId> leaders_;  // of partitions that are led elsewhere
     bool failed_ = false;
+    bool prepared_ = false;  // the logs that had not been written to
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "broker/mirrored/append_bytes.hpp"
 #include "broker/mirrored/mirror_services.hpp"
+#include "broker/replication/first_writes.hpp"
 
 #include <algorithm>
 
@@ -249,6 +250,18 @@ Task<Result<Response>> when_durable(std::shared_ptr<Pending> pending, Instant de
     co_return std::move(pending->response);
 }
 
+std::vector<PartitionPtr> first_written_by(MirrorServices& mirror, const Request& request) {
+    std::vector<PartitionPtr> partitions;
+    for (const Request::Topic& topic : request.topics) {
+        for (const Request::Partition& asked : topic.partitions) {
+            if (asked.runs.empty()) continue;
+            auto led = mirror.led(topic.name, asked.partition_index);
+            if (led && awaits_first_write(**led)) partitions.push_back(*std::move(led));
+        }
+    }
+    return partitions;
+}
+
 }  // namespace
 
 Task<Reply<Response>> mirror_append(MirrorServices& mirror, Request request) {
@@ -260,6 +273,8 @@ Task<Reply<Response>> mirror_append(MirrorServices& mirror, Request request) {
     if (found->epoch != request.link_epoch)
         co_return refused(&*found, ErrorCode::kFencedStateEpoch, "the link's epoch moved on");
     const LinkState& link = *found;
+    if (auto first = first_written_by(mirror, request); first.size() > 1)
+        co_await prepare_first_writes(mirror.broker.world, std::move(first));
     auto pending = std::make_shared<Pending>();
     pending->response.link_state = link.state;
     pending->response.link_epoch = link.epoch;

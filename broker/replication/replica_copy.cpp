@@ -2,6 +2,7 @@
 // high watermark of a partition only after both (KAFKA-14704); then the syncs of all; then the
 // partitions whose leader has to be asked for its bounds.
 
+#include "broker/replication/first_writes.hpp"
 #include "broker/replication/replica_fetcher.hpp"
 #include "common/base/mutants.hpp"
 
@@ -34,8 +35,23 @@ LeaderAnswer answer_of(const FetchResponse::PartitionData& data) {
 
 }  // namespace
 
+std::vector<PartitionPtr> ReplicaFetcher::first_written_by(const FetchResponse& response) {
+    std::vector<PartitionPtr> partitions;
+    for (const auto& topic : response.responses) {
+        for (const auto& data : topic.partitions) {
+            if (!data.records || data.records->empty()) continue;
+            const Followed* followed = find({topic.topic_id, data.partition_index});
+            if (followed != nullptr && awaits_first_write(*followed->partition))
+                partitions.push_back(followed->partition);
+        }
+    }
+    return partitions;
+}
+
 Task<void> ReplicaFetcher::take(FetchResponse response) {
     out_of_range_.clear();
+    if (auto first = first_written_by(response); first.size() > 1)
+        co_await prepare_first_writes(context_.world, std::move(first));
     for (auto& topic : response.responses) {
         for (auto& data : topic.partitions) {
             if (tasks_.stopping()) co_return;

@@ -111,6 +111,7 @@ class ReplicaFetcher {
     [[nodiscard]] FetchPartition position_of(const Followed& followed, bool small, Reading reading)
         const;
     [[nodiscard]] Instant next_try(Instant now) const;
+    [[nodiscard]] std::vector<PartitionPtr> first_written_by(const kafka::FetchResponse& response);
     [[nodiscard]] runtime::Task<void> take(kafka::FetchResponse response);
     [[nodiscard]] runtime::Task<void> take_one(Key key, PartitionData data);
     [[nodiscard]] runtime::Task<Status> append(Followed& followed, PartitionData data);
