@@ -8,6 +8,7 @@
 #include "common/client/consumer.hpp"
 #include "common/client/producer.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
+#include "tests/simulation/world/run_to_end.hpp"
 #include "tests/simulation/world/sim_world.hpp"
 
 #include <gtest/gtest.h>
@@ -117,16 +118,7 @@ class BrokerCluster : public testing::Test {
         return simulator_.run_until(done, simulator_.now() + limit);
     }
     // Runs a coroutine of the client to its end.
-    void run(Body body) {
-        bool done = false;
-        runtime::TaskGroup group(client_world_);
-        group.spawn([&]() -> runtime::Task<void> {
-            co_await body();
-            done = true;
-        });
-        ASSERT_TRUE(run_until([&] { return done; }, 10min)) << "the client did not end";
-        simulator_.settle();
-    }
+    void run(const Body& body) { simulation::run_to_end(client_world_, body, 10min); }
 
     [[nodiscard]] client::ClientOptions client_options() const {
         client::ClientOptions options;

@@ -5,6 +5,7 @@
 #include "broker/api/registry.hpp"
 #include "broker/api/services.hpp"
 #include "broker/app/broker.hpp"
+#include "tests/simulation/world/run_to_end.hpp"
 #include "tests/simulation/world/sim_world.hpp"
 
 #include <gtest/gtest.h>
@@ -43,16 +44,8 @@ class BrokerInMemory : public ::testing::Test {
         start();
     }
 
-    // Runs a coroutine to its end.
-    void run(std::function<runtime::Task<void>()> body) {
-        bool done = false;
-        runtime::TaskGroup group(world_);
-        group.spawn([&]() -> runtime::Task<void> {
-            co_await body();
-            done = true;
-        });
-        ASSERT_TRUE(simulator_.run_until([&] { return done; }, simulator_.now() + 1h));
-        simulator_.settle();
+    void run(const std::function<runtime::Task<void>()>& body) {
+        simulation::run_to_end(world_, body);
     }
 
     template <class Request>
