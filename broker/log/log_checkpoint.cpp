@@ -11,9 +11,9 @@ namespace sealane::broker {
 
 using runtime::Task;
 
-// They are synced oldest first.
+// They are synced oldest first. A log that begins anew has no segment for a moment.
 std::size_t PartitionLog::Inner::first_unsynced_indexes() const {
-    std::size_t at = segments.size() - 1;
+    std::size_t at = segments.empty() ? 0 : segments.size() - 1;
     while (at > 0 && !segments[at - 1]->indexes_synced) --at;
     return at;
 }

@@ -96,6 +96,29 @@ TEST_F(LogCheckpoint, ASegmentThatIsDeletedMeanwhileIsNoFailure) {
     EXPECT_TRUE(commits("y"));
 }
 
+TEST_F(LogCheckpoint, ALogThatBeginsAnewCanBeAskedAtEveryStep) {
+    ASSERT_TRUE(bench_.world.run(log().roll()));
+    bool ended = false;
+    int times_without_segments = 0;
+    tasks_.spawn([&]() -> runtime::Task<void> {
+        EXPECT_TRUE(co_await log().restart_at(Offset(100)));
+        ended = true;
+    });
+    tasks_.spawn([&]() -> runtime::Task<void> {
+        while (!ended) {
+            if (log().segment_count() == 0) {
+                ++times_without_segments;
+                EXPECT_TRUE(log().needs_checkpoint());
+                EXPECT_EQ(log().bytes_above_checkpoint(), 0U);
+            }
+            co_await bench_.world.waits().give_way();
+        }
+    });
+    bench_.world.settle();
+    EXPECT_TRUE(ended);
+    EXPECT_GT(times_without_segments, 0);
+}
+
 TEST_F(LogCheckpoint, IndexesThatCannotBeSyncedGiveNoPointAndTakeTheLogOffline) {
     bench_.world.files().fail_matching("sync", ".index", ErrorCode::kIo);
     EXPECT_FALSE(bench_.world.run(log().prepare_checkpoint()));
