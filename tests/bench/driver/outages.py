@@ -14,19 +14,26 @@ from driver.peers import KINDS, QUICK, Shown, Topic, Workload, create_topic
 from parts.wire import Wire
 
 REST = 1.5  # seconds before a broker counts as idle, and while it is watched
+SETTLED = 0.15  # of a processor: a broker that takes more is still at what came before
+SETTLING = 120  # seconds: then that is what it takes
 TOPIC = 1000  # partitions of one topic, where there are many
 REPLICAS = 3
-BUSY = 2  # seconds of writing that do not count, and as many that do
+BUSY = 2  # seconds of writing that count
 WRITERS = 8  # of a large log
 STEADY = 1  # seconds of writing before something fails
 
 
 def _at_rest(peer):
     """Memory in bytes and share of a processor of brokers that nobody uses."""
-    time.sleep(REST)
-    before, began = peer.tree().running_seconds(), time.monotonic()
-    time.sleep(REST)
-    share = (peer.tree().running_seconds() - before) / (time.monotonic() - began)
+    def watch():
+        before, began = peer.tree().running_seconds(), time.monotonic()
+        time.sleep(REST)
+        return (peer.tree().running_seconds() - before) / (time.monotonic() - began)
+
+    deadline = time.monotonic() + SETTLING
+    while watch() > SETTLED * len(peer.nodes) and time.monotonic() < deadline:
+        pass
+    share = watch()
     return peer.tree().memory_bytes(), share
 
 
@@ -90,9 +97,10 @@ def _busy_beside(bench, peer):
     """What one partition's writer and reader notice of all the others."""
     create_topic(peer, "busy", 1, len(peer.nodes))
     flags = [*peer.flags(), f"--target_bootstrap={peer.bootstrap()}", "--topic=busy", "--partitions=1",
-             "--record_bytes=100", "--rate=1000", f"--warm_up_seconds={BUSY}", f"--seconds={BUSY}"]
+             "--record_bytes=100", "--rate=1000"]
+    bench.run("native", [*flags, f"--seconds={2 * bench.options.seconds}"], "end-to-end")  # a JVM compiles meanwhile
     before = peer.tree().cpu_seconds()
-    found = bench.run("native", flags, "end-to-end")
+    found = bench.run("native", [*flags, f"--warm_up_seconds={BUSY}", f"--seconds={BUSY}"], "end-to-end")
     return {"busy_p50_ms": found["p50_ms"],
             "busy_cpu_percent": (peer.tree().cpu_seconds() - before) / (2 * BUSY) * 100}
 
