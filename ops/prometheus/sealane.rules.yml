@@ -1,6 +1,6 @@
 # Alerts for Prometheus on brokers and mirrors. Load them with `rule_files`, and give each target the label
 # `cluster` in the scrape configuration when one Prometheus watches several clusters.
-# Where to look when one fires: ops/docs/how-to/read-metrics.md.
+# Where to look when one fires: ops/docs/cluster/monitoring.md.
 groups:
   - name: sealane-brokers
     rules:

@@ -4,6 +4,7 @@ One function a rule; each yields (file, line, message). A message names the repl
 """
 import collections
 import concurrent.futures
+import functools
 import pathlib
 import re
 import subprocess
@@ -249,6 +250,50 @@ def rule_metrics():
         used = re.findall(r"sealane_\w+?(?=_bucket\b|\b)", (ROOT / path).read_text())  # a histogram has buckets
         for name in sorted(set(used) - made.keys()):
             yield path, 1, f"no program has {name}"
+
+
+def prose(path):
+    """The text of a Markdown file with its code blocks blanked out, so that line numbers still hold."""
+    return re.sub(r"^ *```.*?^ *```", lambda block: "\n" * block[0].count("\n"), path.read_text(), flags=re.M | re.S)
+
+
+@functools.cache
+def anchors(path):
+    """The anchors that GitHub generates for the headings of a Markdown file."""
+    seen, found = collections.Counter(), set()
+    for title in re.findall(r"^#+ (.*)", prose(path), re.M):
+        slug = re.sub(r"[^\w -]", "", re.sub(r"\]\([^)]*\)", "", title).strip().lower()).replace(" ", "-")
+        found.add(f"{slug}-{seen[slug]}" if seen[slug] else slug)
+        seen[slug] += 1
+    return found
+
+
+def link_fault(source, base, link):
+    """Says why a link in `source`, relative to the folder `base`, is broken. Returns None for a good link."""
+    name, _, anchor = link.partition("#")
+    target = (base / name).resolve() if name else source
+    if not target.exists():
+        return f"{link}: there is no such file"
+    if anchor and target.suffix == ".md" and anchor not in anchors(target):
+        return f"{link}: that page has no such heading"
+    return None
+
+
+def rule_links():
+    """Relative links in Markdown files, and paths of manual pages in any file, lead to a file and a heading."""
+    for path in tracked(""):
+        source = ROOT / path
+        try:
+            texts = [(source.read_text(), r"\b(ops/docs/[\w/-]+\.md(?:#[\w-]+)?)", ROOT)]
+        except (UnicodeDecodeError, IsADirectoryError):
+            continue
+        if path.endswith(".md"):
+            without_code = re.sub(r"`[^`\n]*`", "", prose(source))
+            texts.append((without_code, r'(?:\]\(|\bsrc(?:set)?=")(?!\w+:)([^)"\s]+)', source.parent))
+        for text, pattern, base in texts:
+            for link in re.finditer(pattern, text):
+                if fault := link_fault(source, base, link[1]):
+                    yield path, text.count("\n", 0, link.start()) + 1, fault
 
 
 def rule_format():

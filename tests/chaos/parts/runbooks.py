@@ -7,7 +7,7 @@ import subprocess
 
 from .processes import check, kcat_produce, kcat_read, line_with, wait_for
 
-PAGES = pathlib.Path(__file__).resolve().parents[3] / "ops/docs/how-to"
+PAGES = pathlib.Path(__file__).resolve().parents[3] / "ops/docs/disaster-recovery"
 TOPOLOGY = """version: 1
 name: turns
 domains: [{name: korea}, {name: tokyo}]
@@ -117,16 +117,16 @@ class Turns:
 
 
 def rejoin(turns, report, kept):
-    page = Runbook("come-home.md")
-    with report.case("runbooks", "after a failover", "come-home.md: The old source follows") as saw:
+    page = Runbook("failback.md")
+    with report.case("runbooks", "after a failover", "failback.md: The old source follows") as saw:
         saw(line_with(turns.follow(page.commands("The old source follows")), "korea follows tokyo"))
         turns.wait_equal()
         check(len(turns.read("korea", "salvage.orders")) == kept, "the difference was not kept")
 
 
 def come_home(turns, report, after):
-    page = Runbook("come-home.md")
-    with report.case("runbooks", f"and after the {after}", "come-home.md: Home again") as saw:
+    page = Runbook("failback.md")
+    with report.case("runbooks", f"and after the {after}", "failback.md: Home again") as saw:
         turns.wait(BACK, "OK")
         saw(line_with(turns.follow(page.commands("Home again")), "tokyo follows korea"))
         turns.only_writer("korea", "tokyo", f"home-{after}")
@@ -134,8 +134,8 @@ def come_home(turns, report, after):
 
 
 def switch_over(turns, report):
-    with report.case("runbooks", "both live", "switch-over.md") as saw:
-        commands = Runbook("switch-over.md").commands("Switch over to the standby")
+    with report.case("runbooks", "both live", "switchover.md") as saw:
+        commands = Runbook("switchover.md").commands("Switch over to the standby")
         said = turns.follow(commands)
         saw(line_with(said, "clients may write to tokyo now"))
         saw(line_with(said, "korea follows tokyo"))
@@ -145,8 +145,8 @@ def switch_over(turns, report):
 
 
 def fail_over(turns, report):
-    page = Runbook("fail-over.md")
-    with report.case("runbooks", "korea is lost", "fail-over.md") as saw:
+    page = Runbook("failover.md")
+    with report.case("runbooks", "korea is lost", "failover.md") as saw:
         turns.bench.must("link", "pause", THERE)
         check(turns.write("korea", "tail", 50), "korea refuses writers")
         turns.bench.must("demo", "kill", "korea")
@@ -154,7 +154,7 @@ def fail_over(turns, report):
         saw(line_with(said, "clients may write to tokyo now"))
         check(turns.write("tokyo", "new", 10), "tokyo refuses writers")
         check("delete" not in turns.type("sealane link status"), "somebody is told to delete what only korea has")
-    with report.case("runbooks", "korea is back", "fail-over.md: When the source is back") as saw:
+    with report.case("runbooks", "korea is back", "failover.md: When the source is back") as saw:
         turns.up()
         said = turns.follow(page.commands("When the source is back"))
         saw(line_with(said, "korea is fenced; 50 records that tokyo never got"))
