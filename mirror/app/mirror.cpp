@@ -1,6 +1,6 @@
 #include "mirror/app/mirror.hpp"
 
-#include "common/client/leases.hpp"
+#include "common/link/leases.hpp"
 #include "mirror/control/mirror_metrics.hpp"
 #include "mirror/link/consumer_half.hpp"
 #include "mirror/link/link_door.hpp"

@@ -9,7 +9,7 @@ sealane_client_library(sealane_mirror_link
     SOURCES appender.cpp foreign_appender.cpp foreign_target.cpp frame_stream.cpp position_keeper.cpp
             producer_half.cpp source_session.cpp
     DEPS sealane_mirror_link_core sealane_mirror_config sealane_mirror_offsets
-         sealane_mirror_ledger sealane_client sealane_config_values sealane_runtime)
+         sealane_mirror_ledger sealane_link_client sealane_config_values sealane_runtime)
 # What they do once a round or when something changes.
 sealane_client_library(sealane_mirror_link_rounds
     SOURCES accept_streams.cpp cluster_watch.cpp consumer_half.cpp foreign_link.cpp group_keeper.cpp link_door.cpp link_seat.cpp

@@ -1,9 +1,9 @@
 #include "mirror/link/foreign_target.hpp"
 
 #include "common/client/consumer.hpp"
-#include "common/client/link_topic.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
+#include "common/link/link_topic.hpp"
 #include "mirror/link/topic_settings.hpp"
 #include "mirror/offsets/carried_ranges.hpp"
 

@@ -3,8 +3,8 @@
 // what the link has carried lies in a topic of its own there, written in the transactions that
 // carry the records. One mirror at a time fills the link: whoever begins fences the one before.
 
-#include "common/client/link_positions.hpp"
 #include "common/client/transactional_producer.hpp"
+#include "common/link/link_positions.hpp"
 #include "mirror/link/link_board.hpp"
 #include "mirror/link/target_leaders.hpp"
 

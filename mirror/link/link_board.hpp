@@ -5,7 +5,7 @@
 // progress inside the copies.
 
 #include "common/client/cluster_client.hpp"
-#include "common/client/link_notebook.hpp"
+#include "common/link/link_notebook.hpp"
 #include "common/runtime/event.hpp"
 #include "mirror/link/consumer_half.hpp"
 #include "mirror/link/frame_stream.hpp"

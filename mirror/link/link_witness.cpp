@@ -1,6 +1,6 @@
 #include "mirror/link/link_witness.hpp"
 
-#include "common/client/leases.hpp"
+#include "common/link/leases.hpp"
 #include "mirror/link/accept_streams.hpp"
 
 #include <utility>

@@ -1,7 +1,7 @@
 // ProducerHalf: the target's part in leases. It brings the source the target's promises, and the
 // target the consent of the witness to a failover.
 
-#include "common/client/leases.hpp"
+#include "common/link/leases.hpp"
 #include "mirror/link/producer_half.hpp"
 #include "mirror/link/witness_call.hpp"
 

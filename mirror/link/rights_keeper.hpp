@@ -3,7 +3,7 @@
 // the link carries (link_rights.hpp). It compares with what the target has, and takes back nothing
 // but what the link has set there, which is noted at the target.
 
-#include "common/client/link_notebook.hpp"
+#include "common/link/link_notebook.hpp"
 #include "mirror/link/link_board.hpp"
 #include "mirror/link/link_rights.hpp"
 

@@ -1,6 +1,6 @@
 #include "mirror/link/source_fence.hpp"
 
-#include "common/client/fenced_ends.hpp"
+#include "common/link/fenced_ends.hpp"
 
 #include <algorithm>
 #include <utility>

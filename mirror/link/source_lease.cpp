@@ -1,6 +1,6 @@
 #include "mirror/link/source_lease.hpp"
 
-#include "common/client/leases.hpp"
+#include "common/link/leases.hpp"
 #include "mirror/link/witness_call.hpp"
 
 #include <utility>

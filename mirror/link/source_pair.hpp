@@ -5,7 +5,7 @@
 
 #include "common/client/cluster_client.hpp"
 #include "common/client/log_extents.hpp"
-#include "common/client/pair_of_clusters.hpp"
+#include "common/link/pair_of_clusters.hpp"
 #include "mirror/link/frames.hpp"
 
 namespace sealane::mirror {

@@ -29,6 +29,8 @@ folders:
   common/config: {allow: [common/base, common/runtime], external: [yaml, boost]}
   common/telemetry: {allow: [common/base, common/runtime, common/config], external: [boost, prometheus, spdlog, posix]}
   common/client: {allow: [common/base, common/identity, common/kafka, common/runtime], external: [boost]}
+  # The link protocol, as mirrors and the command line speak it to clusters.
+  common/link: {allow: [common/base, common/client, common/kafka, common/runtime], external: [boost]}
   broker/log: {allow: [common/base, common/kafka, common/runtime], external: [boost, isal]}
   broker/transactions: {allow: [common/base, common/kafka, common/runtime, broker/log, broker/coordinator], external: [boost]}
   broker/peers: {allow: [common/base, common/kafka, common/runtime, common/client], external: [boost]}
@@ -46,15 +48,22 @@ folders:
   broker/api: {allow: [broker/errors, common/base, common/identity, common/kafka, common/runtime, broker/config, broker/quotas, broker/log, broker/transactions, broker/replication, broker/metadata, broker/coordinator, broker/groups, broker/peers, broker/quorum], external: [boost]}
   broker/app: {allow: [common, broker], external: [boost, gflags, posix]}
   mirror/config: {allow: [common/base, common/client, common/identity, common/kafka, common/runtime]}
-  mirror/link: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/config, mirror/config, mirror/offsets, mirror/ledger], external: [boost]}
+  mirror/link: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/offsets, mirror/ledger], external: [boost]}
   mirror/offsets: {allow: [common/base, common/kafka]}
   mirror/ledger: {allow: [common/base, common/kafka, common/runtime], external: [boost]}
-  mirror/control: {allow: [common/base, common/kafka, common/runtime, common/client, common/telemetry, mirror/config, mirror/link, mirror/offsets, mirror/ledger], external: [boost]}
+  mirror/control: {allow: [common/base, common/kafka, common/runtime, common/client, common/link, common/telemetry, mirror/config, mirror/link, mirror/offsets, mirror/ledger], external: [boost]}
   mirror/app: {allow: [common, mirror], external: [boost, gflags, posix]}
   topology/model: {allow: [common/base, common/config, common/identity]}
   topology/rules: {core: true, allow: [common/base, topology/model]}
   topology/plan: {allow: [common/base, common/config, topology/model, topology/rules]}
-  topology/cluster: {core: true, allow: [common/base]}
-  topology/recovery: {allow: [common/base, common/kafka, common/runtime, common/client, topology/model], external: [boost]}
-  topology/drill: {allow: [common/base, common/kafka, common/runtime, common/client, common/telemetry, topology/model, topology/recovery], external: [boost, spdlog]}
+  topology/base: {allow: [common/base, common/runtime], external: [spdlog, posix]}
+  # Operations. They return typed results, so that commands, drills, the console and the simulation share them.
+  topology/cluster: {allow: [common, topology/base], external: [boost]}
+  topology/links: {allow: [common, topology/base, topology/model], external: [boost, posix]}
+  topology/recovery: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
+  topology/deploy: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/cluster, topology/links], external: [boost, posix]}
+  topology/drill: {allow: [common, topology/base, topology/model, topology/cluster, topology/links, topology/recovery], external: [boost, spdlog, posix]}
+  topology/demo: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/links, topology/deploy], external: [boost, posix, codecs]}
+  topology/console: {allow: [common, topology/base, topology/model, topology/rules, topology/cluster, topology/links, topology/deploy, topology/drill, topology/demo], external: [boost, posix]}
+  # Only the command line prints, prompts, reads flags and returns exit codes. No other folder includes it.
   topology/cli: {allow: [common, topology], external: [boost, gflags, posix, spdlog, codecs]}

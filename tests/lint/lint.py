@@ -5,6 +5,7 @@ One function a rule; each yields (file, line, message). A message names the repl
 import collections
 import concurrent.futures
 import functools
+import graphlib
 import pathlib
 import re
 import subprocess
@@ -112,6 +113,29 @@ def rule_banned():
                         yield path, number, f"'{line.strip()[:60]}': {advice}"
             if path.endswith(".hpp") and re.match(r"\s*using namespace\b", line):
                 yield path, number, "no `using namespace` in headers"
+
+
+def rule_terminal():
+    """Below topology/cli nothing uses the terminal. rule_doors keeps flags, prompts and exit codes out."""
+    terminal = r"\bstd::(cout|cerr|cin)\b|\b(fmt::print|f?printf|f?puts|perror)\(|[(, ]std(out|err|in)[,)]"
+    for path in SOURCES:
+        if path.startswith("topology/") and not path.startswith("topology/cli/"):
+            for number, line in enumerate(TEXT[path].splitlines(), 1):
+                if re.search(terminal, line.split("//")[0]):
+                    yield path, number, "only topology/cli uses the terminal: return a result, or report to a ProgressSink"
+
+
+def rule_libraries():
+    """No two libraries of topology/ link each other, directly or through others."""
+    links = collections.defaultdict(set)
+    for listing in tracked("CMakeLists.txt"):
+        if listing.startswith("topology/"):
+            for name, rest in re.findall(r"librar(?:y|ies)\((\w+)([^)]*)\)", (ROOT / listing).read_text()):
+                links[name].update(re.findall(r"sealane_topology_\w+", rest))
+    try:
+        graphlib.TopologicalSorter(links).prepare()
+    except graphlib.CycleError as cycle:
+        yield "topology/CMakeLists.txt", 1, "libraries link each other: " + " -> ".join(cycle.args[1])
 
 
 def rule_names():

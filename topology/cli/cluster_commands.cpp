@@ -3,10 +3,10 @@
 
 #include "common/client/admin_cluster.hpp"
 #include "topology/cli/cluster_command.hpp"
-#include "topology/cli/cluster_report.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_hold.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cluster/cluster_report.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -23,7 +23,9 @@ using runtime::Task;
 Task<Result<ExitCode>> info(ClusterSession& session) {
     ClusterInfo shown;
     shown.name = session.name;
-    SEALANE_CO_TRY(shown.state, co_await read_cluster_state(session, session.deadline));
+    SEALANE_CO_TRY(
+        shown.state, co_await read_cluster_state(session.cluster, session.access, session.deadline)
+    );
     client::ClusterAdmin admin(session.cluster);
     if (const auto served = co_await admin.features(std::nullopt, session.deadline)) {
         for (const auto& feature : served->finalized_features)
@@ -39,9 +41,10 @@ Task<Result<ExitCode>> info(ClusterSession& session) {
 
 Task<Result<ExitCode>> brokers(ClusterSession& session) {
     SEALANE_CO_TRY(
-        const ClusterState state, co_await read_cluster_state(session, session.deadline)
+        const ClusterState state,
+        co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
-    const auto disks = co_await read_disks(session, state, session.deadline);
+    const auto disks = co_await read_disks(session.cluster, state, session.deadline);
     if (session.context.invocation.json()) {
         print_json(
             boost::json::object{{"cluster", session.name}, {"brokers", brokers_json(state, disks)}}
@@ -61,7 +64,7 @@ struct HealthAnswer {
 };
 
 Task<HealthAnswer> ask_health(ClusterSession& session, Instant deadline) {
-    const auto state = co_await read_cluster_state(session, deadline);
+    const auto state = co_await read_cluster_state(session.cluster, session.access, deadline);
     HealthAnswer answer;
     if (!state) {
         // A cluster of which nobody answers has a verdict as well.

@@ -3,7 +3,6 @@
 #include "common/config/scalar.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/model/identity_files.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -85,52 +84,6 @@ std::vector<std::string> with_access(std::vector<std::string> own) {
     return own;
 }
 
-Result<client::ClientOptions> client_options(
-    const Topology& topology, const Cluster& cluster, std::optional<ListenerSecurity> wanted
-) {
-    const ListenerSecurity security = wanted.value_or(
-        cluster.has_tls_listener() ? ListenerSecurity::kTls : ListenerSecurity::kPlain
-    );
-    client::ClientOptions options;
-    options.client_id = "sealane-cli";
-    for (const Broker& broker : cluster.brokers) {
-        for (const Listener& listener : broker.listeners) {
-            const auto& address = listener.advertised ? listener.advertised : listener.address;
-            if (listener.security == security && address)
-                options.bootstrap.push_back({address->host, address->port, ""});
-        }
-    }
-    if (cluster.kind == ClusterKind::kKafka && cluster.security == security) {
-        for (const auto& address : cluster.bootstrap)
-            options.bootstrap.push_back({address.host, address.port, ""});
-    }
-    if (options.bootstrap.empty()) {
-        return fail(
-            ErrorCode::kBadConfig,
-            "cluster " + cluster.name.value + " has no " +
-                (security == ListenerSecurity::kTls ? "TLS" : "plain") + " listener with an address"
-        );
-    }
-    if (security == ListenerSecurity::kTls) {
-        const Domain* domain = topology.find_domain(cluster.domain.value);
-        if (domain == nullptr)
-            return fail(ErrorCode::kBadConfig, "cluster " + cluster.name.value + " has no domain");
-        const IdentityFiles files = operator_identity(*domain);
-        runtime::TlsIdentity& tls = options.tls.emplace();
-        tls.domain = domain->name.value;
-        tls.ca_file = files.ca;
-        if (!cluster.sasl) tls.certificate_file = files.certificate;
-        if (!cluster.sasl) tls.key_file = files.key;
-    }
-    if (cluster.sasl) {
-        client::SaslOptions& sasl = options.sasl.emplace();
-        sasl.mechanism = cluster.sasl->mechanism;
-        sasl.user = cluster.sasl->user;
-        sasl.secret_file = cluster.sasl->secret_file.value;
-    }
-    return options;
-}
-
 Result<ChosenCluster> choose_cluster(const Invocation& invocation) {
     if (invocation.has("bootstrap")) return from_bootstrap(invocation);
     SEALANE_TRY(const std::string file, topology_file(invocation));
@@ -148,12 +101,6 @@ Result<ChosenCluster> choose_cluster(const Invocation& invocation) {
     }
     SEALANE_TRY(auto options, client_options(topology, *cluster, security));
     return ChosenCluster{cluster->name.value, std::move(options)};
-}
-
-void have_little_patience(client::ClientOptions& options) {
-    options.connect_timeout = 2s;
-    options.request_timeout = 5s;
-    options.reconnect_backoff_longest = 1s;
 }
 
 Result<Instant> command_deadline(const CommandContext& context) {

@@ -3,6 +3,7 @@
 
 #include "common/client/cluster_client.hpp"
 #include "topology/cli/command.hpp"
+#include "topology/links/cluster_access.hpp"
 #include "topology/model/topology.hpp"
 
 #include <functional>
@@ -39,15 +40,6 @@ struct ChosenCluster {
     client::ClientOptions options;
 };
 [[nodiscard]] Result<ChosenCluster> choose_cluster(const Invocation& invocation);
-// Client options for a cluster of a topology as its domain's operator. Nothing for `security`: TLS
-// where it has such a listener.
-[[nodiscard]] Result<client::ClientOptions> client_options(
-    const Topology& topology,
-    const Cluster& cluster,
-    std::optional<ListenerSecurity> security = std::nullopt
-);
-// What Patience::kLittle means.
-void have_little_patience(client::ClientOptions& options);
 // now + --timeout.
 [[nodiscard]] Result<Instant> command_deadline(const CommandContext& context);
 

@@ -3,6 +3,7 @@
 // from it. A command names the flags it takes (flags.hpp has the one shared vocabulary).
 
 #include "common/runtime/world.hpp"
+#include "topology/base/operation.hpp"
 #include "topology/cli/exit_code.hpp"
 
 #include <functional>
@@ -38,6 +39,8 @@ struct CommandContext {
     const Invocation& invocation;
     // Becomes true at Ctrl-C; long work ends soon after.
     std::function<bool()> interrupted;
+
+    [[nodiscard]] OperationContext operation() const { return {world, interrupted}; }
 };
 
 using CommandBody = std::function<runtime::Task<ExitCode>(CommandContext)>;

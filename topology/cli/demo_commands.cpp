@@ -2,15 +2,17 @@
 
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
-#include "topology/cli/demo_console.hpp"
-#include "topology/cli/demo_daemons.hpp"
-#include "topology/cli/demo_env.hpp"
-#include "topology/cli/demo_feed.hpp"
-#include "topology/cli/demo_topology.hpp"
-#include "topology/cli/demo_up.hpp"
-#include "topology/cli/link_report.hpp"
-#include "topology/cli/mirror_word.hpp"
+#include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/demo/demo_console.hpp"
+#include "topology/demo/demo_daemons.hpp"
+#include "topology/demo/demo_env.hpp"
+#include "topology/demo/demo_feed.hpp"
+#include "topology/demo/demo_topology.hpp"
+#include "topology/demo/demo_up.hpp"
+#include "topology/links/link_report.hpp"
+#include "topology/links/mirror_word.hpp"
+#include "topology/recovery/verification_report.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -151,11 +153,13 @@ std::string next_steps(const Topology& topology, const std::string& console) {
            "Without them: sealane demo down --purge, then sealane demo up --tls-only\n";
 }
 
-Task<Status> bring_up(DemoRun& run, std::vector<LogFile> files, Instant deadline) {
+Task<Status> bring_up(
+    const Invocation& asked, DemoRun& run, std::vector<LogFile> files, Instant deadline
+) {
     SEALANE_CO_CHECK(prepare_demo(run));
     SEALANE_CO_CHECK(co_await start_demo(run, deadline));
     FeedReport fed;
-    if (!run.state.fed || run.context.invocation.has("feed")) {
+    if (!run.state.fed || asked.has("feed")) {
         SEALANE_CO_TRY(
             fed,
             co_await feed_clusters(
@@ -183,17 +187,17 @@ Task<ExitCode> up(CommandContext context) {
     }
     auto files = files_to_feed(context.invocation);
     if (!files) co_return refused(files.error());
-    DemoRun run{
-        context,
-        DemoHome::from(context.invocation),
-        Progress(context.invocation.enabled("quiet")),
-        {},
-        {}
-    };
+    const Invocation& asked = context.invocation;
+    DemoOptions options;
+    if (asked.has("topology")) options.topology_file = asked.text("topology");
+    if (asked.has("brokers")) options.brokers = static_cast<std::int32_t>(brokers);
+    options.tls_only = asked.enabled("tls-only");
+    Progress progress(asked.enabled("quiet"));
+    DemoRun run{context.operation(), std::move(options), demo_home(asked), progress, {}, {}};
     // Starting, feeding and comparing take longer than a single question.
     const Instant limit =
         context.invocation.has("timeout") ? *deadline : context.world.now() + 10min;
-    const Status status = co_await bring_up(run, *std::move(files), limit);
+    const Status status = co_await bring_up(asked, run, *std::move(files), limit);
     if (status) co_return ExitCode::kOk;
     print_error(status.error());
     note("logs are below " + run.home.directory() + "; stop it with: sealane demo down");
@@ -201,7 +205,7 @@ Task<ExitCode> up(CommandContext context) {
 }
 
 Task<ExitCode> demo_status(CommandContext context) {
-    const DemoHome home = DemoHome::from(context.invocation);
+    const DemoHome home = demo_home(context.invocation);
     const auto state = home.load();
     const auto deadline = command_deadline(context);
     if (!state || !deadline) co_return refused(!state ? state.error() : deadline.error());
@@ -237,11 +241,10 @@ Task<ExitCode> demo_status(CommandContext context) {
             {"admin", process.admin}
         });
     }
-    ClusterPool pool(context.world, *topology);
-    const auto addresses = mirror_addresses(*topology, context.invocation);
+    ClusterPool pool = open_pool(context, *topology);
     std::vector<const Link*> asked;
     for (const Link& link : topology->links) asked.push_back(&link);
-    const auto links = co_await ask_links(pool, std::move(asked), addresses, *deadline);
+    const auto links = co_await ask_links(pool, std::move(asked), *deadline);
     for (const LinkStatus& one : links) healthy = healthy && one.verdict == "OK";
     co_await pool.stop();
     const std::string console = demo_console_address(home, *state);
@@ -260,7 +263,7 @@ Task<ExitCode> demo_status(CommandContext context) {
 }
 
 Task<ExitCode> env(CommandContext context) {
-    const DemoHome home = DemoHome::from(context.invocation);
+    const DemoHome home = demo_home(context.invocation);
     if (!home.exists())
         co_return refused(
             {ErrorCode::kNotFound, "no demo in " + home.directory() + "; start one: sealane demo up"
@@ -296,7 +299,7 @@ Task<ExitCode> kill_process(CommandContext context) {
         print_error(signal.error());
         co_return ExitCode::kUsage;
     }
-    const auto state = DemoHome::from(context.invocation).load();
+    const auto state = demo_home(context.invocation).load();
     if (!state) co_return refused(state.error());
     const std::string& wanted = context.invocation.arguments.front();
     std::string names;
@@ -321,7 +324,7 @@ Task<ExitCode> kill_process(CommandContext context) {
 }
 
 Task<ExitCode> down(CommandContext context) {
-    const DemoHome home = DemoHome::from(context.invocation);
+    const DemoHome home = demo_home(context.invocation);
     const bool purge = context.invocation.enabled("purge");
     const auto state = home.load();
     // Without its state a demo's processes cannot be told from others: refuse to remove under them.

@@ -2,12 +2,12 @@
 
 #include "common/config/scalar.hpp"
 #include "common/identity/identity_files.hpp"
-#include "topology/cli/certificate_ends.hpp"
 #include "topology/cli/commands.hpp"
-#include "topology/cli/domain_keys.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
-#include "topology/cli/who_asks.hpp"
+#include "topology/deploy/certificate_ends.hpp"
+#include "topology/deploy/domain_keys.hpp"
+#include "topology/links/who_asks.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>

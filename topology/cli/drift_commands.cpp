@@ -3,13 +3,15 @@
 #include "common/runtime/files.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/telemetry/metric_registry.hpp"
-#include "topology/cli/cluster_contents.hpp"
-#include "topology/cli/cluster_reader.hpp"
+#include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
-#include "topology/cli/differences.hpp"
 #include "topology/cli/link_choice.hpp"
-#include "topology/cli/mirror_word.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/cluster/cluster_reader.hpp"
+#include "topology/deploy/cluster_contents.hpp"
+#include "topology/deploy/differences.hpp"
+#include "topology/links/mirror_word.hpp"
 
 #include <boost/json/object.hpp>
 
@@ -44,7 +46,8 @@ Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
         drift.unknown.push_back("hosts: " + processes.error().detail());
         co_return drift;
     }
-    co_await look_at_hosts(context, topology, *processes);
+    Progress progress(context.invocation.enabled("quiet"));
+    co_await look_at_hosts(context.operation(), topology, *processes, progress);
     for (const PlannedProcess& one : *processes) {
         if (one.trouble) {
             drift.unknown.push_back(
@@ -59,7 +62,8 @@ Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
 
 Task<Status> compare_running(ClusterSession& session, const Cluster& cluster, Differences& found) {
     SEALANE_CO_TRY(
-        const ClusterState state, co_await read_cluster_state(session, session.deadline)
+        const ClusterState state,
+        co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
     find_strange_brokers(cluster, state, found);
     find_missing_brokers(cluster, state, found);
@@ -92,7 +96,8 @@ Task<Drift> compare_cluster(
 
 Task<Drift> compare_contents(CommandContext context, const Topology& topology, Instant deadline) {
     Drift drift;
-    for (PlannedContents& one : co_await look_at_contents(context, topology, deadline)) {
+    for (PlannedContents& one :
+         co_await look_at_contents(context.operation(), topology, deadline)) {
         if (one.trouble)
             drift.unknown.push_back(
                 "topics and quotas of " + one.cluster + ": " + one.trouble->to_string()
@@ -109,7 +114,8 @@ Task<Drift> compare_contents(CommandContext context, const Topology& topology, I
 
 Task<Drift> compare_links(CommandContext context, const Topology& topology, Instant deadline) {
     Drift drift;
-    for (const auto& [domain, address] : mirror_addresses(topology, context.invocation)) {
+    for (const auto& [domain, address] :
+         mirror_addresses(topology, demo_home(context.invocation))) {
         const auto page = co_await ask_mirror(context.world, address, deadline);
         if (page) {
             find_strange_links(topology, domain, *page, drift.found);

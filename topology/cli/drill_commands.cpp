@@ -1,20 +1,22 @@
 // sealane drill run, abort, list, show.
 
-#include "topology/cli/child_process.hpp"
+#include "topology/base/child_process.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/drill_evidence.hpp"
-#include "topology/cli/drill_loss.hpp"
 #include "topology/cli/drill_plan.hpp"
 #include "topology/cli/link_choice.hpp"
-#include "topology/cli/mirror_word.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
-#include "topology/cli/readiness_reader.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/cli/who_asks.hpp"
+#include "topology/demo/demo_daemons.hpp"
+#include "topology/drill/drill_loss.hpp"
 #include "topology/drill/readiness.hpp"
+#include "topology/drill/readiness_reader.hpp"
 #include "topology/drill/report.hpp"
+#include "topology/drill/report_files.hpp"
+#include "topology/links/mirror_word.hpp"
+#include "topology/links/who_asks.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -116,7 +118,9 @@ Task<ExitCode> run_order(Order order) {
     DrillHooks hooks;
     hooks.lose_primary = order.lose;
     if (!order.in_demo)
-        hooks.check_lost = [&order] { return check_lost(order.context, order.pool, order.link); };
+        hooks.check_lost = [&order] {
+            return check_lost(order.context.operation(), order.pool, order.link);
+        };
     hooks.tell = [&progress](const std::string& what) { progress.done(what); };
     hooks.interrupted = order.context.interrupted;
     const auto primary = order.pool.get(order.plan.primary);
@@ -144,7 +148,7 @@ Task<ExitCode> run_order(Order order) {
 }
 
 Task<ExitCode> drill_demo(CommandContext context) {
-    const DemoHome home = DemoHome::from(context.invocation);
+    const DemoHome home = demo_home(context.invocation);
     const auto state = home.load();
     if (!state) co_return refused(state.error());
     const auto topology = load_topology(home.topology_file());
@@ -154,13 +158,13 @@ Task<ExitCode> drill_demo(CommandContext context) {
     auto plan = plan_drill(context, *topology, **link);
     if (!plan) co_return refused(plan.error());
     plan->leaves_topic = true;
-    ClusterPool pool(context.world, *topology);
+    ClusterPool pool = open_pool(context, *topology);
     Order order{
         context,
         pool,
         **link,
         *plan,
-        kill_in_demo(home, plan->primary),
+        [home, primary = plan->primary] { return kill_cluster(home, primary); },
         "sealane drill run",
         home.directory() + "/drills",
         true
@@ -204,10 +208,9 @@ Task<std::optional<ExitCode>> confirm_move(const Order& order) {
 }
 
 Task<Status> check_link_works(const Order& order) {
-    const auto addresses = mirror_addresses(order.pool.topology(), order.context.invocation);
     std::vector<const Link*> one{&order.link};
     const Instant limit = order.context.world.now() + kLookLimit;
-    const auto all = co_await ask_links(order.pool, std::move(one), addresses, limit);
+    const auto all = co_await ask_links(order.pool, std::move(one), limit);
     if (all.front().verdict == "OK") co_return Status{};
     co_return fail(
         ErrorCode::kInvalidRequest,
@@ -228,7 +231,7 @@ Task<ExitCode> move_clusters(Order order) {
 // Looks at everything, then tries it with a topic of its own.
 Task<ExitCode> rehearse(Order order, Result<DrillPlan> plan) {
     const Instant limit = order.context.world.now() + 3 * kLookLimit;
-    order.checks = co_await check_readiness(order.context, order.pool, order.link, limit);
+    order.checks = co_await check_readiness(order.pool, order.link, limit);
     const bool can_try = std::ranges::none_of(order.checks, [](const ReadinessCheck& check) {
         const bool needed = check.name == "reach" || check.name == "rights" || check.name == "link";
         return needed && check.verdict == ReadinessCheck::Verdict::kFailed;
@@ -252,7 +255,7 @@ Task<ExitCode> drill_topology(CommandContext context, const Topology& topology) 
     const Invocation& asked = context.invocation;
     const auto link = drilled_link(topology, asked, false);
     if (!link) co_return refused(link.error());
-    ClusterPool pool(context.world, topology);
+    ClusterPool pool = open_pool(context, topology);
     auto plan = plan_drill(context, topology, **link);
     const bool moves = asked.enabled("switchover") || asked.enabled("failover");
     if (moves && !plan) co_return refused(plan.error());
@@ -270,7 +273,7 @@ Task<ExitCode> drill_topology(CommandContext context, const Topology& topology) 
     order.plan.move = planned ? DrillMove::kSwitchover : DrillMove::kFailover;
     if (!moves || asked.enabled("probes-only")) order.plan.scope = DrillScope::kProbes;
     if (!moves) order.plan.baseline = order.plan.after = 2s;
-    order.lose = lose_by(context, pool, order.plan.primary, asked.text("lose"));
+    order.lose = lose_by(context.operation(), pool, order.plan.primary, asked.text("lose"), note);
     if (asked.has("topology")) order.again += " --topology=" + asked.text("topology");
     order.again += " --link=" + in_quotes((*link)->name.value);
     order.again += !moves ? " --rehearse" : planned ? " --switchover" : " --failover";

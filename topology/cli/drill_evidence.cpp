@@ -3,18 +3,15 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/drill_plan.hpp"
 #include "topology/cli/link_choice.hpp"
-#include "topology/cli/link_fence.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/topology_source.hpp"
 #include "topology/drill/drill_journal.hpp"
 #include "topology/drill/drill_moves.hpp"
 #include "topology/drill/drill_notes.hpp"
 #include "topology/drill/report.hpp"
+#include "topology/links/link_fence.hpp"
 
 #include <boost/json/array.hpp>
-
-#include <cstdlib>
-#include <filesystem>
-#include <fstream>
 
 namespace sealane::topology {
 namespace {
@@ -66,7 +63,7 @@ Task<ExitCode> abort(CommandContext context) {
     const auto link =
         drilled_link(*topology, context.invocation, !context.invocation.has("topology"));
     if (!link) co_return refused(link.error());
-    ClusterPool pool(context.world, *topology);
+    ClusterPool pool = open_pool(context, *topology);
     const auto code = co_await abort_on(pool, **link, *deadline);
     co_await pool.stop();
     if (code) co_return *code;
@@ -83,7 +80,7 @@ using Entries = std::map<std::string, std::string>;
 
 // Of all clusters that answer: each keeps what it was told.
 Task<Entries> read_journals(CommandContext context, const Topology& topology, Instant deadline) {
-    ClusterPool pool(context.world, topology);
+    ClusterPool pool = open_pool(context, topology);
     std::set<std::string> clusters;
     for (const Link& link : topology.links)
         if (link.kind == LinkKind::kReplica) clusters.insert({link.from.value, link.to.value});
@@ -163,26 +160,6 @@ Task<ExitCode> show(CommandContext context) {
 }
 
 }  // namespace
-
-Status write_report(const std::string& directory, const DrillResult& result) {
-    std::error_code failure;
-    std::filesystem::create_directories(directory, failure);
-    if (failure) return fail(ErrorCode::kIo, "cannot make " + directory + ": " + failure.message());
-    for (const auto& [name, text] :
-         {std::pair{"report.json", report_json(result)},
-          std::pair{"report.html", report_html(result)}}) {
-        std::ofstream file(directory + "/" + name);
-        file << text;
-        file.close();
-        if (!file) return fail(ErrorCode::kIo, "cannot write " + directory + "/" + name);
-    }
-    return {};
-}
-
-std::string drills_home() {
-    const char* home = std::getenv("HOME");
-    return std::string(home != nullptr ? home : "/tmp") + "/.sealane/drills";
-}
 
 std::vector<CommandSpec> evidence_commands() {
     return {

@@ -2,7 +2,7 @@
 
 #include "common/config/scalar.hpp"
 #include "topology/cli/link_choice.hpp"
-#include "topology/cli/who_asks.hpp"
+#include "topology/links/who_asks.hpp"
 
 namespace sealane::topology {
 

@@ -2,6 +2,8 @@
 
 #include "topology/cli/flags.hpp"
 
+#include "topology/cli/output.hpp"
+
 #include <gflags/gflags.h>
 
 #include <algorithm>

@@ -7,15 +7,18 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/link_fail_back.hpp"
 #include "topology/cli/link_failover.hpp"
-#include "topology/cli/link_lease.hpp"
 #include "topology/cli/link_promotion.hpp"
 #include "topology/cli/link_rejoin.hpp"
 #include "topology/cli/link_renewal.hpp"
-#include "topology/cli/link_report.hpp"
-#include "topology/cli/link_status.hpp"
 #include "topology/cli/link_switchover.hpp"
-#include "topology/cli/mirror_word.hpp"
+#include "topology/cli/link_waiver.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/links/link_lease.hpp"
+#include "topology/links/link_report.hpp"
+#include "topology/links/link_status.hpp"
+#include "topology/links/mirror_word.hpp"
+#include "topology/recovery/verification_report.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -63,15 +66,14 @@ Task<ExitCode> list(CommandContext context) {
 Task<ExitCode> status_once(CommandContext context, const Topology& topology) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
-    ClusterPool pool(context.world, topology);
-    const auto addresses = mirror_addresses(topology, context.invocation);
+    ClusterPool pool = open_pool(context, topology);
     std::vector<const Link*> links;
     for (const Link& link : topology.links) {
         const bool asked =
             !context.invocation.has("link") || context.invocation.text("link") == link.name.value;
         if (asked) links.push_back(&link);
     }
-    const auto all = co_await ask_links(pool, std::move(links), addresses, *deadline);
+    const auto all = co_await ask_links(pool, std::move(links), *deadline);
     co_await pool.stop();
     if (context.invocation.json()) {
         print_json(link_status_json(all));
@@ -113,7 +115,7 @@ Task<ExitCode> verify(CommandContext context) {
         for (const Link& link : topology->links) links.push_back(&link);
     }
     Progress progress(context.invocation.enabled("quiet"));
-    ClusterPool pool(context.world, *topology);
+    ClusterPool pool = open_pool(context, *topology);
     const auto verdicts = co_await verify_links(pool, links, progress, *deadline);
     co_await pool.stop();
     if (!verdicts) co_return refused(verdicts.error());
@@ -135,7 +137,7 @@ Task<ExitCode> change(CommandContext context, std::int8_t operation) {
     if (!link) co_return refused(link.error());
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
-    ClusterPool pool(context.world, *topology);
+    ClusterPool pool = open_pool(context, *topology);
     kafka::AlterMirrorLinkRequest request;
     request.link_name = (*link)->name.value;
     request.operation = operation;

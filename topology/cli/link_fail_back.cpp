@@ -2,10 +2,12 @@
 
 #include "common/client/list_offsets.hpp"
 #include "topology/cli/cluster_session.hpp"
-#include "topology/cli/link_fence.hpp"
-#include "topology/cli/link_lease.hpp"
+#include "topology/cli/link_waiver.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/links/link_lease.hpp"
 
 #include <algorithm>
 
@@ -160,7 +162,7 @@ Task<ExitCode> fail_back(
 Task<ExitCode> fail_back(CommandContext context, const Topology& topology, const Link& moved) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
-    ClusterPool pool(context.world, topology);
+    ClusterPool pool = open_pool(context, topology);
     const ExitCode code = co_await fail_back(context, pool, moved, *deadline);
     co_await pool.stop();
     co_return code;

@@ -2,7 +2,8 @@
 // The target of a link had taken over and is lost, before the old source followed it: that one goes
 // on from where it was left.
 
-#include "topology/cli/link_status.hpp"
+#include "topology/cli/command.hpp"
+#include "topology/links/link_status.hpp"
 
 namespace sealane::topology {
 

@@ -1,14 +1,15 @@
 #include "topology/cli/link_failover.hpp"
 
-#include "topology/cli/cluster_refusal.hpp"
 #include "topology/cli/cluster_session.hpp"
-#include "topology/cli/last_word.hpp"
 #include "topology/cli/link_fail_back.hpp"
-#include "topology/cli/link_fence.hpp"
-#include "topology/cli/link_lease.hpp"
 #include "topology/cli/link_promotion.hpp"
+#include "topology/cli/link_waiver.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/links/link_lease.hpp"
+#include "topology/recovery/last_word.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -30,19 +31,17 @@ struct Source {
 };
 
 // Until it is clear whether the source lives: that takes no longer than its link's `detection`.
-Task<Source> look_at_source(
-    ClusterPool& pool, const Link& link, const MirrorAddresses& addresses, Instant deadline
-) {
+Task<Source> look_at_source(ClusterPool& pool, const Link& link, Instant deadline) {
     const Instant began = pool.world().now();
     const std::string& name = link.from.value;
     co_await pool.call({name}, deadline);
     const Error* silent = pool.silent(name);
     SourceSigns signs;
-    signs.answers = silent == nullptr || refusal_of(pool, name) != nullptr;
+    signs.answers = silent == nullptr || pool.refusal(name) != nullptr;
     Source source;
     source.sign = name + " answers" + (silent == nullptr ? "" : ": " + silent->to_string());
     while (true) {
-        source.word = co_await ask_last_word(pool, link, addresses, deadline);
+        source.word = co_await ask_last_word(pool, link, deadline);
         signs.heard_ago = source.word ? source.word->heard_ago : std::nullopt;
         signs.watched = pool.world().now() - began;
         source.life = judge_source(signs, link.detection);
@@ -217,8 +216,7 @@ Task<ExitCode> run_failover(
         );
     Source source;
     if (!begun) {
-        const auto addresses = mirror_addresses(pool.topology(), context.invocation);
-        source = co_await look_at_source(pool, link, addresses, deadline);
+        source = co_await look_at_source(pool, link, deadline);
         // What the link carried once says nothing of what the source has got since.
         if (!state->taken_back_by.empty()) source.word.reset();
         if (source.word) co_await add_unended(pool, link, *source.word, deadline);
@@ -255,7 +253,7 @@ Task<ExitCode> fail_over(CommandContext context, const Topology& topology, const
         );
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
-    ClusterPool pool(context.world, topology);
+    ClusterPool pool = open_pool(context, topology);
     const ExitCode code = co_await run_failover(context, pool, link, *deadline);
     co_await pool.stop();
     co_return code;

@@ -3,7 +3,7 @@
 // be typed again after it broke off anywhere: the target's controller goes on by itself.
 
 #include "topology/cli/command.hpp"
-#include "topology/cli/link_status.hpp"
+#include "topology/links/link_status.hpp"
 
 namespace sealane::topology {
 

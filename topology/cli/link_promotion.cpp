@@ -2,8 +2,10 @@
 
 #include "common/client/admin.hpp"
 #include "topology/cli/cluster_session.hpp"
-#include "topology/cli/link_report.hpp"
-#include "topology/cli/mirror_word.hpp"
+#include "topology/cli/output.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/links/link_report.hpp"
+#include "topology/links/mirror_word.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -63,11 +65,9 @@ std::string words_for(const Missing& missing, const LinkStatus& mirror) {
     return text + "  the source does not answer: records not carried: " + lag_text(mirror) + "\n";
 }
 
-Task<ExitCode> refuse_empty(
-    ClusterPool& pool, const Link& link, const MirrorAddresses& addresses, Instant deadline
-) {
+Task<ExitCode> refuse_empty(ClusterPool& pool, const Link& link, Instant deadline) {
     std::vector<const Link*> one{&link};
-    const auto status = co_await ask_links(pool, std::move(one), addresses, deadline);
+    const auto status = co_await ask_links(pool, std::move(one), deadline);
     const std::string& cause = status.front().cause;
     co_return refused(
         {ErrorCode::kInvalidRequest,
@@ -79,13 +79,12 @@ Task<ExitCode> refuse_empty(
 Task<ExitCode> promote(
     CommandContext context, ClusterPool& pool, const Link& link, Instant deadline
 ) {
-    const auto addresses = mirror_addresses(pool.topology(), context.invocation);
     // The target alone decides: a source that is gone must not hold a failover up.
     const auto before = co_await link_state(pool, link, deadline);
     if (!before) co_return refused(before.error());
     const bool open = before->state != "promoted" && before->state != "promoting";
     if (open && before->state != "absent" && before->bound.empty())
-        co_return co_await refuse_empty(pool, link, addresses, deadline);
+        co_return co_await refuse_empty(pool, link, deadline);
     kafka::AlterMirrorLinkRequest request;
     request.link_name = link.name.value;
     request.operation = kafka::kLinkPromote;
@@ -105,8 +104,8 @@ Task<ExitCode> promote(
         if (found) missing = *std::move(found);
     }
     if (!missing.records) {
-        const auto pages = co_await ask_mirrors(pool, {&link}, addresses, limit);
-        add_mirror_word(pool.topology(), addresses, pages, mirror);
+        const auto pages = co_await ask_mirrors(pool, {&link}, limit);
+        add_mirror_word(pool.topology(), pool.mirrors(), pages, mirror);
     }
     if (context.invocation.json()) {
         boost::json::object out = altered_json(link, *answer);
@@ -127,7 +126,7 @@ Task<ExitCode> promote(
 Task<ExitCode> promote_link(CommandContext context, const Topology& topology, const Link& link) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
-    ClusterPool pool(context.world, topology);
+    ClusterPool pool = open_pool(context, topology);
     const ExitCode code = co_await promote(context, pool, link, *deadline);
     co_await pool.stop();
     co_return code;

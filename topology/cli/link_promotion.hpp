@@ -2,7 +2,7 @@
 // sealane link promote: opens what the link has carried, and says what it has not.
 
 #include "topology/cli/command.hpp"
-#include "topology/cli/link_status.hpp"
+#include "topology/links/link_status.hpp"
 
 #include <boost/json/object.hpp>
 

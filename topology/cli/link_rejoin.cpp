@@ -2,12 +2,13 @@
 
 #include "common/base/mutants.hpp"
 #include "common/client/admin.hpp"
-#include "common/client/fenced_ends.hpp"
+#include "common/link/fenced_ends.hpp"
 #include "topology/cli/cluster_session.hpp"
-#include "topology/cli/link_fence.hpp"
-#include "topology/cli/link_lease.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/links/link_lease.hpp"
 #include "topology/recovery/rejoin_steps.hpp"
 #include "topology/recovery/salvage.hpp"
 
@@ -315,7 +316,7 @@ Task<Status> follow_planned(
 }
 
 Task<ExitCode> rejoin(CommandContext context, const Topology& topology, const Link& link) {
-    ClusterPool pool(context.world, topology);
+    ClusterPool pool = open_pool(context, topology);
     const auto code = co_await begin(context, pool, link, way_back(topology, link));
     co_await pool.stop();
     if (!code) co_return refused(code.error());

@@ -3,7 +3,7 @@
 // lets it follow the new writer over the link that leads back; only the difference is copied.
 
 #include "topology/cli/command.hpp"
-#include "topology/cli/link_status.hpp"
+#include "topology/links/link_status.hpp"
 
 namespace sealane::topology {
 

@@ -3,6 +3,8 @@
 #include "common/client/admin.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/links/link_topics.hpp"
 #include "topology/recovery/link_verifier.hpp"
 
 #include <algorithm>
@@ -117,7 +119,7 @@ Task<Result<ExitCode>> renew(
 Task<ExitCode> renew_topic(CommandContext context, const Topology& topology, const Link& link) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
-    ClusterPool pool(context.world, topology);
+    ClusterPool pool = open_pool(context, topology);
     const auto code = co_await renew(context, pool, link, *deadline);
     co_await pool.stop();
     if (!code) co_return refused(code.error());

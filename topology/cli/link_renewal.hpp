@@ -2,7 +2,7 @@
 // sealane link renew: lets a link carry a topic that was deleted and made again at the source.
 
 #include "topology/cli/command.hpp"
-#include "topology/cli/link_status.hpp"
+#include "topology/links/link_status.hpp"
 
 namespace sealane::topology {
 

@@ -1,13 +1,15 @@
 #include "topology/cli/link_switchover.hpp"
 
 #include "topology/cli/cluster_session.hpp"
-#include "topology/cli/link_fence.hpp"
-#include "topology/cli/link_lease.hpp"
 #include "topology/cli/link_promotion.hpp"
 #include "topology/cli/link_rejoin.hpp"
-#include "topology/cli/mirror_word.hpp"
+#include "topology/cli/link_waiver.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/links/link_lease.hpp"
+#include "topology/links/mirror_word.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -41,9 +43,8 @@ Task<Result<kafka::AlterMirrorLinkResponse>> order(
 Task<Status> check_close(
     CommandContext context, ClusterPool& pool, const Link& link, Instant deadline
 ) {
-    const auto addresses = mirror_addresses(pool.topology(), context.invocation);
     std::vector<const Link*> one{&link};
-    const auto all = co_await ask_links(pool, std::move(one), addresses, deadline);
+    const auto all = co_await ask_links(pool, std::move(one), deadline);
     const LinkStatus& status = all.front();
     for (const LinkPartitionStatus& partition : status.partitions)
         if (!status.binds(partition.source.topic))
@@ -176,7 +177,7 @@ Task<ExitCode> run_switchover(
 Task<ExitCode> switch_over(CommandContext context, const Topology& topology, const Link& link) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
-    ClusterPool pool(context.world, topology);
+    ClusterPool pool = open_pool(context, topology);
     const ExitCode code = co_await run_switchover(context, pool, link, *deadline);
     co_await pool.stop();
     co_return code;

@@ -3,7 +3,7 @@
 // link's mirrors and the clusters do the rest, whether this command lives or not.
 
 #include "topology/cli/command.hpp"
-#include "topology/cli/link_status.hpp"
+#include "topology/links/link_status.hpp"
 
 namespace sealane::topology {
 

@@ -2,8 +2,8 @@
 
 #include "common/client/admin_cluster.hpp"
 #include "topology/cli/cluster_command.hpp"
-#include "topology/cli/cluster_reader.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cluster/cluster_reader.hpp"
 #include "topology/cluster/reassignment.hpp"
 
 #include <boost/json/array.hpp>
@@ -64,7 +64,9 @@ Task<Result<ClusterState>> await_end(
         }
         progress.update("waiting until " + name + " has ended");
         co_await session.context.world.sleep(500ms);
-        SEALANE_CO_TRY(state, co_await read_cluster_state(session, session.deadline));
+        SEALANE_CO_TRY(
+            state, co_await read_cluster_state(session.cluster, session.access, session.deadline)
+        );
     }
 }
 
@@ -72,7 +74,10 @@ Task<Result<ExitCode>> remove(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     SEALANE_CO_TRY(const BrokerId broker, parse_broker(invocation.arguments.front()));
     const std::string id = std::to_string(broker.value);
-    SEALANE_CO_TRY(ClusterState state, co_await read_cluster_state(session, session.deadline));
+    SEALANE_CO_TRY(
+        ClusterState state,
+        co_await read_cluster_state(session.cluster, session.access, session.deadline)
+    );
     const auto loads = broker_loads(state);
     const auto load = loads.find(broker);
     const bool votes = state.quorum && state.quorum->voter(broker) != nullptr;
@@ -110,7 +115,8 @@ Task<Result<ExitCode>> remove_voter(ClusterSession& session) {
         const BrokerId broker, parse_broker(session.context.invocation.arguments.front())
     );
     SEALANE_CO_TRY(
-        const ClusterState state, co_await read_cluster_state(session, session.deadline)
+        const ClusterState state,
+        co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
     SEALANE_CO_CHECK(co_await take_vote_away(session, state, broker));
     co_return ExitCode::kOk;
@@ -122,7 +128,8 @@ Task<Result<ExitCode>> add_voter(ClusterSession& session) {
     );
     const std::string name = "broker " + std::to_string(broker.value);
     SEALANE_CO_TRY(
-        const ClusterState state, co_await read_cluster_state(session, session.deadline)
+        const ClusterState state,
+        co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
     SEALANE_CO_TRY(const QuorumState quorum, known_quorum(state));
     if (quorum.voter(broker) != nullptr) {
@@ -263,7 +270,7 @@ Task<Result<ExitCode>> elect_uncleanly(ClusterSession& session, const ClusterSta
                 brokers_named(partition.replicas)
         );
     }
-    const auto disks = co_await read_disks(session, state, session.deadline);
+    const auto disks = co_await read_disks(session.cluster, state, session.deadline);
     note(loss_text(partition, election, disks));
     if (!invocation.enabled("yes")) {
         print_error(
@@ -284,7 +291,8 @@ Task<Result<ExitCode>> elect_uncleanly(ClusterSession& session, const ClusterSta
 
 Task<Result<ExitCode>> elect(ClusterSession& session) {
     SEALANE_CO_TRY(
-        const ClusterState state, co_await read_cluster_state(session, session.deadline)
+        const ClusterState state,
+        co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
     if (session.context.invocation.enabled("unclean"))
         co_return co_await elect_uncleanly(session, state);

@@ -2,10 +2,11 @@
 
 #include "common/client/admin_cluster.hpp"
 #include "topology/cli/cluster_command.hpp"
-#include "topology/cli/cluster_reader.hpp"
+#include "topology/cli/output.hpp"
 #include "topology/cli/reassignment_file.hpp"
 #include "topology/cli/reassignment_run.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/cluster/cluster_reader.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -90,7 +91,8 @@ Task<Result<ExitCode>> plan(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     SEALANE_CO_TRY(const BalanceOptions options, balance_options(invocation));
     SEALANE_CO_TRY(
-        const ClusterState state, co_await read_cluster_state(session, session.deadline)
+        const ClusterState state,
+        co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
     SEALANE_CO_TRY(const ReassignmentPlan moves, plan_balance(state, options));
     const auto document = reassignment_json(moves, PlanSide::kTo);
@@ -104,7 +106,7 @@ Task<Result<ExitCode>> plan(ClusterSession& session) {
         note(session.name + " is balanced: nothing to move");
         co_return ExitCode::kOk;
     }
-    const auto disks = co_await read_disks(session, state, session.deadline);
+    const auto disks = co_await read_disks(session.cluster, state, session.deadline);
     note(plan_summary(moves, bytes_of(moves, disks)));
     if (invocation.has("to")) {
         note(
@@ -123,7 +125,8 @@ Task<Result<ExitCode>> apply(ClusterSession& session) {
     SEALANE_CO_TRY(const std::string text, read_text_file(file));
     SEALANE_CO_TRY(const Assignment assignment, parse_reassignment(text, file));
     SEALANE_CO_TRY(
-        const ClusterState state, co_await read_cluster_state(session, session.deadline)
+        const ClusterState state,
+        co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
     SEALANE_CO_TRY(const ReassignmentPlan moves, check_assignment(state, assignment));
     Progress progress(invocation.enabled("quiet"));
@@ -163,9 +166,10 @@ std::optional<std::int64_t> percent_copied(
 
 Task<Result<ExitCode>> reassign_status(ClusterSession& session) {
     SEALANE_CO_TRY(
-        const ClusterState state, co_await read_cluster_state(session, session.deadline)
+        const ClusterState state,
+        co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
-    const auto disks = co_await read_disks(session, state, session.deadline);
+    const auto disks = co_await read_disks(session.cluster, state, session.deadline);
     Table table({"PARTITION", "TO", "COMING", "GOING", "IN SYNC", "COPIED"});
     boost::json::array rows;
     for (const ClusterPartition& partition : state.partitions) {
@@ -257,7 +261,10 @@ Task<Result<ExitCode>> drain(ClusterSession& session) {
     // Topics may be made on it meanwhile; each round takes what came.
     constexpr int kRounds = 10;
     for (int round = 0; round < kRounds; ++round) {
-        SEALANE_CO_TRY(const ClusterState state, co_await read_cluster_state(session, deadline));
+        SEALANE_CO_TRY(
+            const ClusterState state,
+            co_await read_cluster_state(session.cluster, session.access, deadline)
+        );
         const auto held = held_by(state, broker);
         if (held.empty() && state.broker(broker) == nullptr && moved == 0)
             co_return fail(ErrorCode::kNotFound, "there is no " + name + " in " + session.name);

@@ -1,6 +1,8 @@
 #include "topology/cli/reassignment_run.hpp"
 
 #include "common/client/admin_cluster.hpp"
+#include "topology/cli/cluster_session.hpp"
+#include "topology/cli/output.hpp"
 
 #include <algorithm>
 

@@ -3,11 +3,12 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
-#include "topology/cli/link_fence.hpp"
-#include "topology/cli/link_status.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
-#include "topology/cli/record_json.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/cluster/record_json.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/links/link_status.hpp"
 #include "topology/recovery/salvage.hpp"
 
 #include <boost/json/array.hpp>
@@ -74,7 +75,7 @@ Task<ExitCode> with_wreck(CommandContext context, WreckBody body) {
     if (!topology) co_return refused(topology.error());
     const auto link = named_link(*topology, context.invocation.arguments.front());
     if (!link) co_return refused(link.error());
-    ClusterPool pool(context.world, *topology);
+    ClusterPool pool = open_pool(context, *topology);
     const auto code = co_await look_at_wreck(context, pool, **link, std::move(body));
     co_await pool.stop();
     if (!code) co_return refused(code.error());

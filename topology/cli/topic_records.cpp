@@ -4,10 +4,11 @@
 #include "common/client/list_offsets.hpp"
 #include "common/client/producer.hpp"
 #include "common/kafka/records/compression.hpp"
-#include "topology/cli/log_files.hpp"
+#include "topology/cli/cluster_session.hpp"
 #include "topology/cli/output.hpp"
-#include "topology/cli/record_json.hpp"
-#include "topology/cli/start_place.hpp"
+#include "topology/cluster/record_json.hpp"
+#include "topology/cluster/start_place.hpp"
+#include "topology/demo/log_files.hpp"
 
 #include <boost/json/serialize.hpp>
 

@@ -3,9 +3,10 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
-#include "topology/cli/link_report.hpp"
-#include "topology/cli/mirror_word.hpp"
+#include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/links/link_report.hpp"
+#include "topology/links/mirror_word.hpp"
 #include "topology/model/graph.hpp"
 #include "topology/rules/rules.hpp"
 
@@ -103,11 +104,10 @@ Task<ExitCode> status(CommandContext context) {
     const auto topology = argument_topology(context);
     const auto deadline = command_deadline(context);
     if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
-    ClusterPool pool(context.world, *topology);
-    const auto addresses = mirror_addresses(*topology, context.invocation);
+    ClusterPool pool = open_pool(context, *topology);
     std::vector<const Link*> asked;
     for (const Link& link : topology->links) asked.push_back(&link);
-    const auto links = co_await ask_links(pool, std::move(asked), addresses, *deadline);
+    const auto links = co_await ask_links(pool, std::move(asked), *deadline);
     LinkNotes notes;
     bool healthy = true;
     for (const LinkStatus& one : links) {

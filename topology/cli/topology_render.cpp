@@ -4,6 +4,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/deploy/host_plan.hpp"
 #include "topology/plan/host_folders.hpp"
 
 #include <algorithm>

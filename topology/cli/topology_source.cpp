@@ -1,19 +1,14 @@
 #include "topology/cli/topology_source.hpp"
 
-#include "topology/cli/demo_home.hpp"
-#include "topology/model/parse.hpp"
-
-#include <cerrno>
-#include <cstring>
-#include <filesystem>
-#include <fstream>
-#include <sstream>
-
 namespace sealane::topology {
+
+DemoHome demo_home(const Invocation& invocation) {
+    return DemoHome::at(invocation.text("home"));
+}
 
 Result<std::string> topology_file(const Invocation& invocation) {
     if (invocation.has("topology")) return invocation.text("topology");
-    const DemoHome home = DemoHome::from(invocation);
+    const DemoHome home = demo_home(invocation);
     if (home.exists()) return home.topology_file();
     return fail(
         ErrorCode::kBadConfig,
@@ -21,37 +16,8 @@ Result<std::string> topology_file(const Invocation& invocation) {
     );
 }
 
-Result<std::string> read_text_file(const std::string& file) {
-    std::ifstream stream(file);
-    if (!stream) return fail(ErrorCode::kBadConfig, file + ": " + std::strerror(errno));
-    std::stringstream text;
-    text << stream.rdbuf();
-    return text.str();
-}
-
-Result<std::string> read_copied(const CopiedFile& file) {
-    std::string text;
-    for (const std::string& one : file.from) {
-        SEALANE_TRY(const std::string part, read_text_file(one));
-        text += part;
-    }
-    return text;
-}
-
-Result<Topology> load_topology(const std::string& file) {
-    SEALANE_TRY(const std::string text, read_text_file(file));
-    SEALANE_TRY(Topology topology, parse_topology(text, file));
-    const std::filesystem::path base = std::filesystem::absolute(file).parent_path();
-    const auto resolve = [&base](Text& path) {
-        path.value = (base / path.value).lexically_normal().string();
-    };
-    for (Domain& domain : topology.domains) {
-        resolve(domain.secrets);
-        if (domain.ca) resolve(*domain.ca);
-    }
-    for (Cluster& cluster : topology.clusters)
-        if (cluster.sasl) resolve(cluster.sasl->secret_file);
-    return topology;
+ClusterPool open_pool(const CommandContext& context, const Topology& topology) {
+    return {context.world, topology, mirror_addresses(topology, demo_home(context.invocation))};
 }
 
 }  // namespace sealane::topology

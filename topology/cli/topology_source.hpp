@@ -1,18 +1,18 @@
 #pragma once
-// Which topology a command works on: --topology, else the running demo's.
+// The topology that a command works on: --topology, else the running demo's.
 
 #include "topology/cli/command.hpp"
-#include "topology/model/topology.hpp"
-#include "topology/plan/host_folders.hpp"
+#include "topology/demo/admin_addresses.hpp"
+#include "topology/demo/demo_home.hpp"
+#include "topology/links/cluster_pool.hpp"
+#include "topology/model/load.hpp"
 
 namespace sealane::topology {
 
+[[nodiscard]] DemoHome demo_home(const Invocation& invocation);
 // The file's name; kBadConfig when none was named and no demo is there.
 [[nodiscard]] Result<std::string> topology_file(const Invocation& invocation);
-// Read and parsed, paths of secrets made relative to nothing; kBadConfig lists every problem.
-[[nodiscard]] Result<Topology> load_topology(const std::string& file);
-[[nodiscard]] Result<std::string> read_text_file(const std::string& file);
-// What a host gets.
-[[nodiscard]] Result<std::string> read_copied(const CopiedFile& file);
+// The caller stops the pool, and keeps the topology alive until then.
+[[nodiscard]] ClusterPool open_pool(const CommandContext& context, const Topology& topology);
 
 }  // namespace sealane::topology

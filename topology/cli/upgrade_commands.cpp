@@ -3,9 +3,9 @@
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/cluster.hpp"
 #include "topology/cli/cluster_command.hpp"
-#include "topology/cli/cluster_reader.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
+#include "topology/cluster/cluster_reader.hpp"
 #include "topology/cluster/feature_levels.hpp"
 
 #include <boost/json/array.hpp>
@@ -27,7 +27,8 @@ struct Upgrade {
 
 Task<Result<Upgrade>> read_upgrade(ClusterSession& session) {
     SEALANE_CO_TRY(
-        const ClusterState state, co_await read_cluster_state(session, session.deadline)
+        const ClusterState state,
+        co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
     std::map<std::string, std::int16_t> used;
     std::vector<BrokerFeatures> brokers;

@@ -1,10 +1,11 @@
 #include "topology/drill/drill_moves.hpp"
 
 #include "common/client/admin.hpp"
-#include "common/client/fenced_ends.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/messages/produce.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
+#include "common/link/fenced_ends.hpp"
+#include "topology/links/link_topics.hpp"
 
 #include <algorithm>
 
@@ -179,10 +180,6 @@ Task<Status> wait_for_ends(
 }
 
 }  // namespace
-
-std::string probe_link_of(const std::string& link) {
-    return link + "/drill";
-}
 
 Task<Result<Opened>> switch_link_over(DrillClusters clusters, std::string link, Instant deadline) {
     SEALANE_CO_TRY(LinkNow now, co_await link_now(clusters.standby, link, deadline));

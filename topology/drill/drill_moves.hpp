@@ -16,9 +16,6 @@ struct DrillClusters {
     std::function<bool()> interrupted;
 };
 
-// The link that the probe topic is promoted by. What it has, its link carries no more.
-[[nodiscard]] std::string probe_link_of(const std::string& link);
-
 // Where the standby's own records begin, in words a partition.
 using Opened = std::vector<std::string>;
 

@@ -4,5 +4,5 @@ sealane_core_library(sealane_topology_model
             topology.cpp
     DEPS sealane_base sealane_config_values)
 sealane_library(sealane_topology_parse
-    SOURCES parse.cpp parse_contents.cpp
+    SOURCES load.cpp parse.cpp parse_contents.cpp
     DEPS sealane_topology_model sealane_config sealane_identity_core)

@@ -1,8 +1,8 @@
 #include "topology/recovery/link_verifier.hpp"
 
 #include "common/client/admin.hpp"
-#include "common/client/link_positions.hpp"
 #include "common/client/topic_settings.hpp"
+#include "topology/links/link_topics.hpp"
 #include "topology/recovery/compare_aggregate.hpp"
 #include "topology/recovery/compare_contents.hpp"
 #include "topology/recovery/compare_replica.hpp"
@@ -130,27 +130,6 @@ std::int64_t LinkVerdict::behind() const {
 }
 std::int64_t LinkVerdict::different() const {
     return sum(partitions, &PartitionVerdict::different);
-}
-
-std::string target_topic_of(const Link& link, const std::string& source_topic) {
-    std::string name = link.target_topic;
-    constexpr std::string_view kPlace = "{topic}";
-    const auto at = name.find(kPlace);
-    if (at != std::string::npos) name.replace(at, kPlace.size(), source_topic);
-    return name;
-}
-
-Task<Result<std::optional<kafka::LinkPositions>>> positions_kept_by(
-    client::ClusterClient& target, const Link& link, Instant deadline
-) {
-    if (link.kind == LinkKind::kReplica) co_return std::nullopt;
-    client::LinkPositionsReader reader(target, link.name.value);
-    SEALANE_CO_TRY(const bool exists, co_await reader.exists(deadline));
-    if (!exists) co_return std::nullopt;
-    SEALANE_CO_CHECK(co_await reader.read(deadline));
-    // Notes alone may be of a link whose positions the target keeps.
-    if (reader.positions().owner == kafka::LinkOwner{}) co_return std::nullopt;
-    co_return reader.positions();
 }
 
 Task<Result<LinkVerdict>> verify_link(

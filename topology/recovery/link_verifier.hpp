@@ -6,7 +6,6 @@
 // replicas every key's latest value.
 
 #include "common/client/cluster_client.hpp"
-#include "common/kafka/records/link_position.hpp"
 #include "topology/model/topology.hpp"
 
 #include <functional>
@@ -48,14 +47,5 @@ struct LinkVerdict {
     std::function<void(std::int64_t)> progress,
     Instant deadline
 );
-
-// What an aggregate link has carried, where it keeps that itself because the target keeps no offset
-// map (Apache Kafka); nothing: the target does, or nothing was ever carried.
-[[nodiscard]] runtime::Task<Result<std::optional<kafka::LinkPositions>>> positions_kept_by(
-    client::ClusterClient& target, const Link& link, Instant deadline
-);
-
-// The target's name of a source topic.
-[[nodiscard]] std::string target_topic_of(const Link& link, const std::string& source_topic);
 
 }  // namespace sealane::topology

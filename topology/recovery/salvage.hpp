@@ -5,8 +5,8 @@
 // tried.
 
 #include "common/client/consumer.hpp"
-#include "common/client/link_positions.hpp"
 #include "common/client/transactional_producer.hpp"
+#include "common/link/link_positions.hpp"
 
 #include <functional>
 #include <map>

@@ -6,7 +6,7 @@ import threading
 
 from .setting_up import ROOT
 
-PAGE = ROOT / "topology/cli/console/page"
+PAGE = ROOT / "topology/console/page"
 MARKUP = "<img src=x onerror=document.title='obeyed'>"
 
 

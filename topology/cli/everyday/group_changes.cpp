@@ -6,7 +6,7 @@
 #include "topology/cli/commands.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
-#include "topology/cli/start_place.hpp"
+#include "topology/cluster/start_place.hpp"
 
 namespace sealane::topology {
 namespace {

@@ -1,6 +1,6 @@
 // Aggregate links into a cluster that serves no mirror API, as Apache Kafka: a broker of ours that
 // does not know the mirror.
-#include "common/client/link_notebook.hpp"
+#include "common/link/link_notebook.hpp"
 #include "tests/unit/mirror/app/link_bench.hpp"
 
 namespace sealane::mirror {

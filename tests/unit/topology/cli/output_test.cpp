@@ -1,6 +1,6 @@
 #include "topology/cli/output.hpp"
 
-#include "topology/cli/record_json.hpp"
+#include "topology/cluster/record_json.hpp"
 
 #include <boost/json/serialize.hpp>
 #include <gtest/gtest.h>

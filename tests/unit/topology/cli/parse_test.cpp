@@ -2,7 +2,7 @@
 
 #include "topology/cli/parse.hpp"
 
-#include "topology/cli/start_place.hpp"
+#include "topology/cluster/start_place.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,4 @@
+sealane_client_library(sealane_link_client
+    SOURCES fenced_ends.cpp leases.cpp link_notebook.cpp link_positions.cpp link_topic.cpp pair_of_clusters.cpp
+    DEPS sealane_client)
+sealane_seldom(sealane_link_client)

@@ -1,0 +1,111 @@
+#include "common/link/fenced_ends.hpp"
+
+#include "common/client/admin.hpp"
+#include "common/client/list_offsets.hpp"
+
+#include <algorithm>
+
+namespace sealane::client {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kLookAgain = 50ms;
+
+using Ends = std::map<TopicPartition, Offset>;
+
+Task<Result<Ends>> partitions_of(
+    ClusterClient& old_writer, const FencedTopics& fenced, Instant deadline
+) {
+    Admin admin(old_writer);
+    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
+    Ends partitions;
+    for (const kafka::MirrorLinkTopic& topic : fenced.topics) {
+        const auto now = std::ranges::find(topics, topic.source_topic, &TopicInfo::name);
+        if (now == topics.end() || now->id != topic.source_topic_id) continue;
+        for (const auto& partition : now->partitions)
+            partitions[{now->name, partition.id}] = kNoOffset;
+    }
+    co_return partitions;
+}
+
+// Of leaders that know the fence: whatever they have acknowledged lies below their logs' ends.
+Task<Status> ask_end_of(
+    ClusterClient& old_writer,
+    const FencedTopics& fenced,
+    BrokerId leader,
+    kafka::MirrorPositionsRequest request,
+    Ends& ends,
+    Instant deadline
+) {
+    SEALANE_CO_TRY(
+        const auto answer,
+        co_await old_writer.send_to(leader, Lane::kControl, std::move(request), deadline)
+    );
+    const bool knows =
+        answer.link_state == kafka::kLinkFenced && answer.link_epoch >= fenced.authority_epoch;
+    if (!knows)
+        co_return fail(
+            ErrorCode::kBusy, "broker " + std::to_string(leader.value) + " lets clients write on"
+        );
+    for (const auto& topic : answer.topics) {
+        for (const auto& partition : topic.partitions) {
+            const TopicPartition id{topic.name, partition.partition_index};
+            if (partition.error_code != ErrorCode::kNone) {
+                old_writer.leader_changed(id);
+                co_return fail(partition.error_code, id.to_string());
+            }
+            ends[id] = partition.log_end_offset;
+        }
+    }
+    co_return Status{};
+}
+
+Task<Status> ask_ends(
+    ClusterClient& old_writer, const FencedTopics& fenced, Ends& ends, Instant deadline
+) {
+    std::map<BrokerId, kafka::MirrorPositionsRequest> by_leader;
+    for (const auto& [id, end] : ends) {
+        SEALANE_CO_TRY(const auto leader, co_await old_writer.leader(id, deadline));
+        auto& request = by_leader[leader.broker];
+        request.link_name = fenced.link;
+        request.topics.push_back({id.topic, {id.partition}});
+    }
+    for (const auto& [leader, request] : by_leader)
+        SEALANE_CO_CHECK(co_await ask_end_of(old_writer, fenced, leader, request, ends, deadline));
+    co_return Status{};
+}
+
+Task<Result<std::vector<kafka::MirrorLinkEnd>>> ends_now(
+    ClusterClient& old_writer, const FencedTopics& fenced, Instant deadline
+) {
+    SEALANE_CO_TRY(Ends ends, co_await partitions_of(old_writer, fenced, deadline));
+    SEALANE_CO_CHECK(co_await ask_ends(old_writer, fenced, ends, deadline));
+    std::map<TopicPartition, StartAt> places;
+    for (const auto& [partition, end] : ends) places.emplace(partition, StartAt::latest());
+    const auto stable = co_await list_offsets(old_writer, std::move(places), true, deadline);
+    std::vector<kafka::MirrorLinkEnd> found;
+    for (const auto& [partition, end] : ends) {
+        const auto& until = stable.at(partition);
+        if (!until) co_return fail(until.error());
+        if (end == kNoOffset || until->offset < end)
+            co_return fail(ErrorCode::kBusy, "a transaction is open in " + partition.to_string());
+        found.push_back({partition.topic, partition.partition, until->offset});
+    }
+    co_return found;
+}
+
+}  // namespace
+
+Task<Result<std::vector<kafka::MirrorLinkEnd>>> fenced_ends(
+    ClusterClient& old_writer, FencedTopics fenced, Instant deadline
+) {
+    while (true) {
+        auto ends = co_await ends_now(old_writer, fenced, deadline);
+        if (ends || old_writer.world().now() + kLookAgain >= deadline) co_return ends;
+        if (!co_await old_writer.pause(kLookAgain)) co_return fail(Error::stopped());
+    }
+}
+
+}  // namespace sealane::client

@@ -1,0 +1,119 @@
+#include "common/link/pair_of_clusters.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace sealane::client {
+namespace {
+
+using Link = kafka::MirrorLinksResponse::Link;
+using Fence = kafka::MirrorLinksResponse::Fence;
+
+// One that was made anew under the old name has another id.
+bool is_other_topic(const Link& link, const kafka::MirrorLinkTopic& fenced) {
+    return std::ranges::any_of(link.ends, [&fenced](const kafka::MirrorLinkEnd& end) {
+        return end.topic == fenced.source_topic && !end.topic_id.is_zero() &&
+               end.topic_id != fenced.source_topic_id;
+    });
+}
+
+}  // namespace
+
+// In a pair a topic has the same name on both sides.
+bool is_taken_back(const Link& link, const Fence& fence) {
+    return std::ranges::any_of(fence.topics, [&link](const kafka::MirrorLinkTopic& fenced) {
+        const auto bound = std::ranges::find(
+            link.topics, fenced.source_topic, &kafka::MirrorLinkTopic::target_topic
+        );
+        return bound != link.topics.end() && !is_other_topic(link, fenced);
+    });
+}
+
+PairOfClusters::PairOfClusters(kafka::MirrorLinksResponse told, std::vector<std::string> links)
+    : told_(std::move(told)) {
+    const auto is_other = [&links](const std::string& name) {
+        return std::ranges::find(links, name) == links.end();
+    };
+    std::erase_if(told_.links, [&](const Link& link) {
+        return link.kind != kafka::kReplicaLink || is_other(link.name);
+    });
+    std::erase_if(told_.fences, [&](const Fence& fence) { return is_other(fence.link); });
+}
+
+bool PairOfClusters::writes_here() const {
+    for (const Link& link : told_.links) {
+        if (link.topics.empty()) continue;
+        // Topics that the other side had deleted may stay fenced when the rest has come home.
+        return link.state == kafka::kLinkPromoted &&
+               std::ranges::none_of(told_.fences, [&link](const Fence& fence) {
+                   return is_taken_back(link, fence);
+               });
+    }
+    return std::ranges::all_of(told_.fences, [](const Fence& fence) {
+        return fence.topics.empty();
+    });
+}
+
+std::int32_t PairOfClusters::reign() const {
+    std::map<std::string_view, std::int32_t> epochs;
+    for (const Link& link : told_.links) epochs[link.name] = link.authority_epoch;
+    for (const Fence& fence : told_.fences) {
+        std::int32_t& epoch = epochs[fence.link];
+        epoch = std::max(epoch, fence.authority_epoch);
+    }
+    std::int32_t sum = 0;
+    for (const auto& [link, epoch] : epochs) sum += epoch;
+    return sum;
+}
+
+std::optional<Offset> PairOfClusters::parted_at(const TopicPartition& partition, LeaderEpoch epoch)
+    const {
+    for (const Fence& fence : told_.fences) {
+        if (fence.since <= epoch) continue;
+        if (fence.ends.empty()) return Offset(0);
+        for (const kafka::MirrorLinkEnd& end : fence.ends)
+            if (end.topic == partition.topic && end.partition_index == partition.partition)
+                return end.open_since == kNoOffset ? end.end_offset : end.open_since;
+    }
+    return std::nullopt;
+}
+
+std::optional<Offset> PairOfClusters::cut_at(const TopicPartition& partition, LeaderEpoch epoch)
+    const {
+    std::optional<Offset> deepest;
+    const auto look = [&](const std::vector<kafka::MirrorCut>& cuts) {
+        for (const kafka::MirrorCut& cut : cuts) {
+            const bool is_it = cut.topic == partition.topic &&
+                               cut.partition_index == partition.partition &&
+                               cut.last_epoch >= epoch;
+            if (is_it) deepest = std::min(deepest.value_or(cut.offset), cut.offset);
+        }
+    };
+    for (const Link& link : told_.links) look(link.cuts);
+    for (const Fence& fence : told_.fences) look(fence.cuts);
+    return deepest;
+}
+
+bool PairOfClusters::has(std::string_view cluster_id) const {
+    return cluster_id == told_.cluster_id ||
+           std::ranges::any_of(
+               told_.links, [&](const Link& link) { return link.source_cluster_id == cluster_id; }
+           ) ||
+           std::ranges::any_of(told_.fences, [&](const Fence& fence) {
+               return fence.writer_cluster_id == cluster_id;
+           });
+}
+
+bool PairOfClusters::continues(std::string_view name, const Uuid& id, const Uuid& other) const {
+    return std::ranges::any_of(told_.links, [&](const Link& link) {
+        const bool bound = std::ranges::any_of(link.topics, [&](const auto& topic) {
+            return topic.target_topic == name && topic.source_topic_id == other;
+        });
+        // A topic that was made again since has another id.
+        return bound && std::ranges::any_of(link.ends, [&](const kafka::MirrorLinkEnd& end) {
+                   return end.topic == name && end.topic_id == id;
+               });
+    });
+}
+
+}  // namespace sealane::client

@@ -1,0 +1,3 @@
+sealane_test(topology_console_test
+    SOURCES broker_metrics_test.cpp console_board_test.cpp console_guard_test.cpp lag_history_test.cpp
+    DEPS sealane_topology_console)

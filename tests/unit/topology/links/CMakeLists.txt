@@ -1,0 +1,3 @@
+sealane_test(topology_links_test
+    SOURCES link_report_test.cpp
+    DEPS sealane_topology_links)

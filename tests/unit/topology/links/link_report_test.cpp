@@ -1,0 +1,33 @@
+#include "topology/links/link_report.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace sealane::topology {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+LinkStatus some_link() {
+    LinkStatus link;
+    link.link = "a->b";
+    link.verdict = "OK";
+    return link;
+}
+
+TEST(LinkReport, NamesTheMirrorsOfALinkThatSeveralHostsRun) {
+    LinkStatus link = some_link();
+    EXPECT_THAT(link_status_text({link}), Not(HasSubstr("a->b: ")));
+    link.mirrors = {{"10.0.0.1", true}, {"10.0.0.2", false}};
+    EXPECT_THAT(
+        link_status_text({link}), HasSubstr("\na->b: 10.0.0.1 carries, 10.0.0.2 stands by\n")
+    );
+    link.mirrors = {{"10.0.0.1", true}};
+    EXPECT_THAT(link_status_text({link}), HasSubstr("no other mirror stands by"));
+    link.mirrors->clear();
+    EXPECT_THAT(link_status_text({link}), HasSubstr("a->b: no mirror runs"));
+}
+
+}  // namespace
+}  // namespace sealane::topology

@@ -1,0 +1,168 @@
+// sealane console: the page for browsers.
+
+#include "common/telemetry/admin_server.hpp"
+#include "topology/cli/commands.hpp"
+#include "topology/cli/link_choice.hpp"
+#include "topology/cli/output.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/console/console_guard.hpp"
+#include "topology/console/console_pages.hpp"
+#include "topology/deploy/domain_keys.hpp"
+
+#include <boost/json/serialize.hpp>
+
+#include <filesystem>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+using telemetry::HttpRequest;
+
+constexpr Duration kLook = 100ms;
+constexpr Duration kFileEvery = 2s;
+// The page runs its own scripts and asks its own server, nothing else.
+constexpr const char* kPolicy =
+    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+// Where the console serves, and for whom.
+struct Serving {
+    telemetry::AdminOptions options;
+    ConsoleGuard guard;
+};
+
+Status log_in_by(const Topology& topology, const std::string& name, Serving& serving) {
+    const Domain* domain = topology.find_domain(name);
+    if (domain == nullptr) return fail(ErrorCode::kBadConfig, "the topology has no domain " + name);
+    const IdentityFiles own = role_identity(*domain, kConsoleRole);
+    for (const std::string& file : {own.certificate, own.key})
+        if (!std::filesystem::exists(file))
+            return fail(
+                ErrorCode::kBadConfig,
+                "no " + file + "; make it on this machine: sealane domain issue " + name + " " +
+                    kConsoleRole
+            );
+    serving.options.tls = runtime::TlsIdentity{
+        .domain = name,
+        .ca_file = own.ca,
+        .certificate_file = own.certificate,
+        .key_file = own.key,
+        // Whoever has none is told what is missing.
+        .client_auth = runtime::TlsIdentity::ClientAuth::kRequested
+    };
+    auto& principals = serving.guard.principals.emplace();
+    principals.insert(operator_identity(*domain).principal);
+    principals.insert(domain->admins.begin(), domain->admins.end());
+    return {};
+}
+
+Result<Serving> plan_serving(const CommandContext& context, const Topology& topology) {
+    Serving serving;
+    SEALANE_TRY(
+        serving.options.address, runtime::Endpoint::parse(context.invocation.text("listen"))
+    );
+    serving.options.headers = {
+        {"Content-Security-Policy", kPolicy},
+        {"Referrer-Policy", "no-referrer"},
+        {"Cross-Origin-Resource-Policy", "same-origin"}
+    };
+    serving.guard.key = context.world.random_uuid().to_string();
+    const std::string login = context.invocation.text("login");
+    if (!login.empty()) {
+        SEALANE_CHECK(log_in_by(topology, login, serving));
+    } else if (!is_loopback(serving.options.address.host)) {
+        return fail(
+            ErrorCode::kBadConfig,
+            "the console shows what the operator may see, so beyond this machine it needs TLS and "
+            "a "
+            "login: --login=DOMAIN lets in who shows that domain's operator certificate. Or leave "
+            "it here, and from the other machine: ssh -L 9600:127.0.0.1:9600 HOST"
+        );
+    }
+    return serving;
+}
+
+// Until Ctrl-C (nothing), or the file says something else.
+Task<std::optional<Topology>> until_changed(
+    CommandContext context, const Topology& topology, ConsolePages& pages
+) {
+    std::string known = read_text_file(topology.file).value_or("");
+    Instant next = context.world.now() + kFileEvery;
+    while (!context.interrupted()) {
+        co_await context.world.sleep(kLook);
+        if (context.world.now() < next) continue;
+        next = context.world.now() + kFileEvery;
+        auto text = read_text_file(topology.file);
+        if (!text || *text == known) continue;
+        known = *std::move(text);
+        auto changed = load_topology(topology.file);
+        if (changed) co_return *std::move(changed);
+        pages.note_mistake(changed.error());
+    }
+    co_return std::nullopt;
+}
+
+Task<ExitCode> console(CommandContext context) {
+    auto topology = argument_topology(context);
+    if (!topology) co_return refused(topology.error());
+    auto serving = plan_serving(context, *topology);
+    if (!serving) co_return refused(serving.error());
+    const ConsoleGuard& guard = serving->guard;
+    const telemetry::MetricRegistry no_metrics;
+    bool announced = false;
+    while (true) {
+        ConsolePages pages({context.operation(), demo_home(context.invocation)}, *topology);
+        telemetry::AdminServer server(context.world, no_metrics, serving->options);
+        server.set_guard([&guard](const HttpRequest& request, const runtime::Peer& peer) {
+            return guard.refuse(request, peer);
+        });
+        pages.serve_on(server);
+        // Who has logged in need not have seen what was printed.
+        if (guard.principals)
+            server.handle("/v1/key", [&guard](const HttpRequest&) {
+                return telemetry::json_response(
+                    boost::json::serialize(boost::json::object{{"key", guard.key}})
+                );
+            });
+        const auto bound = co_await server.start();
+        if (!bound) co_return refused(bound.error().in("--listen"));
+        serving->options.address = *bound;
+        pages.start();
+        if (!announced) {
+            print(
+                (guard.principals ? "https://" : "http://") + bound->to_string() +
+                "/#key=" + guard.key + "\n"
+            );
+            note("Ctrl-C ends it");
+        }
+        announced = true;
+        auto changed = co_await until_changed(context, *topology, pages);
+        co_await pages.stop();
+        co_await server.stop();
+        if (!changed) co_return ExitCode::kOk;
+        *topology = *std::move(changed);
+    }
+}
+
+}  // namespace
+
+std::vector<CommandSpec> console_commands() {
+    return {
+        {.words = "console",
+         .arguments = "[FILE]",
+         .summary = "Serve a page with the map of clusters and links, as they are now",
+         .details =
+             "For browsers on this machine: lag, partitions, groups, records and drills, as far as "
+             "the\n"
+             "operator's certificates may see them. It changes nothing but what is confirmed there "
+             "by\n"
+             "typing a link's name: pause, resume, a rehearsal. GET /v1/state has the map as JSON.",
+         .flags = {"topology", "listen", "login"},
+         .arguments_min = 0,
+         .arguments_max = 1,
+         .body = console},
+    };
+}
+
+}  // namespace sealane::topology

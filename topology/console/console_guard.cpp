@@ -1,0 +1,64 @@
+#include "topology/console/console_guard.hpp"
+
+#include "common/identity/certificate_facts.hpp"
+#include "topology/model/topology.hpp"
+
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+
+namespace sealane::topology {
+namespace {
+
+using telemetry::HttpRequest;
+using telemetry::HttpResponse;
+
+// A page of somebody else's whose name was made to lead here would ask under that name.
+bool is_asked_as_local(std::string_view host) {
+    const std::size_t port = host.rfind(':');
+    const bool has_port =
+        port != std::string_view::npos && host.find(']', port) == std::string_view::npos;
+    const std::string_view name = has_port ? host.substr(0, port) : host;
+    return is_loopback(name) || name == "[::1]";
+}
+
+// Browsers say for which page they ask.
+bool is_from_elsewhere(const HttpRequest& request, std::string_view scheme) {
+    const std::string origin = request.header("Origin");
+    if (!origin.empty() && origin != std::string(scheme) + request.host) return true;
+    const std::string site = request.header("Sec-Fetch-Site");
+    // Whoever follows a link to the console may open it.
+    const bool opens = request.method == "GET" && request.header("Sec-Fetch-Mode") == "navigate";
+    return (site == "cross-site" || site == "same-site") && !opens;
+}
+
+bool needs_key(const HttpRequest& request) {
+    return request.method == "POST" || request.path == "/v1/records";
+}
+
+HttpResponse refusal(std::string_view why) {
+    return telemetry::json_response(
+        boost::json::serialize(boost::json::object{{"error", why}}), 403
+    );
+}
+
+}  // namespace
+
+std::optional<HttpResponse> ConsoleGuard::refuse(
+    const HttpRequest& request, const runtime::Peer& peer
+) const {
+    if (!principals && !is_asked_as_local(request.host)) return refusal("ask for 127.0.0.1");
+    if (principals && !principals->contains(peer.principal))
+        return refusal(
+            peer.principal == runtime::Peer().principal
+                ? "show the certificate of the domain's operator"
+                : peer.principal + " is no operator of this domain"
+        );
+    if (is_from_elsewhere(request, principals ? "https://" : "http://"))
+        return refusal("other pages get nothing here");
+    const bool knows = identity::equal_in_constant_time(request.header("X-Sealane-Key"), key);
+    if (needs_key(request) && !knows)
+        return refusal("open the whole address that sealane console has printed");
+    return std::nullopt;
+}
+
+}  // namespace sealane::topology

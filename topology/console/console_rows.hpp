@@ -1,0 +1,54 @@
+#pragma once
+// Clusters and links as rows of the console (ops/docs/reference/console.md).
+
+#include "topology/cluster/cluster_health.hpp"
+#include "topology/links/link_status.hpp"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include <algorithm>
+#include <type_traits>
+
+namespace sealane::topology {
+
+struct SeenCluster {
+    bool answers = false;
+    std::optional<ClusterState> state;  // the last that it told
+    ClusterHealth health;
+    std::string trouble;  // why it does not answer, or not everything
+};
+
+// Null: not asked yet. `start` is the command that starts what does not run.
+[[nodiscard]] boost::json::object cluster_row(
+    const Cluster& cluster, const SeenCluster* seen, const std::string& start
+);
+[[nodiscard]] boost::json::object link_row(
+    const Link& link,
+    const LinkStatus* status,
+    std::optional<std::int64_t> lag_ms,
+    const std::string& start
+);
+
+// The command that helps a link; empty: it needs none.
+[[nodiscard]] std::string next_command(
+    const Link& link, const LinkStatus& status, const std::string& start
+);
+
+[[nodiscard]] boost::json::value number_or_null(const std::optional<std::int64_t>& number);
+[[nodiscard]] boost::json::value ms_or_null(const std::optional<Duration>& span);
+
+// The `most` rows with the smallest keys; equal ones stay in their order.
+template <class Key>
+[[nodiscard]] boost::json::array first_by(Key key, boost::json::array rows, std::size_t most) {
+    using Ranked = std::pair<std::invoke_result_t<Key, const boost::json::object&>, std::size_t>;
+    std::vector<Ranked> order;
+    for (std::size_t i = 0; i < rows.size(); ++i) order.emplace_back(key(rows[i].as_object()), i);
+    std::ranges::sort(order);
+    if (order.size() > most) order.resize(most);
+    boost::json::array first;
+    for (const auto& [rank, at] : order) first.push_back(std::move(rows[at]));
+    return first;
+}
+
+}  // namespace sealane::topology

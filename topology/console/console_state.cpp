@@ -1,0 +1,248 @@
+#include "topology/console/console_state.hpp"
+
+#include "common/base/printable.hpp"
+#include "topology/cluster/cluster_reader.hpp"
+#include "topology/demo/admin_addresses.hpp"
+#include "topology/demo/demo_home.hpp"
+
+#include <boost/json/serialize.hpp>
+
+#include <algorithm>
+#include <filesystem>
+
+namespace sealane::topology {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kWatchedPace = 1s;
+constexpr Duration kIdlePace = 5s;
+constexpr Duration kWatchedFor = 30s;  // after somebody has asked
+// A cluster that does not answer for so long is shown as unavailable.
+constexpr Duration kClusterPatience = 2s;
+constexpr Duration kStatePatience = 4s;
+constexpr Duration kLinkPatience = 10s;
+// Thousands of links are looked at in turn: so much time for each.
+constexpr Duration kLinkShare = 5ms;
+// A page that hears nothing for longer knows that nobody is there.
+constexpr Duration kBeat = 2s;
+constexpr Duration kGather = 100ms;
+
+// Empty: commands find it by themselves.
+std::string place_flag(const DemoHome& home, const Topology& topology, bool is_demo) {
+    if (!is_demo) return " --topology=" + std::filesystem::absolute(topology.file).string();
+    const std::string& directory = home.directory();
+    return directory == DemoHome::at("").directory() ? "" : " --home=" + directory;
+}
+
+std::string line_of(const boost::json::object& document) {
+    return printable_json(boost::json::serialize(document));
+}
+
+}  // namespace
+
+ConsoleState::ConsoleState(ConsoleContext context, const Topology& topology)
+    : context_(std::move(context)),
+      topology_(topology),
+      start_(is_demo() ? "sealane demo up" : "sealane topology apply"),
+      place_(place_flag(context_.home, topology, is_demo())),
+      mirrors_(mirror_addresses(topology, context_.home)),
+      pool_(context_.world, topology),
+      changed_(context_.world.waits()),
+      woken_(context_.world.waits()),
+      tasks_(context_.world) {
+    board_.set("name", boost::json::string(topology.name.value));
+    for (const Cluster& cluster : topology.clusters)
+        put("clusters", cluster_row(cluster, nullptr, start_));
+    for (const Link& link : topology.links)
+        put("links", link_row(link, nullptr, std::nullopt, start_));
+}
+
+bool ConsoleState::is_demo() const {
+    return topology_.file == context_.home.topology_file();
+}
+
+void ConsoleState::start() {
+    tasks_.on_stop([this] {
+        changed_.notify_all();
+        woken_.notify_all();
+    });
+    for (const Cluster& cluster : topology_.clusters)
+        tasks_.spawn([this, &cluster] { return watch_cluster(cluster); });
+    for (const auto& [domain, address] : mirrors_)
+        tasks_.spawn([this, domain] { return watch_mirror(domain); });
+    for (const Link& link : topology_.links)
+        tasks_.spawn([this, &link] { return watch_link(link); });
+}
+
+Task<void> ConsoleState::stop() {
+    tasks_.stop();
+    co_await pool_.stop();
+    co_await tasks_.join();
+}
+
+boost::json::object ConsoleState::json() {
+    note_watched();
+    return told_since(0);
+}
+
+boost::json::object ConsoleState::told_since(std::uint64_t version) const {
+    boost::json::object changes = board_.changes_since(version);
+    changes["now_ms"] = context_.world.wall().ms;
+    return changes;
+}
+
+Task<void> ConsoleState::tell(telemetry::EventStream& page) {
+    std::uint64_t told = board_.version();
+    Status sent = co_await page.send("state", line_of(told_since(0)));
+    while (sent && !tasks_.stopping()) {
+        note_watched();
+        const Instant beat = context_.world.now() + kBeat;
+        while (board_.version() == told && !tasks_.stopping() && context_.world.now() < beat)
+            (void)co_await changed_.wait_until(beat);
+        if (board_.version() == told) {
+            sent = co_await page.send("beat", line_of(told_since(told)));
+            continue;
+        }
+        const std::string changes = line_of(told_since(told));
+        told = board_.version();
+        sent = co_await page.send("change", changes);
+        (void)co_await tasks_.sleep(kGather);
+    }
+}
+
+const SeenCluster* ConsoleState::cluster(const std::string& name) const {
+    const auto found = clusters_.find(name);
+    return found == clusters_.end() ? nullptr : &found->second;
+}
+const LinkStatus* ConsoleState::link(const std::string& name) const {
+    const auto found = links_.find(name);
+    return found == links_.end() ? nullptr : &found->second;
+}
+const LagHistory* ConsoleState::history(const std::string& link) const {
+    const auto found = histories_.find(link);
+    return found == histories_.end() ? nullptr : &found->second;
+}
+
+void ConsoleState::complete_command(boost::json::object& row) const {
+    boost::json::value* next = row.if_contains("next");
+    if (next != nullptr && next->is_string() && !next->get_string().empty())
+        next->get_string().append(place_);
+}
+
+void ConsoleState::put(const std::string& list, boost::json::object row) {
+    complete_command(row);
+    if (boost::json::value* findings = row.if_contains("findings"))
+        for (boost::json::value& one : findings->as_array()) complete_command(one.as_object());
+    board_.put(list, std::move(row), context_.world.wall());
+    changed_.notify_all();
+}
+void ConsoleState::set(const std::string& name, boost::json::value value) {
+    if (boost::json::array* rows = value.if_array())
+        for (boost::json::value& one : *rows) complete_command(one.as_object());
+    board_.set(name, std::move(value));
+    changed_.notify_all();
+}
+
+bool ConsoleState::is_watched() const {
+    return watched_at_ != Instant() && context_.world.now() - watched_at_ < kWatchedFor;
+}
+
+void ConsoleState::note_watched() {
+    const bool was_watched = is_watched();
+    watched_at_ = context_.world.now();
+    if (!was_watched) woken_.notify_all();
+}
+
+Task<void> ConsoleState::rest(Instant begun, Duration least) {
+    const Duration took = context_.world.now() - begun;
+    while (!tasks_.stopping()) {
+        const Duration pace = is_watched() ? kWatchedPace : kIdlePace;
+        const Instant next = begun + std::max({pace, least, 2 * took});
+        if (context_.world.now() >= next) co_return;
+        (void)co_await woken_.wait_until(next);
+    }
+}
+
+Task<void> ConsoleState::watch_cluster(const Cluster& cluster) {
+    const std::string& name = cluster.name.value;
+    while (!tasks_.stopping()) {
+        const Instant begun = context_.world.now();
+        SeenCluster seen;
+        if (const SeenCluster* before = this->cluster(name)) seen.state = before->state;
+        co_await look_at(name, seen);
+        if (tasks_.stopping()) break;
+        const SeenCluster& kept = clusters_[name] = std::move(seen);
+        put("clusters", cluster_row(cluster, &kept, start_));
+        co_await rest(begun);
+    }
+}
+
+Task<void> ConsoleState::look_at(std::string name, SeenCluster& seen) {
+    const Instant now = context_.world.now();
+    co_await pool_.call({name}, now + kClusterPatience);
+    const auto client = pool_.get(name);
+    const Error* silent = pool_.silent(name);
+    if (!client || silent != nullptr) {
+        seen.trouble = (silent != nullptr ? *silent : client.error()).to_string();
+        co_return;
+    }
+    seen.answers = true;
+    const Instant limit = context_.world.now() + kStatePatience;
+    auto state = co_await read_cluster_state(**client, "--cluster=" + name, limit);
+    if (!state) {
+        seen.trouble = state.error().to_string();
+        co_return;
+    }
+    seen.health = judge_health(*state);
+    seen.state = *std::move(state);
+}
+
+Task<void> ConsoleState::watch_mirror(std::string domain) {
+    while (!tasks_.stopping()) {
+        const Instant begun = context_.world.now();
+        auto page = co_await ask_mirror(context_.world, mirrors_[domain], begun + kClusterPatience);
+        // One of the demo that was started again may be elsewhere.
+        if (!page) {
+            const MirrorAddresses now = mirror_addresses(topology_, context_.home);
+            if (const auto found = now.find(domain); found != now.end())
+                mirrors_[domain] = found->second;
+        }
+        pages_.insert_or_assign(domain, std::move(page));
+        changed_.notify_all();
+        co_await rest(begun);
+    }
+}
+
+// Whether clusters and mirrors of the link were asked at all.
+bool ConsoleState::can_judge(const Link& link) const {
+    std::vector<std::string> clusters{link.from.value, link.to.value};
+    if (link.or_from) clusters.push_back(link.or_from->value);
+    return std::ranges::all_of(clusters, [this](const std::string& name) {
+        const std::string domain(topology_.domain_of(name));
+        return clusters_.contains(name) && mirrors_.contains(domain) == pages_.contains(domain);
+    });
+}
+
+Task<void> ConsoleState::watch_link(const Link& link) {
+    const std::string& name = link.name.value;
+    const Duration share = kLinkShare * static_cast<std::int64_t>(topology_.links.size());
+    while (!can_judge(link) && !tasks_.stopping())
+        (void)co_await changed_.wait_until(Instant::never());
+    while (!tasks_.stopping()) {
+        const Instant begun = context_.world.now();
+        LinkStatus status = co_await link_status(pool_, link, begun + kLinkPatience);
+        if (tasks_.stopping()) break;
+        add_mirror_word(topology_, mirrors_, pages_, status);
+        std::optional<std::int64_t> records;
+        if (status.lag_is_known) records = status.lag();
+        LagHistory& history = histories_[name];
+        history.add(context_.world.wall(), records, status.lag_ms);
+        const LinkStatus& kept = links_[name] = std::move(status);
+        put("links", link_row(link, &kept, history.lag_ms(), start_));
+        co_await rest(begun, share);
+    }
+}
+
+}  // namespace sealane::topology

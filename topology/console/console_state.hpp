@@ -1,0 +1,85 @@
+#pragma once
+// How the clusters and links of a topology stand, looked at again every second while somebody
+// watches. Each is asked by itself, so that one that is down keeps no other waiting.
+
+#include "common/runtime/event.hpp"
+#include "common/runtime/task_group.hpp"
+#include "common/telemetry/admin_server.hpp"
+#include "topology/base/operation.hpp"
+#include "topology/console/console_board.hpp"
+#include "topology/console/console_rows.hpp"
+#include "topology/console/lag_history.hpp"
+#include "topology/demo/demo_home.hpp"
+#include "topology/links/mirror_word.hpp"
+
+#include <map>
+#include <string>
+
+namespace sealane::topology {
+
+struct ConsoleContext : OperationContext {
+    DemoHome home;
+};
+
+class ConsoleState {
+ public:
+    // The topology must outlive it.
+    ConsoleState(ConsoleContext context, const Topology& topology);
+    void start();
+    [[nodiscard]] runtime::Task<void> stop();
+
+    // What GET /v1/state answers (ops/docs/reference/console.md).
+    [[nodiscard]] boost::json::object json();
+    // The same, and then every change, until the page is gone.
+    [[nodiscard]] runtime::Task<void> tell(telemetry::EventStream& page);
+
+    [[nodiscard]] const ConsoleContext& context() const { return context_; }
+    [[nodiscard]] const Topology& topology() const { return topology_; }
+    [[nodiscard]] bool is_demo() const;
+    [[nodiscard]] ClusterPool& pool() { return pool_; }
+    [[nodiscard]] const ConsoleBoard& board() const { return board_; }
+    [[nodiscard]] const MirrorAddresses& mirrors() const { return mirrors_; }
+    [[nodiscard]] const MirrorPages& mirror_pages() const { return pages_; }
+    // As they were seen last; null: not yet.
+    [[nodiscard]] const SeenCluster* cluster(const std::string& name) const;
+    [[nodiscard]] const LinkStatus* link(const std::string& name) const;
+    [[nodiscard]] const LagHistory* history(const std::string& link) const;
+
+    // For those who look at more than clusters and links.
+    void put(const std::string& list, boost::json::object row);
+    void set(const std::string& name, boost::json::value value);
+    [[nodiscard]] runtime::TaskGroup& tasks() { return tasks_; }
+    // Until it is time to look again; `least` where looking costs more.
+    [[nodiscard]] runtime::Task<void> rest(Instant begun, Duration least = {});
+
+ private:
+    [[nodiscard]] runtime::Task<void> watch_cluster(const Cluster& cluster);
+    [[nodiscard]] runtime::Task<void> look_at(std::string name, SeenCluster& seen);
+    [[nodiscard]] runtime::Task<void> watch_mirror(std::string domain);
+    [[nodiscard]] runtime::Task<void> watch_link(const Link& link);
+    [[nodiscard]] bool can_judge(const Link& link) const;
+    [[nodiscard]] bool is_watched() const;
+    void note_watched();
+    // Commands work on the same topology wherever they are typed.
+    void complete_command(boost::json::object& row) const;
+    // With the time here, since pages may be drawn on other machines.
+    [[nodiscard]] boost::json::object told_since(std::uint64_t version) const;
+
+    ConsoleContext context_;
+    const Topology& topology_;
+    std::string start_;  // the command that starts what does not run
+    std::string place_;  // the flag that leads a command here
+    MirrorAddresses mirrors_;
+    MirrorPages pages_;
+    ClusterPool pool_;
+    std::map<std::string, SeenCluster> clusters_;
+    std::map<std::string, LinkStatus> links_;
+    std::map<std::string, LagHistory> histories_;
+    ConsoleBoard board_;
+    Instant watched_at_;
+    runtime::Event changed_;  // the board, or what can_judge() looks at
+    runtime::Event woken_;    // somebody begins to watch
+    runtime::TaskGroup tasks_;
+};
+
+}  // namespace sealane::topology

@@ -1,0 +1,179 @@
+#include "topology/console/groups_answer.hpp"
+
+#include "common/client/admin.hpp"
+#include "common/client/groups_committed.hpp"
+#include "topology/links/link_topics.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+namespace json = boost::json;
+using client::GroupOffsets;
+using runtime::Task;
+
+constexpr Duration kGroupsPatience = 8s;
+constexpr std::size_t kGroupsShown = 500;
+constexpr std::size_t kPartitionsShown = 500;
+
+using Ends = std::map<TopicPartition, Result<client::ListedOffset>>;
+using Committed = std::map<std::string, Result<GroupOffsets>>;
+
+Task<Ends> ends_of(client::ClusterClient& cluster, const Committed& groups, Instant deadline) {
+    std::map<TopicPartition, client::StartAt> latest;
+    for (const auto& [group, offsets] : groups) {
+        if (!offsets) continue;
+        for (const auto& [partition, offset] : *offsets)
+            latest.emplace(partition, client::StartAt::latest());
+    }
+    co_return co_await client::list_offsets(cluster, std::move(latest), false, deadline);
+}
+
+std::optional<std::int64_t> lag_of(
+    const Ends& ends, const TopicPartition& partition, Offset committed
+) {
+    const auto end = ends.find(partition);
+    if (end == ends.end() || !end->second) return std::nullopt;
+    return std::max<std::int64_t>(0, end->second->offset - committed);
+}
+
+// Of all partitions whose end is known.
+std::int64_t lag_of(const Ends& ends, const GroupOffsets& offsets) {
+    std::int64_t lag = 0;
+    for (const auto& [partition, committed] : offsets)
+        lag += lag_of(ends, partition, committed.offset).value_or(0);
+    return lag;
+}
+
+// The largest numbers first; what is not known comes last.
+json::array worst(std::string_view by, json::array rows, std::size_t most) {
+    const auto key = [by](const json::object& row) {
+        const json::value& value = row.at(by);
+        return value.is_int64() ? -value.as_int64() : 1;
+    };
+    return first_by(key, std::move(rows), most);
+}
+
+}  // namespace
+
+Task<Result<json::object>> answer_groups(ConsoleState& state, telemetry::HttpRequest request) {
+    SEALANE_CO_TRY(
+        client::ClusterClient* const cluster, state.pool().get(request.parameter("cluster"))
+    );
+    const Instant deadline = state.context().world.now() + kGroupsPatience;
+    client::Admin admin(*cluster);
+    SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
+    std::vector<std::string> names;
+    for (const auto& group : listed) names.push_back(group.group_id);
+    const Committed committed = co_await client::fetch_all_committed(*cluster, names, deadline);
+    const Ends ends = co_await ends_of(*cluster, committed, deadline);
+    json::array rows;
+    for (const auto& group : listed) {
+        const auto& offsets = committed.at(group.group_id);
+        json::object row{
+            {"name", group.group_id},
+            {"state", group.group_state},
+            {"partitions", nullptr},
+            {"lag", nullptr}
+        };
+        if (offsets) row["partitions"] = offsets->size();
+        if (offsets) row["lag"] = lag_of(ends, *offsets);
+        rows.push_back(std::move(row));
+    }
+    const std::size_t total = rows.size();
+    co_return json::object{
+        {"groups", worst("lag", std::move(rows), kGroupsShown)}, {"groups_total", total}
+    };
+}
+
+Task<Result<json::object>> answer_group(ConsoleState& state, telemetry::HttpRequest request) {
+    SEALANE_CO_TRY(
+        client::ClusterClient* const cluster, state.pool().get(request.parameter("cluster"))
+    );
+    const std::string name = request.parameter("name");
+    const Instant deadline = state.context().world.now() + kGroupsPatience;
+    client::Admin admin(*cluster);
+    SEALANE_CO_TRY(const auto group, co_await admin.describe_group(name, deadline));
+    const Committed committed = co_await client::fetch_all_committed(*cluster, {name}, deadline);
+    const auto& offsets = committed.at(name);
+    if (!offsets) co_return fail(offsets.error());
+    const Ends ends = co_await ends_of(*cluster, committed, deadline);
+    json::array rows;
+    for (const auto& [partition, offset] : *offsets)
+        rows.push_back(json::object{
+            {"topic", partition.topic},
+            {"partition", partition.partition.value},
+            {"committed", offset.offset.value},
+            {"lag", number_or_null(lag_of(ends, partition, offset.offset))}
+        });
+    const std::size_t total = rows.size();
+    json::array members;
+    for (const auto& member : group.members)
+        members.push_back(json::object{{"client", member.client_id}, {"host", member.client_host}});
+    co_return json::object{
+        {"name", name},
+        {"state", group.group_state},
+        {"members", std::move(members)},
+        {"offsets", worst("lag", std::move(rows), kPartitionsShown)},
+        {"offsets_total", total}
+    };
+}
+
+Task<Result<json::object>> answer_link_groups(ConsoleState& state, telemetry::HttpRequest request) {
+    const Link* link = state.topology().find_link(request.parameter("name"));
+    if (link == nullptr) co_return fail(ErrorCode::kNotFound, "the topology has no such link");
+    const LinkStatus* status = state.link(link->name.value);
+    const std::string from = status != nullptr ? status->from : link->from.value;
+    SEALANE_CO_TRY(client::ClusterClient* const source, state.pool().get(from));
+    SEALANE_CO_TRY(client::ClusterClient* const target, state.pool().get(link->to.value));
+    const Instant deadline = state.context().world.now() + kGroupsPatience;
+    client::Admin admin(*source);
+    SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
+    std::vector<std::string> names;
+    std::vector<std::string> copies;
+    for (const auto& group : listed) {
+        if (!link->groups.selects(group.group_id)) continue;
+        names.push_back(group.group_id);
+        copies.push_back(link->group_prefix + group.group_id);
+    }
+    const Committed here = co_await client::fetch_all_committed(*source, names, deadline);
+    const Committed there = co_await client::fetch_all_committed(*target, copies, deadline);
+    const bool same_offsets = link->kind == LinkKind::kReplica;
+    json::array rows;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        const auto& at_source = here.at(names[i]);
+        const auto& at_target = there.at(copies[i]);
+        if (!at_source || !at_target) continue;
+        std::int64_t carried = 0;
+        std::int64_t missing = 0;
+        std::int64_t again = 0;
+        for (const auto& [partition, committed] : *at_source) {
+            if (!link->topics.selects(partition.topic)) continue;
+            ++carried;
+            const auto copy =
+                at_target->find({target_topic_of(*link, partition.topic), partition.partition});
+            if (copy == at_target->end()) ++missing;
+            if (copy != at_target->end() && same_offsets)
+                again += std::max<std::int64_t>(0, committed.offset - copy->second.offset);
+        }
+        if (carried == 0) continue;
+        rows.push_back(json::object{
+            {"name", names[i]},
+            {"at_target", copies[i]},
+            {"partitions", carried},
+            {"missing", missing},
+            {"again", same_offsets ? json::value(again) : json::value()}
+        });
+    }
+    const std::size_t total = rows.size();
+    const auto key = [](const json::object& row) {
+        const json::value& by = row.at("again");
+        return std::pair(-row.at("missing").as_int64(), by.is_int64() ? -by.as_int64() : 0);
+    };
+    co_return json::object{
+        {"groups", first_by(key, std::move(rows), kGroupsShown)}, {"groups_total", total}
+    };
+}
+
+}  // namespace sealane::topology

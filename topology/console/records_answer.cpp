@@ -1,0 +1,228 @@
+#include "topology/console/records_answer.hpp"
+
+#include "common/base/printable.hpp"
+#include "common/client/consumer.hpp"
+#include "common/client/list_offsets.hpp"
+#include "common/config/scalar.hpp"
+#include "topology/cluster/record_json.hpp"
+#include "topology/cluster/start_place.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+namespace json = boost::json;
+using client::ConsumerRecord;
+using client::StartAt;
+using runtime::Task;
+
+constexpr Duration kRecordsPatience = 8s;
+constexpr std::int64_t kCountUsual = 50;
+constexpr std::int64_t kCountMax = 500;
+constexpr std::size_t kBytesRead = 4U << 20U;
+constexpr std::size_t kValueShown = 16U << 10U;
+
+struct Question {
+    std::string topic;
+    std::optional<PartitionId> partition;  // nothing: all
+    std::optional<StartAt> from;           // nothing: the newest
+    std::int64_t count = kCountUsual;
+};
+
+// The part of one partition that is read: [next, end) of what it holds.
+struct Span {
+    Offset begin;
+    Offset end;
+    Offset next;
+};
+using Spans = std::map<TopicPartition, Span>;
+
+Result<std::int64_t> number_in(const telemetry::HttpRequest& request, std::string_view name) {
+    const auto number = config::parse_int(request.parameter(name));
+    if (number && *number >= 0) return *number;
+    return fail(ErrorCode::kBadConfig, std::string(name) + " is a number");
+}
+
+Result<Question> question_of(const telemetry::HttpRequest& request) {
+    Question question;
+    question.topic = request.parameter("topic");
+    if (!request.parameter("partition").empty()) {
+        SEALANE_TRY(const std::int64_t partition, number_in(request, "partition"));
+        question.partition = PartitionId(static_cast<std::int32_t>(partition));
+    }
+    if (!request.parameter("count").empty()) {
+        SEALANE_TRY(const std::int64_t count, number_in(request, "count"));
+        question.count = std::clamp<std::int64_t>(count, 1, kCountMax);
+    }
+    const std::string from = request.parameter("from");
+    if (from.empty() || from == "newest") return question;
+    const auto start = parse_start(from);
+    if (!start)
+        return fail(
+            ErrorCode::kBadConfig,
+            "from is newest, beginning, an offset or a time such as 2026-12-01T08:00Z, not '" +
+                from + "'"
+        );
+    question.from = *start;
+    return question;
+}
+
+Task<Result<Spans>> spans_of(
+    client::ClusterClient& cluster, const Question& question, Instant deadline
+) {
+    SEALANE_CO_TRY(const auto topic, co_await cluster.topic(question.topic, deadline));
+    std::map<TopicPartition, StartAt> first;
+    for (const auto& partition : topic.partitions)
+        if (!question.partition || *question.partition == partition.id)
+            first.emplace(TopicPartition{topic.name, partition.id}, StartAt::earliest());
+    if (first.empty()) co_return fail(ErrorCode::kNotFound, topic.name + " has no such partition");
+    auto last = first;
+    for (auto& [partition, place] : last) place = StartAt::latest();
+    const auto begins = co_await client::list_offsets(cluster, first, false, deadline);
+    const auto ends = co_await client::list_offsets(cluster, last, false, deadline);
+    std::map<TopicPartition, Result<client::ListedOffset>> places;
+    const bool by_time = question.from && question.from->kind == StartAt::Kind::kTimestamp;
+    if (by_time) {
+        for (auto& [partition, place] : first) place = *question.from;
+        places = co_await client::list_offsets(cluster, first, false, deadline);
+    }
+    Spans spans;
+    for (const auto& [partition, begin] : begins) {
+        const auto& end = ends.at(partition);
+        if (!begin || !end) co_return fail((begin ? end : begin).error().in(partition.to_string()));
+        Span span{begin->offset, end->offset, begin->offset};
+        if (!question.from) {
+            span.next = Offset(end->offset.value - question.count);
+        } else if (by_time) {
+            const auto& place = places.at(partition);
+            if (!place) co_return fail(place.error().in(partition.to_string()));
+            // No record is that young.
+            span.next = place->offset == kNoOffset ? span.end : place->offset;
+        } else if (question.from->kind == StartAt::Kind::kOffset) {
+            span.next = question.from->offset;
+        } else if (question.from->kind == StartAt::Kind::kLatest) {
+            span.next = span.end;
+        }
+        span.next = std::clamp(span.next, span.begin, span.end);
+        spans.emplace(partition, span);
+    }
+    co_return spans;
+}
+
+client::ConsumerOptions small_bites() {
+    client::ConsumerOptions options;
+    options.out_of_range = client::OutOfRange::kEarliest;
+    options.fetch_bytes = 1 << 20;
+    options.partition_fetch_bytes = 256 << 10;
+    options.buffer_bytes = 1U << 20U;
+    options.ranges = 1;
+    return options;
+}
+
+struct Found {
+    std::vector<ConsumerRecord> records;
+    bool cut = false;  // more would have been too much
+};
+
+// At most `count` of each partition.
+Task<Result<Found>> read(
+    client::ClusterClient& cluster, Spans spans, std::int64_t count, Instant deadline
+) {
+    client::Consumer consumer(cluster, small_bites());
+    std::map<TopicPartition, std::int64_t> left;
+    for (const auto& [partition, span] : spans) {
+        if (span.next >= span.end) continue;
+        consumer.assign(partition, StartAt::at(span.next));
+        left.emplace(partition, count);
+    }
+    Found found;
+    std::size_t bytes = 0;
+    Status status{};
+    while (!left.empty() && !found.cut) {
+        auto records = co_await consumer.poll(std::min(deadline, cluster.world().now() + 500ms));
+        if (!records) status = fail(records.error());
+        if (!records) break;
+        for (ConsumerRecord& record : *records) {
+            const auto wanted = left.find(record.partition);
+            const bool inside = record.record.offset < spans.at(record.partition).end;
+            if (wanted == left.end() || wanted->second == 0 || !inside) continue;
+            --wanted->second;
+            if (record.record.value) bytes += record.record.value->size();
+            if (record.record.key) bytes += record.record.key->size();
+            found.records.push_back(std::move(record));
+        }
+        std::erase_if(left, [&](const auto& one) {
+            const auto position = consumer.position(one.first);
+            const bool ended =
+                one.second == 0 || (position && *position >= spans.at(one.first).end);
+            if (ended) consumer.unassign(one.first);
+            return ended;
+        });
+        found.cut = bytes >= kBytesRead || cluster.world().now() >= deadline;
+    }
+    co_await consumer.stop();
+    if (!status) co_return fail(status.error());
+    co_return found;
+}
+
+// Whole characters stay whole.
+void shorten(std::optional<BufferSlice>& bytes) {
+    if (!bytes || bytes->size() <= kValueShown) return;
+    std::size_t length = kValueShown;
+    const std::string_view text = bytes->text();
+    while (length > kValueShown - 4 && (text[length] & '\xc0') == '\x80') --length;
+    bytes = bytes->slice(0, length);
+}
+
+json::object row_of(ConsumerRecord record) {
+    const auto size = [](const std::optional<BufferSlice>& bytes) {
+        return bytes ? json::value(bytes->size()) : json::value();
+    };
+    const json::value key_bytes = size(record.record.key);
+    const json::value value_bytes = size(record.record.value);
+    shorten(record.record.key);
+    shorten(record.record.value);
+    for (auto& header : record.record.headers) shorten(header.value);
+    json::object row = record_json(record);
+    row.erase("topic");
+    row["key_bytes"] = key_bytes;
+    row["value_bytes"] = value_bytes;
+    return row;
+}
+
+}  // namespace
+
+Task<Result<json::object>> answer_records(ConsoleState& state, telemetry::HttpRequest request) {
+    SEALANE_CO_TRY(const Question question, question_of(request));
+    SEALANE_CO_TRY(
+        client::ClusterClient* const cluster, state.pool().get(request.parameter("cluster"))
+    );
+    const Instant deadline = state.context().world.now() + kRecordsPatience;
+    SEALANE_CO_TRY(const Spans spans, co_await spans_of(*cluster, question, deadline));
+    SEALANE_CO_TRY(Found found, co_await read(*cluster, spans, question.count, deadline));
+    auto& records = found.records;
+    std::ranges::sort(records, {}, [](const ConsumerRecord& record) {
+        return std::tuple(record.record.timestamp, record.partition, record.record.offset);
+    });
+    const auto most = static_cast<std::size_t>(question.count);
+    if (records.size() > most) {
+        const auto too_many = static_cast<std::ptrdiff_t>(records.size() - most);
+        if (question.from) records.resize(most);
+        if (!question.from) records.erase(records.begin(), records.begin() + too_many);
+    }
+    json::array rows;
+    for (ConsumerRecord& record : records) rows.push_back(row_of(std::move(record)));
+    json::array partitions;
+    for (const auto& [partition, span] : spans)
+        partitions.push_back(json::object{
+            {"partition", partition.partition.value},
+            {"begin", span.begin.value},
+            {"end", span.end.value}
+        });
+    co_return json::object{
+        {"records", std::move(rows)}, {"partitions", std::move(partitions)}, {"cut", found.cut}
+    };
+}
+
+}  // namespace sealane::topology

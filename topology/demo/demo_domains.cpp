@@ -1,0 +1,62 @@
+#include "topology/demo/demo_domains.hpp"
+
+#include "topology/deploy/domain_keys.hpp"
+
+#include <cerrno>
+#include <cstring>
+#include <filesystem>
+#include <sys/stat.h>
+#include <unistd.h>
+
+namespace sealane::topology {
+namespace {
+
+constexpr uid_t kFirstUser = 60'001;
+constexpr gid_t kSharedGroup = 60'000;  // for the sockets where two domains' halves meet
+constexpr int kValidDays = 30;
+
+Status give_to(const std::string& path, const DomainUser& user) {
+    if (user.separate && chown(path.c_str(), user.user, user.group) != 0) {
+        return fail(ErrorCode::kPermissionDenied, "chown " + path + ": " + std::strerror(errno));
+    }
+    return {};
+}
+
+}  // namespace
+
+DomainUser demo_domain_user(std::size_t index) {
+    if (geteuid() != 0) return {false, geteuid(), getegid()};
+    return {true, kFirstUser + static_cast<uid_t>(index), kSharedGroup};
+}
+
+Status make_owned_directory(const std::string& path, const DomainUser& user) {
+    std::error_code failure;
+    std::filesystem::create_directories(path, failure);
+    if (failure) return fail(ErrorCode::kIo, "cannot make " + path + ": " + failure.message());
+    if (chmod(path.c_str(), 0750) != 0)
+        return fail(ErrorCode::kIo, "chmod " + path + ": " + std::strerror(errno));
+    return give_to(path, user);
+}
+
+Status make_demo_domain(
+    const Topology& topology, const Domain& domain, const DomainUser& user, WallTime now
+) {
+    const IdentityFiles last = client_identity(domain);
+    if (access(last.key.c_str(), F_OK) == 0) return {};
+    SEALANE_CHECK(make_owned_directory(domain.secrets.value, user));
+    // What an attempt that broke off has left signs nothing yet.
+    std::error_code none;
+    std::filesystem::remove(last.ca, none);
+    std::filesystem::remove(authority_key(domain), none);
+    const auto validity = identity::Validity::days_from(now, kValidDays);
+    SEALANE_TRY(const auto authority, make_domain_authority(domain, validity));
+    for (const RoleKeys& role : roles_of(topology, domain)) {
+        SEALANE_CHECK(issue_role(authority, domain, role, validity));
+        // The operator's and the clients' keys stay with the person who runs the demo.
+        const bool is_daemon = !role.names.empty() || role.files.key == mirror_identity(domain).key;
+        if (is_daemon) SEALANE_CHECK(give_to(role.files.key, user));
+    }
+    return {};
+}
+
+}  // namespace sealane::topology

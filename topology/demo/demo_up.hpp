@@ -1,0 +1,35 @@
+#pragma once
+// What `sealane demo up` does, step by step; each step can be repeated, so that a second run only
+// starts what does not run.
+
+#include "topology/base/operation.hpp"
+#include "topology/base/text_format.hpp"
+#include "topology/demo/demo_home.hpp"
+#include "topology/model/topology.hpp"
+
+namespace sealane::topology {
+
+// The shape of a new demo. A demo that exists keeps its own.
+struct DemoOptions {
+    std::optional<std::string> topology_file;  // instead of the shipped topology
+    std::optional<std::int32_t> brokers;       // in each cluster
+    bool tls_only = false;
+};
+
+struct DemoRun {
+    OperationContext context;
+    DemoOptions options;
+    DemoHome home;
+    ProgressSink& progress;
+    Topology topology;
+    DemoState state;
+};
+
+// Whether anybody on this machine gets in without a certificate.
+[[nodiscard]] bool has_plain_listeners(const Topology& topology);
+// Topology file, keys, configurations and folders of `run.home`, made where missing.
+[[nodiscard]] Status prepare_demo(DemoRun& run);
+// Starts every daemon that does not run, brokers first.
+[[nodiscard]] runtime::Task<Status> start_demo(DemoRun& run, Instant deadline);
+
+}  // namespace sealane::topology

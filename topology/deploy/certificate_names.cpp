@@ -1,0 +1,43 @@
+#include "topology/deploy/certificate_names.hpp"
+
+#include "common/base/text.hpp"
+#include "common/identity/certificate_facts.hpp"
+#include "common/identity/identity_files.hpp"
+#include "topology/model/identity_files.hpp"
+#include "topology/model/quorum.hpp"
+
+namespace sealane::topology {
+
+Status check_certificate_names(const Topology& topology) {
+    for (const Cluster& cluster : topology.clusters) {
+        const Domain* const domain = topology.find_domain(cluster.domain.value);
+        if (domain == nullptr) continue;
+        for (const Broker& broker : cluster.brokers) {
+            for (const Listener& listener : broker.listeners) {
+                const auto address = reachable_address(listener);
+                if (listener.security != ListenerSecurity::kTls || !address) continue;
+                const std::string file = broker_identity(*domain, broker).certificate;
+                SEALANE_TRY(const std::string pem, identity::read_pem_file(file));
+                SEALANE_TRY(const auto certificates, identity::read_certificates(pem));
+                if (identity::names_host(certificates.front(), address->host)) continue;
+                return fail(
+                    ErrorCode::kBadConfig,
+                    concat(
+                        file,
+                        " does not name ",
+                        address->host,
+                        ", where clients look for broker ",
+                        std::to_string(broker.id),
+                        " of ",
+                        cluster.name.value,
+                        ": they would refuse it; make keys with: sealane domain issue ",
+                        domain->name.value
+                    )
+                );
+            }
+        }
+    }
+    return {};
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,33 @@
+#pragma once
+// Makes hosts and clusters what the topology file says, one process after the other.
+
+#include "topology/base/operation.hpp"
+#include "topology/deploy/cluster_contents.hpp"
+#include "topology/deploy/host_plan.hpp"
+
+namespace sealane::topology {
+
+struct DeploymentPlan {
+    Topology topology;
+    std::vector<PlannedProcess> processes;
+    std::vector<PlannedContents> contents;
+};
+
+// Asks every host and cluster, and changes nothing.
+[[nodiscard]] runtime::Task<Result<DeploymentPlan>> plan_deployment(
+    OperationContext context, Topology topology, ProgressSink& progress
+);
+// `patience` limits each step. Every finished step is reported to `progress`.
+[[nodiscard]] runtime::Task<Status> run_deployment(
+    OperationContext context,
+    const DeploymentPlan& planned,
+    Duration patience,
+    ProgressSink& progress
+);
+
+// Whether a host or cluster did not say what it has.
+[[nodiscard]] bool any_unknown(const DeploymentPlan& planned);
+[[nodiscard]] bool any_work(const DeploymentPlan& planned);
+[[nodiscard]] std::string planned_text(const DeploymentPlan& planned);
+
+}  // namespace sealane::topology

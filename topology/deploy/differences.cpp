@@ -1,0 +1,132 @@
+#include "topology/deploy/differences.hpp"
+
+#include "common/client/admin.hpp"
+#include "topology/links/mirror_page.hpp"
+
+#include <boost/json/object.hpp>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+const std::string* option_of(const Cluster& cluster, std::string_view key) {
+    const auto found = std::ranges::find(cluster.options, key, [](const BrokerOption& option) {
+        return std::string_view(option.key.value);
+    });
+    return found == cluster.options.end() ? nullptr : &found->value;
+}
+
+}  // namespace
+
+boost::json::array differences_json(const Differences& found) {
+    boost::json::array rows;
+    for (const Difference& one : found)
+        rows.push_back(boost::json::object{{"what", one.what}, {"next", one.next}});
+    return rows;
+}
+
+void find_strange_brokers(const Cluster& cluster, const ClusterState& state, Differences& found) {
+    for (const ClusterBroker& broker : state.brokers) {
+        if (std::ranges::find(cluster.brokers, broker.id.value, &Broker::id) !=
+            cluster.brokers.end())
+            continue;
+        const std::string id = std::to_string(broker.id.value);
+        found.push_back(
+            {"broker " + id + " of " + cluster.name.value + " at " + broker.address +
+                 " is not in the topology file",
+             "sealane cluster drain " + id + " --cluster=" + cluster.name.value}
+        );
+    }
+}
+
+void find_missing_brokers(const Cluster& cluster, const ClusterState& state, Differences& found) {
+    for (const Broker& broker : cluster.brokers) {
+        const ClusterBroker* const seen = state.broker(BrokerId(broker.id));
+        if (seen != nullptr && !seen->fenced) continue;
+        found.push_back(
+            {"broker " + std::to_string(broker.id) + " of " + cluster.name.value +
+                 (seen != nullptr ? " is away" : " has never joined its cluster"),
+             "sealane cluster health --cluster=" + cluster.name.value}
+        );
+    }
+}
+
+void find_strange_links(
+    const Topology& topology,
+    const std::string& domain,
+    const boost::json::value& page,
+    Differences& found
+) {
+    const boost::json::object* const top = page.if_object();
+    const boost::json::value* const links = top != nullptr ? top->if_contains("links") : nullptr;
+    if (links == nullptr || !links->is_array()) return;
+    for (const boost::json::value& value : links->get_array()) {
+        const boost::json::object* const one = value.if_object();
+        if (one == nullptr || text_of(*one, "role") != "producer") continue;
+        const std::string name = text_of(*one, "link");
+        if (topology.find_link(name) != nullptr) continue;
+        found.push_back(
+            {"the mirror of domain " + domain + " carries link " + name +
+                 ", which is not in the topology file",
+             "sealane topology plan"}
+        );
+    }
+}
+
+Task<Status> find_changed_settings(
+    client::ClusterClient& client,
+    const Cluster& cluster,
+    std::vector<BrokerId> live,
+    Differences& found,
+    Instant deadline
+) {
+    using Setting = std::pair<std::string, std::optional<std::string>>;
+    std::map<Setting, std::vector<BrokerId>> changed;
+    client::Admin admin(client);
+    for (const BrokerId broker : live) {
+        SEALANE_CO_TRY(
+            const auto settings,
+            co_await admin.describe_configs(
+                {client::ConfigResource::Type::kBroker, std::to_string(broker.value)}, deadline
+            )
+        );
+        for (const auto& [key, entry] : settings) {
+            const std::string* const wanted = option_of(cluster, key);
+            const bool same = wanted != nullptr && entry.value == *wanted;
+            if (entry.changed_live && !same) changed[{key, entry.value}].push_back(broker);
+        }
+    }
+    for (const auto& [setting, brokers] : changed) {
+        const auto& [key, value] = setting;
+        const std::string* const wanted = option_of(cluster, key);
+        found.push_back(
+            {key + " of " + cluster.name.value + " was changed at broker " + id_list(brokers) +
+                 (value ? " to " + *value : "") +
+                 (wanted != nullptr ? "; the file says " + *wanted : "; the file does not say it"),
+             "put it into `options` of " + cluster.name.value +
+                 ", or take it back: kafka-configs --entity-type brokers --alter --delete-config " +
+                 key}
+        );
+    }
+    co_return Status{};
+}
+
+Difference difference_of(const PlannedProcess& process) {
+    std::string what = process.name + " on " + process.process.host;
+    const auto files = process.changed();
+    if (!process.there.active) {
+        what += " does not run";
+    } else if (!files.empty()) {
+        what += " has another " + files.front()->path;
+    } else {
+        what += " began before its " + process.wanted.front().path + " was changed";
+    }
+    return {std::move(what), "sealane topology plan"};
+}
+
+}  // namespace sealane::topology

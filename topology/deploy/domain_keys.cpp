@@ -1,0 +1,87 @@
+#include "topology/deploy/domain_keys.hpp"
+
+#include "common/identity/identity_files.hpp"
+#include "topology/plan/render.hpp"
+
+#include <filesystem>
+#include <map>
+#include <set>
+
+namespace sealane::topology {
+namespace {
+
+// An address to listen at everywhere is no name.
+bool is_reachable(const std::string& host) {
+    return host != "0.0.0.0" && host != "::";
+}
+
+}  // namespace
+
+std::vector<RoleKeys> roles_of(const Topology& topology, const Domain& domain) {
+    std::map<std::string, std::set<std::string>> names;
+    std::vector<RoleKeys> roles;
+    for (const Cluster& cluster : topology.clusters) {
+        if (cluster.domain.value != domain.name.value) continue;
+        for (const Broker& broker : cluster.brokers) {
+            const IdentityFiles files = broker_identity(domain, broker);
+            auto& own = names[files.common_name];
+            if (own.empty()) roles.push_back({files, {}});
+            own.insert({"localhost", "127.0.0.1"});
+            for (const Listener& listener : broker.listeners) {
+                for (const auto& address : {listener.address, listener.advertised})
+                    if (address && is_reachable(address->host)) own.insert(address->host);
+            }
+        }
+    }
+    for (RoleKeys& role : roles) {
+        const auto& own = names.at(role.files.common_name);
+        role.names.assign(own.begin(), own.end());
+    }
+    roles.push_back({mirror_identity(domain), {}});
+    if (!peer_domains(topology, domain.name.value).empty()) {
+        RoleKeys& links =
+            roles.emplace_back(RoleKeys{links_identity(domain), {"localhost", "127.0.0.1"}});
+        const auto reached = topology.reach_of_mirror(domain.name.value);
+        if (reached && is_reachable(reached->host)) links.names.push_back(reached->host);
+    }
+    roles.push_back({operator_identity(domain), {}});
+    roles.push_back({client_identity(domain), {}});
+    return roles;
+}
+
+std::string authority_key(const Domain& domain) {
+    return domain.secrets.value + "/ca.key";
+}
+
+Result<identity::Credential> make_domain_authority(
+    const Domain& domain, const identity::Validity& validity
+) {
+    const std::string certificate = client_identity(domain).ca;
+    const std::string key = authority_key(domain);
+    for (const std::string& file : {certificate, key}) {
+        if (std::filesystem::exists(file))
+            return fail(ErrorCode::kDuplicateResource, file + " is there already and stays");
+    }
+    const std::string& name = domain.name.value;
+    SEALANE_TRY(auto made, identity::make_authority({name + " authority", name}, validity));
+    SEALANE_CHECK(identity::write_credential(made, certificate, key));
+    return made;
+}
+
+Status issue_role(
+    const identity::Credential& authority,
+    const Domain& domain,
+    const RoleKeys& role,
+    const identity::Validity& validity
+) {
+    const identity::Subject subject{role.files.common_name, domain.name.value};
+    SEALANE_TRY(
+        const auto made,
+        role.names.empty()
+            ? identity::make_client_certificate(authority, subject, validity)
+            : identity::make_server_certificate(authority, subject, role.names, validity)
+    );
+    return identity::write_credential(made, role.files.certificate, role.files.key);
+}
+
+}  // namespace sealane::topology

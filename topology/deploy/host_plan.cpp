@@ -1,0 +1,193 @@
+#include "topology/deploy/host_plan.hpp"
+
+#include "common/identity/sha256.hpp"
+#include "topology/base/text_format.hpp"
+#include "topology/deploy/certificate_names.hpp"
+#include "topology/deploy/host_access.hpp"
+#include "topology/model/load.hpp"
+#include "topology/plan/line_changes.hpp"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include <map>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr Duration kLookPatience = 30s;
+
+std::string_view name_of(ServiceAction action) {
+    switch (action) {
+        case ServiceAction::kNone:
+            return "none";
+        case ServiceAction::kStart:
+            return "start";
+        case ServiceAction::kReload:
+            return "reload";
+        case ServiceAction::kRestart:
+            return "restart";
+    }
+    return "";
+}
+
+// What a mirror's configuration says before its clusters and links: for that it has to restart.
+std::string_view mirror_head(std::string_view text) {
+    return text.substr(0, text.find("\nclusters:"));
+}
+
+const FileThere* there(const PlannedProcess& one, const WantedFile& file) {
+    const auto found = one.there.files.find(file.path);
+    return found == one.there.files.end() ? nullptr : &found->second;
+}
+
+std::string process_text(const PlannedProcess& one) {
+    std::string text = one.name + " on " + one.process.host + "\n";
+    if (one.trouble) return text + "  ? " + one.trouble->to_string() + "\n";
+    for (const WantedFile* file : one.changed()) {
+        const FileThere* before = there(one, *file);
+        text += (before != nullptr ? "  ~ " : "  + ") + file->path + "\n";
+        if (before == nullptr || file->is_key) continue;
+        for (const std::string& line : line_changes(before->text, file->content))
+            text += "      " + line + "\n";
+    }
+    if (one.there.unread)
+        text += "  ! " + one.wanted.front().path + " has changed since the process began\n";
+    if (one.action() == ServiceAction::kNone) return text;
+    return text + "  then " + std::string(name_of(one.action())) + " " + one.process.unit + "\n";
+}
+
+}  // namespace
+
+Result<std::string> read_copied(const CopiedFile& file) {
+    std::string text;
+    for (const std::string& one : file.from) {
+        SEALANE_TRY(const std::string part, read_text_file(one));
+        text += part;
+    }
+    return text;
+}
+
+std::vector<const WantedFile*> PlannedProcess::changed() const {
+    std::vector<const WantedFile*> files;
+    for (const WantedFile& file : wanted) {
+        const FileThere* before = topology::there(*this, file);
+        if (before == nullptr || before->digest != identity::sha256_hex(file.content))
+            files.push_back(&file);
+    }
+    return files;
+}
+
+ServiceAction PlannedProcess::action() const {
+    if (!there.active) return ServiceAction::kStart;
+    if (there.unread) return ServiceAction::kRestart;
+    const auto files = changed();
+    const auto found = std::ranges::find(files, false, &WantedFile::is_key);
+    if (found == files.end()) return ServiceAction::kNone;
+    const FileThere* const before = topology::there(*this, **found);
+    const bool same_process = process.cluster.empty() && before != nullptr &&
+                              mirror_head(before->text) == mirror_head((*found)->content);
+    return same_process ? ServiceAction::kReload : ServiceAction::kRestart;
+}
+
+Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
+    SEALANE_TRY(const auto folders, host_folders(topology));
+    SEALANE_TRY(const auto processes, host_processes(topology));
+    SEALANE_ASSERT(folders.size() == processes.size());
+    std::vector<PlannedProcess> all;
+    for (std::size_t i = 0; i < folders.size(); ++i) {
+        const HostFolder& folder = folders[i];
+        PlannedProcess& one = all.emplace_back();
+        one.name = folder.name;
+        one.process = processes[i];
+        one.wanted.push_back({folder.configuration.name, folder.configuration.content});
+        for (const CopiedFile& key : folder.keys) {
+            auto content = read_copied(key);
+            if (!content) {
+                return fail(
+                    ErrorCode::kNotFound,
+                    content.error().detail() + "; make keys with: sealane domain issue " +
+                        folder.domain
+                );
+            }
+            one.wanted.push_back({key.to, *std::move(content), true, key.secret});
+        }
+    }
+    SEALANE_CHECK(check_certificate_names(topology));
+    return all;
+}
+
+Task<void> look_at_hosts(
+    OperationContext context,
+    const Topology& topology,
+    std::vector<PlannedProcess>& all,
+    ProgressSink& progress
+) {
+    std::map<std::string, Error> silent;
+    for (PlannedProcess& one : all) {
+        const std::string& host = one.process.host;
+        if (const auto known = silent.find(host); known != silent.end()) {
+            one.trouble = known->second;
+            continue;
+        }
+        progress.update("looking at " + host);
+        const auto answer = co_await run_on_host(
+            context,
+            topology.reach,
+            host,
+            look_script(one.process.unit, one.wanted),
+            context.world.now() + kLookPatience
+        );
+        auto state = answer ? parse_look(*answer) : Result<ServiceState>(fail(answer.error()));
+        if (!state) {
+            one.trouble = silent.emplace(host, state.error()).first->second;
+        } else if (!state->installed) {
+            one.trouble = Error(ErrorCode::kNotFound, "sealane is not installed there");
+        } else {
+            one.there = *std::move(state);
+        }
+    }
+    progress.done("looked at " + std::to_string(all.size()) + " processes");
+}
+
+std::string plan_text(const std::vector<PlannedProcess>& all) {
+    std::string text;
+    std::size_t work = 0;
+    std::size_t unknown = 0;
+    for (const PlannedProcess& one : all) {
+        if (!one.trouble && !one.has_work()) continue;
+        text += process_text(one) + "\n";
+        ++(one.trouble ? unknown : work);
+    }
+    text += std::to_string(work) + " of " + std::to_string(all.size()) + " processes to change";
+    if (unknown > 0) text += ", " + std::to_string(unknown) + " unknown";
+    return text + "\n";
+}
+
+boost::json::array plan_json(const std::vector<PlannedProcess>& all) {
+    boost::json::array processes;
+    for (const PlannedProcess& one : all) {
+        boost::json::object row{
+            {"process", one.name}, {"host", one.process.host}, {"unit", one.process.unit}
+        };
+        if (one.trouble) {
+            row["error"] = one.trouble->to_string();
+        } else {
+            boost::json::array files;
+            for (const WantedFile* file : one.changed())
+                files.push_back(boost::json::object{
+                    {"path", file->path},
+                    {"change", there(one, *file) != nullptr ? "update" : "create"}
+                });
+            row["files"] = std::move(files);
+            row["unread"] = one.there.unread;
+            row["action"] = name_of(one.action());
+        }
+        processes.push_back(std::move(row));
+    }
+    return processes;
+}
+
+}  // namespace sealane::topology

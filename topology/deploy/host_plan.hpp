@@ -1,0 +1,47 @@
+#pragma once
+// What differs between the topology file and the hosts, process by process.
+
+#include "topology/base/operation.hpp"
+#include "topology/plan/host_folders.hpp"
+#include "topology/plan/host_processes.hpp"
+#include "topology/plan/host_scripts.hpp"
+
+#include <boost/json/array.hpp>
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace sealane::topology {
+
+struct PlannedProcess {
+    std::string name;  // "korea-1", "mirror-korea"
+    HostProcess process;
+    std::vector<WantedFile> wanted;
+    ServiceState there;
+    std::optional<Error> trouble;  // the host did not say how it stands
+
+    [[nodiscard]] std::vector<const WantedFile*> changed() const;
+    // Changed keys and certificates are read anew without a restart.
+    [[nodiscard]] ServiceAction action() const;
+    [[nodiscard]] bool has_work() const {
+        return !there.active || there.unread || !changed().empty();
+    }
+};
+
+// The contents of a file that a host gets.
+[[nodiscard]] Result<std::string> read_copied(const CopiedFile& file);
+// Reads the keys that hosts get. kNotFound names one that is missing.
+[[nodiscard]] Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology);
+// Asks every host; one that does not answer is asked once.
+[[nodiscard]] runtime::Task<void> look_at_hosts(
+    OperationContext context,
+    const Topology& topology,
+    std::vector<PlannedProcess>& all,
+    ProgressSink& progress
+);
+
+[[nodiscard]] std::string plan_text(const std::vector<PlannedProcess>& all);
+[[nodiscard]] boost::json::array plan_json(const std::vector<PlannedProcess>& all);
+
+}  // namespace sealane::topology

@@ -1,0 +1,98 @@
+#include "topology/drill/drill_loss.hpp"
+
+#include "topology/base/text_format.hpp"
+#include "topology/recovery/last_word.hpp"
+
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr Duration kLookAtLoss = 50ms;
+constexpr Duration kLossPatience = 2s;
+
+// Its output is for people, beside the progress.
+Result<pid_t> start_shell(const std::string& command) {
+    const pid_t child = fork();
+    if (child < 0) return fail(ErrorCode::kIo, "cannot start /bin/sh");
+    if (child > 0) return child;
+    dup2(STDERR_FILENO, STDOUT_FILENO);
+    execl("/bin/sh", "sh", "-c", command.c_str(), nullptr);
+    _exit(127);
+}
+
+Task<Status> run_shell(OperationContext context, std::string command) {
+    SEALANE_CO_TRY(const pid_t child, start_shell(command));
+    int ended = 0;
+    while (waitpid(child, &ended, WNOHANG) == 0) {
+        if (context.interrupted()) co_return fail(Error::stopped());
+        co_await context.world.sleep(kLookAtLoss);
+    }
+    if (WIFEXITED(ended) && WEXITSTATUS(ended) == 0) co_return Status{};
+    const std::string how = WIFEXITED(ended) ? "exit code " + std::to_string(WEXITSTATUS(ended))
+                                             : "signal " + std::to_string(WTERMSIG(ended));
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        "the command that is to end the primary failed (" + how +
+            "), and nothing was moved: " + command
+    );
+}
+
+Task<Result<std::string>> lose(
+    OperationContext context,
+    ClusterPool& pool,
+    std::string primary,
+    std::string command,
+    Instruct instruct
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(primary));
+    if (!co_await answers(*cluster)) co_return primary + " does not answer any more";
+    if (command.empty()) {
+        instruct(
+            "Now take " + primary +
+            " down, as this drill is to find it. It goes on by itself when nothing there answers."
+        );
+        co_return primary + " is taken down by hand";
+    }
+    SEALANE_CO_CHECK(co_await run_shell(context, command));
+    co_return primary + " is ended by " + command;
+}
+
+}  // namespace
+
+LosePrimary lose_by(
+    OperationContext context,
+    ClusterPool& pool,
+    std::string primary,
+    std::string command,
+    Instruct instruct
+) {
+    return [context, &pool, primary, command, instruct] {
+        return lose(context, pool, primary, command, instruct);
+    };
+}
+
+Task<Status> check_lost(OperationContext context, ClusterPool& pool, const Link& link) {
+    const Instant began = context.world.now();
+    while (true) {
+        const Instant limit = context.world.now() + 2 * kLossPatience;
+        const auto word = co_await ask_last_word(pool, link, limit);
+        SourceSigns signs;
+        signs.heard_ago = word ? word->heard_ago : std::nullopt;
+        signs.watched = context.world.now() - began;
+        const SourceLife life = judge_source(signs, link.detection);
+        if (life == SourceLife::kLost) co_return Status{};
+        if (life == SourceLife::kAlive || context.interrupted())
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                link.from.value +
+                    " does not answer here, but its link still hears it; nothing was moved"
+            );
+        co_await context.world.sleep(kLookAtLoss);
+    }
+}
+
+}  // namespace sealane::topology

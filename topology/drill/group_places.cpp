@@ -1,0 +1,65 @@
+#include "topology/drill/group_places.hpp"
+
+#include "common/client/admin.hpp"
+#include "common/client/groups_committed.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using client::GroupOffsets;
+using runtime::Task;
+
+void count(
+    const std::string& group,
+    const GroupOffsets& primary,
+    const GroupOffsets& standby,
+    const Link& link,
+    GroupsSeen& seen
+) {
+    std::int64_t behind = 0;
+    bool reads = false;
+    bool missing = false;
+    for (const auto& [partition, committed] : primary) {
+        if (!link.topics.selects(partition.topic)) continue;
+        reads = true;
+        const auto there = standby.find(partition);
+        missing = missing || there == standby.end();
+        if (there != standby.end())
+            behind += std::max<std::int64_t>(0, committed.offset - there->second.offset);
+    }
+    if (!reads) return;
+    ++seen.at_primary;
+    if (missing) seen.missing.push_back(group);
+    if (behind <= seen.behind) return;
+    seen.behind = behind;
+    seen.furthest = group;
+}
+
+}  // namespace
+
+Task<Result<GroupsSeen>> compare_groups(
+    client::ClusterClient& primary,
+    client::ClusterClient& standby,
+    const Link& link,
+    Instant deadline
+) {
+    client::Admin admin(primary);
+    SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
+    std::vector<std::string> groups;
+    for (const auto& group : listed) groups.push_back(group.group_id);
+    const auto here = co_await client::fetch_all_committed(primary, groups, deadline);
+    const auto there = co_await client::fetch_all_committed(standby, groups, deadline);
+    GroupsSeen seen;
+    for (const std::string& group : groups) {
+        const auto& at_primary = here.at(group);
+        const auto& at_standby = there.at(group);
+        if (!at_primary) co_return fail(at_primary.error().in(group));
+        if (!at_standby) co_return fail(at_standby.error().in(group));
+        count(group, *at_primary, *at_standby, link, seen);
+    }
+    co_return seen;
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,290 @@
+#include "topology/drill/readiness_reader.hpp"
+
+#include "common/client/admin.hpp"
+#include "common/client/admin_cluster.hpp"
+#include "common/identity/certificate_facts.hpp"
+#include "common/identity/identity_files.hpp"
+#include "topology/base/text_format.hpp"
+#include "topology/cluster/cluster_health.hpp"
+#include "topology/cluster/cluster_reader.hpp"
+#include "topology/drill/client_rights.hpp"
+#include "topology/drill/group_places.hpp"
+#include "topology/drill/readiness.hpp"
+#include "topology/links/cluster_access.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/links/mirror_word.hpp"
+#include "topology/model/identity_files.hpp"
+#include "topology/recovery/last_word.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+using Verdict = ReadinessCheck::Verdict;
+using Checks = std::vector<ReadinessCheck>;
+
+constexpr Duration kBrokerPatience = 5s;
+constexpr Duration kNewTopics = 6s;  // until a mirror has found them
+constexpr Duration kLookAgain = 500ms;
+
+ReadinessCheck failed(std::string name, std::string what, std::string mend = "") {
+    return {std::move(name), Verdict::kFailed, std::move(what), std::move(mend)};
+}
+
+// What makes a cluster refuse us, in words that say what to do.
+std::string mend_for(const Error& error, const std::string& cluster) {
+    switch (error.code()) {
+        case ErrorCode::kTlsFailed:
+            return "look at the certificates of both sides; those of this one are below";
+        case ErrorCode::kUnsupportedVersion:
+        case ErrorCode::kClusterAuthorizationFailed:
+        case ErrorCode::kPermissionDenied:
+            return "add the operator to super.users of " + cluster;
+        default:
+            return "start " + cluster + ", or mend the address in the topology";
+    }
+}
+
+// Every broker, since a move needs the leaders of all partitions.
+Task<void> check_reach(ClusterPool& pool, std::string name, Checks& checks, Instant deadline) {
+    if (const Error* silent = pool.silent(name)) {
+        checks.push_back(failed("reach", silent->in(name).to_string(), mend_for(*silent, name)));
+        co_return;
+    }
+    const auto cluster = pool.get(name);
+    if (!cluster) co_return;
+    client::Admin admin(**cluster);
+    const std::vector<BrokerId> brokers = (*cluster)->metadata().broker_ids();
+    std::string silent;
+    for (const BrokerId broker : brokers) {
+        const Instant limit = std::min(deadline, pool.world().now() + kBrokerPatience);
+        const auto answer = co_await admin.api_versions(broker, limit);
+        if (!answer) silent += " " + std::to_string(broker.value);
+    }
+    const std::string count = std::to_string(brokers.size());
+    if (silent.empty()) {
+        checks.push_back({"reach", Verdict::kOk, name + ": all " + count + " brokers answer", ""});
+    } else {
+        checks.push_back(failed("reach", name + ": no answer of broker" + silent + " of " + count));
+    }
+}
+
+Task<void> check_rights(ClusterPool& pool, std::string name, Checks& checks, Instant deadline) {
+    const auto cluster = pool.get(name);
+    if (!cluster || pool.silent(name) != nullptr) co_return;
+    if (pool.topology().find_cluster(name)->kind == ClusterKind::kKafka) {
+        checks.push_back(
+            {"rights",
+             Verdict::kWarning,
+             name + " is Apache Kafka: after a failover it goes on taking writers when it is back",
+             "keep it off, or its clients away"}
+        );
+        co_return;
+    }
+    const auto links = co_await (*cluster)->send_any(kafka::MirrorLinksRequest{}, deadline);
+    if (links && links->error_code == ErrorCode::kNone) {
+        checks.push_back({"rights", Verdict::kOk, "the operator may move links of " + name, ""});
+        co_return;
+    }
+    const Error why = links ? Error(links->error_code) : links.error();
+    checks.push_back(failed(
+        "rights",
+        "the operator may not move links of " + name + ": " + why.to_string(),
+        mend_for(Error(ErrorCode::kPermissionDenied), name)
+    ));
+}
+
+// Files that are here, and belong to the domain of one of the clusters. Good ones share a line.
+void check_certificates(
+    const Topology& topology, const std::string& cluster, WallTime now, Checks& checks
+) {
+    const Cluster* described = topology.find_cluster(cluster);
+    const Domain* domain = topology.find_domain(topology.domain_of(cluster));
+    if (domain == nullptr || described == nullptr || !described->has_tls_listener()) return;
+    const IdentityFiles mine = operator_identity(*domain);
+    std::optional<WallTime> first;
+    for (const std::string& file :
+         {mine.ca,
+          mine.certificate,
+          mirror_identity(*domain).certificate,
+          role_identity(*domain, "broker").certificate,
+          client_identity(*domain).certificate}) {
+        // Others than the operator's may lie elsewhere.
+        const bool needed = file == mine.ca || file == mine.certificate;
+        if (!needed && !std::filesystem::exists(file)) continue;
+        const auto pem = identity::read_pem_file(file);
+        const auto found = pem ? identity::read_certificates(*pem) : fail(pem.error());
+        if (!found) {
+            checks.push_back(failed("certificates", found.error().in(file).to_string()));
+            continue;
+        }
+        for (const auto& one : *found) {
+            ReadinessCheck check = judge_certificate(file, one.not_after, now);
+            if (check.verdict != Verdict::kOk) checks.push_back(std::move(check));
+            first = std::min(first.value_or(one.not_after), one.not_after);
+        }
+    }
+    if (first && judge_certificate("", *first, now).verdict == Verdict::kOk)
+        checks.push_back(
+            judge_certificate("every certificate of " + domain->name.value, *first, now)
+        );
+}
+
+Task<void> check_health(ClusterPool& pool, std::string name, Checks& checks, Instant deadline) {
+    const auto cluster = pool.get(name);
+    if (!cluster || pool.silent(name) != nullptr) co_return;
+    const auto state = co_await read_cluster_state(**cluster, "--cluster=" + name, deadline);
+    if (!state) {
+        checks.push_back(failed("health", state.error().in(name).to_string()));
+        co_return;
+    }
+    const ClusterHealth health = judge_health(*state);
+    ReadinessCheck check{
+        "health", Verdict::kOk, name + " is " + std::string(name_of(health.verdict)), ""
+    };
+    if (health.verdict == ClusterVerdict::kDegraded) check.verdict = Verdict::kWarning;
+    if (health.verdict == ClusterVerdict::kUnavailable) check.verdict = Verdict::kFailed;
+    if (!health.healthy() && !health.findings.empty()) {
+        check.what += ": " + health.findings.front().what;
+        check.mend = "sealane cluster health --cluster=" + name;
+    }
+    checks.push_back(std::move(check));
+}
+
+// Source topics that the link does not fill.
+std::string uncarried(const LinkStatus& status) {
+    if (!status.lag_is_known || status.rests) return "";
+    for (const LinkPartitionStatus& partition : status.partitions)
+        if (!status.binds(partition.source.topic)) return partition.source.topic;
+    return "";
+}
+
+Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Instant deadline) {
+    const std::vector<const Link*> one{&link};
+    const Instant found_by = pool.world().now() + kNewTopics;
+    LinkStatus status;
+    while (true) {
+        status = (co_await ask_links(pool, one, deadline)).front();
+        if (uncarried(status).empty() || pool.world().now() >= found_by) break;
+        co_await pool.world().sleep(kLookAgain);
+    }
+    ReadinessCheck check{"link", Verdict::kOk, link.name.value + " is " + status.verdict, ""};
+    if (!status.cause.empty()) check.what += ": " + status.cause;
+    if (status.verdict != "OK") {
+        check.verdict = Verdict::kFailed;
+        check.mend = "sealane link status";
+    }
+    checks.push_back(std::move(check));
+    if (!status.lag_is_known || status.rests) co_return;
+    if (link.witness && status.lease) {
+        const std::string& witness = link.witness->value;
+        checks.push_back(
+            status.lease->witness_left_ms > 0
+                ? ReadinessCheck{"witness", Verdict::kOk, status.lease->words, ""}
+                : failed(
+                      "witness",
+                      witness + " does not vote, and a failover needs its consent",
+                      "see that it runs, and its mirror"
+                  )
+        );
+    }
+    if (const std::string topic = uncarried(status); !topic.empty())
+        checks.push_back(
+            failed("topics", topic + " is not carried: its clients have nothing to move to")
+        );
+    std::optional<Duration> behind;
+    if (status.lag() == 0) behind = Duration(0);
+    const auto word = co_await ask_last_word(pool, link, deadline);
+    if (word && !behind) behind = word->span();
+    checks.push_back(judge_lag(status.lag(), behind, link.objectives));
+}
+
+Task<std::map<BrokerId, BrokerDisk>> disks_of(
+    ClusterPool& pool, std::string name, Instant deadline
+) {
+    std::map<BrokerId, BrokerDisk> none;
+    const auto cluster = pool.get(name);
+    if (!cluster || pool.silent(name) != nullptr) co_return none;
+    ClusterState state;
+    for (const BrokerId broker : (*cluster)->metadata().broker_ids())
+        state.brokers.push_back({broker, "", "", false});
+    co_return co_await read_disks(**cluster, state, deadline);
+}
+
+Task<void> check_room(ClusterPool& pool, const Link& link, Checks& checks, Instant deadline) {
+    if (pool.silent(link.to.value) != nullptr) co_return;
+    const auto there = co_await disks_of(pool, link.to.value, deadline);
+    std::map<TopicPartition, std::int64_t> wanted;
+    for (const auto& [broker, disk] : co_await disks_of(pool, link.from.value, deadline))
+        for (const auto& [partition, bytes] : disk.sizes)
+            if (link.topics.selects(partition.topic))
+                wanted[partition] = std::max(wanted[partition], bytes);
+    std::vector<BrokerRoom> rooms;
+    for (const auto& [broker, disk] : there) {
+        BrokerRoom room{
+            link.to.value + " broker " + std::to_string(broker.value),
+            disk.free_bytes,
+            disk.used_bytes,
+            0
+        };
+        for (const auto& [partition, bytes] : disk.sizes) {
+            const auto full = wanted.find(partition);
+            if (full != wanted.end())
+                room.missing_bytes += std::max<std::int64_t>(0, full->second - bytes);
+        }
+        rooms.push_back(std::move(room));
+    }
+    checks.push_back(judge_room(link.to.value, rooms));
+}
+
+Task<void> check_groups(ClusterPool& pool, const Link& link, Checks& checks, Instant deadline) {
+    const auto primary = pool.get(link.from.value);
+    const auto standby = pool.get(link.to.value);
+    const bool asked = primary && standby && pool.silent(link.from.value) == nullptr &&
+                       pool.silent(link.to.value) == nullptr;
+    if (!asked) co_return;
+    const auto seen = co_await compare_groups(**primary, **standby, link, deadline);
+    if (!seen) {
+        checks.push_back(failed("groups", seen.error().to_string()));
+        co_return;
+    }
+    checks.push_back(judge_groups(link.to.value, *seen));
+}
+
+void check_way_back(const Topology& topology, const Link& link, Checks& checks) {
+    if (way_back(topology, link) != nullptr) return;
+    checks.push_back(
+        {"way back",
+         Verdict::kWarning,
+         "no replica link leads from " + link.to.value + " back to " + link.from.value,
+         "add one: without it, coming home copies everything anew"}
+    );
+}
+
+}  // namespace
+
+Task<std::vector<ReadinessCheck>> check_readiness(
+    ClusterPool& pool, const Link& link, Instant deadline
+) {
+    Checks checks;
+    const std::vector<std::string> both{link.from.value, link.to.value};
+    co_await pool.call({both.begin(), both.end()}, deadline);
+    for (const std::string& name : both) {
+        co_await check_reach(pool, name, checks, deadline);
+        check_certificates(pool.topology(), name, pool.world().wall(), checks);
+        co_await check_rights(pool, name, checks, deadline);
+        co_await check_health(pool, name, checks, deadline);
+    }
+    co_await check_link(pool, link, checks, deadline);
+    if (pool.silent(both.front()) == nullptr && pool.silent(both.back()) == nullptr)
+        checks.push_back(co_await compare_client_rights(pool, link, deadline));
+    co_await check_room(pool, link, checks, deadline);
+    co_await check_groups(pool, link, checks, deadline);
+    check_way_back(pool.topology(), link, checks);
+    co_return checks;
+}
+
+}  // namespace sealane::topology

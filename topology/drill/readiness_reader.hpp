@@ -1,0 +1,13 @@
+#pragma once
+// Looks at everything that a failover over a link would need, and changes nothing.
+
+#include "topology/drill/drill_state.hpp"
+#include "topology/links/link_status.hpp"
+
+namespace sealane::topology {
+
+[[nodiscard]] runtime::Task<std::vector<ReadinessCheck>> check_readiness(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+}  // namespace sealane::topology

@@ -1,0 +1,59 @@
+#include "topology/links/cluster_access.hpp"
+
+#include "topology/model/identity_files.hpp"
+
+namespace sealane::topology {
+
+Result<client::ClientOptions> client_options(
+    const Topology& topology, const Cluster& cluster, std::optional<ListenerSecurity> wanted
+) {
+    const ListenerSecurity security = wanted.value_or(
+        cluster.has_tls_listener() ? ListenerSecurity::kTls : ListenerSecurity::kPlain
+    );
+    client::ClientOptions options;
+    options.client_id = "sealane-cli";
+    for (const Broker& broker : cluster.brokers) {
+        for (const Listener& listener : broker.listeners) {
+            const auto& address = listener.advertised ? listener.advertised : listener.address;
+            if (listener.security == security && address)
+                options.bootstrap.push_back({address->host, address->port, ""});
+        }
+    }
+    if (cluster.kind == ClusterKind::kKafka && cluster.security == security) {
+        for (const auto& address : cluster.bootstrap)
+            options.bootstrap.push_back({address.host, address.port, ""});
+    }
+    if (options.bootstrap.empty()) {
+        return fail(
+            ErrorCode::kBadConfig,
+            "cluster " + cluster.name.value + " has no " +
+                (security == ListenerSecurity::kTls ? "TLS" : "plain") + " listener with an address"
+        );
+    }
+    if (security == ListenerSecurity::kTls) {
+        const Domain* domain = topology.find_domain(cluster.domain.value);
+        if (domain == nullptr)
+            return fail(ErrorCode::kBadConfig, "cluster " + cluster.name.value + " has no domain");
+        const IdentityFiles files = operator_identity(*domain);
+        runtime::TlsIdentity& tls = options.tls.emplace();
+        tls.domain = domain->name.value;
+        tls.ca_file = files.ca;
+        if (!cluster.sasl) tls.certificate_file = files.certificate;
+        if (!cluster.sasl) tls.key_file = files.key;
+    }
+    if (cluster.sasl) {
+        client::SaslOptions& sasl = options.sasl.emplace();
+        sasl.mechanism = cluster.sasl->mechanism;
+        sasl.user = cluster.sasl->user;
+        sasl.secret_file = cluster.sasl->secret_file.value;
+    }
+    return options;
+}
+
+void have_little_patience(client::ClientOptions& options) {
+    options.connect_timeout = 2s;
+    options.request_timeout = 5s;
+    options.reconnect_backoff_longest = 1s;
+}
+
+}  // namespace sealane::topology

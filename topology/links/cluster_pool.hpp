@@ -1,0 +1,44 @@
+#pragma once
+// Access to the clusters and mirror processes of one topology.
+
+#include "common/client/cluster_client.hpp"
+#include "topology/model/topology.hpp"
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+namespace sealane::topology {
+
+// The admin address (host:port) of each domain's mirror process, as far as it is known.
+using MirrorAddresses = std::map<std::string, std::string>;
+
+// Opens the client of a cluster when it is first needed.
+class ClusterPool {
+ public:
+    ClusterPool(runtime::World& world, const Topology& topology, MirrorAddresses mirrors = {})
+        : world_(world), topology_(topology), mirrors_(std::move(mirrors)) {}
+    [[nodiscard]] runtime::World& world() { return world_; }
+    [[nodiscard]] const Topology& topology() const { return topology_; }
+    [[nodiscard]] const MirrorAddresses& mirrors() const { return mirrors_; }
+    [[nodiscard]] Result<client::ClusterClient*> get(const std::string& cluster);
+    // Asks all of them at once whether they answer, each for a few seconds at most; those that do
+    // not are silent() until the next call.
+    [[nodiscard]] runtime::Task<void> call(std::set<std::string> clusters, Instant deadline);
+    // Why the cluster did not answer; null: it did, or was not called.
+    [[nodiscard]] const Error* silent(const std::string& cluster) const;
+    // The same if the cluster runs and refuses the operator, for example because a certificate has
+    // expired. Unlike silence, a refusal shows that the cluster is alive.
+    [[nodiscard]] const Error* refusal(const std::string& cluster) const;
+    [[nodiscard]] runtime::Task<void> stop();
+
+ private:
+    runtime::World& world_;
+    const Topology& topology_;
+    MirrorAddresses mirrors_;
+    std::map<std::string, std::unique_ptr<client::ClusterClient>> clients_;
+    std::map<std::string, Error> silent_;
+};
+
+}  // namespace sealane::topology

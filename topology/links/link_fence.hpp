@@ -1,0 +1,44 @@
+#pragma once
+// The old writer of a link that has failed over: whether it is fenced, and what it has that the new
+// one never got.
+
+#include "topology/links/link_status.hpp"
+
+namespace sealane::topology {
+
+// Fills `status.fence` and says it as the cause. `answers`: the source has told its log ends.
+[[nodiscard]] runtime::Task<void> look_at_fence(
+    ClusterPool& pool, const Link& link, bool answers, LinkStatus& status, Instant deadline
+);
+
+// Whether the source has become the target's standby since, and gets what it lacks.
+[[nodiscard]] runtime::Task<Result<bool>> follows_target(
+    ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
+);
+// The link that leads back, filled the other way round; null: there is none.
+[[nodiscard]] const Link* way_back(const Topology& topology, const Link& link);
+// Whether `back` fills topics that `moved` has carried.
+[[nodiscard]] bool fills_again(
+    const std::vector<kafka::MirrorLinkTopic>& back, const LinkStatus& moved
+);
+// Names a failover of the link among all that it has had.
+[[nodiscard]] std::string wreck_name(const LinkStatus& status);
+
+// Tells the source, if it answers, that the target writes now: the link's mirrors do so too, but
+// may be down. In words how that went.
+[[nodiscard]] runtime::Task<std::string> fence_source(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+// The same where the source may have been away and the target may not have taken over: it is asked.
+[[nodiscard]] runtime::Task<void> tell_of_move(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+// Gives a switchover up at the source, whose clients write again. A target that is off hears of it
+// when it is back. kInvalidRequest: it has taken over, and is not given up (`also_taken`).
+[[nodiscard]] runtime::Task<Status> take_back(
+    ClusterPool& pool, const Link& link, bool also_taken, Instant deadline
+);
+
+}  // namespace sealane::topology

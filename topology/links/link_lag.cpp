@@ -1,0 +1,204 @@
+#include "topology/links/link_lag.hpp"
+
+#include "common/client/admin.hpp"
+#include "common/client/list_offsets.hpp"
+#include "common/runtime/task_group.hpp"
+#include "topology/links/link_topics.hpp"
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+using Answer = kafka::MirrorPositionsResponse::Partition;
+
+// What the target says of its partitions. Topics that are not there yet have none.
+struct Positions {
+    std::set<TopicPartition> left;
+    std::map<TopicPartition, Answer> found;
+    Status trouble{};  // that does not pass by itself
+};
+
+// Partitions that the leader does not lead (any more) stay in `left`.
+void take(
+    client::ClusterClient& target, Positions& positions, kafka::MirrorPositionsResponse told
+) {
+    for (auto& topic : told.topics) {
+        for (Answer& partition : topic.partitions) {
+            const TopicPartition id{topic.name, partition.partition_index};
+            const ErrorCode code = partition.error_code;
+            if (is_retriable(code) && code != ErrorCode::kUnknownTopicOrPartition) {
+                target.leader_changed(id);
+            } else if (positions.left.erase(id) != 0) {
+                positions.found.emplace(id, std::move(partition));
+            }
+        }
+    }
+}
+
+Task<void> ask_leader(
+    client::ClusterClient& target,
+    Positions& positions,
+    BrokerId leader,
+    kafka::MirrorPositionsRequest request,
+    Instant deadline
+) {
+    auto answer = co_await target.send_to(leader, client::Lane::kControl, request, deadline);
+    if (answer) co_return take(target, positions, *std::move(answer));
+    if (!is_retriable(answer.error().code())) positions.trouble = fail(answer.error());
+    for (const auto& topic : request.topics)
+        for (const PartitionId partition : topic.partition_indexes)
+            target.leader_changed({topic.name, partition});
+}
+
+// Each leader once, all at the same time; looks for those that are not known first.
+Task<Status> ask_leaders(
+    client::ClusterClient& target, Positions& positions, const Link& link, Instant deadline
+) {
+    std::set<std::string> unknown;
+    for (const TopicPartition& id : positions.left)
+        if (!target.metadata().leader(id)) unknown.insert(id.topic);
+    if (!unknown.empty()) SEALANE_CO_CHECK(co_await target.refresh(std::move(unknown), deadline));
+    std::map<BrokerId, kafka::MirrorPositionsRequest> by_leader;
+    for (const TopicPartition& id : positions.left) {
+        const auto leader = target.metadata().leader(id);
+        if (!leader) continue;
+        auto& request = by_leader[leader->broker];
+        request.link_name = link.name.value;
+        if (request.topics.empty() || request.topics.back().name != id.topic)
+            request.topics.emplace_back().name = id.topic;
+        request.topics.back().partition_indexes.push_back(id.partition);
+    }
+    runtime::TaskGroup questions(target.world());
+    for (const auto& [leader, request] : by_leader) {
+        questions.spawn([&target, &positions, leader, request, deadline] {
+            return ask_leader(target, positions, leader, request, deadline);
+        });
+    }
+    co_await questions.join();
+    co_return positions.trouble;
+}
+
+Task<Result<std::map<TopicPartition, Answer>>> positions_at_target(
+    client::ClusterClient& target, const Link& link, std::set<std::string> topics, Instant deadline
+) {
+    SEALANE_CO_CHECK(co_await target.refresh(topics, deadline));
+    Positions positions;
+    for (const std::string& name : topics)
+        if (const client::TopicInfo* there = target.metadata().topic(name))
+            for (const auto& partition : there->partitions)
+                positions.left.insert({name, partition.id});
+    client::Backoff backoff = target.retry_backoff();
+    while (!positions.left.empty()) {
+        SEALANE_CO_CHECK(co_await ask_leaders(target, positions, link, deadline));
+        if (positions.left.empty()) break;
+        const Duration delay = backoff.next(target.world().rng());
+        if (target.world().now() + delay >= deadline)
+            co_return fail(
+                ErrorCode::kDeadlineExceeded,
+                "no leader answers for " + positions.left.begin()->to_string()
+            );
+        if (!co_await target.pause(delay)) co_return fail(Error::stopped());
+    }
+    co_return std::move(positions.found);
+}
+
+// The source offset that the target continues from; kNoOffset: it has nothing.
+Offset next_of(
+    const Link& link,
+    const std::string& source_cluster,
+    const client::TopicInfo& source,
+    bool is_bound,
+    const Answer& there
+) {
+    if (link.kind == LinkKind::kReplica) {
+        const bool has_any = is_bound && there.log_end_offset != Offset(0);
+        return has_any ? there.log_end_offset : kNoOffset;
+    }
+    for (const auto& origin : there.origins) {
+        const bool same_source = link.or_from || origin.origin.cluster_id == source_cluster;
+        if (same_source && origin.origin.topic_name == source.name &&
+            origin.origin.topic_id == source.id &&
+            origin.origin.partition_index == there.partition_index) {
+            return origin.next_source_offset;
+        }
+    }
+    return kNoOffset;
+}
+
+// The same where the link itself keeps what it has carried.
+Offset next_of(
+    const Link& link,
+    const kafka::LinkPositions& kept,
+    const std::string& source_cluster,
+    const client::TopicInfo& source,
+    PartitionId partition
+) {
+    const auto found = kept.positions.find({source_cluster, source.id, source.name, partition});
+    const bool carried = found != kept.positions.end() &&
+                         found->second.target_topic == target_topic_of(link, source.name);
+    return carried ? found->second.next : kNoOffset;
+}
+
+}  // namespace
+
+Task<Result<std::vector<client::TopicInfo>>> carried_topics(
+    client::ClusterClient& source, const Link& link, Instant deadline
+) {
+    client::Admin admin(source);
+    SEALANE_CO_TRY(auto topics, co_await admin.list_topics(deadline));
+    std::erase_if(topics, [&link](const client::TopicInfo& topic) {
+        return topic.internal || topic.name.starts_with("__") || !link.topics.selects(topic.name);
+    });
+    co_return topics;
+}
+
+Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
+    client::ClusterClient& source,
+    client::ClusterClient& target,
+    const Link& link,
+    std::vector<client::TopicInfo> topics,
+    const LinkStatus& state,
+    Instant deadline
+) {
+    std::set<std::string> bound;
+    for (const kafka::MirrorLinkTopic& topic : state.bound) bound.insert(topic.source_topic);
+    std::set<std::string> copies;
+    std::map<TopicPartition, client::StartAt> first;
+    for (const client::TopicInfo& topic : topics) {
+        copies.insert(target_topic_of(link, topic.name));
+        for (const auto& partition : topic.partitions)
+            first.emplace(TopicPartition{topic.name, partition.id}, client::StartAt::earliest());
+    }
+    auto last = first;
+    for (auto& [partition, place] : last) place = client::StartAt::latest();
+    // The positions first: what is written meanwhile makes a lag, not a target that is ahead.
+    std::map<TopicPartition, Answer> positions;
+    if (!state.kept) {
+        SEALANE_CO_TRY(
+            positions, co_await positions_at_target(target, link, std::move(copies), deadline)
+        );
+    }
+    const auto ends = co_await client::list_offsets(source, std::move(last), false, deadline);
+    const auto starts = co_await client::list_offsets(source, std::move(first), false, deadline);
+    std::vector<LinkPartitionStatus> all;
+    for (const client::TopicInfo& topic : topics) {
+        for (const auto& partition : topic.partitions) {
+            const TopicPartition id{topic.name, partition.id};
+            const auto& end = ends.at(id);
+            if (!end) co_return fail(end.error());
+            const auto& start = starts.at(id);
+            const Offset begin = start ? start->offset : kNoOffset;
+            const auto there = positions.find({target_topic_of(link, topic.name), partition.id});
+            const std::string& source_id = source.metadata().cluster_id();
+            Offset next = kNoOffset;
+            if (state.kept) next = next_of(link, *state.kept, source_id, topic, partition.id);
+            if (there != positions.end())
+                next = next_of(link, source_id, topic, bound.contains(topic.name), there->second);
+            if (next == kNoOffset) next = start ? begin : Offset(0);
+            all.push_back({id, end->offset, next, begin});
+        }
+    }
+    co_return all;
+}
+
+}  // namespace sealane::topology

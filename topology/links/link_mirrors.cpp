@@ -1,0 +1,39 @@
+#include "topology/links/link_mirrors.hpp"
+
+#include "common/client/admin.hpp"
+#include "common/kafka/records/link_position.hpp"
+
+#include <algorithm>
+#include <functional>
+
+namespace sealane::topology {
+
+runtime::Task<std::vector<LinkMirror>> link_mirrors(
+    client::ClusterClient& target, std::string link, Instant deadline
+) {
+    std::vector<LinkMirror> mirrors;
+    client::Admin admin(target);
+    const auto group = co_await admin.describe_group(kafka::positions_topic_of(link), deadline);
+    if (!group) co_return mirrors;
+    for (const auto& member : group->members) {
+        // Kafka writes a slash before the address.
+        const std::string& host = member.client_host;
+        mirrors.push_back(
+            {host.starts_with('/') ? host.substr(1) : host,
+             member.member_assignment.text() == kafka::kMirrorCarries}
+        );
+    }
+    std::ranges::sort(mirrors, std::ranges::greater(), &LinkMirror::carries);
+    co_return mirrors;
+}
+
+std::string mirrors_text(const std::vector<LinkMirror>& mirrors) {
+    if (mirrors.empty()) return "no mirror runs";
+    std::string text;
+    for (const LinkMirror& mirror : mirrors)
+        text +=
+            (text.empty() ? "" : ", ") + mirror.host + (mirror.carries ? " carries" : " stands by");
+    return text + (mirrors.size() == 1 ? ", no other mirror stands by" : "");
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,112 @@
+#include "topology/links/link_report.hpp"
+
+#include "topology/base/text_format.hpp"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+namespace sealane::topology {
+
+std::string lag_text(const LinkStatus& link) {
+    if (link.lag_is_known) return count_text(link.lag());
+    if (!link.last_lag) return "unknown";
+    if (link.last_lag_age_ms == 0) return count_text(*link.last_lag) + " (says the mirror)";
+    const Duration age = std::chrono::milliseconds(link.last_lag_age_ms);
+    return "unknown (" + count_text(*link.last_lag) + ", " + duration_text(age) + " ago)";
+}
+
+namespace {
+
+boost::json::value lease_json(const std::optional<LeaseStatus>& lease) {
+    if (!lease) return nullptr;
+    return boost::json::object{
+        {"state", lease->state},
+        {"target_left_ms", lease->target_left_ms},
+        {"witness_left_ms", lease->witness_left_ms}
+    };
+}
+
+std::string notes_on(const LinkStatus& link) {
+    std::string text;
+    if (link.mirrors) text += link.link + ": " + mirrors_text(*link.mirrors) + "\n";
+    if (link.lease && link.lease->words != link.cause)
+        text += link.link + ": " + link.lease->words + "\n";
+    if (!link.rights) return text;
+    text += link.link + ": " + count_text(static_cast<std::int64_t>(*link.rights)) +
+            " access rights follow";
+    if (!link.rights_trouble.empty()) text += ", not now: " + link.rights_trouble;
+    return text + "\n";
+}
+
+}  // namespace
+
+std::string link_status_text(const std::vector<LinkStatus>& links) {
+    Table table({"LINK", "KIND", "VERDICT", "STATE", "EPOCH", "LAG", "PARTITIONS", "CAUSE"});
+    for (const LinkStatus& link : links) {
+        table.row(
+            {link.link,
+             std::string(name_of(link.kind)),
+             link.verdict,
+             link.state,
+             link.epoch < 0 ? "-" : std::to_string(link.epoch),
+             lag_text(link),
+             std::to_string(link.partitions.size()),
+             link.cause}
+        );
+    }
+    std::string text = table.text();
+    for (const LinkStatus& link : links) text += notes_on(link);
+    return text;
+}
+
+boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
+    boost::json::array rows;
+    for (const LinkStatus& link : links) {
+        boost::json::array partitions;
+        for (const auto& partition : link.partitions) {
+            partitions.push_back(boost::json::object{
+                {"topic", partition.source.topic},
+                {"partition", partition.source.partition.value},
+                {"source_end", partition.source_end.value},
+                {"next", partition.next.value},
+                {"lag", partition.lag()}
+            });
+        }
+        boost::json::value fence;
+        if (link.fence)
+            fence = boost::json::object{
+                {"holds", link.fence->holds}, {"records_never_carried", link.fence->records}
+            };
+        boost::json::value mirrors;
+        if (link.mirrors) {
+            auto& all = mirrors.emplace_array();
+            for (const LinkMirror& one : *link.mirrors)
+                all.push_back(boost::json::object{{"host", one.host}, {"carries", one.carries}});
+        }
+        rows.push_back(boost::json::object{
+            {"link", link.link},
+            {"kind", std::string(name_of(link.kind))},
+            {"verdict", link.verdict},
+            {"state", link.state},
+            {"epoch", link.epoch},
+            {"changed_by", link.changed_by},
+            {"changed_at_ms", link.changed_at.ms},
+            {"lag", link.lag_is_known ? boost::json::value(link.lag()) : boost::json::value()},
+            {"last_lag", link.last_lag ? boost::json::value(*link.last_lag) : boost::json::value()},
+            {"last_lag_age_ms", link.last_lag_age_ms},
+            {"lag_ms", link.lag_ms ? boost::json::value(*link.lag_ms) : boost::json::value()},
+            {"cause", link.cause},
+            {"records_expired", link.expired},
+            {"authority_epoch", link.authority_epoch},
+            {"fence", std::move(fence)},
+            {"lease", lease_json(link.lease)},
+            {"mirrors", std::move(mirrors)},
+            {"acls", link.rights ? boost::json::value(*link.rights) : boost::json::value()},
+            {"acls_trouble", link.rights_trouble},
+            {"partitions", std::move(partitions)}
+        });
+    }
+    return boost::json::object{{"links", std::move(rows)}};
+}
+
+}  // namespace sealane::topology

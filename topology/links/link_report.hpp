@@ -1,0 +1,16 @@
+#pragma once
+// Link status as text and JSON; shared by link, demo and topology commands.
+
+#include "topology/base/text_format.hpp"
+#include "topology/links/link_status.hpp"
+
+#include <boost/json/value.hpp>
+
+namespace sealane::topology {
+
+// "1,234", or "unknown" with what was known last.
+[[nodiscard]] std::string lag_text(const LinkStatus& link);
+[[nodiscard]] std::string link_status_text(const std::vector<LinkStatus>& links);
+[[nodiscard]] boost::json::value link_status_json(const std::vector<LinkStatus>& links);
+
+}  // namespace sealane::topology

@@ -1,0 +1,232 @@
+#include "topology/links/link_status.hpp"
+
+#include "common/identity/certificate_facts.hpp"
+#include "common/kafka/messages/mirror.hpp"
+#include "common/runtime/task_group.hpp"
+#include "topology/base/text_format.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/links/link_lag.hpp"
+#include "topology/links/link_lease.hpp"
+#include "topology/links/written_side.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr std::int64_t kLaggingRecords = 10'000;
+
+// A mirror never goes on by itself where the source's topic is gone or another one.
+std::string stopped_by_topics(
+    const LinkStatus& status, const Link& link, const std::vector<client::TopicInfo>& topics
+) {
+    for (const auto& bound : status.bound) {
+        if (!link.topics.selects(bound.source_topic)) continue;
+        const auto now = std::ranges::find(topics, bound.source_topic, &client::TopicInfo::name);
+        if (now == topics.end())
+            return bound.source_topic +
+                   ": deleted at the source; the copy too: sealane topic delete " +
+                   bound.target_topic + " --cluster=" + link.to.value;
+        if (now->id != bound.source_topic_id)
+            return bound.source_topic +
+                   ": recreated at the source, its topic id is another one; to " +
+                   "carry it: sealane link renew '" + link.name.value + "' " + bound.source_topic;
+    }
+    return "";
+}
+
+// Nor does a replica link fill a topic that was there before it.
+std::string stopped_by_target(
+    const LinkStatus& status, const Link& link, const client::MetadataCache& target
+) {
+    if (link.kind != LinkKind::kReplica) return "";
+    for (const auto& partition : status.partitions) {
+        const std::string& topic = partition.source.topic;
+        if (!status.binds(topic) && target.topic(topic) != nullptr)
+            return topic + ": not carried, the target has a topic of that name already";
+    }
+    return "";
+}
+
+// Nor where the source does not hold the offset that comes next.
+std::string stopped_by_offsets(const LinkStatus& status, const Link& link) {
+    for (const auto& partition : status.partitions) {
+        const bool ahead = partition.next > partition.source_end;
+        const bool behind = partition.next < partition.source_start && link.on_gap == OnGap::kStop;
+        if (!ahead && !behind) continue;
+        return partition.source.to_string() + ": " + (ahead ? "truncated" : "expired") +
+               ", the source holds offsets " + std::to_string(partition.source_start.value) +
+               " to " + std::to_string(partition.source_end.value - 1) +
+               ", the target continues at " + std::to_string(partition.next.value);
+    }
+    return "";
+}
+
+Task<Status> read_lag(
+    client::ClusterClient& source,
+    client::ClusterClient& target,
+    const Link& link,
+    LinkStatus& status,
+    Instant deadline
+) {
+    SEALANE_CO_TRY(auto topics, co_await carried_topics(source, link, deadline));
+    std::erase_if(topics, [&status](const client::TopicInfo& topic) {
+        return status.drilled.contains(topic.name);
+    });
+    // Whichever of a pair is read, the target knows its topics by the ids that they first had.
+    if (link.or_from) {
+        for (client::TopicInfo& topic : topics) {
+            const auto known =
+                std::ranges::find(status.bound, topic.name, &kafka::MirrorLinkTopic::source_topic);
+            if (known != status.bound.end()) topic.id = known->source_topic_id;
+        }
+    }
+    SEALANE_CO_TRY(
+        status.partitions, co_await read_partitions(source, target, link, topics, status, deadline)
+    );
+    status.lag_is_known = true;
+    status.cause = stopped_by_topics(status, link, topics);
+    if (status.cause.empty()) status.cause = stopped_by_target(status, link, target.metadata());
+    if (status.cause.empty()) status.cause = stopped_by_offsets(status, link);
+    co_return Status{};
+}
+
+void judge_state(LinkStatus& status) {
+    if (status.state == "paused") {
+        status.verdict = "PAUSED";
+        if (!status.changed_by.empty())
+            status.cause =
+                "by " + status.changed_by + ", " + identity::to_utc_text(status.changed_at);
+    } else if (status.state == "promoted" || status.state == "promoting") {
+        status.verdict = "PROMOTED";
+    } else if (status.state == "broken") {
+        status.verdict = "BROKEN";
+    } else if (status.state == "absent") {
+        status.verdict = "STALLED";
+        status.cause = "the mirror has not registered it at the target";
+    } else if (!status.cause.empty()) {
+        status.verdict = "BROKEN";
+    } else {
+        status.verdict = status.lag() > kLaggingRecords ? "LAGGING" : "OK";
+    }
+}
+
+// Of two links between the same clusters one at most carries a topic.
+Task<void> judge_way_back(
+    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+) {
+    const Link* there = way_back(pool.topology(), link);
+    if (link.kind != LinkKind::kReplica || there == nullptr) co_return;
+    const auto other = co_await link_state(pool, *there, deadline);
+    if (!other || other->bound.empty()) co_return;
+    const bool left = other->state == "promoted";
+    if (left && !other->is_taken()) co_return;
+    status.rests = true;
+    status.partitions.clear();
+    status.verdict = left ? "PAUSED" : "OK";
+    status.cause = left ? link.to.value + " does not follow yet: sealane link rejoin '" +
+                              there->name.value + "'"
+                        : "rests while clients write to " + link.to.value;
+}
+
+}  // namespace
+
+std::int64_t LinkStatus::lag() const {
+    std::int64_t total = 0;
+    for (const auto& partition : partitions) total += std::max<std::int64_t>(0, partition.lag());
+    return total;
+}
+
+bool LinkStatus::binds(const std::string& source_topic) const {
+    return std::ranges::find(bound, source_topic, &kafka::MirrorLinkTopic::source_topic) !=
+           bound.end();
+}
+
+namespace {
+
+Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& asked, Instant deadline) {
+    const Link link = co_await written_side(pool, asked, deadline);
+    LinkStatus status;
+    status.link = link.name.value;
+    status.kind = link.kind;
+    status.from = link.from.value;
+    status.state = "unknown";
+    status.verdict = "UNREACHABLE";
+    const auto target = pool.get(link.to.value);
+    const auto source = pool.get(link.from.value);
+    if (!target || !source) {
+        status.cause = !target ? target.error().to_string() : source.error().to_string();
+        co_return status;
+    }
+    if (const Error* why = pool.silent(link.to.value)) {
+        status.cause = why->in(link.to.value).to_string();
+        co_return status;
+    }
+    const Status state = co_await read_link_state(**target, link, status, deadline);
+    if (!state) {
+        status.cause = state.error().in(link.to.value).to_string();
+        co_return status;
+    }
+    if (link.standby) status.mirrors = co_await link_mirrors(**target, link.name.value, deadline);
+    co_await count_rights(**target, link, status, deadline);
+    Status lag{};
+    if (const Error* why = pool.silent(link.from.value)) lag = fail(*why);
+    if (lag) lag = co_await read_lag(**source, **target, link, status, deadline);
+    for (const LinkPartitionStatus& partition : status.partitions)
+        if (partition.next != kNoOffset)
+            status.expired += std::max<std::int64_t>(0, partition.source_start - partition.next);
+    judge_state(status);
+    if (status.verdict == "BROKEN" && (status.bound.empty() || status.awaits_rejoin))
+        co_await judge_way_back(pool, link, status, deadline);
+    if (!lag) {
+        status.cause = lag.error().in(link.from.value).to_string();
+        if (status.verdict == "OK") status.verdict = "UNREACHABLE";
+    }
+    if (status.cause.empty() && status.expired > 0)
+        status.cause = count_text(status.expired) + " records expired in " + link.from.value +
+                       " before they were carried";
+    if (status.switching_over)
+        status.cause = "switching over: writers of " + link.from.value + " wait until " +
+                       link.to.value + " has everything";
+    else if (!status.closed.empty())
+        status.cause = "clients write to " + link.from.value + " again, which went on without " +
+                       link.to.value + "; to let " + link.to.value +
+                       " follow: sealane link rejoin '" + link.name.value + "'";
+    else if (!status.taken_back_by.empty())
+        status.cause = "clients write to " + link.from.value + " again, since link " +
+                       status.taken_back_by + " has moved them back";
+    else if (status.state == "promoting" && status.is_taken() && link.lease)
+        status.cause = "failing over: " + link.to.value + " waits for the end of the lease" +
+                       (status.awaits_witness ? ", and for the consent of the witness" : "");
+    else if (status.is_taken())
+        co_await look_at_fence(pool, link, lag.has_value(), status, deadline);
+    co_return status;
+}
+
+}  // namespace
+
+Task<LinkStatus> link_status(ClusterPool& pool, const Link& link, Instant deadline) {
+    LinkStatus status = co_await status_of_ends(pool, link, deadline);
+    if (!link.lease || status.is_taken() || status.rests) co_return status;
+    const Link* there = way_back(pool.topology(), link);
+    if (there != nullptr && status.state == "unknown" && pool.silent(link.from.value) == nullptr) {
+        // The target cannot say that this is the way back; the source can, that it is a standby.
+        const auto other = co_await link_state(pool, *there, deadline);
+        const auto is_for = [&link](const auto& topic) {
+            return link.topics.selects(topic.target_topic);
+        };
+        if (other && other->state != "promoted" && std::ranges::any_of(other->bound, is_for))
+            co_return status;
+    }
+    status.lease = co_await lease_status(pool, link, deadline);
+    if (status.verdict == "OK" && status.lease->state != "held") {
+        status.verdict = "STALLED";
+        status.cause = status.lease->words;
+    }
+    co_return status;
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,113 @@
+#pragma once
+// How the links of a topology stand, asked from the target clusters (link state, positions) and
+// the source clusters (log ends): the truth without the mirror's word, so that a dead mirror shows.
+
+#include "common/client/cluster_client.hpp"
+#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/records/link_position.hpp"
+#include "topology/links/cluster_pool.hpp"
+#include "topology/links/link_mirrors.hpp"
+#include "topology/model/topology.hpp"
+
+#include <optional>
+#include <set>
+
+namespace sealane::topology {
+
+struct LinkPartitionStatus {
+    TopicPartition source;
+    Offset source_end = kNoOffset;
+    Offset next = kNoOffset;  // source offset that the target continues from
+    Offset source_start = kNoOffset;
+    [[nodiscard]] std::int64_t lag() const { return source_end - next; }
+};
+
+// The source of a link that has failed over, once it is back.
+struct SourceFenceStatus {
+    bool holds = false;        // its clients cannot write
+    std::int64_t records = 0;  // that the target never got
+};
+
+struct LeaseStatus {
+    std::string state;  // held, expired, alone, waived, unknown
+    std::string words;
+    std::int32_t target_left_ms = 0;
+    std::int32_t witness_left_ms = 0;
+};
+
+struct LinkStatus {
+    std::string link;
+    LinkKind kind = LinkKind::kReplica;
+    std::string from;  // the cluster that it reads now
+    std::string
+        state;  // running, paused, promoting, promoted, broken, absent; unknown when unreachable
+    std::int32_t epoch = -1;
+    // OK, LAGGING, STALLED, PAUSED, PROMOTED, BROKEN, SOURCE_LOST, TARGET_LOST, UNREACHABLE
+    std::string verdict;
+    std::string cause;
+    bool lag_is_known = false;  // both clusters have answered
+    // As the mirror knew it last, while it is not known.
+    std::optional<std::int64_t> last_lag;
+    std::int64_t last_lag_age_ms = 0;
+    // How long the oldest record not copied has been there, at most, as the mirror knows it.
+    std::optional<std::int64_t> lag_ms;
+    std::vector<LinkPartitionStatus> partitions;
+    // Who has paused or resumed it last, in words, and when.
+    std::string changed_by;
+    WallTime changed_at;
+    std::vector<kafka::MirrorLinkTopic> bound;  // source topics and the ids the link holds on to
+    // What was carried, where the target keeps no links (Apache Kafka).
+    std::optional<kafka::LinkPositions> kept;
+    std::set<std::string> drilled;     // topics that a drill has taken out of the link
+    std::int32_t authority_epoch = 0;  // even: the source may write, odd: the target
+    bool switching_over = false;
+    std::vector<kafka::MirrorLinkEnd> ends;  // where the target's own records begin
+    // The link over which the source has taken the topics back since; empty: it has not.
+    std::string taken_back_by;
+    // Of a target that the source has gone on without: its own topics, which are closed.
+    std::vector<kafka::MirrorLinkTopic> closed;
+    // The way back: its source has taken topics over from its target, which does not follow yet.
+    bool awaits_rejoin = false;
+    bool awaits_witness = false;       // promoting
+    std::optional<LeaseStatus> lease;  // with on_isolation: stop, while it is the source's turn
+    std::optional<SourceFenceStatus> fence;
+    std::int64_t expired = 0;                        // records at the source, not carried before
+    bool rests = false;                              // the way back, not used yet
+    std::optional<std::vector<LinkMirror>> mirrors;  // of a link that several hosts may carry
+    std::optional<std::size_t> rights;  // access rights that it has set; nothing: none follow
+    std::string rights_trouble;         // why they do not follow now, as the mirror says
+    [[nodiscard]] std::int64_t lag() const;
+    // Whether the target has taken the right to write, or is about to.
+    [[nodiscard]] bool is_taken() const { return authority_epoch % 2 != 0; }
+    // As far as the target has heard.
+    [[nodiscard]] bool writes_at_target() const {
+        return state == "promoted" && is_taken() && taken_back_by.empty();
+    }
+    [[nodiscard]] bool binds(const std::string& source_topic) const;
+};
+
+// Never fails: what cannot be reached is UNREACHABLE with the reason as its cause.
+[[nodiscard]] runtime::Task<LinkStatus> link_status(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+// State, epoch and bound topics only, as the target has them.
+[[nodiscard]] runtime::Task<Status> read_link_state(
+    client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
+);
+[[nodiscard]] runtime::Task<Result<LinkStatus>> link_state(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+[[nodiscard]] runtime::Task<void> count_rights(
+    client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
+);
+
+// One AlterMirrorLink at the link's target; a refusal is an error.
+[[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> alter_link(
+    ClusterPool& pool, const Link& link, kafka::AlterMirrorLinkRequest request, Instant deadline
+);
+
+[[nodiscard]] std::string link_state_text(std::int8_t state);
+
+}  // namespace sealane::topology

@@ -1,0 +1,32 @@
+#include "topology/links/link_topics.hpp"
+
+#include "common/link/link_positions.hpp"
+
+namespace sealane::topology {
+
+std::string target_topic_of(const Link& link, const std::string& source_topic) {
+    std::string name = link.target_topic;
+    constexpr std::string_view kPlace = "{topic}";
+    const auto at = name.find(kPlace);
+    if (at != std::string::npos) name.replace(at, kPlace.size(), source_topic);
+    return name;
+}
+
+std::string probe_link_of(const std::string& link) {
+    return link + "/drill";
+}
+
+runtime::Task<Result<std::optional<kafka::LinkPositions>>> positions_kept_by(
+    client::ClusterClient& target, const Link& link, Instant deadline
+) {
+    if (link.kind == LinkKind::kReplica) co_return std::nullopt;
+    client::LinkPositionsReader reader(target, link.name.value);
+    SEALANE_CO_TRY(const bool exists, co_await reader.exists(deadline));
+    if (!exists) co_return std::nullopt;
+    SEALANE_CO_CHECK(co_await reader.read(deadline));
+    // Notes alone may be of a link whose positions the target keeps.
+    if (reader.positions().owner == kafka::LinkOwner{}) co_return std::nullopt;
+    co_return reader.positions();
+}
+
+}  // namespace sealane::topology

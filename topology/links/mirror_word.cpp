@@ -1,0 +1,183 @@
+#include "topology/links/mirror_word.hpp"
+
+#include "common/runtime/task_group.hpp"
+#include "common/telemetry/http.hpp"
+#include "topology/links/mirror_page.hpp"
+
+#include <boost/json/parse.hpp>
+
+#include <algorithm>
+#include <array>
+#include <climits>
+#include <unistd.h>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+namespace json = boost::json;
+
+constexpr Duration kMirrorPatience = 5s;
+constexpr Duration kLinkPatience = 10s;
+
+// Only links that should move can be worse than they look. Of one whose cluster does not answer the
+// mirror may know more than we do.
+bool should_move(const LinkStatus& status) {
+    return status.verdict == "OK" || status.verdict == "LAGGING" || status.verdict == "UNREACHABLE";
+}
+
+void take_lag(const json::object& entry, LinkStatus& status) {
+    const auto now = number_of(entry, "lag_ms");
+    const auto last = number_of(entry, "last_lag_ms");
+    const std::int64_t age = number_of(entry, "last_lag_age_ms").value_or(0);
+    if (now || last) status.lag_ms = now ? *now : std::max(*last, age);
+    if (status.lag_is_known) return;
+    status.last_lag = number_of(entry, "last_lag_records");
+    status.last_lag_age_ms = age;
+}
+
+void judge_half(
+    const std::string& domain,
+    const std::string& address,
+    const std::optional<json::value>& page,
+    std::string_view role,
+    LinkStatus& status
+) {
+    const bool unreachable = status.verdict == "UNREACHABLE";
+    const bool others_carry =
+        status.mirrors && std::ranges::any_of(*status.mirrors, &LinkMirror::carries);
+    if (!page && (unreachable || others_carry)) return;
+    if (!page) {
+        status.verdict = "STALLED";
+        status.cause = "the mirror process of domain " + domain + " does not answer at " + address;
+        return;
+    }
+    const json::object* entry = entry_of(*page, status.link, role);
+    if (entry == nullptr && unreachable) return;
+    if (entry == nullptr) {
+        status.verdict = "STALLED";
+        status.cause = "the mirror process of domain " + domain + " does not run this link's " +
+                       std::string(role) + " half";
+        return;
+    }
+    take_lag(*entry, status);
+    const json::value* rights = entry->if_contains("acls");
+    if (rights != nullptr && rights->is_object())
+        status.rights_trouble = text_of(rights->get_object(), "trouble");
+    const std::string verdict = text_of(*entry, "verdict");
+    // A way back that rests is refused the topics that clients write at its target. Only that
+    // target can tell whether it rests, and the mirror's advice would be to delete them.
+    if (verdict == "BROKEN" && status.kind == LinkKind::kReplica && status.state == "unknown")
+        return;
+    if (verdict == "BROKEN" || verdict == "STALLED" || verdict.ends_with("_LOST")) {
+        status.verdict = verdict;
+        status.cause = text_of(*entry, "cause");
+    }
+}
+
+// An address of a host's own is somebody else's here, unless this is that host.
+bool is_reached(const MirrorProcess& mirror) {
+    if (!mirror.host || !is_loopback(mirror.admin->host) || is_loopback(mirror.host->value))
+        return true;
+    std::array<char, HOST_NAME_MAX + 1> here{};
+    gethostname(here.data(), HOST_NAME_MAX);
+    const auto first_label = [](std::string_view name) { return name.substr(0, name.find('.')); };
+    return first_label(mirror.host->value) == first_label(here.data());
+}
+
+MirrorAddresses addresses_for(
+    const Topology& topology, const std::vector<const Link*>& links, const MirrorAddresses& known
+) {
+    MirrorAddresses needed;
+    for (const Link* link : links) {
+        for (const std::string& cluster : {link->from.value, link->to.value}) {
+            const auto found = known.find(std::string(topology.domain_of(cluster)));
+            if (found != known.end()) needed.insert(*found);
+        }
+    }
+    return needed;
+}
+
+}  // namespace
+
+MirrorAddresses mirror_addresses(const Topology& topology) {
+    MirrorAddresses addresses;
+    for (const MirrorProcess& mirror : topology.mirrors) {
+        if (mirror.admin && mirror.admin->port != 0 && is_reached(mirror)) {
+            addresses[mirror.domain.value] =
+                mirror.admin->host + ":" + std::to_string(mirror.admin->port);
+        }
+    }
+    return addresses;
+}
+
+Task<std::optional<json::value>> ask_mirror(
+    runtime::World& world, std::string address, Instant deadline
+) {
+    const auto to = runtime::Endpoint::parse(address);
+    if (!to) co_return std::nullopt;
+    const Instant limit = std::min(deadline, world.now() + kMirrorPatience);
+    const auto page = co_await telemetry::http_get(world.network(), *to, "/status", limit);
+    if (!page || page->status != 200) co_return std::nullopt;
+    boost::system::error_code broken;
+    json::value document = json::parse(page->body, broken);
+    co_return broken ? json::value() : std::move(document);
+}
+
+Task<MirrorPages> ask_mirrors(ClusterPool& pool, std::vector<const Link*> links, Instant deadline) {
+    runtime::World& world = pool.world();
+    MirrorPages pages;
+    runtime::TaskGroup questions(world);
+    const MirrorAddresses needed = addresses_for(pool.topology(), links, pool.mirrors());
+    for (const auto& [domain, address] : needed) {
+        questions.spawn([&]() -> Task<void> {
+            pages[domain] = co_await ask_mirror(world, address, deadline);
+        });
+    }
+    co_await questions.join();
+    co_return pages;
+}
+
+void add_mirror_word(
+    const Topology& topology,
+    const MirrorAddresses& addresses,
+    const MirrorPages& pages,
+    LinkStatus& status
+) {
+    const Link* link = topology.find_link(status.link);
+    if (link == nullptr || status.rests) return;
+    for (const auto& [cluster, role] :
+         {std::pair{link->to.value, "producer"}, std::pair{link->from.value, "consumer"}}) {
+        const std::string domain(topology.domain_of(cluster));
+        const auto page = pages.find(domain);
+        // Of a pair only one cluster's half is at work.
+        const bool rests = link->or_from && role == std::string_view("consumer");
+        if (page == pages.end() || rests || !should_move(status)) continue;
+        judge_half(domain, addresses.at(domain), page->second, role, status);
+    }
+}
+
+Task<std::vector<LinkStatus>> ask_links(
+    ClusterPool& pool, std::vector<const Link*> links, Instant deadline
+) {
+    std::set<std::string> clusters;
+    for (const Link* link : links) clusters.insert({link->from.value, link->to.value});
+    for (const Link* link : links)
+        if (link->or_from) clusters.insert(link->or_from->value);
+    co_await pool.call(std::move(clusters), deadline);
+    std::vector<LinkStatus> all(links.size());
+    MirrorPages pages;
+    runtime::TaskGroup questions(pool.world());
+    questions.spawn([&]() -> Task<void> { pages = co_await ask_mirrors(pool, links, deadline); });
+    for (std::size_t i = 0; i < links.size(); ++i) {
+        questions.spawn([&, i]() -> Task<void> {
+            const Instant limit = std::min(deadline, pool.world().now() + kLinkPatience);
+            all[i] = co_await link_status(pool, *links[i], limit);
+        });
+    }
+    co_await questions.join();
+    for (LinkStatus& one : all) add_mirror_word(pool.topology(), pool.mirrors(), pages, one);
+    co_return all;
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,97 @@
+#include "topology/recovery/last_word.hpp"
+
+#include "common/client/list_offsets.hpp"
+#include "common/telemetry/http.hpp"
+#include "topology/links/mirror_page.hpp"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+#include <boost/json/parse.hpp>
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+namespace json = boost::json;
+using runtime::Task;
+
+constexpr Duration kPatience = 5s;
+constexpr std::size_t kLargestPage = 64U << 20U;
+
+// The objects of a list; none when it is anything else.
+std::vector<const json::object*> objects_of(const json::object& object, std::string_view key) {
+    std::vector<const json::object*> found;
+    const json::value* list = object.if_contains(key);
+    if (list == nullptr || !list->is_array()) return found;
+    for (const json::value& value : list->get_array())
+        if (const json::object* one = value.if_object()) found.push_back(one);
+    return found;
+}
+
+PartitionLoss loss_of(const json::object& partition) {
+    PartitionLoss loss;
+    const auto index = static_cast<std::int32_t>(number_of(partition, "partition").value_or(0));
+    loss.partition = {text_of(partition, "topic"), PartitionId(index)};
+    loss.end = Offset(number_of(partition, "position").value_or(0));
+    loss.records = number_of(partition, "last_lag_records");
+    const std::int64_t since_then = number_of(partition, "last_lag_age_ms").value_or(0);
+    const std::int64_t since_first = number_of(partition, "last_lag_ms").value_or(0);
+    loss.span = std::chrono::milliseconds(std::max<std::int64_t>(0, since_first - since_then));
+    return loss;
+}
+
+}  // namespace
+
+std::optional<LastWord> last_word_on(const json::value& page, const std::string& link) {
+    const json::object* entry = entry_of(page, link, "producer");
+    if (entry == nullptr) return std::nullopt;
+    LastWord word;
+    if (const auto heard = number_of(*entry, "source_heard_ms_ago"))
+        word.heard_ago = std::chrono::milliseconds(*heard);
+    std::vector<std::string> carried;
+    for (const json::object* partition : objects_of(*entry, "partitions")) {
+        word.partitions.push_back(loss_of(*partition));
+        carried.push_back(text_of(*partition, "topic"));
+    }
+    for (const json::object* topic : objects_of(*entry, "topics")) {
+        const std::string name = text_of(*topic, "topic");
+        if (std::ranges::find(carried, name) == carried.end()) word.not_carried.push_back(name);
+    }
+    return word;
+}
+
+Task<std::optional<LastWord>> ask_last_word(ClusterPool& pool, const Link& link, Instant deadline) {
+    const MirrorAddresses& addresses = pool.mirrors();
+    const auto address = addresses.find(std::string(pool.topology().domain_of(link.to.value)));
+    if (address == addresses.end()) co_return std::nullopt;
+    const auto to = runtime::Endpoint::parse(address->second);
+    if (!to) co_return std::nullopt;
+    runtime::World& world = pool.world();
+    const Instant limit = std::min(deadline, world.now() + kPatience);
+    const auto page =
+        co_await telemetry::http_get(world.network(), *to, "/links", limit, kLargestPage);
+    if (!page || page->status != 200) co_return std::nullopt;
+    boost::system::error_code broken;
+    const json::value document = json::parse(page->body, broken);
+    if (broken) co_return std::nullopt;
+    co_return last_word_on(document, link.name.value);
+}
+
+Task<void> add_unended(ClusterPool& pool, const Link& link, LastWord& word, Instant deadline) {
+    const auto target = pool.get(link.to.value);
+    if (!target) co_return;
+    std::map<TopicPartition, client::StartAt> places;
+    for (const PartitionLoss& one : word.partitions)
+        places.emplace(one.partition, client::StartAt::latest());
+    const Instant limit = std::min(deadline, pool.world().now() + kPatience);
+    const auto ends = co_await client::list_offsets(**target, places, false, limit);
+    const auto stable = co_await client::list_offsets(**target, places, true, limit);
+    for (PartitionLoss& one : word.partitions) {
+        const auto& end = ends.at(one.partition);
+        const auto& until = stable.at(one.partition);
+        one.unended = end && until && until->offset < end->offset;
+    }
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,18 @@
+#pragma once
+// Verifies several links, and reports the result as text and as JSON.
+
+#include "topology/base/operation.hpp"
+#include "topology/links/cluster_pool.hpp"
+#include "topology/recovery/link_verifier.hpp"
+
+#include <boost/json/value.hpp>
+
+namespace sealane::topology {
+
+[[nodiscard]] runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
+    ClusterPool& pool, std::vector<const Link*> links, ProgressSink& progress, Instant deadline
+);
+[[nodiscard]] std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts);
+[[nodiscard]] boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts);
+
+}  // namespace sealane::topology
