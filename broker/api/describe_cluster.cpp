@@ -76,6 +76,7 @@ Task<Reply<DescribeLogDirsResponse>> describe_log_dirs(
     directory.log_dir = path;
     if (total) directory.total_bytes = static_cast<std::int64_t>(*total);
     if (free) directory.usable_bytes = static_cast<std::int64_t>(*free);
+    if (services.conditions) response.conditions = services.conditions();
     const std::set<TopicPartition> wanted = wanted_partitions(request);
     for (const auto& [id, partition] : services.partitions.all()) {
         if (request.topics && !wanted.contains(id)) continue;

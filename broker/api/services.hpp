@@ -8,6 +8,7 @@
 #include "broker/metadata/controller.hpp"
 #include "broker/metadata/metadata_store.hpp"
 #include "broker/replication/partition_table.hpp"
+#include "common/kafka/messages/cluster.hpp"
 #include "common/kafka/messages/fetch.hpp"
 #include "common/runtime/metrics.hpp"
 #include "common/runtime/task_group.hpp"
@@ -59,6 +60,8 @@ struct Services {
         [](const Image&, std::string_view) { return Status{}; };
     // Whether another cluster has taken topics over without waiting for their transactions.
     std::function<bool()> cuts_transactions = [] { return false; };
+    // What an operator should know about this node: a full disk, offline logs.
+    std::function<std::vector<kafka::DescribeLogDirsResponse::Condition>()> conditions = {};
     GroupPorts groups = {};
     TransactionPorts transactions = {};
     // Fetches of the metadata log go to the quorum; without it they fail like any unknown topic.

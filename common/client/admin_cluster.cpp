@@ -180,6 +180,24 @@ Task<Result<std::vector<LogDirDescription>>> ClusterAdmin::log_dirs(
     co_return std::move(answer.results);
 }
 
+Task<Result<std::vector<BrokerCondition>>> ClusterAdmin::conditions(
+    BrokerId broker, Instant deadline
+) {
+    kafka::DescribeLogDirsRequest request;
+    request.topics.emplace();  // no partitions, so that the response is small
+    const auto judge = [broker](const kafka::DescribeLogDirsResponse& answer) {
+        return judged(
+            answer.error_code,
+            std::nullopt,
+            concat("conditions of broker ", std::to_string(broker.value))
+        );
+    };
+    SEALANE_CO_TRY(
+        auto answer, co_await ask(cluster_, broker, std::move(request), judge, deadline)
+    );
+    co_return std::move(answer.conditions);
+}
+
 Task<Result<kafka::ApiVersionsResponse>> ClusterAdmin::features(
     std::optional<BrokerId> broker, Instant deadline
 ) {

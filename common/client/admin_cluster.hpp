@@ -56,6 +56,7 @@ struct QuorumDescription : kafka::DescribeQuorumResponse::PartitionData {
     std::vector<kafka::DescribeQuorumResponse::Node> nodes;
 };
 using LogDirDescription = kafka::DescribeLogDirsResponse::DescribeLogDirsResult;
+using BrokerCondition = kafka::DescribeLogDirsResponse::Condition;
 
 class ClusterAdmin {
  public:
@@ -78,6 +79,10 @@ class ClusterAdmin {
     );
     // Log directories of one broker with the sizes of its partitions.
     [[nodiscard]] runtime::Task<Result<std::vector<LogDirDescription>>> log_dirs(
+        BrokerId broker, Instant deadline
+    );
+    // What one broker reports about itself. Apache Kafka and older versions report nothing.
+    [[nodiscard]] runtime::Task<Result<std::vector<BrokerCondition>>> conditions(
         BrokerId broker, Instant deadline
     );
     // What one broker, or any, serves.

@@ -131,7 +131,16 @@ std::string_view kind_name(MessageKind kind) {
 
 // Fields between Sealane's nodes; the reference knows nothing of their tags.
 std::vector<FieldRow> without_private(std::vector<FieldRow> rows) {
-    std::erase_if(rows, [](const FieldRow& row) { return row.tag >= kPrivateTag; });
+    std::vector<std::string> parents;
+    for (const FieldRow& row : rows) {
+        if (row.tag >= kPrivateTag) parents.push_back(row.path + ".");
+    }
+    std::erase_if(rows, [&parents](const FieldRow& row) {
+        const auto contains_row = [&row](const std::string& parent) {
+            return row.path.starts_with(parent);
+        };
+        return row.tag >= kPrivateTag || std::ranges::any_of(parents, contains_row);
+    });
     return rows;
 }
 

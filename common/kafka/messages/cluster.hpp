@@ -159,14 +159,40 @@ struct DescribeLogDirsResponse {
             default;
     };
 
+    // Sealane's own: something that an operator should know about this broker.
+    struct Condition {
+        struct Partition {
+            std::string topic;
+            PartitionId partition_index{};
+
+            static void fields(auto& io, auto& m) {
+                io.field("Topic", m.topic, Since{0});
+                io.field("PartitionIndex", m.partition_index, Since{0});
+            }
+            friend bool operator==(const Partition&, const Partition&) = default;
+        };
+        std::string kind;                   // "disk-full"; broker_conditions.hpp has all kinds
+        std::string message;                // for people
+        std::vector<Partition> partitions;  // empty: it concerns the whole broker
+
+        static void fields(auto& io, auto& m) {
+            io.field("Kind", m.kind, Since{0});
+            io.field("Message", m.message, Since{0});
+            io.field("Partitions", m.partitions, Since{0});
+        }
+        friend bool operator==(const Condition&, const Condition&) = default;
+    };
+
     std::int32_t throttle_time_ms = 0;
     ErrorCode error_code = ErrorCode::kNone;
     std::vector<DescribeLogDirsResult> results;
+    std::vector<Condition> conditions;
 
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{3});
         io.field("Results", m.results, Since{0});
+        io.field("Conditions", m.conditions, Since{2}, Tagged{kPrivateTag});
     }
     friend bool operator==(const DescribeLogDirsResponse&, const DescribeLogDirsResponse&) =
         default;
