@@ -119,7 +119,7 @@ class Turns:
 def rejoin(turns, report, kept):
     page = Runbook("failback.md")
     with report.case("runbooks", "after a failover", "failback.md: The old source follows") as saw:
-        saw(line_with(turns.follow(page.commands("The old source follows")), "korea follows tokyo"))
+        saw(line_with(turns.follow(page.commands("1. Rejoin the old primary")), "korea follows tokyo"))
         turns.wait_equal()
         check(len(turns.read("korea", "salvage.orders")) == kept, "the difference was not kept")
 
@@ -128,14 +128,14 @@ def come_home(turns, report, after):
     page = Runbook("failback.md")
     with report.case("runbooks", f"and after the {after}", "failback.md: Home again") as saw:
         turns.wait(BACK, "OK")
-        saw(line_with(turns.follow(page.commands("Home again")), "tokyo follows korea"))
+        saw(line_with(turns.follow(page.commands("2. Switch back")), "tokyo follows korea"))
         turns.only_writer("korea", "tokyo", f"home-{after}")
         turns.wait_equal()
 
 
 def switch_over(turns, report):
     with report.case("runbooks", "both live", "switchover.md") as saw:
-        commands = Runbook("switchover.md").commands("Switch over to the standby")
+        commands = Runbook("switchover.md").commands("Switch over")
         said = turns.follow(commands)
         saw(line_with(said, "clients may write to tokyo now"))
         saw(line_with(said, "korea follows tokyo"))
@@ -150,13 +150,14 @@ def fail_over(turns, report):
         turns.bench.must("link", "pause", THERE)
         check(turns.write("korea", "tail", 50), "korea refuses writers")
         turns.bench.must("demo", "kill", "korea")
-        said = turns.follow(page.commands("Fail over to the standby"))
+        said = turns.follow(page.commands("Fail over"))
         saw(line_with(said, "clients may write to tokyo now"))
         check(turns.write("tokyo", "new", 10), "tokyo refuses writers")
         check("delete" not in turns.type("sealane link status"), "somebody is told to delete what only korea has")
     with report.case("runbooks", "korea is back", "failover.md: When the source is back") as saw:
         turns.up()
-        said = turns.follow(page.commands("When the source is back"))
+        turns.wait(THERE, "korea is fenced")
+        said = turns.follow(page.commands("When the old primary is back"))
         saw(line_with(said, "korea is fenced; 50 records that tokyo never got"))
         turns.only_writer("tokyo", "korea", "fenced")
 
