@@ -6,7 +6,9 @@ import shutil
 import signal
 import subprocess
 
-from machine import Failed, Machine, bare_system, wait_for
+from harness.failures import Failed
+from harness.waiting import wait_for
+from machine import PATIENCE, Machine, bare_system
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2] / "ops/packaging"
 KNOWN = {"FROM", "RUN", "COPY", "WORKDIR", "USER", "VOLUME", "EXPOSE", "ENTRYPOINT"}
@@ -61,7 +63,7 @@ def try_container(package, folder, cache):
                 raise Failed(f"consumed '{seen}'")
         finally:
             broker.send_signal(signal.SIGTERM)
-            wait_for(lambda: broker.poll() is not None, "the end after SIGTERM")
+            wait_for("the end after SIGTERM", lambda: broker.poll() is not None, PATIENCE)
         if broker.returncode != 0:
             raise Failed(f"exit code {broker.returncode} after SIGTERM")
     finally:

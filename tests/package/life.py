@@ -1,7 +1,9 @@
 """The life of the package on one machine, in order: each step says what a person does and what must hold."""
 import re
 
-from machine import Failed, wait_for
+from harness.failures import Failed
+from harness.waiting import wait_for
+from machine import PATIENCE
 
 UNIT = "sealane-broker.service"
 CONFIG = "/etc/sealane/broker.yaml"
@@ -82,7 +84,7 @@ def serves(machine, _):
 def comes_back_after_a_crash(machine, _):
     before = main_process(machine)
     machine.run(f"kill -KILL {before}")
-    wait_for(lambda: state(machine) == "active" and main_process(machine) != before, "the next process")
+    wait_for("the next process", lambda: state(machine) == "active" and main_process(machine) != before, PATIENCE)
     expect_records(machine)
 
 
@@ -107,11 +109,11 @@ def refuses_a_wrong_configuration_before_an_upgrade(machine, packages):
 
 def says_that_its_port_is_taken(machine, _):
     machine.run(f"systemctl stop {UNIT}; systemd-run --unit=other systemd-socket-activate -l 127.0.0.1:9092 /bin/cat")
-    wait_for(lambda: "9092" in machine.run("journalctl -u other -o cat"), "the other program")
+    wait_for("the other program", lambda: "9092" in machine.run("journalctl -u other -o cat"), PATIENCE)
     machine.run(f"systemctl start {UNIT} 2>&1", check=False)
     expect_text(machine.run(f"journalctl -u {UNIT} -o cat -n 20"), "ADDRESS_IN_USE", "127.0.0.1:9092")
     machine.run("systemctl stop other")
-    wait_for(lambda: state(machine) == "active", "the start by itself once the port is free")
+    wait_for("the start by itself once the port is free", lambda: state(machine) == "active", PATIENCE)
     expect_records(machine)
 
 

@@ -7,7 +7,9 @@ import pathlib
 import shutil
 import signal
 import subprocess
-import time
+
+from harness.failures import Failed
+from harness.waiting import wait_for
 
 PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 CODENAMES = {"12": "bookworm", "13": "trixie"}
@@ -44,10 +46,6 @@ umount -l old
 mount --make-rshared /  # systemd mounts a service's credentials from another namespace
 exec env -i container=test PATH=/usr/sbin:/usr/bin:/sbin:/bin /sbin/init
 """
-
-
-class Failed(Exception):
-    """What was expected and what came instead."""
 
 
 def apt_source():
@@ -104,11 +102,11 @@ class Machine:
              "--net", "--cgroup", "bash", "-c", BOOT, "bash", self.folder],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         children = pathlib.Path(f"/proc/{self.unshared.pid}/task/{self.unshared.pid}/children")
-        wait_for(lambda: children.read_text().strip(), "the first process")
+        wait_for("the first process", lambda: children.read_text().strip(), PATIENCE)
         self.first = int(children.read_text())
         # Degraded: what needs the kernel's modules fails in here.
         booted = ("running", "degraded")
-        wait_for(lambda: self.run("systemctl is-system-running", check=False).strip() in booted, "the boot")
+        wait_for("the boot", lambda: self.run("systemctl is-system-running", check=False).strip() in booted, PATIENCE)
 
     def run(self, script, check=True, timeout=300):
         """Output of a shell script inside, as root; what went wrong as Failed."""
@@ -128,15 +126,7 @@ class Machine:
             self.unshared.kill()
             self.unshared.wait()
         if self.group:
-            wait_for(lambda: "populated 0" in (self.group / "cgroup.events").read_text(), "the end of all processes")
+            wait_for("the end of all processes", lambda: "populated 0" in (self.group / "cgroup.events").read_text(), PATIENCE)
             for path, _, _ in os.walk(self.group, topdown=False):
                 os.rmdir(path)
         shutil.rmtree(self.folder)
-
-
-def wait_for(condition, what, patience=PATIENCE):
-    deadline = time.monotonic() + patience
-    while not condition():
-        if time.monotonic() > deadline:
-            raise Failed(f"{what} did not come within {patience} s")
-        time.sleep(0.1)

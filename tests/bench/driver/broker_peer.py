@@ -4,17 +4,17 @@ import shutil
 import signal
 import time
 
-from driver.cluster import questions
-from driver.daemons import Failed
 from driver.processes import Tree
-from parts.wire import Wire
+from harness import questions
+from harness.failures import Failed
+from harness.wire import Wire
 
 PATIENCE = 60
 
 
 class BrokerPeer:
-    """`nodes`: each with a directory, a plain and a TLS address, spawn(), end() and its process. They and
-    `directory` go with the context. A kind adds its name and how its topics are made durable."""
+    """`nodes`: Daemons with `data`, `bootstrap` and `tls_address`. They and `directory` go with the context.
+    A kind adds its name and how its topics are made durable."""
 
     cause = ""  # why it cannot be measured any more
 
@@ -57,45 +57,39 @@ class BrokerPeer:
         left = list(self.nodes)
         while left:
             try:
-                with Wire(left[0].address, timeout=2) as wire:
+                with Wire(left[0].bootstrap, timeout=2) as wire:
                     if len(questions.metadata(wire)[1]) == len(self.nodes):
                         left.pop(0)
                         continue
             except (OSError, RuntimeError, IndexError):
                 pass
-            if left[0].process.poll() is not None:
-                raise Failed(f"{self.name} ended while it started: {self.last_words(left[0])}")
+            if not left[0].running():
+                raise Failed(f"{self.name} ended while it started: {left[0].last_line()}")
             if time.monotonic() - began > PATIENCE:
-                raise Failed(f"{self.name} does not serve after {PATIENCE} s: {self.last_words(left[0])}")
+                raise Failed(f"{self.name} does not serve after {PATIENCE} s: {left[0].last_line()}")
             time.sleep(0.002)
 
     def stop(self):
         """As a service manager stops them, all at once."""
         for node in self.running():
-            node.process.send_signal(signal.SIGTERM)
+            node.send(signal.SIGTERM)
         for node in self.nodes:
             node.end()
 
     def running(self):
-        return [node for node in self.nodes if node.process is not None and node.process.poll() is None]
+        return [node for node in self.nodes if node.running()]
 
     def mend(self):
         """Starts brokers that are gone; says which ended by themselves, and their last words."""
         gone = [node for node in self.nodes if node not in self.running()]
-        said = "; ".join(f"its broker ended with {node.process.returncode}: {self.last_words(node)}"
-                         for node in gone if node.process is not None)
+        said = "; ".join(f"its broker ended with {node.process.returncode}: {node.last_line()}"
+                         for node in gone if node.crashed())
         if gone:
             self.start()
         return said
 
-    @staticmethod
-    def last_words(node):
-        with open(f"{node.directory}/log", "rb") as log:
-            lines = log.read().decode(errors="replace").strip().splitlines()
-        return lines[-1] if lines else "it said nothing"
-
     def bootstrap(self, tls=False):
-        return ",".join(node.tls_address if tls else node.address for node in self.nodes)
+        return ",".join(node.tls_address if tls else node.bootstrap for node in self.nodes)
 
     def flags(self, tls=False):
         """How the loads reach it."""
@@ -105,4 +99,4 @@ class BrokerPeer:
         return Tree([node.process.pid for node in self.running()])
 
     def data(self):
-        return [f"{node.directory}/data" for node in self.nodes]
+        return [str(node.data) for node in self.nodes]

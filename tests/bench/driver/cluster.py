@@ -1,156 +1,72 @@
-"""Three brokers that are one cluster, as processes on loopback, and a writer that says how long it
-was not acknowledged. The questions and the writer are those of tests/chaos."""
+"""A cluster under measurement, and a producer that reports how long it waited for acknowledgements."""
 
-import contextlib
 import os
 import shutil
-import signal
-import socket
 import subprocess
-import sys
 import tempfile
 import threading
 import time
 
-from driver.daemons import PARTITIONS, Daemon, Failed
+from driver.daemons import PARTITIONS, QUIET, Measured
+from harness.cluster import Cluster
+from harness.failures import check
+from harness.waiting import wait_resolved
 
-sys.path.insert(0, os.path.join(os.path.dirname(__file__), "..", "..", "chaos"))
-
-from cluster import questions  # noqa: E402
-from parts.wire import Wire  # noqa: E402
-from workload.history import now  # noqa: E402
-
-BROKERS = 3
-CLUSTER_ID = "AQIDBAUGBwgJCgsMDQ4PEA"
-LOOK = 0.02  # between two looks at what only polling can tell
+LOOK = 0.02  # seconds between two polls
 
 
-def free_ports(count):
-    held = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [one.getsockname()[1] for one in held]
-    for one in held:
-        one.close()
-    return ports
+def now():
+    """Returns the time on the clock of sealane-chaos-client: monotonic nanoseconds, offset to nineteen digits."""
+    return 10**18 + time.monotonic_ns()
 
 
-def wait_until(what, condition, seconds):
-    """Seconds until it holds; `condition` answers what is missing, or nothing."""
-    began = time.monotonic()
-    while missing := condition():
-        if time.monotonic() - began > seconds:
-            raise Failed(f"after {seconds} s still not {what}: {missing}")
-        time.sleep(LOOK)
-    return time.monotonic() - began
+class MeasuredCluster(Cluster):
+    """A context: the cluster is healthy when it is entered, and gone when it is left. It has the default settings."""
 
+    base_settings, with_admin, poll_seconds = "", False, LOOK
 
-class Node(Daemon):
-    def __init__(self, binary, directory, number, ports, host="127.0.0.1"):
-        super().__init__([binary, f"--config={directory}/broker.yaml", "--log_level=warning"], directory)
-        self.number, self.address = number, f"{host}:{ports[number - 1]}"
-        voters = ", ".join(f'"{i + 1}@{host}:{port}"' for i, port in enumerate(ports))
-        with open(f"{directory}/broker.yaml", "w", encoding="utf-8") as config:
-            config.write(
-                f"node.id: {number}\ncluster.id: {CLUSTER_ID}\nlog.dir: {directory}/data\n"
-                f"controller.quorum.voters: [{voters}]\nbroker.principals: [\"User:ANONYMOUS\"]\n"
-                f"listeners:\n  - {{name: plain, address: {self.address}}}\n"
-            )
-
-    def wire(self, timeout=2):
-        return Wire(self.address, timeout=timeout)
-
-
-class Cluster:
-    """A context: up and whole when it is entered, gone when it is left."""
-
-    def __init__(self, bench):
-        self.directory = tempfile.mkdtemp(prefix="cluster-", dir=bench.directory)
-        ports = free_ports(BROKERS)
-        self.nodes = {n: Node(f"{bench.programs}/sealane-broker", f"{self.directory}/{n}", n, ports)
-                      for n in range(1, BROKERS + 1)}
+    def __init__(self, bench, brokers=3, **options):
+        super().__init__(bench.programs, tempfile.mkdtemp(prefix="cluster-", dir=bench.directory), brokers, **options)
         self.bench = bench
+        for node in self.all:
+            node.arguments.append(QUIET)
+            node.start_seconds, node.stop_seconds = Measured.start_seconds, Measured.stop_seconds
 
     def __enter__(self):
         try:
-            for node in self.all:
-                node.spawn()
-            for node in self.all:
-                node.wait_ready()
-            self.wait_whole()
+            self.start().wait_whole()
         except Exception:
             self.__exit__()
             raise
         return self
 
     def __exit__(self, *_):
-        for node in self.running:
-            node.send(signal.SIGKILL)  # nothing is measured any more
-        for node in self.all:
-            node.end()
+        self.kill()
         if "SEALANE_KEEP" not in os.environ:
             shutil.rmtree(self.directory, ignore_errors=True)
 
-    @property
-    def all(self):
-        return list(self.nodes.values())
-
-    @property
-    def running(self):
-        return [node for node in self.all if node.process is not None and node.process.poll() is None]
-
-    def bootstrap(self):
-        return ",".join(node.address for node in self.all)
-
     def flags(self, _tls=False):
-        return [f"--bootstrap={self.bootstrap()}"]
+        return [f"--bootstrap={self.bootstrap}"]
 
     def cpu_seconds(self):
         return sum(node.cpu_seconds() for node in self.running)
 
-    def ask(self, question, of=None):
-        """The answer of one node, or of the first that answers; None when nobody does."""
-        for node in [of] if of else self.running:
-            with contextlib.suppress(OSError, RuntimeError), node.wire() as wire:
-                return question(wire)
-        return None
-
-    def partitions(self, of=None):
-        known = self.ask(questions.metadata, of)
-        return known[2] if known else []
-
-    def controller(self):
-        for node in self.running:
-            known = self.ask(questions.quorum, node)
-            if known and known.leader in self.nodes:
-                return self.nodes[known.leader]
-        raise Failed("no active controller")
+    def controller_node(self):
+        number = self.controller()
+        check(number is not None, "no active controller")
+        return self.nodes[number]
 
     def leader(self, topic="bench"):
-        """A broker that leads partitions of the topic, if possible not the controller."""
-        controller = self.controller().number
+        """Returns a broker that leads partitions of the topic, if possible not the controller."""
+        controller = self.controller_node().number
         leaders = sorted({part.leader for part in self.partitions() if part.topic == topic})
         return self.nodes[([n for n in leaders if n != controller] or leaders)[0]]
 
-    def _trouble(self):
-        for node in self.running:
-            known = self.ask(questions.metadata, node)
-            if known is None:
-                return f"an answer of broker {node.number}"
-            if sorted(known[1]) != sorted(self.nodes):
-                return f"broker {node.number} knows brokers {sorted(known[1])}"
-            for part in known[2]:
-                if part.leader < 0 or sorted(part.isr) != sorted(part.replicas):
-                    return f"{part.name} is led by {part.leader}, in sync {part.isr} of {part.replicas}"
-        quorum = self.ask(questions.quorum, self.controller())
-        behind = quorum is None or min(quorum.ends.values()) < quorum.high_watermark
-        return "every voter up to the quorum's end" if behind else ""
-
     def wait_whole(self, seconds=120):
-        """Every broker known, every replica in sync, as every broker sees it."""
-        return wait_until("whole", self._trouble, seconds)
+        return super().wait_whole(seconds)
 
     def spread_leaders(self):
-        """Every partition led by its first replica again."""
-        self.ask(questions.elect_leaders)
+        super().spread_leaders()
         self.wait_whole()
 
 
@@ -184,8 +100,8 @@ class Writer:
     def settle(self, seconds=60):
         """Until every partition was acknowledged after this call."""
         since = now()
-        wait_until("acknowledged on every partition",
-                   lambda: "" if self.oldest > since else "some partition waits", seconds)
+        wait_resolved("acknowledged on every partition",
+                      lambda: "" if self.oldest > since else "some partition waits", seconds)
 
     def longest_gap_ms(self, since):
         """Of the gaps that were not over at `since`; none: as long as those it does not tell."""

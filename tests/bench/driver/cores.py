@@ -4,7 +4,6 @@ import concurrent.futures
 import os
 import re
 import statistics
-import urllib.request
 from collections.abc import Callable
 
 from driver.daemons import PARTITIONS, Broker
@@ -26,9 +25,7 @@ LOADS = {
 
 
 def _shard_seconds(broker: Broker) -> list[float]:
-    address = re.search(r"admin=(\S+)", broker.ready)[1]
-    with urllib.request.urlopen(f"http://{address}/metrics", timeout=30) as page:
-        found = re.findall(rb"^sealane_shard_cpu_seconds_total\S+ (\S+)", page.read(), re.MULTILINE)
+    found = re.findall(r"^sealane_shard_cpu_seconds_total\S+ (\S+)", broker.admin("/metrics", 30), re.MULTILINE)
     return [float(seconds) for seconds in found]
 
 
@@ -37,7 +34,7 @@ def _once(bench: Bench, name: str, shards: int, hand_over_all: bool = False) -> 
     mb = max(1, round(bench.options.mb * part))
     broker = bench.broker(more=f"sealane.shards: {shards}\nadmin.address: 127.0.0.1:0\n")
     if hand_over_all:
-        broker.environment = os.environ | {"SEALANE_HAND_OVER_ALL": "1"}
+        broker.env = os.environ | {"SEALANE_HAND_OVER_ALL": "1"}
     with broker:
         bench.create(broker, "os")
         flags = [*broker.flags(tls), f"--partitions={PARTITIONS}", f"--total_mb={mb}"]

@@ -11,7 +11,7 @@ import subprocess
 import threading
 import time
 
-from driver.daemons import Failed
+from harness.failures import Failed
 
 SPARE_FILES = 500
 

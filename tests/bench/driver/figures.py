@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import os
 import shutil
 import signal
 import statistics
@@ -11,7 +10,8 @@ import tempfile
 import time
 
 from driver import memory
-from driver.daemons import PARTITIONS, Broker, Failed
+from driver.daemons import PARTITIONS, Broker
+from harness.failures import Failed
 
 
 def json_line(text):
@@ -168,7 +168,7 @@ def _restart(bench, broker, records, topic="bench", partitions=PARTITIONS):
     """kill -9, start, first answer; then everything that was acknowledged must be there."""
     broker.end(signal.SIGKILL)
     began = time.monotonic()
-    broker.start(patience=300)
+    broker.start(seconds=300)
     broker.first_answer()
     seconds = time.monotonic() - began
     if records:
@@ -206,7 +206,3 @@ def processors(seconds=1.0):
     time.sleep(seconds)
     used_now, total_now = busy()
     return (used_now - used) / max(1, total_now - total)
-
-
-def programs_directory(root):
-    return os.environ.get("SEALANE_PROGRAMS", f"{root}/.build/release/bin")

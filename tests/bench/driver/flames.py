@@ -1,16 +1,11 @@
 """What was sampled, to be looked at: a flame graph in one SVG file, and a table of functions."""
 
 import collections
-import os
 import subprocess
-import sys
 
-from driver.daemons import Failed
 from driver.sampling import KERNEL
-
-sys.path.append(os.path.join(os.path.dirname(__file__), "..", "..", "interop"))
-
-from harness.setting_up import CannotSetUp, cargo_install  # noqa: E402
+from harness.failures import Failed
+from harness.setting_up import CannotSetUp, cargo_install
 
 VERSION = "0.12.8"
 NARROWEST = 0.25  # percent of the width: narrower frames are left out

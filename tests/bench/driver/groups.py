@@ -20,8 +20,7 @@ def _flags(broker, groups, partitions):
 
 def loading_ms(broker):
     """What the coordinator says of its partition."""
-    with open(f"{broker.directory}/log", encoding="utf-8") as log:
-        return float(re.findall(r"\bloaded\b.*\bkeys=[1-9]\d*.* ms=(\d+)", log.read())[-1])
+    return float(re.findall(r"\bloaded\b.*\bkeys=[1-9]\d*.* ms=(\d+)", broker.logged())[-1])
 
 
 def committed(bench, groups):
@@ -39,7 +38,7 @@ def committed(bench, groups):
             time.sleep(SETTLE)
             all_of_them = broker.memory_bytes()
             broker.end(signal.SIGKILL)
-            broker.command.append("--log_level=info")  # how long it loads stands there
+            broker.arguments.append("--log_level=info")  # how long it loads stands there
             began = time.monotonic()
             broker.start()
             ready = time.monotonic() - began

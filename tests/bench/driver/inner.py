@@ -4,9 +4,9 @@ import json
 import subprocess
 import tempfile
 
-from driver.daemons import Failed
 from driver.figures import json_line
 from driver.table import Row
+from harness.failures import Failed
 
 KEYS = 20_000
 

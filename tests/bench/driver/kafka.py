@@ -5,13 +5,13 @@ import os
 import re
 import shlex
 import shutil
-import signal
 import subprocess
 import tempfile
 
 from driver.broker_peer import BrokerPeer
-from driver.cluster import free_ports
-from driver.daemons import Failed
+from harness.certificates import bundle
+from harness.failures import Failed
+from harness.processes import Daemon, free_ports
 
 HERE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 ROOT = os.path.dirname(os.path.dirname(HERE))
@@ -60,24 +60,17 @@ def run_tool(main, *words, patience=60):
     return done.stdout
 
 
-def _key_store(domain):
-    """Key and certificates in one file, as Kafka reads them."""
-    path = f"{domain.directory}/kafka-server.pem"
-    with open(path, "w", encoding="ascii", opener=lambda name, flags: os.open(name, flags, 0o600)) as store:
-        for part in ("server.key", "server.pem", "ca.pem"):
-            with open(f"{domain.directory}/{part}", encoding="ascii") as file:
-                store.write(file.read())
-    return path
+class KafkaNode(Daemon):
+    stop_seconds = 120  # a clean shutdown with many partitions is slow
 
-
-class KafkaNode:
     def __init__(self, directory, number, ports, domain):
         """`ports`: of plain clients, of TLS clients and of the controller, for each node."""
-        self.directory, self.number, self.process = directory, number, None
+        super().__init__("kafka", None, directory)
+        self.number, self.data = number, self.directory / "data"
         self.heap = BROKER_HEAP
-        os.makedirs(directory)
+        key_store = bundle(domain.directory, "kafka-server.pem", "server.key", "server.pem", "ca.pem")
         plain, tls, controller = (f"127.0.0.1:{port}" for port in ports[number - 1])
-        self.address, self.tls_address, replicas = plain, tls, len(ports)
+        self.bootstrap, self.tls_address, replicas = plain, tls, len(ports)
         settings = {
             "process.roles": "broker,controller", "node.id": number,
             "controller.quorum.voters": ",".join(f"{i + 1}@127.0.0.1:{port[2]}" for i, port in enumerate(ports)),
@@ -86,7 +79,7 @@ class KafkaNode:
             "listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT",
             "inter.broker.listener.name": "PLAINTEXT", "log.dirs": f"{directory}/data",
             # The same certificates and protocol as Sealane's.
-            "ssl.keystore.type": "PEM", "ssl.keystore.location": _key_store(domain),
+            "ssl.keystore.type": "PEM", "ssl.keystore.location": key_store,
             "ssl.truststore.type": "PEM", "ssl.truststore.location": f"{domain.directory}/ca.pem",
             "ssl.client.auth": "required", "ssl.enabled.protocols": "TLSv1.3",
             # As in the server.properties that Kafka ships.
@@ -105,20 +98,8 @@ class KafkaNode:
         run_tool("kafka.tools.StorageTool", "format", "-t", CLUSTER_ID, "-c", self.properties)
 
     def spawn(self):
-        with open(f"{self.directory}/log", "ab") as log:
-            command = java("kafka.Kafka", self.properties, heap=self.heap)
-            self.process = subprocess.Popen(command, stdout=log, stderr=log)
-
-    def end(self, number=signal.SIGTERM):
-        if self.process is None:
-            return
-        self.process.send_signal(number)
-        try:
-            self.process.wait(timeout=120)  # with many partitions a clean end takes its time
-        except subprocess.TimeoutExpired:
-            self.process.kill()
-            self.process.wait()
-        self.process = None
+        self.command = java("kafka.Kafka", self.properties, heap=self.heap)
+        super().spawn()
 
 
 class KafkaPeer(BrokerPeer):

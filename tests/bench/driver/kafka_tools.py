@@ -2,8 +2,8 @@
 
 import re
 
-from driver.daemons import Failed
 from driver.kafka import run_tool
+from harness.failures import Failed
 
 
 def producer_performance(bootstrap, topic, records, size, acks):

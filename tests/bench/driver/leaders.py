@@ -4,9 +4,10 @@ take milliseconds, and what is timed is the brokers and not the question."""
 import struct
 import time
 
-from driver.cluster import questions
-from driver.daemons import PARTITIONS, Failed
-from parts.wire import Wire
+from driver.daemons import PARTITIONS
+from harness import questions
+from harness.failures import Failed
+from harness.wire import Wire
 
 LOOK = 0.002  # between two questions
 LATEST, NO_EPOCH = -1, -1
@@ -17,12 +18,12 @@ PARTITION = struct.Struct(">ihqqi")  # number, error, timestamp, offset, leader 
 def _led_by(peer, topic, partitions):
     """Address of each leader -> numbers of its partitions. A broker alone leads all of them."""
     if len(peer.nodes) == 1:
-        return {peer.nodes[0].address: range(partitions)}
-    with Wire(peer.running()[0].address, timeout=5) as wire:
+        return {peer.nodes[0].bootstrap: range(partitions)}
+    with Wire(peer.running()[0].bootstrap, timeout=5) as wire:
         found = [part for part in questions.metadata(wire)[2] if part.topic == topic]
     led = {}
     for part in found:
-        led.setdefault(peer.nodes[part.leader - 1].address if part.leader > 0 else "", []).append(part.number)
+        led.setdefault(peer.nodes[part.leader - 1].bootstrap if part.leader > 0 else "", []).append(part.number)
     if "" in led or len(found) < partitions:
         raise RuntimeError(f"{partitions - len(found) + len(led.get('', []))} partitions of {topic} have no leader")
     return led

@@ -5,8 +5,8 @@ import statistics
 import subprocess
 
 from driver import memory
-from driver.daemons import Failed
 from driver.figures import json_line
+from harness.failures import Failed
 
 ROUNDS = 3  # a single one may meet a moment in which the host is busy
 

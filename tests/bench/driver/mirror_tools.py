@@ -1,13 +1,13 @@
 """What carries records between clusters: sealane-mirror and MirrorMaker 2, configured for the same work."""
 
 import dataclasses
-import os
 import signal
 import tempfile
 
 from driver import kafka
-from driver.daemons import PARTITIONS, Daemon, Half, Mirror
+from driver.daemons import PARTITIONS, Half, Mirror
 from driver.processes import Tree
+from harness.processes import Daemon
 
 TOPIC = "bench"
 HEAP_GB = 2  # for each source: connect-mirror-maker.sh gives so much, and the buffers of one source's tasks need it
@@ -57,7 +57,7 @@ class Tool:
         return Tree([daemon.process.pid for daemon in self.daemons])
 
     def last_words(self):
-        return "; ".join(daemon.last_words() for daemon in self.daemons)
+        return "; ".join(daemon.last_line() for daemon in self.daemons)
 
 
 def _sealane_mirror(bench, work, directory):
@@ -92,7 +92,7 @@ def _mirror_maker(_bench, work, directory):
     with open(properties, "w", encoding="utf-8") as file:
         file.writelines(f"{key} = {value}\n" for key, value in settings.items())
     heap = f"-Xms256M -Xmx{HEAP_GB * len(names)}G"
-    return [Daemon(kafka.java("org.apache.kafka.connect.mirror.MirrorMaker", properties, heap=heap), directory)]
+    return [Daemon("mirror-maker", kafka.java("org.apache.kafka.connect.mirror.MirrorMaker", properties, heap=heap), directory)]
 
 
 MADE = {"sealane": _sealane_mirror, "kafka": _mirror_maker}
@@ -101,12 +101,7 @@ MADE = {"sealane": _sealane_mirror, "kafka": _mirror_maker}
 def _access(name, peer, tls):
     if not tls:
         return {f"{name}.bootstrap.servers": peer.bootstrap()}
-    store = f"{peer.domain.directory}/client-store.pem"  # key and certificate in one file, as Kafka reads them
-    if not os.path.exists(store):
-        with open(store, "w", encoding="ascii", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
-            for part in ("key", "pem"):
-                with open(f"{peer.domain.directory}/client.{part}", encoding="ascii") as source:
-                    file.write(source.read())
+    store = f"{peer.domain.directory}/client.both.pem"  # key and certificate in one file, as Kafka reads them
     return {f"{name}.bootstrap.servers": peer.bootstrap(tls=True), f"{name}.security.protocol": "SSL",
             f"{name}.ssl.keystore.type": "PEM", f"{name}.ssl.keystore.location": store,
             f"{name}.ssl.truststore.type": "PEM", f"{name}.ssl.truststore.location": f"{peer.domain.directory}/ca.pem"}

@@ -5,11 +5,13 @@ import functools
 import os
 import time
 
-from driver import distance, figures, kafka, memory, peers
-from driver.daemons import PARTITIONS, Failed
+from driver import memory, peers
+from driver.daemons import PARTITIONS
 from driver.leaders import records_in
 from driver.mirror_tools import DISTANT_CONSUMER, TOPIC, Tool, Work
 from driver.peers import FULL, QUICK, USUAL, Shown, Workload
+from harness import distance, programs
+from harness.failures import Failed
 
 ROUND_TRIP_MS = 100
 STREAMS = 8  # over it: what a program may open without being rude
@@ -142,7 +144,7 @@ def _steady(seconds, tls, linger_ms=None):
 
 @functools.cache
 def _line_mb_per_s():
-    return distance.line_mb_per_s(figures.programs_directory(kafka.ROOT), ROUND_TRIP_MS, STREAMS)
+    return distance.line_mb_per_s(programs.folder(), ROUND_TRIP_MS, STREAMS)
 
 
 COSTS = [Shown("mirror_cpu_s_per_gb", "mirror's CPU", "s/GB", False),

@@ -5,8 +5,9 @@ import signal
 import subprocess
 import tempfile
 
-from driver.daemons import PARTITIONS, Failed, Half, Mirror
+from driver.daemons import PARTITIONS, Half, Mirror
 from driver.figures import json_line
+from harness.failures import Failed
 
 
 @dataclasses.dataclass

@@ -6,12 +6,14 @@ import signal
 import subprocess
 import time
 
-from driver.cluster import questions, wait_until
-from driver.daemons import PARTITIONS, Failed
+from driver.daemons import PARTITIONS
 from driver.figures import json_line
 from driver.leaders import wait_led
 from driver.peers import KINDS, QUICK, Shown, Topic, Workload, create_topic
-from parts.wire import Wire
+from harness import questions
+from harness.failures import Failed
+from harness.waiting import wait_resolved
+from harness.wire import Wire
 
 REST = 1.5  # seconds before a broker counts as idle, and while it is watched
 SETTLED = 0.15  # of a processor: a broker that takes more is still at what came before
@@ -118,7 +120,7 @@ def _fill(bench, peer, topic, partitions, mb, record_bytes, batch_bytes):
 def _ask(peer, question):
     """The answer of the first broker that has one."""
     for node in peer.running():
-        with contextlib.suppress(OSError, RuntimeError), Wire(node.address, timeout=5) as wire:
+        with contextlib.suppress(OSError, RuntimeError), Wire(node.bootstrap, timeout=5) as wire:
             if answer := question(wire):
                 return answer
     raise Failed("no broker answers")
@@ -137,7 +139,7 @@ def _wait_in_sync(peer, topics, patience=60):
                   if part.topic in topics and len(part.isr) < len(part.replicas)]
         return f"{len(behind)} partitions, {behind[0]}" if behind else ""
 
-    wait_until("in sync", missing, patience)
+    wait_resolved("in sync", missing, patience)
 
 
 def _fail_over(bench, peer, _mb):

@@ -1,20 +1,20 @@
 """Sealane and Apache Kafka as peers of one comparison: how a workload is described, and how both do it in
 turn. What is measured stands in loads.py (brokers that stay up) and outages.py (brokers of their own)."""
 
-import base64
 import dataclasses
 import itertools
 import subprocess
-import tempfile
-import uuid
 from typing import Callable
 
 from driver import kafka, memory, stolen
 from driver.broker_peer import BrokerPeer
-from driver.cluster import CLUSTER_ID, Node, free_ports, questions
-from driver.daemons import TRUSTED, Failed
+from driver.cluster import MeasuredCluster
+from driver.daemons import TRUSTED
 from driver.leaders import wait_led
-from parts.wire import Wire
+from harness import questions
+from harness.failures import Failed
+from harness.processes import free_ports
+from harness.wire import Wire
 
 GIVEN_UP = 2  # failures of a peer in one workload
 FAILURES = (Failed, OSError, subprocess.SubprocessError, RuntimeError)
@@ -24,22 +24,13 @@ class SealanePeer(BrokerPeer):
     name = "sealane"
 
     def __init__(self, bench, brokers, host="127.0.0.1"):
-        directory = tempfile.mkdtemp(prefix="sealane-", dir=bench.directory)
-        ports = free_ports(2 * brokers)
-        nodes = [Node(f"{bench.programs}/sealane-broker", f"{directory}/{n}", n, ports[:brokers], host)
-                 for n in range(1, brokers + 1)]
-        # A mirror between clusters of one id would carry nothing: every record comes from its target.
-        identity = base64.urlsafe_b64encode(uuid.uuid4().bytes).decode()[:22]
-        for node, port in zip(nodes, ports[brokers:]):
-            node.tls_address = f"{host}:{port}"
-            path = f"{node.directory}/broker.yaml"
-            with open(path, encoding="utf-8") as config:
-                text = config.read().replace(CLUSTER_ID, identity)
-            with open(path, "w", encoding="utf-8") as config:  # the listeners are its last lines
-                tls = bench.domain.server_yaml()
-                config.write(f"{text}  - {{name: tls, address: {node.tls_address}, tls: {tls}}}\n"
-                             f"super.users: [{TRUSTED}]\nmirror.principals: [{TRUSTED}]\n")
-        super().__init__(directory, nodes, bench.domain)
+        cluster = MeasuredCluster(bench, brokers, host=host, settings=f"super.users: [{TRUSTED}]\nmirror.principals: [{TRUSTED}]\n")
+        taken = {node.bootstrap for node in cluster.all}
+        free = [address for port in free_ports(2 * brokers) if (address := f"{host}:{port}") not in taken]
+        for node, address in zip(cluster.all, free, strict=False):
+            node.tls_address = address
+            cluster.configure(node.number, listeners=f"  - {{name: tls, address: {address}, tls: {bench.domain.server_yaml()}}}\n")
+        super().__init__(cluster.directory, cluster.all, bench.domain)
 
     def flush_flag(self):
         return ["--flush=os"]  # what Kafka does: acknowledged from the page cache

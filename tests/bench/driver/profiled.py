@@ -2,7 +2,7 @@
 
 import contextlib
 
-from driver.cluster import Cluster
+from driver.cluster import MeasuredCluster
 from driver.daemons import PARTITIONS
 from driver.mirroring import Link
 from driver.sampling import Sampled
@@ -27,7 +27,7 @@ def produce(bench, record_bytes):
 
 
 def replicate(bench, record_bytes):
-    with Cluster(bench) as cluster:
+    with MeasuredCluster(bench) as cluster:
         return _produce(cluster, cluster.all, bench, record_bytes, 3)
 
 

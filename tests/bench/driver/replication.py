@@ -6,9 +6,11 @@ import signal
 import statistics
 import time
 
-from driver.cluster import LOOK, Cluster, Writer, now, questions, wait_until
-from driver.daemons import PARTITIONS, Failed
+from driver.cluster import LOOK, MeasuredCluster, Writer, now
+from driver.daemons import PARTITIONS
 from driver.figures import PRODUCERS
+from harness import questions
+from harness.failures import Failed
 
 MIB = 1 << 20
 DEAD = 6  # seconds, longer than any limit and lag time: what ends a gap is never the victim's return
@@ -28,7 +30,7 @@ def produce(bench, how, record_bytes, flush):
         return found
 
     def once():
-        with Cluster(bench) as cluster:
+        with MeasuredCluster(bench) as cluster:
             for replicas in (1, 3):
                 bench.create(cluster, flush, topic=f"r{replicas}", replicas=replicas)
             cluster.wait_whole()
@@ -40,7 +42,7 @@ def produce(bench, how, record_bytes, flush):
 
 def produce_latency(bench, flush):
     def once():
-        with Cluster(bench) as cluster:
+        with MeasuredCluster(bench) as cluster:
             bench.create(cluster, flush, partitions=1)
             cluster.wait_whole()
             flags = [*cluster.flags(), "--record_bytes=100", "--rate=1000",
@@ -74,7 +76,7 @@ def _copy_mb_per_s(source, directory, total):
 def catch_up(bench, flush, gigabytes):
     """One broker away while the others take `gigabytes`; from its start until all is in sync."""
     def once():
-        with Cluster(bench) as cluster:
+        with MeasuredCluster(bench) as cluster:
             bench.create(cluster, flush)
             cluster.wait_whole()
             away = cluster.leader()
@@ -82,7 +84,7 @@ def catch_up(bench, flush, gigabytes):
             sent = bench.fill(cluster, int(gigabytes * 1000), batch_bytes=MIB)
             leader = next(node for node in cluster.running)
             os.sync()  # what is not yet written of this is not the follower's to wait for
-            copy = _copy_mb_per_s(f"{leader.directory}/data", cluster.directory, sent["bytes"])
+            copy = _copy_mb_per_s(leader.data, cluster.directory, sent["bytes"])
             before = cluster.cpu_seconds()
             began = time.monotonic()
             away.start()
@@ -107,7 +109,7 @@ def kill_leader(cluster):
 
 
 def kill_controller(cluster):
-    _kill(cluster.controller())
+    _kill(cluster.controller_node())
 
 
 def pause_leader(cluster):
@@ -129,7 +131,7 @@ def rolling_restart(cluster):
 def gaps(bench, fault, flush="synced"):
     """Longest time without an acknowledgement, of each round, and errors that reached the writer."""
     found = []
-    with Cluster(bench) as cluster:
+    with MeasuredCluster(bench) as cluster:
         bench.create(cluster, flush)
         cluster.wait_whole()
         with Writer(cluster) as writer:
@@ -177,7 +179,7 @@ def _elect(cluster, dead):
 
 def many_partitions(bench, partitions):
     """Topics of 1,000 partitions each, three replicas, all idle."""
-    with Cluster(bench) as cluster:
+    with MeasuredCluster(bench) as cluster:
         idle = statistics.mean(node.memory_bytes() for node in cluster.all)
         create = bench.create(cluster, "synced", partitions=min(partitions, 1000), topic="many",
                               topics=max(partitions // 1000, 1))
@@ -186,10 +188,12 @@ def many_partitions(bench, partitions):
         time.sleep(5)
         share = (cluster.cpu_seconds() - before) / 5
         full = statistics.mean(node.memory_bytes() for node in cluster.all)
-        controller = cluster.controller()
+        controller = cluster.controller_node()
         dead = next(node for node in cluster.all if node is not controller)
         elected = _elect(cluster, dead)
-        ready = dead.start()
+        began = time.monotonic()
+        dead.start()
+        ready = time.monotonic() - began
         in_sync = cluster.wait_whole(300)
         return {"partitions": partitions, "create_seconds": create, "whole_seconds": whole,
                 "idle_bytes": idle, "full_bytes": full, "idle_cpu_share": share,

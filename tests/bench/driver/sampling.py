@@ -9,7 +9,7 @@ import re
 import subprocess
 
 from driver import memory
-from driver.daemons import Failed
+from harness.failures import Failed
 
 HERTZ = 997  # not in step with anything that runs by the millisecond
 STACK_BYTES = 16 << 10  # of each sample's stack, to be unwound afterwards

@@ -7,8 +7,9 @@ import subprocess
 import time
 
 from driver.crowd import Held, SlowPeers, allow_files
-from driver.daemons import PARTITIONS, Failed
+from driver.daemons import PARTITIONS
 from driver.table import Row
+from harness.failures import Failed
 
 KIB = 1024
 MIB = 1 << 20

@@ -1,12 +1,11 @@
 """A mirror under a steady stream of single records, and with many partitions in which nothing happens."""
 
-import re
 import time
-import urllib.request
 
 from driver import memory
-from driver.daemons import PARTITIONS, Failed
+from driver.daemons import PARTITIONS
 from driver.mirroring import Link, finish
+from harness.failures import Failed
 
 LOOK = 0.1
 PATIENCE = 300
@@ -74,9 +73,7 @@ def crowd(bench, topics, partitions, rate):
 
 
 def partitions_of(broker):
-    address = re.search(r"admin=(\S+)", broker.ready)[1]
-    with urllib.request.urlopen(f"http://{address}/metrics", timeout=30) as page:
-        return float(re.search(rb"^sealane_broker_partitions (\S+)", page.read(), re.MULTILINE)[1])
+    return broker.metric("sealane_broker_partitions", 30)
 
 
 def _await_partitions(link, count):

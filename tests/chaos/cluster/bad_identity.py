@@ -1,8 +1,9 @@
 """Nodes that are not who they say: another cluster's, a number twice, somebody else's or an old disk."""
-from parts.processes import check, line_with
+from harness.cluster import new_cluster_id
+from harness.failures import check, line_with
+from harness.waiting import wait_for
 
 from . import replicas
-from .cluster import new_cluster_id, wait_until
 from .ledger import Ledger
 
 PART = "identity"
@@ -119,7 +120,7 @@ def equal(cluster, topic):
             {node.number: node.disk.data / f"{topic}-0" for node in cluster.all}
         )
 
-    wait_until(f"{topic} equal on all", lambda: not differ(), 30, differ)
+    wait_for(f"{topic} equal on all", lambda: not differ(), 30, differ)
 
 
 def run(cluster, report):

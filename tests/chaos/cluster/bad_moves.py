@@ -1,9 +1,9 @@
 """Moves that cannot finish, and leaders that would lose records."""
 import json
 
-from parts.processes import check, line_with
+from harness.failures import check, line_with
+from harness.waiting import wait_for
 
-from .cluster import wait_until
 from .ledger import Ledger
 
 PART = "moves"
@@ -41,7 +41,7 @@ def unfinished(cluster, report):
         code, out = cluster.sealane("cluster", "reassign", "cancel")
         check(code == 0, f"exit {code}: {out}")
         saw(out.splitlines()[-1])
-        wait_until("the old replicas", lambda: sorted(partition(cluster, topic).replicas) == [1, 2], 20)
+        wait_for("the old replicas", lambda: sorted(partition(cluster, topic).replicas) == [1, 2], 20)
     with report.case(PART, "a move to nobody", "to broker 77, which never was") as saw:
         path = plan(cluster, topic, [1, 77])
         code, out = cluster.sealane("cluster", "reassign", "apply", path, "--timeout=8s")
@@ -60,13 +60,13 @@ def leaderless(cluster, report):
     ledger.write(5)
     behind, ahead = cluster.nodes[2], cluster.nodes[1]
     behind.kill()
-    wait_until("broker 2 out of sync", lambda: partition(cluster, topic).isr == [1], 30)
+    wait_for("broker 2 out of sync", lambda: partition(cluster, topic).isr == [1], 30)
     ledger.write(5)
     ahead.kill()
     behind.start()
     flags = [f"--topic={topic}", "--partition=0"]
     with report.case(PART, "no leader rather than a wrong one", "only broker 2 is up, which lacks records"):
-        wait_until("no leader", lambda: partition(cluster, topic).leader < 0, 30)
+        wait_for("no leader", lambda: partition(cluster, topic).leader < 0, 30)
     with report.case(PART, "an unclean election asked for", "cluster elect --unclean, no --yes") as saw:
         code, out = cluster.sealane("cluster", "elect", "--unclean", *flags)
         check(code != 0, f"it was done: {out}")
@@ -94,18 +94,18 @@ def forced(cluster, report):
     ledger.write(5)
     kept = ledger.end
     cluster.nodes[2].kill()
-    wait_until("broker 2 out of sync", lambda: partition(cluster, topic).isr == [1], 30)
+    wait_for("broker 2 out of sync", lambda: partition(cluster, topic).isr == [1], 30)
     ledger.write(5)
     cluster.nodes[1].kill()
     cluster.nodes[2].start()
-    wait_until("no leader", lambda: partition(cluster, topic).leader < 0, 30)
+    wait_for("no leader", lambda: partition(cluster, topic).leader < 0, 30)
     with report.case(PART, "an unclean election forced", "cluster elect --unclean --yes") as saw:
         code, out = cluster.sealane(
             "cluster", "elect", "--unclean", f"--topic={topic}", "--partition=0", "--yes"
         )
         check(code == 0, f"exit {code}: {out}")
         saw(line_with(out, "loss"))
-        wait_until("broker 2 leads", lambda: partition(cluster, topic).leader == 2, 20)
+        wait_for("broker 2 leads", lambda: partition(cluster, topic).leader == 2, 20)
         ends = cluster.end_offsets(topic)
         check(ends[0] == kept, f"it ends at {ends[0]}, broker 2 had {kept}")
         cluster.nodes[1].start()

@@ -1,33 +1,22 @@
 """Too few brokers: a minority that is asked to write, and a quorum that is lost."""
-import subprocess
 import time
 
-from parts.processes import check, kcat_produce, line_with
+from harness import questions
+from harness.failures import check, line_with
+from harness.kcat import kcat_produce
+from harness.network import CLIENTS
 
-from . import batches, questions
+from . import batches
 from .bad_identity import equal
 from .ledger import Ledger
-from .network import CLIENTS
 
 PART = "quorum"
-
-
-class _Bench:
-    """What kcat_produce of parts/processes.py wants."""
-
-    @staticmethod
-    def run(*command, stdin="", timeout=60):
-        done = subprocess.run(
-            [str(word) for word in command], input=stdin, text=True, capture_output=True,
-            timeout=timeout, check=False,
-        )  # fmt: skip
-        return done.returncode, done.stdout + done.stderr
 
 
 def kcat_refused(cluster, node, topic):
     """kcat writes with acks=all and does not believe that it did; its words."""
     code, out = kcat_produce(
-        _Bench, node.bootstrap, topic, ["asked of too few"], "-p", "0", "-X", "acks=all",
+        node.bootstrap, topic, ["asked of too few"], "-p", "0", "-X", "acks=all",
         "-X", "message.timeout.ms=4000",
     )  # fmt: skip
     check(code != 0, "kcat believes that it wrote")

@@ -2,7 +2,7 @@
 import struct
 import time
 
-from parts.wire import crc32c, varint
+from harness.wire import crc32c, varint
 
 HEADER = 61
 

@@ -5,11 +5,11 @@ import signal
 import subprocess
 import time
 
-from parts.processes import Failed, check
+from harness.failures import Failed, check
+from harness.isolated_cluster import IsolatedCluster
 from workload.history import now
 
 from . import clients, nemesis, replicas
-from .cluster import Cluster
 from .figures import Figures, cpu_waited
 from .observer import Observer
 
@@ -37,8 +37,8 @@ class Story:
         self.options, self.rng = options, random.Random(options.seed)
         self.figures = Figures(options.slack)
         megabytes = 256 + 4 * options.cycles * options.rate // 2000
-        self.cluster = Cluster(
-            options.directory, options.bin, options.brokers, megabytes, CONFIG, older=options.older
+        self.cluster = IsolatedCluster(
+            options.bin, options.directory, options.brokers, megabytes, CONFIG, older=options.older
         )
         self.workload = clients.Workload(
             options.directory, self.cluster.bootstrap, TOPIC, PARTITIONS, options.bin
@@ -100,7 +100,7 @@ class Story:
 
     def collect_exits(self, fault):
         for node in self.cluster.exited():
-            self.figures.fail(fault.name, f"broker {node.number} ended by itself: {node.last_words()}")
+            self.figures.fail(fault.name, f"broker {node.number} ended by itself: {node.tail()}")
             node.start()
 
     def end(self):
@@ -139,7 +139,7 @@ class Story:
 
     def close(self):
         self.workload.kill()
-        self.cluster.close()
+        self.cluster.kill()
 
     def report(self):
         figures = self.figures

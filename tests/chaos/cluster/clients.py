@@ -2,31 +2,17 @@
 import itertools
 import os
 import pathlib
-import shutil
 import subprocess
-import sys
 import threading
 import time
 
-from parts.processes import Failed, check
+from harness.failures import Failed, check
+from harness.setting_up import TOOLS
 from workload.history import now
 
 HERE = pathlib.Path(__file__).resolve().parent.parent
 WORKLOAD = HERE / "workload"
-VENV = HERE.parent.parent / ".build/chaos/venv"
-
-
-def set_up_python():
-    """The interpreter that has the pinned confluent-kafka. Needs the network once: call outside."""
-    wanted, stamp = HERE / "requirements.txt", VENV / "requirements.txt"
-    if not stamp.exists() or stamp.read_text() != wanted.read_text():
-        shutil.rmtree(VENV, ignore_errors=True)
-        for command in ([sys.executable, "-m", "venv", VENV],
-                        [VENV / "bin/pip", "install", "-q", "-r", wanted]):  # fmt: skip
-            done = subprocess.run(command, capture_output=True, text=True, check=False)
-            check(done.returncode == 0, f"{command[0]}: {(done.stderr or done.stdout)[-400:]}")
-        shutil.copy(wanted, stamp)
-    return VENV / "bin/python"
+VENV = TOOLS / "venv"  # setting_up.python() creates it, outside the sandbox
 
 
 class Client:

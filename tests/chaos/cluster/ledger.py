@@ -2,11 +2,11 @@
 import struct
 import time
 
-from parts.processes import Failed
+from harness.failures import Failed
+from harness.questions import Reader, _string
 from workload.history import value_of
 
 from . import batches
-from .questions import Reader, _string
 
 FETCH, INIT_PRODUCER_ID, PRODUCE = 1, 22, 0
 RECORDS = 4  # of a batch

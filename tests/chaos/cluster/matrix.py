@@ -14,10 +14,11 @@ import shutil
 import subprocess
 import time
 
-from parts.processes import Failed
+from harness import questions
+from harness.failures import Failed
+from harness.waiting import wait_for
 
-from . import damage, questions, replicas
-from .cluster import wait_until
+from . import damage, replicas
 from .ledger import Ledger, Silent
 
 GOOD = {"repaired", "refused", "harmless", "n/a"}
@@ -102,7 +103,7 @@ class Case:
         elif self.state == "killed":
             self.victim.kill()
         elif self.state == "outage":
-            wait_until("durable offsets are noted", self.noted, 10)
+            wait_for("durable offsets are noted", self.noted, 10)
             for node in self.cluster.all:
                 node.kill()
         else:
@@ -182,7 +183,7 @@ class Case:
         if self.state == "live" and self.victim.running() and (not seen or self.kind.quorum):
             self.victim.kill()  # what a running process does not see, its next life must
         self.victim_up()
-        wait_until("equal replicas", lambda: not self.trouble(), REPAIR_WITHIN, self.trouble)
+        wait_for("equal replicas", lambda: not self.trouble(), REPAIR_WITHIN, self.trouble)
         self.look_at_all(must=True)
         self.ledger.write(1)
         return self.outcome()
@@ -201,7 +202,7 @@ class Case:
     def raise_lost(self):
         """When the leader's log ends below what was acknowledged, and the cluster calls that whole."""
         end = self.cluster.end_offsets(self.topic).get(0)
-        if end is not None and end < self.ledger.end and not self.cluster.trouble():
+        if end is not None and end < self.ledger.end and not self.cluster.problem():
             raise Lost(f"acknowledged up to {self.ledger.end}, the cluster's log ends at {end}")
 
     def lead_by_victim(self):
@@ -212,9 +213,9 @@ class Case:
     def trouble(self):
         """Why replicas are not equal yet; also provokes whoever sees damage only when reading."""
         if not self.victim.running():
-            return f"broker {self.victim.number} has ended: {self.victim.last_words()}"
+            return f"broker {self.victim.number} has ended: {self.victim.tail()}"
         self.look_at_all()
-        whole = self.cluster.trouble()
+        whole = self.cluster.problem()
         if whole:
             return whole
         for name in (f"{self.topic}-0", *([damage.METADATA] if self.kind.quorum else [])):
@@ -227,7 +228,7 @@ class Case:
 
     def try_repaired(self, seconds):
         try:
-            wait_until("equal replicas", lambda: not self.trouble(), seconds)
+            wait_for("equal replicas", lambda: not self.trouble(), seconds)
             return True
         except Failed:
             return False
@@ -238,7 +239,7 @@ class Case:
         try:
             self.victim.disk.wipe()
             self.victim.start(40)
-            wait_until("equal replicas", lambda: not self.trouble(), REPAIR_WITHIN, self.trouble)
+            wait_for("equal replicas", lambda: not self.trouble(), REPAIR_WITHIN, self.trouble)
         except (Failed, subprocess.SubprocessError) as failure:
             return Outcome("STUCK", self.did, f"{failure}; it said: {words}")
         return self.outcome()

@@ -3,9 +3,8 @@ mends it afterwards. `Fault.limit` is what the issue promises for the longest pa
 import dataclasses
 from collections.abc import Callable
 
-from parts.processes import Failed
-
-from .network import CLIENTS
+from harness.failures import Failed
+from harness.network import CLIENTS
 
 
 @dataclasses.dataclass

@@ -2,7 +2,7 @@
 which partition in which epoch, who is the active controller, how far high watermarks are."""
 import threading
 
-from . import questions
+from harness import questions
 from workload.history import now
 
 INTERVAL = 0.25

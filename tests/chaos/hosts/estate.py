@@ -7,18 +7,15 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import threading
 
 import yaml
-from cluster.network import Network, address, namespace
-from cluster.programs import ROOT
-from parts.processes import Failed, check
+from harness import setting_up
+from harness.failures import Failed, check
+from harness.network import Network, address, namespace
+from harness.programs import ROOT
 
-sys.path.append(str(ROOT / "tests/interop"))
-from harness import setting_up  # noqa: E402
-
-PRETEND_HOST = ROOT / "tests/interop/harness/pretend_host"
+PRETEND_HOST = ROOT / "tests/harness/pretend_host"
 PLACES = {"seoul": "icn1", "busan": "pus1", "korea": "icn2"}  # domain and cluster, datacenter
 BROKERS = {"seoul": (1, 2, 3), "busan": (4,), "korea": (5,)}  # hosts by number
 MIRRORS = {"seoul": 6, "busan": 7, "korea": 5}  # the last shares its host with a broker

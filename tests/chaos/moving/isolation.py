@@ -1,7 +1,8 @@
 """`on_isolation: stop` between the running sites: who writes while the network is cut, and what an operator is told."""
 import time
 
-from parts.processes import check, line_with, wait_for
+from harness.failures import check, line_with
+from harness.waiting import wait_for
 
 LEASE = 5  # seconds
 

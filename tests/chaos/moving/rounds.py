@@ -3,7 +3,8 @@ import json
 import re
 import time
 
-from parts.processes import check, line_with, wait_for
+from harness.failures import check, line_with
+from harness.waiting import wait_for
 from parts.report import Report
 
 from moving import isolation

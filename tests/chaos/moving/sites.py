@@ -6,9 +6,10 @@ import os
 import signal
 import urllib.request
 
-from cluster.network import address
+from harness.kcat import kcat_read
+from harness.network import address
+from harness.waiting import wait_for
 from hosts import estate
-from parts.processes import kcat_read, wait_for
 
 from moving.writer import PARTITIONS
 

@@ -2,15 +2,14 @@
 import json
 import pathlib
 import subprocess
-import sys
 import threading
 import time
 
 from confluent_kafka import KafkaException, Producer
+from harness import setting_up
 
 TICK = 0.005
 PARTITIONS = 2
-INTEROP = pathlib.Path(__file__).resolve().parents[2] / "interop"
 JAVA_SOURCE = pathlib.Path(__file__).with_name("MovingWriter.java")
 
 
@@ -108,9 +107,6 @@ class JavaWriter(Writer):
     @staticmethod
     def set_up():
         """The class path; needs the network once."""
-        sys.path.append(str(INTEROP))
-        from harness import setting_up
-
         jars = setting_up.maven("java4", *setting_up.JAVA4_SOURCES) / "jars"
 
         def make(folder):

@@ -5,10 +5,13 @@ import shutil
 import subprocess
 import time
 
-from . import wire
+from harness import wire
+from harness.failures import check, line_with
+from harness.kcat import kcat_produce, kcat_read
+from harness.waiting import wait_for
+from harness.wire import batch
+
 from .pair import Pair
-from .processes import check, kcat_produce, kcat_read, line_with, pages, wait_for
-from .wire import batch
 
 
 def fill(broker, topic, batches, size=400, first=0):
@@ -45,7 +48,7 @@ def flip(file, at):
 
 
 def same(bench, broker, topic, values):
-    code, got, errors = kcat_read(bench, broker.address(), topic, "-q")
+    code, got, errors = kcat_read(broker.address(), topic, "-q")
     check(code == 0, f"kcat: {errors}")
     check(got == values, f"{topic}: {len(got)} records instead of {len(values)}, or others")
 
@@ -80,7 +83,7 @@ def read_damage(bench, report):
         got = done.stdout.splitlines()
         check(0 < len(got) < 200, f"{len(got)} records were shown: the damage was passed over")
         saw(line_with(done.stderr, "rror|ERROR|CRC|orrupt"))
-        broker.alive()
+        broker.check_alive()
     with report.case("disk", "writing behind the damage", "produce to the same topic"):
         fill(broker, "hurt", 5)
         broker.stop()
@@ -116,11 +119,11 @@ def recovery_damage(bench, report):
             code, _ = peer.produce("hurt", 0, batch([b"x"]))
         check(code == wire.STORAGE_ERROR, f"a produce answers {code}, not KAFKA_STORAGE_ERROR")
         code, out = kcat_produce(
-            bench, broker.address(), "hurt", ["x"], "-X", "message.timeout.ms=3000", "-X", "retries=0"
+            broker.address(), "hurt", ["x"], "-X", "message.timeout.ms=3000", "-X", "retries=0"
         )
         check(code != 0, "kcat believes that it wrote")
         saw("kcat: " + line_with(out, "elivery failed.*Disk error"))
-        broker.alive()
+        broker.check_alive()
     with report.case("disk", "the damaged file", "bytes that could be needed are still there"):
         check(hurt.stat().st_size == size, "the segment was cut")
         broker.stop()
@@ -189,12 +192,12 @@ def on_small_disk(bench, report, broker, mount):
         saw("56 KAFKA_STORAGE_ERROR")
         saw("broker: " + line_with(broker.logged(), "write refused", "space"))
         out = kcat_produce(
-            bench, broker.address(), "t", ["k" * 5000], "-X", "message.timeout.ms=3000",
+            broker.address(), "t", ["k" * 5000], "-X", "message.timeout.ms=3000",
             "-X", "retries=0",
         )  # fmt: skip
         check(out[0] != 0, "kcat believes that it wrote")
         saw("kcat: " + line_with(out[1], "elivery failed.*Disk error"))
-        broker.alive()
+        broker.check_alive()
         same(bench, broker, "t", before + acknowledged)
     with report.case("disk", "a topic on a full disk", "create one: its files do not fit") as saw:
         code, out = bench.sealane(
@@ -203,7 +206,7 @@ def on_small_disk(bench, report, broker, mount):
         check(code != 0, "the command believes that the topic is there")
         saw("sealane: " + out.strip())
         saw("broker: " + line_with(broker.logged(), "squeezed", "space"))
-        broker.alive()
+        broker.check_alive()
         same(bench, broker, "t", before + acknowledged)
     with report.case("disk", "room again", "the ballast removed, nothing restarted") as saw:
         began = time.monotonic()
@@ -211,7 +214,7 @@ def on_small_disk(bench, report, broker, mount):
         late = wait_for("an acknowledged write", lambda: fill(broker, "t", 1, first=900), 15)
         saw(f"takes records again after {time.monotonic() - began:.1f} s")
         same(bench, broker, "t", before + acknowledged + late)
-        broker.alive()
+        broker.check_alive()
     with report.case("disk", "topics after a full disk", "that one, and another: no restart"):
         create(bench, broker, "later")
         fill(broker, "later", 3)
@@ -238,11 +241,11 @@ def full_target(bench, report, mount):
             lambda: (p := pair.partition("copy", "r.log"))["verdict"] == "STALLED"
             and "space" in p["trouble"] and p,
         )  # fmt: skip
-        link = pages(pair.writer)["copy"]
+        link = pair.writer.links()["copy"]
         saw(f"{link['verdict']}: {link['cause']}")
         check("space" in link["cause"], f"the link's cause is '{link['cause']}'")
         check(found["position"] < 550, "it says that all is copied")
-        pair.target.alive()
+        pair.target.check_alive()
     with report.case("disk", "target has room again", "nothing restarted, no resume asked") as saw:
         ballast.unlink()
         pair.wait_copied("copy", "r.log", 550, seconds=30)

@@ -3,9 +3,13 @@ import json
 import re
 import subprocess
 
+from harness.certificates import Authority
+from harness.failures import check, line_with
+from harness.kcat import kcat_produce
+from harness.waiting import wait_for
+
 from .disk import fill
 from .failover import Standby
-from .processes import Authority, check, kcat_produce, line_with, pages, wait_for
 
 MISSED = 3  # what a failover may lose in its last milliseconds is said by this exit code
 
@@ -47,10 +51,10 @@ class Production(Standby):
         check(heard and re.search(said, heard[-1]), f"never said {said}: {''.join(heard)}")
 
     def untouched(self):
-        code, out = kcat_produce(self.bench, self.source.address(), "orders", ["still"])
+        code, out = kcat_produce(self.source.address(), "orders", ["still"])
         check(code == 0, f"source refuses writers of a real topic: {out}")
         wait_for("the link is OK", lambda: re.search(r"^copy .* OK ", self.link("status", None), re.M))
-        wait_for("no trace", lambda: len(pages(self.writer)["copy"]["topics"]) == 1)
+        wait_for("no trace", lambda: len(self.writer.links()["copy"]["topics"]) == 1)
 
 
 def rehearsed(report, pair):
@@ -106,7 +110,7 @@ def lost(report, pair):
         saw(line_with(out, "^RTO"))
         missed = pair.report()["records"]["lost"]
         check((code == MISSED) == (missed > 0), f"exit {code} with {missed} records lost")
-        code, out = kcat_produce(pair.bench, pair.target.address(), "orders", ["new"])
+        code, out = kcat_produce(pair.target.address(), "orders", ["new"])
         check(code == 0, f"target refuses writers: {out}")
         line_with(pair.drill(verb="list")[1], "copy", "failover", "ended")
     with report.case("drills", "the primary is down", "drill run --rehearse") as saw:
@@ -117,7 +121,7 @@ def lost(report, pair):
 
 def certificates(bench, report):
     """Two clusters over TLS, whose operator's certificate has ended, or who is nobody there."""
-    domains = [Authority(bench, name).issue("broker") for name in ("korea", "tokyo")]
+    domains = [Authority(bench.directory, name).issue("broker") for name in ("korea", "tokyo")]
     text = "version: 1\nname: tls\ndatacenters: [{name: a}]\ndomains:\n"
     clusters = "clusters:\n"
     for one in domains:

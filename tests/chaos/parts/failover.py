@@ -1,9 +1,12 @@
 """The source of a replica link is lost: what the operator is told, and who may write."""
+from harness.failures import check, line_with
+from harness.kcat import kcat_produce, kcat_read
+from harness.waiting import wait_for
+from harness.wire import batch
+
 from . import kills
 from .disk import fill
 from .pair import Pair
-from .processes import check, kcat_produce, kcat_read, line_with, pages, wait_for
-from .wire import batch
 
 LOST = 50  # records that the source has acknowledged and the target has not
 NOT_LEADER = 6  # producers retry it
@@ -14,13 +17,13 @@ class Standby(Pair):
 
     def _topology(self):
         text = super()._topology().replace("on_gap: stop\n", "on_gap: stop\n    detection: 1s\n")
-        return f"{text}mirrors:\n  - {{domain: target, admin: '{self.writer.admin_address()}'}}\n"
+        return f"{text}mirrors:\n  - {{domain: target, admin: '{self.writer.admin_at}'}}\n"
 
     def fail_over(self, *flags):
         return self.bench.sealane("link", "failover", "copy", f"--topology={self.topology}", *flags)
 
     def state(self):
-        return pages(self.writer)["copy"]["state"]
+        return self.writer.links()["copy"]["state"]
 
 
 def begin(bench):
@@ -63,7 +66,7 @@ def lost(report, pair):
             check(code == 0, f"exit {code}: {out}")
             line_with(out, "r.log-0 writable from offset 100")
             saw(line_with(out, "clients may write to target now"))
-        code, out = kcat_produce(pair.bench, pair.target.address(), "r.log", ["new"])
+        code, out = kcat_produce(pair.target.address(), "r.log", ["new"])
         check(code == 0, f"the target refuses clients: {out}")
 
 
@@ -99,7 +102,7 @@ def salvage(report, pair):
         check(len(lines) == LOST and '"offset":100,' in lines[0], f"read: {lines[:1]}")
         for expected in (LOST, 0):
             line_with(run("produce", "--yes"), f"^{expected} records written to target")
-        code, got, _ = kcat_read(pair.bench, pair.target.address(), "r.log", "-q")
+        code, got, _ = kcat_read(pair.target.address(), "r.log", "-q")
         check(code == 0 and len(got) == len(set(got)) == 100 + 1 + LOST, f"target has {len(got)}")
 
 
@@ -114,8 +117,8 @@ def planned(bench, report):
         writer.ending.set()
         writer.kcat.kill()
         writer.kcat.wait()
-        _, source, _ = kcat_read(bench, pair.source.address(), "r.log", "-q")
-        _, target, _ = kcat_read(bench, pair.target.address(), "r.log", "-q")
+        _, source, _ = kcat_read(pair.source.address(), "r.log", "-q")
+        _, target, _ = kcat_read(pair.target.address(), "r.log", "-q")
         check(source == target and len(source) > 100, f"{len(source)} and {len(target)} records")
 
 

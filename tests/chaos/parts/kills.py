@@ -5,8 +5,11 @@ import subprocess
 import threading
 import time
 
+from harness.failures import check
+from harness.kcat import kcat_read
+from harness.waiting import wait_for
+
 from .pair import Pair
-from .processes import check, kcat_read, wait_for
 
 ROUNDS = int(os.environ.get("SEALANE_KILL_ROUNDS", "5"))
 PACE = 0.01  # between bunches
@@ -49,7 +52,7 @@ class Writer:
 
 
 def exactly(bench, address, topic, lines, where):
-    code, got, errors = kcat_read(bench, address, topic, "-q", timeout=90)
+    code, got, errors = kcat_read(address, topic, "-q", timeout=90)
     check(code == 0, f"kcat at the {where}: {errors[-300:]}")
     if got == lines:
         return

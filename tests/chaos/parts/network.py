@@ -6,9 +6,11 @@ import socket
 import struct
 import time
 
-from . import wire
-from .processes import check, kcat_produce, kcat_read, line_with, wait_for
-from .wire import Wire, batch, string
+from harness import wire
+from harness.failures import check, line_with
+from harness.kcat import kcat_produce, kcat_read
+from harness.waiting import wait_for
+from harness.wire import Wire, batch, string
 
 IDLE = 500
 IDLE_PROBES = 100
@@ -22,7 +24,7 @@ def cut_off(broker, data, timeout=5):
     with broker.wire(timeout=timeout) as peer:
         peer.send(data)
         check(peer.closed_by_peer(), f"the connection stays open after {data[:16]!r}")
-    broker.alive()
+    broker.check_alive()
 
 
 def reasons(broker, mark, pattern="connection closed"):
@@ -34,18 +36,18 @@ def reasons(broker, mark, pattern="connection closed"):
 def nonsense(report, broker):
     rng = random.Random(20)
     with report.case("network", "random bytes", "200 connections of up to 4 KiB each") as saw:
-        mark, before = len(broker.logged()), broker.memory()
+        mark, before = len(broker.logged()), broker.memory_bytes()
         for _ in range(200):
             with broker.wire() as peer:
                 try:
                     peer.send(rng.randbytes(rng.randint(1, 4096)))
                 except OSError:
                     pass  # cut off while still sending
-        broker.alive()
-        check(broker.memory() - before < SLACK, "memory grew")
+        broker.check_alive()
+        check(broker.memory_bytes() - before < SLACK, "memory grew")
         saw(reasons(broker, mark, "connection closed: not a request"))
     with report.case("network", "random bodies", "400 requests, right heads, random rest") as saw:
-        mark, before = len(broker.logged()), broker.memory()
+        mark, before = len(broker.logged()), broker.memory_bytes()
         apis = broker.wire()
         body = apis.request(wire.API_VERSIONS, 0, b"")
         served = [struct.unpack(">hhh", body[at : at + 6]) for at in range(6, len(body) - 5, 6)]
@@ -55,8 +57,8 @@ def nonsense(report, broker):
                 peer.send(peer.frame(key, rng.randint(low, high), rng.randbytes(rng.randint(0, 200))))
         check(apis.alive(), "another connection was cut")
         apis.socket.close()
-        broker.alive()
-        check(broker.memory() - before < SLACK, "memory grew")
+        broker.check_alive()
+        check(broker.memory_bytes() - before < SLACK, "memory grew")
         saw(f"{len(served)} APIs; last: " + reasons(broker, mark))
     time.sleep(1.1)  # the log tells only so many lines a second, and was just flooded
     for name, length in (
@@ -64,17 +66,17 @@ def nonsense(report, broker):
         ("length below a header", 7), ("length over the limit", 104857601),
     ):  # fmt: skip
         with report.case("network", name, f"length {length}") as saw:
-            mark, before = len(broker.logged()), broker.memory()
+            mark, before = len(broker.logged()), broker.memory_bytes()
             cut_off(broker, struct.pack(">i", length) + b"x" * 64)
             saw(reasons(broker, mark))
-            check(broker.memory() - before < SLACK, "memory grew")
+            check(broker.memory_bytes() - before < SLACK, "memory grew")
     with report.case("network", "announced, not sent", "100 x 100 MiB announced, 64 sent") as saw:
-        before = broker.memory()
+        before = broker.memory_bytes()
         peers = [broker.wire() for _ in range(100)]
         for peer in peers:
             peer.send(struct.pack(">i", 104857600) + b"\0\0\0\x03" + b"x" * 60)
-        broker.alive()
-        grown = broker.memory() - before
+        broker.check_alive()
+        grown = broker.memory_bytes() - before
         for peer in peers:
             peer.socket.close()
         check(grown < SLACK, f"memory grew by {grown >> 20} MiB")
@@ -84,7 +86,7 @@ def nonsense(report, broker):
         for size in range(len(whole)):
             with broker.wire() as peer:
                 peer.send(whole[:size])
-        broker.alive()
+        broker.check_alive()
 
 
 def counts(report, broker):
@@ -106,9 +108,9 @@ def counts(report, broker):
     }  # fmt: skip
     for name, (api, version, body) in bodies.items():
         with report.case("network", "bad counts", name) as saw:
-            mark, before = len(broker.logged()), broker.memory()
+            mark, before = len(broker.logged()), broker.memory_bytes()
             cut_off(broker, broker.wire().frame(api, version, body))
-            check(broker.memory() - before < SLACK, "memory grew")
+            check(broker.memory_bytes() - before < SLACK, "memory grew")
             saw(reasons(broker, mark))
 
 
@@ -116,19 +118,19 @@ def idle(bench, report, broker):
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (min(hard, max(soft, 4096)), hard))
     with report.case("network", "idle connections", f"{IDLE} served once, then silent") as saw:
-        before, peers = broker.memory(), [broker.wire() for _ in range(IDLE)]
+        before, peers = broker.memory_bytes(), [broker.wire() for _ in range(IDLE)]
         try:
             for peer in peers:
                 check(peer.alive(), "no answer")
-            cost = (broker.memory() - before) // IDLE
+            cost = (broker.memory_bytes() - before) // IDLE
             check(cost < IDLE_BYTES, f"one costs {cost} bytes")
-            check(kcat_produce(bench, broker.address(), "good", ["x"])[0] == 0, "nobody else is served")
+            check(kcat_produce(broker.address(), "good", ["x"])[0] == 0, "nobody else is served")
             saw(f"{cost} bytes each; others are served")
         finally:
             for peer in peers:
                 peer.socket.close()
     with report.case("network", "idle connections", f"{IDLE_PROBES} at the admin address that ask nothing") as saw:
-        host, port = broker.admin_address().rsplit(":", 1)
+        host, port = broker.admin_at.rsplit(":", 1)
         with contextlib.ExitStack() as held:
             for _ in range(IDLE_PROBES):
                 held.enter_context(socket.create_connection((host, int(port)), 5))
@@ -146,7 +148,7 @@ def idle(bench, report, broker):
         check(answered == 20, f"{answered} were served")
         for peer in peers:
             peer.socket.close()
-        wait_for("room again", lambda: small.alive() is None)
+        wait_for("room again", lambda: small.check_alive() is None)
         saw(reasons(small, 0, "connection refused: too many").split(" WARN  ")[-1])
         small.stop()
     with report.case("network", "replies not read", "4000 fetches of 1 MiB, none read") as saw:
@@ -159,14 +161,14 @@ def idle(bench, report, broker):
         fetch += struct.pack(">iiqi", 1, 0, 1, 1 << 20)
         with broker.wire(timeout=3) as peer:
             peer.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-            before = broker.memory()
+            before = broker.memory_bytes()
             try:
                 for _ in range(4000):
                     peer.send(peer.frame(wire.FETCH, 4, fetch))
             except TimeoutError:
                 pass  # the broker stops reading: as it should
-            grown = broker.memory() - before
-            broker.alive()
+            grown = broker.memory_bytes() - before
+            broker.check_alive()
         check(grown < MOST_MEMORY, f"memory grew by {grown >> 20} MiB")
         saw(f"memory grew by {grown >> 20} MiB")
 
@@ -207,9 +209,9 @@ def batches(bench, report, broker):
             if name.startswith("a byte"):
                 check(code == wire.CORRUPT_MESSAGE, f"{code}, not CORRUPT_MESSAGE")
     with report.case("network", "after all that", "a consumer reads the topic"):
-        code, values, errors = kcat_read(bench, broker.address(), "good", "-q")
+        code, values, errors = kcat_read(broker.address(), "good", "-q")
         check(code == 0 and "two" in values, f"kcat: {errors}")
-        broker.alive()
+        broker.check_alive()
 
 
 def run(bench, report):
@@ -244,6 +246,6 @@ def slow(bench, report):
         check(cut is not None, "still connected after 60 s")
         check(cut < 20, f"still connected after {cut:.0f} s")
         check(mute.closed_by_peer(), "the silent one is still connected")
-        broker.alive()
+        broker.check_alive()
         saw(f"cut off after {cut:.0f} s: " + reasons(broker, 0))
     broker.stop()

@@ -9,7 +9,9 @@ import signal
 import subprocess
 import time
 
-from .processes import check, line_with
+from harness.certificates import certify, leaf_extensions
+from harness.failures import check, line_with
+
 from .runbooks import BACK, THERE, TOPOLOGY, Turns
 
 DIVERGED = 20  # records that korea takes while it is cut off
@@ -62,15 +64,7 @@ def both_type(night, report):
 
 def expire(folder, name):
     """The same certificate, but until yesterday."""
-    def openssl(*words):
-        done = subprocess.run(["openssl", *words], cwd=folder, capture_output=True, text=True, check=False)
-        check(done.returncode == 0, f"openssl: {done.stderr[-300:]}")
-
-    domain = folder.name
-    (folder / "old.ext").write_text("subjectAltName=DNS:localhost,IP:127.0.0.1\nextendedKeyUsage=serverAuth,clientAuth\n")
-    openssl("req", "-new", "-key", f"{name}.key", "-subj", f"/O={domain}/CN={name}", "-out", "old.csr")
-    openssl("x509", "-req", "-in", "old.csr", "-CA", "ca.crt", "-CAkey", "ca.key", "-CAcreateserial", "-days", "-1",
-            "-extfile", "old.ext", "-out", f"{name}.crt")  # fmt: skip
+    certify(folder, name, f"/O={folder.name}/CN={name}", leaf_extensions(), "ca", days=-1, suffix=".crt", keep_key=True)
 
 
 def expired(night, report):

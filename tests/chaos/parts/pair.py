@@ -1,5 +1,6 @@
 """Two clusters and two mirror processes, one a domain, with the topology that describes them."""
-from .processes import check, pages, wait_for
+from harness.failures import check
+from harness.waiting import wait_for
 
 BROKER = """log.retention.check.interval.ms: 300
 log.segment.delete.delay.ms: 100
@@ -46,7 +47,7 @@ class Pair:
                 text += f"    on.gap: {on_gap}\n"
                 if kind == "aggregate":
                     text += "    target.topic: 'all.{topic}'\n"
-        return self.bench.daemon("sealane-mirror", name, text)
+        return self.bench.mirror(name, text)
 
     def _topology(self):
         text = "version: 1\nname: bad-days\ndomains:\n  - name: source\n  - name: target\n"
@@ -77,7 +78,7 @@ class Pair:
 
     def partition(self, link, topic, number=0):
         """What the mirror's page says of a partition; KeyError while it is not there."""
-        for found in pages(self.writer)[link]["partitions"]:
+        for found in self.writer.links()[link]["partitions"]:
             if found["topic"] == topic and found["partition"] == number:
                 return found
         raise KeyError(f"{topic}-{number} is not on the page")

@@ -5,7 +5,7 @@ import threading
 import time
 import traceback
 
-from .processes import Failed
+from harness.failures import Failed
 
 
 class Report:

@@ -5,7 +5,9 @@ import pty
 import re
 import subprocess
 
-from .processes import check, kcat_produce, kcat_read, line_with, wait_for
+from harness.failures import check, line_with
+from harness.kcat import kcat_produce, kcat_read
+from harness.waiting import wait_for
 
 PAGES = pathlib.Path(__file__).resolve().parents[3] / "ops/docs/disaster-recovery"
 TOPOLOGY = """version: 1
@@ -95,12 +97,12 @@ class Turns:
     def write(self, cluster, tag, count):
         lines = [f"{tag}{i}" for i in range(count)]
         code, out = kcat_produce(
-            self.bench, self.at[cluster], "orders", lines, "-X", "message.timeout.ms=2000"
+            self.at[cluster], "orders", lines, "-X", "message.timeout.ms=2000"
         )
         return code == 0 and "failed" not in out
 
     def read(self, cluster, topic="orders"):
-        return kcat_read(self.bench, self.at[cluster], topic, "-q")[1]
+        return kcat_read(self.at[cluster], topic, "-q")[1]
 
     def wait(self, link, said, seconds=30):
         def status():

@@ -1,8 +1,11 @@
 """Unknown or wrong keys, ports in use, data directories of others."""
 import socket
-import subprocess
 
-from .processes import Authority, check, line_with, wait_for
+from harness.certificates import Authority
+from harness.failures import check, line_with
+from harness.processes import free_ports
+from harness.services import Broker
+from harness.waiting import wait_for
 
 BROKER = """node.id: 1
 log.dir: {data}
@@ -109,7 +112,7 @@ def ports_and_directories(bench, report):
         text = broker_text(bench, data="owner-data")
         pid = str(owner.process.pid)
         saw(refused(bench, "sealane-broker", text, "owner-data", rf"\b{pid}\b", code=1))
-        owner.alive()
+        owner.check_alive()
     owner.stop()
     with report.case("settings", "data directory of another cluster", "other cluster.id") as saw:
         text = broker_text(bench, "cluster.id: AAAAAAAAAAAAAAAAAAAAAg\n", "owner-data")
@@ -120,12 +123,12 @@ def ports_and_directories(bench, report):
         saw(refused(bench, "sealane-broker", text, "owner-data", "node"))
     with report.case("settings", "its own data directory again", "the refused left it whole"):
         owner.start()
-        owner.alive()
+        owner.check_alive()
         owner.stop()
 
 
 def key_files(bench, report):
-    domain = Authority(bench, "files").issue("server").issue("other")
+    domain = Authority(bench.directory, "files").issue("server").issue("other")
 
     def text(crt, key):
         listener = domain.listener("tls", "server")
@@ -150,24 +153,22 @@ def key_files(bench, report):
 
 def strangers(bench, report):
     """Three voters whose files do not say that they are brokers of one cluster."""
-    with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as other:
-        ports = [one.getsockname()[1], other.getsockname()[1]]
+    ports = free_ports(2)
     voters = [f"{node}@127.0.0.1:{port}" for node, port in enumerate(ports, 1)]
     started = []
     with report.case("settings", "no broker.principals", "brokers that do not know each other") as saw:
         for node, port in enumerate(ports, 1):
             text = broker_text(bench, f"cluster.id: AAAAAAAAAAAAAAAAAAAAAQ\ncontroller.quorum.voters: {voters}\ninter.broker.listener.name: plain\n", f"voter{node}")
             text = text.replace("node.id: 1", f"node.id: {node}").replace("127.0.0.1:0", f"127.0.0.1:{port}")
-            log = bench.path(f"voter{node}.log")
-            command = [bench.binaries / "sealane-broker", f"--config={bench.write(f'voter{node}.yaml', text)}"]
-            started.append(subprocess.Popen(command, stderr=log.open("wb"), stdout=subprocess.DEVNULL))
+            started.append(Broker(bench.binaries / "sealane-broker", f"voter{node}", bench.directory, text))
         try:
-            wait_for("the reason", lambda: "broker.principals" in log.read_text())
-            saw(line_with(log.read_text(), "ERROR", "broker.principals", "node=1"))
+            for broker in started:
+                broker.spawn()
+            wait_for("the reason", lambda: "broker.principals" in started[1].logged())
+            saw(line_with(started[1].logged(), "ERROR", "broker.principals", "node=1"))
         finally:
-            for process in started:
-                process.kill()
-                process.wait()
+            for broker in started:
+                broker.kill()
 
 
 def run(bench, report):

@@ -2,10 +2,12 @@
 import json
 import time
 
+from harness.failures import check, line_with
+from harness.kcat import kcat_read
+from harness.waiting import wait_for
+
 from .disk import fill
 from .pair import Pair
-from .processes import check, kcat_read, line_with, pages, wait_for
-
 
 
 def others_go_on(pair, link, topic="calm"):
@@ -18,7 +20,7 @@ def others_go_on(pair, link, topic="calm"):
 
 
 def told(pair, found, link):
-    status = pages(pair.writer)[link]
+    status = pair.writer.links()[link]
     check(status["verdict"] == "BROKEN", f"the link says {status['verdict']}")
     check(status["cause"], "the link tells no cause")
     out = pair.link("status", None)
@@ -29,7 +31,7 @@ def told(pair, found, link):
 
 def held(pair, topic):
     """How many records the aggregate topic at the target has."""
-    return len(kcat_read(pair.bench, pair.target.address(), f"all.{topic}", "-q")[1])
+    return len(kcat_read(pair.target.address(), f"all.{topic}", "-q")[1])
 
 
 def begin(pair, link, topic, count=60, **options):
@@ -73,7 +75,7 @@ def gone(report, pair):
         topic = wait_for(
             "the cause",
             lambda: next(
-                (t for t in pages(pair.writer)["stop"]["topics"]
+                (t for t in pair.writer.links()["stop"]["topics"]
                  if t["topic"] == "s.swap" and t["detail"]), None,
             ),
         )  # fmt: skip
@@ -128,15 +130,15 @@ def expired(report, pair):
         expire(pair, "ledger", "l.ahead")
         pair.wait_copied("ledger", "l.ahead", 200)
         saw(ledger(pair, "l.ahead", 60, 160))
-        got = kcat_read(pair.bench, pair.target.address(), "l.ahead", "-q", "-f", "%o\\n")[1]
+        got = kcat_read(pair.target.address(), "l.ahead", "-q", "-f", "%o\\n")[1]
         check(got == [str(i) for i in [*range(60), *range(160, 200)]], f"the target holds {got}")
         others_go_on(pair, "ledger")
-        wait_for("the link OK again", lambda: pages(pair.writer)["ledger"]["verdict"] == "OK")
+        wait_for("the link OK again", lambda: pair.writer.links()["ledger"]["verdict"] == "OK")
     with report.case("source", "expired ahead by retention", "mirror down, retention.bytes") as saw:
         short = ["segment.bytes=16384", "retention.bytes=32768"]
         begin(pair, "ledger", "l.kept", configs=short)
         begin(pair, "ledger", "l.old", configs=[*short, "sealane.mirror.hold.ms=0"])
-        carried = len(pages(pair.writer)["ledger"]["partitions"])
+        carried = len(pair.writer.links()["ledger"]["partitions"])
         wait_for("positions at the source", lambda: partitions_waiting(pair, "ledger") == carried, 30)
         pair.writer.kill()
         for topic in ("l.kept", "l.old"):

@@ -3,8 +3,11 @@ import os
 import ssl
 import time
 
-from .processes import Authority, check, kcat_produce, line_with, pages, wait_for
-from .wire import Wire
+from harness.certificates import Authority
+from harness.failures import check, line_with
+from harness.kcat import kcat_produce
+from harness.waiting import wait_for
+from harness.wire import Wire
 
 
 def context(domain, name=None):
@@ -82,7 +85,7 @@ def mixed_up(bench, report, broker, domain):
         saw("client: " + line_with(out, tls.rsplit(":", 1)[1]))
         check(code in (4, 5), f"exit {code}, not 4 or 5")
         saw("broker: " + logged_after(broker, mark, "handshake failed", "plaintext to a TLS listener"))
-        code, out = kcat_produce(bench, tls, "t", ["x"], "-X", "message.timeout.ms=2000")
+        code, out = kcat_produce(tls, "t", ["x"], "-X", "message.timeout.ms=2000")
         saw("kcat: " + line_with(out, "SSL|isconnected|ransport"))
         check(code != 0, "kcat believes that it produced")
     with report.case("TLS", "TLS to a plain port", "sealane with certificates") as saw:
@@ -93,7 +96,7 @@ def mixed_up(bench, report, broker, domain):
         saw("client: " + line_with(out, "does not speak TLS|closed|plain listener"))
         check(code in (4, 5), f"exit {code}, not 4 or 5")
         saw("broker: " + logged_after(broker, mark, "not a request"))
-        broker.alive()
+        broker.check_alive()
 
 
 def renewed(report, broker, domain):
@@ -122,8 +125,7 @@ def renewed(report, broker, domain):
 
 def mirror_refused(bench, report, broker, domain, foreign):
     with report.case("TLS", "mirror with a foreign certificate", "its page tells") as saw:
-        mirror = bench.daemon(
-            "sealane-mirror",
+        mirror = bench.mirror(
             "mirror",
             f"domain: tls\ndata.dir: {bench.path('mirror')}\nadmin.address: 127.0.0.1:0\n"
             f"stalled.after.ms: 1000\nclusters:\n  - name: c\n    bootstrap: "
@@ -133,7 +135,7 @@ def mirror_refused(bench, report, broker, domain, foreign):
         ).start()
         link = wait_for(
             "the cause on the page",
-            lambda: (found := pages(mirror)["l"])["verdict"] == "STALLED"
+            lambda: (found := mirror.links()["l"])["verdict"] == "STALLED"
             and "does not trust" in found["cause"] and found,
         )  # fmt: skip
         saw(f"{link['verdict']}: {link['cause']}")
@@ -141,7 +143,7 @@ def mirror_refused(bench, report, broker, domain, foreign):
 
 
 def run(bench, report):
-    domain, foreign = Authority(bench, "tls"), Authority(bench, "elsewhere")
+    domain, foreign = Authority(bench.directory, "tls"), Authority(bench.directory, "elsewhere")
     domain.issue("server").issue("client", usage="clientAuth").issue("expired", days=-1)
     domain.issue("serveronly", usage="serverAuth").issue("elsewhere", names="DNS:db.example")
     foreign.issue("client")

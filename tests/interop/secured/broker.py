@@ -6,7 +6,7 @@ import time
 
 from harness import checks as counted
 from harness.certificates import make_certificates
-from harness.processes import OneBroker
+from harness.services import Broker
 
 from .offices import Offices
 
@@ -41,7 +41,9 @@ class Issuer:
         return text + "." + url64(sign.stdout)
 
 
-class Broker(OneBroker):
+class SecuredBroker(Broker):
+    stop_seconds = 30
+
     def __init__(self, binaries, work):
         self.work, self.binaries = work, binaries
         make_certificates(work / "pki")
@@ -54,7 +56,7 @@ class Broker(OneBroker):
             f"domain: interop\n      ca: {work}/pki/ca.pem\n"
             f"      certificate: {work}/pki/server.pem\n      key: {work}/pki/server.key"
         )
-        super().__init__(binaries / "sealane-broker", work, f"""\
+        super().__init__(binaries / "sealane-broker", "broker", work, f"""\
 node.id: 1
 log.dir: {work}/data
 admin.address: 127.0.0.1:0
@@ -98,7 +100,10 @@ ssl.truststore.location={work}/pki/ca.pem
 ssl.keystore.type=PEM
 ssl.keystore.location={work}/pki/client.both.pem
 """)
-        self.bootstrap = self.at["operators"]
+
+    @property
+    def bootstrap(self):
+        return self.at["operators"]
 
 
 class Checks(counted.Checks):

@@ -2,7 +2,7 @@
 import shutil
 import subprocess
 
-from harness.processes import OneBroker
+from harness.services import Broker
 
 from .offices import answer, is_closed
 
@@ -60,20 +60,21 @@ clusters:
         return
     # On a host it runs in the folder of its keys.
     text = config.read_text().replace("pki/", f"{config.parent}/pki/")
-    broker = OneBroker(cluster.binaries / "sealane-broker", work, text)
+    broker = Broker(cluster.binaries / "sealane-broker", "broker", work, text)
     try:
+        broker.start()
         checks.expect("its broker speaks it", meet(broker.at["tls"], cluster.work / "pki", "-tls1_3"), "New, TLSv1.3")
         checks.expect("a client of TLS 1.2 is refused", meet(broker.at["tls"], cluster.work / "pki", "-tls1_2"),
                       r"Cipher is \(NONE\)", "alert protocol version")  # fmt: skip
-        checks.until("and the log says why", broker.log.read_text, "speaks none of our TLS versions")
+        checks.until("and the log says why", broker.logged, "speaks none of our TLS versions")
     finally:
-        broker.stop()
+        broker.end()
 
 
 def refusals(checks):
     out = checks.kcat("mallory", "PLAIN", "-L")
     checks.expect("a wrong password is refused", out, r"[Aa]uthentication")
-    log = checks.cluster.log.read_text()
+    log = checks.cluster.logged()
     checks.expect("the audit log names both", log, r"authentication failed.* user=mallory", r"denied .*User:bob")
     checks.expect("and no secret", "log " + str("-secret" in log), r"log False")
 
@@ -82,7 +83,7 @@ def node_rights(checks):
     """The name of alice stands in broker.principals; what she shows is a password."""
     out = checks.kcat("alice", "PLAIN", "-L", "-X", "log_level=7", "-X", "debug=feature")
     checks.expect("a password makes nobody a node", out, r"ApiKey Produce \(0\)(?!.*ApiKey BrokerHeartbeat)")
-    checks.expect("which the log says", checks.cluster.log.read_text(), "a password or token gives no rights of nodes")
+    checks.expect("which the log says", checks.cluster.logged(), "a password or token gives no rights of nodes")
 
 
 def revoked_authority(checks):

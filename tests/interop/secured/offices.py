@@ -3,7 +3,7 @@ import socket
 import ssl
 import struct
 
-from harness.setting_up import need, sh
+from harness.certificates import CA_EXTENSIONS, bundle, certify, openssl
 
 API_VERSIONS = struct.pack(">ihhih", 10, 18, 0, 1, -1)
 SETTINGS = """\
@@ -14,7 +14,6 @@ database = {name}.index
 default_md = sha256
 default_crl_days = 2
 """
-AUTHORITY = "basicConstraints=critical,CA:TRUE\nkeyUsage=critical,keyCertSign,cRLSign\n"
 MACHINE = "subjectAltName=IP:127.0.0.1\n"
 
 
@@ -24,31 +23,21 @@ class Offices:
     def __init__(self, folder):
         self.folder = folder
         folder.mkdir()
-        self.sign("root", None, AUTHORITY)
-        self.sign("offices", "root", AUTHORITY)
+        self.sign("root", None, CA_EXTENSIONS)
+        self.sign("offices", "root", CA_EXTENSIONS)
         self.sign("server", "root", MACHINE)
         self.sign("clerk", "offices", MACHINE)
-        parts = ("clerk.key", "clerk.pem", "offices.pem")
-        (folder / "clerk.both.pem").write_text("".join((folder / part).read_text() for part in parts))
+        bundle(folder, "clerk.both.pem", "clerk.key", "clerk.pem", "offices.pem")
         for authority in ("root", "offices"):
             (folder / f"{authority}.cnf").write_text(SETTINGS.format(name=authority))
             (folder / f"{authority}.index").touch()
         self.write_lists()
 
-    def openssl(self, *words):
-        need(sh(["openssl", *words], cwd=self.folder), "openssl")
-
     def sign(self, name, by, extensions):
-        self.openssl("genpkey", "-algorithm", "EC", "-pkeyopt", "ec_paramgen_curve:P-256", "-out", f"{name}.key")
-        (self.folder / f"{name}.key").chmod(0o600)
-        (self.folder / f"{name}.ext").write_text(extensions)
-        self.openssl("req", "-new", "-key", f"{name}.key", "-subj", f"/CN={name}", "-out", f"{name}.csr")
-        signer = ("-CA", f"{by}.pem", "-CAkey", f"{by}.key", "-CAcreateserial") if by else ("-signkey", f"{name}.key")
-        self.openssl("x509", "-req", "-in", f"{name}.csr", "-days", "2", "-extfile", f"{name}.ext", "-out", f"{name}.pem",
-                     *signer)  # fmt: skip
+        certify(self.folder, name, f"/CN={name}", extensions, by)
 
     def authority(self, name, *words):
-        self.openssl("ca", "-config", f"{name}.cnf", "-keyfile", f"{name}.key", "-cert", f"{name}.pem", *words)
+        openssl(self.folder, "ca", "-config", f"{name}.cnf", "-keyfile", f"{name}.key", "-cert", f"{name}.pem", *words)
 
     def write_lists(self):
         for name in ("root", "offices"):

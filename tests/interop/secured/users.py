@@ -4,7 +4,7 @@ import subprocess
 import time
 
 from harness.kafka_jars import ACLS, CONFIGS, CONSOLE_CONSUME, TOPICS
-from harness.processes import wait_until
+from harness.waiting import wait_until
 
 
 def users(checks):
@@ -94,7 +94,7 @@ sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginMo
             server="",
         )  # fmt: skip
         # The tool does not say why it saw nothing; the broker does.
-        checks.expect(what, out + checks.cluster.log.read_text()[-3000:], wanted)
+        checks.expect(what, out + checks.cluster.logged()[-3000:], wanted)
 
 
 def own_command_line(checks):
@@ -173,4 +173,4 @@ def hosts(checks):
     rule = [word for pair in own.items() for word in pair]
     out = checks.operate(ACLS, "--add", *rule, "--allow-host", "db.example.com", "--allow-host", "0:0:0:0:0:0:0:1")
     checks.expect("ACLs for a name and for a long address", out, r"host=db\.example\.com", r"host=0:0:0:0:0:0:0:1")
-    checks.expect("the log says that the name holds for nobody", checks.cluster.log.read_text(), r"hold for nobody.*db\.example\.com")
+    checks.expect("the log says that the name holds for nobody", checks.cluster.logged(), r"hold for nobody.*db\.example\.com")

@@ -1,5 +1,5 @@
 """What a cluster says of itself: Metadata 7, ListOffsets 4, DescribeQuorum 0, CreateTopics 2 and
-ElectLeaders 1 by hand, over parts/wire.py."""
+ElectLeaders 1 by hand, over wire.py."""
 import dataclasses
 import struct
 

@@ -6,9 +6,9 @@ import subprocess
 import sys
 import time
 
-HERE = pathlib.Path(__file__).resolve().parent.parent
-ROOT = HERE.parent.parent
-CLIENTS = HERE / "clients"
+from .programs import ROOT
+
+CLIENTS = ROOT / "tests/interop/clients"
 TOOLS = ROOT / ".build" / "interop"
 DOWNLOAD_SECONDS = 900
 LONG_BUILD_SECONDS = 3600
@@ -158,12 +158,6 @@ def cargo_install(name, version, needs):
         need(sh(install, timeout=LONG_BUILD_SECONDS), f"cargo install {name} (it needs {needs})")
 
     return once(name, [], make, version) / "bin" / name
-
-
-def build_sealane(*programs):
-    """The release build's programs, brought up to date first; returns their folder."""
-    subprocess.run([ROOT / "ops/build", "release", *programs], check=True)
-    return ROOT / ".build/release/bin"
 
 
 def in_ci():

@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import time
 
-from .processes import wait_until
+from harness.waiting import wait_until
 
 ANSWER_SECONDS = 30
 

@@ -1,9 +1,10 @@
 """One broker of Apache Kafka and one of Sealane, which reads the very file of the other."""
 import re
 
-from .command import Stage
-from .kafka_jars import KafkaBroker
-from .processes import Daemon, free_ports
+from harness.command import Stage
+from harness.kafka_jars import KafkaBroker
+from harness.processes import free_ports
+from harness.services import Broker
 
 
 def start_kafka(stage: Stage, settings: str = "") -> KafkaBroker:
@@ -21,8 +22,8 @@ def start_sealane(stage: Stage, kafka: KafkaBroker) -> str:
     text = kafka.properties.read_text().replace("kafka-data", "sealane-data")
     for old in dict.fromkeys(re.findall(r"127\.0\.0\.1:(\d+)", text)):
         text = text.replace(old, str(free_ports(1)[0]))
-    file = stage.work / "server.properties"
-    file.write_text(text)
-    daemon = stage.start(Daemon("sealane", [stage.binaries / "sealane-broker", f"--config={file}"], stage.work))
-    daemon.wait_ready(lambda: "ready listener" in daemon.log(), 30)
+    broker = Broker(stage.binaries / "sealane-broker", "sealane", stage.work)
+    broker.config = stage.work / "server.properties"
+    broker.config.write_text(text)
+    stage.start(broker)
     return re.search(r"listeners=PLAINTEXT://([\d.:]+)", text).group(1)

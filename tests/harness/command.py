@@ -8,7 +8,8 @@ import sys
 import tempfile
 
 from .checks import Checks
-from .setting_up import CannotSetUp, build_sealane, in_ci
+from .programs import BIN_HELP, require
+from .setting_up import CannotSetUp, in_ci
 
 
 class Stage:
@@ -26,8 +27,8 @@ class Stage:
         return daemon
 
     def start_cluster(self, cluster):
-        self.ends.callback(cluster.stop)
-        cluster.start_all()
+        self.ends.callback(cluster.end)
+        cluster.start()
         self.checks.cluster = cluster
         return cluster
 
@@ -41,7 +42,7 @@ def skipped(why):
 
 def parse(description, more_options):
     parser = argparse.ArgumentParser(description=description.splitlines()[0])
-    parser.add_argument("--bin", help="directory of the programs; default: built first")
+    parser.add_argument("--bin", help=BIN_HELP)
     parser.add_argument("--keep", action="store_true", help="leave the directory with all logs")
     parser.add_argument("--verbose", action="store_true", help="print what the tools print")
     more_options(parser)
@@ -53,13 +54,13 @@ def run_command(name, description, set_up, play, programs=("sealane-broker",), m
     options = parse(description, more_options)
     # The ends of what was started are reached when somebody stops the script, too.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    binaries = pathlib.Path(options.bin) if options.bin else build_sealane(*programs)
+    binaries = require(programs, options.bin)
     try:
         set_up()
     except CannotSetUp as why:
         return skipped(f"{name} cannot be set up: {why}")
     work = pathlib.Path(tempfile.mkdtemp(prefix=f"sealane-{name}-"))
-    stage = Stage(options, binaries.resolve(), work)
+    stage = Stage(options, binaries, work)
     finished = False
     try:
         with stage.ends:

@@ -3,8 +3,9 @@ import collections
 import dataclasses
 import re
 
-from .processes import Daemon, wait_until
-from .setting_up import need, need_command, sh
+from harness.processes import Daemon
+from harness.setting_up import need, need_command, sh
+from harness.waiting import wait_until
 
 # What the dissector says of a message whose bytes are not what the protocol wants.
 COMPLAINTS = (
@@ -40,18 +41,18 @@ class Capture:
         self.daemon = Daemon(name, ["dumpcap", "-i", "lo", "-f", only, "-B", "64", "-w", self.path], work)
 
     def wait_ready(self):
-        self.daemon.wait_ready(lambda: self.path.exists() and "File:" in self.daemon.log(), 20)
+        self.daemon.wait_until(lambda: self.path.exists() and "File:" in self.daemon.logged(), 20)
 
     def stop(self):
         """Ends when what was sent has been written down."""
         said = [""]
 
         def quiet():
-            before, said[0] = said[0], self.daemon.log()
+            before, said[0] = said[0], self.daemon.logged()
             return "Packets:" in said[0] and said[0] == before
 
         wait_until(quiet, 20, pause=1.5)
-        self.daemon.stop()
+        self.daemon.end()
 
     def tshark(self, *arguments):
         decode = [word for port in self.ports for word in ("-d", f"tcp.port=={port},kafka")]
@@ -76,7 +77,7 @@ class Capture:
 
     def dropped(self):
         """How many packets the capture itself lost."""
-        found = re.search(r"received/dropped on interface '[^']*': \d+/(\d+)", self.daemon.log())
+        found = re.search(r"received/dropped on interface '[^']*': \d+/(\d+)", self.daemon.logged())
         return int(found[1]) if found else -1
 
 

@@ -9,7 +9,7 @@ import subprocess
 import threading
 import time
 
-from driver.daemons import Failed
+from .failures import Failed
 
 CLONE_NEWNET = 0x40000000  # of setns(2)
 

@@ -7,10 +7,9 @@ import subprocess
 import sys
 import time
 
-from . import kcat
-from .setting_up import (
-    CLIENTS, JAVA4_SOURCES, CannotSetUp, cargo, go, maven, need_command, npm, python, sh,
-)
+from harness import kcat
+from harness.setting_up import CLIENTS, JAVA4_SOURCES, CannotSetUp, cargo, go, maven, need_command, npm, python, sh
+
 from .table_broker import PASSWORD, USER
 
 COUNT = 100

@@ -1,8 +1,12 @@
 """Counted checks: each prints a line, and a failure shows what was seen instead."""
 import re
-import time
 
 from . import kafka_jars
+from .waiting import poll
+
+
+def unmatched(out, patterns):
+    return [pattern for pattern in patterns if not re.search(pattern, out, re.MULTILINE | re.DOTALL)]
 
 
 class Checks:
@@ -29,23 +33,14 @@ class Checks:
         return self.count(what, found == wanted, f"found {str(found)[:600]}, not {str(wanted)[:600]}")
 
     def expect(self, what, out, *patterns):
-        missing = [p for p in patterns if not re.search(p, out, re.MULTILINE | re.DOTALL)]
+        missing = unmatched(out, patterns)
         return self.count(what, not missing, missing and f"no {missing[0]!r} in: {out.strip()[-500:]}")
 
     def until(self, what, ask, *patterns, seconds=30):
-        deadline = time.monotonic() + seconds
-        out = ask()
-        while not all(re.search(p, out, re.MULTILINE | re.DOTALL) for p in patterns):
-            if time.monotonic() > deadline:
-                break
-            out = ask()
+        """Asks until the output matches all patterns, or the time is over."""
+        out = poll(ask, lambda out: not unmatched(out, patterns), seconds, 0.05)
         return self.expect(what, out, *patterns)
 
     def settles(self, what, ask, wanted, seconds=60):
         """Asks until the answer is the wanted one, or the time is over."""
-        deadline = time.monotonic() + seconds
-        found = ask()
-        while found != wanted and time.monotonic() < deadline:
-            time.sleep(0.2)
-            found = ask()
-        return self.equal(what, found, wanted)
+        return self.equal(what, poll(ask, lambda found: found == wanted, seconds, 0.2), wanted)

@@ -4,7 +4,7 @@ import http.server
 import json
 import threading
 
-from .setting_up import ROOT
+from harness.setting_up import ROOT
 
 PAGE = ROOT / "topology/console/page"
 MARKUP = "<img src=x onerror=document.title='obeyed'>"

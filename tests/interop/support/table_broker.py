@@ -4,8 +4,9 @@ import os
 import socket
 import struct
 
-from .certificates import make_certificates
-from .processes import Cluster, OneBroker
+from harness.certificates import make_certificates
+from harness.cluster import Cluster
+from harness.services import Broker
 
 USER, PASSWORD = "interop", "pencil-7"
 
@@ -31,7 +32,7 @@ def set_scram_password(address, user, password):
         raise RuntimeError(f"no SCRAM user: error {error}")
 
 
-class TableBroker(OneBroker):
+class TableBroker(Broker):
     def __init__(self, program, work):
         self.data = work / "data"
         make_certificates(work / "pki")
@@ -42,7 +43,7 @@ class TableBroker(OneBroker):
             f"domain: interop\n      ca: {work}/pki/ca.pem\n"
             f"      certificate: {work}/pki/server.pem\n      key: {work}/pki/server.key"
         )
-        super().__init__(program, work, f"""\
+        super().__init__(program, "broker", work, f"""\
 node.id: 1
 log.dir: {self.data}
 group.initial.rebalance.delay.ms: 100
@@ -63,7 +64,11 @@ listeners:
       enabled.mechanisms: [PLAIN, SCRAM-SHA-256, SCRAM-SHA-512]
       plain.users.file: {users}
 """)
+
+    def start(self, seconds=None):
+        super().start(seconds)
         set_scram_password(self.at["plain"], USER, PASSWORD)
+        return self
 
 
 class ThreeBrokers(Cluster):
@@ -72,12 +77,3 @@ class ThreeBrokers(Cluster):
     def __init__(self, program, work):
         super().__init__(program.parent, work)
         self.at = {"plain": self.bootstrap.split(",")[0]}
-        self.start_all()
-
-    def alive(self):
-        return all(process.poll() is None for process in self.processes)
-
-    def stop(self):
-        """The first exit code that is not 0."""
-        super().stop()
-        return next((process.returncode for process in self.processes if process.returncode), 0)

@@ -4,9 +4,9 @@ import json
 import urllib.error
 import urllib.request
 
-from .kafka_jars import java
-from .processes import Daemon, free_ports
-from .setting_up import TOOLS, maven
+from harness.kafka_jars import java
+from harness.processes import Daemon, free_ports
+from harness.setting_up import TOOLS, maven
 
 # A rebalance after a worker was lost waits this long for it to come back; the default is minutes.
 REJOIN_MS = 1000
@@ -60,7 +60,7 @@ scheduled.rebalance.max.delay.ms={REJOIN_MS}
 
     def wait_ready(self, seconds=120):
         # The list is answered only by a worker that has joined its group and read its topics.
-        self.daemon.wait_ready(lambda: self.call("GET", "/connectors")[0] == 200, seconds)
+        self.daemon.wait_until(lambda: self.call("GET", "/connectors")[0] == 200, seconds)
 
     def states(self, connector):
         """States of the connector and its tasks, such as ['RUNNING', 'RUNNING']."""

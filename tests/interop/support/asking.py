@@ -6,8 +6,8 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from .kafka_jars import class_path, java
-from .setting_up import CLIENTS, TOOLS, compile_java, once
+from harness.kafka_jars import class_path, java
+from harness.setting_up import CLIENTS, TOOLS, compile_java, once
 
 SOURCE = CLIENTS / "ask" / "Ask.java"
 END_SECONDS = 30

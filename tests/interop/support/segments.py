@@ -1,8 +1,9 @@
 """Apache Kafka's DumpLogSegments on what the clients of the table wrote."""
 import re
 
-from . import kafka_jars
-from .setting_up import sh
+from harness import kafka_jars
+from harness.setting_up import sh
+
 from .table import COUNT, SASL
 
 CODECS = ("gzip", "snappy", "lz4", "zstd")

@@ -1,8 +1,9 @@
 """Apache Kafka's command-line tools and broker, from Maven."""
 import subprocess
 
+from .cluster import CLUSTER_ID
 from .kcat import kcat
-from .processes import CLUSTER_ID, Daemon, free_ports
+from .processes import Daemon, free_ports
 from .setting_up import TOOLS, maven
 
 TOPICS = "org.apache.kafka.tools.TopicCommand"
@@ -135,5 +136,4 @@ group.initial.rebalance.delay.ms=0
                 stage.start(daemon)
 
     def wait_ready(self):
-        answers = lambda: "1 brokers" in kcat(self.bootstrap, "-L", "-m", 2)
-        self.daemon.wait_ready(answers, 60)
+        self.daemon.wait_until(lambda: "1 brokers" in kcat(self.bootstrap, "-L", "-m", 2), 60)

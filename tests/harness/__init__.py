@@ -1,0 +1,1 @@
+"""What every test with real processes shares; see README.md."""
