@@ -109,4 +109,4 @@ class Sites(estate.Estate):
         return {one["partition"]: (one["copied_records"], one["position"]) for one in partitions if one["topic"] == TOPIC}
 
     def values(self, site, topic):
-        return kcat_read(None, self.at[site], topic, "-q", timeout=300)[1]
+        return kcat_read(self.at[site], topic, "-q", timeout=300)[1]
