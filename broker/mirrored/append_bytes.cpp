@@ -60,7 +60,8 @@ Status append_run(
     kafka::MirrorRunRecord& announced,
     ByteWriter& all
 ) {
-    if (run.records.empty() && run.expected_source_offset != run.source_base_offset) {
+    const bool moves = run.expected_source_offset != run.source_base_offset;
+    if (run.records.empty() && (moves || run.hole_reason == kafka::kRestated)) {
         announced.source_last_offset = run.source_base_offset - 1;
         announced.source_epoch = run.source_epoch;
     } else {
@@ -89,6 +90,8 @@ Result<BufferSlice> aggregate_bytes(const AggregateAppend& append) {
                                run.expected_source_offset < run.source_base_offset;
         const bool goes_back = run.hole_reason == kafka::kForked && run.records.empty() &&
                                run.expected_source_offset > run.source_base_offset;
+        if (run.hole_reason == kafka::kRestated && (first || !run.records.empty()))
+            return fail(ErrorCode::kInvalidRequest, "only a known position can be restated");
         if (hole && !explained && !goes_back)
             return fail(ErrorCode::kInvalidRequest, "a hole before the run without a reason");
         if (next && run.expected_source_offset != *next)

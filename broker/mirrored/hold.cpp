@@ -68,8 +68,8 @@ LinkDecision decide_hold(const Image& image, const kafka::AlterMirrorLinkRequest
     for (const auto& [name, value] : known) {
         const auto hold = read(value);
         const bool gone = !hold || image.topic(hold->topic_id) == nullptr;
-        const bool released =
-            request.operation == kafka::kLinkRelease && hold && hold->link == request.link_name;
+        const bool released = request.operation == kafka::kLinkRelease && hold &&
+                              kafka::is_hold_of(hold->link, request.link_name);
         if (gone || released) drop(name);
     }
     if (request.operation == kafka::kLinkRelease) return decision;

@@ -26,6 +26,19 @@ std::int32_t known_to_source(const Request& request) {
     return known + known % 2;
 }
 
+// While this cluster was the standby, the link appended at the other cluster and bound topics
+// there. The mirror has read those bindings from the origins in the replicated log.
+LinkDecision adopt_origins(const LinkState& link, const Request& request) {
+    if (request.target_authority <= link.target_authority) return accept(&link, link);
+    LinkState changed = link;
+    changed.target_authority = request.target_authority;
+    changed.source_cluster_id = request.source_cluster_id;
+    changed.topics = request.topics;
+    std::ranges::sort(changed.topics, {}, &kafka::MirrorLinkTopic::source_topic);
+    ++changed.epoch;
+    return accept(&link, changed);
+}
+
 LinkDecision upsert(const LinkState* link, const Request& request) {
     const bool known_kind =
         request.kind == kafka::kReplicaLink || request.kind == kafka::kAggregateLink;
@@ -39,6 +52,7 @@ LinkDecision upsert(const LinkState* link, const Request& request) {
         made.kind = request.kind;
         made.source_cluster_id = request.source_cluster_id;
         made.source_reign = request.source_reign;
+        made.target_authority = std::min(request.target_authority, 1);
         made.authority_epoch = known_to_source(request);
         made.lease_ms = request.lease_ms;
         made.witnessed = request.witnessed;
@@ -46,6 +60,8 @@ LinkDecision upsert(const LinkState* link, const Request& request) {
     }
     if (link->kind != request.kind)
         return refuse(ErrorCode::kInvalidRequest, "the link exists with the other kind", link);
+    if (link->kind == kafka::kAggregateLink && request.target_authority > 1)
+        return adopt_origins(*link, request);
     if (link->source_cluster_id != request.source_cluster_id)
         return refuse(
             ErrorCode::kInconsistentClusterId,
@@ -69,6 +85,7 @@ LinkDecision upsert(const LinkState* link, const Request& request) {
         changed.lease_ms = request.lease_ms;
         changed.witnessed = request.witnessed;
     }
+    changed.target_authority = std::max(link->target_authority, request.target_authority);
     changed.source_reign = std::max(link->source_reign, request.source_reign);
     if (changed.source_reign > link->source_reign) ++changed.epoch;
     return accept(link, changed);
@@ -136,7 +153,8 @@ std::pair<ErrorCode, std::string> check_pin(
     // The source is being fenced from the topics that there were.
     if (link.switching_over) return {ErrorCode::kInvalidRequest, "the link is switching over"};
     for (const auto& [name, other] : links.links()) {
-        if (other.state == kafka::kLinkPromoted) continue;
+        // An aggregate link that follows the primary keeps its bindings at the standby, unused.
+        if (other.state == kafka::kLinkPromoted || other.target_authority > 0) continue;
         const bool exclusive =
             link.kind == kafka::kReplicaLink || other.kind == kafka::kReplicaLink;
         const bool same = std::ranges::any_of(other.topics, [&](const auto& its) {

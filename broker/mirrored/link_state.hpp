@@ -47,6 +47,9 @@ struct LinkState {
     // Of an aggregate whose source is a pair that takes turns: of the newest writer it was read
     // from.
     std::int32_t source_reign = 0;
+    // Above 0 for an aggregate link whose target is an active/passive pair: the period as the
+    // primary for which `source_cluster_id` and `topics` hold.
+    std::int32_t target_authority = 0;
     // Promoted, taken over from, and promoted again without having followed: transactions that
     // clients had begun here may still be committed.
     bool reopened = false;
@@ -81,6 +84,7 @@ struct LinkState {
         io.field("Witnessed", m.witnessed, Since{0}, kafka::Tagged{11});
         io.field("AwaitsLease", m.awaits_lease, Since{0}, kafka::Tagged{12});
         io.field("AwaitsWitness", m.awaits_witness, Since{0}, kafka::Tagged{13});
+        io.field("TargetAuthority", m.target_authority, Since{0}, kafka::Tagged{30});
     }
     friend bool operator==(const LinkState&, const LinkState&) = default;
 };

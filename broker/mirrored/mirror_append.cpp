@@ -77,12 +77,23 @@ struct Target {
     }
 };
 
+// An aggregate link writes only where clients may: not at a standby, and not at a primary that is
+// fenced or has lost its lease. The error is retriable, because this cluster may be the primary
+// again.
+Status check_primary(const Target& target) {
+    const Services& broker = target.mirror.broker;
+    const Status open = broker.may_produce(*broker.metadata.image(), target.partition->id().topic);
+    if (open) return {};
+    return fail(ErrorCode::kNotLeaderOrFollower, open.error().detail());
+}
+
 Task<Status> append_aggregate(const Target& target, const Request::Partition& asked) {
     AggregateAppend append{
         target.link.name, asked, target.mirror.broker.world.wall(), target.max_batch()
     };
     SEALANE_CO_TRY(BufferSlice bytes, aggregate_bytes(append));
     SEALANE_CO_CHECK(target.check());
+    SEALANE_CO_CHECK(check_primary(target));
     auto outcome = co_await target.partition->append(std::move(bytes), AppendOrigin::kCoordinator);
     if (!outcome) co_return fail(outcome.error());
     co_return Status{};

@@ -87,7 +87,7 @@ Task<Reply<kafka::MirrorLinksResponse>> mirror_links(
 ) {
     kafka::MirrorLinksResponse response;
     response.cluster_id = mirror.broker.cluster_id;
-    response.abilities = kafka::kKeepsTimestamps;
+    response.abilities = kafka::kKeepsTimestamps | kafka::kFollowsPrimary;
     for (const auto& [name, link] : mirror.table().links()) {
         if (request.link_name && *request.link_name != name) continue;
         kafka::MirrorLinksResponse::Link answer;
@@ -103,6 +103,7 @@ Task<Reply<kafka::MirrorLinksResponse>> mirror_links(
         answer.changed_by = link.changed_by;
         answer.changed_at_ms = link.changed_at_ms;
         answer.cuts = link.cuts;
+        answer.target_authority = link.target_authority;
         answer.awaits_witness = link.awaits_witness;
         response.links.push_back(std::move(answer));
     }

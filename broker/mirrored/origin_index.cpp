@@ -50,7 +50,9 @@ Result<std::optional<DuplicateAppend>> OriginIndex::admit(
         ++runs;
         const auto position = map_.position(run->origin);
         const bool goes_back = run->hole_reason == kafka::kForked;
-        if (position && !goes_back && run->source_last_offset < position->next) {
+        const bool restates = run->hole_reason == kafka::kRestated && position &&
+                              position->next == run->source_base_offset;
+        if (position && !goes_back && !restates && run->source_last_offset < position->next) {
             ++known;
             const auto base = map_.to_target(run->origin, run->source_base_offset);
             const auto last = map_.to_target(run->origin, run->source_last_offset);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 namespace sealane::client {
 namespace {
@@ -94,14 +95,23 @@ std::optional<Offset> PairOfClusters::cut_at(const TopicPartition& partition, Le
     return deepest;
 }
 
+bool PairOfClusters::is_primary(bool is_first) const {
+    const bool took_over = std::ranges::any_of(told_.links, [](const Link& link) {
+        return link.state == kafka::kLinkPromoted;
+    });
+    return writes_here() && (is_first || took_over);
+}
+
+std::vector<std::string> PairOfClusters::cluster_ids() const {
+    std::set<std::string> ids{told_.cluster_id};
+    for (const Link& link : told_.links) ids.insert(link.source_cluster_id);
+    for (const Fence& fence : told_.fences) ids.insert(fence.writer_cluster_id);
+    return {ids.begin(), ids.end()};
+}
+
 bool PairOfClusters::has(std::string_view cluster_id) const {
-    return cluster_id == told_.cluster_id ||
-           std::ranges::any_of(
-               told_.links, [&](const Link& link) { return link.source_cluster_id == cluster_id; }
-           ) ||
-           std::ranges::any_of(told_.fences, [&](const Fence& fence) {
-               return fence.writer_cluster_id == cluster_id;
-           });
+    const std::vector<std::string> ids = cluster_ids();
+    return std::ranges::find(ids, cluster_id) != ids.end();
 }
 
 bool PairOfClusters::continues(std::string_view name, const Uuid& id, const Uuid& other) const {

@@ -25,9 +25,14 @@ class PairOfClusters {
 
     // Whether clients may write the topics at the cluster that told.
     [[nodiscard]] bool writes_here() const;
+    // Like writes_here(), but also right before the first topic is replicated, when nothing in the
+    // clusters tells the two apart. `is_first`: this cluster is the primary until a failover.
+    [[nodiscard]] bool is_primary(bool is_first) const;
     // Rises whenever the other one begins to write. Of two that both write, because one of them has
     // not heard of the other yet, the one with the higher number does so rightly.
     [[nodiscard]] std::int32_t reign() const;
+    // The ids of the two clusters, as far as this one knows them.
+    [[nodiscard]] std::vector<std::string> cluster_ids() const;
     // Whether the id is of one of the two, as far as this one knows.
     [[nodiscard]] bool has(std::string_view cluster_id) const;
     // Whether the topic `name`, which has `id` here, goes on where the one with the id `other`

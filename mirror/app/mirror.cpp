@@ -40,6 +40,8 @@ LinkStatus to_link_status(
     status.link = half.link;
     status.role = "consumer";
     status.cluster = config.cluster;
+    status.target = config.own_target();
+    status.is_second_target = config.is_for_second_target();
     status.kind = name_of(config.kind);
     status.socket = half.socket;
     status.connected = half.connected;
@@ -220,6 +222,10 @@ class Mirror::Impl final : public runtime::MetricSource {
         for (const auto& [half, side] : halves) {
             const bool other_cluster = !call.source.empty() && call.source != half.cluster;
             if (half.peer.empty() || half.link != call.link || other_cluster) continue;
+            // A caller that names no target is the first one, before its own file has changed.
+            if (!half.target_pair.empty() &&
+                half.target_cluster != (call.target.empty() ? half.target_pair[0] : call.target))
+                continue;
             const bool is_other =
                 call.for_witness && !half.other_peer.empty() && half.other_peer == call.principal;
             if (half.peer == call.principal || is_other)
@@ -250,7 +256,9 @@ class Mirror::Impl final : public runtime::MetricSource {
         co_return begun;
     }
     Task<Status> begin(const HalfConfig& half) {
-        const HalfContext context{world_, config(), half, *clusters_.at(half.cluster), near_};
+        const HalfContext context{
+            world_, config(), half, *clusters_.at(half.cluster), near_, targets_
+        };
         if (half.role == HalfRole::kConsumer) {
             consumers_.push_back({half, std::make_unique<ConsumerHalf>(context)});
             co_return co_await consumers_.back().side->start();
@@ -283,6 +291,7 @@ class Mirror::Impl final : public runtime::MetricSource {
     GapLedger ledger_;
     std::map<std::string, std::unique_ptr<client::ClusterClient>, std::less<>> clusters_;
     NearHalves near_;
+    TargetReports targets_;
     std::vector<RunningHalf<ConsumerHalf>> consumers_;
     std::vector<RunningHalf<ProducerHalf>> producers_;
     std::vector<RunningHalf<LinkWitness>> witnesses_;

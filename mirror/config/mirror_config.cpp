@@ -69,6 +69,27 @@ Status validate_meeting(const HalfConfig& half, const MirrorConfig& config) {
     return validate_place(half, config, *half.other_socket, half.other_peer);
 }
 
+Status validate_target_pair(const HalfConfig& half) {
+    const bool is_producer = half.role == HalfRole::kProducer;
+    if (half.target_pair.empty()) {
+        if (half.target_cluster.empty() && half.target_links.empty()) return {};
+        return bad(half, "target.cluster and target.links need target.pair");
+    }
+    if (half.kind == LinkKind::kReplica)
+        return bad(half, "a replica link has one target; remove target.pair");
+    if (half.target_pair.size() != 2 || half.target_pair[0] == half.target_pair[1])
+        return bad(half, "target.pair must name two clusters: the primary, then its standby");
+    if (std::ranges::find(half.target_pair, half.own_target()) == half.target_pair.end())
+        return bad(
+            half,
+            std::string(is_producer ? "cluster" : "target.cluster") +
+                " must name one of the clusters in target.pair"
+        );
+    if (is_producer && half.target_links.empty())
+        return bad(half, "target.links must name the replica links between the two targets");
+    return {};
+}
+
 Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
     if (half.link.empty()) return fail(ErrorCode::kBadConfig, "a half without a link's name");
     const bool known = std::ranges::any_of(config.clusters, [&half](const ClusterAccess& cluster) {
@@ -79,6 +100,7 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
     if (half.role == HalfRole::kWitness) return validate_witness(half, config);
     SEALANE_CHECK(validate_meeting(half, config));
     SEALANE_CHECK(validate_lease(half, config));
+    SEALANE_CHECK(validate_target_pair(half));
     if (half.topics_include.empty())
         return bad(half, "no topics are included; write topics: {include: [\"*\"]}");
     if (half.queue_bytes < kQueueBytesMin)
@@ -107,6 +129,24 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
 
 }  // namespace
 
+std::string HalfConfig::target_topic_of(const std::string& source_topic) const {
+    constexpr std::string_view kPlaceholder = "{topic}";
+    std::string name = target_topic;
+    if (const auto at = name.find(kPlaceholder); at != std::string::npos)
+        name.replace(at, kPlaceholder.size(), source_topic);
+    return name;
+}
+
+std::string HalfConfig::own_target() const {
+    if (target_pair.empty()) return {};
+    return role == HalfRole::kProducer ? cluster : target_cluster;
+}
+
+std::string HalfConfig::other_target() const {
+    if (target_pair.empty()) return {};
+    return own_target() == target_pair.front() ? target_pair.back() : target_pair.front();
+}
+
 Status validate(const MirrorConfig& config) {
     if (config.domain.empty()) return fail(ErrorCode::kBadConfig, "domain is needed");
     if (config.data_dir.empty()) return fail(ErrorCode::kBadConfig, "data.dir is needed");
@@ -117,11 +157,11 @@ Status validate(const MirrorConfig& config) {
         if (cluster.bootstrap.empty())
             return fail(ErrorCode::kBadConfig, "cluster " + cluster.name + " has no bootstrap");
     }
-    std::set<std::tuple<std::string, HalfRole, std::string>> halves;
+    std::set<std::tuple<std::string, HalfRole, std::string, std::string>> halves;
     std::set<runtime::Endpoint> listening;
     for (const HalfConfig& half : config.halves) {
         SEALANE_CHECK(validate_half(half, config));
-        if (!halves.insert({half.link, half.role, half.cluster}).second)
+        if (!halves.insert({half.link, half.role, half.cluster, half.own_target()}).second)
             return bad(half, "the same half is there twice");
         const bool listens = half.role == HalfRole::kConsumer && half.peer.empty() &&
                              (half.socket.is_unix() || half.socket.port != 0);

@@ -105,12 +105,26 @@ struct HalfConfig {
     std::string other_peer = {};
     std::string other_source = {};
     std::vector<std::string> pair_links = {};
+    // An aggregate link whose target is an active/passive pair has both halves once for each of the
+    // two clusters. The first cluster is the primary until a failover.
+    std::vector<std::string> target_pair = {};
+    std::string target_cluster = {};             // consumer half: the one of the two that it serves
+    std::vector<std::string> target_links = {};  // producer half: the replica links between the two
     // Replica links: clients write at the source only while the target or the witness has promised,
     // for so long each time, that nobody takes over. 0: they always do.
     Duration lease{0};
     std::optional<runtime::Endpoint> witness_socket = std::nullopt;
     std::string witness_peer = {};
     [[nodiscard]] std::int32_t lease_ms() const { return static_cast<std::int32_t>(to_ms(lease)); }
+    // The name at the target of a source topic, or of a pattern for source topics.
+    [[nodiscard]] std::string target_topic_of(const std::string& source_topic) const;
+    // The cluster of `target_pair` that this half works for, and the other one. Both are empty for
+    // a link with one target.
+    [[nodiscard]] std::string own_target() const;
+    [[nodiscard]] std::string other_target() const;
+    [[nodiscard]] bool is_for_second_target() const {
+        return !target_pair.empty() && own_target() != target_pair.front();
+    }
     friend bool operator==(const HalfConfig&, const HalfConfig&) = default;
 };
 

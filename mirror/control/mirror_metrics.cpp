@@ -10,12 +10,17 @@ double number(std::int64_t value) {
     return static_cast<double>(value);
 }
 
+// One process may run the halves for both targets of a link, and their series must differ.
+std::string label_of(const LinkStatus& link) {
+    return link.is_second_target ? link.link + "@" + link.target : link.link;
+}
+
 void collect_consumer(const LinkStatus& link, runtime::MetricSink& sink) {
     sink.counter(
         "sealane_mirror_sent_bytes_total",
         "Record bytes sent to the producer half.",
         number(link.sent_bytes),
-        {{"link", link.link}}
+        {{"link", label_of(link)}}
     );
 }
 
@@ -29,7 +34,7 @@ void collect_verdict(const LinkStatus& link, runtime::MetricSink& sink) {
             "sealane_mirror_link_verdict",
             "1 for the verdict that holds.",
             1,
-            {{"link", link.link}, {"verdict", std::string(name_of(verdict))}}
+            {{"link", label_of(link)}, {"verdict", std::string(name_of(verdict))}}
         );
 }
 
@@ -37,7 +42,7 @@ void collect_lag(const LinkStatus& link, runtime::MetricSink& sink) {
     constexpr double kUnknown = std::numeric_limits<double>::quiet_NaN();
     const LagStatus& lag = link.lag;
     const auto add = [&](std::string_view name, std::string_view help, double value) {
-        sink.gauge(name, help, value, {{"link", link.link}});
+        sink.gauge(name, help, value, {{"link", label_of(link)}});
     };
     add("sealane_mirror_lag_records",
         "Source offsets not durable at the target; NaN: not known.",
@@ -61,7 +66,7 @@ void collect_lag(const LinkStatus& link, runtime::MetricSink& sink) {
 }  // namespace
 
 void collect_link(const LinkStatus& link, runtime::MetricSink& sink) {
-    const std::string& name = link.link;
+    const std::string name = label_of(link);
     sink.gauge(
         "sealane_mirror_link_connected",
         "1 while the link's halves are joined.",

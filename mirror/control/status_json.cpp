@@ -48,6 +48,7 @@ json::object head_of(const LinkStatus& link) {
         {"verdict", name_of(link.verdict)},
         {"cause", link.cause}
     };
+    if (!link.target.empty()) out["target"] = link.target;
     if (link.role == "consumer") {
         out["sent_bytes"] = link.sent_bytes;
         out["credit_bytes"] = link.credit_bytes;

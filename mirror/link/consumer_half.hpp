@@ -10,6 +10,7 @@
 #include "mirror/link/cluster_watch.hpp"
 #include "mirror/link/frame_stream.hpp"
 #include "mirror/link/name_filter.hpp"
+#include "mirror/link/target_role.hpp"
 
 #include <map>
 #include <memory>
@@ -37,6 +38,7 @@ struct HalfContext {
     HalfConfig half;
     client::ClusterClient& cluster;
     NearHalves& near;
+    TargetReports& targets;
 };
 
 struct ConsumerHalfStatus {

@@ -26,7 +26,8 @@ Task<Status> ProducerHalf::register_target() {
     }
     take_target(answer->cluster_id, false);
     if (board_.topics.empty())
-        board_.had_topics = !answer->links.empty() && !answer->links.front().topics.empty();
+        board_.had_topics =
+            began_elsewhere_ || (!answer->links.empty() && !answer->links.front().topics.empty());
     board_.target_abilities = answer->abilities;
     board_.known = answer->links.empty() ? decltype(board_.known)() : answer->links.front();
     co_return Status{};
@@ -64,6 +65,14 @@ Task<Status> ProducerHalf::register_foreign_target() {
             "target cluster " + half.cluster +
                 " does not serve the mirror API to this principal, so the link cannot go on from "
                 "one cluster of a pair to the other; leave out other.socket"
+        );
+    refused_ = targets_.has_value();
+    if (refused_)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "target cluster " + half.cluster +
+                " does not serve the mirror API to this principal, which a link with two targets "
+                "needs: name the principal in mirror.principals, or remove target.pair"
         );
     refused_ = half.kind == LinkKind::kReplica;
     if (refused_)

@@ -82,6 +82,10 @@ struct Hello {
     bool only_looks = false;          // nothing is to be read: only who writes is of interest
     std::string source = {};          // the cluster to be read, where a process has this link twice
     WitnessQuestion of_witness = {};  // the connection ends with the answer
+    // If the link's target is a pair: the cluster of the two that calls, and whether it is the
+    // primary. A standby reads no records.
+    std::string target = {};
+    PairWord target_state = {};
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Link", m.link, kafka::Since{0});
@@ -98,6 +102,8 @@ struct Hello {
         io.field("OnlyLooks", m.only_looks, kafka::Since{0}, kafka::Tagged{4});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{5});
         io.field("OfWitness", m.of_witness, kafka::Since{0}, kafka::Tagged{6});
+        io.field("Target", m.target, kafka::Since{0}, kafka::Tagged{30});
+        io.field("TargetState", m.target_state, kafka::Since{0}, kafka::Tagged{31});
     }
     friend bool operator==(const Hello&, const Hello&) = default;
 };
@@ -131,6 +137,10 @@ struct Welcome {
     std::int32_t authority_epoch = 0;  // of a replica link, as the source knows it
     kafka::LeasePromise promise = {};  // of a witness
     bool consents = false;             // likewise
+    PairWord other_target = {};        // what the other cluster of a target pair has reported
+    std::string serves = {};           // the cluster of a target pair that this half works for
+    // Sent to a target pair: every cluster id under which origins of this source may be stored.
+    std::vector<std::string> source_cluster_ids = {};
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Refusal", m.refusal, kafka::Since{0}, kafka::NullableSince{0});
@@ -144,6 +154,9 @@ struct Welcome {
         io.field("AuthorityEpoch", m.authority_epoch, kafka::Since{0}, kafka::Tagged{5});
         io.field("Promise", m.promise, kafka::Since{0}, kafka::Tagged{6});
         io.field("Consents", m.consents, kafka::Since{0}, kafka::Tagged{7});
+        io.field("OtherTarget", m.other_target, kafka::Since{0}, kafka::Tagged{30});
+        io.field("Serves", m.serves, kafka::Since{0}, kafka::Tagged{31});
+        io.field("SourceClusterIds", m.source_cluster_ids, kafka::Since{0}, kafka::Tagged{32});
     }
     friend bool operator==(const Welcome&, const Welcome&) = default;
 };
@@ -354,6 +367,17 @@ struct CarriedTo {
     friend bool operator==(const CarriedTo&, const CarriedTo&) = default;
 };
 
+// How far the standby of a target pair has the records of one source partition.
+struct StoredTo {
+    kafka::MirrorOrigin origin;
+    Offset offset{};
+    static void fields(auto& io, auto& m) {
+        io.field("Origin", m.origin, kafka::Since{0});
+        io.field("Offset", m.offset, kafka::Since{0});
+    }
+    friend bool operator==(const StoredTo&, const StoredTo&) = default;
+};
+
 struct Ping {
     static constexpr auto kSchema = frame_schema("Ping", 12);
     std::int64_t sequence = 0;
@@ -363,6 +387,8 @@ struct Ping {
     std::vector<CarriedTo> carried = {};  // from the producer half: what has moved since
     PairWord pair = {};                   // from the consumer half
     LeaseWord lease = {};
+    PairWord other_target = {};         // from the consumer half, as in Welcome
+    std::vector<StoredTo> stored = {};  // from the producer half at a standby
     static void fields(auto& io, auto& m) {
         io.field("Sequence", m.sequence, kafka::Since{0});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{0});
@@ -371,6 +397,8 @@ struct Ping {
         io.field("Carried", m.carried, kafka::Since{0}, kafka::Tagged{3});
         io.field("Pair", m.pair, kafka::Since{0}, kafka::Tagged{4});
         io.field("Lease", m.lease, kafka::Since{0}, kafka::Tagged{5});
+        io.field("OtherTarget", m.other_target, kafka::Since{0}, kafka::Tagged{30});
+        io.field("Stored", m.stored, kafka::Since{0}, kafka::Tagged{31});
     }
     friend bool operator==(const Ping&, const Ping&) = default;
 };

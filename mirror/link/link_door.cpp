@@ -110,7 +110,11 @@ Task<Status> LinkDoor::hand_over(StreamPtr& stream) {
     const auto* hello = std::get_if<Hello>(&frame);
     if (hello == nullptr) co_return fail(ErrorCode::kMalformed, "the first frame is no Hello");
     const auto half = half_for_(
-        {hello->link, hello->source, stream->peer().principal, hello->of_witness.lease_ms != 0}
+        {hello->link,
+         hello->source,
+         stream->peer().principal,
+         hello->of_witness.lease_ms != 0,
+         hello->target}
     );
     if (half) {
         (*half)(std::make_unique<HeardStream>(std::move(heard), std::move(stream)));

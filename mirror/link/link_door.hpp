@@ -21,6 +21,7 @@ class LinkDoor {
         std::string source;     // the cluster to be read; empty: the link has one
         std::string principal;  // of the certificate
         bool for_witness = false;
+        std::string target = {};  // the cluster that calls; empty: the link has one target
     };
     using Taker = std::function<void(std::unique_ptr<runtime::Stream>)>;
     // Which half it is for, or why there is none.

@@ -71,6 +71,8 @@ struct LinkStatus {
     std::string link;
     std::string role;     // "consumer" or "producer"
     std::string cluster;  // that this half talks to
+    std::string target;   // the one that this half works for, if the link has two targets
+    bool is_second_target = false;
     std::string kind;
     std::string socket;
     bool connected = false;  // the halves to each other

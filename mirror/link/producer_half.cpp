@@ -28,7 +28,9 @@ ProducerHalf::ProducerHalf(HalfContext context, GapLedger& ledger)
       topics_(board_),
       groups_(board_),
       rights_(board_),
-      sources_(board_.context.half) {}
+      sources_(board_.context.half) {
+    if (!board_.context.half.target_pair.empty()) targets_.emplace(board_);
+}
 
 void ProducerHalf::start() {
     began_ = board_.world().now();
@@ -55,26 +57,28 @@ Task<void> ProducerHalf::leave() {
 }
 
 Task<void> ProducerHalf::run() {
-    client::Backoff backoff(100ms, sources_.is_pair() ? 1s : 5s);
+    client::Backoff backoff(100ms, sources_.is_pair() || targets_ ? 1s : 5s);
     while (!tasks_.stopping()) {
         const Instant began = board_.world().now();
         const Status ended = co_await run_session();
         if (tasks_.stopping()) co_return;
         if (!apart_since_) apart_since_ = board_.world().now();
-        std::string why = sources_.next(ended ? "ended" : ended.error().to_string());
-        if (std::exchange(takes_over_, false)) why.clear();
+        const bool takes_over = std::exchange(takes_over_, false);
+        std::string why;
+        if (!takes_over) why = sources_.next(ended ? "ended" : ended.error().to_string());
         if (!why.empty() && why != trouble_)
             log_.info(
                 "halves apart, trying again", {{"link", board_.context.half.link}, {"why", why}}
             );
         trouble_ = why;
-        if (board_.world().now() - began > 10s) backoff.reset();
+        if (takes_over || board_.world().now() - began > 10s) backoff.reset();
         co_await tasks_.sleep(backoff.next(board_.world().rng()));
     }
 }
 
 Task<Status> ProducerHalf::run_session() {
     SEALANE_CO_CHECK(co_await register_target());
+    if (targets_) SEALANE_CO_CHECK(co_await check_target_pair());
     const Instant deadline = board_.world().now() + kPatience;
     auto met = co_await meet(deadline);
     if (!met) co_return fail(met.error().in("consumer half"));
@@ -94,6 +98,7 @@ Task<Status> ProducerHalf::run_session() {
     if (status && stands_by()) status = co_await stand_by(stream, session);
     if (status) session.spawn([this, &session] { return ping_loop(session); });
     if (status) status = co_await register_link();
+    if (status && targets_) status = co_await take_role(stream, session);
     if (status) {
         trouble_.clear();
         apart_since_.reset();
@@ -164,7 +169,9 @@ Task<Result<Meeting>> ProducerHalf::meet(Instant deadline) {
 
 Task<Status> ProducerHalf::greet(FrameStream& stream) {
     const HalfConfig& half = board_.context.half;
-    stream.send(hello_of(board_, sources_.socket()));
+    Hello hello = hello_of(board_, sources_.socket());
+    if (targets_) hello.target_state = targets_->state();
+    stream.send(std::move(hello));
     SEALANE_CO_TRY(const Frame frame, co_await stream.read(board_.world().now() + 2 * kPatience));
     const auto* welcome = std::get_if<Welcome>(&frame);
     if (welcome == nullptr) co_return fail(ErrorCode::kMalformed, "the first frame is no Welcome");
@@ -197,6 +204,13 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
             ErrorCode::kUnsupported,
             "the consumer half is older and does not tell whether clients write to its cluster"
         );
+    if (targets_ && welcome->serves != half.cluster)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "the consumer half does not serve " + half.cluster +
+                " as one of two targets: upgrade the source's mirror and update its configuration"
+        );
+    if (targets_) targets_->on_welcome(*welcome);
     board_.source_cluster_id = welcome->cluster_id;
     reign_ = welcome->pair.reign;
     authority_at_source_ = welcome->authority_epoch;
@@ -211,6 +225,7 @@ Task<Status> ProducerHalf::register_link() {
     request.kind = static_cast<std::int8_t>(board_.context.half.kind);
     request.source_cluster_id = board_.source_cluster_id;
     request.source_reign = reign_;
+    request.target_authority = targets_ ? 1 : 0;
     request.authority_epoch = authority_at_source_;
     request.lease_ms = board_.context.half.lease_ms();
     request.witnessed = board_.context.half.witness_socket.has_value();
@@ -262,6 +277,7 @@ Status ProducerHalf::take(const Frame& frame) {
         rights_.on_rights(*rights);
     } else if (const auto* ping = std::get_if<Ping>(&frame)) {
         hear_of_source(ping->source);
+        if (targets_) targets_->on_ping(*ping);
         if (ping->lease.round > 0) hear_lease_question(ping->lease.round);
         if (ping->farewell.epoch > 0) hear_farewell(ping->farewell);
         if (ping->pair.reign > 0 && !ping->pair.writes)

@@ -14,6 +14,7 @@
 #include "mirror/link/position_keeper.hpp"
 #include "mirror/link/rights_keeper.hpp"
 #include "mirror/link/source_choice.hpp"
+#include "mirror/link/target_pair.hpp"
 #include "mirror/link/topic_keeper.hpp"
 
 namespace sealane::mirror {
@@ -41,6 +42,13 @@ class ProducerHalf {
     [[nodiscard]] runtime::Task<Status> greet(FrameStream& stream);
     [[nodiscard]] runtime::Task<Status> register_target();
     [[nodiscard]] runtime::Task<Status> register_link();
+    // In producer_targets.cpp. take_role() succeeds only when this session is to append.
+    [[nodiscard]] runtime::Task<Status> check_target_pair();
+    [[nodiscard]] runtime::Task<Status> take_role(FrameStream& stream, runtime::TaskGroup& session);
+    [[nodiscard]] runtime::Task<void> role_loop(
+        TargetRole role, PairWord state, runtime::TaskGroup& session
+    );
+    [[nodiscard]] runtime::Task<Status> idle(FrameStream& stream, runtime::TaskGroup& session);
     // The same for a target that serves no mirror API.
     [[nodiscard]] runtime::Task<Status> register_foreign_target();
     [[nodiscard]] runtime::Task<Status> join_foreign_target();
@@ -91,13 +99,16 @@ class ProducerHalf {
     LinkBoard board_;
     ClusterWatch target_;
     std::unique_ptr<LinkSeat> seat_;  // null: this mirror is the only one
-    bool takes_over_ = false;         // it stood by in the session that ended
+    bool takes_over_ = false;         // the session ended for a change of role, not for an error
     std::unique_ptr<ForeignTarget> foreign_;
     TopicKeeper topics_;
     GroupKeeper groups_;
     RightsKeeper rights_;
     SourceChoice sources_;
-    std::int32_t reign_ = 0;                // of the cluster of a pair that is read; 0: it is none
+    std::optional<TargetPair> targets_;  // when the link's target is a pair
+    std::int32_t period_ = 0;       // the pair's reign in which this half appends; 0: it does not
+    bool began_elsewhere_ = false;  // the link has run at the other cluster of that pair
+    std::int32_t reign_ = 0;        // of the cluster of a pair that is read; 0: it is none
     std::int32_t authority_at_source_ = 0;  // as the source knew it when the halves met
     std::string trouble_;                   // why there is no session, empty when there is one
     bool refused_ = false;                  // by the target or the other half, and not only for now

@@ -65,6 +65,8 @@ LinkStatus ProducerHalf::status() const {
     status.link = half.link;
     status.role = "producer";
     status.cluster = half.cluster;
+    status.target = half.own_target();
+    status.is_second_target = half.is_for_second_target();
     status.kind = mirror::name_of(half.kind);
     status.socket = half.socket.to_string();
     status.connected = !apart_since_;
@@ -89,6 +91,12 @@ LinkStatus ProducerHalf::status() const {
         return status;
     }
     if (status.cause.empty()) status.cause = trouble_;
+    if (targets_ && targets_->state().reign > 0 && targets_->role() != TargetRole::kPrimary) {
+        const bool waits = targets_->role() == TargetRole::kUndecided;
+        status.verdict = worse(status.verdict, waits ? Verdict::kStarting : Verdict::kStandby);
+        if (status.cause.empty()) status.cause = targets_->why_idle();
+        return status;
+    }
     std::string nothing = topics_.nothing_fits();
     if (nothing.empty() && !topics_.trouble().empty())
         nothing = "topics cannot be bound: " + topics_.trouble();

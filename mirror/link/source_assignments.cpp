@@ -239,6 +239,7 @@ void SourceSession::begin_reading(Assigned& assigned, const LogExtent& log, Offs
     started.forked = std::exchange(assigned.forked, false);
     started.last_epoch = what.last_epoch;
     stream_->send(started);
+    hold_.began({what.topic, what.partition}, what.topic_id, from);
     assigned.started = true;
     assigned.told = true;
     assigned.asked = false;

@@ -36,6 +36,7 @@ Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket) {
     hello.groups_exclude = half.groups_exclude;
     hello.wants_rights = half.acls;
     hello.source = socket == half.socket ? half.source : half.other_source;
+    hello.target = half.own_target();
     if (!half.other_socket) return hello;
     hello.pair_links = half.pair_links;
     hello.source_cluster_id = board.known.source_cluster_id;

@@ -18,6 +18,13 @@ class SourcePair {
 
     [[nodiscard]] PairWord word() const;
     [[nodiscard]] std::string told_cluster_id() const;
+    // The ids of both clusters. Call it only after a successful look().
+    [[nodiscard]] std::vector<std::string> cluster_ids() const { return pair_->cluster_ids(); }
+    // Whether the topic that has `id` here is the one that has `other` at the other cluster.
+    [[nodiscard]] bool continues(const std::string& topic, const Uuid& id, const Uuid& other)
+        const {
+        return pair_ && pair_->continues(topic, id, other);
+    }
     // Whether the target has carried the topic before.
     [[nodiscard]] bool is_known(const std::string& topic, const Uuid& id) const;
     // The topic's id in what the halves tell each other.

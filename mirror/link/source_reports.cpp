@@ -32,6 +32,7 @@ void SourceSession::ping(Farewell farewell, LeaseWord lease) {
     ping.farewell = std::move(farewell);
     ping.lease = std::move(lease);
     if (pair_) ping.pair = pair_->word();
+    ping.other_target = other_target();
     stream_->send(ping);
 }
 

@@ -79,13 +79,16 @@ Task<Status> SourceSession::run() {
         greeted_ = true;
         tasks_.spawn([this] { return ping_loop(); });
         if (pair_) tasks_.spawn([this] { return pair_loop(); });
-        if (!only_looks_) {
+        const bool serves_standby = target_state_.reign > 0 && !target_state_.writes;
+        if (!only_looks_ && !serves_standby) {
             tasks_.spawn([this] { return begin_loop(); });
             tasks_.spawn([this] { return poll_loop(); });
             tasks_.spawn([this] { return topic_loop(); });
             tasks_.spawn([this] { return ends_loop(); });
-            tasks_.spawn([this] { return hold_.loop(tasks_); });
             if (!groups_.takes_nothing()) tasks_.spawn([this] { return group_loop(); });
+        }
+        if (!only_looks_) {
+            tasks_.spawn([this] { return hold_.loop(tasks_); });
             const LeavingNames names{topics_, asked_topics_, groups_, asked_groups_};
             if (tells_rights_)
                 tasks_.spawn([this, names] { return rights_.loop(names, *stream_, tasks_); });
@@ -119,6 +122,7 @@ Task<Status> SourceSession::greet() {
     tells_rights_ = context_.half.acls && hello->wants_rights;
     if (!welcome.refusal) co_await welcome_link(*hello, welcome);
     if (!welcome.refusal) co_await welcome_pair(*hello, welcome);
+    if (!welcome.refusal) welcome_target(*hello, welcome);
     stream_->send(welcome);
     if (welcome.refusal) co_return fail(ErrorCode::kInvalidRequest, *welcome.refusal);
     co_return Status{};
@@ -160,6 +164,39 @@ Task<void> SourceSession::welcome_pair(const Hello& hello, Welcome& welcome) {
     }
 }
 
+void SourceSession::welcome_target(const Hello& hello, Welcome& welcome) {
+    welcome.serves = context_.half.target_cluster;
+    if (welcome.serves.empty() || welcome.serves != hello.target) return;
+    target_state_ = hello.target_state;
+    report_target();
+    welcome.other_target = other_target();
+    welcome.source_cluster_ids = pair_ ? pair_->cluster_ids() : std::vector{welcome.cluster_id};
+}
+
+void SourceSession::report_target() {
+    if (target_state_.reign == 0) return;
+    const HalfConfig& half = context_.half;
+    context_.targets.note(half.link, half.target_cluster, target_state_, context_.world.now());
+}
+
+PairWord SourceSession::other_target() const {
+    const HalfConfig& half = context_.half;
+    return context_.targets.of(half.link, half.other_target(), context_.world.now());
+}
+
+void SourceSession::note_stored(const std::vector<StoredTo>& stored) {
+    for (const auto& [origin, offset] : stored) {
+        const std::string& name = origin.topic_name;
+        const client::TopicInfo* topic = context_.cluster.metadata().topic(name);
+        if (topic == nullptr || !topics_.takes(name) || !asked_topics_.takes(name)) continue;
+        const bool is_same = topic->id == origin.topic_id ||
+                             (pair_ && pair_->continues(name, topic->id, origin.topic_id));
+        const PartitionId index = origin.partition_index;
+        if (is_same && index.value >= 0 && index.value < std::ssize(topic->partitions))
+            hold_.carried({name, index}, topic->id, offset);
+    }
+}
+
 Task<Status> SourceSession::read_loop() {
     while (!tasks_.stopping()) {
         SEALANE_CO_TRY(const Frame frame, co_await stream_->read(context_.world.now() + kSilence));
@@ -192,6 +229,8 @@ Status SourceSession::take(const Frame& frame) {
         fence_.hear(ping->authority, tasks_);
         hold_.hear(ping->authority);
         note_carried(ping->carried);
+        note_stored(ping->stored);
+        report_target();
         lease_.hear_target(ping->lease);
     } else {
         return fail(ErrorCode::kMalformed, "a frame that only the consumer half sends");

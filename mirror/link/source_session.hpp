@@ -67,6 +67,11 @@ class SourceSession {
     [[nodiscard]] runtime::Task<Status> greet();
     [[nodiscard]] runtime::Task<void> welcome_link(const Hello& hello, Welcome& welcome);
     [[nodiscard]] runtime::Task<void> welcome_pair(const Hello& hello, Welcome& welcome);
+    void welcome_target(const Hello& hello, Welcome& welcome);
+    // Passes the state of this session's target on to the session of the other target.
+    void report_target();
+    [[nodiscard]] PairWord other_target() const;
+    void note_stored(const std::vector<StoredTo>& stored);
     [[nodiscard]] runtime::Task<Status> read_loop();
     [[nodiscard]] Status take(const Frame& frame);
     void note_carried(const std::vector<CarriedTo>& carried);
@@ -133,6 +138,7 @@ class SourceSession {
     std::optional<SourcePair> pair_;  // when the source is one
     bool greeted_ = false;
     bool only_looks_ = false;
+    PairWord target_state_;  // reign 0: the link has one target
     std::map<TopicPartition, Assigned> assigned_;
     std::int64_t credit_ = 0;
     std::int64_t first_credit_ = 0;  // the size of the peer's queue

@@ -14,12 +14,6 @@ namespace {
 constexpr int kLookEvery = 5;     // rounds of topics
 constexpr int kCompareEvery = 3;  // looks: settings are the larger part of it
 
-std::string replaced(std::string text, std::string_view what, const std::string& with) {
-    if (const auto at = text.find(what); at != std::string::npos)
-        text.replace(at, what.size(), with);
-    return text;
-}
-
 }  // namespace
 
 TopicKeeper::TopicKeeper(LinkBoard& board)
@@ -61,8 +55,7 @@ std::string TopicKeeper::nothing_fits() const {
 }
 
 std::string TopicKeeper::target_of(const std::string& source) const {
-    if (board_.context.half.kind == LinkKind::kReplica) return source;
-    return replaced(board_.context.half.target_topic, "{topic}", source);
+    return board_.context.half.target_topic_of(source);
 }
 
 Task<void> TopicKeeper::follow() {

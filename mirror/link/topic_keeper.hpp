@@ -25,6 +25,8 @@ class TopicKeeper {
     [[nodiscard]] runtime::Task<void> follow();
     // Something changed that the consumer half does not tell: the link, or the target.
     void look_again() { fresh_ = told_.has_value(); }
+    // Nothing is followed until the consumer half reports its topics again.
+    void forget_report() { told_.reset(); }
     [[nodiscard]] bool has_work() const;
     [[nodiscard]] bool are_told() const { return told_.has_value(); }
     // Whether a topic was stopped because its id is not the one that the target knows.

@@ -37,7 +37,8 @@ std::string arrow_of(const Link& link) {
 std::string line_of(const Link& link, const LinkNotes& notes) {
     const std::string other = link.or_from ? " or " + link.or_from->value : "";
     std::string line = "    " + link.from.value + other + " " + arrow_of(link) + " " +
-                       link.to.value + "   " + describe(link.topics, kPatternsShown);
+                       link.to.value + (link.or_to ? " or " + link.or_to->value : "") + "   " +
+                       describe(link.topics, kPatternsShown);
     if (link.target_topic != "{topic}") line += " as " + link.target_topic;
     if (link.acls) line += " with access rights";
     if (const std::string objectives = describe(link.objectives); !objectives.empty())

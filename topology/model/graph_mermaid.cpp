@@ -66,6 +66,9 @@ std::string draw_mermaid(const Topology& topology, const LinkNotes& notes) {
         const bool replica = link->kind == LinkKind::kReplica;
         out += "    " + ids[link->from.value] + (replica ? " ==>|\"" : " -.->|\"") +
                label_of(*link, notes) + "\"| " + ids[link->to.value] + "\n";
+        if (link->or_to && ids.contains(link->or_to->value))
+            out += "    " + ids[link->from.value] + " -.->|\"after a failover\"| " +
+                   ids[link->or_to->value] + "\n";
     }
     return out;
 }

@@ -38,7 +38,7 @@ text { fill: var(--ink); font-size: 13px; } .title { font-size: 18px; font-weigh
 .heading { font-size: 12px; fill: var(--soft); letter-spacing: .06em; }
 .name { font-size: 15px; font-weight: 600; } .soft { fill: var(--soft); font-size: 12px; }
 .link { fill: none; stroke-width: 2.2; } .replica { stroke: var(--replica); }
-.aggregate { stroke: var(--aggregate); stroke-dasharray: 7 4; }
+.aggregate { stroke: var(--aggregate); stroke-dasharray: 7 4; } .standby { opacity: .35; }
 .tip-replica { fill: var(--replica); } .tip-aggregate { fill: var(--aggregate); }
 .label { fill: var(--page); stroke: var(--edge); } .on-label { font-size: 12px; }
 </style>
@@ -141,6 +141,9 @@ class Ports {
         for (const Link* link : links) {
             ++out_[link->from.value].count;
             ++in_[link->to.value].count;
+            if (!link->or_to) continue;
+            ++out_[link->from.value].count;
+            ++in_[link->or_to->value].count;
         }
     }
     int leave(const std::string& cluster, const Box& card) { return spread(out_[cluster], card); }
@@ -230,17 +233,23 @@ void draw_links(
     Labels labels;
     for (const Link* link : links) {
         const Box& from = drawing.cards.at(link->from.value);
-        const Box& to = drawing.cards.at(link->to.value);
-        const Curve curve{
-            from.x + from.width,
-            ports.leave(link->from.value, from),
-            to.x,
-            ports.enter(link->to.value, to)
-        };
         const std::string kind(name_of(link->kind));
-        out += "<path class=\"link " + kind + "\" d=\"" + curve.path() + "\" marker-end=\"url(#" +
-               kind + ")\"><title>" + escaped(link->name.value) + "</title></path>\n";
-        labels.add(curve, lines_of(*link, notes));
+        for (const Link& flow : link->per_target()) {
+            const auto to = drawing.cards.find(flow.to.value);
+            if (to == drawing.cards.end()) continue;
+            const Curve curve{
+                from.x + from.width,
+                ports.leave(flow.from.value, from),
+                to->second.x,
+                ports.enter(flow.to.value, to->second)
+            };
+            const bool to_standby = flow.to.value != link->to.value;
+            out += "<path class=\"link " + kind + (to_standby ? " standby" : "") + "\" d=\"" +
+                   curve.path() + "\" marker-end=\"url(#" + kind + ")\"><title>" +
+                   escaped(link->name.value) + (to_standby ? " after a failover" : "") +
+                   "</title></path>\n";
+            if (!to_standby) labels.add(curve, lines_of(*link, notes));
+        }
     }
     out += labels.text();  // above all curves
 }

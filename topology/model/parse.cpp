@@ -364,23 +364,23 @@ void read_acls(ObjectReader& r, Link& link) {
     if (!link.acls) r.wrong("acl_principals", "only of use with acls: true", "leave it out");
 }
 
-// One cluster, or two that take turns.
-void read_from(ObjectReader& r, Link& link) {
-    const Node* node = r.peek("from");
+// One end of a link: a cluster, or an active/passive pair.
+void read_end(ObjectReader& r, std::string_view key, Text& first, std::optional<Text>& second) {
+    const Node* node = r.peek(key);
     if (node == nullptr || node->kind != Node::Kind::kSequence) {
-        r.required("from", link.from);
+        r.required(key, first);
         return;
     }
     std::vector<Text> both;
-    r.required("from", both);
+    r.required(key, both);
     if (both.size() != 2)
         r.wrong(
-            "from",
-            "a link reads from one cluster, or from two that take turns",
-            "write one name, or [one, other]"
+            key,
+            "a link names one cluster here, or a primary and its standby",
+            "write one name, or [primary, standby]"
         );
-    if (!both.empty()) link.from = both.front();
-    if (both.size() > 1) link.or_from = both[1];
+    if (!both.empty()) first = both.front();
+    if (both.size() > 1) second = both[1];
 }
 
 void read_isolation(ObjectReader& r, Link& link) {
@@ -408,8 +408,8 @@ void read_isolation(ObjectReader& r, Link& link) {
 Link read_link(ObjectReader& r) {
     Link link;
     link.mark = r.mark();
-    read_from(r, link);
-    r.required("to", link.to);
+    read_end(r, "from", link.from, link.or_from);
+    read_end(r, "to", link.to, link.or_to);
     link.name = {link.from.value + "->" + link.to.value, r.mark()};
     if (r.optional("name", link.name)) check_name(r, "name", link.name, ">");
     const bool kind_known = r.required("kind", link.kind);
@@ -432,6 +432,8 @@ Link read_link(ObjectReader& r) {
     if (kind_known) check_renaming(r, link);
     if (kind_known && link.kind == LinkKind::kReplica && link.or_from)
         r.wrong("from", "a replica has one source", "name one cluster");
+    if (kind_known && link.kind == LinkKind::kReplica && link.or_to)
+        r.wrong("to", "a replica link has one target", "name one cluster");
     r.optional("linger", link.linger, config::millis(0, 1000));
     r.optional("queue_bytes", link.queue_bytes, config::bytes(1 << 20U, std::int64_t{4} << 30U));
     return link;

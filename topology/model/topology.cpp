@@ -56,12 +56,26 @@ const Link* Topology::find_link(std::string_view link) const {
 std::vector<Link> Topology::flows() const {
     std::vector<Link> flows;
     for (const Link& link : links) {
-        flows.push_back(link);
-        if (!link.or_from) continue;
-        flows.push_back(link);
-        std::swap(flows.back().from, *flows.back().or_from);
+        for (Link flow : link.per_target()) {
+            flows.push_back(flow);
+            if (!flow.or_from) continue;
+            std::swap(flow.from, *flow.or_from);
+            flows.push_back(std::move(flow));
+        }
     }
     return flows;
+}
+
+std::vector<Text> Link::sources() const {
+    if (or_from) return {from, *or_from};
+    return {from};
+}
+
+std::vector<Link> Link::per_target() const {
+    if (!or_to) return {*this};
+    Link other = *this;
+    std::swap(other.to, *other.or_to);
+    return {*this, std::move(other)};
 }
 
 Link Link::call_of_witness(const Text& end) const {
@@ -82,13 +96,15 @@ std::vector<Link> Topology::meetings() const {
 }
 
 std::vector<const Link*> Topology::pair_links(const Link& link) const {
+    if (!link.or_from) return {};
+    return replicas_between(link.from, *link.or_from);
+}
+
+std::vector<const Link*> Topology::replicas_between(const Text& one, const Text& other) const {
     std::vector<const Link*> between;
-    if (!link.or_from) return between;
-    const std::string& one = link.from.value;
-    const std::string& other = link.or_from->value;
     for (const Link& each : links) {
-        const bool there = each.from == one && each.to == other;
-        const bool back = each.from == other && each.to == one;
+        const bool there = each.from == one.value && each.to == other.value;
+        const bool back = each.from == other.value && each.to == one.value;
         if (each.kind == LinkKind::kReplica && (there || back)) between.push_back(&each);
     }
     return between;

@@ -126,6 +126,9 @@ struct Link {
     // one to which clients write.
     std::optional<Text> or_from;
     Text to;
+    // Aggregate links: the standby of `to`. The link appends at whichever of the two is the
+    // primary.
+    std::optional<Text> or_to;
     LinkKind kind = LinkKind::kReplica;
     Selection topics;
     Selection groups;  // nothing included: no group offsets are carried
@@ -154,6 +157,9 @@ struct Link {
         linger;  // for which small records are gathered; none: as the mirror has it
     std::int64_t queue_bytes = 32LL << 20U;
     Mark mark;
+    [[nodiscard]] std::vector<Text> sources() const;
+    // The link once for each of its targets, as its `to`.
+    [[nodiscard]] std::vector<Link> per_target() const;
     // As in Topology::meetings().
     [[nodiscard]] Link call_of_witness(const Text& end) const;
 };
@@ -212,13 +218,16 @@ struct Topology {
     [[nodiscard]] const Cluster* find_cluster(std::string_view cluster) const;
     [[nodiscard]] Cluster* find_cluster(std::string_view cluster);
     [[nodiscard]] const Link* find_link(std::string_view link) const;
-    // The links, one that reads from a pair once for each of the two, as its `from`.
+    // Every link once for each of its sources and targets, as its `from` and `to`.
     [[nodiscard]] std::vector<Link> flows() const;
     // Whose mirrors meet, the one of `to` calling that of `from`: the flows, and each link with a
     // witness once for either end, with the witness as its `from`.
     [[nodiscard]] std::vector<Link> meetings() const;
     // The replica links between the two clusters that a link reads from.
     [[nodiscard]] std::vector<const Link*> pair_links(const Link& link) const;
+    // The replica links between two clusters, in both directions.
+    [[nodiscard]] std::vector<const Link*> replicas_between(const Text& one, const Text& other)
+        const;
     // Null when the file says nothing about it.
     [[nodiscard]] const MirrorProcess* find_mirror(std::string_view domain) const;
     // Whether the mirrors of both ends run on different hosts. `link` is one of meetings().

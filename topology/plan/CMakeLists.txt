@@ -1,3 +1,3 @@
 sealane_core_library(sealane_topology_plan
     SOURCES content_plan.cpp host_folders.cpp host_processes.cpp host_scripts.cpp line_changes.cpp render.cpp
-    DEPS sealane_topology_model)
+    DEPS sealane_topology_model sealane_topology_rules)

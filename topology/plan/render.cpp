@@ -3,6 +3,7 @@
 #include "common/config/yaml.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/quorum.hpp"
+#include "topology/rules/name_sets.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -253,6 +254,18 @@ std::string pair_block(const Topology& topology, const Link& link, const RenderO
            "    pair.links: " + list_of(between) + "\n";
 }
 
+// `flow` is one of Topology::flows(), for one of two targets.
+std::string targets_block(const Topology& topology, const Link& flow, bool producer) {
+    const Link& link = *topology.find_link(flow.name.value);
+    const std::string pair =
+        "    target.pair: " + list_of(std::vector{link.to, *link.or_to}) + "\n";
+    if (!producer) return pair + "    target.cluster: " + yaml_quote(flow.to.value) + "\n";
+    std::vector<std::string> between;
+    for (const Link* replica : replicas_of_targets(topology, link))
+        between.push_back(replica->name.value);
+    return pair + "    target.links: " + list_of(between) + "\n";
+}
+
 enum class Role { kConsumer, kProducer };
 
 std::string half_block(
@@ -271,6 +284,7 @@ std::string half_block(
         out += meeting_block(topology, link, "", options);
     }
     if (producer && link.or_from) out += pair_block(topology, link, options);
+    if (link.or_to) out += targets_block(topology, link, producer);
     out += "    kind: " + std::string(name_of(link.kind)) + "\n";
     out += "    topics: " + selection(link.topics.include, exclude);
     if (!link.groups.include.empty())
@@ -458,8 +472,10 @@ std::vector<std::string> mirror_domains(const Topology& topology) {
 std::string link_socket(const Topology& topology, const Link& link, const RenderOptions& options) {
     std::string file = link.name.value;
     const Link* named = topology.find_link(file);
-    // A witness, and each cluster of a pair, has a socket of its own.
+    // A witness, and each cluster of a pair at either end, has a socket of its own.
     if (named != nullptr && named->from.value != link.from.value) file += "@" + link.from.value;
+    if (named != nullptr && named->or_to && named->to.value != link.to.value)
+        file += "@+" + link.to.value;
     // '+' is no letter of names, so that two links never meet in one socket.
     std::ranges::replace(file, '>', '+');
     return "unix:" + resolved(topology.paths.run, options) + "/" + file + ".sock";

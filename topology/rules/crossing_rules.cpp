@@ -119,7 +119,7 @@ void judge_plain_between_domains(Judgement& judgement) {
 
 void judge_rights_between_domains(Judgement& judgement) {
     const Topology& topology = judgement.topology();
-    for (const Link& link : topology.links) {
+    for (const Link& link : topology.flows()) {
         const auto passage = passage_of(topology, link);
         if (!link.acls || !passage || link.topics.include.empty()) continue;
         const auto slipping =

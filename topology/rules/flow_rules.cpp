@@ -89,28 +89,54 @@ class CircleSearch {
     std::size_t steps_ = 0;
 };
 
+// A replica link between the two targets of an aggregate link fills the standby, and the aggregate
+// link the primary. They never write to the same cluster at the same time.
+bool joins_targets_of(const Link& replica, const Link& aggregate) {
+    return replica.kind == LinkKind::kReplica && aggregate.or_to &&
+           replica.from.value == aggregate.or_to->value;
+}
+
+// The two links with a cluster that both write to as their `to`, if there is one.
+std::optional<std::pair<Link, Link>> into_one_cluster(const Link& earlier, const Link& later) {
+    for (const Link& one : earlier.per_target())
+        for (const Link& other : later.per_target())
+            if (one.to.value == other.to.value && !joins_targets_of(one, other) &&
+                !joins_targets_of(other, one))
+                return std::pair{one, other};
+    return std::nullopt;
+}
+
 // Calls `body(earlier, later)` for every pair of links into one cluster, in file order.
 template <class Body>
 void each_pair_into_one_cluster(const Topology& topology, const Body& body) {
     for (std::size_t later = 0; later < topology.links.size(); ++later) {
         for (std::size_t earlier = 0; earlier < later; ++earlier) {
-            if (topology.links[earlier].to.value == topology.links[later].to.value)
-                body(topology.links[earlier], topology.links[later]);
+            const auto both = into_one_cluster(topology.links[earlier], topology.links[later]);
+            if (both) body(both->first, both->second);
         }
     }
 }
 
-std::vector<std::string_view> sources_of(const Link& link) {
-    std::vector<std::string_view> sources{link.from.value};
-    if (link.or_from) sources.emplace_back(link.or_from->value);
-    return sources;
+bool share_a_source(const Link& one, const Link& other) {
+    const auto theirs = other.sources();
+    return std::ranges::any_of(one.sources(), [&theirs](const Text& cluster) {
+        return std::ranges::find(theirs, cluster.value, &Text::value) != theirs.end();
+    });
 }
 
-bool share_a_source(const Link& one, const Link& other) {
-    const auto theirs = sources_of(other);
-    return std::ranges::any_of(sources_of(one), [&theirs](std::string_view cluster) {
-        return std::ranges::find(theirs, cluster) != theirs.end();
-    });
+// An aggregate link that collides with a reverse link usually ought to follow the failover.
+std::string advice_on_two_owners(const Topology& topology, const Link& one, const Link& other) {
+    const Link& aggregate = one.kind == LinkKind::kAggregate ? one : other;
+    const Link& replica = one.kind == LinkKind::kAggregate ? other : one;
+    const auto leads_there = [&replica](const Link* link) {
+        return link->to == replica.from.value;
+    };
+    const bool is_reverse =
+        one.kind != other.kind && !aggregate.or_to &&
+        std::ranges::any_of(topology.replicas_between(replica.from, replica.to), leads_there);
+    if (!is_reverse) return "let one link carry them";
+    return "let link " + aggregate.name.value + " follow the failover with to: [" +
+           replica.to.value + ", " + replica.from.value + "], or let one link carry them";
 }
 
 }  // namespace
@@ -162,7 +188,7 @@ void judge_two_owners(Judgement& judgement) {
                 (replica ? "also written at " + later.to.value + " by link "
                          : "also carried to " + later.to.value + " by link ") +
                 earlier.name.value,
-            "let one link carry them"
+            advice_on_two_owners(judgement.topology(), earlier, later)
         );
     });
 }

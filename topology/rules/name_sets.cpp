@@ -215,4 +215,13 @@ NameSet target_groups(const Link& link) {
     return renamed(NameSet::of(link.groups), link.group_prefix + std::string(kTopicPlace));
 }
 
+std::vector<const Link*> replicas_of_targets(const Topology& topology, const Link& link) {
+    if (!link.or_to) return {};
+    std::vector<const Link*> replicas = topology.replicas_between(link.to, *link.or_to);
+    std::erase_if(replicas, [&link](const Link* replica) {
+        return !find_name({target_topics(link), source_topics(*replica)});
+    });
+    return replicas;
+}
+
 }  // namespace sealane::topology

@@ -37,4 +37,9 @@ struct NameSet {
 [[nodiscard]] NameSet target_topics(const Link& link);
 [[nodiscard]] NameSet target_groups(const Link& link);
 
+// The replica links between the two targets of `link` that replicate any of its topics.
+[[nodiscard]] std::vector<const Link*> replicas_of_targets(
+    const Topology& topology, const Link& link
+);
+
 }  // namespace sealane::topology

@@ -8,6 +8,48 @@
 namespace sealane::topology {
 namespace {
 
+bool share_a_target(const Link& one, const Link& other) {
+    return std::ranges::any_of(one.per_target(), [&other](const Link& flow) {
+        return flow.to.value == other.to.value || (other.or_to && *other.or_to == flow.to.value);
+    });
+}
+
+void judge_target_pair(Judgement& judgement, const Link& link) {
+    const Topology& topology = judgement.topology();
+    const std::string where = "link " + link.name.value;
+    const std::string& primary = link.to.value;
+    const std::string& standby = link.or_to->value;
+    for (const Text& name : {link.to, *link.or_to}) {
+        const Cluster* cluster = topology.find_cluster(name.value);
+        if (cluster == nullptr) return;  // another rule's
+        if (cluster->kind != ClusterKind::kKafka) continue;
+        judgement.find(
+            name.mark,
+            where,
+            "cluster " + name.value + " is Apache Kafka, which keeps no origins to resume from",
+            "name one cluster under to"
+        );
+        return;
+    }
+    const Link* forward = nullptr;
+    for (const Link* replica : replicas_of_targets(topology, link))
+        if (forward == nullptr && replica->from == primary) forward = replica;
+    std::vector<NameSet> replicated;
+    if (forward != nullptr) replicated.push_back(source_topics(*forward));
+    const auto missing = find_name({target_topics(link)}, replicated);
+    if (!missing) return;
+    judgement.find(
+        link.or_to->mark,
+        where,
+        forward == nullptr ? "no replica link from " + primary + " to " + standby +
+                                 " replicates topics such as '" + *missing + "'"
+                           : "link " + forward->name.value + " replicates some of its topics to " +
+                                 standby + ", but not those such as '" + *missing + "'",
+        forward == nullptr ? "add one, and name the primary first"
+                           : "let that link replicate all of them, or split this link"
+    );
+}
+
 // A topic that both links carry into one, from the two sides of a replica link.
 std::optional<std::string> carried_twice(
     const Topology& topology, const Link& earlier, const Link& later
@@ -16,7 +58,7 @@ std::optional<std::string> carried_twice(
         earlier.kind == LinkKind::kAggregate && later.kind == LinkKind::kAggregate;
     // One that reads from both sides already shares a source with the other: another rule's.
     const bool one_side_each = !earlier.or_from && !later.or_from;
-    if (!aggregates || !one_side_each || earlier.to.value != later.to.value) return std::nullopt;
+    if (!aggregates || !one_side_each || !share_a_target(earlier, later)) return std::nullopt;
     if (!find_name({target_topics(earlier), target_topics(later)})) return std::nullopt;
     Link both = earlier;
     both.or_from = later.from;
@@ -54,6 +96,7 @@ void judge_split_pairs(Judgement& judgement) {
 void judge_pairs(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     for (const Link& link : topology.links) {
+        if (link.or_to) judge_target_pair(judgement, link);
         if (!link.or_from || topology.find_cluster(link.or_from->value) == nullptr) continue;
         std::vector<NameSet> held;
         for (const Link* replica : topology.pair_links(link))

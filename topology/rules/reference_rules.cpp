@@ -86,6 +86,7 @@ void judge_unknown_names(Judgement& judgement) {
         clusters.check(judgement, "link " + link.name.value, link.from);
         if (link.or_from) clusters.check(judgement, "link " + link.name.value, *link.or_from);
         clusters.check(judgement, "link " + link.name.value, link.to);
+        if (link.or_to) clusters.check(judgement, "link " + link.name.value, *link.or_to);
         if (link.witness) clusters.check(judgement, "link " + link.name.value, *link.witness);
     }
     for (const MirrorProcess& mirror : topology.mirrors) {

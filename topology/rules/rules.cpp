@@ -303,11 +303,12 @@ constexpr std::array kRules{
     Rule{
         "T032",
         kError,
-        "a link that reads from two clusters that are no pair",
-        "It goes on in the other cluster where it was in the first, so both have to hold the same "
-        "records: a replica link between them carries every topic of the link. Apache Kafka keeps "
-        "no such offsets.",
-        "Let a replica link carry the topics, or name one cluster under `from`.",
+        "a link that names two clusters that are not a primary and its standby",
+        "After a failover the link resumes in the other cluster, so both have to hold the same "
+        "records at the same offsets: replica links between them must replicate every topic of the "
+        "link. Under `to` the primary comes first, and one replica link replicates all the topics, "
+        "so that they fail over together. Apache Kafka keeps no such offsets.",
+        "Let a replica link replicate the topics, or name one cluster under `from` or `to`.",
         judge_pairs
     },
     Rule{

@@ -20,6 +20,7 @@
 #include "common/base/error_code.hpp"
 #include "common/base/ids.hpp"
 #include "common/kafka/codec/codec.hpp"
+#include "common/kafka/messages/mirror_promote.hpp"
 #include "common/kafka/messages/mirror_turns.hpp"
 
 #include <cstdint>
@@ -36,7 +37,6 @@ struct AlterMirrorLinkResponse;
 struct MirrorTranslateResponse;
 struct PartitionDigestResponse;
 struct MirrorRunsResponse;
-struct MirrorPromoteResponse;
 
 // Values of Kind.
 inline constexpr std::int8_t kReplicaLink = 0;
@@ -58,6 +58,9 @@ inline constexpr std::int8_t kHoleCompacted = 2;       // the source compacts th
 inline constexpr std::int8_t kHoleInLedger = 3;        // a gap that the mirror's ledger lists
 // None at all: the origin goes on before where it was. Whoever writes it now never had the rest.
 inline constexpr std::int8_t kForked = 4;
+// None either: a run without records repeats the origin's position for copies of the log that begin
+// after its last run.
+inline constexpr std::int8_t kRestated = 5;
 
 // One source partition as a target remembers it.
 struct MirrorOrigin {
@@ -296,6 +299,8 @@ struct MirrorLinksRequest {
 
 // Values of Abilities: what targets of the first release cannot do.
 inline constexpr std::int32_t kKeepsTimestamps = 1;  // also where the topic stamps append times
+// Aggregate links can continue here after a failover: see AlterMirrorLinkRequest::target_authority.
+inline constexpr std::int32_t kFollowsPrimary = 16;
 
 // How far a link has carried a topic of its source, whose retention waits for it. The source's
 // metadata log has it as it is here.
@@ -322,6 +327,13 @@ struct MirrorHold {
     }
     friend bool operator==(const MirrorHold&, const MirrorHold&) = default;
 };
+// A link with two targets has one hold for each of them, named LINK@TARGET.
+[[nodiscard]] inline std::string hold_name(const std::string& link, const std::string& target) {
+    return target.empty() ? link : link + "@" + target;
+}
+[[nodiscard]] inline bool is_hold_of(const std::string& hold, const std::string& link) {
+    return hold == link || hold.starts_with(link + "@");
+}
 // The place of a partition in a hold, made if it has none.
 [[nodiscard]] MirrorHold::Partition& partition_of(MirrorHold& hold, PartitionId index);
 
@@ -341,8 +353,9 @@ struct MirrorLinksResponse {
         bool switching_over = false;       // the target opens when it has all of the source
         std::string changed_by;            // who has paused or resumed it last, in words
         std::int64_t changed_at_ms = -1;
-        std::vector<MirrorCut> cuts;  // by partition, the oldest first
-        bool awaits_witness = false;  // promoting: it has not consented yet
+        std::vector<MirrorCut> cuts;        // by partition, the oldest first
+        bool awaits_witness = false;        // promoting: it has not consented yet
+        std::int32_t target_authority = 0;  // as in AlterMirrorLinkRequest
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, Since{0});
             io.field("Kind", m.kind, Since{0});
@@ -357,6 +370,7 @@ struct MirrorLinksResponse {
             io.field("ChangedAtMs", m.changed_at_ms, Since{0}, Tagged{4});
             io.field("Cuts", m.cuts, Since{0}, Tagged{5});
             io.field("AwaitsWitness", m.awaits_witness, Since{0}, Tagged{6});
+            io.field("TargetAuthority", m.target_authority, Since{0}, Tagged{30});
         }
         friend bool operator==(const Link&, const Link&) = default;
     };
@@ -453,6 +467,10 @@ struct AlterMirrorLinkRequest {
     // Upsert of an aggregate whose source is a pair that takes turns: above 0, and rises whenever
     // the other one begins to write. Whoever reads from an earlier writer may not append any more.
     std::int32_t source_reign = 0;
+    // Upsert of an aggregate link whose target is an active/passive pair. 1 only marks the link.
+    // Higher values number this cluster's periods as the primary. The first upsert of a period
+    // replaces the link's source cluster id and topics with those that the log holds.
+    std::int32_t target_authority = 0;
     // Rejoin: the source's newest one. The next turn of the link's target begins above it, also
     // when no record of that epoch has come here.
     LeaderEpoch source_epoch = kNoLeaderEpoch;
@@ -480,6 +498,7 @@ struct AlterMirrorLinkRequest {
         io.field("Witnessed", m.witnessed, Since{0}, Tagged{11});
         io.field("SourceIsOff", m.source_is_off, Since{0}, Tagged{12});
         io.field("Into", m.into, Since{0}, Tagged{20});
+        io.field("TargetAuthority", m.target_authority, Since{0}, Tagged{30});
     }
     friend bool operator==(const AlterMirrorLinkRequest&, const AlterMirrorLinkRequest&) = default;
 };
@@ -705,86 +724,6 @@ struct MirrorRunsResponse {
         io.field("Runs", m.runs, Since{0});
     }
     friend bool operator==(const MirrorRunsResponse&, const MirrorRunsResponse&) = default;
-};
-
-// Of a link that is promoting: the leader waits until nothing is being appended any more and what
-// is there is replicated, cuts each partition to its last stable offset, and says where it ends.
-// May be repeated.
-struct MirrorPromoteRequest {
-    using Response = MirrorPromoteResponse;
-    static constexpr MessageSchema kSchema =
-        request_schema("MirrorPromoteRequest", ApiKey::kMirrorPromote);
-
-    struct Topic {
-        std::string name;
-        std::vector<PartitionId> partition_indexes;
-        static void fields(auto& io, auto& m) {
-            io.field("Name", m.name, Since{0});
-            io.field("PartitionIndexes", m.partition_indexes, Since{0});
-        }
-        friend bool operator==(const Topic&, const Topic&) = default;
-    };
-    std::string link_name;
-    std::int32_t link_epoch = 0;  // since it is promoting
-    std::int32_t timeout_ms = 0;
-    std::vector<Topic> topics;
-    static void fields(auto& io, auto& m) {
-        io.field("LinkName", m.link_name, Since{0});
-        io.field("LinkEpoch", m.link_epoch, Since{0});
-        io.field("TimeoutMs", m.timeout_ms, Since{0});
-        io.field("Topics", m.topics, Since{0});
-    }
-    friend bool operator==(const MirrorPromoteRequest&, const MirrorPromoteRequest&) = default;
-};
-
-struct MirrorPromoteResponse {
-    static constexpr MessageSchema kSchema =
-        response_schema("MirrorPromoteResponse", ApiKey::kMirrorPromote);
-
-    struct Partition {
-        PartitionId partition_index{};
-        ErrorCode error_code = ErrorCode::kNone;
-        std::optional<std::string> error_message;
-        // Of the leadership that answers; another one has to be asked again.
-        LeaderEpoch leader_epoch = kNoLeaderEpoch;
-        std::int32_t partition_epoch = -1;
-        Offset end_offset = kNoOffset;
-        LeaderEpoch last_record_epoch = kNoLeaderEpoch;  // of the source
-        std::int64_t next_producer_id = 0;               // above every one in the log
-        Offset open_since = kNoOffset;                   // as in MirrorLinkEnd
-        static void fields(auto& io, auto& m) {
-            io.field("PartitionIndex", m.partition_index, Since{0});
-            io.field("ErrorCode", m.error_code, Since{0});
-            io.field("ErrorMessage", m.error_message, Since{0}, NullableSince{0});
-            io.field("LeaderEpoch", m.leader_epoch, Since{0});
-            io.field("PartitionEpoch", m.partition_epoch, Since{0});
-            io.field("EndOffset", m.end_offset, Since{0});
-            io.field("LastRecordEpoch", m.last_record_epoch, Since{0});
-            io.field("NextProducerId", m.next_producer_id, Since{0});
-            io.field("OpenSince", m.open_since, Since{0}, Tagged{0});
-        }
-        friend bool operator==(const Partition&, const Partition&) = default;
-    };
-    struct Topic {
-        std::string name;
-        std::vector<Partition> partitions;
-        static void fields(auto& io, auto& m) {
-            io.field("Name", m.name, Since{0});
-            io.field("Partitions", m.partitions, Since{0});
-        }
-        friend bool operator==(const Topic&, const Topic&) = default;
-    };
-    std::int32_t throttle_time_ms = 0;
-    ErrorCode error_code = ErrorCode::kNone;
-    std::optional<std::string> error_message;
-    std::vector<Topic> topics;
-    static void fields(auto& io, auto& m) {
-        io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
-        io.field("ErrorCode", m.error_code, Since{0});
-        io.field("ErrorMessage", m.error_message, Since{0}, NullableSince{0});
-        io.field("Topics", m.topics, Since{0});
-    }
-    friend bool operator==(const MirrorPromoteResponse&, const MirrorPromoteResponse&) = default;
 };
 
 }  // namespace sealane::kafka

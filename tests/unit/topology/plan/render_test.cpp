@@ -73,6 +73,33 @@ TEST(RenderMirror, OfAPairBothClustersHaveAConsumerHalfAndTheTargetKnowsBoth) {
     EXPECT_NE(one.socket, other.socket);
 }
 
+TEST(RenderMirror, EachOfTwoTargetsMeetsAHalfOfItsOwnAndKnowsOnlyItsOwnCluster) {
+    const auto topology = parse_topology(
+        "version: 1\nname: t\ndomains: [{name: a}, {name: b}, {name: r}]\nclusters:\n"
+        "  - {name: a, domain: a, brokers: [{id: 1, listeners: [{name: t, address: 'a:1'}]}]}\n"
+        "  - {name: b, domain: b, brokers: [{id: 1, listeners: [{name: t, address: 'b:1'}]}]}\n"
+        "  - {name: r, domain: r, brokers: [{id: 1, listeners: [{name: t, address: 'r:1'}]}]}\n"
+        "links:\n  - {from: a, to: b, kind: replica, topics: ['logs.*']}\n"
+        "  - {name: other, from: a, to: b, kind: replica, topics: [orders]}\n"
+        "  - {from: r, to: [a, b], kind: aggregate, topics: ['logs.*']}\n",
+        "t.yaml"
+    );
+    ASSERT_TRUE(topology) << topology.error().detail();
+    const auto source = mirror::parse_config(render_mirror(*topology, "r").value(), "r");
+    ASSERT_TRUE(source) << source.error().detail();
+    ASSERT_EQ(source->halves.size(), 2U);
+    EXPECT_NE(source->halves[0].socket, source->halves[1].socket);
+    for (const mirror::HalfConfig& served : source->halves) {
+        const auto target = half_of(*topology, served.target_cluster, mirror::HalfRole::kProducer);
+        EXPECT_EQ(target.link, "r->a") << "the name does not change when a standby is added";
+        EXPECT_EQ(target.socket, served.socket);
+        EXPECT_EQ(target.target_pair, (std::vector<std::string>{"a", "b"}));
+        EXPECT_EQ(target.target_links, std::vector<std::string>{"a->b"});
+        const auto file = render_mirror(*topology, target.cluster).value();
+        EXPECT_EQ(mirror::parse_config(file, "t").value().clusters.size(), 1U);
+    }
+}
+
 TEST(RenderBroker, IsAcceptedByTheBroker) {
     const Topology topology = example();
     const auto files = render_brokers(topology, {.base_dir = "/srv/demo"});

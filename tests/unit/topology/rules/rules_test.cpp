@@ -346,6 +346,25 @@ std::vector<Case> pair_cases() {
          pair_with("  - {from: [a, b], to: r, kind: aggregate, topics: [\"*\"]}\n"),
          "t.yaml:10:16: error[T032]: link a->r: no replica link between a and b carries topics "
          "such as 'g'; add one, or narrow the link's topics\n"},
+        {"AnAggregateIntoAPairWithItsReverseLink",
+         pair_with("  - {from: b, to: a, kind: replica, topics: [\"logs.*\"]}\n"
+                   "  - {from: r, to: [a, b], kind: aggregate, topics: [\"logs.*\"]}\n"),
+         ""},
+        {"AnAggregateThatCollidesWithAReverseLink",
+         pair_with("  - {from: b, to: a, kind: replica, topics: [\"logs.*\"]}\n"
+                   "  - {from: r, to: a, kind: aggregate, topics: [logs.app]}\n"),
+         "t.yaml:11:47: error[T008]: link r->a: topics such as 'logs.app' are also written at a by "
+         "link b->a; let link r->a follow the failover with to: [a, b], or let one link carry "
+         "them\n"},
+        {"TheStandbyNamedFirst",
+         pair_with("  - {from: r, to: [b, a], kind: aggregate, topics: [logs.app]}\n"),
+         "t.yaml:10:23: error[T032]: link r->b: no replica link from b to a replicates topics such "
+         "as 'logs.app'; add one, and name the primary first\n"},
+        {"AggregatedTopicsThatWouldNotFailOverTogether",
+         pair_with("  - {name: x, from: a, to: b, kind: replica, topics: [x]}\n"
+                   "  - {from: r, to: [a, b], kind: aggregate, topics: [logs.app, x]}\n"),
+         "t.yaml:11:23: error[T032]: link r->a: link a->b replicates some of its topics to b, but "
+         "not those such as 'x'; let that link replicate all of them, or split this link\n"},
     };
 }
 
