@@ -320,6 +320,25 @@ def rule_links():
                     yield path, text.count("\n", 0, link.start()) + 1, fault
 
 
+# Pages whose commands no story runs, and why.
+PAGES_WITHOUT_A_STORY = {"ops/docs/reference/console.md": "its example serves other machines"}
+
+
+def rule_manual():
+    """A story of tests/manual runs each page that has commands, and the manual's index lists each page."""
+    stories = (ROOT / "tests/manual/stories.py").read_text()
+    names = dict(re.findall(r'^(\w+) = "(\S+\.md)"$', stories, re.M))
+    run = {names.get(name) for pages in re.findall(r"^@story\((.*?)\)", stories, re.M | re.S) for name in re.findall(r"\w+", pages)}
+    index = (ROOT / "ops/docs/README.md").read_text()
+    for path in tracked(".md"):
+        if path != "README.md" and not path.startswith("ops/docs/"):
+            continue
+        if re.search(r"^ *```(sh|bash|shell|console)$", (ROOT / path).read_text(), re.M) and path not in {*run, *PAGES_WITHOUT_A_STORY}:
+            yield path, 1, "no test runs its commands: add it to a story in tests/manual/stories.py"
+        if not path.endswith("README.md") and f"]({path.removeprefix('ops/docs/')})" not in index:
+            yield path, 1, "ops/docs/README.md does not list it"
+
+
 def rule_format():
     def check(begin):
         return subprocess.run(["clang-format-19", "--dry-run", *SOURCES[begin:begin + 40]],

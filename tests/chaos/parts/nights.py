@@ -12,7 +12,7 @@ import time
 from harness.certificates import certify, leaf_extensions
 from harness.failures import check, line_with
 
-from .runbooks import BACK, THERE, TOPOLOGY, Turns
+from .active_passive import BACK, THERE, TOPOLOGY, Turns
 
 DIVERGED = 20  # records that korea takes while it is cut off
 

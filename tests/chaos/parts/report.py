@@ -36,7 +36,7 @@ class Report:
             print(f"  SKIPPED {part}: {name}: {why}", flush=True)
 
     def table(self):
-        order = ["settings", "TLS", "network", "disk", "source", "failover", "switchover", "runbooks", "nights", "drills", "kills"]
+        order = ["settings", "TLS", "network", "disk", "source", "failover", "switchover", "nights", "drills", "kills"]
         order += ["identity", "quorum", "moves"]  # of bad_cluster
         order += ["datacenters"]
         out, last = [], None

@@ -1,0 +1,110 @@
+"""A reader of the manual, who saves its files, types its commands and compares their output with the page."""
+import os
+import re
+import subprocess
+import time
+
+import yaml
+from harness.failures import Failed, check
+from harness.waiting import poll
+
+from .hosts import Hosts
+from .page import Page
+from .terminal import Terminal
+
+# A person repeats these until the state that the page shows has been reached. They change nothing.
+QUERIES = re.compile(r"(sealane (link (status|verify)|cluster health|group describe|topic consume)|curl)\b")
+SETTLE_SECONDS = 60
+# A drill that kills the primary may lose the records of its last milliseconds, and reports that with this exit code.
+LOSSY_DRILL, OBJECTIVE_MISSED = re.compile(r"sealane drill run(?! --rehearse| --switchover)"), 3
+
+
+class Reader:
+    def __init__(self, stage, work):
+        self.stage, self.work = stage, work
+        self.pages = {}
+        work.mkdir(exist_ok=True)
+        for directory in (stage.work, work):
+            directory.chmod(0o755)  # the demo's processes run as users of their own
+        self.hosts = Hosts(work)
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("SEALANE_")} | {
+            "PATH": f"{self.hosts.programs}:{stage.binaries}:{os.environ['PATH']}",
+            "HOME": str(work), "SEALANE_DEMO_HOME": str(work / "demo"), "NO_COLOR": "1", "TERM": "dumb",
+        }  # fmt: skip
+        self.terminal = Terminal(work, self.environment)
+
+    def page(self, path):
+        if path not in self.pages:
+            self.pages[path] = Page(path)
+        return self.pages[path]
+
+    def write(self, name, text):
+        (self.work / name).write_text(text)
+
+    def save(self, path, name):
+        """Saves the file that the page gives this name."""
+        self.write(name, self.hosts.local(self.page(path).files[name]))
+
+    def save_topology(self, path):
+        """Saves a topology whose hosts `sealane topology apply` is to reach, and returns it as data."""
+        topology = self.hosts.topology(self.page(path).files["topology.yaml"])
+        self.write("topology.yaml", yaml.safe_dump(topology))
+        return topology
+
+    def do(self, command):
+        """Runs a command that is not on a page, to set a situation up or to check a result. Returns its output."""
+        code, output = self.terminal.type(command)
+        check(code == 0, f"{command}: exit code {code}: {output[-1500:]}")
+        return output
+
+    def until(self, command, pattern):
+        """Repeats a command that is not on a page until its output matches."""
+        output = poll(lambda: self.terminal.type(command)[1], lambda output: re.search(pattern, output, re.M), SETTLE_SECONDS, 0.2)
+        check(re.search(pattern, output, re.M), f"{command}: no {pattern!r} in: {output[-1500:]}")
+
+    def follow(self, path, *sections):
+        """Types the commands of these sections, or of the whole page. Returns everything that they printed."""
+        return "".join(self.type(path, command) for command in self.page(path).under(*sections))
+
+    def leave_out(self, path, start):
+        """Marks the commands that begin with `start` as impossible to run here. The caller says why."""
+        page = self.page(path)
+        check(any(command.text.startswith(start) for command in page.commands), f"{path} has no command {start}")
+        page.commands = [command for command in page.commands if not command.text.startswith(start)]
+
+    def type(self, path, command):
+        began = time.monotonic()
+        text = self.hosts.local(command.text)
+        allowed = (0, OBJECTIVE_MISSED) if LOSSY_DRILL.match(text) else (0,)
+
+        def fault(result):
+            if result[0] not in allowed:
+                return f"exit code {result[0]}"
+            missing = command.missing_from(result[1])
+            return missing and f"the page shows {missing.strip()!r}"
+
+        if text.endswith("&"):
+            result = self.start_job(text, fault)
+        else:
+            patience = SETTLE_SECONDS if QUERIES.match(text) else 0
+            result = poll(lambda: self.terminal.type(text), lambda result: not fault(result), patience, 0.2)
+        if why := fault(result):
+            raise Failed(f"{path}, {command.section}: `{command.text}`: {why}, and it printed:\n{result[1][-3000:]}")
+        command.covered = True
+        if self.stage.options.verbose:
+            print(f"$ {command.text}   [{time.monotonic() - began:.1f} s]\n{result[1]}", flush=True)
+        return result[1]
+
+    def start_job(self, text, fault):
+        """A background job prints its output after the shell has moved on."""
+        code, output = self.terminal.type(text)
+        deadline = time.monotonic() + SETTLE_SECONDS
+        while fault((code, output)) and time.monotonic() < deadline:
+            output += self.terminal.read(1)
+        return code, output
+
+    def close(self):
+        self.terminal.close()
+        self.hosts.close()
+        if (self.work / "demo").exists():
+            subprocess.run(["sealane", "demo", "down"], env=self.environment, capture_output=True, check=False)
