@@ -1,28 +1,13 @@
 #include "mirror/control/status_json.hpp"
 
+#include "common/link/link_state.hpp"
+
 #include <boost/json.hpp>
 
 namespace sealane::mirror {
 namespace {
 
 namespace json = boost::json;
-
-std::string_view state_name(std::int8_t state) {
-    switch (state) {
-        case kafka::kLinkRunning:
-            return "running";
-        case kafka::kLinkPaused:
-            return "paused";
-        case kafka::kLinkPromoting:
-            return "promoting";
-        case kafka::kLinkPromoted:
-            return "promoted";
-        case kafka::kLinkBroken:
-            return "broken";
-        default:
-            return "absent";
-    }
-}
 
 // A lag that is not known is null; what was known last stands beside it, with its age.
 void put_lag(json::object& out, const LagStatus& lag) {
@@ -54,7 +39,7 @@ json::object head_of(const LinkStatus& link) {
         out["credit_bytes"] = link.credit_bytes;
         return out;
     }
-    out["state"] = state_name(link.link_state);
+    out["state"] = name_of(link_state_of(link.link_state));
     out["epoch"] = link.link_epoch;
     out["changed_by"] = link.changed.by;
     out["changed_at_ms"] = link.changed.at_ms;
@@ -88,6 +73,7 @@ json::object partition_of(const PartitionStatus& partition) {
         {"copied_bytes", partition.copied_bytes}
     };
     put_lag(out, partition.lag);
+    if (partition.source_rate) out["source_records_per_second"] = *partition.source_rate;
     return out;
 }
 

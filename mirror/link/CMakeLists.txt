@@ -1,6 +1,6 @@
 # Deciders: frames, cutting batches into runs, copying one partition, lag.
 sealane_core_library(sealane_mirror_link_core
-    SOURCES append_pace.cpp foreign_batches.cpp frames.cpp lag_gauge.cpp link_rights.cpp link_types.cpp link_verdict.cpp name_filter.cpp
+    SOURCES append_pace.cpp foreign_batches.cpp frames.cpp lag_gauge.cpp link_rights.cpp link_verdict.cpp name_filter.cpp
             partition_copy.cpp run_splitter.cpp target_role.cpp topic_settings.cpp
     DEPS sealane_base sealane_config_values sealane_identity_core sealane_kafka sealane_kafka_records)
 

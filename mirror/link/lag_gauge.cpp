@@ -1,11 +1,17 @@
 #include "mirror/link/lag_gauge.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::mirror {
 
 void LagGauge::on_source(Instant now, Offset offset) {
     told_at_ = now;
+    if (!rate_from_ || offset < source_end_) {
+        rate_from_ = rate_next_ = {now, offset};
+    } else if (now - rate_next_.at >= kRateWindow) {
+        rate_from_ = std::exchange(rate_next_, {now, offset});
+    }
     const bool grew = offset > source_end_;
     source_end_ = offset;
     while (!marks_.empty() && marks_.back().end > offset) marks_.pop_back();  // truncated
@@ -41,6 +47,12 @@ std::int64_t LagGauge::bytes() const {
     if (copied_records_ == 0) return 0;
     const auto wide = static_cast<__int128>(copied_bytes_) * records();
     return static_cast<std::int64_t>(wide / copied_records_);
+}
+
+std::optional<double> LagGauge::source_rate() const {
+    if (!rate_from_ || *told_at_ - rate_from_->at < std::chrono::seconds(1)) return std::nullopt;
+    const std::chrono::duration<double> span = *told_at_ - rate_from_->at;
+    return static_cast<double>(source_end_ - rate_from_->end) / span.count();
 }
 
 Duration LagGauge::age(Instant now) const {

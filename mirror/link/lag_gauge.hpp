@@ -38,11 +38,15 @@ class LagGauge {
     // From the mean size of what was copied; 0 while nothing was.
     [[nodiscard]] std::int64_t bytes() const;
     [[nodiscard]] Duration age(Instant now) const;
+    // Records a second by which the source grew in the 15 to 30 s before it last reported its end.
+    // Empty until it has been observed for a second.
+    [[nodiscard]] std::optional<double> source_rate() const;
     [[nodiscard]] std::int64_t copied_records() const { return copied_records_; }
     [[nodiscard]] std::int64_t copied_bytes() const { return copied_bytes_; }
 
  private:
     static constexpr std::size_t kMaxMarks = 128;
+    static constexpr Duration kRateWindow = std::chrono::seconds(15);
     // At `at` the source ended at `end`.
     struct Mark {
         Instant at;
@@ -54,7 +58,9 @@ class LagGauge {
     bool has_position_ = false;
     std::int64_t copied_records_ = 0;
     std::int64_t copied_bytes_ = 0;
-    std::deque<Mark> marks_;  // ascending in both, ends above position_
+    std::optional<Mark> rate_from_;  // the rate is measured from here
+    Mark rate_next_{};               // and from here when this is kRateWindow old
+    std::deque<Mark> marks_;         // ascending in both, ends above position_
 };
 
 }  // namespace sealane::mirror

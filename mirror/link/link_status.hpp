@@ -35,6 +35,7 @@ struct PartitionStatus {
     std::string trouble;  // that passes by itself
     Offset position;      // everything below is durable at the target (source offset)
     Offset source_end;
+    std::optional<double> source_rate;  // records a second, until the source was last heard
     LagStatus lag;
     std::int64_t copied_records = 0;  // since this process started
     std::int64_t copied_bytes = 0;

@@ -1,29 +1,16 @@
 #pragma once
 // The words of a link that cores and shells share.
 
+#include "common/link/link_health.hpp"
 #include "mirror/config/link_kind.hpp"
 #include "mirror/link/frames.hpp"
 
-#include <cstdint>
 #include <string>
-#include <string_view>
 
 namespace sealane::mirror {
 
 // What a person sees first, of a partition and of a link (the worst of its partitions).
-enum class Verdict {
-    kStarting,
-    kOk,
-    kLagging,
-    kStalled,
-    kPaused,
-    kBroken,
-    kPromoted,
-    kSourceLost,  // the cluster answers nothing
-    kTargetLost,
-    kStandby,  // another mirror carries
-};
-[[nodiscard]] std::string_view name_of(Verdict verdict);
+using Verdict = LinkHealth;
 
 // Why something is not copied: a cause, words for people, and which source offsets are concerned.
 struct StopCause {

@@ -24,6 +24,7 @@ int rank_of(Verdict verdict) {
         case Verdict::kSourceLost:
             return 8;
         case Verdict::kTargetLost:
+        case Verdict::kUnreachable:
             return 9;
     }
     return 9;

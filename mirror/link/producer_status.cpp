@@ -138,6 +138,7 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         one.trouble = copy.trouble();
         one.position = copy.lag().position();
         one.source_end = copy.lag().source_end();
+        one.source_rate = copy.lag().source_rate();
         one.lag = mirror::lag_of(copy.lag(), began_, now, config.stalled_after);
         one.copied_records = copy.lag().copied_records();
         one.copied_bytes = copy.lag().copied_bytes();

@@ -14,7 +14,7 @@ sealane_library(sealane_simulation_scenario
             scenario/transaction_ledger.cpp scenario/transactional_clients.cpp
             scenario/single_cluster_run.cpp scenario/transactional_cluster.cpp
     DEPS sealane_simulation_world sealane_checker sealane_checker_json sealane_broker
-         sealane_mirror sealane_mirror_config_file sealane_client sealane_topology_cli)
+         sealane_mirror sealane_mirror_config_file sealane_client sealane_topology_drill sealane_topology_parse sealane_topology_plan)
 sealane_test(simulation_plan_test
     SOURCES plan_test.cpp replica_watch_test.cpp transaction_ledger_test.cpp
     DEPS sealane_simulation_scenario)

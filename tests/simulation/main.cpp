@@ -29,10 +29,8 @@ DEFINE_string(
     "two clusters), or all in turn"
 );
 DEFINE_int32(jobs, 1, "so many runs at a time");
-// Of topology/cli, whose commands are in it: print every line of the trace.
-DECLARE_bool(verbose);
-// Likewise: of a replicated cluster.
-DECLARE_int64(brokers);
+DEFINE_bool(verbose, false, "print every line of the trace");
+DEFINE_int64(brokers, 1, "of a replicated cluster");
 DEFINE_uint32(shards, 0, "of every process; 0: three for every fifth seed, else one");
 DEFINE_bool(no_faults, false, "nothing breaks: a run that fails so is no matter of faults");
 DEFINE_bool(lying_disks, false, "disks lose what they said was synced: such runs must fail");

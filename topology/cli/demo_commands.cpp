@@ -37,7 +37,8 @@ Result<std::vector<LogFile>> files_to_feed(const Invocation& invocation) {
 
 // A link that has failed over, or rests, brings nothing however long one waits.
 bool carries(const LinkStatus& status) {
-    return status.verdict != "PROMOTED" && status.verdict != "PAUSED" && !status.rests;
+    return status.verdict != LinkHealth::kPromoted && status.verdict != LinkHealth::kPaused &&
+           !status.rests;
 }
 
 // A link that finds its source or its topics late stops for a moment. Longer, and it waits for
@@ -57,12 +58,13 @@ Task<Result<std::vector<LinkStatus>>> wait_until_equal(
             all.push_back(co_await link_status(pool, link, deadline));
             if (!carries(all.back())) continue;
             lag += all.back().lag();
-            all_ok = all_ok && all.back().verdict == "OK";
+            all_ok = all_ok && all.back().verdict == LinkHealth::kOk;
         }
         if (all_ok && lag == 0) co_return all;
         if (run.context.interrupted()) co_return fail(Error::stopped());
         const Instant now = run.context.world.now();
-        if (std::ranges::find(all, "BROKEN", &LinkStatus::verdict) == all.end()) all_went_on = now;
+        if (std::ranges::find(all, LinkHealth::kBroken, &LinkStatus::verdict) == all.end())
+            all_went_on = now;
         if (now - all_went_on >= kStoppedForGood) {
             co_return fail(
                 ErrorCode::kInvalidRequest,
@@ -245,7 +247,7 @@ Task<ExitCode> demo_status(CommandContext context) {
     std::vector<const Link*> asked;
     for (const Link& link : topology->links) asked.push_back(&link);
     const auto links = co_await ask_links(pool, std::move(asked), *deadline);
-    for (const LinkStatus& one : links) healthy = healthy && one.verdict == "OK";
+    for (const LinkStatus& one : links) healthy = healthy && one.verdict == LinkHealth::kOk;
     co_await pool.stop();
     const std::string console = demo_console_address(home, *state);
     if (context.invocation.json()) {

@@ -99,6 +99,11 @@ void print_result(const Order& order, const DrillResult& result, const std::stri
             "the link is promoted and " + result.plan.primary +
             " is down; begin anew: sealane demo down --purge && sealane demo up"
         );
+    if (result.primary_follows)
+        return note(
+            "clients write to " + result.plan.standby + " now, and " + result.plan.primary +
+            " follows"
+        );
     note(
         "clients write to " + result.plan.standby + " now. To let " + result.plan.primary +
         " follow" + (result.plan.move == DrillMove::kFailover ? " when it is back" : "") +
@@ -117,17 +122,10 @@ Task<ExitCode> run_order(Order order) {
     Progress progress(order.context.invocation.enabled("quiet"));
     DrillHooks hooks;
     hooks.lose_primary = order.lose;
-    if (!order.in_demo)
-        hooks.check_lost = [&order] {
-            return check_lost(order.context.operation(), order.pool, order.link);
-        };
     hooks.tell = [&progress](const std::string& what) { progress.done(what); };
     hooks.interrupted = order.context.interrupted;
-    const auto primary = order.pool.get(order.plan.primary);
-    const auto standby = order.pool.get(order.plan.standby);
-    if (!primary || !standby) co_return refused(!primary ? primary.error() : standby.error());
     const auto result =
-        co_await run_drill(**primary, **standby, *std::move(state), std::move(hooks));
+        co_await run_drill(order.pool, order.link, *std::move(state), std::move(hooks));
     if (!result) {
         const bool interrupted = result.error().is_stopped();
         const ExitCode code = interrupted ? ExitCode::kInterrupted : refused(result.error());
@@ -211,11 +209,10 @@ Task<Status> check_link_works(const Order& order) {
     std::vector<const Link*> one{&order.link};
     const Instant limit = order.context.world.now() + kLookLimit;
     const auto all = co_await ask_links(order.pool, std::move(one), limit);
-    if (all.front().verdict == "OK") co_return Status{};
+    if (all.front().verdict == LinkHealth::kOk) co_return Status{};
     co_return fail(
         ErrorCode::kInvalidRequest,
-        "link " + order.plan.link + " is " + all.front().verdict +
-            (all.front().cause.empty() ? "" : ", " + all.front().cause) + "; nothing was begun"
+        "link " + order.plan.link + " is " + all.front().verdict_and_cause() + "; nothing was begun"
     );
 }
 

@@ -6,10 +6,9 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/drill/drill_journal.hpp"
-#include "topology/drill/drill_moves.hpp"
 #include "topology/drill/drill_notes.hpp"
+#include "topology/drill/drill_run.hpp"
 #include "topology/drill/report.hpp"
-#include "topology/links/link_fence.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -17,44 +16,6 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-
-// Who may write after the drill is given up, in words.
-Task<Result<std::string>> settle_link(
-    ClusterPool& pool, const Link& link, const DrillResult& state, Instant deadline
-) {
-    const std::string stays = "clients write to " + link.from.value + " as before";
-    if (state.plan.scope == DrillScope::kProbes) co_return stays;
-    SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
-    SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
-    const DrillClusters clusters{*primary, *standby, [] { return false; }};
-    SEALANE_CO_TRY(
-        const bool at_primary, co_await call_link_off(clusters, link.name.value, deadline)
-    );
-    if (!at_primary)
-        co_return "clients write to " + link.to.value + ", which had taken over; to let " +
-            link.from.value + " follow: sealane link rejoin '" + link.name.value + "'";
-    // The link's mirrors tell the primary too, a second later.
-    if (state.plan.move == DrillMove::kSwitchover)
-        (void)co_await take_back(pool, link, false, deadline);
-    const bool may_be_down =
-        state.plan.move == DrillMove::kFailover && state.phase >= DrillPhase::kFault;
-    co_return stays + (may_be_down ? "; start it again if the drill has ended it" : "");
-}
-
-Task<Result<ExitCode>> abort_on(ClusterPool& pool, const Link& link, Instant deadline) {
-    SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
-    SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
-    SEALANE_CO_TRY(const auto open, co_await find_open_drill(*standby, link.name.value, deadline));
-    if (!open) {
-        print("no drill of link " + link.name.value + " is under way\n");
-        co_return ExitCode::kOk;
-    }
-    SEALANE_CO_TRY(std::string end, co_await settle_link(pool, link, *open, deadline));
-    const std::string said = open->plan.probes.topic + " is given up: " + end + "\n";
-    SEALANE_CO_CHECK(co_await close_drill(*primary, *standby, *open, std::move(end), deadline));
-    print(said);
-    co_return ExitCode::kOk;
-}
 
 Task<ExitCode> abort(CommandContext context) {
     const auto topology = command_topology(context);
@@ -64,10 +25,13 @@ Task<ExitCode> abort(CommandContext context) {
         drilled_link(*topology, context.invocation, !context.invocation.has("topology"));
     if (!link) co_return refused(link.error());
     ClusterPool pool = open_pool(context, *topology);
-    const auto code = co_await abort_on(pool, **link, *deadline);
+    const auto ended = co_await abort_drill(pool, **link, *deadline);
     co_await pool.stop();
-    if (code) co_return *code;
-    const ExitCode failed = refused(code.error());
+    if (ended) {
+        print(ended->value_or("no drill of link " + (*link)->name.value + " is under way") + "\n");
+        co_return ExitCode::kOk;
+    }
+    const ExitCode failed = refused(ended.error());
     note(
         "if " + (*link)->to.value + " is off, " + (*link)->from.value +
         " can go on without it: sealane link switchover '" + (*link)->name.value +

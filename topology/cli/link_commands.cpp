@@ -5,16 +5,9 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
-#include "topology/cli/link_fail_back.hpp"
-#include "topology/cli/link_failover.hpp"
-#include "topology/cli/link_promotion.hpp"
-#include "topology/cli/link_rejoin.hpp"
-#include "topology/cli/link_renewal.hpp"
-#include "topology/cli/link_switchover.hpp"
-#include "topology/cli/link_waiver.hpp"
+#include "topology/cli/link_recovery.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/links/link_lease.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -81,7 +74,7 @@ Task<ExitCode> status_once(CommandContext context, const Topology& topology) {
         print(link_status_text(all));
     }
     bool healthy = true;
-    for (const LinkStatus& one : all) healthy = healthy && one.verdict == "OK";
+    for (const LinkStatus& one : all) healthy = healthy && one.verdict == LinkHealth::kOk;
     co_return healthy || !context.invocation.enabled("exit-code") ? ExitCode::kOk
                                                                   : ExitCode::kUnhealthy;
 }
@@ -152,52 +145,6 @@ Task<ExitCode> change(CommandContext context, std::int8_t operation) {
     co_return ExitCode::kOk;
 }
 
-Task<ExitCode> promote(CommandContext context) {
-    const auto topology = command_topology(context);
-    if (!topology) co_return refused(topology.error());
-    const auto link = named_link(*topology, context.invocation.arguments.front());
-    if (!link) co_return refused(link.error());
-    if (!context.invocation.enabled("yes")) {
-        print_error(
-            {ErrorCode::kBadConfig,
-             "promoting makes the topics of " + (*link)->to.value +
-                 " writable and ends the link; to do it: sealane link promote '" +
-                 (*link)->name.value + "' --yes"}
-        );
-        co_return ExitCode::kUsage;
-    }
-    co_return co_await promote_link(context, *topology, **link);
-}
-
-using Move = Task<ExitCode> (*)(CommandContext, const Topology&, const Link&);
-
-Task<ExitCode> on_link(CommandContext context, Move how) {
-    const auto topology = command_topology(context);
-    if (!topology) co_return refused(topology.error());
-    const auto link = named_link(*topology, context.invocation.arguments.front());
-    if (!link) co_return refused(link.error());
-    co_return co_await how(context, *topology, **link);
-}
-
-// The way back need not be in the topology: what is lost then is the target of the link that is.
-Task<ExitCode> failover(CommandContext context) {
-    const auto topology = command_topology(context);
-    if (!topology) co_return refused(topology.error());
-    const std::string& name = context.invocation.arguments.front();
-    const Link* moved = reversed_link(*topology, name);
-    if (topology->find_link(name) != nullptr || moved == nullptr)
-        co_return co_await on_link(context, fail_over);
-    co_return co_await fail_back(context, *topology, *moved);
-}
-
-Task<ExitCode> renew(CommandContext context) {
-    const auto topology = command_topology(context);
-    if (!topology) co_return refused(topology.error());
-    const auto link = named_link(*topology, context.invocation.arguments.front());
-    if (!link) co_return refused(link.error());
-    co_return co_await renew_topic(context, *topology, **link);
-}
-
 CommandSpec change_command(std::string words, std::string summary, std::int8_t operation) {
     return {
         .words = std::move(words),
@@ -228,7 +175,7 @@ std::vector<CommandSpec> moves() {
          .flags = {"topology", "yes", "abort", "force", "other-side-is-off"},
          .arguments_min = 1,
          .arguments_max = 1,
-         .body = [](CommandContext context) { return on_link(context, switch_over); }},
+         .body = switchover_command},
         {.words = "link failover",
          .arguments = "LINK",
          .summary = "The source of a replica link is lost: go on at its target",
@@ -246,7 +193,7 @@ std::vector<CommandSpec> moves() {
          .flags = {"topology", "yes", "force", "other-side-is-off"},
          .arguments_min = 1,
          .arguments_max = 1,
-         .body = failover},
+         .body = failover_command},
         {.words = "link rejoin",
          .arguments = "LINK",
          .summary = "After a move: let the old source follow, only the difference is copied",
@@ -256,7 +203,7 @@ std::vector<CommandSpec> moves() {
          .flags = {"topology", "yes"},
          .arguments_min = 1,
          .arguments_max = 1,
-         .body = [](CommandContext context) { return on_link(context, rejoin); }},
+         .body = rejoin_command},
         {.words = "link promote",
          .arguments = "LINK",
          .summary = "Make the target of a replica link writable; the source stays so too",
@@ -268,7 +215,7 @@ std::vector<CommandSpec> moves() {
          .flags = {"topology", "yes"},
          .arguments_min = 1,
          .arguments_max = 1,
-         .body = promote},
+         .body = promote_command},
     };
 }
 
@@ -316,7 +263,7 @@ std::vector<CommandSpec> link_commands() {
          .flags = {"topology", "yes"},
          .arguments_min = 1,
          .arguments_max = 1,
-         .body = [](CommandContext context) { return on_link(context, waive); }},
+         .body = waive_command},
         {.words = "link renew",
          .arguments = "LINK TOPIC",
          .summary = "Carry a topic anew that was deleted and made again at the source",
@@ -329,7 +276,7 @@ std::vector<CommandSpec> link_commands() {
          .flags = {"topology", "yes"},
          .arguments_min = 2,
          .arguments_max = 2,
-         .body = renew},
+         .body = renew_command},
     };
     std::ranges::move(moves(), std::back_inserter(commands));
     return commands;

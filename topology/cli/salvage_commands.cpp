@@ -38,11 +38,11 @@ Task<Result<ExitCode>> look_at_wreck(
 ) {
     SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
     SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
-    if (state.state != "promoted")
+    if (state.state != LinkState::kPromoted)
         co_return fail(
             ErrorCode::kInvalidRequest,
-            "link " + link.name.value + " is " + state.state + ": " + link.to.value +
-                " gets what " + link.from.value + " has"
+            "link " + link.name.value + " is " + std::string(name_of(state.state)) + ": " +
+                link.to.value + " gets what " + link.from.value + " has"
         );
     if (state.ends.empty())
         co_return fail(

@@ -111,8 +111,8 @@ Task<ExitCode> status(CommandContext context) {
     LinkNotes notes;
     bool healthy = true;
     for (const LinkStatus& one : links) {
-        notes[one.link] = one.verdict + ", " + lag_text(one) + " behind";
-        healthy = healthy && one.verdict == "OK";
+        notes[one.link] = std::string(name_of(one.verdict)) + ", " + lag_text(one) + " behind";
+        healthy = healthy && one.verdict == LinkHealth::kOk;
     }
     co_await pool.stop();
     if (context.invocation.json()) {

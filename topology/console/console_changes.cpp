@@ -53,7 +53,7 @@ Task<Result<json::object>> ConsoleChanges::alter(
         const auto answer, co_await alter_link(state_.pool(), *link, std::move(order), limit)
     );
     co_return json::object{
-        {"link", link->name.value}, {"state", link_state_text(answer.link_state)}
+        {"link", link->name.value}, {"state", name_of(link_state_of(answer.link_state))}
     };
 }
 

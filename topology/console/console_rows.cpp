@@ -108,23 +108,26 @@ json::object cluster_row(
 
 std::string next_command(const Link& link, const LinkStatus& status, const std::string& start) {
     const std::string name = in_quotes(link.name.value);
-    const std::string& verdict = status.verdict;
+    const LinkHealth verdict = status.verdict;
     // Many causes end with what to type.
     constexpr std::string_view kCommand = ": sealane ";
     const auto command = status.cause.rfind(kCommand);
     if (command != std::string::npos) return status.cause.substr(command + 2);
-    if (verdict == "PAUSED") return "sealane link resume " + name;
-    if (verdict == "PROMOTED" && link.kind == LinkKind::kReplica && status.writes_at_target())
+    if (verdict == LinkHealth::kPaused) return "sealane link resume " + name;
+    if (verdict == LinkHealth::kPromoted && link.kind == LinkKind::kReplica &&
+        status.writes_at_target())
         return "sealane link rejoin " + name;
-    if (verdict == "BROKEN" && status.cause.contains(": recreated at the source"))
+    if (verdict == LinkHealth::kBroken && status.cause.contains(": recreated at the source"))
         return "sealane link renew " + name + " " + in_quotes(topic_of(status.cause));
-    if (verdict == "BROKEN") return "sealane link verify " + name;
-    if (verdict == "STALLED" && status.cause.starts_with("the mirror process")) return start;
+    if (verdict == LinkHealth::kBroken) return "sealane link verify " + name;
+    if (verdict == LinkHealth::kStalled && status.cause.starts_with("the mirror process"))
+        return start;
     // Whoever does not answer is named in front of the reason.
     const bool target_is_silent = status.cause.contains(": " + link.to.value + ": ");
-    if (verdict == "TARGET_LOST" || target_is_silent) return look_at(link.to.value);
-    if (verdict == "SOURCE_LOST" || verdict == "UNREACHABLE") return look_at(status.from);
-    return verdict == "STALLED" ? "sealane link status" : "";
+    if (verdict == LinkHealth::kTargetLost || target_is_silent) return look_at(link.to.value);
+    if (verdict == LinkHealth::kSourceLost || verdict == LinkHealth::kUnreachable)
+        return look_at(status.from);
+    return verdict == LinkHealth::kStalled ? "sealane link status" : "";
 }
 
 json::object link_row(
@@ -151,7 +154,7 @@ json::object link_row(
     };
     if (status == nullptr) return row;
     row["reads"] = status->from;
-    row["verdict"] = status->verdict;
+    row["verdict"] = name_of(status->verdict);
     row["cause"] = status->cause;
     row["next"] = next_command(link, *status, start);
     if (status->lag_is_known) row["lag"] = status->lag();

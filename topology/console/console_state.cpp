@@ -48,7 +48,7 @@ ConsoleState::ConsoleState(ConsoleContext context, const Topology& topology)
       start_(is_demo() ? "sealane demo up" : "sealane topology apply"),
       place_(place_flag(context_.home, topology, is_demo())),
       mirrors_(mirror_addresses(topology, context_.home)),
-      pool_(context_.world, topology),
+      pool_(context_.world, topology, mirrors_),
       changed_(context_.world.waits()),
       woken_(context_.world.waits()),
       tasks_(context_.world) {

@@ -1,8 +1,5 @@
 #include "topology/drill/drill_loss.hpp"
 
-#include "topology/base/text_format.hpp"
-#include "topology/recovery/last_word.hpp"
-
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -12,7 +9,6 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kLookAtLoss = 50ms;
-constexpr Duration kLossPatience = 2s;
 
 // Its output is for people, beside the progress.
 Result<pid_t> start_shell(const std::string& command) {
@@ -73,26 +69,6 @@ LosePrimary lose_by(
     return [context, &pool, primary, command, instruct] {
         return lose(context, pool, primary, command, instruct);
     };
-}
-
-Task<Status> check_lost(OperationContext context, ClusterPool& pool, const Link& link) {
-    const Instant began = context.world.now();
-    while (true) {
-        const Instant limit = context.world.now() + 2 * kLossPatience;
-        const auto word = co_await ask_last_word(pool, link, limit);
-        SourceSigns signs;
-        signs.heard_ago = word ? word->heard_ago : std::nullopt;
-        signs.watched = context.world.now() - began;
-        const SourceLife life = judge_source(signs, link.detection);
-        if (life == SourceLife::kLost) co_return Status{};
-        if (life == SourceLife::kAlive || context.interrupted())
-            co_return fail(
-                ErrorCode::kInvalidRequest,
-                link.from.value +
-                    " does not answer here, but its link still hears it; nothing was moved"
-            );
-        co_await context.world.sleep(kLookAtLoss);
-    }
 }
 
 }  // namespace sealane::topology

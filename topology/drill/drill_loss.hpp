@@ -21,9 +21,4 @@ using LosePrimary = std::function<runtime::Task<Result<std::string>>()>;
     Instruct instruct
 );
 
-// Fails when the link's mirrors still hear the source: then only this machine does not reach it.
-[[nodiscard]] runtime::Task<Status> check_lost(
-    OperationContext context, ClusterPool& pool, const Link& link
-);
-
 }  // namespace sealane::topology

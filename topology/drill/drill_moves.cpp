@@ -4,6 +4,7 @@
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/messages/produce.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
+#include "common/link/authority_epoch.hpp"
 #include "common/link/fenced_ends.hpp"
 #include "topology/links/link_topics.hpp"
 
@@ -51,17 +52,6 @@ Task<Result<kafka::AlterMirrorLinkResponse>> alter(
     }
 }
 
-Opened words_for(const kafka::AlterMirrorLinkResponse& answer) {
-    Opened opened;
-    for (const auto& one : answer.promoted)
-        opened.push_back(
-            one.topic + "-" + std::to_string(one.partition_index.value) + " from offset " +
-            std::to_string(one.end_offset.value) + ", leader epoch " +
-            std::to_string(one.leader_epoch.value)
-        );
-    return opened;
-}
-
 Task<Result<Opened>> promote_standby(
     client::ClusterClient& standby, std::string link, Instant deadline
 ) {
@@ -70,7 +60,7 @@ Task<Result<Opened>> promote_standby(
     request.operation = kafka::kLinkPromote;
     request.takes_authority = true;
     SEALANE_CO_TRY(const auto answer, co_await alter(standby, std::move(request), deadline));
-    co_return words_for(answer);
+    co_return opened_partitions(answer);
 }
 
 // The probe topic's own link, before it exists and after.
@@ -81,10 +71,6 @@ struct Part {
     bool is_split = false;
     bool can_fence = true;  // Apache Kafka takes no such word
 };
-
-std::int32_t next_of_standby(std::int32_t epoch) {
-    return epoch % 2 == 0 ? epoch + 1 : epoch + 2;
-}
 
 Task<Result<Part>> find_part(
     const DrillClusters& clusters, std::string link, std::string topic, Instant deadline
@@ -110,7 +96,9 @@ Task<Result<Part>> find_part(
     const bool is_fenced =
         !source.fences.empty() && std::ranges::find(source.fences.front().topics, part.topic) !=
                                       source.fences.front().topics.end();
-    part.epoch = is_fenced ? known : next_of_standby(std::max(known, before.authority_epoch));
+    part.epoch =
+        is_fenced ? known
+                  : AuthorityEpoch{std::max(known, before.authority_epoch)}.next_of_target().value;
     co_return part;
 }
 
@@ -181,40 +169,15 @@ Task<Status> wait_for_ends(
 
 }  // namespace
 
-Task<Result<Opened>> switch_link_over(DrillClusters clusters, std::string link, Instant deadline) {
-    SEALANE_CO_TRY(LinkNow now, co_await link_now(clusters.standby, link, deadline));
-    const auto has_moved = [](const LinkNow& state) {
-        return state.state == kafka::kLinkPromoted && state.authority_epoch % 2 != 0;
-    };
-    if (!has_moved(now) && !now.switching_over) {
-        kafka::AlterMirrorLinkRequest request;
-        request.link_name = link;
-        request.operation = kafka::kLinkSwitchOver;
-        const auto ordered = co_await alter(clusters.standby, std::move(request), deadline);
-        if (!ordered) co_return fail(ordered.error());
-    }
-    while (!has_moved(now)) {
-        if (clusters.interrupted()) co_return fail(Error::stopped());
-        if (clusters.standby.world().now() + kLook >= deadline)
-            co_return fail(
-                ErrorCode::kDeadlineExceeded,
-                "the switchover goes on: the link's mirrors must run, and open transactions end"
-            );
-        if (!co_await clusters.standby.pause(kLook)) co_return fail(Error::stopped());
-        auto next = co_await link_now(clusters.standby, link, deadline);
-        if (next) now = *std::move(next);
-    }
+Opened opened_partitions(const kafka::AlterMirrorLinkResponse& answer) {
     Opened opened;
-    for (const kafka::MirrorLinkEnd& end : now.ends)
+    for (const auto& one : answer.promoted)
         opened.push_back(
-            TopicPartition{end.topic, end.partition_index}.to_string() + " from offset " +
-            std::to_string(end.end_offset.value)
+            one.topic + "-" + std::to_string(one.partition_index.value) + " from offset " +
+            std::to_string(one.end_offset.value) + ", leader epoch " +
+            std::to_string(one.leader_epoch.value)
         );
-    co_return opened;
-}
-
-Task<Result<Opened>> fail_link_over(DrillClusters clusters, std::string link, Instant deadline) {
-    return promote_standby(clusters.standby, std::move(link), deadline);
+    return opened;
 }
 
 Task<Result<Opened>> move_probes(
@@ -234,19 +197,6 @@ Task<Result<Opened>> move_probes(
     auto opened = co_await promote_standby(clusters.standby, part.name, deadline);
     if (opened && part.can_fence) SEALANE_CO_CHECK(co_await fence(clusters, part, false, deadline));
     co_return opened;
-}
-
-Task<Result<bool>> call_link_off(DrillClusters clusters, std::string link, Instant deadline) {
-    SEALANE_CO_TRY(const LinkNow now, co_await link_now(clusters.standby, link, deadline));
-    const bool is_open = now.state == kafka::kLinkPromoted || now.state == kafka::kLinkPromoting;
-    if (is_open) co_return now.authority_epoch % 2 == 0;
-    if (!now.switching_over) co_return true;
-    kafka::AlterMirrorLinkRequest request;
-    request.link_name = link;
-    request.operation = kafka::kLinkCallOff;
-    const auto answer = co_await alter(clusters.standby, std::move(request), deadline);
-    if (!answer) co_return fail(answer.error());
-    co_return true;
 }
 
 Task<std::optional<bool>> refuses_writers(client::ClusterClient& old_primary, std::string topic) {

@@ -1,6 +1,6 @@
 #pragma once
-// Bringing the right to write from the primary of a replica link to its standby: of the whole link,
-// or of the probe topic alone. Each may be ordered again after it broke off anywhere.
+// Moves the probe topic alone from the primary of a replica link to its standby. A drill of the
+// whole link uses topology/recovery instead.
 
 #include "common/client/cluster_client.hpp"
 #include "common/kafka/messages/mirror.hpp"
@@ -18,25 +18,12 @@ struct DrillClusters {
 
 // Where the standby's own records begin, in words a partition.
 using Opened = std::vector<std::string>;
+[[nodiscard]] Opened opened_partitions(const kafka::AlterMirrorLinkResponse& answer);
 
-// The link runs and holds whatever was acknowledged: its mirrors see to that.
-[[nodiscard]] runtime::Task<Result<Opened>> switch_link_over(
-    DrillClusters clusters, std::string link, Instant deadline
-);
-// What the standby does not have yet is lost.
-[[nodiscard]] runtime::Task<Result<Opened>> fail_link_over(
-    DrillClusters clusters, std::string link, Instant deadline
-);
-// The probe topic only: it goes to a link of its own, which is promoted when it has everything.
+// The probe topic it goes to a link of its own, which is promoted when it has everything.
 // The primary refuses writers of it from then on.
 [[nodiscard]] runtime::Task<Result<Opened>> move_probes(
     DrillClusters clusters, std::string link, std::string topic, Instant deadline
-);
-
-// Clients write to the primary as before, if the standby has not taken over yet; whether that is
-// so. Fails when it cannot be known.
-[[nodiscard]] runtime::Task<Result<bool>> call_link_off(
-    DrillClusters clusters, std::string link, Instant deadline
 );
 
 // Whether the cluster refuses a record in the topic; nothing: it does not answer.

@@ -6,6 +6,8 @@
 #include "topology/drill/drill_notes.hpp"
 #include "topology/drill/report.hpp"
 #include "topology/drill/stored_probes.hpp"
+#include "topology/recovery/failover.hpp"
+#include "topology/recovery/switchover.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -21,18 +23,23 @@ constexpr Duration kCleanUpLimit = 10s;
 class DrillSession {
  public:
     DrillSession(
+        ClusterPool& pool,
+        const Link& link,
         client::ClusterClient& primary,
         client::ClusterClient& standby,
         DrillResult state,
         DrillHooks hooks
     )
         : world_(primary.world()),
+          pool_(pool),
+          link_(link),
           primary_(primary),
           standby_(standby),
           hooks_(std::move(hooks)),
           result_(std::move(state)),
           notes_(standby, result_),
           background_(world_),
+          switching_(world_),
           clients_(world_, result_.plan.probes, result_.log, [this] { return note_probes(); }) {}
 
     Task<Result<DrillResult>> run() {
@@ -51,6 +58,7 @@ class DrillSession {
         }
         Status status = co_await phases();
         co_await clients_.stop();
+        co_await switching_.join();
         if (status) {
             result_.findings = analyze(result_.log);
             status = co_await notes_.close(primary_, report_json(result_));
@@ -189,7 +197,8 @@ class DrillSession {
                     plan.primary + " still answers: it was not lost, and nothing was moved"
                 );
             times.killed = last_sign_of_life(loss->last_answer.value_or(times.killed));
-            if (hooks_.check_lost) SEALANE_CO_CHECK(co_await hooks_.check_lost());
+            pool_.set_silent(plan.primary, {ErrorCode::kDeadlineExceeded, "it does not answer"});
+            SEALANE_CO_CHECK(co_await plan_the_failover());
         }
         times.detected = world_.now();
         mark("detected the loss of " + plan.primary);
@@ -204,17 +213,63 @@ class DrillSession {
         return last;
     }
 
+    // Fails if the link's mirrors still hear the primary: then only this machine has lost it.
+    Task<Status> plan_the_failover() {
+        SEALANE_CO_TRY(
+            failover_, co_await plan_failover(pool_, link_, {}, world_.now() + kMoveLimit)
+        );
+        co_return Status{};
+    }
+
+    Task<Result<Opened>> fail_over() {
+        if (!failover_) SEALANE_CO_CHECK(co_await plan_the_failover());
+        SEALANE_CO_TRY(
+            const FailoverOutcome outcome,
+            co_await run_failover(pool_, *failover_, world_.now() + kMoveLimit)
+        );
+        co_return outcome.promoted ? opened_partitions(*outcome.promoted) : Opened{};
+    }
+
+    // Returns when the standby accepts writes. The old primary rejoins while the probes move.
+    Task<Result<Opened>> switch_over() {
+        SEALANE_CO_TRY(
+            switchover_, co_await plan_switchover(pool_, link_, world_.now() + kMoveLimit)
+        );
+        switching_.spawn([this] { return finish_switchover(); });
+        while (!opened_) co_await world_.sleep(2ms);
+        co_return *opened_;
+    }
+
+    Task<void> finish_switchover() {
+        SwitchoverHooks hooks;
+        hooks.interrupted = hooks_.interrupted;
+        hooks.opened = [this](const SwitchoverOutcome& outcome) {
+            Opened opened;
+            for (const kafka::MirrorLinkEnd& end : outcome.state.ends)
+                opened.push_back(
+                    TopicPartition{end.topic, end.partition_index}.to_string() + " from offset " +
+                    std::to_string(end.end_offset.value)
+                );
+            opened_ = std::move(opened);
+        };
+        const auto outcome =
+            co_await run_switchover(pool_, *switchover_, kMoveLimit, std::move(hooks));
+        if (!outcome) opened_ = fail(outcome.error());
+        result_.primary_follows = outcome && outcome->source_follows;
+    }
+
     Task<Status> move() {
         const DrillPlan& plan = result_.plan;
-        const DrillClusters clusters{primary_, standby_, hooks_.interrupted};
-        const Instant limit = world_.now() + kMoveLimit;
         Result<Opened> opened = fail(ErrorCode::kNone);
         if (plan.scope == DrillScope::kProbes) {
-            opened = co_await move_probes(clusters, plan.link, plan.probes.topic, limit);
+            const DrillClusters clusters{primary_, standby_, hooks_.interrupted};
+            opened = co_await move_probes(
+                clusters, plan.link, plan.probes.topic, world_.now() + kMoveLimit
+            );
         } else if (plan.move == DrillMove::kSwitchover) {
-            opened = co_await switch_link_over(clusters, plan.link, limit);
+            opened = co_await switch_over();
         } else {
-            opened = co_await fail_link_over(clusters, plan.link, limit + plan.lease);
+            opened = co_await fail_over();
         }
         if (!opened) co_return fail(opened.error());
         result_.promoted = *std::move(opened);
@@ -282,6 +337,12 @@ class DrillSession {
     }
 
     Task<Status> clean_up() {
+        const DrillPlan& plan = result_.plan;
+        // A resumed drill reruns the switchover, which then only lets the old primary rejoin.
+        if (plan.scope == DrillScope::kEverything && plan.move == DrillMove::kSwitchover &&
+            !switchover_)
+            SEALANE_CO_CHECK(co_await switch_over());
+        co_await switching_.join();
         if (!result_.plan.leaves_topic)
             co_await remove_probes(
                 primary_, standby_, result_.plan.probes.topic, world_.now() + kCleanUpLimit
@@ -290,12 +351,18 @@ class DrillSession {
     }
 
     runtime::World& world_;
+    ClusterPool& pool_;
+    const Link& link_;
     client::ClusterClient& primary_;
     client::ClusterClient& standby_;
     DrillHooks hooks_;
     DrillResult result_;
     DrillNotes notes_;
     runtime::TaskGroup background_;
+    std::optional<FailoverPlan> failover_;
+    std::optional<SwitchoverPlan> switchover_;
+    std::optional<Result<Opened>> opened_;  // by the switchover
+    runtime::TaskGroup switching_;
     DrillClients clients_;
     bool is_begun_ = false;  // the phase, by an earlier run of the tool
 };
@@ -303,12 +370,11 @@ class DrillSession {
 }  // namespace
 
 Task<Result<DrillResult>> run_drill(
-    client::ClusterClient& primary,
-    client::ClusterClient& standby,
-    DrillResult state,
-    DrillHooks hooks
+    ClusterPool& pool, const Link& link, DrillResult state, DrillHooks hooks
 ) {
-    DrillSession drill(primary, standby, std::move(state), std::move(hooks));
+    SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
+    SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
+    DrillSession drill(pool, link, *primary, *standby, std::move(state), std::move(hooks));
     co_return co_await drill.run();
 }
 

@@ -4,6 +4,7 @@
 // in the standby before it begins, so a drill goes on when it is run again after the tool ended.
 
 #include "topology/drill/drill_state.hpp"
+#include "topology/links/cluster_pool.hpp"
 
 #include <functional>
 
@@ -14,18 +15,13 @@ struct DrillHooks {
     // Ends the primary, or has somebody end it; what was done, in words. May be called again after
     // the tool ended, when that is done already. Only for failovers that move everything.
     std::function<runtime::Task<Result<std::string>>()> lose_primary;
-    // It does not answer here any more: whether it is lost to everybody. Null: it is.
-    std::function<runtime::Task<Status>()> check_lost;
     std::function<void(std::string)> tell;  // progress in words
     std::function<bool()> interrupted;
 };
 
 // `state`: a new one has a plan only. Both clusters are reached as their operator.
 [[nodiscard]] runtime::Task<Result<DrillResult>> run_drill(
-    client::ClusterClient& primary,
-    client::ClusterClient& standby,
-    DrillResult state,
-    DrillHooks hooks
+    ClusterPool& pool, const Link& link, DrillResult state, DrillHooks hooks
 );
 
 // The newest drill of the link that has not ended, with its probes, as the standby has it.
@@ -41,6 +37,12 @@ struct DrillHooks {
     DrillResult state,
     std::string end,
     Instant deadline
+);
+
+// Gives up the link's open drill: aborts a switchover whose target has not opened, and closes the
+// drill. Returns a sentence that names the primary. Nothing: no drill is open.
+[[nodiscard]] runtime::Task<Result<std::optional<std::string>>> abort_drill(
+    ClusterPool& pool, const Link& link, Instant deadline
 );
 
 // Objectives that the findings missed, in words; empty: all met, nothing lost or out of order.

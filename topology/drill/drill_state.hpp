@@ -82,6 +82,7 @@ struct DrillResult {
     // Whether the old primary refused a record after the move; nothing: it did not answer.
     std::optional<bool> refused = {};
     std::vector<ReadinessCheck> checks = {};
+    bool primary_follows = false;  // the old primary has rejoined after a switchover
 };
 
 // The state without the probes, as JSON; and back. Times are kept from the start on, so that

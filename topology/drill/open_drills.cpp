@@ -3,6 +3,7 @@
 #include "topology/drill/drill_notes.hpp"
 #include "topology/drill/drill_run.hpp"
 #include "topology/drill/stored_probes.hpp"
+#include "topology/recovery/switchover.hpp"
 
 namespace sealane::topology {
 
@@ -45,6 +46,40 @@ Task<Status> close_drill(
     const Status closed = co_await notes.close(primary, "");
     co_await notes.stop();
     co_return closed;
+}
+
+namespace {
+
+// Aborts what can be aborted, and says which cluster is the primary.
+runtime::Task<Result<std::string>> settle_link(
+    ClusterPool& pool, const Link& link, const DrillResult& drill, Instant deadline
+) {
+    const std::string stays = "clients write to " + link.from.value + " as before";
+    if (drill.plan.scope == DrillScope::kProbes) co_return stays;
+    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
+    const bool is_open =
+        state.state == LinkState::kPromoted || state.state == LinkState::kPromoting;
+    if (is_open && state.is_taken())
+        co_return "clients write to " + link.to.value + ", which had taken over; to let " +
+            link.from.value + " follow: " + link_command("rejoin", link.name.value);
+    if (state.switching_over) SEALANE_CO_CHECK(co_await abort_switchover(pool, link, {}, deadline));
+    const bool may_be_down =
+        drill.plan.move == DrillMove::kFailover && drill.phase >= DrillPhase::kFault;
+    co_return stays + (may_be_down ? "; start it again if the drill has ended it" : "");
+}
+
+}  // namespace
+
+runtime::Task<Result<std::optional<std::string>>> abort_drill(
+    ClusterPool& pool, const Link& link, Instant deadline
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
+    SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
+    SEALANE_CO_TRY(const auto open, co_await find_open_drill(*standby, link.name.value, deadline));
+    if (!open) co_return std::nullopt;
+    SEALANE_CO_TRY(const std::string end, co_await settle_link(pool, link, *open, deadline));
+    SEALANE_CO_CHECK(co_await close_drill(*primary, *standby, *open, end, deadline));
+    co_return open->plan.probes.topic + " is given up: " + end;
 }
 
 }  // namespace sealane::topology

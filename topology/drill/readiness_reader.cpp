@@ -171,9 +171,11 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
         if (uncarried(status).empty() || pool.world().now() >= found_by) break;
         co_await pool.world().sleep(kLookAgain);
     }
-    ReadinessCheck check{"link", Verdict::kOk, link.name.value + " is " + status.verdict, ""};
+    ReadinessCheck check{
+        "link", Verdict::kOk, link.name.value + " is " + std::string(name_of(status.verdict)), ""
+    };
     if (!status.cause.empty()) check.what += ": " + status.cause;
-    if (status.verdict != "OK") {
+    if (status.verdict != LinkHealth::kOk) {
         check.verdict = Verdict::kFailed;
         check.mend = "sealane link status";
     }

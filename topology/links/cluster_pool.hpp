@@ -26,6 +26,10 @@ class ClusterPool {
     // Asks all of them at once whether they answer, each for a few seconds at most; those that do
     // not are silent() until the next call.
     [[nodiscard]] runtime::Task<void> call(std::set<std::string> clusters, Instant deadline);
+    // For a caller that has watched the cluster itself.
+    void set_silent(const std::string& cluster, Error why) {
+        silent_.insert_or_assign(cluster, std::move(why));
+    }
     // Why the cluster did not answer; null: it did, or was not called.
     [[nodiscard]] const Error* silent(const std::string& cluster) const;
     // The same if the cluster runs and refuses the operator, for example because a certificate has

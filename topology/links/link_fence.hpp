@@ -24,21 +24,7 @@ namespace sealane::topology {
 // Names a failover of the link among all that it has had.
 [[nodiscard]] std::string wreck_name(const LinkStatus& status);
 
-// Tells the source, if it answers, that the target writes now: the link's mirrors do so too, but
-// may be down. In words how that went.
-[[nodiscard]] runtime::Task<std::string> fence_source(
-    ClusterPool& pool, const Link& link, Instant deadline
-);
-
-// The same where the source may have been away and the target may not have taken over: it is asked.
-[[nodiscard]] runtime::Task<void> tell_of_move(
-    ClusterPool& pool, const Link& link, Instant deadline
-);
-
-// Gives a switchover up at the source, whose clients write again. A target that is off hears of it
-// when it is back. kInvalidRequest: it has taken over, and is not given up (`also_taken`).
-[[nodiscard]] runtime::Task<Status> take_back(
-    ClusterPool& pool, const Link& link, bool also_taken, Instant deadline
-);
+// Why a source that the pool does not reach is not fenced.
+[[nodiscard]] std::string unfenced_text(const ClusterPool& pool, const std::string& from);
 
 }  // namespace sealane::topology

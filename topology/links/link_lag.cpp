@@ -5,6 +5,8 @@
 #include "common/runtime/task_group.hpp"
 #include "topology/links/link_topics.hpp"
 
+#include <algorithm>
+
 namespace sealane::topology {
 namespace {
 
@@ -160,6 +162,14 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
     const LinkStatus& state,
     Instant deadline
 ) {
+    // Whichever of a pair is read, the target knows its topics by the ids that they first had.
+    if (link.or_from) {
+        for (client::TopicInfo& topic : topics) {
+            const auto known =
+                std::ranges::find(state.bound, topic.name, &kafka::MirrorLinkTopic::source_topic);
+            if (known != state.bound.end()) topic.id = known->source_topic_id;
+        }
+    }
     std::set<std::string> bound;
     for (const kafka::MirrorLinkTopic& topic : state.bound) bound.insert(topic.source_topic);
     std::set<std::string> copies;

@@ -1,6 +1,5 @@
 #include "topology/links/link_lease.hpp"
 
-#include "common/link/leases.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
@@ -12,10 +11,13 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kHolderPatience = 2s;
-constexpr Duration kLookAtLease = 200ms;
+std::string left_text(std::int32_t left_ms, const std::string& voter) {
+    return (left_ms == 0 ? "none" : std::to_string((left_ms + 999) / 1000) + " s") + " from " +
+           voter;
+}
 
-// Of all brokers that answer, the least.
+}  // namespace
+
 Task<Result<kafka::MirrorLeaseResponse>> least_lease(
     ClusterPool& pool, const Link& link, Instant deadline
 ) {
@@ -48,17 +50,6 @@ Task<Result<kafka::MirrorLeaseResponse>> least_lease(
     co_return least;
 }
 
-std::string left_text(std::int32_t left_ms, const std::string& voter) {
-    return (left_ms == 0 ? "none" : std::to_string((left_ms + 999) / 1000) + " s") + " from " +
-           voter;
-}
-
-}  // namespace
-
-std::string waive_command(const Link& link) {
-    return "sealane link waive '" + link.name.value + "'";
-}
-
 Task<LeaseStatus> lease_status(ClusterPool& pool, const Link& link, Instant deadline) {
     const std::string& from = link.from.value;
     const std::string& to = link.to.value;
@@ -80,39 +71,12 @@ Task<LeaseStatus> lease_status(ClusterPool& pool, const Link& link, Instant dead
         co_return LeaseStatus{
             "expired",
             "the lease of " + from + " has run out: its clients cannot write. If " + to +
-                " is off: " + waive_command(link)
+                " is off: " + link_command("waive", link.name.value)
         };
     std::string words = "lease of " + from + ": " + left_text(held->target_left_ms, to);
     if (link.witness)
         words += ", " + left_text(held->witness_left_ms, "witness " + link.witness->value);
     co_return LeaseStatus{"held", std::move(words), held->target_left_ms, held->witness_left_ms};
-}
-
-Task<Status> resume_lease(ClusterPool& pool, const Link& link, Instant deadline) {
-    if (!link.lease) co_return Status{};
-    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
-    while (pool.world().now() + kHolderPatience < deadline) {
-        SEALANE_CO_TRY(const auto held, co_await least_lease(pool, link, deadline));
-        // Not before every broker has one, so that no writer waits.
-        if (held.terms.lease_ms > 0 && held.target_left_ms > 0) {
-            if (!held.alone) co_return Status{};
-            SEALANE_CO_CHECK(co_await client::alter_lease(
-                *source, client::lease_order(link.name.value, kafka::kLeaseResume), deadline
-            ));
-        }
-        co_await pool.world().sleep(kLookAtLease);
-    }
-    co_return fail(
-        ErrorCode::kDeadlineExceeded,
-        link.from.value + " gets no lease from " + link.to.value + ": the mirrors of link " +
-            link.name.value + " must run"
-    );
-}
-
-Task<Status> waive_lease(ClusterPool& pool, const Link& link, Instant deadline) {
-    if (!link.lease) co_return Status{};
-    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
-    co_return co_await client::waive_lease(*source, link.name.value, deadline);
 }
 
 }  // namespace sealane::topology

@@ -1,23 +1,19 @@
 #pragma once
-// Links with `on_isolation: stop`: how the source's lease stands, and what an operator may do about
-// it.
+// The lease of the source of a link with `on_isolation: stop`.
 
+#include "common/kafka/messages/mirror_lease.hpp"
 #include "topology/links/link_status.hpp"
 
 namespace sealane::topology {
 
-// Asks every broker of the source, and tells of the one that is worst off.
+// How long least_lease() waits for a broker.
+inline constexpr Duration kHolderPatience = 2s;
+
+// The shortest lease of all brokers of the source that answer.
+[[nodiscard]] runtime::Task<Result<kafka::MirrorLeaseResponse>> least_lease(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
 [[nodiscard]] runtime::Task<LeaseStatus> lease_status(
-    ClusterPool& pool, const Link& link, Instant deadline
-);
-
-// Before the link's target follows, and so could take over: the source needs its lease again.
-[[nodiscard]] runtime::Task<Status> resume_lease(
-    ClusterPool& pool, const Link& link, Instant deadline
-);
-
-[[nodiscard]] std::string waive_command(const Link& link);
-[[nodiscard]] runtime::Task<Status> waive_lease(
     ClusterPool& pool, const Link& link, Instant deadline
 );
 

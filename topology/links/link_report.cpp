@@ -26,11 +26,32 @@ boost::json::value lease_json(const std::optional<LeaseStatus>& lease) {
     };
 }
 
+boost::json::value stranded_json(const LinkStatus& link) {
+    if (!link.stranded) return nullptr;
+    boost::json::array groups;
+    for (const StrandedGroup& group : *link.stranded)
+        groups.push_back(
+            boost::json::object{{"group", group.name}, {"has_members", group.has_members}}
+        );
+    return groups;
+}
+
+std::string stranded_text(const StrandedGroup& group, const std::string& old_primary) {
+    if (group.has_members)
+        return "group " + group.name + " still reads at " + old_primary +
+               ", which is no longer the primary: move its consumers";
+    return "group " + group.name + " has committed further at " + old_primary +
+           " than at the primary: check where its consumers connect";
+}
+
 std::string notes_on(const LinkStatus& link) {
     std::string text;
     if (link.mirrors) text += link.link + ": " + mirrors_text(*link.mirrors) + "\n";
     if (link.lease && link.lease->words != link.cause)
         text += link.link + ": " + link.lease->words + "\n";
+    if (link.stranded)
+        for (const StrandedGroup& group : *link.stranded)
+            text += link.link + ": " + stranded_text(group, link.from) + "\n";
     if (!link.rights) return text;
     text += link.link + ": " + count_text(static_cast<std::int64_t>(*link.rights)) +
             " access rights follow";
@@ -46,8 +67,8 @@ std::string link_status_text(const std::vector<LinkStatus>& links) {
         table.row(
             {link.link,
              std::string(name_of(link.kind)),
-             link.verdict,
-             link.state,
+             std::string(name_of(link.verdict)),
+             std::string(name_of(link.state)),
              link.epoch < 0 ? "-" : std::to_string(link.epoch),
              lag_text(link),
              std::to_string(link.partitions.size()),
@@ -86,8 +107,8 @@ boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
         rows.push_back(boost::json::object{
             {"link", link.link},
             {"kind", std::string(name_of(link.kind))},
-            {"verdict", link.verdict},
-            {"state", link.state},
+            {"verdict", name_of(link.verdict)},
+            {"state", name_of(link.state)},
             {"epoch", link.epoch},
             {"changed_by", link.changed_by},
             {"changed_at_ms", link.changed_at.ms},
@@ -99,6 +120,7 @@ boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
             {"records_expired", link.expired},
             {"authority_epoch", link.authority_epoch},
             {"fence", std::move(fence)},
+            {"groups_at_old_primary", stranded_json(link)},
             {"lease", lease_json(link.lease)},
             {"mirrors", std::move(mirrors)},
             {"acls", link.rights ? boost::json::value(*link.rights) : boost::json::value()},
@@ -107,6 +129,26 @@ boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
         });
     }
     return boost::json::object{{"links", std::move(rows)}};
+}
+
+std::string altered_text(const Link& link, const kafka::AlterMirrorLinkResponse& answer) {
+    std::string text = "link " + link.name.value + " is " +
+                       std::string(name_of(link_state_of(answer.link_state))) + ", epoch " +
+                       std::to_string(answer.link_epoch) + "\n";
+    for (const auto& partition : answer.promoted)
+        text += "  " + partition.topic + "-" + std::to_string(partition.partition_index.value) +
+                " writable from offset " + std::to_string(partition.end_offset.value) +
+                ", leader epoch " + std::to_string(partition.leader_epoch.value) + "\n";
+    return text;
+}
+
+boost::json::object altered_json(const Link& link, const kafka::AlterMirrorLinkResponse& answer) {
+    return {
+        {"link", link.name.value},
+        {"state", name_of(link_state_of(answer.link_state))},
+        {"epoch", answer.link_epoch},
+        {"promoted_partitions", answer.promoted.size()}
+    };
 }
 
 }  // namespace sealane::topology

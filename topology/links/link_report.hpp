@@ -4,6 +4,7 @@
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_status.hpp"
 
+#include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 
 namespace sealane::topology {
@@ -12,5 +13,13 @@ namespace sealane::topology {
 [[nodiscard]] std::string lag_text(const LinkStatus& link);
 [[nodiscard]] std::string link_status_text(const std::vector<LinkStatus>& links);
 [[nodiscard]] boost::json::value link_status_json(const std::vector<LinkStatus>& links);
+
+// What the target answered to a change of a link's state.
+[[nodiscard]] std::string altered_text(
+    const Link& link, const kafka::AlterMirrorLinkResponse& answer
+);
+[[nodiscard]] boost::json::object altered_json(
+    const Link& link, const kafka::AlterMirrorLinkResponse& answer
+);
 
 }  // namespace sealane::topology

@@ -40,7 +40,7 @@ Task<Result<bool>> read_kept_state(
         if (found.name == probe_link_of(link.name.value))
             for (const auto& topic : found.topics) status.drilled.insert(topic.source_topic);
         if (found.name != link.name.value) continue;
-        status.state = link_state_text(found.state);
+        status.state = link_state_of(found.state);
         status.epoch = found.epoch;
         status.bound = found.topics;
         status.authority_epoch = found.authority_epoch;
@@ -97,7 +97,7 @@ Task<Status> read_noted_state(
     client::LinkNotebook notebook(target, link.name.value);
     SEALANE_CO_CHECK(co_await notebook.read(deadline));
     const kafka::LinkOrder& order = notebook.notes().order;
-    status.state = link_state_text(order.state);
+    status.state = link_state_of(order.state);
     status.epoch = order.epoch;
     status.bound = bound_by(*status.kept);
     status.changed_by = order.by;
@@ -145,27 +145,10 @@ Task<Result<Answer>> note_order(
 
 }  // namespace
 
-std::string link_state_text(std::int8_t state) {
-    switch (state) {
-        case kafka::kLinkRunning:
-            return "running";
-        case kafka::kLinkPaused:
-            return "paused";
-        case kafka::kLinkPromoting:
-            return "promoting";
-        case kafka::kLinkPromoted:
-            return "promoted";
-        case kafka::kLinkBroken:
-            return "broken";
-        default:
-            return "absent";
-    }
-}
-
 Task<Status> read_link_state(
     client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
 ) {
-    status.state = link_state_text(kafka::kLinkAbsent);
+    status.state = LinkState::kAbsent;
     SEALANE_CO_TRY(
         const bool keeps_links, co_await read_kept_state(target, link, status, deadline)
     );
@@ -197,6 +180,10 @@ Task<Result<LinkStatus>> link_state(ClusterPool& pool, const Link& link, Instant
     const Status read = co_await read_link_state(*target, link, status, deadline);
     if (!read) co_return fail(read.error().in(link.to.value));
     co_return status;
+}
+
+std::string link_command(std::string_view verb, const std::string& link, std::string_view flags) {
+    return "sealane link " + std::string(verb) + " '" + link + "'" + std::string(flags);
 }
 
 Task<Result<Answer>> alter_link(

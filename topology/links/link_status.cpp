@@ -7,6 +7,7 @@
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_lease.hpp"
+#include "topology/links/link_rpo.hpp"
 #include "topology/links/written_side.hpp"
 
 #include <algorithm>
@@ -76,14 +77,6 @@ Task<Status> read_lag(
     std::erase_if(topics, [&status](const client::TopicInfo& topic) {
         return status.drilled.contains(topic.name);
     });
-    // Whichever of a pair is read, the target knows its topics by the ids that they first had.
-    if (link.or_from) {
-        for (client::TopicInfo& topic : topics) {
-            const auto known =
-                std::ranges::find(status.bound, topic.name, &kafka::MirrorLinkTopic::source_topic);
-            if (known != status.bound.end()) topic.id = known->source_topic_id;
-        }
-    }
     SEALANE_CO_TRY(
         status.partitions, co_await read_partitions(source, target, link, topics, status, deadline)
     );
@@ -95,22 +88,22 @@ Task<Status> read_lag(
 }
 
 void judge_state(LinkStatus& status) {
-    if (status.state == "paused") {
-        status.verdict = "PAUSED";
+    if (status.state == LinkState::kPaused) {
+        status.verdict = LinkHealth::kPaused;
         if (!status.changed_by.empty())
             status.cause =
                 "by " + status.changed_by + ", " + identity::to_utc_text(status.changed_at);
-    } else if (status.state == "promoted" || status.state == "promoting") {
-        status.verdict = "PROMOTED";
-    } else if (status.state == "broken") {
-        status.verdict = "BROKEN";
-    } else if (status.state == "absent") {
-        status.verdict = "STALLED";
+    } else if (status.state == LinkState::kPromoted || status.state == LinkState::kPromoting) {
+        status.verdict = LinkHealth::kPromoted;
+    } else if (status.state == LinkState::kBroken) {
+        status.verdict = LinkHealth::kBroken;
+    } else if (status.state == LinkState::kAbsent) {
+        status.verdict = LinkHealth::kStalled;
         status.cause = "the mirror has not registered it at the target";
     } else if (!status.cause.empty()) {
-        status.verdict = "BROKEN";
+        status.verdict = LinkHealth::kBroken;
     } else {
-        status.verdict = status.lag() > kLaggingRecords ? "LAGGING" : "OK";
+        status.verdict = status.lag() > kLaggingRecords ? LinkHealth::kLagging : LinkHealth::kOk;
     }
 }
 
@@ -122,11 +115,11 @@ Task<void> judge_way_back(
     if (link.kind != LinkKind::kReplica || there == nullptr) co_return;
     const auto other = co_await link_state(pool, *there, deadline);
     if (!other || other->bound.empty()) co_return;
-    const bool left = other->state == "promoted";
+    const bool left = other->state == LinkState::kPromoted;
     if (left && !other->is_taken()) co_return;
     status.rests = true;
     status.partitions.clear();
-    status.verdict = left ? "PAUSED" : "OK";
+    status.verdict = left ? LinkHealth::kPaused : LinkHealth::kOk;
     status.cause = left ? link.to.value + " does not follow yet: sealane link rejoin '" +
                               there->name.value + "'"
                         : "rests while clients write to " + link.to.value;
@@ -140,6 +133,10 @@ std::int64_t LinkStatus::lag() const {
     return total;
 }
 
+std::string LinkStatus::verdict_and_cause() const {
+    return std::string(name_of(verdict)) + (cause.empty() ? "" : ", " + cause);
+}
+
 bool LinkStatus::binds(const std::string& source_topic) const {
     return std::ranges::find(bound, source_topic, &kafka::MirrorLinkTopic::source_topic) !=
            bound.end();
@@ -147,14 +144,47 @@ bool LinkStatus::binds(const std::string& source_topic) const {
 
 namespace {
 
+Task<void> find_stranded(
+    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+) {
+    const auto source = pool.get(link.from.value);
+    const auto target = pool.get(link.to.value);
+    if (!source || !target) co_return;
+    std::set<std::string> topics;
+    for (const LinkPartitionStatus& one : status.partitions) topics.insert(one.source.topic);
+    auto found = co_await find_stranded_groups(**source, **target, std::move(topics), deadline);
+    if (found) status.stranded = *std::move(found);
+}
+
+// Says which cluster is the primary if that has changed, or is changing.
+Task<void> explain_authority(
+    ClusterPool& pool, const Link& link, bool source_answers, LinkStatus& status, Instant deadline
+) {
+    if (status.switching_over)
+        status.cause = "switching over: writers of " + link.from.value + " wait until " +
+                       link.to.value + " has everything";
+    else if (!status.closed.empty())
+        status.cause = "clients write to " + link.from.value + " again, which went on without " +
+                       link.to.value + "; to let " + link.to.value +
+                       " follow: sealane link rejoin '" + link.name.value + "'";
+    else if (!status.taken_back_by.empty())
+        status.cause = "clients write to " + link.from.value + " again, since link " +
+                       status.taken_back_by + " has moved them back";
+    else if (status.state == LinkState::kPromoting && status.is_taken() && link.lease)
+        status.cause = "failing over: " + link.to.value + " waits for the end of the lease" +
+                       (status.awaits_witness ? ", and for the consent of the witness" : "");
+    else if (status.is_taken())
+        co_await look_at_fence(pool, link, source_answers, status, deadline);
+    if (source_answers && status.writes_at_target())
+        co_await find_stranded(pool, link, status, deadline);
+}
+
 Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& asked, Instant deadline) {
     const Link link = co_await written_side(pool, asked, deadline);
     LinkStatus status;
     status.link = link.name.value;
     status.kind = link.kind;
     status.from = link.from.value;
-    status.state = "unknown";
-    status.verdict = "UNREACHABLE";
     const auto target = pool.get(link.to.value);
     const auto source = pool.get(link.from.value);
     if (!target || !source) {
@@ -179,30 +209,20 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& asked, Instant de
         if (partition.next != kNoOffset)
             status.expired += std::max<std::int64_t>(0, partition.source_start - partition.next);
     judge_state(status);
-    if (status.verdict == "BROKEN" && (status.bound.empty() || status.awaits_rejoin))
+    if (status.verdict == LinkHealth::kBroken && (status.bound.empty() || status.awaits_rejoin))
         co_await judge_way_back(pool, link, status, deadline);
+    const bool mirror_is_known =
+        pool.mirrors().contains(std::string(pool.topology().domain_of(link.to.value)));
+    if (lag && status.verdict == LinkHealth::kOk && !mirror_is_known)
+        co_await measure_rpo(pool, link, status, deadline);
     if (!lag) {
         status.cause = lag.error().in(link.from.value).to_string();
-        if (status.verdict == "OK") status.verdict = "UNREACHABLE";
+        if (status.verdict == LinkHealth::kOk) status.verdict = LinkHealth::kUnreachable;
     }
     if (status.cause.empty() && status.expired > 0)
         status.cause = count_text(status.expired) + " records expired in " + link.from.value +
                        " before they were carried";
-    if (status.switching_over)
-        status.cause = "switching over: writers of " + link.from.value + " wait until " +
-                       link.to.value + " has everything";
-    else if (!status.closed.empty())
-        status.cause = "clients write to " + link.from.value + " again, which went on without " +
-                       link.to.value + "; to let " + link.to.value +
-                       " follow: sealane link rejoin '" + link.name.value + "'";
-    else if (!status.taken_back_by.empty())
-        status.cause = "clients write to " + link.from.value + " again, since link " +
-                       status.taken_back_by + " has moved them back";
-    else if (status.state == "promoting" && status.is_taken() && link.lease)
-        status.cause = "failing over: " + link.to.value + " waits for the end of the lease" +
-                       (status.awaits_witness ? ", and for the consent of the witness" : "");
-    else if (status.is_taken())
-        co_await look_at_fence(pool, link, lag.has_value(), status, deadline);
+    co_await explain_authority(pool, link, lag.has_value(), status, deadline);
     co_return status;
 }
 
@@ -212,18 +232,20 @@ Task<LinkStatus> link_status(ClusterPool& pool, const Link& link, Instant deadli
     LinkStatus status = co_await status_of_ends(pool, link, deadline);
     if (!link.lease || status.is_taken() || status.rests) co_return status;
     const Link* there = way_back(pool.topology(), link);
-    if (there != nullptr && status.state == "unknown" && pool.silent(link.from.value) == nullptr) {
+    if (there != nullptr && status.state == LinkState::kUnknown &&
+        pool.silent(link.from.value) == nullptr) {
         // The target cannot say that this is the way back; the source can, that it is a standby.
         const auto other = co_await link_state(pool, *there, deadline);
         const auto is_for = [&link](const auto& topic) {
             return link.topics.selects(topic.target_topic);
         };
-        if (other && other->state != "promoted" && std::ranges::any_of(other->bound, is_for))
+        if (other && other->state != LinkState::kPromoted &&
+            std::ranges::any_of(other->bound, is_for))
             co_return status;
     }
     status.lease = co_await lease_status(pool, link, deadline);
-    if (status.verdict == "OK" && status.lease->state != "held") {
-        status.verdict = "STALLED";
+    if (status.verdict == LinkHealth::kOk && status.lease->state != "held") {
+        status.verdict = LinkHealth::kStalled;
         status.cause = status.lease->words;
     }
     co_return status;

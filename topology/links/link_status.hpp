@@ -5,8 +5,12 @@
 #include "common/client/cluster_client.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/records/link_position.hpp"
+#include "common/link/authority_epoch.hpp"
+#include "common/link/link_health.hpp"
+#include "common/link/link_state.hpp"
 #include "topology/links/cluster_pool.hpp"
 #include "topology/links/link_mirrors.hpp"
+#include "topology/links/stranded_groups.hpp"
 #include "topology/model/topology.hpp"
 
 #include <optional>
@@ -39,11 +43,9 @@ struct LinkStatus {
     std::string link;
     LinkKind kind = LinkKind::kReplica;
     std::string from;  // the cluster that it reads now
-    std::string
-        state;  // running, paused, promoting, promoted, broken, absent; unknown when unreachable
+    LinkState state = LinkState::kUnknown;
     std::int32_t epoch = -1;
-    // OK, LAGGING, STALLED, PAUSED, PROMOTED, BROKEN, SOURCE_LOST, TARGET_LOST, UNREACHABLE
-    std::string verdict;
+    LinkHealth verdict = LinkHealth::kUnreachable;
     std::string cause;
     bool lag_is_known = false;  // both clusters have answered
     // As the mirror knew it last, while it is not known.
@@ -71,17 +73,22 @@ struct LinkStatus {
     bool awaits_witness = false;       // promoting
     std::optional<LeaseStatus> lease;  // with on_isolation: stop, while it is the source's turn
     std::optional<SourceFenceStatus> fence;
+    // Consumer groups that still use the source although the target is the primary. Nothing: the
+    // source is the primary, or a cluster did not say.
+    std::optional<std::vector<StrandedGroup>> stranded;
     std::int64_t expired = 0;                        // records at the source, not carried before
     bool rests = false;                              // the way back, not used yet
     std::optional<std::vector<LinkMirror>> mirrors;  // of a link that several hosts may carry
     std::optional<std::size_t> rights;  // access rights that it has set; nothing: none follow
     std::string rights_trouble;         // why they do not follow now, as the mirror says
     [[nodiscard]] std::int64_t lag() const;
+    // "STALLED, the mirror process ... does not answer"
+    [[nodiscard]] std::string verdict_and_cause() const;
     // Whether the target has taken the right to write, or is about to.
-    [[nodiscard]] bool is_taken() const { return authority_epoch % 2 != 0; }
+    [[nodiscard]] bool is_taken() const { return AuthorityEpoch{authority_epoch}.target_writes(); }
     // As far as the target has heard.
     [[nodiscard]] bool writes_at_target() const {
-        return state == "promoted" && is_taken() && taken_back_by.empty();
+        return state == LinkState::kPromoted && is_taken() && taken_back_by.empty();
     }
     [[nodiscard]] bool binds(const std::string& source_topic) const;
 };
@@ -103,11 +110,14 @@ struct LinkStatus {
     client::ClusterClient& target, const Link& link, LinkStatus& status, Instant deadline
 );
 
+// The command that an operator types: "sealane link rejoin 'korea->tokyo'", followed by `flags`.
+[[nodiscard]] std::string link_command(
+    std::string_view verb, const std::string& link, std::string_view flags = ""
+);
+
 // One AlterMirrorLink at the link's target; a refusal is an error.
 [[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> alter_link(
     ClusterPool& pool, const Link& link, kafka::AlterMirrorLinkRequest request, Instant deadline
 );
-
-[[nodiscard]] std::string link_state_text(std::int8_t state);
 
 }  // namespace sealane::topology

@@ -2,6 +2,7 @@
 
 #include "common/runtime/task_group.hpp"
 #include "common/telemetry/http.hpp"
+#include "topology/links/link_rpo.hpp"
 #include "topology/links/mirror_page.hpp"
 
 #include <boost/json/parse.hpp>
@@ -19,11 +20,13 @@ namespace json = boost::json;
 
 constexpr Duration kMirrorPatience = 5s;
 constexpr Duration kLinkPatience = 10s;
+constexpr Duration kSourceReportsWithin = 2s;
 
 // Only links that should move can be worse than they look. Of one whose cluster does not answer the
 // mirror may know more than we do.
 bool should_move(const LinkStatus& status) {
-    return status.verdict == "OK" || status.verdict == "LAGGING" || status.verdict == "UNREACHABLE";
+    return status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging ||
+           status.verdict == LinkHealth::kUnreachable;
 }
 
 void take_lag(const json::object& entry, LinkStatus& status) {
@@ -31,6 +34,10 @@ void take_lag(const json::object& entry, LinkStatus& status) {
     const auto last = number_of(entry, "last_lag_ms");
     const std::int64_t age = number_of(entry, "last_lag_age_ms").value_or(0);
     if (now || last) status.lag_ms = now ? *now : std::max(*last, age);
+    // The mirror does not know of records that the source has got since it was last heard.
+    const auto unheard = number_of(entry, "source_heard_ms_ago");
+    if (unheard && *unheard > to_ms(kSourceReportsWithin) && status.lag() > 0)
+        status.lag_ms = std::max(status.lag_ms.value_or(0), *unheard);
     if (status.lag_is_known) return;
     status.last_lag = number_of(entry, "last_lag_records");
     status.last_lag_age_ms = age;
@@ -43,19 +50,19 @@ void judge_half(
     std::string_view role,
     LinkStatus& status
 ) {
-    const bool unreachable = status.verdict == "UNREACHABLE";
+    const bool unreachable = status.verdict == LinkHealth::kUnreachable;
     const bool others_carry =
         status.mirrors && std::ranges::any_of(*status.mirrors, &LinkMirror::carries);
     if (!page && (unreachable || others_carry)) return;
     if (!page) {
-        status.verdict = "STALLED";
+        status.verdict = LinkHealth::kStalled;
         status.cause = "the mirror process of domain " + domain + " does not answer at " + address;
         return;
     }
     const json::object* entry = entry_of(*page, status.link, role);
     if (entry == nullptr && unreachable) return;
     if (entry == nullptr) {
-        status.verdict = "STALLED";
+        status.verdict = LinkHealth::kStalled;
         status.cause = "the mirror process of domain " + domain + " does not run this link's " +
                        std::string(role) + " half";
         return;
@@ -64,13 +71,15 @@ void judge_half(
     const json::value* rights = entry->if_contains("acls");
     if (rights != nullptr && rights->is_object())
         status.rights_trouble = text_of(rights->get_object(), "trouble");
-    const std::string verdict = text_of(*entry, "verdict");
+    const auto verdict = link_health_named(text_of(*entry, "verdict"));
     // A way back that rests is refused the topics that clients write at its target. Only that
     // target can tell whether it rests, and the mirror's advice would be to delete them.
-    if (verdict == "BROKEN" && status.kind == LinkKind::kReplica && status.state == "unknown")
+    if (verdict == LinkHealth::kBroken && status.kind == LinkKind::kReplica &&
+        status.state == LinkState::kUnknown)
         return;
-    if (verdict == "BROKEN" || verdict == "STALLED" || verdict.ends_with("_LOST")) {
-        status.verdict = verdict;
+    if (verdict == LinkHealth::kBroken || verdict == LinkHealth::kStalled ||
+        verdict == LinkHealth::kSourceLost || verdict == LinkHealth::kTargetLost) {
+        status.verdict = *verdict;
         status.cause = text_of(*entry, "cause");
     }
 }
@@ -155,6 +164,7 @@ void add_mirror_word(
         if (page == pages.end() || rests || !should_move(status)) continue;
         judge_half(domain, addresses.at(domain), page->second, role, status);
     }
+    judge_rpo(*link, status);
 }
 
 Task<std::vector<LinkStatus>> ask_links(

@@ -1,5 +1,7 @@
 sealane_client_library(sealane_topology_recovery
-    SOURCES compare_aggregate.cpp compare_contents.cpp compare_replica.cpp content_match.cpp failover_cost.cpp
+    SOURCES abandon_target.cpp failover.cpp failover_report.cpp fence.cpp lease.cpp promotion.cpp rejoin.cpp renewal.cpp
+            switchover.cpp
+            compare_aggregate.cpp compare_contents.cpp compare_replica.cpp content_match.cpp failover_cost.cpp
             last_word.cpp latest_values.cpp link_verifier.cpp record_stream.cpp rejoin_steps.cpp salvage.cpp
             verification_report.cpp
     DEPS sealane_topology_links)

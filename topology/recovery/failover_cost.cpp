@@ -1,6 +1,7 @@
 #include "topology/recovery/failover_cost.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 namespace sealane::topology {
 namespace {
@@ -9,6 +10,10 @@ namespace {
 constexpr Duration kWordOfMouth = 1s;
 
 }  // namespace
+
+bool LastWord::lacks(const std::string& topic) const {
+    return std::ranges::find(not_carried, topic) != not_carried.end();
+}
 
 std::int64_t LastWord::records() const {
     std::int64_t sum = 0;
@@ -20,6 +25,14 @@ Duration LastWord::span() const {
     Duration longest{0};
     for (const PartitionLoss& one : partitions) longest = std::max(longest, one.span);
     return longest;
+}
+
+std::optional<std::int64_t> FailoverLoss::unseen_estimate() const {
+    std::optional<double> rate;
+    for (const PartitionLoss& one : known.partitions)
+        if (one.rate) rate = rate.value_or(0) + *one.rate;
+    if (!rate || !known.heard_ago) return std::nullopt;
+    return std::llround(std::ceil(*rate * std::chrono::duration<double>(*known.heard_ago).count()));
 }
 
 SourceLife judge_source(const SourceSigns& signs, Duration detection) {

@@ -18,7 +18,8 @@ struct PartitionLoss {
     std::optional<std::int64_t> records;  // nothing: nobody knows where the source ended
     // From the first of them until the source was last heard.
     Duration span{0};
-    bool unended = false;  // a transaction was open there, which will be aborted
+    std::optional<double> rate;  // records a second that the source got until then
+    bool unended = false;        // a transaction was open there, which will be aborted
 };
 
 // The source as the mirror knew it last.
@@ -27,9 +28,22 @@ struct LastWord {
     std::vector<PartitionLoss> partitions;
     std::vector<std::string> not_carried;  // topics that the target does not have
 
+    [[nodiscard]] bool lacks(const std::string& topic) const;
     // Of the partitions of which it is known.
     [[nodiscard]] std::int64_t records() const;
     [[nodiscard]] Duration span() const;  // the longest
+};
+
+// What a failover leaves behind at the source.
+struct FailoverLoss {
+    LastWord known;
+    // The source itself was asked, so `known` is everything that it had acknowledged by then.
+    // Otherwise `known` is only a lower bound.
+    bool counted = false;
+
+    // Records that the source would have acknowledged, at its recent rate, since the mirror last
+    // heard it. Nothing: the time or the rate is not known.
+    [[nodiscard]] std::optional<std::int64_t> unseen_estimate() const;
 };
 
 struct SourceSigns {

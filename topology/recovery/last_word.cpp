@@ -38,6 +38,8 @@ PartitionLoss loss_of(const json::object& partition) {
     const std::int64_t since_then = number_of(partition, "last_lag_age_ms").value_or(0);
     const std::int64_t since_first = number_of(partition, "last_lag_ms").value_or(0);
     loss.span = std::chrono::milliseconds(std::max<std::int64_t>(0, since_first - since_then));
+    const json::value* rate = partition.if_contains("source_records_per_second");
+    if (rate != nullptr && rate->is_number()) loss.rate = rate->to_number<double>();
     return loss;
 }
 
@@ -83,11 +85,13 @@ Task<void> add_unended(ClusterPool& pool, const Link& link, LastWord& word, Inst
     if (!target) co_return;
     std::map<TopicPartition, client::StartAt> places;
     for (const PartitionLoss& one : word.partitions)
-        places.emplace(one.partition, client::StartAt::latest());
+        if (one.end > Offset(0) && !word.lacks(one.partition.topic))
+            places.emplace(one.partition, client::StartAt::latest());
     const Instant limit = std::min(deadline, pool.world().now() + kPatience);
     const auto ends = co_await client::list_offsets(**target, places, false, limit);
     const auto stable = co_await client::list_offsets(**target, places, true, limit);
     for (PartitionLoss& one : word.partitions) {
+        if (!places.contains(one.partition)) continue;
         const auto& end = ends.at(one.partition);
         const auto& until = stable.at(one.partition);
         one.unended = end && until && until->offset < end->offset;

@@ -1,6 +1,7 @@
 #include "topology/recovery/rejoin_steps.hpp"
 
 #include "common/client/admin.hpp"
+#include "topology/links/stranded_groups.hpp"
 
 #include <algorithm>
 #include <map>
@@ -63,11 +64,6 @@ Task<Result<Offset>> check_partition(
     co_return end.end_offset;
 }
 
-bool is_in_use(const kafka::ListGroupsResponse::ListedGroup& group) {
-    return !group.group_state.empty() && group.group_state != "Empty" &&
-           group.group_state != "Dead";
-}
-
 }  // namespace
 
 LinkEnds common_ends(const LinkEnds& there, const LinkEnds& taken_over) {
@@ -97,9 +93,37 @@ Task<Result<LinkEnds>> check_common_history(
     co_return ends;
 }
 
-Task<Result<std::int64_t>> set_groups_back(
-    client::ClusterClient& old_writer, LinkEnds ends, Instant deadline
+Task<Status> check_no_readers(
+    client::ClusterClient& old_writer,
+    client::ClusterClient& new_writer,
+    LinkEnds ends,
+    Instant deadline
 ) {
+    std::set<std::string> topics;
+    for (const kafka::MirrorLinkEnd& end : ends) topics.insert(end.topic);
+    SEALANE_CO_TRY(
+        const auto groups,
+        co_await find_stranded_groups(old_writer, new_writer, std::move(topics), deadline)
+    );
+    std::string names;
+    for (const StrandedGroup& group : groups)
+        if (group.has_members) names += (names.empty() ? "" : ", ") + group.name;
+    if (names.empty()) co_return Status{};
+    co_return fail(
+        ErrorCode::kNonEmptyGroup,
+        "these groups still read at the old primary, and would skip records after its logs are "
+        "truncated: " +
+            names + ". Stop their consumers or move them to the new primary, and rerun"
+    );
+}
+
+Task<Result<std::int64_t>> set_groups_back(
+    client::ClusterClient& old_writer,
+    client::ClusterClient& new_writer,
+    LinkEnds ends,
+    Instant deadline
+) {
+    SEALANE_CO_CHECK(co_await check_no_readers(old_writer, new_writer, ends, deadline));
     client::Admin admin(old_writer);
     SEALANE_CO_TRY(const auto groups, co_await admin.list_groups(deadline));
     std::int64_t count = 0;
@@ -109,21 +133,14 @@ Task<Result<std::int64_t>> set_groups_back(
             co_await client::fetch_committed(old_writer, group.group_id, std::nullopt, deadline)
         );
         std::map<TopicPartition, client::CommittedOffset> back;
-        bool reads = false;
         for (const kafka::MirrorLinkEnd& end : ends) {
             const auto at = committed.find({end.topic, end.partition_index});
             if (at == committed.end()) continue;
-            reads = true;
             if (at->second.offset <= end.end_offset) continue;
             client::CommittedOffset lowered;
             lowered.offset = end.end_offset;
             back.emplace(at->first, lowered);
         }
-        if (reads && is_in_use(group))
-            co_return fail(
-                ErrorCode::kNonEmptyGroup,
-                "group " + group.group_id + " has members that read there: stop them first"
-            );
         if (back.empty()) continue;
         const Status done = co_await client::commit_offsets(
             old_writer, group.group_id, std::move(back), {}, deadline

@@ -26,10 +26,22 @@ using LinkEnds = std::vector<kafka::MirrorLinkEnd>;
     Instant deadline
 );
 
-// Sets groups back to the ends that stand behind them; how many there were. Refused while members
-// of a group that has read the topics are connected: they would go on behind the ends.
+// Fails, naming all of them, while groups that have read the topics have members at the old
+// primary.
+[[nodiscard]] runtime::Task<Status> check_no_readers(
+    client::ClusterClient& old_writer,
+    client::ClusterClient& new_writer,
+    LinkEnds ends,
+    Instant deadline
+);
+
+// Lowers group offsets that are above the ends, and returns the number of such groups. Begins with
+// check_no_readers().
 [[nodiscard]] runtime::Task<Result<std::int64_t>> set_groups_back(
-    client::ClusterClient& old_writer, LinkEnds ends, Instant deadline
+    client::ClusterClient& old_writer,
+    client::ClusterClient& new_writer,
+    LinkEnds ends,
+    Instant deadline
 );
 
 }  // namespace sealane::topology

@@ -57,8 +57,9 @@ def lost(report, pair):
         lose_source(pair)
         code, out = pair.fail_over()
         check(code == 64, f"nobody was asked, exit {code}: {out}")
-        saw(line_with(out, rf"^{LOST} records are lost", "as the mirror knew source"))
-        line_with(out, r"r\.log-0 +100 +50 ")
+        saw(line_with(out, "^Lost: unknown: everything that source acknowledged in the last"))
+        line_with(out, f"^Also lost: {LOST} records")
+        line_with(out, r"r\.log-0 +100 +50$")
         check(pair.state() == "paused", f"the link is {pair.state()}")
     with report.case("failover", "and is left", "link failover --yes, twice") as saw:
         for _ in range(2):

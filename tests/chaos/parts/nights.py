@@ -41,7 +41,7 @@ def nothing_carried(night, report):
     with report.case("nights", "there is no topic yet", f"link failover '{THERE}'") as saw:
         code, out = night.link("failover", THERE)
         check(code == 1, f"exit {code}: {out}")
-        saw(line_with(out, "has carried no topic"))
+        saw(line_with(out, "has replicated no topic"))
         for topic in ("orders", "spare"):
             night.bench.must("topic", "create", topic, "--cluster=korea")
         night.write("korea", "first", 10)

@@ -7,10 +7,10 @@
 #include "common/client/producer.hpp"
 #include "common/client/transactional_producer.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
-#include "topology/cli/link_fail_back.hpp"
-#include "topology/cli/link_failover.hpp"
-#include "topology/cli/link_rejoin.hpp"
-#include "topology/cli/link_switchover.hpp"
+#include "topology/recovery/abandon_target.hpp"
+#include "topology/recovery/failover.hpp"
+#include "topology/recovery/rejoin.hpp"
+#include "topology/recovery/switchover.hpp"
 
 namespace sealane::simulation {
 namespace {
@@ -167,9 +167,13 @@ class Mover final : public Program {
                 state_.on_first_try(move);
             }
             world_.log("op").info("types", {{"move", to_string(move)}});
-            const topology::ExitCode code = co_await type(move);
-            world_.log("op").info("is told", {{"exit", static_cast<int>(code)}});
-            if (code == topology::ExitCode::kOk) {
+            topology::ClusterPool pool(world_, plan_.topology);
+            const Status done = co_await type(pool, move);
+            co_await pool.stop();
+            world_.log("op").info(
+                "is told", {{"result", done ? "done" : done.error().to_string()}}
+            );
+            if (done) {
                 state_.on_done(move);
                 ++state_.next;
                 state_.begun = false;
@@ -181,32 +185,43 @@ class Mover final : public Program {
     }
 
  private:
-    Task<topology::ExitCode> type(const Move& move) {
-        topology::Invocation invocation;
-        invocation.flags["yes"] = {"true"};
-        invocation.flags["timeout"] = {"20s"};
-        const bool forces =
-            move.kind == Move::Kind::kFailover || move.kind == Move::Kind::kFailBack;
-        if (forces) invocation.flags["force"] = {"true"};
-        const topology::CommandContext context{world_, invocation, [] { return false; }};
+    Task<Status> type(topology::ClusterPool& pool, const Move& move) {
         const topology::Link& link = *plan_.topology.find_link(move.link);
+        const auto soon = [this] { return world_.now() + kCommandTimeout; };
+        const topology::FailoverOptions forced{.force = true};
         switch (move.kind) {
-            case Move::Kind::kSwitchover:
-                co_return co_await topology::switch_over(context, plan_.topology, link);
-            case Move::Kind::kFailover:
-                co_return co_await topology::fail_over(context, plan_.topology, link);
-            case Move::Kind::kFailBack:
-                co_return co_await topology::fail_back(context, plan_.topology, link);
-            case Move::Kind::kRejoin:
-                co_return co_await topology::rejoin(context, plan_.topology, link);
+            case Move::Kind::kSwitchover: {
+                SEALANE_CO_TRY(const auto plan, co_await plan_switchover(pool, link, soon()));
+                SEALANE_CO_CHECK(co_await run_switchover(pool, plan, kCommandTimeout));
+                break;
+            }
+            case Move::Kind::kFailover: {
+                SEALANE_CO_TRY(const auto plan, co_await plan_failover(pool, link, forced, soon()));
+                SEALANE_CO_CHECK(co_await run_failover(pool, plan, soon()));
+                break;
+            }
+            case Move::Kind::kFailBack: {
+                SEALANE_CO_TRY(
+                    const auto plan, co_await plan_abandon_target(pool, link, forced, soon())
+                );
+                SEALANE_CO_CHECK(co_await run_abandon_target(pool, plan, soon()));
+                break;
+            }
+            case Move::Kind::kRejoin: {
+                SEALANE_CO_TRY(const auto plan, co_await plan_rejoin(pool, link, soon()));
+                SEALANE_CO_CHECK(co_await run_rejoin(pool, plan, soon()));
+                break;
+            }
             case Move::Kind::kNewTopic:
-                if (co_await make_topic(
+                if (!co_await make_topic(
                         world_, move.target(), "notes." + std::to_string(state_.next)
                     ))
-                    co_return topology::ExitCode::kOk;
+                    co_return fail(ErrorCode::kDeadlineExceeded, "the topic was not created");
         }
-        co_return topology::ExitCode::kFailed;
+        co_return Status{};
     }
+
+    static constexpr Duration kCommandTimeout = 20s;
 
     SimWorld& world_;
     const MovesPlan& plan_;

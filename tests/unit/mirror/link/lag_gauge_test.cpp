@@ -25,6 +25,19 @@ TEST(LagGauge, AgeIsThatOfTheOldestRecordNotCopied) {
     EXPECT_EQ(lag.records(), 0);
 }
 
+TEST(LagGauge, SourceRateIsThatOfTheLastHalfMinute) {
+    LagGauge lag;
+    lag.on_source(at(0), Offset(1'000'000));
+    EXPECT_EQ(lag.source_rate(), std::nullopt) << "a backlog is no rate";
+    for (int second = 1; second <= 60; ++second)
+        lag.on_source(at(second), Offset(1'000'000 + 100 * second));
+    EXPECT_EQ(lag.source_rate(), 100.0);
+    for (int second = 61; second <= 90; ++second) lag.on_source(at(second), Offset(1'006'000));
+    EXPECT_EQ(lag.source_rate(), 0.0);
+    lag.on_source(at(91), Offset(5));
+    EXPECT_EQ(lag.source_rate(), std::nullopt) << "the source was truncated";
+}
+
 TEST(LagGauge, GrowsWhileNothingFlows) {
     LagGauge lag;
     lag.on_source(at(1), Offset(1));

@@ -3,5 +3,5 @@ sealane_test(topology_drill_test
     DEPS sealane_topology_drill)
 sealane_test(topology_drill_days_test
     SOURCES drill_days_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
-    DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_drill
+    DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_drill sealane_topology_parse
     TIMEOUT 300)

@@ -1,7 +1,7 @@
 // Drills on two simulated clusters and the mirror between them, with the tool killed after every
 // word that it says: it goes on, and tells the truth about what it did not see itself.
 #include "tests/unit/mirror/app/link_bench.hpp"
-#include "topology/drill/drill_moves.hpp"
+#include "tests/unit/topology/recovery/bench_topology.hpp"
 #include "topology/drill/drill_run.hpp"
 
 #include <set>
@@ -28,25 +28,18 @@ struct Story {
     LinkBench* bench = nullptr;
 };
 
-client::ClientOptions reach(const std::string& host) {
-    client::ClientOptions options;
-    options.bootstrap = {{host, 9092, ""}};
-    return options;
-}
-
 class Tool final : public mirror::testing::Program {
  public:
     Tool(SimWorld& world, Story& story)
-        : world_(world),
-          story_(story),
-          primary_(world, reach("source")),
-          standby_(world, reach("target")) {}
+        : world_(world), story_(story), pool_(world, bench_topology()) {}
 
     Task<Status> run() override {
-        auto open = co_await find_open_drill(standby_, story_.plan.link, world_.now() + 30s);
+        auto open =
+            co_await find_open_drill(**pool_.get("target"), story_.plan.link, world_.now() + 30s);
         DrillResult state{story_.plan, {}, {}, {}};
         if (open && *open) state = **std::move(open);
-        auto result = co_await run_drill(primary_, standby_, std::move(state), hooks());
+        auto result =
+            co_await run_drill(pool_, bench_topology().links.front(), std::move(state), hooks());
         if (result) {
             story_.result = *std::move(result);
         } else {
@@ -78,8 +71,7 @@ class Tool final : public mirror::testing::Program {
 
     SimWorld& world_;
     Story& story_;
-    client::ClusterClient primary_;
-    client::ClusterClient standby_;
+    ClusterPool pool_;
 };
 
 DrillPlan plan_for(DrillMove move, DrillScope scope) {
@@ -193,18 +185,14 @@ TEST(Drill, OfEverythingGoesOnWhereverTheToolDies) {
 
 // Gives up what the dead tool has left; the cluster that clients write to then.
 Task<std::string> give_up(LinkBench& b) {
-    client::ClusterClient& primary = b.cluster("source");
     client::ClusterClient& standby = b.cluster("target");
-    const auto open = co_await find_open_drill(standby, "link", b.soon());
-    EXPECT_TRUE(open);
-    const DrillClusters clusters{primary, standby, [] { return false; }};
-    const auto at_primary = co_await call_link_off(clusters, "link", b.soon());
-    EXPECT_TRUE(at_primary);
-    if (open && *open)
-        EXPECT_TRUE(co_await close_drill(primary, standby, **open, "given up", b.soon()));
+    ClusterPool pool(standby.world(), bench_topology());
+    const auto said = co_await abort_drill(pool, bench_topology().links.front(), b.soon());
+    co_await pool.stop();
+    EXPECT_TRUE(said);
     const auto after = co_await find_open_drill(standby, "link", b.soon());
     EXPECT_TRUE(after && !*after) << "still open";
-    co_return at_primary && *at_primary ? "source" : "target";
+    co_return said && *said && (*said)->contains("clients write to target") ? "target" : "source";
 }
 
 TEST(Drill, GivenUpAnywhereLeavesOneWriter) {

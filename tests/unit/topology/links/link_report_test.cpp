@@ -12,7 +12,7 @@ using testing::Not;
 LinkStatus some_link() {
     LinkStatus link;
     link.link = "a->b";
-    link.verdict = "OK";
+    link.verdict = LinkHealth::kOk;
     return link;
 }
 

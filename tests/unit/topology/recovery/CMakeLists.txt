@@ -1,7 +1,7 @@
 sealane_test(topology_recovery_test
-    SOURCES content_match_test.cpp failover_cost_test.cpp last_word_test.cpp latest_values_test.cpp
+    SOURCES content_match_test.cpp failover_cost_test.cpp failover_report_test.cpp last_word_test.cpp latest_values_test.cpp
     DEPS sealane_topology_recovery)
 # The scenario's processes are compiled here too: its library also drags in its main program.
 sealane_test(topology_verify_test
-    SOURCES verify_under_writes_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
-    DEPS sealane_topology_recovery sealane_broker sealane_mirror sealane_simulation_world)
+    SOURCES failover_days_test.cpp verify_under_writes_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
+    DEPS sealane_topology_recovery sealane_topology_parse sealane_broker sealane_mirror sealane_simulation_world)

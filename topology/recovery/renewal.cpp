@@ -1,11 +1,8 @@
-#include "topology/cli/link_renewal.hpp"
+#include "topology/recovery/renewal.hpp"
 
 #include "common/client/admin.hpp"
-#include "topology/cli/cluster_session.hpp"
-#include "topology/cli/output.hpp"
-#include "topology/cli/topology_source.hpp"
+#include "topology/base/text_format.hpp"
 #include "topology/links/link_topics.hpp"
-#include "topology/recovery/link_verifier.hpp"
 
 #include <algorithm>
 
@@ -13,13 +10,6 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-
-// The old copy, and what goes with it.
-struct OldCopy {
-    std::string topic;  // at the target
-    bool exists = false;
-    std::int64_t records = 0;
-};
 
 Task<Result<OldCopy>> find_copy(
     client::ClusterClient& target, const Link& link, std::string source_topic, Instant deadline
@@ -48,15 +38,6 @@ Task<Result<OldCopy>> find_copy(
     co_return copy;
 }
 
-std::string given_up(const Link& link, const OldCopy& copy) {
-    const std::string where = copy.topic + " of " + link.to.value;
-    if (!copy.exists) return "nothing: " + where + " is gone already";
-    if (link.kind == LinkKind::kAggregate)
-        return "nothing: " + where + " keeps its records, and those of the new topic follow";
-    return where + " is deleted with its " + count_text(copy.records) +
-           " records and the offsets that groups have there";
-}
-
 // Nothing is given up for a topic that is the same one still.
 Task<Status> check_made_again(
     ClusterPool& pool, const Link& link, kafka::MirrorLinkTopic bound, Instant deadline
@@ -73,31 +54,31 @@ Task<Status> check_made_again(
     );
 }
 
-Task<Result<ExitCode>> renew(
-    CommandContext context, ClusterPool& pool, const Link& link, Instant deadline
+}  // namespace
+
+Task<Result<OldCopy>> plan_renewal(
+    ClusterPool& pool, const Link& link, std::string topic, Instant deadline
 ) {
-    const std::string topic = context.invocation.arguments.at(1);
     SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
     const auto bound = std::ranges::find(state.bound, topic, &kafka::MirrorLinkTopic::source_topic);
     if (bound == state.bound.end())
         co_return fail(
             ErrorCode::kNotFound, "link " + link.name.value + " holds on to no topic " + topic
         );
-    if (state.state == "promoted" || state.state == "promoting")
+    if (state.state == LinkState::kPromoted || state.state == LinkState::kPromoting)
         co_return fail(
-            ErrorCode::kInvalidRequest, "link " + link.name.value + " is " + state.state
+            ErrorCode::kInvalidRequest,
+            "link " + link.name.value + " is " + std::string(name_of(state.state))
         );
     SEALANE_CO_CHECK(co_await check_made_again(pool, link, *bound, deadline));
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
-    SEALANE_CO_TRY(const OldCopy copy, co_await find_copy(*target, link, topic, deadline));
-    if (!context.invocation.enabled("yes")) {
-        print_error(
-            {ErrorCode::kBadConfig,
-             "this gives up: " + given_up(link, copy) + "; to do it: sealane link renew '" +
-                 link.name.value + "' " + topic + " --yes"}
-        );
-        co_return ExitCode::kUsage;
-    }
+    co_return co_await find_copy(*target, link, topic, deadline);
+}
+
+Task<Status> run_renewal(
+    ClusterPool& pool, const Link& link, std::string topic, OldCopy copy, Instant deadline
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
     // Unbound first: a mirror that finds the copy gone binds the new topic by itself.
     kafka::AlterMirrorLinkRequest request;
     request.link_name = link.name.value;
@@ -110,20 +91,16 @@ Task<Result<ExitCode>> renew(
     client::Admin admin(*target);
     if (copy.exists && link.kind == LinkKind::kReplica)
         SEALANE_CO_CHECK(co_await admin.delete_topic(copy.topic, deadline));
-    print("link " + link.name.value + " carries " + topic + " as it is at the source now\n");
-    co_return ExitCode::kOk;
+    co_return Status{};
 }
 
-}  // namespace
-
-Task<ExitCode> renew_topic(CommandContext context, const Topology& topology, const Link& link) {
-    const auto deadline = command_deadline(context);
-    if (!deadline) co_return refused(deadline.error());
-    ClusterPool pool = open_pool(context, topology);
-    const auto code = co_await renew(context, pool, link, *deadline);
-    co_await pool.stop();
-    if (!code) co_return refused(code.error());
-    co_return *code;
+std::string given_up(const Link& link, const OldCopy& copy) {
+    const std::string where = copy.topic + " of " + link.to.value;
+    if (!copy.exists) return "nothing: " + where + " is gone already";
+    if (link.kind == LinkKind::kAggregate)
+        return "nothing: " + where + " keeps its records, and those of the new topic follow";
+    return where + " is deleted with its " + count_text(copy.records) +
+           " records and the offsets that groups have there";
 }
 
 }  // namespace sealane::topology

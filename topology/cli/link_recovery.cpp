@@ -1,0 +1,351 @@
+#include "topology/cli/link_recovery.hpp"
+
+#include "topology/cli/cluster_session.hpp"
+#include "topology/cli/link_choice.hpp"
+#include "topology/cli/output.hpp"
+#include "topology/cli/question.hpp"
+#include "topology/cli/topology_source.hpp"
+#include "topology/links/link_report.hpp"
+#include "topology/recovery/failover_report.hpp"
+#include "topology/recovery/lease.hpp"
+#include "topology/recovery/promotion.hpp"
+#include "topology/recovery/rejoin.hpp"
+#include "topology/recovery/renewal.hpp"
+#include "topology/recovery/switchover.hpp"
+
+#include <boost/json/array.hpp>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+struct LinkSession {
+    CommandContext context;
+    ClusterPool& pool;
+    const std::string& name;  // as it was typed
+    const Link& link;
+    Duration timeout;
+
+    // Each step gets the whole timeout, because the operator may have thought about a prompt.
+    [[nodiscard]] Instant deadline() const { return context.world.now() + timeout; }
+    [[nodiscard]] FailoverOptions options() const {
+        return {
+            context.invocation.enabled("force"), context.invocation.enabled("other-side-is-off")
+        };
+    }
+    // A result for people: on stdout, unless that holds JSON.
+    void tell(const std::string& line) const {
+        if (context.invocation.json()) return note(line);
+        print(line + "\n");
+    }
+};
+
+// The refusals of operations are whole sentences, which need no error code in front.
+ExitCode refuse_operation(const Error& error) {
+    const bool is_sentence =
+        error.code() == ErrorCode::kInvalidRequest || error.code() == ErrorCode::kPolicyViolation;
+    print_error(is_sentence ? Error(ErrorCode::kBadConfig, error.detail()) : error);
+    return exit_code_for(error);
+}
+
+// `or_reverse`: the argument may also name the reverse of a link of the topology.
+Task<ExitCode> on_link(
+    CommandContext context,
+    Task<Result<ExitCode>> (*body)(const LinkSession&),
+    bool or_reverse = false
+) {
+    const auto topology = command_topology(context);
+    const auto deadline = command_deadline(context);
+    if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
+    const std::string& name = context.invocation.arguments.front();
+    auto link = named_link(*topology, name);
+    if (const Link* reversed = reversed_link(*topology, name);
+        !link && or_reverse && reversed != nullptr)
+        link = reversed;
+    if (!link) co_return refused(link.error());
+    ClusterPool pool = open_pool(context, *topology);
+    const LinkSession session{context, pool, name, **link, *deadline - context.world.now()};
+    const auto code = co_await body(session);
+    co_await pool.stop();
+    co_return code ? *code : refuse_operation(code.error());
+}
+
+void print_failover(
+    const LinkSession& session, const FailoverPlan& plan, const FailoverOutcome& outcome
+) {
+    const Link& link = plan.link;
+    if (session.context.invocation.json()) {
+        boost::json::object out;
+        if (plan.abandon)
+            out = {{"link", plan.abandon->link.name.value}, {"writer", link.to.value}};
+        if (outcome.promoted)
+            for (const auto& [key, value] : altered_json(link, *outcome.promoted)) out[key] = value;
+        if (plan.loss) out["lost"] = failover_loss_json(*plan.loss);
+        out["source"] = outcome.source.text;
+        out["source_fenced"] = outcome.source.fenced;
+        out["records_left_at_source"] =
+            outcome.left_behind ? boost::json::value(*outcome.left_behind) : boost::json::value();
+        return print_json(out);
+    }
+    if (outcome.promoted) print(altered_text(link, *outcome.promoted));
+    const bool was_done = !outcome.promoted && plan.abandon->is_done;
+    print(
+        was_done ? "clients write to " + link.to.value + " already\n"
+                 : "clients may write to " + link.to.value + " now\n"
+    );
+    std::string source = outcome.source.text;
+    if (outcome.left_behind)
+        source += "; " + count_text(*outcome.left_behind) + " records that " + link.to.value +
+                  " never got";
+    print(source + "\n");
+}
+
+Task<Result<ExitCode>> fail_over(const LinkSession& session) {
+    const FailoverOptions options = session.options();
+    SEALANE_CO_TRY(
+        const FailoverPlan plan,
+        co_await plan_named_failover(session.pool, session.name, options, session.deadline())
+    );
+    const std::string flags = std::string(options.force ? " --force" : "") +
+                              (options.other_side_is_off ? " --other-side-is-off" : "");
+    const std::string command = link_command("failover", session.name, flags);
+    if (plan.loses_records()) {
+        const std::string text = failover_plan_text(plan);
+        note(std::string_view(text).substr(0, text.size() - 1));
+        const auto end = co_await confirm(
+            session.context, "Fail over to " + plan.link.to.value + "?", command + " --yes"
+        );
+        if (end) co_return *end;
+    }
+    const auto outcome = co_await run_failover(session.pool, plan, session.deadline());
+    if (!outcome) {
+        const ExitCode code = refuse_operation(outcome.error());
+        if (outcome.error().code() != ErrorCode::kPolicyViolation)
+            note("To resume, rerun: " + command);
+        co_return code;
+    }
+    print_failover(session, plan, *outcome);
+    co_return ExitCode::kOk;
+}
+
+Task<Result<ExitCode>> abort_switch(const LinkSession& session) {
+    const Link& link = session.link;
+    const Status aborted =
+        co_await abort_switchover(session.pool, link, session.options(), session.deadline());
+    if (aborted) {
+        print("the switchover is aborted: clients write to " + link.from.value + " as before\n");
+        co_return ExitCode::kOk;
+    }
+    const ExitCode code = refuse_operation(aborted.error());
+    if (session.pool.silent(link.to.value) != nullptr && !session.options().force)
+        note(
+            "If " + link.to.value + " is off, " + link.from.value + " can continue without it: " +
+            link_command("switchover", session.name, " --abort --force")
+        );
+    co_return code;
+}
+
+Task<Result<ExitCode>> switch_over(const LinkSession& session) {
+    if (session.context.invocation.enabled("abort")) co_return co_await abort_switch(session);
+    const std::string& from = session.link.from.value;
+    const std::string& to = session.link.to.value;
+    const std::string command = link_command("switchover", session.name);
+    SEALANE_CO_TRY(
+        const SwitchoverPlan plan,
+        co_await plan_switchover(session.pool, session.link, session.deadline())
+    );
+    if (!plan.has_begun) {
+        note(
+            "Producers at " + from + " are refused until " + to +
+            " has every record; nothing is lost. Then " + to + " is the primary."
+        );
+        const auto end =
+            co_await confirm(session.context, "Switch over to " + to + "?", command + " --yes");
+        if (end) co_return *end;
+    }
+    const bool json = session.context.invocation.json();
+    SwitchoverHooks hooks;
+    hooks.interrupted = session.context.interrupted;
+    hooks.opened = [json, &to](const SwitchoverOutcome& opened) {
+        if (!json)
+            print(
+                "clients may write to " + to + " now, after " + duration_text(opened.took) + "\n"
+            );
+    };
+    const auto outcome =
+        co_await run_switchover(session.pool, plan, session.timeout, std::move(hooks));
+    if (!outcome) {
+        if (!outcome.error().is_stopped() && outcome.error().code() != ErrorCode::kDeadlineExceeded)
+            co_return fail(outcome.error());
+        note(
+            "The switchover continues, and producers at " + from +
+            " are refused until it ends. The link's mirrors must run.\nTo wait for it: " + command +
+            "\nTo abort it: " + command + " --abort"
+        );
+        co_return ExitCode::kUnreachable;
+    }
+    if (outcome->source_follows)
+        session.tell(from + " follows " + to + " over link " + outcome->reverse_link);
+    if (outcome->rejoin_error)
+        note(
+            from + " does not follow yet: " + outcome->rejoin_error->to_string() +
+            "\nTo resume, run: " + link_command("rejoin", session.name)
+        );
+    if (json)
+        print_json(boost::json::object{
+            {"link", session.name},
+            {"state", name_of(outcome->state.state)},
+            {"epoch", outcome->state.epoch},
+            {"source_follows", outcome->source_follows}
+        });
+    co_return ExitCode::kOk;
+}
+
+Task<Result<ExitCode>> rejoin(const LinkSession& session) {
+    SEALANE_CO_TRY(
+        const RejoinPlan plan, co_await plan_rejoin(session.pool, session.link, session.deadline())
+    );
+    const std::string& old = plan.link.from.value;
+    for (const std::string& line : plan.notes) note(line);
+    if (plan.stage == RejoinPlan::Stage::kNotBegun) {
+        note(rejoin_plan_text(plan));
+        const auto end = co_await confirm(
+            session.context,
+            "Let " + old + " follow?",
+            link_command("rejoin", session.name, " --yes")
+        );
+        if (end) co_return *end;
+    }
+    SEALANE_CO_TRY(
+        const RejoinOutcome outcome, co_await run_rejoin(session.pool, plan, session.deadline())
+    );
+    if (outcome.salvaged > 0) session.tell(count_text(outcome.salvaged) + " records kept");
+    const bool was_done = plan.stage == RejoinPlan::Stage::kFollows;
+    session.tell(
+        old + " follows " + plan.link.to.value +
+        (was_done ? " already" : " over link " + plan.back.name.value)
+    );
+    if (session.context.invocation.json())
+        print_json(boost::json::object{{"link", session.name}, {"follows", true}});
+    co_return ExitCode::kOk;
+}
+
+std::string missing_text(const MissingAtTarget& missing) {
+    std::string text;
+    for (const std::string& topic : missing.topics)
+        text +=
+            "  " + topic + " was never replicated: the target does not have it from this link\n";
+    if (missing.records == 0) return text;
+    if (missing.records)
+        return text + "  " + count_text(*missing.records) +
+               " records of the source were not replicated\n";
+    return text +
+           "  the source does not answer: records not replicated: " + lag_text(missing.by_mirror) +
+           "\n";
+}
+
+Task<Result<ExitCode>> promote(const LinkSession& session) {
+    const Link& link = session.link;
+    const bool json = session.context.invocation.json();
+    if (!session.context.invocation.enabled("yes")) {
+        print_error(
+            {ErrorCode::kBadConfig,
+             "promoting makes the topics of " + link.to.value +
+                 " writable and ends the link; to do it: " +
+                 link_command("promote", session.name, " --yes")}
+        );
+        co_return ExitCode::kUsage;
+    }
+    SEALANE_CO_TRY(
+        const auto promoted, co_await promote_link(session.pool, link, session.deadline())
+    );
+    if (!json) print(altered_text(link, promoted));
+    const MissingAtTarget missing =
+        co_await find_missing(session.pool, link, promoted, session.deadline());
+    if (json) {
+        boost::json::object out = altered_json(link, promoted);
+        boost::json::array topics;
+        for (const std::string& topic : missing.topics) topics.emplace_back(topic);
+        out["topics_not_carried"] = std::move(topics);
+        out["records_not_carried"] =
+            missing.records ? boost::json::value(*missing.records) : boost::json::value();
+        print_json(out);
+    } else {
+        print(missing_text(missing));
+    }
+    co_return missing.topics.empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
+}
+
+Task<Result<ExitCode>> waive(const LinkSession& session) {
+    const std::string& from = session.link.from.value;
+    const std::string& to = session.link.to.value;
+    if (!session.link.lease)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "link " + session.name + " has no lease: its on_isolation is write"
+        );
+    note(
+        from + " will accept writes without a lease until it hears from " + to + " again.\nIf " +
+        to + " is only isolated and an operator fails over to it, both clusters will accept writes."
+    );
+    const auto end = co_await confirm(
+        session.context, "Is " + to + " off?", link_command("waive", session.name, " --yes")
+    );
+    if (end) co_return *end;
+    SEALANE_CO_CHECK(co_await waive_lease(session.pool, session.link, session.deadline()));
+    if (session.context.invocation.json()) {
+        print_json(boost::json::object{{"link", session.name}, {"lease", "waived"}});
+    } else {
+        print(from + " needs no lease until " + to + " is back\n");
+    }
+    co_return ExitCode::kOk;
+}
+
+Task<Result<ExitCode>> renew(const LinkSession& session) {
+    const std::string& topic = session.context.invocation.arguments.at(1);
+    SEALANE_CO_TRY(
+        OldCopy copy, co_await plan_renewal(session.pool, session.link, topic, session.deadline())
+    );
+    if (!session.context.invocation.enabled("yes")) {
+        print_error(
+            {ErrorCode::kBadConfig,
+             "this gives up: " + given_up(session.link, copy) +
+                 "; to do it: " + link_command("renew", session.name, " " + topic + " --yes")}
+        );
+        co_return ExitCode::kUsage;
+    }
+    SEALANE_CO_CHECK(
+        co_await run_renewal(session.pool, session.link, topic, std::move(copy), session.deadline())
+    );
+    print("link " + session.name + " replicates the recreated topic " + topic + " now\n");
+    co_return ExitCode::kOk;
+}
+
+}  // namespace
+
+Task<ExitCode> switchover_command(CommandContext context) {
+    return on_link(context, switch_over);
+}
+
+Task<ExitCode> failover_command(CommandContext context) {
+    return on_link(context, fail_over, true);
+}
+
+Task<ExitCode> rejoin_command(CommandContext context) {
+    return on_link(context, rejoin);
+}
+
+Task<ExitCode> promote_command(CommandContext context) {
+    return on_link(context, promote);
+}
+
+Task<ExitCode> waive_command(CommandContext context) {
+    return on_link(context, waive);
+}
+
+Task<ExitCode> renew_command(CommandContext context) {
+    return on_link(context, renew);
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,135 @@
+#include "topology/recovery/abandon_target.hpp"
+
+#include "common/client/list_offsets.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/recovery/lease.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+using Fence = kafka::MirrorLinksResponse::Fence;
+using kafka::MirrorHold;
+
+constexpr Duration kLookAgain = 500ms;
+constexpr Duration kLookPatience = 2s;
+
+// The old source's fence. One without topics: the right to write has come back. None: it never
+// went.
+Task<Result<std::optional<Fence>>> fence_of(
+    ClusterPool& pool, const Link& moved, Instant deadline
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(moved.from.value));
+    kafka::MirrorLinksRequest request;
+    request.link_name = moved.name.value;
+    const auto answer = co_await source->send_any(std::move(request), deadline);
+    if (!answer) co_return fail(answer.error().in(moved.from.value));
+    const auto fence = std::ranges::find(answer->fences, moved.name.value, &Fence::link);
+    if (fence != answer->fences.end()) co_return *fence;
+    const auto held = std::ranges::find(answer->holds, moved.name.value, &MirrorHold::link);
+    co_return held == answer->holds.end() ? std::nullopt : std::optional(Fence{});
+}
+
+// Silent for as long as the link's `detection` says.
+Task<bool> is_lost(ClusterPool& pool, const Link& moved, Instant deadline) {
+    runtime::World& world = pool.world();
+    const auto target = pool.get(moved.to.value);
+    const Instant began = world.now();
+    while (target) {
+        const Status answered = co_await (*target)->refresh({}, world.now() + kLookPatience);
+        if (answered) co_return false;
+        if (world.now() - began >= moved.detection || world.now() + kLookAgain >= deadline) break;
+        co_await world.sleep(kLookAgain);
+    }
+    co_return true;
+}
+
+// What the old source had acknowledged and the lost target never got: it counts again.
+Task<std::optional<std::int64_t>> records_kept(
+    ClusterPool& pool, const Link& moved, Fence fence, Instant deadline
+) {
+    const auto source = pool.get(moved.from.value);
+    if (!source || fence.ends.empty()) co_return std::nullopt;
+    std::map<TopicPartition, client::StartAt> places;
+    for (const kafka::MirrorLinkEnd& end : fence.ends)
+        places.emplace(TopicPartition{end.topic, end.partition_index}, client::StartAt::latest());
+    const auto ends = co_await client::list_offsets(**source, std::move(places), false, deadline);
+    std::int64_t records = 0;
+    for (const kafka::MirrorLinkEnd& end : fence.ends) {
+        const auto& now = ends.at({end.topic, end.partition_index});
+        if (now) records += std::max<std::int64_t>(0, now->offset - end.end_offset);
+    }
+    co_return records;
+}
+
+}  // namespace
+
+Task<Result<AbandonPlan>> plan_abandon_target(
+    ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
+) {
+    const Link* const reverse = way_back(pool.topology(), link);
+    const std::string name =
+        reverse != nullptr ? reverse->name.value : link.to.value + "->" + link.from.value;
+    SEALANE_CO_TRY(auto fence, co_await fence_of(pool, link, deadline));
+    if (!fence || fence->topics.empty()) {
+        co_await tell_of_move(pool, link, deadline);
+        SEALANE_CO_TRY(fence, co_await fence_of(pool, link, deadline));
+    }
+    if (!fence)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "link " + name + " has replicated no topic: there is nothing to fail over to"
+        );
+    AbandonPlan plan{link, fence->topics.empty(), false, std::nullopt};
+    if (plan.is_done) co_return plan;
+    plan.target_is_lost = co_await is_lost(pool, link, deadline);
+    if (!plan.target_is_lost && !options.force)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            link.to.value +
+                " answers, so no record has to be lost. Rejoin, and then switch over: " +
+                link_command("rejoin", link.name.value) +
+                "\nTo give up what it has got since it took over: " +
+                link_command("failover", name, " --force")
+        );
+    SEALANE_CO_CHECK(check_target_is_off(link, options.other_side_is_off));
+    plan.records_kept = co_await records_kept(pool, link, *fence, deadline);
+    co_return plan;
+}
+
+Task<Result<FenceOutcome>> run_abandon_target(
+    ClusterPool& pool, const AbandonPlan& plan, Instant deadline
+) {
+    const Link& link = plan.link;
+    const std::string& target = link.to.value;
+    if (plan.is_done) {
+        if (pool.silent(target) != nullptr)
+            co_return FenceOutcome{false, unfenced_text(pool, target)};
+        const auto state = co_await link_state(pool, link, deadline);
+        const bool fenced = state && !state->writes_at_target();
+        co_return FenceOutcome{fenced, target + (fenced ? " is fenced" : " is not fenced yet")};
+    }
+    SEALANE_CO_CHECK(co_await waive_lease(pool, link, deadline));
+    SEALANE_CO_CHECK(co_await take_back(pool, link, true, deadline));
+    if (plan.target_is_lost) co_return FenceOutcome{false, unfenced_text(pool, target)};
+    const auto fence = co_await fence_of(pool, link, deadline);
+    if (!fence || !*fence) co_return FenceOutcome{false, target + " is not fenced yet"};
+    kafka::AlterMirrorLinkRequest close;
+    close.link_name = link.name.value;
+    close.operation = kafka::kLinkCallOff;
+    close.authority_epoch = (*fence)->authority_epoch;
+    const auto closed = co_await alter_link(pool, link, std::move(close), deadline);
+    if (closed) co_return FenceOutcome{true, target + " is fenced"};
+    co_return FenceOutcome{false, target + " is not fenced yet: " + closed.error().to_string()};
+}
+
+const Link* reversed_link(const Topology& topology, const std::string& name) {
+    const auto found = std::ranges::find_if(topology.links, [&name](const Link& link) {
+        return link.kind == LinkKind::kReplica && link.to.value + "->" + link.from.value == name;
+    });
+    return found == topology.links.end() ? nullptr : &*found;
+}
+
+}  // namespace sealane::topology

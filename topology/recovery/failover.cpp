@@ -1,0 +1,195 @@
+#include "topology/recovery/failover.hpp"
+
+#include "topology/links/link_fence.hpp"
+#include "topology/recovery/last_word.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr Duration kLookAtSource = 100ms;
+constexpr Duration kTryAgain = 500ms;
+constexpr Duration kLastLook = 2s;
+constexpr Duration kCountPatience = 10s;
+
+struct Source {
+    SourceLife life = SourceLife::kLost;
+    std::string sign;  // of life
+    std::optional<LastWord> word;
+};
+
+// Until it is clear whether the source lives: that takes no longer than its link's `detection`.
+Task<Source> look_at_source(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Instant began = pool.world().now();
+    const std::string& name = link.from.value;
+    if (pool.silent(name) == nullptr) co_await pool.call({name}, deadline);
+    const Error* silent = pool.silent(name);
+    SourceSigns signs;
+    signs.answers = silent == nullptr || pool.refusal(name) != nullptr;
+    Source source;
+    source.sign = name + " answers" + (silent == nullptr ? "" : ": " + silent->to_string());
+    while (true) {
+        source.word = co_await ask_last_word(pool, link, deadline);
+        signs.heard_ago = source.word ? source.word->heard_ago : std::nullopt;
+        signs.watched = pool.world().now() - began;
+        source.life = judge_source(signs, link.detection);
+        const bool clear = source.life != SourceLife::kSilent;
+        if (clear || pool.world().now() + kLookAtSource >= deadline) break;
+        co_await pool.world().sleep(kLookAtSource);
+    }
+    if (!signs.answers) source.sign = name + " does not answer here, but its link still hears it";
+    co_return source;
+}
+
+// Replaces what the mirror knew last with the ends of both clusters, if both report them.
+Task<void> count_loss(ClusterPool& pool, const Link& link, FailoverLoss& loss, Instant deadline) {
+    const LinkStatus status =
+        co_await link_status(pool, link, std::min(deadline, pool.world().now() + kCountPatience));
+    if (!status.lag_is_known) co_return;
+    loss = {{}, true};
+    for (const LinkPartitionStatus& one : status.partitions) {
+        PartitionLoss& counted = loss.known.partitions.emplace_back();
+        counted.partition = one.source;
+        counted.end = one.next;
+        counted.records = std::max<std::int64_t>(0, one.lag());
+        auto& missing = loss.known.not_carried;
+        const bool is_named = !missing.empty() && missing.back() == one.source.topic;
+        if (!is_named && !status.binds(one.source.topic)) missing.push_back(one.source.topic);
+    }
+}
+
+// The target's controller may change meanwhile: the next one goes on with the promotion.
+Task<Result<kafka::AlterMirrorLinkResponse>> promote_target(
+    ClusterPool& pool, const Link& link, bool source_is_off, Instant deadline
+) {
+    while (true) {
+        kafka::AlterMirrorLinkRequest request;
+        request.link_name = link.name.value;
+        request.operation = kafka::kLinkPromote;
+        request.takes_authority = true;
+        request.source_is_off = source_is_off;
+        auto answer = co_await alter_link(pool, link, std::move(request), deadline);
+        const bool passes = !answer && (is_retriable(answer.error().code()) ||
+                                        answer.error().code() == ErrorCode::kConnectionReset);
+        if (!passes || pool.world().now() + kTryAgain >= deadline) co_return answer;
+        co_await pool.world().sleep(kTryAgain);
+    }
+}
+
+Task<Error> explain_failure(ClusterPool& pool, const Link& link, Error why) {
+    if (why.code() == ErrorCode::kPolicyViolation || !link.witness) co_return why;
+    const auto state = co_await link_state(pool, link, pool.world().now() + kLastLook);
+    if (!state || !state->awaits_witness) co_return why;
+    co_return Error(
+        ErrorCode::kDeadlineExceeded,
+        "witness " + link.witness->value +
+            " has not consented: it must run, with its mirror and that of " + link.to.value +
+            ".\nIf that is not possible, and " + link.from.value +
+            " is off: " + link_command("failover", link.name.value, " --other-side-is-off")
+    );
+}
+
+// A target that has taken over once may have been away while the source did so.
+Task<Result<LinkStatus>> newest_state(
+    ClusterPool& pool, const Link& link, const Link* back, Instant deadline
+) {
+    SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, link, deadline));
+    if (back == nullptr || !state.writes_at_target()) co_return state;
+    co_await tell_of_move(pool, *back, deadline);
+    co_return co_await link_state(pool, link, deadline);
+}
+
+}  // namespace
+
+Task<Result<FailoverPlan>> plan_failover(
+    ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
+) {
+    const std::string& name = link.name.value;
+    if (link.kind != LinkKind::kReplica)
+        co_return fail(
+            ErrorCode::kInvalidRequest, "topics of an aggregate link are writable already: " + name
+        );
+    const Link* const reverse = way_back(pool.topology(), link);
+    // The target alone decides; a source that is gone holds nothing up.
+    SEALANE_CO_TRY(const LinkStatus state, co_await newest_state(pool, link, reverse, deadline));
+    FailoverPlan plan;
+    plan.link = link;
+    plan.options = options;
+    plan.has_begun = state.is_taken() && !state.switching_over && state.taken_back_by.empty();
+    plan.promotes = plan.has_begun || !state.bound.empty();
+    if (plan.has_begun) co_return plan;
+    // Topics that the source has created since it took over are replicated, and promoted as usual.
+    if ((state.bound.empty() || state.awaits_rejoin) && reverse != nullptr) {
+        SEALANE_CO_TRY(
+            plan.abandon, co_await plan_abandon_target(pool, *reverse, options, deadline)
+        );
+    }
+    if (!plan.promotes && plan.abandon) co_return plan;
+    if (!plan.promotes)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "link " + name + " has replicated no topic: there is nothing to fail over to"
+        );
+    Source source = co_await look_at_source(pool, link, deadline);
+    if (source.life != SourceLife::kLost && !options.force)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            source.sign + ", so no record has to be lost: " + link_command("switchover", name) +
+                "\nTo give up the records that are not replicated yet: " +
+                link_command("failover", name, " --force")
+        );
+    plan.source_text =
+        source.life == SourceLife::kAlive ? source.sign : link.from.value + " does not answer";
+    FailoverLoss& loss = plan.loss.emplace();
+    // If the source has continued without the target, their offsets cannot be compared.
+    if (!state.taken_back_by.empty()) co_return plan;
+    if (source.word) loss.known = *std::move(source.word);
+    if (pool.silent(link.from.value) == nullptr) co_await count_loss(pool, link, loss, deadline);
+    co_await add_unended(pool, link, loss.known, deadline);
+    co_return plan;
+}
+
+Task<Result<FailoverPlan>> plan_named_failover(
+    ClusterPool& pool, std::string name, FailoverOptions options, Instant deadline
+) {
+    if (const Link* link = pool.topology().find_link(name))
+        co_return co_await plan_failover(pool, *link, options, deadline);
+    const Link* const abandoned = reversed_link(pool.topology(), name);
+    if (abandoned == nullptr)
+        co_return fail(ErrorCode::kNotFound, "the topology has no link " + name);
+    FailoverPlan plan;
+    plan.link = *abandoned;
+    plan.link.name.value = std::move(name);
+    std::swap(plan.link.from, plan.link.to);
+    plan.options = options;
+    SEALANE_CO_TRY(plan.abandon, co_await plan_abandon_target(pool, *abandoned, options, deadline));
+    co_return plan;
+}
+
+Task<Result<FailoverOutcome>> run_failover(
+    ClusterPool& pool, const FailoverPlan& plan, Instant deadline
+) {
+    const Link& link = plan.link;
+    FailoverOutcome outcome;
+    if (plan.abandon) {
+        SEALANE_CO_TRY(outcome.source, co_await run_abandon_target(pool, *plan.abandon, deadline));
+    }
+    if (!plan.promotes) co_return outcome;
+    const Instant limit = deadline + link.lease.value_or(Duration(0));
+    auto answer = co_await promote_target(pool, link, plan.options.other_side_is_off, limit);
+    if (!answer) co_return fail(co_await explain_failure(pool, link, answer.error()));
+    outcome.promoted = *std::move(answer);
+    if (plan.abandon && plan.abandon->target_is_lost) co_return outcome;
+    FenceOutcome fence = co_await fence_source(pool, link, limit);
+    // After both steps the source is fenced only if both have fenced it.
+    if (!plan.abandon || !fence.fenced) outcome.source = std::move(fence);
+    if (!outcome.source.fenced || plan.abandon) co_return outcome;
+    const LinkStatus status = co_await link_status(pool, link, limit);
+    if (status.fence && status.fence->holds) outcome.left_behind = status.fence->records;
+    co_return outcome;
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,47 @@
+#pragma once
+// Fails a replica link over to its target. plan_failover() finds out whether the source is lost and
+// what is lost with it; run_failover() promotes the target and fences the source. Both may be rerun
+// after an interruption at any point.
+
+#include "topology/recovery/abandon_target.hpp"
+#include "topology/recovery/failover_cost.hpp"
+
+namespace sealane::topology {
+
+struct FailoverPlan {
+    Link link;
+    FailoverOptions options;
+    // The source had taken over from the target, which has not rejoined: the source is abandoned.
+    std::optional<AbandonPlan> abandon;
+    bool promotes = false;   // the link replicates topics, which become writable at the target
+    bool has_begun = false;  // an earlier run has ordered the promotion
+    // Of a promotion that has not begun.
+    std::optional<FailoverLoss> loss;
+    std::string source_text;  // "korea does not answer"
+
+    // Whether running it gives up records, so that an operator should confirm it.
+    [[nodiscard]] bool loses_records() const { return loss || (abandon && !abandon->is_done); }
+};
+
+struct FailoverOutcome {
+    std::optional<kafka::AlterMirrorLinkResponse> promoted;  // nothing: the plan only abandons
+    FenceOutcome source;
+    // Records that only the source has, counted after it was fenced.
+    std::optional<std::int64_t> left_behind;
+};
+
+// Refuses with kInvalidRequest or kPolicyViolation, and says what to run instead. A source that the
+// pool knows to be silent is not asked again.
+[[nodiscard]] runtime::Task<Result<FailoverPlan>> plan_failover(
+    ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
+);
+// The same by the link's name. To abandon a target, the reverse link need not be in the topology.
+[[nodiscard]] runtime::Task<Result<FailoverPlan>> plan_named_failover(
+    ClusterPool& pool, std::string name, FailoverOptions options, Instant deadline
+);
+// Takes up to the link's lease longer than `deadline`.
+[[nodiscard]] runtime::Task<Result<FailoverOutcome>> run_failover(
+    ClusterPool& pool, const FailoverPlan& plan, Instant deadline
+);
+
+}  // namespace sealane::topology

@@ -1,0 +1,120 @@
+#include "topology/recovery/failover_report.hpp"
+
+#include "common/config/scalar.hpp"
+#include "topology/base/text_format.hpp"
+
+#include <boost/json/array.hpp>
+
+namespace sealane::topology {
+namespace {
+
+boost::json::value lost_or_null(std::optional<std::int64_t> records) {
+    return records ? boost::json::value(*records) : boost::json::value(nullptr);
+}
+
+std::string loss_sentence(const Link& link, const FailoverLoss& loss) {
+    const std::string& from = link.from.value;
+    const LastWord& known = loss.known;
+    if (loss.counted)
+        return "Lost: " + count_text(known.records()) + " records, counted at " + from +
+               " just now, and whatever " + from + " acknowledges until it is fenced.\n";
+    std::string text = "Lost: unknown: everything that " + from + " acknowledged ";
+    if (known.heard_ago) {
+        text += "in the last " + duration_text(*known.heard_ago);
+        const std::int64_t unseen = loss.unseen_estimate().value_or(0);
+        if (unseen > 0) text += ", about " + count_text(unseen) + " records at the recent rate";
+        text += ".\n";
+    } else {
+        text += "and " + link.to.value + " does not have. The mirror of " + link.to.value +
+                " does not report when it last heard " + from + ".\n";
+    }
+    if (known.records() == 0) return text;
+    text += "Also lost: " + count_text(known.records()) +
+            " records that were waiting to be replicated before that";
+    if (known.span() != Duration(0)) text += ", written within " + duration_text(known.span());
+    return text + ".\n";
+}
+
+// Only partitions that are known to lose records, or of which nothing is known.
+std::string loss_details(const Link& link, const LastWord& known) {
+    const std::string& to = link.to.value;
+    Table table({"PARTITION", to + " ENDS AT", "NOT REPLICATED"});
+    std::string notes;
+    for (const PartitionLoss& one : known.partitions) {
+        if (one.records != 0)
+            table.row(
+                {one.partition.to_string(),
+                 count_text(one.end.value),
+                 one.records ? count_text(*one.records) : "unknown"}
+            );
+        if (one.unended) notes += one.partition.to_string() + ": open transactions are aborted\n";
+    }
+    for (const std::string& topic : known.not_carried)
+        notes += "Topic " + topic + " was never replicated: " + to + " does not have it.\n";
+    return (table.empty() ? "" : table.text()) + notes;
+}
+
+std::string abandon_text(const AbandonPlan& plan) {
+    const std::string& source = plan.link.from.value;
+    const std::string& target = plan.link.to.value;
+    std::string text = target + (plan.target_is_lost ? " does not answer.\n" : " answers.\n");
+    text += "Lost: everything that clients wrote to " + target + " since it took over, because " +
+            source + " has not rejoined.\n" + source + " continues from where it was fenced";
+    if (plan.records_kept)
+        text +=
+            ", with " + count_text(*plan.records_kept) + " records that " + target + " never got";
+    return text + ".\nLost records stay on the disks of " + target +
+           ", and can be salvaged when it is back.\n";
+}
+
+}  // namespace
+
+std::string failover_plan_text(const FailoverPlan& plan) {
+    const Link& link = plan.link;
+    const std::string& from = link.from.value;
+    std::string text;
+    if (plan.abandon && !plan.abandon->is_done) text += abandon_text(*plan.abandon);
+    if (!plan.loss) return text;
+    if (!text.empty()) text += "Of the topics that " + from + " has created since:\n";
+    text += plan.source_text + ".\n" + loss_sentence(link, *plan.loss) +
+            loss_details(link, plan.loss->known);
+    text +=
+        "Lost records stay on the disks of " + from + ", and can be salvaged when it is back.\n";
+    text += "Failing over makes the topics of " + link.to.value + " writable and fences " + from +
+            ".\n";
+    if (plan.options.other_side_is_off && link.lease)
+        return text + "Not waiting for the lease of " + from + ". If " + from +
+               " is still up, both clusters will accept writes.\n";
+    if (!link.lease) return text;
+    return text + "First the lease of " + from + " has to run out, within " +
+           config::format_duration(*link.lease) +
+           (link.witness ? ", and witness " + link.witness->value + " has to consent.\n" : ".\n");
+}
+
+boost::json::object failover_loss_json(const FailoverLoss& loss) {
+    const LastWord& known = loss.known;
+    boost::json::array partitions;
+    for (const PartitionLoss& one : known.partitions)
+        partitions.push_back(boost::json::object{
+            {"partition", one.partition.to_string()},
+            {"end", one.end.value},
+            {"records", lost_or_null(one.records)},
+            {"ms", to_ms(one.span)},
+            {"aborts_transactions", one.unended}
+        });
+    boost::json::object out{
+        {"records", nullptr},
+        {"exact", loss.counted},
+        {"ms", to_ms(known.span())},
+        {"unknown_ms", nullptr},
+        {"estimated_records", nullptr}
+    };
+    if (loss.counted || known.records() > 0) out["records"] = known.records();
+    if (known.heard_ago) out["unknown_ms"] = to_ms(*known.heard_ago);
+    if (const auto unseen = loss.unseen_estimate())
+        out["estimated_records"] = known.records() + *unseen;
+    out["partitions"] = std::move(partitions);
+    return out;
+}
+
+}  // namespace sealane::topology

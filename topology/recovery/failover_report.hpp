@@ -1,0 +1,15 @@
+#pragma once
+// A failover's plan as an operator reads it before confirming. It never says that nothing is lost
+// unless the source itself was asked.
+
+#include "topology/recovery/failover.hpp"
+
+#include <boost/json/object.hpp>
+
+namespace sealane::topology {
+
+[[nodiscard]] std::string failover_plan_text(const FailoverPlan& plan);
+// `records` is null if none is known to be lost but some may be.
+[[nodiscard]] boost::json::object failover_loss_json(const FailoverLoss& loss);
+
+}  // namespace sealane::topology

@@ -1,0 +1,67 @@
+#include "topology/recovery/fence.hpp"
+
+#include "topology/links/link_fence.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+
+using runtime::Task;
+
+Task<FenceOutcome> fence_source(ClusterPool& pool, const Link& link, Instant deadline) {
+    const std::string& from = link.from.value;
+    if (pool.silent(from) == nullptr) co_await pool.call({from}, deadline);
+    if (pool.silent(from) != nullptr) co_return FenceOutcome{false, unfenced_text(pool, from)};
+    const auto state = co_await link_state(pool, link, deadline);
+    const auto target = pool.get(link.to.value);
+    const auto source = pool.get(from);
+    const bool known = state && target && source && co_await (*target)->refresh({}, deadline);
+    if (!known) co_return FenceOutcome{false, from + " is not fenced yet"};
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = link.name.value;
+    request.operation = kafka::kLinkFence;
+    request.authority_epoch = state->authority_epoch;
+    request.writer_cluster_id = (*target)->metadata().cluster_id();
+    request.topics = state->bound;
+    request.ends = state->ends;
+    const auto answer = co_await (*source)->send_any(std::move(request), deadline);
+    if (answer && answer->error_code == ErrorCode::kNone)
+        co_return FenceOutcome{true, from + " is fenced"};
+    const std::string why =
+        answer ? answer->error_message.value_or("it refuses") : answer.error().to_string();
+    co_return FenceOutcome{
+        false, from + " cannot be fenced, and its clients may still be writing: " + why
+    };
+}
+
+Task<void> tell_of_move(ClusterPool& pool, const Link& link, Instant deadline) {
+    const std::string& to = link.to.value;
+    if (pool.silent(to) == nullptr) co_await pool.call({to}, deadline);
+    if (pool.silent(to) != nullptr) co_return;
+    const auto state = co_await link_state(pool, link, deadline);
+    if (state && state->writes_at_target()) (void)co_await fence_source(pool, link, deadline);
+}
+
+Task<Status> take_back(ClusterPool& pool, const Link& link, bool also_taken, Instant deadline) {
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    kafka::MirrorLinksRequest question;
+    question.link_name = link.name.value;
+    SEALANE_CO_TRY(const auto known, co_await source->send_any(question, deadline));
+    const auto fence =
+        std::ranges::find(known.fences, link.name.value, &kafka::MirrorLinksResponse::Fence::link);
+    if (fence == known.fences.end() || fence->topics.empty()) co_return Status{};
+    if (!fence->planned && !also_taken)
+        co_return fail(
+            ErrorCode::kInvalidRequest, link.to.value + " has taken over from " + link.from.value
+        );
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = link.name.value;
+    request.operation = kafka::kLinkFence;
+    request.authority_epoch = fence->authority_epoch + 1;
+    request.writer_cluster_id = known.cluster_id;
+    SEALANE_CO_TRY(const auto answer, co_await source->send_any(std::move(request), deadline));
+    if (answer.error_code == ErrorCode::kNone) co_return Status{};
+    co_return fail(answer.error_code, answer.error_message.value_or(link.from.value));
+}
+
+}  // namespace sealane::topology

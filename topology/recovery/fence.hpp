@@ -1,0 +1,30 @@
+#pragma once
+// Fences the old primary of a replica link, and lifts a fence. The link's mirrors do the same
+// whenever they reach both clusters.
+
+#include "topology/links/link_status.hpp"
+
+namespace sealane::topology {
+
+struct FenceOutcome {
+    bool fenced = false;  // false: clients of the source may still be writing
+    std::string text;     // "korea is fenced", or why it is not
+};
+
+// Sends the target's authority epoch to the source, which persists it.
+[[nodiscard]] runtime::Task<FenceOutcome> fence_source(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+// The same where the source may have been away and the target may not have taken over: it is asked.
+[[nodiscard]] runtime::Task<void> tell_of_move(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+// Gives a switchover up at the source, whose clients write again. A target that is off hears of it
+// when it is back. kInvalidRequest: it has taken over, and is not given up (`also_taken`).
+[[nodiscard]] runtime::Task<Status> take_back(
+    ClusterPool& pool, const Link& link, bool also_taken, Instant deadline
+);
+
+}  // namespace sealane::topology

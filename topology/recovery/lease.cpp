@@ -1,0 +1,52 @@
+#include "topology/recovery/lease.hpp"
+
+#include "common/link/leases.hpp"
+#include "topology/links/link_lease.hpp"
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr Duration kLookAtLease = 200ms;
+
+}  // namespace
+
+Task<Status> resume_lease(ClusterPool& pool, const Link& link, Instant deadline) {
+    if (!link.lease) co_return Status{};
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    while (pool.world().now() + kHolderPatience < deadline) {
+        SEALANE_CO_TRY(const auto held, co_await least_lease(pool, link, deadline));
+        // Not before every broker has one, so that no writer waits.
+        if (held.terms.lease_ms > 0 && held.target_left_ms > 0) {
+            if (!held.alone) co_return Status{};
+            SEALANE_CO_CHECK(co_await client::alter_lease(
+                *source, client::lease_order(link.name.value, kafka::kLeaseResume), deadline
+            ));
+        }
+        co_await pool.world().sleep(kLookAtLease);
+    }
+    co_return fail(
+        ErrorCode::kDeadlineExceeded,
+        link.from.value + " gets no lease from " + link.to.value + ": the mirrors of link " +
+            link.name.value + " must run"
+    );
+}
+
+Task<Status> waive_lease(ClusterPool& pool, const Link& link, Instant deadline) {
+    if (!link.lease) co_return Status{};
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    co_return co_await client::waive_lease(*source, link.name.value, deadline);
+}
+
+Status check_target_is_off(const Link& link, bool operator_says_so) {
+    if (!link.lease || operator_says_so) return {};
+    return fail(
+        ErrorCode::kPolicyViolation,
+        link.to.value +
+            " may be accepting writes, and no lease stops it. Make sure that it is off, and "
+            "confirm that with --other-side-is-off"
+    );
+}
+
+}  // namespace sealane::topology

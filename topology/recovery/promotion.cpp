@@ -1,0 +1,83 @@
+#include "topology/recovery/promotion.hpp"
+
+#include "common/client/admin.hpp"
+#include "topology/links/mirror_word.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+using Answer = kafka::AlterMirrorLinkResponse;
+
+constexpr Duration kSourcePatience = 10s;
+
+Task<Result<MissingAtTarget>> ask_source(
+    client::ClusterClient& source, const Link& link, const Answer& answer, Instant deadline
+) {
+    client::Admin admin(source);
+    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
+    MissingAtTarget missing;
+    std::map<TopicPartition, client::StartAt> asked;
+    for (const client::TopicInfo& topic : topics) {
+        if (topic.internal || topic.name.starts_with("__") || !link.topics.selects(topic.name))
+            continue;
+        const bool opened = std::ranges::any_of(answer.promoted, [&topic](const auto& one) {
+            return one.topic == topic.name;
+        });
+        if (!opened) missing.topics.push_back(topic.name);
+    }
+    for (const auto& opened : answer.promoted)
+        asked.emplace(
+            TopicPartition{opened.topic, opened.partition_index}, client::StartAt::latest()
+        );
+    const auto ends = co_await client::list_offsets(source, std::move(asked), false, deadline);
+    missing.records = 0;
+    for (const auto& opened : answer.promoted) {
+        const auto& end = ends.at({opened.topic, opened.partition_index});
+        if (!end) co_return fail(end.error());
+        *missing.records += std::max<std::int64_t>(0, end->offset - opened.end_offset);
+    }
+    co_return missing;
+}
+
+}  // namespace
+
+Task<Result<Answer>> promote_link(ClusterPool& pool, const Link& link, Instant deadline) {
+    SEALANE_CO_TRY(const LinkStatus before, co_await link_state(pool, link, deadline));
+    const bool open = before.state != LinkState::kPromoted && before.state != LinkState::kPromoting;
+    if (open && before.state != LinkState::kAbsent && before.bound.empty()) {
+        std::vector<const Link*> one{&link};
+        const auto status = co_await ask_links(pool, std::move(one), deadline);
+        const std::string& cause = status.front().cause;
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "link " + link.name.value + " has replicated no topic, so there is nothing to promote" +
+                (cause.empty() ? "" : ": " + cause)
+        );
+    }
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = link.name.value;
+    request.operation = kafka::kLinkPromote;
+    co_return co_await alter_link(pool, link, std::move(request), deadline);
+}
+
+Task<MissingAtTarget> find_missing(
+    ClusterPool& pool, const Link& link, const Answer& promoted, Instant deadline
+) {
+    const Instant limit = std::min(deadline, pool.world().now() + kSourcePatience);
+    co_await pool.call({link.from.value}, limit);
+    const auto source = pool.get(link.from.value);
+    if (source && pool.silent(link.from.value) == nullptr) {
+        auto found = co_await ask_source(**source, link, promoted, limit);
+        if (found) co_return *std::move(found);
+    }
+    MissingAtTarget missing;
+    missing.by_mirror.link = link.name.value;
+    const auto pages = co_await ask_mirrors(pool, {&link}, limit);
+    add_mirror_word(pool.topology(), pool.mirrors(), pages, missing.by_mirror);
+    co_return missing;
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,26 @@
+#pragma once
+// Makes the target of a replica link writable without fencing the source, for a copy that is to
+// become independent.
+
+#include "topology/links/link_status.hpp"
+
+namespace sealane::topology {
+
+struct MissingAtTarget {
+    std::vector<std::string> topics;      // never replicated
+    std::optional<std::int64_t> records;  // of the other topics; nothing: the source does not say
+    LinkStatus by_mirror;                 // in that case, the lag that the mirror knew last
+};
+
+// The target alone decides, so a source that is gone delays nothing.
+[[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> promote_link(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+[[nodiscard]] runtime::Task<MissingAtTarget> find_missing(
+    ClusterPool& pool,
+    const Link& link,
+    const kafka::AlterMirrorLinkResponse& promoted,
+    Instant deadline
+);
+
+}  // namespace sealane::topology

@@ -1,0 +1,49 @@
+#pragma once
+// Lets the old primary of a replica link follow the new one. Records that only the old primary has
+// are salvaged, then its logs are truncated to where the two clusters diverge. Both steps may be
+// rerun after an interruption at any point.
+
+#include "topology/links/link_status.hpp"
+#include "topology/recovery/rejoin_steps.hpp"
+#include "topology/recovery/salvage.hpp"
+
+namespace sealane::topology {
+
+struct RejoinPlan {
+    enum class Stage : std::uint8_t {
+        kNotBegun,
+        kTruncating,  // an earlier run has salvaged everything
+        kFollows,
+    };
+    Stage stage = Stage::kNotBegun;
+    Link link;                                   // from the old primary to the new one
+    Link back;                                   // from the new primary to the old one
+    LinkStatus moved;                            // the link that has failed over
+    std::vector<kafka::MirrorLinkTopic> topics;  // as `back` is to replicate them
+    LinkEnds common;                             // where the logs diverge
+    LinkEnds cuts;                               // where the old primary is truncated
+    std::vector<SalvagePart> parts;
+    bool cuts_nothing = false;       // so no group offset can be above a truncation
+    std::vector<std::string> notes;  // about topics that are left out
+};
+
+struct RejoinOutcome {
+    std::int64_t salvaged = 0;  // records, by this run
+};
+
+// Fences the old primary and compares the clusters; changes nothing else.
+[[nodiscard]] runtime::Task<Result<RejoinPlan>> plan_rejoin(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+[[nodiscard]] runtime::Task<Result<RejoinOutcome>> run_rejoin(
+    ClusterPool& pool, const RejoinPlan& plan, Instant deadline
+);
+// What an operator reads before confirming a plan that has not begun.
+[[nodiscard]] std::string rejoin_plan_text(const RejoinPlan& plan);
+
+// The end of a switchover. Fails, and changes nothing, if there would be records to salvage.
+[[nodiscard]] runtime::Task<Status> rejoin_without_loss(
+    ClusterPool& pool, const Link& link, Duration timeout
+);
+
+}  // namespace sealane::topology

@@ -1,0 +1,162 @@
+#include "topology/recovery/switchover.hpp"
+
+#include "topology/links/link_fence.hpp"
+#include "topology/links/mirror_word.hpp"
+#include "topology/recovery/lease.hpp"
+#include "topology/recovery/rejoin.hpp"
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr Duration kLookAtLink = 20ms;
+
+// `epoch`: of the switchover. A broker that answers may not have heard of it yet.
+bool has_moved(const LinkStatus& state, std::int32_t epoch) {
+    return state.state == LinkState::kPromoted && state.is_taken() &&
+           state.authority_epoch >= epoch;
+}
+
+bool is_called_off(const LinkStatus& state, std::int32_t epoch) {
+    return !state.is_taken() && state.authority_epoch > epoch;
+}
+
+Task<Result<kafka::AlterMirrorLinkResponse>> order(
+    ClusterPool& pool, const Link& link, std::int8_t operation, Instant deadline
+) {
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = link.name.value;
+    request.operation = operation;
+    return alter_link(pool, link, std::move(request), deadline);
+}
+
+Error cannot_be_fenced(const Link& link, std::string_view why) {
+    const std::string& from = link.from.value;
+    return {
+        ErrorCode::kInvalidRequest,
+        from + std::string(why) +
+            " and cannot be fenced, so a switchover is not possible. Nothing was changed.\n"
+            "To move to " +
+            link.to.value + " without losing records, stop the producers of " + from +
+            " and wait until `sealane link status` shows a lag of 0. Then run: " +
+            link_command("failover", link.name.value, " --force")
+    };
+}
+
+Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) {
+    std::vector<const Link*> one{&link};
+    const auto all = co_await ask_links(pool, std::move(one), deadline);
+    const LinkStatus& status = all.front();
+    for (const LinkPartitionStatus& partition : status.partitions)
+        if (!status.binds(partition.source.topic))
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                partition.source.topic +
+                    " is not replicated yet, so its clients would find nothing at " + link.to.value
+            );
+    if (status.verdict == LinkHealth::kOk && status.lag_is_known) co_return Status{};
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        link.to.value + " does not follow " + link.from.value + " closely: link " +
+            link.name.value + " is " + status.verdict_and_cause()
+    );
+}
+
+Task<Result<LinkStatus>> await_opening(
+    ClusterPool& pool,
+    const SwitchoverPlan& plan,
+    std::function<bool()> interrupted,
+    Instant deadline
+) {
+    while (pool.world().now() < deadline) {
+        if (interrupted()) co_return fail(Error::stopped());
+        auto state = co_await link_state(pool, plan.link, deadline);
+        if (state && has_moved(*state, plan.authority_epoch)) co_return state;
+        if (state && is_called_off(*state, plan.authority_epoch))
+            co_return fail(ErrorCode::kInvalidRequest, "the switchover was aborted");
+        co_await pool.world().sleep(kLookAtLink);
+    }
+    co_return fail(
+        ErrorCode::kDeadlineExceeded,
+        "the switchover has not finished: the link's mirrors must run, and open transactions must "
+        "end"
+    );
+}
+
+}  // namespace
+
+Task<Result<SwitchoverPlan>> plan_switchover(
+    ClusterPool& pool, const Link& link, Instant deadline
+) {
+    if (link.kind != LinkKind::kReplica)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "topics of an aggregate link are writable already: " + link.name.value
+        );
+    const Cluster* const source = pool.topology().find_cluster(link.from.value);
+    if (source != nullptr && source->kind == ClusterKind::kKafka)
+        co_return fail(cannot_be_fenced(link, " is Apache Kafka"));
+    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
+    if (!state.taken_back_by.empty())
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "clients write to " + link.from.value + " again, and " + link.to.value +
+                " does not follow yet: " + link_command("rejoin", state.taken_back_by)
+        );
+    const SwitchoverPlan plan{
+        link,
+        state.switching_over || state.is_taken(),
+        state.authority_epoch + (state.is_taken() ? 0 : 1)
+    };
+    if (plan.has_begun) co_return plan;
+    SEALANE_CO_CHECK(co_await check_close(pool, link, deadline));
+    SEALANE_CO_TRY(client::ClusterClient* const client, pool.get(link.from.value));
+    kafka::MirrorLinksRequest request;
+    request.link_name = link.name.value;
+    const auto links = co_await client->send_any(std::move(request), deadline);
+    if (!links && links.error().code() == ErrorCode::kUnsupportedVersion)
+        co_return fail(cannot_be_fenced(link, " does not serve the mirror API"));
+    co_return plan;
+}
+
+Task<Result<SwitchoverOutcome>> run_switchover(
+    ClusterPool& pool, const SwitchoverPlan& plan, Duration timeout, SwitchoverHooks hooks
+) {
+    runtime::World& world = pool.world();
+    const Link& link = plan.link;
+    if (!plan.has_begun)
+        SEALANE_CO_CHECK(co_await order(pool, link, kafka::kLinkSwitchOver, world.now() + timeout));
+    const Instant began = world.now();
+    SwitchoverOutcome outcome;
+    SEALANE_CO_TRY(
+        outcome.state, co_await await_opening(pool, plan, hooks.interrupted, began + timeout)
+    );
+    outcome.took = world.now() - began;
+    hooks.opened(outcome);
+    const Link* const reverse = way_back(pool.topology(), link);
+    if (reverse == nullptr) co_return outcome;
+    outcome.reverse_link = reverse->name.value;
+    const Status follows = co_await rejoin_without_loss(pool, link, timeout);
+    outcome.source_follows = follows.has_value();
+    if (!follows) outcome.rejoin_error = follows.error();
+    co_return outcome;
+}
+
+Task<Status> abort_switchover(
+    ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
+) {
+    co_await pool.call({link.to.value}, deadline);
+    if (const Error* silent = pool.silent(link.to.value)) {
+        if (!options.force) co_return fail(silent->in(link.to.value));
+        SEALANE_CO_CHECK(check_target_is_off(link, options.other_side_is_off));
+        SEALANE_CO_CHECK(co_await take_back(pool, link, false, deadline));
+        co_return co_await waive_lease(pool, link, deadline);
+    }
+    SEALANE_CO_CHECK(co_await order(pool, link, kafka::kLinkCallOff, deadline));
+    // If this fails, the link's mirrors lift the fence a second later.
+    (void)co_await take_back(pool, link, false, deadline);
+    co_return Status{};
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,49 @@
+#pragma once
+// Switches a replica link over to its target without losing a record. Once ordered, the switchover
+// is run by the clusters and the mirrors; these functions order it, wait for it and may be rerun.
+
+#include "topology/links/link_status.hpp"
+#include "topology/recovery/abandon_target.hpp"
+
+#include <functional>
+
+namespace sealane::topology {
+
+struct SwitchoverPlan {
+    Link link;
+    bool has_begun = false;            // an earlier run has ordered it
+    std::int32_t authority_epoch = 0;  // that the target takes
+};
+
+struct SwitchoverOutcome {
+    LinkStatus state;  // of the link when the target became the primary
+    Duration took{0};
+    std::string reverse_link;  // empty: the topology has none
+    bool source_follows = false;
+    // Why the source does not follow although there is a reverse link.
+    std::optional<Error> rejoin_error;
+};
+
+struct SwitchoverHooks {
+    std::function<bool()> interrupted = [] { return false; };
+    // Called when the target accepts writes, before the source rejoins.
+    std::function<void(const SwitchoverOutcome&)> opened = [](const SwitchoverOutcome&) {};
+};
+
+// Changes nothing. Refuses with kInvalidRequest unless the source can be fenced and the target
+// follows it closely: producers wait for as long as the target takes to catch up.
+[[nodiscard]] runtime::Task<Result<SwitchoverPlan>> plan_switchover(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+// `timeout` limits each step. After kDeadlineExceeded or kStopped the switchover may be continuing.
+[[nodiscard]] runtime::Task<Result<SwitchoverOutcome>> run_switchover(
+    ClusterPool& pool, const SwitchoverPlan& plan, Duration timeout, SwitchoverHooks hooks = {}
+);
+
+// Aborts a switchover whose target has not opened yet. With `force` the source continues although
+// the target does not answer.
+[[nodiscard]] runtime::Task<Status> abort_switchover(
+    ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
+);
+
+}  // namespace sealane::topology
