@@ -1,7 +1,7 @@
 # What deciders may use: no YAML, no Boost.
 sealane_core_library(sealane_config_values
-    SOURCES glob.cpp node.cpp problems.cpp properties.cpp scalar.cpp time_text.cpp
-            yaml_quote.cpp
+    SOURCES glob.cpp jaas.cpp node.cpp problems.cpp properties.cpp providers.cpp scalar.cpp
+            time_text.cpp yaml_quote.cpp
     DEPS sealane_base)
 sealane_library(sealane_config
     SOURCES codec.cpp json.cpp object_reader.cpp yaml.cpp yaml_text.cpp

@@ -1,7 +1,10 @@
 #include "common/config/properties.hpp"
 
+#include "common/base/printable.hpp"
+
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <string>
 
 namespace sealane::config {
@@ -37,11 +40,64 @@ void append_utf8(std::string& out, std::uint32_t code) {
     } else if (code < 0x800) {
         byte(0xC0 | (code >> 6U));
         byte(0x80 | (code & 0x3FU));
-    } else {
+    } else if (code < 0x10000) {
         byte(0xE0 | (code >> 12U));
         byte(0x80 | ((code >> 6U) & 0x3FU));
         byte(0x80 | (code & 0x3FU));
+    } else {
+        byte(0xF0 | (code >> 18U));
+        byte(0x80 | ((code >> 12U) & 0x3FU));
+        byte(0x80 | ((code >> 6U) & 0x3FU));
+        byte(0x80 | (code & 0x3FU));
     }
+}
+
+// UTF-16 writes a character above U+FFFF as a high surrogate followed by a low one.
+bool is_high_surrogate(std::uint32_t unit) {
+    return unit >= 0xD800 && unit <= 0xDBFF;
+}
+bool is_low_surrogate(std::uint32_t unit) {
+    return unit >= 0xDC00 && unit <= 0xDFFF;
+}
+std::uint32_t from_surrogates(std::uint32_t high, std::uint32_t low) {
+    return 0x10000 + ((high - 0xD800) << 10U) + (low - 0xDC00);
+}
+
+std::string from_utf16(std::string_view bytes, bool big_endian) {
+    constexpr std::uint32_t kReplacement = 0xFFFD;
+    const auto unit_at = [&](std::size_t at) -> std::uint32_t {
+        if (at + 1 >= bytes.size()) return kReplacement;
+        const std::uint32_t first = static_cast<unsigned char>(bytes[at]);
+        const std::uint32_t second = static_cast<unsigned char>(bytes[at + 1]);
+        return big_endian ? (first << 8U) | second : (second << 8U) | first;
+    };
+    std::string text;
+    for (std::size_t at = 0; at < bytes.size(); at += 2) {
+        std::uint32_t code = unit_at(at);
+        if (is_high_surrogate(code) && is_low_surrogate(unit_at(at + 2))) {
+            at += 2;
+            code = from_surrogates(code, unit_at(at));
+        }
+        append_utf8(text, is_high_surrogate(code) || is_low_surrogate(code) ? kReplacement : code);
+    }
+    return text;
+}
+
+// A file as UTF-8, without its byte order mark.
+std::string decoded_file(std::string_view bytes) {
+    if (bytes.starts_with("\xFF\xFE")) return from_utf16(bytes.substr(2), false);
+    if (bytes.starts_with("\xFE\xFF")) return from_utf16(bytes.substr(2), true);
+    if (bytes.starts_with("\xEF\xBB\xBF")) bytes.remove_prefix(3);
+    return std::string(bytes);
+}
+
+// Each line is judged alone, so that a comment in one encoding does not change a value in the
+// other.
+std::string decoded_line(std::string_view bytes) {
+    if (is_utf8(bytes)) return std::string(bytes);
+    std::string text;
+    for (const char latin1 : bytes) append_utf8(text, static_cast<unsigned char>(latin1));
+    return text;
 }
 
 // One logical line: "key = value" with what stands for itself after a backslash.
@@ -82,19 +138,34 @@ class Line {
         out += letter == std::string_view::npos ? escaped : kMeant[letter];
     }
 
-    void take_unicode(std::string& out) {
+    std::optional<std::uint32_t> take_code_unit() {
         constexpr std::size_t kDigits = 4;
         std::uint32_t code = 0;
         for (std::size_t i = 0; i < kDigits; ++i) {
             const auto digit = i < rest_.size() ? hex(rest_[i]) : -1;
             if (digit < 0) {
                 problems_->add(mark_, "", "\\u without four hexadecimal digits", "write \\\\u");
-                return;
+                return std::nullopt;
             }
             code = code * 16 + static_cast<std::uint32_t>(digit);
         }
         rest_.remove_prefix(kDigits);
-        append_utf8(out, code);
+        return code;
+    }
+
+    void take_unicode(std::string& out) {
+        const auto unit = take_code_unit();
+        if (!unit) return;
+        if (!is_high_surrogate(*unit) && !is_low_surrogate(*unit)) return append_utf8(out, *unit);
+        if (is_high_surrogate(*unit) && rest_.starts_with("\\u")) {
+            rest_.remove_prefix(2);
+            const auto low = take_code_unit();
+            if (!low) return;
+            if (is_low_surrogate(*low)) return append_utf8(out, from_surrogates(*unit, *low));
+        }
+        problems_->add(
+            mark_, "", "half of a surrogate pair", "write both halves, as in \\uD83D\\uDE00"
+        );
     }
 
     static int hex(char c) {
@@ -132,7 +203,8 @@ class Lines {
 }  // namespace
 
 bool looks_like_properties(std::string_view text) {
-    Lines lines(text);
+    const std::string decoded = decoded_file(text);
+    Lines lines(decoded);
     for (std::string_view line; lines.next(line);) {
         line = without_indent(line);
         if (line.empty() || is_comment(line)) continue;
@@ -147,7 +219,8 @@ Node parse_properties(std::string_view text, Problems& problems) {
     root.kind = Node::Kind::kMapping;
     root.mark = {1, 1};
     std::map<std::string, std::size_t, std::less<>> places;
-    Lines lines(text);
+    const std::string decoded = decoded_file(text);
+    Lines lines(decoded);
     for (std::string_view line; lines.next(line);) {
         std::string whole(without_indent(line));
         const Mark mark{lines.number(), static_cast<int>(line.size() - whole.size()) + 1};
@@ -157,6 +230,7 @@ Node parse_properties(std::string_view text, Problems& problems) {
             if (!lines.next(line)) break;
             whole += without_indent(line);
         }
+        whole = decoded_line(whole);
         NodeEntry entry = Line(whole, mark, problems).read();
         const auto [place, fresh] = places.emplace(entry.key, root.entries.size());
         if (!fresh) {

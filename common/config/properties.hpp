@@ -2,6 +2,9 @@
 // Java's properties files, such as Kafka's server.properties, as a Node tree: one mapping from keys
 // to text. Comments, continued lines and escapes are read as Java reads them; of a key that is
 // there twice the last value holds.
+//
+// Keys and values come out as UTF-8. A line is read as ISO-8859-1, as Java does, unless it is valid
+// UTF-8. A byte order mark is skipped, and that of UTF-16 selects UTF-16.
 
 #include "common/config/node.hpp"
 #include "common/config/problems.hpp"

@@ -1,6 +1,7 @@
 #include "mirror/app/mirrormaker_file.hpp"
 
 #include "common/base/words.hpp"
+#include "common/config/jaas.hpp"
 #include "common/config/problems.hpp"
 #include "common/config/properties.hpp"
 #include "mirror/app/mirrormaker_keys.hpp"
@@ -20,37 +21,6 @@ constexpr std::string_view kTopicsExcluded = R"(.*[\-\.]internal, .*\.replica, _
 constexpr std::string_view kGroupsExcluded = "console-consumer-.*, connect-.*, __.*";
 constexpr std::string_view kDataDir = "/var/lib/sealane/mirror";
 constexpr std::string_view kAdmin = "127.0.0.1:0";
-
-// Takes the next word, sign or text in quotes of a JAAS login; empty at its end.
-std::string next_login_word(std::string_view& rest) {
-    rest = rest.substr(std::min(rest.find_first_not_of(" \t\r\n"), rest.size()));
-    std::string word;
-    if (rest.empty()) return word;
-    const char quote = rest.front();
-    if (quote == '"' || quote == '\'') {
-        std::size_t i = 1;
-        for (; i < rest.size() && rest[i] != quote; ++i) {
-            if (rest[i] == '\\' && i + 1 < rest.size()) ++i;
-            word += rest[i];
-        }
-        rest = rest.substr(std::min(i + 1, rest.size()));
-        return word;
-    }
-    const std::size_t end = std::min(rest.find_first_of(" \t\r\n=;\"'"), rest.size());
-    word = rest.substr(0, std::max<std::size_t>(end, 1));
-    rest = rest.substr(word.size());
-    return word;
-}
-
-// The value of name=value in a JAAS login: "module required name=value ...;".
-std::string login_option(std::string_view login, std::string_view name) {
-    while (!login.empty()) {
-        if (next_login_word(login) != name) continue;
-        std::string_view behind = login;
-        if (next_login_word(behind) == "=") return next_login_word(behind);
-    }
-    return {};
-}
 
 std::string lowered(std::string text) {
     std::ranges::transform(text, text.begin(), [](char c) {
@@ -244,9 +214,9 @@ class Reader {
                 "write PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512"
             );
         }
-        const std::string login = at.text("sasl.jaas.config");
-        sasl.user = login_option(login, "username");
-        sasl.secret = login_option(login, "password");
+        auto login = config::jaas_options(at.text("sasl.jaas.config"));
+        sasl.user = login["username"];
+        sasl.secret = login["password"];
         if (sasl.user.empty() || sasl.secret.empty())
             at.wrong("sasl.jaas.config", "it lacks username=\"...\" or password=\"...\"");
         return sasl;

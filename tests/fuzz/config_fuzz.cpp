@@ -2,8 +2,10 @@
 // topology reader, the rules and the pictures. They must neither crash nor hang nor grow beyond
 // their bounds, and what was read without a problem must survive being drawn.
 
+#include "common/config/jaas.hpp"
 #include "common/config/json.hpp"
 #include "common/config/properties.hpp"
+#include "common/config/providers.hpp"
 #include "common/config/yaml.hpp"
 #include "mirror/app/mirrormaker_file.hpp"
 #include "topology/model/graph.hpp"
@@ -20,7 +22,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
     const config::Node root = config::parse_yaml(text, problems);
     (void)config::to_json(root);
     (void)problems.to_string();
-    (void)config::to_json(config::parse_properties(text, problems));
+    config::Node properties = config::parse_properties(text, problems);
+    config::resolve_providers(properties, {}, problems);
+    (void)config::to_json(properties);
+    (void)config::jaas_options(text);
     (void)mirror::parse_mirrormaker(text, "fuzz");
 
     config::Problems found("fuzz");
