@@ -3,7 +3,7 @@ sealane_core_library(sealane_identity_core
     SOURCES acl.cpp acl_table.cpp base64.cpp ip_address.cpp principal_rules.cpp
     DEPS sealane_base)
 sealane_library(sealane_identity
-    SOURCES certificate_facts.cpp file_stamp.cpp identity_files.cpp issue.cpp
+    SOURCES certificate_facts.cpp file_stamp.cpp identity_files.cpp issue.cpp jks.cpp key_store.cpp
             openssl_owner.cpp sha256.cpp
     DEPS sealane_identity_core sealane_base OpenSSL::Crypto)
 # SASL, both sides: mechanisms as exchanges of messages, and the files their secrets come from.

@@ -78,6 +78,13 @@ Result<PlainUsers> PlainUsers::parse(std::string_view text) {
     return users;
 }
 
+PlainUsers PlainUsers::of(const std::map<std::string, std::string>& passwords) {
+    PlainUsers users;
+    users.nobody_.password = std::string(1, '\0');
+    for (const auto& [name, password] : passwords) users.users_[name].password = password;
+    return users;
+}
+
 bool PlainUsers::fits(const Secret& secret, std::string_view password) {
     if (secret.key.empty()) {
         // Digests: of equal length, whatever the passwords' lengths are.

@@ -20,6 +20,8 @@ class PlainUsers {
 
     // kBadConfig names the line and what is wrong with it, never a password.
     [[nodiscard]] static Result<PlainUsers> parse(std::string_view text);
+    // Users with their passwords, by name.
+    [[nodiscard]] static PlainUsers of(const std::map<std::string, std::string>& passwords);
     // In a time that does not tell whether the user exists.
     [[nodiscard]] bool has(const std::string& user, std::string_view password) const;
     [[nodiscard]] std::size_t size() const { return users_.size(); }

@@ -26,19 +26,25 @@ struct Endpoint {
     [[nodiscard]] static Result<Endpoint> parse(std::string_view text);
 };
 
-// The files that make one TLS identity, all PEM. They are read by the World when first used and
-// again when they change on disk, so that certificates are renewed without a restart.
+// The files that make one TLS identity: PEM files, or PKCS#12 or JKS stores. They are read by the
+// World when first used and again when they change on disk, so that certificates are renewed
+// without a restart. A key store is both `certificate_file` and `key_file`.
 struct TlsIdentity {
     std::string domain;   // the security domain's name, for error messages
     std::string ca_file;  // whom to trust
     std::string certificate_file;
-    std::string key_file;  // mode 0600, else refused
+    std::string key_file;  // refused unless it is encrypted or has mode 0600
     // Listeners: whether clients must show a certificate, may, or are not asked.
     enum class ClientAuth { kNone, kRequested, kRequired };
     ClientAuth client_auth = ClientAuth::kRequired;
     // Certificates that are not good any more (RFC 5280), of every authority in ca_file; empty:
     // nothing is looked up. A list that is too old is refused with its certificates.
     std::string crl_file = {};
+    std::string key_store_password = {};
+    std::string key_password = {};  // of an encrypted key; empty: the key store's password
+    std::string trust_store_password = {};
+    // Whether a server's certificate must name the host that was connected to.
+    bool verifies_host_name = true;
     friend bool operator==(const TlsIdentity&, const TlsIdentity&) = default;
 };
 

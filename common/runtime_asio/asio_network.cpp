@@ -17,6 +17,13 @@ constexpr auto kListenResolveLimit = 10s;
 // Of the time for a name that one of its addresses may take at least.
 constexpr Duration kShortestShare = 2s;
 
+bool kernel_has_ipv6() {
+    const int fd = ::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (fd < 0) return errno != EAFNOSUPPORT;
+    ::close(fd);
+    return true;
+}
+
 class PlainListener final : public runtime::Listener {
  public:
     explicit PlainListener(std::unique_ptr<SocketListener> listener)
@@ -142,7 +149,8 @@ Task<Result<std::unique_ptr<runtime::Stream>>> AsioNetwork::connect(
     auto stream = std::make_unique<TlsStream>(
         pool_, std::move(plain), std::make_shared<const runtime::TlsIdentity>(*std::move(tls))
     );
-    TlsStream::Handshake how{std::move(context), TlsRole::kClient, to.host};
+    const std::string name = stream->identity().verifies_host_name ? to.host : std::string();
+    TlsStream::Handshake how{std::move(context), TlsRole::kClient, name};
     SEALANE_CO_CHECK(co_await stream->handshake(std::move(how), deadline));
     co_return std::move(stream);
 }
@@ -152,6 +160,8 @@ Task<Result<std::unique_ptr<SocketListener>>> AsioNetwork::listen_plain(runtime:
         SEALANE_CO_TRY(const int fd, open_unix_listener(at.unix_path));
         co_return std::make_unique<SocketListener>(waits_, fd, at);
     }
+    // "::" stands for every address of both families, also on a kernel that has only IPv4.
+    if (at.host == "::" && !kernel_has_ipv6()) at.host = "0.0.0.0";
     SEALANE_CO_TRY(
         const std::vector<SocketAddress> addresses,
         co_await addresses_of(at, Resolve::kToListen, steady_now() + kListenResolveLimit)

@@ -1,6 +1,8 @@
 #include "common/runtime_asio/tls_contexts.hpp"
 
 #include "common/identity/certificate_facts.hpp"
+#include "common/identity/identity_files.hpp"
+#include "common/identity/key_store.hpp"
 #include "common/identity/open_to_others.hpp"
 #include "common/identity/openssl_owner.hpp"
 #include "common/runtime_asio/error_map.hpp"
@@ -41,9 +43,17 @@ std::unexpected<Error> unusable(
     );
 }
 
-// Encrypted keys are refused instead of asking for a password on the terminal.
-int no_password(char*, int, int, void*) {
-    return -1;
+// OpenSSL asks for the password of an encrypted PEM key here, and not on the terminal.
+struct KeyPassword {
+    std::string text;
+    bool asked = false;
+};
+int give_password(char* into, int room, int /*writing*/, void* data) {
+    auto* const password = static_cast<KeyPassword*>(data);
+    if (password == nullptr || std::ssize(password->text) > room) return -1;
+    password->asked = true;
+    if (password->text.empty()) return -1;
+    return static_cast<int>(password->text.copy(into, password->text.size()));
 }
 
 Status check_readable(const TlsIdentity& identity, std::string_view kind, const std::string& path) {
@@ -62,21 +72,89 @@ Status check_key_mode(const TlsIdentity& identity) {
     );
 }
 
+// Empty if the file is PEM.
+Result<std::optional<identity::KeyStore>> open_store(
+    const TlsIdentity& identity, const std::string& path, const identity::KeyStoreAccess& access
+) {
+    // A file that cannot be read here, such as a large bundle of CAs, is left to OpenSSL.
+    const auto bytes = identity::read_pem_file(path);
+    if (!bytes || !identity::is_key_store(*bytes)) return std::nullopt;
+    auto store = identity::read_key_store(*bytes, access);
+    if (store) return *std::move(store);
+    return fail(ErrorCode::kBadConfig, about(identity) + path + ": " + store.error().detail());
+}
+
+Status use_key_store(
+    SSL_CTX* context, const TlsIdentity& identity, const identity::KeyStore& store
+) {
+    if (store.key == nullptr || store.chain.empty()) {
+        return fail(
+            ErrorCode::kBadConfig,
+            about(identity) + "key store " + identity.key_file + " holds no private key"
+        );
+    }
+    if (identity.key_store_password.empty() && identity.key_password.empty())
+        SEALANE_CHECK(check_key_mode(identity));
+    bool used = SSL_CTX_use_certificate(context, store.chain.front().get()) == 1 &&
+                SSL_CTX_use_PrivateKey(context, store.key.get()) == 1;
+    for (std::size_t i = 1; used && i < store.chain.size(); ++i)
+        used = SSL_CTX_add1_chain_cert(context, store.chain[i].get()) == 1;
+    if (used && SSL_CTX_check_private_key(context) == 1) return {};
+    return unusable(identity, "key store", identity.key_file);
+}
+
+// As in Java, each certificate of a trust store is an anchor, whether it is self-signed or not.
+Status use_trust_store(
+    SSL_CTX* context, const TlsIdentity& identity, identity::KeyStore store, TlsRole role
+) {
+    if (!store.chain.empty()) store.others.push_back(std::move(store.chain.front()));
+    if (store.others.empty()) {
+        return fail(
+            ErrorCode::kBadConfig,
+            about(identity) + "trust store " + identity.ca_file + " holds no certificate"
+        );
+    }
+    X509_STORE* const trusted = SSL_CTX_get_cert_store(context);
+    X509_STORE_set_flags(trusted, X509_V_FLAG_PARTIAL_CHAIN);
+    for (const identity::X509Ptr& anchor : store.others) {
+        if (X509_STORE_add_cert(trusted, anchor.get()) != 1 ||
+            (role == TlsRole::kServer && SSL_CTX_add_client_CA(context, anchor.get()) != 1))
+            return unusable(identity, "trust store", identity.ca_file);
+    }
+    return {};
+}
+
 Status load_own_certificate(SSL_CTX* context, const TlsIdentity& identity) {
     SEALANE_CHECK(check_readable(identity, "certificate", identity.certificate_file));
     SEALANE_CHECK(check_readable(identity, "key", identity.key_file));
-    SEALANE_CHECK(check_key_mode(identity));
+    SEALANE_TRY(
+        const auto store,
+        open_store(
+            identity, identity.key_file, {identity.key_store_password, identity.key_password}
+        )
+    );
+    if (store) return use_key_store(context, identity, *store);
+    KeyPassword password{
+        identity.key_password.empty() ? identity.key_store_password : identity.key_password
+    };
+    if (password.text.empty()) SEALANE_CHECK(check_key_mode(identity));
+    SSL_CTX_set_default_passwd_cb(context, &give_password);
     const char* const certificate = identity.certificate_file.c_str();
     if (SSL_CTX_use_certificate_chain_file(context, certificate) != 1)
         return unusable(identity, "certificate", identity.certificate_file);
-    SSL_CTX_set_default_passwd_cb(context, &no_password);
-    if (SSL_CTX_use_PrivateKey_file(context, identity.key_file.c_str(), SSL_FILETYPE_PEM) != 1) {
+    SSL_CTX_set_default_passwd_cb_userdata(context, &password);
+    const int used =
+        SSL_CTX_use_PrivateKey_file(context, identity.key_file.c_str(), SSL_FILETYPE_PEM);
+    SSL_CTX_set_default_passwd_cb_userdata(context, nullptr);
+    if (!password.asked) SEALANE_CHECK(check_key_mode(identity));
+    if (used != 1) {
         ERR_clear_error();
         return fail(
             ErrorCode::kBadConfig,
             about(identity) + "key " + identity.key_file +
-                " is not an unencrypted PEM key that belongs to the certificate " +
-                identity.certificate_file
+                (password.text.empty() ? " is not an unencrypted PEM key"
+                                       : " is not a PEM key with this password") +
+                " that belongs to the certificate " + identity.certificate_file
         );
     }
     if (SSL_CTX_check_private_key(context) != 1)
@@ -86,6 +164,15 @@ Status load_own_certificate(SSL_CTX* context, const TlsIdentity& identity) {
 
 Status load_trust(SSL_CTX* context, const TlsIdentity& identity, TlsRole role) {
     SEALANE_CHECK(check_readable(identity, "ca", identity.ca_file));
+    SEALANE_TRY(
+        auto store,
+        open_store(
+            identity,
+            identity.ca_file,
+            {.store_password = identity.trust_store_password, .wants_key = false}
+        )
+    );
+    if (store) return use_trust_store(context, identity, *std::move(store), role);
     if (SSL_CTX_load_verify_file(context, identity.ca_file.c_str()) != 1)
         return unusable(identity, "ca", identity.ca_file);
     if (role == TlsRole::kServer) {

@@ -2,6 +2,7 @@
 sealane_fuzz(messages_fuzz SOURCES messages_fuzz.cpp DEPS sealane_messages_under_test)
 sealane_fuzz(config_fuzz SOURCES config_fuzz.cpp
     DEPS sealane_config sealane_mirror_config_file sealane_topology_parse sealane_topology_rules)
+sealane_fuzz(key_store_fuzz SOURCES key_store_fuzz.cpp DEPS sealane_identity)
 sealane_fuzz(log_files_fuzz SOURCES log_files_fuzz.cpp DEPS sealane_broker_log_fakes)
 sealane_fuzz(records_fuzz SOURCES records_fuzz.cpp DEPS sealane_kafka_records)
 sealane_fuzz(mirror_fuzz SOURCES mirror_fuzz.cpp
