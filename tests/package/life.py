@@ -81,6 +81,16 @@ def serves(machine, _):
     expect_records(machine)
 
 
+def sends_from_the_page_cache(machine, _):
+    """The unit's system-call filter lets the broker find out what is cached, and so use sendfile."""
+    machine.run("apt-get install -y --no-install-recommends strace")
+    machine.run("yes $(printf '%0999d' 0) | head -n 8000 | kcat -b 127.0.0.1:9092 -P -t bulk")
+    machine.run(f"systemd-run --unit=trace strace -f -e trace=sendfile -o /srv/calls -p {main_process(machine)}")
+    wait_for(lambda: "attached" in machine.run("journalctl -u trace -o cat"), "strace")
+    machine.run("kcat -b 127.0.0.1:9092 -C -t bulk -e -q >/dev/null; systemctl stop trace")
+    expect_text(machine.run("cat /srv/calls"), "sendfile(")
+
+
 def comes_back_after_a_crash(machine, _):
     before = main_process(machine)
     machine.run(f"kill -KILL {before}")
@@ -208,7 +218,8 @@ def leaves_nothing_when_purged(machine, _):
 
 
 LIFE = [
-    installs, is_confined, has_pages_and_completion, serves, comes_back_after_a_crash, upgrades,
+    installs, is_confined, has_pages_and_completion, serves, sends_from_the_page_cache,
+    comes_back_after_a_crash, upgrades,
     refuses_a_wrong_configuration_before_an_upgrade, says_that_its_port_is_taken, says_whose_a_directory_is,
     runs_a_mirror, follows_a_topology_file, takes_a_key_that_only_root_can_read, keeps_data_when_removed, leaves_nothing_when_purged,
 ]
