@@ -107,7 +107,14 @@ BrokerId PartitionChange::first_that_can_lead(const BrokerIds& among) const {
 void PartitionChange::finish_reassignment() {
     if (!next_.is_reassigning()) return;
     const BrokerIds targets = without(next_.replicas, next_.removing);
-    if (targets.empty() || !has_all(next_.isr, targets)) return;
+    if (targets.empty() || !has_all(next_.isr, next_.adding)) return;
+    // A replica that stays and is out of sync is not waited for, unless finishing without it would
+    // leave fewer in-sync replicas than the original replicas have, or than acks=all needs.
+    const std::size_t original = without(next_.isr, next_.adding).size();
+    const auto minimum =
+        static_cast<std::size_t>(min_insync_replicas(rules_.min_insync_replicas, targets.size()));
+    const std::size_t needed = std::max(minimum, std::min(original, targets.size()));
+    if (only(next_.isr, targets).size() < needed) return;
     set_replicas(targets);
     set_reassignment({}, {});
 }

@@ -39,6 +39,34 @@ TEST(Reassignment, TargetsComeFirstUntilAllOfThemAreInSync) {
     EXPECT_TRUE(cluster.moving().empty());
 }
 
+TEST(Reassignment, DoesNotWaitForAReplicaThatStaysAndIsDown) {
+    Five cluster;
+    cluster.fence(3);
+    ASSERT_EQ(cluster.reassign("t", ids({2, 3, 4})), ErrorCode::kNone);
+    EXPECT_TRUE(cluster.at("t").is_reassigning());
+    EXPECT_EQ(cluster.set_isr("t", {1, 2, 4}), ErrorCode::kNewLeaderElected);
+    EXPECT_FALSE(cluster.at("t").is_reassigning());
+    EXPECT_EQ(cluster.at("t").replicas, ids({2, 3, 4}));
+    EXPECT_EQ(cluster.at("t").isr, ids({2, 4}));
+}
+
+TEST(Reassignment, WaitsWhereFinishingWouldLeaveFewerReplicasInSync) {
+    Five cluster;
+    cluster.fence(3);
+    ASSERT_EQ(cluster.reassign("t", ids({2, 3})), ErrorCode::kNone);
+    EXPECT_TRUE(cluster.at("t").is_reassigning());
+    EXPECT_TRUE(same_members(cluster.at("t").isr, ids({1, 2})));
+}
+
+TEST(Reassignment, WaitsWhereFinishingWouldStopWritesWithAcksAll) {
+    Five cluster;
+    cluster.fence(2);
+    cluster.fence(3);
+    ASSERT_EQ(cluster.reassign("t", ids({2, 3, 4})), ErrorCode::kNone);
+    EXPECT_EQ(cluster.set_isr("t", {1, 4}), ErrorCode::kNone);
+    EXPECT_TRUE(cluster.at("t").is_reassigning());
+}
+
 TEST(Reassignment, WhatOnlyShrinksOrReordersIsDoneAtOnce) {
     Five cluster;
     EXPECT_EQ(cluster.reassign("t", ids({3, 1})), ErrorCode::kNone);
