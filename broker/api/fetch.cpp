@@ -166,9 +166,7 @@ class FetchCall {
 
     Task<void> collect() {
         collected_.begin(plan_.targets.size());
-        const auto limit = static_cast<std::size_t>(
-            std::max(0, std::min(request_.max_bytes, services_.config.fetch_max_bytes))
-        );
+        const std::size_t limit = max_bytes();
         for (const FetchTarget& target : plan_.targets) {
             const std::size_t left = limit > collected_.bytes ? limit - collected_.bytes : 0;
             const bool at_least_one = collected_.bytes == 0;
@@ -265,13 +263,23 @@ class FetchCall {
     [[nodiscard]] std::size_t min_bytes() const {
         return static_cast<std::size_t>(std::max(request_.min_bytes, 0));
     }
-    // Over its quota: no records now, and the session stays as it is.
+    [[nodiscard]] bool has_quotas() const {
+        return !reader_.by_replica() && services_.quotas.active();
+    }
+    [[nodiscard]] std::size_t max_bytes() const {
+        const auto asked = static_cast<std::size_t>(
+            std::max(0, std::min(request_.max_bytes, services_.config.fetch_max_bytes))
+        );
+        return has_quotas() ? std::min(asked, services_.quotas.fetch_allowance(context_)) : asked;
+    }
+    // True if the consumer is over its quota: it gets no records now, and the session stays as it
+    // is.
     [[nodiscard]] bool throttled(FetchResponse& response) {
-        if (reader_.by_replica() || !services_.quotas.active()) return false;
-        const Duration rest = services_.quotas.charge_fetch(context_, collected_.bytes);
-        if (rest <= Duration::zero()) return false;
-        response.throttle_time_ms = static_cast<std::int32_t>(to_ms(rest));
-        return true;
+        if (!has_quotas()) return false;
+        const auto charge = services_.quotas.charge_fetch(context_, collected_.bytes);
+        const auto rest = std::chrono::ceil<std::chrono::milliseconds>(charge.rest);
+        response.throttle_time_ms = static_cast<std::int32_t>(rest.count());
+        return charge.withheld;
     }
     [[nodiscard]] SessionRequest session_request() const {
         SessionRequest session;

@@ -58,13 +58,13 @@ Duration ClientQuotas::use(
     return limit ? charge(key, *limit, amount, now) : Duration::zero();
 }
 
-void ClientQuotas::take_back(
-    const QuotaTable& table, std::string_view key, const QuotaClient& client, double amount
+std::optional<double> ClientQuotas::remaining(
+    const QuotaTable& table, std::string_view key, const QuotaClient& client, Instant now
 ) {
     const auto limit = table.limit(key, client.user, client.client_id);
-    if (!limit) return;
+    if (!limit) return std::nullopt;
     const auto found = meters_.find(meter_name(key, *limit));
-    if (found != meters_.end()) found->second.take_back(amount);
+    return (found == meters_.end() ? RateMeter{} : found->second).remaining(now, limit->value);
 }
 
 Duration ClientQuotas::use_time(

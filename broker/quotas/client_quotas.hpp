@@ -29,9 +29,9 @@ class ClientQuotas {
         double amount,
         Instant now
     );
-    // What use() counted last for this client was not given to it after all.
-    void take_back(
-        const QuotaTable& table, std::string_view key, const QuotaClient& client, double amount
+    // What the client may still use now without resting. Empty: no limit applies to it.
+    [[nodiscard]] std::optional<double> remaining(
+        const QuotaTable& table, std::string_view key, const QuotaClient& client, Instant now
     );
     // Time that requests took on the shard; at most a second of rest at once, as Kafka.
     [[nodiscard]] Duration use_time(

@@ -32,11 +32,6 @@ void RateMeter::record(Instant now, double amount) {
     sample->amount += amount;
 }
 
-void RateMeter::take_back(double amount) {
-    Sample& sample = samples_.at(current_);
-    sample.amount = std::max(0.0, sample.amount - amount);
-}
-
 // From the oldest sample on, but as if at least ten had passed: a first burst is not a high rate.
 double RateMeter::seconds(Instant now) const {
     Instant oldest = now;
@@ -55,6 +50,10 @@ double RateMeter::rate(Instant now) const {
         if (!expired(sample, now)) sum += sample.amount;
     }
     return sum / seconds(now);
+}
+
+double RateMeter::remaining(Instant now, double limit) const {
+    return std::max(0.0, (limit - rate(now)) * seconds(now));
 }
 
 Duration RateMeter::excess(Instant now, double limit) const {

@@ -14,11 +14,12 @@ class RateMeter {
     static constexpr Duration kSample = std::chrono::seconds(1);
 
     void record(Instant now, double amount);
-    void take_back(double amount);  // of what was recorded last
     // Amount a second.
     [[nodiscard]] double rate(Instant now) const;
     // How long to rest so that the rate falls to `limit` (above zero); zero: it is not above it.
     [[nodiscard]] Duration excess(Instant now, double limit) const;
+    // The amount that can still be recorded now without the rate exceeding `limit`; at least zero.
+    [[nodiscard]] double remaining(Instant now, double limit) const;
     [[nodiscard]] Instant last_used() const { return last_used_; }
 
  private:

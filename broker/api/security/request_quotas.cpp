@@ -38,18 +38,34 @@ Duration RequestQuotas::charge(const RequestContext& context, std::size_t body, 
     return rest;
 }
 
-Duration RequestQuotas::charge_fetch(const RequestContext& context, std::size_t bytes) {
-    if (!is_limited(context) || bytes == 0) return Duration::zero();
+std::size_t RequestQuotas::fetch_allowance(const RequestContext& context) {
+    if (!is_limited(context)) return SIZE_MAX;
     const auto image = metadata_.image();
-    const quotas::QuotaTable& table = image->security().quotas;
-    const quotas::QuotaClient client = client_of(context);
-    const auto amount = static_cast<double>(bytes);
-    const Duration rest = used_.use(table, quotas::kConsumerByteRate, client, amount, world_.now());
-    if (rest > Duration::zero()) {
-        used_.take_back(table, quotas::kConsumerByteRate, client, amount);
-        mute(context.connection, rest);
-    }
-    return rest;
+    const auto bytes = used_.remaining(
+        image->security().quotas, quotas::kConsumerByteRate, client_of(context), world_.now()
+    );
+    return bytes && *bytes < INT32_MAX ? static_cast<std::size_t>(*bytes) : SIZE_MAX;
+}
+
+RequestQuotas::FetchCharge RequestQuotas::charge_fetch(
+    const RequestContext& context, std::size_t bytes
+) {
+    if (!is_limited(context) || bytes == 0) return {};
+    const auto image = metadata_.image();
+    const auto use = [&](std::size_t amount) {
+        return used_.use(
+            image->security().quotas,
+            quotas::kConsumerByteRate,
+            client_of(context),
+            static_cast<double>(amount),
+            world_.now()
+        );
+    };
+    FetchCharge charge{.rest = use(0)};
+    charge.withheld = charge.rest > Duration::zero();
+    if (!charge.withheld) charge.rest = use(bytes);
+    mute(context.connection, charge.rest);
+    return charge;
 }
 
 Duration RequestQuotas::connection_rest(std::string_view ip) {

@@ -25,8 +25,15 @@ class RequestQuotas final : public RequestMeter, public runtime::MetricSource {
     [[nodiscard]] Instant now() const override { return world_.now(); }
     [[nodiscard]] Duration charge(const RequestContext& context, std::size_t body, Duration spent)
         override;
-    // Bytes that a consumer is about to get. Above zero: it gets them later, and they do not count.
-    [[nodiscard]] Duration charge_fetch(const RequestContext& context, std::size_t bytes);
+    // The bytes to which a consumer's fetch is trimmed, so that it fits into the quota's window.
+    [[nodiscard]] std::size_t fetch_allowance(const RequestContext& context);
+    struct FetchCharge {
+        Duration rest{};        // the connection is muted for this long
+        bool withheld = false;  // the consumer was over its quota already, and gets no records now
+    };
+    // Charges the bytes that a consumer is about to get. A consumer within its quota always gets
+    // them and rests afterwards, so that a batch larger than the window is delivered too.
+    [[nodiscard]] FetchCharge charge_fetch(const RequestContext& context, std::size_t bytes);
     [[nodiscard]] Duration connection_rest(std::string_view ip);
 
     // Follows the addresses of hosts that quotas name, until `tasks` stop.

@@ -67,6 +67,10 @@ TEST_F(BrokerTest, ConsumersAboveTheirQuotaGetTheirRecordsLater) {
         RawClient reader = co_await client(broker);
         answer = co_await reader.call(fetch, 12);
         EXPECT_GT(answer.throttle_time_ms, 0);
+        EXPECT_EQ(answer.responses.size(), 1U) << "the batch that exceeds the quota is delivered";
+        RawClient again = co_await client(broker);
+        answer = co_await again.call(fetch, 12);
+        EXPECT_GT(answer.throttle_time_ms, 0);
         EXPECT_TRUE(answer.responses.empty());
         EXPECT_EQ(answer.error_code, ErrorCode::kNone);
     });

@@ -102,14 +102,18 @@ TEST(ClientQuotas, ClientsAboveTheirLimitRest) {
     EXPECT_GT(sent, 60 * 1000 * 0.75);
 }
 
-TEST(ClientQuotas, WhatWasNotGivenDoesNotCount) {
+TEST(ClientQuotas, TheRemainderOfTheWindowCanBeUsedWithoutResting) {
     QuotaTable table;
-    table.set({{}, kDefault, {}}, kConsumerByteRate, 100);
     ClientQuotas used;
     const QuotaClient client{"u", "c"};
-    EXPECT_GT(used.use(table, kConsumerByteRate, client, 5000, at(1s)), Duration::zero());
-    used.take_back(table, kConsumerByteRate, client, 5000);
-    EXPECT_EQ(used.use(table, kConsumerByteRate, client, 900, at(1s)), Duration::zero());
+    EXPECT_EQ(used.remaining(table, kConsumerByteRate, client, at(1s)), std::nullopt);
+    table.set({{}, kDefault, {}}, kConsumerByteRate, 100);
+    EXPECT_EQ(used.remaining(table, kConsumerByteRate, client, at(1s)), 1000);
+    EXPECT_EQ(used.use(table, kConsumerByteRate, client, 700, at(1s)), Duration::zero());
+    EXPECT_EQ(used.remaining(table, kConsumerByteRate, client, at(1s)), 300);
+    EXPECT_EQ(used.use(table, kConsumerByteRate, client, 300, at(1s)), Duration::zero());
+    EXPECT_GT(used.use(table, kConsumerByteRate, client, 1, at(1s)), Duration::zero());
+    EXPECT_EQ(used.remaining(table, kConsumerByteRate, client, at(1s)), 0);
 }
 
 TEST(ClientQuotas, TimeIsLimitedInPerCentAndBySecondsAtMost) {
