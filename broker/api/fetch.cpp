@@ -183,6 +183,8 @@ class FetchCall {
             if (is_urgent(data)) collected_.urgent = true;
         }
         reader_.counted();
+        // The replica fetches again when the throttle allows it, not after a whole long poll.
+        deadline_ = std::min(deadline_, reader_.throttled_until());
     }
 
     [[nodiscard]] bool enough() const {

@@ -141,12 +141,17 @@ Task<PartitionData> FetchReader::read(
     }
     auto up_to =
         asker_.committed_only ? Partition::UpTo::kLastStable : Partition::UpTo::kHighWatermark;
+    const std::int64_t rate = services_.config.cluster.leader_throttle_bytes;
+    const bool throttled = rate > 0 && by_replica() && is_throttled(*partition);
+    if (throttled) limit = std::min(limit, CatchUpThrottle::portion(rate));
     if (by_replica()) {
         up_to = Partition::UpTo::kLogEnd;
         if (const Status taken = take_position(*partition, target); !taken) {
             co_return failure(target, taken.error());
         }
-        if (catches_up(*partition) && services_.world.now() < throttle_.free_at()) {
+        const Instant now = throttled ? services_.world.now() : Instant{};
+        if (throttled && now < throttle_.free_at(now, rate)) {
+            throttled_until_ = throttle_.free_at(now, rate);
             add_bounds(*partition, data);
             co_return data;
         }
@@ -169,10 +174,7 @@ Task<PartitionData> FetchReader::read(
     data.last_stable_offset = read->last_stable;
     data.log_start_offset = read->log_start;
     data.records = std::move(read->records);
-    if (by_replica() && catches_up(*partition)) {
-        const std::int64_t rate = services_.config.cluster.leader_throttle_bytes;
-        throttle_.spend(services_.world.now(), data.records->size(), rate);
-    }
+    if (throttled) throttle_.spend(services_.world.now(), data.records->size(), rate);
     if (up_to == Partition::UpTo::kLastStable && !SEALANE_MUTANT("aborted-not-listed"))
         add_aborted(*partition, target.offset, std::max(target.offset, next_offset_), data);
     co_return data;
@@ -185,10 +187,13 @@ bool FetchReader::has_all(const FetchTarget& target) const {
     return target.offset == partition.log_end() && partition.leadership().is_insync(asker_.replica);
 }
 
-// Whether the replica that asks is not in sync.
-bool FetchReader::catches_up(const Partition& partition) const {
-    return partition.leads() && services_.config.cluster.leader_throttle_bytes > 0 &&
-           !partition.leadership().is_insync(asker_.replica);
+// The throttle never holds back an in-sync replica.
+bool FetchReader::is_throttled(const Partition& partition) const {
+    if (!partition.leads() || partition.leadership().is_insync(asker_.replica)) return false;
+    const auto topic = services_.metadata.image()->topic(partition.topic_id());
+    const BrokerId self = services_.config.node_id;
+    return topic != nullptr &&
+           is_leader_throttled(*topic, partition.id().partition, self, asker_.replica);
 }
 
 // A replica's fetch position says what it holds, once its log is known to fit.

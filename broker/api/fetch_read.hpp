@@ -55,6 +55,8 @@ class FetchReader {
     [[nodiscard]] const PartitionPtr& partition() const { return partition_; }
     // Whether the asker has all that he may read there, and a replica is in sync too.
     [[nodiscard]] bool has_all(const FetchTarget& target) const;
+    // When a partition that the leader's throttle held back may be read; never if there is none.
+    [[nodiscard]] Instant throttled_until() const { return throttled_until_; }
     // What the request says about the replica has been taken in: later reads are for its long poll.
     void counted() { counted_ = true; }
 
@@ -66,12 +68,13 @@ class FetchReader {
     [[nodiscard]] Status take_position(Partition& partition, const FetchTarget& target) const;
     [[nodiscard]] BrokerId preferred(const Partition& partition, Offset offset) const;
 
-    [[nodiscard]] bool catches_up(const Partition& partition) const;
+    [[nodiscard]] bool is_throttled(const Partition& partition) const;
 
     Services& services_;
     CatchUpThrottle& throttle_;
     FetchAsker asker_;
     bool counted_ = false;
+    Instant throttled_until_ = Instant::never();
     Offset next_offset_ = kNoOffset;
     PartitionPtr partition_;
 };

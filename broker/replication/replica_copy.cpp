@@ -123,7 +123,7 @@ Task<void> ReplicaFetcher::take_one(Key key, PartitionData data) {
 Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
     const PartitionPtr partition = followed.partition;
     const LeaderEpoch epoch = followed.told.current_leader_epoch;
-    const bool insync = followed.insync;
+    const bool throttled = followed.throttled;
     const std::size_t size = data.records ? data.records->size() : 0;
     if (size != 0 && partition->compares()) {
         SEALANE_CO_TRY(
@@ -139,7 +139,7 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
             co_return fail(ErrorCode::kOutOfOrderSequenceNumber, "the log has moved meanwhile");
         }
         context_.figures.bytes += size;
-        if (!insync) {
+        if (throttled) {
             context_.throttle.spend(context_.world.now(), size, context_.config.throttle_bytes);
         }
         written_.push_back({partition, outcome.expected});

@@ -83,6 +83,7 @@ void ReplicaFetcher::assign(std::vector<Assigned> partitions) {
         }
         followed.partition = std::move(one.partition);
         followed.insync = one.insync;
+        followed.throttled = one.throttled;
         next.emplace(key, std::move(followed));
     }
     std::erase_if(forgotten_, [&next](const auto& gone) { return next.contains(gone.first); });
@@ -148,7 +149,7 @@ bool ReplicaFetcher::ready(const Followed& followed, Instant now, Reading readin
     }
     if (partition.log().offline_cause() || partition.damage()) return false;
     if (partition.disk_full()) return false;
-    if (!followed.insync && now < context_.throttle.free_at()) return false;
+    if (followed.throttled && now < throttled_until(now)) return false;
     if (reading == Reading::kOn && partition.compares()) return false;
     const bool settled = partition.reached() == partition.log_end() || reading == Reading::kOn ||
                          SEALANE_MUTANT("unsynced-position");
@@ -161,8 +162,8 @@ Instant ReplicaFetcher::next_try(Instant now) const {
         const Partition& partition = *followed.partition;
         if (partition.closed() || partition.role() != ReplicaRole::kFollower) continue;
         if (followed.retry_at > now) next = std::min(next, followed.retry_at);
-        const Instant free = context_.throttle.free_at();
-        if (!followed.insync && free > now) next = std::min(next, free);
+        const Instant free = followed.throttled ? throttled_until(now) : now;
+        if (free > now) next = std::min(next, free);
         // Its last sync is still under way.
         if (partition.reached() != partition.log_end()) next = std::min(next, now + kShortestPause);
     }
@@ -170,7 +171,7 @@ Instant ReplicaFetcher::next_try(Instant now) const {
 }
 
 ReplicaFetcher::FetchPartition ReplicaFetcher::position_of(
-    const Followed& followed, bool small, Reading reading
+    const Followed& followed, Portions portions, Reading reading
 ) const {
     const Partition& partition = *followed.partition;
     const FetchPosition position =
@@ -182,25 +183,48 @@ ReplicaFetcher::FetchPartition ReplicaFetcher::position_of(
     asked.last_fetched_epoch = position.last_epoch;
     asked.log_start_offset = partition.log_start();
     asked.partition_max_bytes = context_.config.fetch_max_bytes;
-    if (small && !followed.insync) {
-        asked.partition_max_bytes = std::min(kSmallPartition, context_.config.fetch_max_bytes);
+    if (!followed.insync) {
+        asked.partition_max_bytes = followed.throttled ? portions.throttled : portions.behind;
     }
     return asked;
 }
 
-FetchRequest ReplicaFetcher::make_request(Instant now, Reading reading) {
+// Sets how much the request asks for, and how long it waits.
+ReplicaFetcher::Portions ReplicaFetcher::shape(
+    FetchRequest& request, Instant now, Reading reading
+) {
     std::size_t insync = followed_.size() - awake().size();
     std::size_t behind = 0;
+    std::size_t throttled = 0;
     for (const auto& [key, followed] : awake_) {
+        if (followed->throttled) ++throttled;
         if (ready(*followed, now, reading)) ++(followed->insync ? insync : behind);
     }
+    const ReplicationConfig& config = context_.config;
     const bool small = insync != 0 && behind != 0;
-    FetchRequest request;
-    request.replica_state = {context_.replicas.self, context_.broker_epoch()};
-    request.max_wait_ms = static_cast<std::int32_t>(to_ms(context_.config.fetch_wait));
-    request.min_bytes = 1;
-    request.max_bytes = context_.config.fetch_response_max_bytes;
+    request.max_bytes = config.fetch_response_max_bytes;
     if (small) request.max_bytes = std::min(kSmallAnswer, request.max_bytes);
+    // The long poll of the other partitions ends when the throttled ones may continue.
+    const Duration held = throttled == 0 ? Duration{} : throttled_until(now) - now;
+    const Duration wait = held > Duration{} ? std::min(held, config.fetch_wait) : config.fetch_wait;
+    request.max_wait_ms = static_cast<std::int32_t>(to_ms(wait));
+    const std::int32_t most =
+        small ? std::min(kSmallPartition, config.fetch_max_bytes) : config.fetch_max_bytes;
+    const std::size_t share =
+        CatchUpThrottle::portion(config.throttle_bytes) / std::max<std::size_t>(throttled, 1);
+    return {
+        .behind = most,
+        .throttled = static_cast<std::int32_t>(
+            std::clamp<std::size_t>(share, 1, static_cast<std::size_t>(most))
+        ),
+    };
+}
+
+FetchRequest ReplicaFetcher::make_request(Instant now, Reading reading) {
+    FetchRequest request;
+    const Portions portions = shape(request, now, reading);
+    request.replica_state = {context_.replicas.self, context_.broker_epoch()};
+    request.min_bytes = 1;
     if (reading == Reading::kOn) {
         request.read_on = true;
         request.max_wait_ms = 0;
@@ -231,7 +255,7 @@ FetchRequest ReplicaFetcher::make_request(Instant now, Reading reading) {
             topic_in(request.forgotten_topics_data, key, name).push_back(key.second);
             continue;
         }
-        FetchPartition asked = position_of(followed, small, reading);
+        FetchPartition asked = position_of(followed, portions, reading);
         if (followed.in_session && asked == followed.told) {
             const bool holds_all =
                 !partition.compares() && partition.reached() == partition.log_end();

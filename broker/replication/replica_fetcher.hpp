@@ -55,6 +55,7 @@ class ReplicaFetcher {
     struct Assigned {
         PartitionPtr partition;
         bool insync = false;
+        bool throttled = false;  // out of sync, and bound by follower.replication.throttled.rate
     };
     ReplicaFetcher(const FetcherContext& context, BrokerId leader);
 
@@ -71,6 +72,7 @@ class ReplicaFetcher {
     struct Followed {
         PartitionPtr partition;
         bool insync = false;
+        bool throttled = false;
         LeaderEpoch ended_epoch = kNoLeaderEpoch;  // the leader says that it is over
         // The leader's bounds are known, and this log does not go beyond: for comparing.
         LeaderEpoch bounded_epoch = kNoLeaderEpoch;
@@ -108,8 +110,18 @@ class ReplicaFetcher {
         const Followed& followed, Instant now, Reading reading = Reading::kHeld
     ) const;
     [[nodiscard]] kafka::FetchRequest make_request(Instant now, Reading reading);
-    [[nodiscard]] FetchPartition position_of(const Followed& followed, bool small, Reading reading)
-        const;
+    // What one request may take of each partition that is not in sync.
+    struct Portions {
+        std::int32_t behind = 0;
+        std::int32_t throttled = 0;
+    };
+    [[nodiscard]] Portions shape(kafka::FetchRequest& request, Instant now, Reading reading);
+    [[nodiscard]] FetchPartition position_of(
+        const Followed& followed, Portions portions, Reading reading
+    ) const;
+    [[nodiscard]] Instant throttled_until(Instant now) const {
+        return context_.throttle.free_at(now, context_.config.throttle_bytes);
+    }
     [[nodiscard]] Instant next_try(Instant now) const;
     [[nodiscard]] std::vector<PartitionPtr> first_written_by(const kafka::FetchResponse& response);
     [[nodiscard]] runtime::Task<void> take(kafka::FetchResponse response);

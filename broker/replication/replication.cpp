@@ -108,7 +108,9 @@ void Replication::Parts::assign() {
             const auto& isr = topic->partitions[index].isr;
             insync = std::ranges::find(isr, fetching.replicas.self) != isr.end();
         }
-        by_leader[partition->leader()].push_back({partition, insync});
+        const bool throttled = !insync && topic != nullptr && config.throttle_bytes > 0 &&
+                               is_follower_throttled(*topic, id.partition, fetching.replicas.self);
+        by_leader[partition->leader()].push_back({partition, insync, throttled});
     }
     for (auto& [leader, partitions] : by_leader) {
         auto& fetcher = fetchers[leader];
@@ -121,8 +123,12 @@ void Replication::Parts::assign() {
 }
 
 void Replication::set_rates(std::int64_t throttle_bytes, std::int64_t scrub_bytes) {
-    parts_->config.throttle_bytes = throttle_bytes;
-    parts_->config.scrub_bytes = scrub_bytes;
+    Parts& parts = *parts_;
+    parts.config.scrub_bytes = scrub_bytes;
+    if (parts.config.throttle_bytes == throttle_bytes) return;
+    parts.config.throttle_bytes = throttle_bytes;
+    // Fetchers that wait for the old rate look again.
+    if (!parts.fetchers.empty() && !parts.tasks.stopping()) parts.assign();
 }
 
 void Replication::collect(runtime::MetricSink& sink) const {

@@ -580,7 +580,10 @@ TEST_F(ReplicationTest, ThrottlesSetAtRunTimeBoundWhatCatchingUpTakes) {
     for (const auto& node : nodes_) node->config.cluster.replica_fetch_max_bytes = 1024;
     for (std::size_t i = 0; i < 3; ++i) start(i);
     for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
-    create_topic();
+    create_topic(
+        {{"leader.replication.throttled.replicas", "*"},
+         {"follower.replication.throttled.replicas", "*"}}
+    );
     for (const std::string key : {"leader", "follower"}) {
         SCOPED_TRACE(key);
         const std::size_t late = follower();
