@@ -22,6 +22,10 @@ namespace {
 constexpr std::size_t kPreferredAtOnce = 1000;
 constexpr Duration kFenceAgain = 200ms;  // after a change that the disk refused
 constexpr Duration kProbeAgain = 50ms;
+// How long a broker counts as just restarted, and how long changes of in-sync replicas are
+// collected before leadership is spread.
+constexpr Duration kJustRestarted = std::chrono::minutes(5);
+constexpr Duration kSpreadDelay = 500ms;
 
 }  // namespace
 
@@ -94,12 +98,24 @@ Task<void> Controller::lead() {
             continue;
         }
         if (grown_ != metadata_.newest()) {
+            if (all_brokers_restarted(*metadata_.newest()))
+                rebalance = std::min(rebalance, now + kSpreadDelay);
             co_await grow_topics();
             continue;
         }
         const Instant wake = std::min(rebalance, sessions_.wake_at(*metadata_.newest()));
         (void)co_await kick_.wait_until(wake);
     }
+}
+
+// The first broker to return then leads every partition that it has a replica of.
+bool Controller::all_brokers_restarted(const Image& image) const {
+    if (!settings_.rebalances_after_restart || restarted_.size() < 2) return false;
+    return std::ranges::all_of(image.brokers(), [this](const auto& broker) {
+        const auto at = restarted_.find(broker.first);
+        return broker.second.fenced ||
+               (at != restarted_.end() && world_.now() - at->second < kJustRestarted);
+    });
 }
 
 // Once for each image: what is refused now is tried again when something has changed.
@@ -198,6 +214,8 @@ Task<BrokerRegistrationResponse> Controller::register_broker(BrokerRegistrationR
                 )
             );
             epoch = decision.epoch;
+            if (image.broker(request.broker_id) != nullptr && !decision.records.empty())
+                restarted_.insert_or_assign(request.broker_id, world_.now());
             sessions_.on_registered(world_.now(), request.broker_id, epoch);
             return std::move(decision.records);
         }

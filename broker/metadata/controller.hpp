@@ -19,6 +19,8 @@ struct ControllerSettings {
     ClusterPolicy policy;
     BrokerSessions::Settings sessions;
     Duration leader_imbalance_check_interval = std::chrono::minutes(5);
+    // After all brokers have restarted, leadership is spread without waiting for that interval.
+    bool rebalances_after_restart = true;
 };
 
 class Controller {
@@ -63,6 +65,7 @@ class Controller {
     [[nodiscard]] runtime::Task<void> lead();
     [[nodiscard]] runtime::Task<void> fence_expired();
     [[nodiscard]] runtime::Task<void> grow_topics();
+    [[nodiscard]] bool all_brokers_restarted(const Image& image) const;
     void disconnected(BrokerId broker);
     [[nodiscard]] runtime::Task<void> probe(BrokerId broker);
     [[nodiscard]] runtime::Task<Status> take_step(BrokerSessions::Step step, BrokerId broker);
@@ -74,6 +77,7 @@ class Controller {
     runtime::Log log_;
     BrokerSessions sessions_;
     std::map<BrokerId, std::uint64_t> connections_;  // of the last heartbeats
+    std::map<BrokerId, Instant> restarted_;          // when a known broker last registered anew
     std::set<BrokerId> probed_;
     Probe refuses_connections_;
     std::vector<std::function<void()>> on_active_;
