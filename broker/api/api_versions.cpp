@@ -82,6 +82,9 @@ void add_features(const Services& services, std::int16_t version, ApiVersionsRes
         finalized.max_version_level = level;
         finalized.min_version_level = level;
     }
+    const std::string metadata(kMetadataFeature);
+    response.supported_features.push_back({metadata, kMetadataLevel, kMetadataLevel});
+    response.finalized_features.push_back({metadata, kMetadataLevel, kMetadataLevel});
 }
 
 BufferChain unsupported_version() {

@@ -109,6 +109,12 @@ Result<std::vector<kafka::FeatureLevelRecord>> update_features(
         if (!seen.insert(update.feature).second) {
             return fail(ErrorCode::kInvalidRequest, update.feature + " is named twice");
         }
+        if (update.feature == kMetadataFeature) {
+            if (update.max_version_level == kMetadataLevel) continue;
+            SEALANE_CHECK(
+                refused_level(update, "it is fixed at level " + std::to_string(kMetadataLevel))
+            );
+        }
         SEALANE_CHECK(check_support(image, update));
         const std::int16_t now = image.feature_level(update.feature);
         // Before upgrade types, a flag said whether the level may fall (KIP-778).

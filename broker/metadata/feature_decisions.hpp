@@ -25,6 +25,11 @@ inline constexpr std::string_view kTransactionFeature = "transaction.version";
 inline constexpr std::string_view kGroupFeature = "group.version";
 inline constexpr std::int16_t kGroupLevel = 1;
 
+// Consoles derive a cluster's Kafka version from this feature. Level 25 is 4.0-IV3, the release
+// whose group and transaction protocols are served. The level is reported, and never stored.
+inline constexpr std::string_view kMetadataFeature = "metadata.version";
+inline constexpr std::int16_t kMetadataLevel = 25;
+
 inline constexpr std::array kKnownFeatures{
     KnownFeature{kTransactionFeature, 0, 2},
     KnownFeature{kGroupFeature, 0, kGroupLevel},

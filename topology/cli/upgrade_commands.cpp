@@ -60,6 +60,9 @@ Task<Result<Upgrade>> read_upgrade(ClusterSession& session) {
         }
     }
     found.levels = feature_levels(used, brokers);
+    // Brokers report this feature for consoles. Its level is fixed, so there is nothing to
+    // finalize.
+    std::erase_if(found.levels, [](const auto& one) { return one.name == "metadata.version"; });
     co_return found;
 }
 
