@@ -1,5 +1,7 @@
 # The table of handlers alone: what the server needs to know about APIs.
-sealane_library(sealane_broker_registry SOURCES registry.cpp DEPS sealane_kafka sealane_runtime)
+sealane_library(sealane_broker_registry
+    SOURCES registry.cpp rights.cpp
+    DEPS sealane_broker_config sealane_kafka sealane_runtime)
 sealane_core_library(sealane_broker_api_core
     SOURCES cluster_view.cpp fetch_session.cpp
     DEPS sealane_base sealane_broker_errors sealane_broker_metadata_core sealane_kafka)

@@ -108,7 +108,9 @@ void add_api_versions(ApiRegistry& registry, Services& services) {
             response.error_code = check(request, services, context.api_version);
             if (response.error_code == ErrorCode::kNone) {
                 const Rights rights = rights_of(services.config, context);
+                const bool controls = services.config.is_controller_listener(context.listener);
                 for (const auto& [key, api] : services.registry.entries()) {
+                    if (controls && !is_served_by_controllers(api, key)) continue;
                     if (!may_use(api, key, rights)) continue;
                     response.api_keys.push_back(row(key, api.versions, rights.node));
                 }

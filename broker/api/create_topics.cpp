@@ -88,6 +88,7 @@ void describe(TopicResult& result, const Services& services, const NewTopic& top
         static_cast<std::size_t>(std::max<std::int16_t>(result.replication_factor, 1));
     config.min_insync_replicas = min_insync_replicas(config.min_insync_replicas, replicas);
     for (const Setting* setting : topic_settings()) {
+        if (setting->legacy && !topic.configs.contains(setting->topic)) continue;
         auto& row = result.configs->emplace_back();
         row.name = setting->topic;
         row.value = text_of(*setting, config);

@@ -22,20 +22,39 @@ namespace {
 constexpr std::int8_t kBrokers = 1;
 constexpr std::int8_t kControllers = 2;
 
+// What tools with --bootstrap-controller ask first (KIP-919).
+void add_controllers(const Services& services, DescribeClusterResponse& response) {
+    response.controller_id = services.active_controller();
+    for (const auto& [id, voter] : services.quorum.voters().nodes()) {
+        const auto at = services.quorum.endpoint_of(id);
+        if (!at) continue;
+        auto& controller = response.brokers.emplace_back();
+        controller.broker_id = id;
+        controller.host = at->host;
+        controller.port = at->port;
+    }
+}
+
 DescribeClusterResponse describe_cluster(
     const Services& services, const RequestContext& context, const DescribeClusterRequest& request
 ) {
     DescribeClusterResponse response;
     response.endpoint_type = request.endpoint_type;
-    if (request.endpoint_type != kBrokers) {
-        response.error_code = request.endpoint_type == kControllers
-                                  ? ErrorCode::kMismatchedEndpointType
-                                  : ErrorCode::kUnsupportedEndpointType;
+    const bool controls = services.config.is_controller_listener(context.listener);
+    if (request.endpoint_type != (controls ? kControllers : kBrokers)) {
+        const bool known =
+            request.endpoint_type == kControllers || request.endpoint_type == kBrokers;
+        response.error_code =
+            known ? ErrorCode::kMismatchedEndpointType : ErrorCode::kUnsupportedEndpointType;
         return response;
     }
     response.cluster_id = services.cluster_id;
     if (request.include_cluster_authorized_operations) {
         response.cluster_authorized_operations = all_operations(ResourceType::kCluster);
+    }
+    if (controls) {
+        add_controllers(services, response);
+        return response;
     }
     const MetadataStore::ImagePtr image = services.metadata.image();
     response.controller_id =

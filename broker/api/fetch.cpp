@@ -392,6 +392,9 @@ void add_fetch(ApiRegistry& registry, Services& services) {
             if (services.fetch_metadata_log && asks_metadata_log(request)) {
                 co_return fetch_metadata_log(services, std::move(context), std::move(request));
             }
+            if (services.config.is_controller_listener(context.listener)) {
+                co_return Error(ErrorCode::kUnsupported, "a controller listener serves no records");
+            }
             auto call = std::make_shared<FetchCall>(
                 services, *shared, std::move(context), std::move(request)
             );

@@ -69,6 +69,7 @@ std::optional<Task<RawReply>> Forwarding::detour(
     const ApiEntry& entry, const RequestContext& context, const BufferSlice& body
 ) {
     if (!entry.is_controller || ports_.is_active()) return std::nullopt;
+    if (entry.is_local && entry.is_local(context, body)) return std::nullopt;
     return forward(&entry, context, body);
 }
 

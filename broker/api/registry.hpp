@@ -59,6 +59,9 @@ struct ApiEntry {
     RawHandler here;                   // the handler itself, without detours
     bool has_rule = false;             // an access rule, or it needs none
     std::shared_ptr<AccessRule> rule;  // of a handler with types; may be empty
+    // Of a controller API: whether this request is about the node that received it, and stays
+    // there.
+    std::function<bool(const RequestContext&, const BufferSlice& body)> is_local;
     // Set for ApiVersions alone: the version-0 body for a version that is not served.
     std::function<BufferChain()> answer_unsupported;
 };
@@ -120,6 +123,10 @@ class ApiRegistry {
     // Replicas compare themselves with their leader's by an API of mirrors.
     void let_nodes_use(kafka::ApiKey key) {
         entries_.at(static_cast<std::int16_t>(key)).serves_nodes = true;
+    }
+    // Requests for which `is_local` holds are not forwarded to the active controller.
+    void keep_local(kafka::ApiKey key, decltype(ApiEntry::is_local) is_local) {
+        entries_.at(static_cast<std::int16_t>(key)).is_local = std::move(is_local);
     }
     // Asked before every handler once it is set; a task it gives runs instead of the handler, which
     // stays reachable as ApiEntry::here. Set once, when all handlers are there.

@@ -18,6 +18,7 @@ struct RequestContext {
     std::string listener;         // name: Metadata answers with the endpoint of this listener
     bool private_apis = false;    // the principal may use keys of 1000 and up
     bool cluster_action = false;  // the principal is a node of this cluster, or a super user
+    bool node = false;            // the peer may do what only the cluster's nodes do
     bool trusted = false;         // a request of this node's own: access is not asked
     std::uint64_t connection = 0;
     Instant received;  // when the whole frame had arrived

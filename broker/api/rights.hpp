@@ -1,7 +1,7 @@
 #pragma once
 // Rights: what a principal may do beside what access rules say. They follow from its name and from
 // how it proved the name: whoever may ALTER the cluster can make a password for any name, so nobody
-// becomes a node or a mirror by a password or token.
+// becomes a mirror by a password or token, and a node only as accepts_as_node() allows.
 
 #include "broker/api/registry.hpp"
 #include "broker/api/request_context.hpp"
@@ -42,9 +42,25 @@ struct Rights {
     return {
         context.private_apis,
         context.cluster_action,
-        context.cluster_action && (context.trusted || !by_secret)
+        context.node || (context.cluster_action && (context.trusted || !by_secret))
     };
 }
+
+// Nodes that a server.properties configures begin their client ids with this text.
+inline constexpr std::string_view kNodeClientId = "sealane-node-";
+
+// Whether a peer that introduces itself as a node is accepted as one, though it has no certificate
+// of a node. The client id proves nothing: it only keeps ordinary clients of the same listener
+// under their quotas. `mechanism` is the one that the peer logged in with, if any.
+[[nodiscard]] bool accepts_as_node(
+    const BrokerConfig& config,
+    std::string_view listener,
+    std::string_view principal,
+    std::optional<SaslMechanism> mechanism
+);
+
+// Whether a controller listener serves this API. Of Fetch it serves only the metadata log.
+[[nodiscard]] bool is_served_by_controllers(const ApiEntry& api, std::int16_t key);
 
 // Whether `api` may be used with them at all.
 [[nodiscard]] inline bool may_use(const ApiEntry& api, std::int16_t key, const Rights& rights) {

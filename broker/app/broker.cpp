@@ -245,7 +245,9 @@ class Broker::Impl {
             })
         );
         opened_ = true;
-        services_.cluster_id = directory_.cluster_id().to_string();
+        services_.cluster_id =
+            config_.cluster_id.empty() ? directory_.cluster_id().to_string() : config_.cluster_id;
+        peers_.set_cluster_id(services_.cluster_id);
         controller_duties_.set_cluster_id(services_.cluster_id);
         co_return Status{};
     }
@@ -313,9 +315,15 @@ class Broker::Impl {
                  {"sasl", listener.sasl ? "yes" : "no"}}
             );
         }
-        const std::string& own = config_.inter_broker_listener().name;
-        ports_.set_listener(own);
-        quorum_.set_endpoint(services_.advertised.at(own));
+        const std::string& named = config_.cluster.inter_broker_listener;
+        ports_.set_listener(named.empty() ? config_.inter_broker_listener().name : named);
+        quorum_.set_endpoint(services_.advertised.at(config_.quorum_listener().name));
+        if (config_.cluster.trusts_node_listeners) {
+            log_.info(
+                "no authorizer and no broker.principals: any peer on the inter-broker and "
+                "controller listeners may act as a node"
+            );
+        }
         co_return Status{};
     }
 
@@ -326,6 +334,7 @@ class Broker::Impl {
         identity.directory_id = directory_.directory_id();
         identity.previous_epoch = directory_.previous_broker_epoch();
         for (const ListenerConfig& listener : config_.listeners) {
+            if (config_.is_controller_listener(listener.name)) continue;
             const runtime::Endpoint& at = services_.advertised.at(listener.name);
             identity.listeners.push_back({listener.name, at.host, at.port, listener.tls.has_value()}
             );

@@ -140,7 +140,7 @@ Task<void> ClusterPorts::watch_addresses() {
                 const BrokerState::Listener* at = listener_of(broker, listener_);
                 if (broker.fenced) peers_.give_up(id);
                 if (at != nullptr && id != self_) {
-                    peers_.set_endpoint(id, runtime::Endpoint{at->host, at->port, {}});
+                    peers_.set_address(id, AddressSource::kRegistration, {at->host, at->port, {}});
                 }
             }
             known = image;

@@ -3,10 +3,13 @@
 #include "broker/app/kafka_listeners.hpp"
 #include "broker/config/kafka_only.hpp"
 #include "broker/config/settings.hpp"
+#include "common/base/words.hpp"
 #include "common/config/endpoint.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/properties.hpp"
 #include "common/config/yaml.hpp"
+
+#include <algorithm>
 
 namespace sealane::broker {
 
@@ -159,25 +162,71 @@ void judge_other_keys(const Node& root, Form form, Problems& problems, BrokerCon
     }
 }
 
+// Earlier releases took references literally. Their data must not be left behind unnoticed.
+void refuse_data_under_reference(
+    const Node& root, const config::ProviderSources& sources, Problems& problems
+) {
+    for (const char* key : {"log.dirs", "log.dir"}) {
+        const Node* node = root.find(key);
+        if (node == nullptr) continue;
+        const std::string folder(trimmed(node->scalar));
+        const bool refers = folder.find(':', folder.find("${")) != std::string::npos;
+        if (!refers || !sources.read_file(folder + "/meta.properties")) continue;
+        problems.add(
+            node->mark,
+            key,
+            "a directory that is literally named '" + folder + "' holds data",
+            "move it to the directory that the reference stands for"
+        );
+    }
+}
+
+// Kafka's defaults are 2 s and 9 s. A file that spells out only the first gets their ratio.
+void fit_session_to_heartbeat(const Node& root, ClusterConfig& cluster) {
+    if (root.find("broker.session.timeout.ms") != nullptr) return;
+    if (cluster.session_timeout < cluster.heartbeat_interval * 2)
+        cluster.session_timeout = cluster.heartbeat_interval * 9 / 2;
+}
+
+// Listeners in YAML say themselves how they are secured, so a name alone describes nothing.
+void drop_unknown_controller_listeners(BrokerConfig& config) {
+    const auto unknown = [&config](const std::string& name) {
+        return std::ranges::find(config.listeners, name, &ListenerConfig::name) ==
+               config.listeners.end();
+    };
+    if (std::erase_if(config.cluster.controller_listeners, unknown) > 0)
+        config.ignored_keys.emplace_back("controller.listener.names");
+}
+
 }  // namespace
 
 Result<BrokerConfig> parse_broker_config(
-    std::string_view text, std::string file, const std::string& host
+    std::string_view text,
+    std::string file,
+    const std::string& host,
+    const config::ProviderSources& sources
 ) {
     Problems problems(std::move(file));
     Form form;
     form.properties =
         problems.file().ends_with(".properties") || config::looks_like_properties(text);
-    const Node root = form.properties ? config::parse_properties(text, problems)
-                                      : config::parse_yaml(text, problems);
+    Node root = form.properties ? config::parse_properties(text, problems)
+                                : config::parse_yaml(text, problems);
+    const std::size_t before = problems.size();
+    refuse_data_under_reference(root, sources, problems);
+    config::resolve_providers(root, sources, problems);
+    // Whatever else is wrong with a value that was not resolved follows from that.
+    if (problems.size() > before) SEALANE_CHECK(problems.status());
     form.kafka_listeners = form.properties || has_kafka_listeners(root);
     BrokerConfig config;
     ObjectReader reader(root, problems);
     read_settings(root, problems, config);
+    fit_session_to_heartbeat(root, config.cluster);
     if (form.kafka_listeners) {
         read_kafka_listeners(root, host, problems, config);
     } else {
         reader.each(kListeners, [&config](ObjectReader& item) { read_listener(item, config); });
+        drop_unknown_controller_listeners(config);
     }
     judge_other_keys(root, form, problems, config);
     SEALANE_CHECK(problems.status());

@@ -3,6 +3,7 @@
 // and Kafka's own server.properties.
 
 #include "broker/config/broker_config.hpp"
+#include "common/config/providers.hpp"
 
 #include <string>
 #include <string_view>
@@ -10,9 +11,13 @@
 namespace sealane::broker {
 
 // kBadConfig lists every problem as "file:line:column: key: what; how to mend it". `host`: this
-// machine's name, for Kafka's files that leave it out.
+// machine's name, for Kafka's files that leave it out. `sources`: what ${env:NAME} and the like
+// read.
 [[nodiscard]] Result<BrokerConfig> parse_broker_config(
-    std::string_view text, std::string file, const std::string& host = {}
+    std::string_view text,
+    std::string file,
+    const std::string& host = {},
+    const config::ProviderSources& sources = {}
 );
 
 }  // namespace sealane::broker

@@ -70,7 +70,7 @@ Task<void> ExporterFigures::ask(
         asked.timestamp = kLatest;
     }
     const auto answer =
-        co_await services_.peers.send(leader, PeerLane::kController, std::move(request), deadline);
+        co_await services_.peers.send(leader, PeerLane::kBroker, std::move(request), deadline);
     if (!answer) co_return;
     for (const auto& topic : answer->topics) {
         for (const auto& found : topic.partitions) {

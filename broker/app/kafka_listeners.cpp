@@ -1,5 +1,8 @@
 #include "broker/app/kafka_listeners.hpp"
 
+#include "broker/app/kafka_security.hpp"
+#include "broker/config/kafka_only.hpp"
+#include "common/base/text.hpp"
 #include "common/base/words.hpp"
 
 #include <algorithm>
@@ -13,133 +16,102 @@ namespace {
 using config::Node;
 using runtime::Endpoint;
 
-constexpr std::string_view kWildcard = "0.0.0.0";
+constexpr std::string_view kEveryAddress = "::";  // of IPv6 and IPv4
 constexpr std::string_view kPlain = "PLAINTEXT";
-constexpr std::string_view kTls = "SSL";
-constexpr std::array kProtocols{
-    kPlain, kTls, std::string_view("SASL_PLAINTEXT"), std::string_view("SASL_SSL")
-};
+constexpr std::string_view kAnonymous = "User:ANONYMOUS";
+constexpr auto kProtocols =
+    std::to_array<std::string_view>({kPlain, "SSL", "SASL_PLAINTEXT", "SASL_SSL"});
 
-constexpr std::array<std::string_view, 13> kKeys{
+constexpr auto kKeys = std::to_array<std::string_view>({
     "advertised.listeners",
-    "controller.listener.names",
     "controller.quorum.bootstrap.servers",
     "listener.security.protocol.map",
     "listeners",
     "security.inter.broker.protocol",
-    "ssl.client.auth",
-    "ssl.key.password",
-    "ssl.keystore.location",
-    "ssl.keystore.password",
-    "ssl.keystore.type",
-    "ssl.truststore.location",
-    "ssl.truststore.type",
-};
-
-// Kafka compares names of listeners in capitals.
-std::string capitals(std::string text) {
-    for (char& c : text) {
-        if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
-    }
-    return text;
-}
+});
 
 bool is_wildcard(const Endpoint& at) {
-    return at.host == kWildcard || at.host == "::";
+    return at.host == "0.0.0.0" || at.host == kEveryAddress;
 }
 
 class Reader {
  public:
     Reader(const Node& root, const std::string& host, config::Problems& problems, BrokerConfig& out)
-        : root_(root), host_(host), problems_(problems), out_(out) {}
+        : keys_(root, problems), host_(host), out_(out) {}
 
     void read() {
-        const auto bound = endpoints("listeners", "PLAINTEXT://:9092");
-        const auto told = endpoints("advertised.listeners", "");
+        const auto bound = endpoints("listeners", "PLAINTEXT://:9092", kEveryAddress);
+        const auto told = endpoints("advertised.listeners", "", host_);
         read_protocols();
-        for (const std::string& name : words("controller.listener.names"))
-            controllers_.push_back(capitals(name));
+        for (std::string& name : out_.cluster.controller_listeners) name = in_capitals(name);
         for (const auto& [name, at] : bound) {
             ListenerConfig listener;
             listener.name = name;
             listener.address = at;
             const auto found = std::ranges::find(told, name, &Named::first);
             if (found != told.end()) listener.advertised = found->second;
-            secure(listener);
+            read_listener_security(keys_, describe(keys_, name), listener);
             out_.listeners.push_back(std::move(listener));
         }
         for (const auto& [name, at] : told) {
-            if (std::ranges::find(bound, name, &Named::first) == bound.end())
-                wrong("advertised.listeners", "there is no listener " + name);
+            // Controllers often share this line with the brokers.
+            if (find_listener(name) == nullptr && out_.cluster.has(NodeRole::kBroker))
+                keys_.wrong("advertised.listeners", "there is no listener " + name);
         }
+        if (out_.listeners.empty()) return;
         choose_inter_broker_listener();
-        tell_this_host();
+        advertise_wildcards();
         check_bootstrap();
+        read_credentials();
+        judge_keys_of_listeners();
     }
 
  private:
     using Named = std::pair<std::string, Endpoint>;
 
-    void wrong(std::string_view key, std::string what, std::string mend = {}) {
-        const Node* node = root_.find(key);
-        problems_.add(
-            node == nullptr ? root_.mark : node->mark,
-            std::string(key),
-            std::move(what),
-            std::move(mend)
-        );
+    [[nodiscard]] const ListenerConfig* find_listener(const std::string& name) const {
+        const auto found = std::ranges::find(out_.listeners, name, &ListenerConfig::name);
+        return found == out_.listeners.end() ? nullptr : &*found;
     }
 
-    [[nodiscard]] std::string text(std::string_view key, std::string_view fallback = {}) const {
-        const Node* node = root_.find(key);
-        if (node == nullptr) return std::string(fallback);
-        if (node->kind != Node::Kind::kSequence) return std::string(trimmed(node->scalar));
-        std::string joined;
-        for (const Node& item : node->items) joined += (joined.empty() ? "" : ",") + item.scalar;
-        return joined;
-    }
-
-    [[nodiscard]] std::vector<std::string> words(
-        std::string_view key, std::string_view fallback = {}
-    ) const {
-        return words_of(text(key, fallback), ',');
-    }
-
-    // "NAME://host:port,..."; without a host every address is meant.
-    std::vector<Named> endpoints(std::string_view key, std::string_view fallback) {
+    // "NAME://host:port,...". `no_host` stands in for a host that is left out.
+    std::vector<Named> endpoints(
+        std::string_view key, std::string_view fallback, std::string_view no_host
+    ) {
         constexpr std::string_view kMark = "://";
         std::vector<Named> found;
-        for (const std::string& word : words(key, fallback)) {
+        for (const std::string& word : keys_.words(key, fallback)) {
             const auto mark = word.find(kMark);
             const auto at = mark == std::string::npos
                                 ? Result<Endpoint>(fail(ErrorCode::kBadConfig))
                                 : Endpoint::parse(std::string_view(word).substr(mark + 3));
             if (!at || mark == 0) {
-                wrong(key, "'" + word + "' is no listener", "write NAME://host:port");
+                keys_.wrong(key, "'" + word + "' is no listener", "write NAME://host:port");
                 continue;
             }
-            found.emplace_back(capitals(word.substr(0, mark)), *at);
-            if (found.back().second.host.empty()) found.back().second.host = kWildcard;
+            found.emplace_back(in_capitals(word.substr(0, mark)), *at);
+            if (at->host.empty() && !at->is_unix()) found.back().second.host = no_host;
         }
         return found;
     }
 
     void read_protocols() {
-        for (const std::string& word : words("listener.security.protocol.map")) {
+        for (const std::string& word : keys_.words("listener.security.protocol.map")) {
             const auto colon = word.rfind(':');
             const std::string protocol =
-                colon == std::string::npos ? ""
-                                           : capitals(std::string(trimmed(word.substr(colon + 1))));
+                colon == std::string::npos
+                    ? ""
+                    : in_capitals(std::string(trimmed(word.substr(colon + 1))));
             if (std::ranges::find(kProtocols, protocol) == kProtocols.end()) {
-                wrong(
+                keys_.wrong(
                     "listener.security.protocol.map",
                     "'" + word + "' names no protocol",
-                    "write NAME:PLAINTEXT or NAME:SSL"
+                    "write NAME:PLAINTEXT, NAME:SSL, NAME:SASL_PLAINTEXT or NAME:SASL_SSL"
                 );
                 continue;
             }
             protocols_.insert_or_assign(
-                capitals(std::string(trimmed(word.substr(0, colon)))), protocol
+                in_capitals(std::string(trimmed(word.substr(0, colon)))), protocol
             );
         }
     }
@@ -149,91 +121,61 @@ class Reader {
         if (const auto found = protocols_.find(name); found != protocols_.end())
             return found->second;
         if (std::ranges::find(kProtocols, name) != kProtocols.end()) return name;
-        const bool controls = std::ranges::find(controllers_, name) != controllers_.end();
-        return controls ? std::string(kPlain) : std::string();
+        return std::string(out_.is_controller_listener(name) ? kPlain : "");
     }
 
-    void secure(ListenerConfig& listener) {
-        const std::string protocol = protocol_of(listener.name);
-        if (protocol == kPlain) return;
-        if (protocol == kTls) return add_tls(listener);
+    KafkaListener describe(KafkaKeys& keys, const std::string& name) const {
+        const std::string protocol = protocol_of(name);
         if (protocol.empty()) {
-            return wrong(
+            keys.wrong(
                 "listeners",
-                "nothing says how listener " + listener.name + " is secured",
+                "nothing says how listener " + name + " is secured",
                 "add it to listener.security.protocol.map"
             );
         }
-        wrong(
-            "listeners",
-            "listener " + listener.name + " has " + protocol +
-                ", whose users and mechanisms are written in another form here",
-            "write the file in YAML, with 'sasl' below the listener"
-        );
-    }
-
-    void add_tls(ListenerConfig& listener) {
-        for (const std::string_view store : {"ssl.keystore", "ssl.truststore"}) {
-            const std::string key = std::string(store) + ".type";
-            if (text(key, "JKS") == "PEM") continue;
-            return wrong(
-                key,
-                "certificates are read from PEM files only",
-                "set " + key + "=PEM; openssl pkcs12 -in STORE -noenc makes a PEM file of a store"
-            );
-        }
-        if (!text("ssl.key.password").empty())
-            return wrong("ssl.key.password", "the key must be unencrypted, in a file of mode 0600");
-        runtime::TlsIdentity tls;
-        tls.domain = listener.name;
-        tls.ca_file = text("ssl.truststore.location");
-        tls.certificate_file = text("ssl.keystore.location");
-        tls.key_file = tls.certificate_file;
-        if (tls.ca_file.empty() || tls.certificate_file.empty()) {
-            return wrong(
-                "listeners",
-                "listener " + listener.name +
-                    " needs ssl.keystore.location and ssl.truststore.location"
-            );
-        }
-        const std::string asked = text("ssl.client.auth", "none");
-        using Auth = runtime::TlsIdentity::ClientAuth;
-        if (asked != "none" && asked != "requested" && asked != "required")
-            return wrong("ssl.client.auth", "'" + asked + "' is none of none, requested, required");
-        tls.client_auth = asked == "none"        ? Auth::kNone
-                          : asked == "requested" ? Auth::kRequested
-                                                 : Auth::kRequired;
-        listener.tls = std::move(tls);
+        return {name, protocol.ends_with("SSL"), protocol.starts_with("SASL")};
     }
 
     // What the nodes use among themselves: the listener that is named, or the first with the
     // protocol between brokers.
     void choose_inter_broker_listener() {
         std::string& chosen = out_.cluster.inter_broker_listener;
-        chosen = capitals(chosen);
+        chosen = in_capitals(chosen);
         if (!chosen.empty()) return;
         const std::string protocol =
-            capitals(text("security.inter.broker.protocol", std::string(kPlain)));
+            in_capitals(keys_.text("security.inter.broker.protocol", kPlain));
         for (const ListenerConfig& listener : out_.listeners) {
-            const bool controls =
-                std::ranges::find(controllers_, listener.name) != controllers_.end();
-            if (controls || protocol_of(listener.name) != protocol) continue;
+            if (out_.is_controller_listener(listener.name)) continue;
+            if (protocol_of(listener.name) != protocol) continue;
             chosen = listener.name;
             return;
         }
+        const std::string& first = out_.inter_broker_listener().name;
+        chosen = out_.is_controller_listener(first) && !out_.cluster.has(NodeRole::kBroker)
+                     ? protocol
+                     : first;
     }
 
-    // A listener on every address is reached under the name that another one is told with.
-    void tell_this_host() {
+    // A listener on every address is reached under the name that another one is advertised with. A
+    // controller listener is reached where controller.quorum.voters says.
+    void advertise_wildcards() {
         std::string host = host_;
         for (const ListenerConfig& listener : out_.listeners) {
             if (!listener.advertised || is_wildcard(*listener.advertised)) continue;
             host = listener.advertised->host;
             break;
         }
+        const auto& voters = out_.cluster.voters;
+        const auto voter = std::ranges::find(voters, out_.node_id, &QuorumVoter::id);
+        const bool has_address = voter != voters.end() && !is_wildcard(voter->endpoint);
         for (ListenerConfig& listener : out_.listeners) {
-            if (listener.advertised || !is_wildcard(listener.address) || host.empty()) continue;
-            listener.advertised = Endpoint{host, listener.address.port, {}};
+            if (listener.advertised || !is_wildcard(listener.address)) continue;
+            if (has_address && out_.is_controller_listener(listener.name) &&
+                &listener == &out_.quorum_listener()) {
+                listener.advertised = voter->endpoint;
+            } else if (!host.empty()) {
+                listener.advertised = Endpoint{host, listener.address.port, {}};
+            }
         }
     }
 
@@ -254,10 +196,10 @@ class Reader {
     void check_bootstrap() {
         constexpr std::string_view kServers = "controller.quorum.bootstrap.servers";
         if (!out_.cluster.voters.empty()) return;
-        for (const std::string& word : words(kServers)) {
+        for (const std::string& word : keys_.words(kServers)) {
             const auto at = Endpoint::parse(word);
             if (at && is_this_node(*at)) continue;
-            wrong(
+            keys_.wrong(
                 kServers,
                 "'" + word + "' is another node",
                 "name all voters: controller.quorum.voters=ID@HOST:PORT,..., and the same "
@@ -266,12 +208,139 @@ class Reader {
         }
     }
 
-    const Node& root_;
+    void read_credentials() {
+        ClusterConfig& cluster = out_.cluster;
+        cluster.trusts_node_listeners = !cluster.voters.empty() &&
+                                        out_.authorizer.class_name.empty() &&
+                                        cluster.broker_principals.empty() &&
+                                        out_.super_users.empty() && out_.mirror_principals.empty();
+        const bool several = out_.has_other_voters();
+        const bool one_listener = cluster.controller_listeners.empty();
+        cluster.to_brokers = credentials_for(
+            cluster.inter_broker_listener,
+            "sasl.mechanism.inter.broker.protocol",
+            several && (one_listener || cluster.has(NodeRole::kBroker))
+        );
+        if (one_listener) return;
+        const std::string& name = cluster.controller_listeners.front();
+        cluster.to_controllers =
+            credentials_for(name, "sasl.mechanism.controller.protocol", several);
+        const bool votes = std::ranges::find(cluster.voters, out_.node_id, &QuorumVoter::id) !=
+                           cluster.voters.end();
+        if (several && votes && find_listener(name) == nullptr) {
+            keys_.wrong(
+                "controller.listener.names",
+                "this node is a voter and has no listener " + name,
+                "add it to listeners"
+            );
+        }
+    }
+
+    // `needed`: the cluster cannot form without them. Otherwise what is missing is no problem.
+    NodeCredentials credentials_for(
+        const std::string& name, std::string_view mechanism_key, bool needed
+    ) {
+        config::Problems ignored("");
+        KafkaKeys lenient(keys_.root(), ignored);
+        KafkaKeys& keys = needed ? keys_ : lenient;
+        const KafkaListener listener = describe(keys, name);
+        NodeCredentials credentials = read_node_credentials(keys, listener, mechanism_key);
+        if (needed && credentials.login) check_login(name, *credentials.login, mechanism_key);
+        if (needed && (credentials.login || !listener.sasl)) check_recognized(name, credentials);
+        return credentials;
+    }
+
+    // The nodes of a cluster have the same lines, so what this node refuses the others refuse too.
+    void check_login(const std::string& name, const NodeLogin& login, std::string_view key) {
+        const ListenerConfig* own = find_listener(name);
+        if (own == nullptr || !own->sasl) return;
+        const std::string mechanism(name_of(login.mechanism));
+        const auto& offered = own->sasl->mechanisms;
+        if (std::ranges::find(offered, login.mechanism) == offered.end()) {
+            return keys_.wrong(
+                key,
+                "listener " + name + " does not offer " + mechanism,
+                "add it to sasl.enabled.mechanisms"
+            );
+        }
+        const auto users = own->sasl->passwords.find(login.mechanism);
+        if (users == own->sasl->passwords.end()) return;
+        const auto user = users->second.find(login.user);
+        if (user != users->second.end() && user->second == login.password) return;
+        keys_.wrong(
+            KafkaKeys::own_key(name, "plain.sasl.jaas.config"),
+            "nodes log in as " + login.user + ", but no user has that name and password",
+            "add the option user_" + login.user
+        );
+    }
+
+    // Refuses a file whose nodes would not accept each other as nodes.
+    void check_recognized(const std::string& name, const NodeCredentials& credentials) {
+        const ClusterConfig& cluster = out_.cluster;
+        if (cluster.trusts_node_listeners) return;
+        const auto refuse = [&](std::string_view who, std::string fix) {
+            keys_.wrong(
+                "controller.quorum.voters",
+                concat("on listener ", name, " nodes are ", who, ", which may not act as a node"),
+                std::move(fix)
+            );
+        };
+        if (credentials.login) {
+            const std::string who = "User:" + credentials.login->user;
+            const bool plain = credentials.login->mechanism == SaslMechanism::kPlain;
+            const bool super = std::ranges::find(out_.super_users, who) != out_.super_users.end();
+            if (!super && !(plain && out_.may_act_as_broker(who)))
+                refuse(who, "add it to super.users");
+            return;
+        }
+        // Only a node that has the listener knows whether it asks for certificates.
+        const ListenerConfig* own = find_listener(name);
+        const bool asks = own == nullptr || !own->tls ||
+                          own->tls->client_auth != runtime::TlsIdentity::ClientAuth::kNone;
+        if (credentials.tls && asks) {
+            if (cluster.broker_principals.empty() && out_.super_users.empty())
+                refuse("their certificate's subject", "list the subjects in broker.principals");
+        } else if (!out_.may_act_as_broker(kAnonymous)) {
+            refuse(
+                kAnonymous,
+                "authenticate them (SASL, or SSL with ssl.client.auth=required), or add "
+                "User:ANONYMOUS to broker.principals"
+            );
+        }
+    }
+
+    // A key of a listener that this node has or connects to must not be skipped if it has a
+    // meaning.
+    void judge_keys_of_listeners() {
+        std::vector<std::string> names = out_.cluster.controller_listeners;
+        names.push_back(out_.cluster.inter_broker_listener);
+        for (const ListenerConfig& listener : out_.listeners) names.push_back(listener.name);
+        for (const config::NodeEntry& entry : keys_.root().entries) {
+            if (!entry.key.starts_with(kListenerPrefix)) continue;
+            std::string key;
+            for (const std::string& name : names) {
+                const std::string prefix = KafkaKeys::own_key(name, "");
+                if (entry.key.starts_with(prefix)) key = entry.key.substr(prefix.size());
+            }
+            if (is_kafka_security_key(key)) continue;
+            const bool harmless = key.empty() || has_no_meaning_here(key);
+            if (harmless && !promise_not_kept(key, entry.value.scalar)) {
+                out_.ignored_keys.push_back(entry.key);
+                continue;
+            }
+            keys_.wrong(
+                entry.key,
+                "cannot be followed",
+                promise_not_kept(key, entry.value.scalar)
+                    .value_or(key + " cannot be set for a single listener")
+            );
+        }
+    }
+
+    KafkaKeys keys_;
     const std::string& host_;
-    config::Problems& problems_;
     BrokerConfig& out_;
     std::map<std::string, std::string, std::less<>> protocols_;
-    std::vector<std::string> controllers_;
 };
 
 }  // namespace
@@ -285,7 +354,8 @@ bool has_kafka_listeners(const Node& root) {
 }
 
 bool is_kafka_listener_key(std::string_view key) {
-    return std::ranges::find(kKeys, key) != kKeys.end();
+    return std::ranges::find(kKeys, key) != kKeys.end() || key.starts_with(kListenerPrefix) ||
+           is_kafka_security_key(key);
 }
 
 void read_kafka_listeners(

@@ -1,6 +1,6 @@
 #pragma once
 // Listeners as Kafka's server.properties has them: names with addresses, what clients are told, a
-// protocol for each name, and certificates that all of them share.
+// protocol for each name, and what follows from them for the connections between nodes.
 
 #include "broker/config/broker_config.hpp"
 #include "common/config/problems.hpp"

@@ -6,6 +6,7 @@
 #include "broker/app/exporter_figures.hpp"
 #include "broker/app/named_files.hpp"
 #include "broker/config/settings.hpp"
+#include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
 #include "common/runtime_asio/asio_world.hpp"
 #include "common/telemetry/admin_server.hpp"
@@ -20,6 +21,7 @@
 #include <array>
 #include <climits>
 #include <cstdio>
+#include <cstdlib>
 #include <malloc.h>
 #include <unistd.h>
 
@@ -62,7 +64,15 @@ Result<broker::BrokerConfig> read_config(telemetry::ConfigurationFile& file) {
     SEALANE_TRY(std::string text, file.read());
     std::array<char, HOST_NAME_MAX + 1> host{};
     gethostname(host.data(), HOST_NAME_MAX);
-    auto config = broker::parse_broker_config(text, FLAGS_config, host.data());
+    config::ProviderSources sources;
+    sources.environment = [](const std::string& name) -> std::optional<std::string> {
+        const char* value = std::getenv(name.c_str());
+        return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+    };
+    sources.read_file = [](const std::string& path) {
+        return identity::read_small_file(path, identity::FileSecrecy::kPublic);
+    };
+    auto config = broker::parse_broker_config(text, FLAGS_config, host.data(), sources);
     file.use(std::move(text));
     if (config && !config->ignored_keys.empty()) warn_of(config->ignored_keys);
     return config;

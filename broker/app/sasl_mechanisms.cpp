@@ -31,6 +31,7 @@ SaslMechanisms::SaslMechanisms(
                 listener.sasl->plain_users_file, FileSecrecy::kSecret, &PlainUsers::parse
             );
         }
+        take_passwords(files);
         if (listener.sasl->oauth) {
             files.keys = std::make_unique<WatchedFile<TokenKeys>>(
                 listener.sasl->oauth->jwks_file, FileSecrecy::kPublic, &TokenKeys::parse
@@ -38,6 +39,25 @@ SaslMechanisms::SaslMechanisms(
         }
     }
     if (!listeners_.empty()) spare_key_ = random_text(world_);
+}
+
+void SaslMechanisms::take_passwords(Files& files) {
+    for (const auto& [mechanism, passwords] : files.config->passwords) {
+        if (mechanism == SaslMechanism::kPlain) {
+            files.configured_users = std::make_shared<const PlainUsers>(PlainUsers::of(passwords));
+            continue;
+        }
+        const auto scram = mechanism == SaslMechanism::kScramSha256 ? ScramMechanism::kSha256
+                                                                    : ScramMechanism::kSha512;
+        constexpr std::int32_t kIterations = identity::kMinScramIterations;
+        for (const auto& [user, password] : passwords) {
+            const std::string salt = world_.random_uuid().to_string();
+            const std::string salted =
+                identity::salted_password(scram, password, salt, kIterations);
+            files.configured_credentials[{user, scram}] =
+                identity::scram_credential(scram, salted, salt, kIterations);
+        }
+    }
 }
 
 Status SaslMechanisms::check() {
@@ -69,11 +89,14 @@ Result<std::shared_ptr<const Content>> SaslMechanisms::current(WatchedFile<Conte
     return read;
 }
 
-SaslMechanisms::Exchange SaslMechanisms::begin_scram(ScramMechanism mechanism) {
+SaslMechanisms::Exchange SaslMechanisms::begin_scram(const Files& files, ScramMechanism mechanism) {
     return identity::scram_exchange(
         mechanism,
-        [this, mechanism](const std::string& user) {
-            return find_scram_user(*metadata_.image(), user, mechanism, spare_key_);
+        [this, &files, mechanism](const std::string& user) -> identity::ScramServer::Found {
+            auto stored = find_scram_user(*metadata_.image(), user, mechanism, spare_key_);
+            const auto configured = files.configured_credentials.find({user, mechanism});
+            if (stored.real || configured == files.configured_credentials.end()) return stored;
+            return {configured->second, true};
         },
         random_text(world_)
     );
@@ -82,13 +105,14 @@ SaslMechanisms::Exchange SaslMechanisms::begin_scram(ScramMechanism mechanism) {
 Result<SaslMechanisms::Exchange> SaslMechanisms::begin(Files& files, SaslMechanism mechanism) {
     switch (mechanism) {
         case SaslMechanism::kPlain: {
+            if (files.configured_users) return identity::plain_exchange(files.configured_users);
             SEALANE_TRY(auto users, current(*files.users));
             return identity::plain_exchange(std::move(users));
         }
         case SaslMechanism::kScramSha256:
-            return begin_scram(ScramMechanism::kSha256);
+            return begin_scram(files, ScramMechanism::kSha256);
         case SaslMechanism::kScramSha512:
-            return begin_scram(ScramMechanism::kSha512);
+            return begin_scram(files, ScramMechanism::kSha512);
         case SaslMechanism::kOauthBearer: {
             SEALANE_TRY(auto keys, current(*files.keys));
             const OauthConfig& oauth = *files.config->oauth;

@@ -28,10 +28,15 @@ class SaslMechanisms {
         const SaslConfig* config = nullptr;
         std::unique_ptr<identity::WatchedFile<identity::PlainUsers>> users;
         std::unique_ptr<identity::WatchedFile<identity::TokenKeys>> keys;
+        // From sasl.jaas.config.
+        std::shared_ptr<const identity::PlainUsers> configured_users;
+        std::map<std::pair<std::string, identity::ScramMechanism>, identity::ScramCredential>
+            configured_credentials;
     };
     using Exchange = std::unique_ptr<identity::SaslExchange>;
     [[nodiscard]] Result<Exchange> begin(Files& files, SaslMechanism mechanism);
-    [[nodiscard]] Exchange begin_scram(identity::ScramMechanism mechanism);
+    [[nodiscard]] Exchange begin_scram(const Files& files, identity::ScramMechanism mechanism);
+    void take_passwords(Files& files);
     // The file as it is, or as it was before it became unusable.
     template <class Content>
     [[nodiscard]] Result<std::shared_ptr<const Content>> current(

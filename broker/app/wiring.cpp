@@ -1,8 +1,41 @@
 #include "broker/app/wiring.hpp"
 
+#include "broker/api/rights.hpp"
 #include "broker/metadata/topic_decisions.hpp"
+#include "common/identity/sha256.hpp"
+
+#include <charconv>
 
 namespace sealane::broker {
+
+namespace {
+
+// The data directory remembers its cluster as 16 bytes. An id that is not their canonical text is
+// represented there by the beginning of its digest; clients see the id as it was written.
+Uuid stored_cluster_id(const std::string& id) {
+    if (id.empty()) return {};
+    if (const auto canonical = Uuid::parse(id)) return *canonical;
+    const std::string digest = identity::sha256_hex(id);
+    Uuid stored;
+    const char* digits = digest.data();
+    for (std::uint8_t& byte : stored.bytes) {
+        std::from_chars(digits, digits + 2, byte, 16);
+        digits += 2;
+    }
+    return stored;
+}
+
+std::optional<client::SaslOptions> sasl_options_of(const NodeCredentials& credentials) {
+    if (!credentials.login) return std::nullopt;
+    client::SaslOptions options;
+    options.mechanism = credentials.login->mechanism;
+    options.user = credentials.login->user;
+    options.secret = credentials.login->password;
+    options.allows_cleartext = true;  // the file has chosen the protocol
+    return options;
+}
+
+}  // namespace
 
 const TopicPartition& metadata_partition() {
     static const TopicPartition kPartition{std::string(kMetadataTopic), PartitionId(0)};
@@ -13,7 +46,7 @@ LogDirectoryConfig directory_config(const BrokerConfig& config) {
     LogDirectoryConfig directory;
     directory.path = config.log_dir;
     directory.node_id = config.node_id;
-    directory.cluster_id = Uuid::parse(config.cluster_id).value_or(Uuid{});
+    directory.cluster_id = stored_cluster_id(config.cluster_id);
     directory.default_log = log_config(config.topic_defaults);
     directory.checkpoint_interval = config.checkpoint_interval;
     directory.snapshot_bytes = config.log_snapshot_bytes;
@@ -30,10 +63,20 @@ LogSettings metadata_log_settings() {
 
 PeerOptions peer_options(const BrokerConfig& config) {
     PeerOptions options;
-    options.client_id = "broker-" + std::to_string(config.node_id.value);
+    const ClusterConfig& cluster = config.cluster;
+    options.client_id = std::string(cluster.to_brokers ? kNodeClientId : "broker-") +
+                        std::to_string(config.node_id.value);
+    options.connect_timeout = cluster.quorum_fetch_timeout;
     // Without a listener validate() refuses to start.
-    if (!config.listeners.empty()) options.tls = config.inter_broker_listener().tls;
-    options.connect_timeout = config.cluster.quorum_fetch_timeout;
+    if (config.listeners.empty()) return options;
+    const NodeCredentials brokers =
+        cluster.to_brokers.value_or(NodeCredentials{config.inter_broker_listener().tls, {}});
+    options.tls = brokers.tls;
+    options.sasl = sasl_options_of(brokers);
+    if (cluster.controller_listeners.empty()) return options;
+    const NodeCredentials controllers =
+        cluster.to_controllers.value_or(NodeCredentials{config.quorum_listener().tls, {}});
+    options.controller = {controllers.tls, sasl_options_of(controllers)};
     return options;
 }
 
@@ -43,7 +86,10 @@ quorum::QuorumConfig quorum_config(const BrokerConfig& config) {
     for (const QuorumVoter& voter : config.cluster.voters) {
         quorum.voters.push_back({voter.id, voter.endpoint, Uuid{}});
     }
-    if (!config.listeners.empty()) quorum.listener = config.inter_broker_listener().name;
+    if (!config.listeners.empty()) quorum.listener = config.quorum_listener().name;
+    // A node that is only a broker has no controller listener of its own.
+    if (!config.cluster.has(NodeRole::kController) && !config.cluster.controller_listeners.empty())
+        quorum.listener = config.cluster.controller_listeners.front();
     quorum.fetch_timeout = config.cluster.quorum_fetch_timeout;
     quorum.election_timeout = config.cluster.quorum_election_timeout;
     return quorum;
@@ -76,6 +122,7 @@ ControllerSettings controller_settings(const BrokerConfig& config) {
     constexpr Duration kNever = std::chrono::years(100);
     settings.leader_imbalance_check_interval =
         config.cluster.leader_rebalance ? config.cluster.leader_imbalance_check_interval : kNever;
+    settings.rebalances_after_restart = config.cluster.leader_rebalance;
     return settings;
 }
 

@@ -49,15 +49,48 @@ bool BrokerConfig::may_act_as_broker(std::string_view principal) const {
 }
 
 const ListenerConfig& BrokerConfig::inter_broker_listener() const {
-    const auto found =
-        std::ranges::find(listeners, cluster.inter_broker_listener, &ListenerConfig::name);
+    auto found = std::ranges::find(listeners, cluster.inter_broker_listener, &ListenerConfig::name);
+    if (found == listeners.end()) {
+        found = std::ranges::find_if(listeners, [this](const ListenerConfig& listener) {
+            return !is_controller_listener(listener.name);
+        });
+    }
     return found == listeners.end() ? listeners.front() : *found;
+}
+
+const ListenerConfig& BrokerConfig::quorum_listener() const {
+    for (const std::string& name : cluster.controller_listeners) {
+        const auto found = std::ranges::find(listeners, name, &ListenerConfig::name);
+        if (found != listeners.end()) return *found;
+    }
+    return inter_broker_listener();
+}
+
+bool BrokerConfig::is_controller_listener(std::string_view name) const {
+    return lists(cluster.controller_listeners, name);
+}
+
+bool BrokerConfig::is_node_listener(std::string_view name) const {
+    return is_controller_listener(name) || name == inter_broker_listener().name;
+}
+
+bool BrokerConfig::has_other_voters() const {
+    return std::ranges::any_of(cluster.voters, [this](const QuorumVoter& voter) {
+        return voter.id != node_id;
+    });
 }
 
 namespace {
 
 std::unexpected<Error> bad(std::string text) {
     return fail(ErrorCode::kBadConfig, std::move(text));
+}
+
+// Kafka generates 22 characters of base64, and takes any text.
+bool is_cluster_id(std::string_view id) {
+    constexpr std::size_t kLongest = 255;
+    return id.size() <= kLongest &&
+           std::ranges::all_of(id, [](char c) { return c > ' ' && c <= '~'; });
 }
 
 bool is_wildcard(const runtime::Endpoint& at) {
@@ -110,11 +143,27 @@ Status check_voters(const BrokerConfig& config) {
     const bool alone = votes && ids.size() == 1;
     if (config.cluster_id.empty() && !alone) {
         return bad(
-            "cluster.id is needed with controller.quorum.voters: the same 22 characters on "
-            "every node"
+            "cluster.id is needed with controller.quorum.voters: set the same id on every node "
+            "(the one that Kafka takes from kafka-storage format or CLUSTER_ID)"
         );
     }
     return {};
+}
+
+Status check_node_listeners(const BrokerConfig& config) {
+    // A node that is only a controller names the inter-broker listener of the brokers.
+    if (!config.cluster.has(NodeRole::kBroker)) return {};
+    const std::string& name = config.cluster.inter_broker_listener;
+    if (!name.empty() && config.inter_broker_listener().name != name) {
+        return bad("inter.broker.listener.name is '" + name + "', which is no listener");
+    }
+    const std::string& chosen = config.inter_broker_listener().name;
+    if (!config.is_controller_listener(chosen)) return {};
+    return bad(
+        "listener " + chosen +
+        " is in controller.listener.names, so it serves no records: a broker needs another "
+        "listener for clients and as inter.broker.listener.name"
+    );
 }
 
 Status check_cluster(const BrokerConfig& config) {
@@ -124,11 +173,7 @@ Status check_cluster(const BrokerConfig& config) {
     if (cluster.voters.empty() && !cluster.has(NodeRole::kController)) {
         return bad("a node without the role controller needs controller.quorum.voters");
     }
-    const std::string& name = cluster.inter_broker_listener;
-    if (!name.empty() && std::ranges::find(config.listeners, name, &ListenerConfig::name) ==
-                             config.listeners.end()) {
-        return bad("inter.broker.listener.name is '" + name + "', which is no listener");
-    }
+    SEALANE_CHECK(check_node_listeners(config));
     if (cluster.session_timeout < cluster.heartbeat_interval * 2) {
         return bad("broker.session.timeout.ms must be at least twice broker.heartbeat.interval.ms");
     }
@@ -150,7 +195,9 @@ Status check_sasl(const ListenerConfig& listener) {
     if (std::set(sasl.mechanisms.begin(), sasl.mechanisms.end()).size() != sasl.mechanisms.size()) {
         return wrong("enabled.mechanisms names a mechanism twice");
     }
-    if (offers(SaslMechanism::kPlain) == sasl.plain_users_file.empty()) {
+    const bool has_users =
+        !sasl.plain_users_file.empty() || sasl.passwords.contains(SaslMechanism::kPlain);
+    if (offers(SaslMechanism::kPlain) != has_users) {
         return wrong("PLAIN and plain.users.file go together: name both or neither");
     }
     if (offers(SaslMechanism::kOauthBearer) != sasl.oauth.has_value()) {
@@ -164,18 +211,29 @@ Status check_sasl(const ListenerConfig& listener) {
     return {};
 }
 
-// Nodes prove who they are with certificates.
+// Nodes prove who they are with certificates, unless server.properties gives them a login.
 Status check_security(const BrokerConfig& config) {
     for (const ListenerConfig& listener : config.listeners) {
         if (listener.sasl) SEALANE_CHECK(check_sasl(listener));
     }
-    if (config.inter_broker_listener().sasl) {
+    const bool has_sasl = config.inter_broker_listener().sasl || config.quorum_listener().sasl;
+    if (has_sasl && !config.cluster.to_brokers) {
         return bad(
             "the listener of the cluster's nodes (inter.broker.listener.name, or the first) cannot "
             "have sasl: nodes use certificates"
         );
     }
     if (!config.authorizer.enabled) return {};
+    // A plain controller listener beside client listeners that all authenticate is usual in Kafka.
+    const auto admits_anonymous_clients = [&config](const ListenerConfig& listener) {
+        using Auth = runtime::TlsIdentity::ClientAuth;
+        const bool asks =
+            listener.sasl || (listener.tls && listener.tls->client_auth == Auth::kRequired);
+        return !asks && !config.is_controller_listener(listener.name);
+    };
+    if (!config.cluster.controller_listeners.empty() &&
+        std::ranges::none_of(config.listeners, admits_anonymous_clients))
+        return {};
     for (const auto* list :
          {&config.super_users, &config.mirror_principals, &config.cluster.broker_principals}) {
         if (lists(*list, "User:ANONYMOUS")) {
@@ -270,8 +328,7 @@ Status resolve(BrokerConfig& config) {
         );
     }
     if (authorizer.allow_without_acl && !authorizer.enabled) {
-        return bad("allow.everyone.if.no.acl.found means something with authorizer.class.name only"
-        );
+        config.ignored_keys.emplace_back("allow.everyone.if.no.acl.found");
     }
     SEALANE_TRY(config.principal_rules, identity::PrincipalRules::parse(config.principal_mapping));
     return {};
@@ -283,9 +340,8 @@ Status validate(const BrokerConfig& config) {
     if (config.log_dir.contains(',')) {
         return bad("log.dirs is " + config.log_dir + ": a broker has one directory here");
     }
-    if (!config.cluster_id.empty() && !Uuid::parse(config.cluster_id)) {
-        return bad("cluster.id must be 22 characters of URL-safe base64; leave it out for a new one"
-        );
+    if (!is_cluster_id(config.cluster_id)) {
+        return bad("cluster.id must be at most 255 printable ASCII characters without spaces");
     }
     if (config.listeners.empty()) return bad("listeners needs at least one");
     std::set<std::string> names;

@@ -35,6 +35,12 @@ struct QuorumVoter {
     [[nodiscard]] static Result<QuorumVoter> parse(std::string_view text);
 };
 
+// What this node shows when it connects to one listener of the other nodes.
+struct NodeCredentials {
+    std::optional<runtime::TlsIdentity> tls;
+    std::optional<NodeLogin> login;
+};
+
 // The cluster that a node is part of. Times are this node's own view; all nodes should agree.
 struct ClusterConfig {
     std::vector<NodeRole> roles{NodeRole::kBroker, NodeRole::kController};
@@ -42,10 +48,20 @@ struct ClusterConfig {
     // replica.selector.class: consumers that say their rack are sent to a replica there (KIP-392).
     // False: they stay at the leader.
     bool selects_near_replicas = true;
-    // The quorum as it is first made; later changes are in the metadata log. Empty: this node
-    // alone.
+    // The quorum as it is first made; later changes of members are in the metadata log. Empty: this
+    // node alone. These addresses are tried before any that the metadata log holds.
     std::vector<QuorumVoter> voters;
-    std::string inter_broker_listener;  // empty: the first listener
+    std::string inter_broker_listener;  // empty: the first listener that serves clients
+    // Listeners that serve the metadata quorum and the controller, and no records. Nodes connect to
+    // the first. Empty: the inter-broker listener serves both.
+    std::vector<std::string> controller_listeners;
+    // Set by server.properties, which describes listeners that this node may not have itself.
+    // Without a value, this node shows the certificate of its own listener of that name.
+    std::optional<NodeCredentials> to_brokers;
+    std::optional<NodeCredentials> to_controllers;
+    // Whether any peer on the inter-broker and controller listeners may act as a node. This is
+    // Kafka's rule for a cluster without an authorizer; only a server.properties turns it on.
+    bool trusts_node_listeners = false;
     // Principals of the cluster's own nodes: they may replicate, register, vote.
     std::vector<std::string> broker_principals;
     Duration quorum_fetch_timeout = 1s;        // a voter without an answer starts a pre-vote
@@ -150,6 +166,13 @@ struct BrokerConfig {
     [[nodiscard]] bool may_act_as_broker(std::string_view principal) const;
     // The listener that nodes of the cluster use among themselves. validate() found it.
     [[nodiscard]] const ListenerConfig& inter_broker_listener() const;
+    // The listener on which this node takes part in the quorum.
+    [[nodiscard]] const ListenerConfig& quorum_listener() const;
+    [[nodiscard]] bool is_controller_listener(std::string_view name) const;
+    // Whether other nodes connect to this listener.
+    [[nodiscard]] bool is_node_listener(std::string_view name) const;
+    // Whether controller.quorum.voters names a node other than this one.
+    [[nodiscard]] bool has_other_voters() const;
 };
 
 // Reads what the file has as text: the authorizer's class and the mapping rules. kBadConfig.

@@ -88,6 +88,14 @@ constexpr auto kWithoutMeaning = std::to_array<std::string_view>({
     "remote.",
     "share.",
     "transaction.two.phase.commit.enable",
+    // Kerberos, logins at identity providers, and Java's TLS machinery.
+    "config.providers.",
+    "sasl.kerberos.",
+    "sasl.login.",
+    "ssl.keymanager.algorithm",
+    "ssl.protocol",
+    "ssl.secure.random.implementation",
+    "ssl.trustmanager.algorithm",
     // The coordinator of groups.
     "group.consumer.",
     "group.coordinator.",

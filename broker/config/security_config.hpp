@@ -7,6 +7,7 @@
 #include "common/identity/sasl_mechanism.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -37,6 +38,16 @@ struct SaslConfig {
     std::string plain_users_file;           // for PLAIN; mode 0600
     std::optional<OauthConfig> oauth;       // for OAUTHBEARER
     Duration max_reauth{0};                 // connections.max.reauth.ms; zero: sessions do not end
+    // Passwords by user name, from the sasl.jaas.config of each mechanism. For PLAIN they replace
+    // the users file. For SCRAM they hold until the cluster stores a credential for that user.
+    std::map<SaslMechanism, std::map<std::string, std::string>> passwords = {};
+};
+
+// How this node logs in to the other nodes on a listener with SASL.
+struct NodeLogin {
+    SaslMechanism mechanism = SaslMechanism::kPlain;
+    std::string user;
+    std::string password;
 };
 
 // Limits of what comes before anybody has proved who it is.

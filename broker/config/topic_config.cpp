@@ -1,17 +1,37 @@
 #include "broker/config/topic_config.hpp"
 
 #include "broker/config/settings.hpp"
+#include "common/base/words.hpp"
 
 #include <algorithm>
 
 namespace sealane::broker {
+
+namespace {
+
+bool is_replica_list(std::string_view text) {
+    if (trimmed(text) == "*") return true;
+    const auto is_number = [](std::string_view digits) {
+        return !digits.empty() && digits.find_first_not_of("0123456789") == std::string_view::npos;
+    };
+    return std::ranges::all_of(words_of(text, ','), [&is_number](std::string_view replica) {
+        const auto colon = replica.find(':');
+        return colon != std::string_view::npos && is_number(replica.substr(0, colon)) &&
+               is_number(replica.substr(colon + 1));
+    });
+}
+
+}  // namespace
 
 Result<std::string> checked_topic_value(std::string_view key, std::string_view value) {
     const Setting* setting = find_topic_setting(key);
     if (setting == nullptr) {
         return fail(ErrorCode::kInvalidConfig, "unknown topic config: " + std::string(key));
     }
-    const auto parsed = parse_value(*setting, value);
+    auto parsed = parse_value(*setting, value);
+    if (parsed && key.ends_with(".throttled.replicas") && !is_replica_list(value)) {
+        parsed = fail(ErrorCode::kInvalidConfig, "expected PARTITION:BROKER,... or *");
+    }
     if (parsed) return to_text(*setting, *parsed);
     return fail(parsed.error().in(std::string(key) + "=" + std::string(value)));
 }
@@ -28,11 +48,15 @@ Status check_together(const TopicConfig& config) {
 
 TopicConfig effective_config(const TopicConfig& defaults, const ConfigOverrides& overrides) {
     TopicConfig config = defaults;
-    for (const auto& [key, text] : overrides) {
-        const Setting* setting = find_topic_setting(key);
-        if (setting == nullptr || setting->place.topic.store == nullptr) continue;
-        if (const auto value = parse_value(*setting, text))
-            (void)setting->place.topic.store(config, *value);
+    // A legacy setting goes first, so that the settings which replaced it override it.
+    for (const bool legacy : {true, false}) {
+        for (const auto& [key, text] : overrides) {
+            const Setting* setting = find_topic_setting(key);
+            if (setting == nullptr || setting->legacy != legacy) continue;
+            if (setting->place.topic.store == nullptr) continue;
+            if (const auto value = parse_value(*setting, text))
+                (void)setting->place.topic.store(config, *value);
+        }
     }
     return config;
 }

@@ -27,6 +27,7 @@ struct TopicConfig {
     bool log_append_time = false;  // message.timestamp.type=LogAppendTime
     std::int64_t timestamp_before_max_ms = INT64_MAX;
     std::int64_t timestamp_after_max_ms = 3'600'000;
+    std::int64_t timestamp_difference_max_ms = INT64_MAX;  // Kafka 3's name for both of them
     std::int64_t flush_messages = INT64_MAX;
     std::int64_t flush_ms = INT64_MAX;
     std::int64_t file_delete_delay_ms = 60'000;

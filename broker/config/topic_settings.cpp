@@ -39,6 +39,16 @@ Status take_timestamps(T& config, const SettingValue& value) {
     return {};
 }
 
+SettingValue difference_of(const T& config) {
+    return config.timestamp_difference_max_ms;
+}
+Status take_difference(T& config, const SettingValue& value) {
+    config.timestamp_difference_max_ms = held<std::int64_t>(value);
+    config.timestamp_before_max_ms = config.timestamp_difference_max_ms;
+    config.timestamp_after_max_ms = config.timestamp_difference_max_ms;
+    return {};
+}
+
 // What holds for topics of three replicas where nobody has set it.
 SettingValue min_insync_of(const T& config) {
     constexpr std::int64_t kUsual = 2;
@@ -65,8 +75,9 @@ constexpr std::string_view kBatchesStay =
 constexpr std::string_view kFlushDecides =
     "Shown to those who ask: sealane.flush says when data is synced.";
 constexpr std::string_view kNoTiers = "Shown to those who ask: there is no tiered storage.";
-constexpr std::string_view kAllThrottled =
-    "Shown to those who ask: the rates hold for every replica that catches up.";
+constexpr std::string_view kOnlyFormatTwo =
+    "Accepted from Kafka 3 and without effect: record "
+    "batches are stored and served in format 2.";
 
 constexpr auto kTopicRows = std::to_array<Setting>({
     {.topic = "cleanup.policy",
@@ -168,11 +179,15 @@ constexpr auto kTopicRows = std::to_array<Setting>({
      .unit = kMillis,
      .meaning = kFlushDecides,
      .place = kOfTopic<&T::flush_ms>},
-    {.topic = "leader.replication.throttled.replicas", .type = Type::kList, .meaning = kAllThrottled
-    },
+    {.topic = "leader.replication.throttled.replicas",
+     .type = Type::kList,
+     .meaning =
+         "Leaders that leader.replication.throttled.rate applies to, as PARTITION:BROKER,... "
+         "or *. Empty: it applies only to replicas that a reassignment adds."},
     {.topic = "follower.replication.throttled.replicas",
      .type = Type::kList,
-     .meaning = kAllThrottled},
+     .meaning = "Followers that follower.replication.throttled.rate applies to, as "
+                "PARTITION:BROKER,... or *. Empty: only replicas that a reassignment adds."},
     {.topic = "max.message.bytes",
      .broker = {{{"message.max.bytes"}}},
      .type = Type::kInt,
@@ -185,6 +200,20 @@ constexpr auto kTopicRows = std::to_array<Setting>({
      .one_of = "CreateTime|LogAppendTime",
      .meaning = "Whether timestamps are the producer's or the time of the append.",
      .place = kMadeBy<timestamps_of, take_timestamps>},
+    {.topic = "message.format.version", .legacy = true, .meaning = kOnlyFormatTwo},
+    {.topic = "message.downconversion.enable",
+     .type = Type::kBoolean,
+     .legacy = true,
+     .unkept = "true",
+     .meaning = kOnlyFormatTwo},
+    // This row comes first, so that the two that follow override it.
+    {.topic = "message.timestamp.difference.max.ms",
+     .broker = {{{"log.message.timestamp.difference.max.ms"}}},
+     .type = Type::kLong,
+     .unit = kMillis,
+     .legacy = true,
+     .meaning = "From Kafka 3: sets whichever of the next two settings is not set itself.",
+     .place = kMadeBy<difference_of, take_difference>},
     {.topic = "message.timestamp.before.max.ms",
      .broker = {{{"log.message.timestamp.before.max.ms"}}},
      .type = Type::kLong,

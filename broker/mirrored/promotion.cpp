@@ -67,7 +67,9 @@ Task<Result<std::vector<OpenedPartition>>> ask_leader(
     const Instant deadline = mirror.broker.world.now() + kLeaderPatience + kAnswerMargin;
     SEALANE_CO_TRY(
         const PromoteResponse response,
-        co_await mirror.broker.peers.send(leader, PeerLane::kForward, std::move(request), deadline)
+        co_await mirror.broker.peers.send(
+            leader, PeerLane::kPromotion, std::move(request), deadline
+        )
     );
     co_return opened_by(response);
 }

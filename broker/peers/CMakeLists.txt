@@ -1,3 +1,3 @@
 sealane_library(sealane_broker_peers
-    SOURCES peers.cpp
+    SOURCES node_addresses.cpp peers.cpp
     DEPS sealane_client sealane_runtime)

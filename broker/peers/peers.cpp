@@ -1,10 +1,21 @@
 #include "broker/peers/peers.hpp"
 
+#include "common/kafka/messages/api_versions.hpp"
+
 #include <algorithm>
 
 namespace sealane::broker {
 
 using runtime::Task;
+
+namespace {
+
+bool leads_to_voters(PeerLane lane) {
+    return lane == PeerLane::kQuorum || lane == PeerLane::kMetadata ||
+           lane == PeerLane::kController || lane == PeerLane::kForward;
+}
+
+}  // namespace
 
 Peers::Peers(runtime::World& world, PeerOptions options)
     : world_(world), options_(std::move(options)), tasks_(world), settled_(world.waits()) {}
@@ -19,27 +30,42 @@ Task<void> Peers::stop() {
     co_await tasks_.join();
 }
 
-void Peers::set_endpoint(BrokerId node, runtime::Endpoint endpoint) {
-    auto& known = endpoints_[node];
-    if (known == endpoint) return;
+void Peers::set_address(BrokerId node, AddressSource source, runtime::Endpoint address) {
+    NodeAddresses& known = addresses_[node];
+    const std::optional<runtime::Endpoint> before = known.from(source);
+    known.set(source, std::move(address));
+    if (!before || known.contains(*before)) return;
     for (const auto& [key, link] : links_) {
-        if (key.first == known && link->connection) link->connection->close();
+        if (key.first == *before && link->connection) link->connection->close();
     }
-    known = std::move(endpoint);
+}
+
+std::vector<runtime::Endpoint> Peers::addresses_of(BrokerId node, PeerLane lane) const {
+    const auto found = addresses_.find(node);
+    if (found == addresses_.end()) return {};
+    const bool one_listener = !options_.controller.has_value();
+    if (leads_to_voters(lane)) return found->second.for_quorum(one_listener);
+    if (const auto& at = found->second.from(AddressSource::kRegistration)) return {*at};
+    return one_listener ? found->second.for_quorum(false) : std::vector<runtime::Endpoint>();
+}
+
+std::optional<runtime::Endpoint> Peers::voter_address(BrokerId node) const {
+    const auto all = addresses_of(node, PeerLane::kQuorum);
+    return all.empty() ? std::nullopt : std::optional(all.front());
 }
 
 void Peers::disconnect(BrokerId node, PeerLane lane) {
-    const auto at = endpoint(node);
-    if (!at) return;
-    const auto found = links_.find(LinkKey{*at, lane});
-    if (found != links_.end() && found->second->connection) found->second->connection->close();
+    for (const runtime::Endpoint& at : addresses_of(node, lane)) {
+        const auto found = links_.find(LinkKey{at, lane});
+        if (found != links_.end() && found->second->connection) found->second->connection->close();
+    }
 }
 
 Task<bool> Peers::refuses_connections(BrokerId node, Instant deadline) {
-    const auto at = endpoint(node);
-    if (!at) co_return false;
+    const auto all = addresses_of(node, PeerLane::kBroker);
+    if (all.empty()) co_return false;
     // Plain: a process that is there accepts before it speaks TLS.
-    const auto opened = co_await world_.network().connect(*at, std::nullopt, deadline);
+    const auto opened = co_await world_.network().connect(all.front(), std::nullopt, deadline);
     if (opened) (*opened)->close();
     co_return !opened && opened.error().code() == ErrorCode::kConnectionRefused;
 }
@@ -72,16 +98,51 @@ Task<void> Peers::wait_for_vanished(Duration patience, std::function<bool(Broker
     }
 }
 
-std::optional<runtime::Endpoint> Peers::endpoint(BrokerId node) const {
-    const auto found = endpoints_.find(node);
-    if (found == endpoints_.end()) return std::nullopt;
-    return found->second;
+Task<Result<std::shared_ptr<client::Connection>>> Peers::connection_to(
+    BrokerId node, PeerLane lane, Instant deadline
+) {
+    const std::vector<runtime::Endpoint> all = addresses_of(node, lane);
+    std::optional<Error> failure;
+    for (const runtime::Endpoint& at : all) {
+        auto open = co_await connection(at, lane, deadline);
+        if (all.size() == 1 || tasks_.stopping()) co_return open;
+        const bool configured = addresses_[node].from(AddressSource::kConfiguration) == at;
+        if (open && !configured) {
+            const Status confirmed = co_await confirm_node({at, lane}, node, deadline);
+            if (!confirmed) open = fail(confirmed.error());
+        }
+        if (open) co_return open;
+        addresses_[node].note_failure(at);
+        if (!failure || configured) failure = open.error();
+        if (world_.now() >= deadline) break;
+    }
+    if (failure) co_return fail(*failure);
+    co_return fail(
+        ErrorCode::kNotFound, "no address of node " + std::to_string(node.value) + " is known"
+    );
 }
 
-std::unexpected<Error> Peers::unknown(BrokerId node) {
-    return fail(
-        ErrorCode::kNotFound, "nobody knows the address of node " + std::to_string(node.value)
+// A stored address may belong to another node by now, as the addresses of pods do (KIP-1242).
+Task<Status> Peers::confirm_node(LinkKey key, BrokerId node, Instant deadline) {
+    const std::shared_ptr<Link> link = links_.at(key);
+    if (link->confirmed == node || cluster_id_.empty()) co_return Status{};
+    kafka::ApiVersionsRequest request;
+    request.client_software_name = "sealane";
+    request.client_software_version = "peer";
+    request.cluster_id = cluster_id_;
+    request.node_id = node;
+    SEALANE_CO_TRY(
+        const auto answer, co_await exchange(link->connection, std::move(request), deadline)
     );
+    if (answer.error_code == ErrorCode::kRebootstrapRequired) {
+        co_return fail(
+            ErrorCode::kConnectionRefused,
+            key.first.to_string() + " is no longer the address of node " +
+                std::to_string(node.value)
+        );
+    }
+    link->confirmed = node;
+    co_return Status{};
 }
 
 Task<Result<std::shared_ptr<client::Connection>>> Peers::connection(
@@ -114,8 +175,14 @@ Task<void> Peers::connect(LinkKey key, Instant deadline) {
     const std::shared_ptr<Link> link = links_.at(key);
     client::ConnectionOptions options;
     options.client_id = options_.client_id;
+    options.sasl = options_.sasl;
+    std::optional<runtime::TlsIdentity> tls = options_.tls;
+    if (options_.controller && leads_to_voters(key.second)) {
+        options.sasl = options_.controller->sasl;
+        tls = options_.controller->tls;
+    }
     auto opened = co_await client::Connection::open(
-        client::ConnectionSetup{world_, tasks_, key.first, options_.tls, std::move(options)},
+        client::ConnectionSetup{world_, tasks_, key.first, std::move(tls), std::move(options)},
         deadline
     );
     link->connecting = false;
@@ -123,6 +190,7 @@ Task<void> Peers::connect(LinkKey key, Instant deadline) {
         (*opened)->close();
     } else if (opened) {
         link->connection = *std::move(opened);
+        link->confirmed = kNoBroker;
         link->last_error.reset();
     } else {
         link->last_error = opened.error();

@@ -1,8 +1,9 @@
 #pragma once
 // Peers: this node's connections to the other nodes of its cluster, one for each node and lane.
-// Where a node is comes from the voters' configuration and from registrations; the identity is that
-// of the inter-broker listener. A shell without policy: callers decide about retries.
+// Lanes to the quorum and the controller go to the voters' addresses (node_addresses.hpp), lanes to
+// brokers go to the addresses that those registered. Callers decide about retries.
 
+#include "broker/peers/node_addresses.hpp"
 #include "common/client/connection.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/runtime/world.hpp"
@@ -20,10 +21,14 @@ namespace sealane::broker {
 // A node answers the requests of one connection in their order, so long polls and votes never
 // share one.
 enum class PeerLane : std::uint8_t {
-    kQuorum,        // votes, epochs: short
-    kMetadata,      // fetches of the metadata log: long polls
-    kController,    // registration, heartbeats, in-sync sets: short
-    kForward,       // clients' requests on their way to the controller
+    // To voters:
+    kQuorum,      // votes, epochs: short
+    kMetadata,    // fetches of the metadata log: long polls
+    kController,  // registration, heartbeats, in-sync sets: short
+    kForward,     // clients' requests on their way to the controller
+    // To brokers:
+    kBroker,        // bounds, digests and offsets of partitions: short
+    kPromotion,     // promotions of mirrored partitions, which wait for replication
     kReplication,   // fetches of partitions: long polls
     kTransactions,  // questions to transaction coordinators: short
     kMarkers,       // transaction markers, which wait for replication
@@ -33,6 +38,13 @@ struct PeerOptions {
     std::string client_id;
     std::optional<runtime::TlsIdentity> tls;
     Duration connect_timeout = 2s;
+    std::optional<client::SaslOptions> sasl = std::nullopt;
+    // Set if voters have a controller listener: it replaces `tls` and `sasl` on lanes to voters.
+    struct ControllerListener {
+        std::optional<runtime::TlsIdentity> tls;
+        std::optional<client::SaslOptions> sasl;
+    };
+    std::optional<ControllerListener> controller = std::nullopt;
 };
 
 class Peers {
@@ -44,9 +56,12 @@ class Peers {
     // Closes every connection and waits for their tasks.
     [[nodiscard]] runtime::Task<void> stop();
 
-    // Where a node is; a new address closes connections to the old one.
-    void set_endpoint(BrokerId node, runtime::Endpoint endpoint);
-    [[nodiscard]] std::optional<runtime::Endpoint> endpoint(BrokerId node) const;
+    // With it, a node that is found at a stored address has to confirm its id.
+    void set_cluster_id(std::string id) { cluster_id_ = std::move(id); }
+    // Connections to an address that no source names any longer are closed.
+    void set_address(BrokerId node, AddressSource source, runtime::Endpoint address);
+    // The address at which the next request to a voter is tried first.
+    [[nodiscard]] std::optional<runtime::Endpoint> voter_address(BrokerId node) const;
 
     // Breaks the connection to a node; whoever waits for an answer gets kConnectionReset.
     void disconnect(BrokerId node, PeerLane lane);
@@ -70,9 +85,7 @@ class Peers {
     [[nodiscard]] runtime::Task<Result<typename Request::Response>> send(
         BrokerId node, PeerLane lane, Request request, Instant deadline
     ) {
-        const auto at = endpoint(node);
-        if (!at) co_return unknown(node);
-        const auto open = co_await connection(*at, lane, deadline);
+        const auto open = co_await connection_to(node, lane, deadline);
         note(node, open ? std::optional<Error>() : open.error());
         if (!open) co_return fail(open.error());
         auto answer = co_await exchange(*open, std::move(request), deadline);
@@ -91,11 +104,17 @@ class Peers {
         runtime::Endpoint to, PeerLane lane, Instant deadline
     );
 
+    // Tries each address of the node once. kNotFound: no address of the node is known.
+    [[nodiscard]] runtime::Task<Result<std::shared_ptr<client::Connection>>> connection_to(
+        BrokerId node, PeerLane lane, Instant deadline
+    );
+
  private:
     struct Link {
         explicit Link(runtime::WaitQueue& waits) : changed(waits) {}
         std::shared_ptr<client::Connection> connection;
         bool connecting = false;
+        BrokerId confirmed = kNoBroker;  // the node that `connection` is known to lead to
         std::optional<Error> last_error;
         runtime::Event changed;
     };
@@ -112,14 +131,16 @@ class Peers {
     }
 
     static constexpr std::string_view kClosedHere = "closed on this side";
-    [[nodiscard]] static std::unexpected<Error> unknown(BrokerId node);
+    [[nodiscard]] std::vector<runtime::Endpoint> addresses_of(BrokerId node, PeerLane lane) const;
+    [[nodiscard]] runtime::Task<Status> confirm_node(LinkKey key, BrokerId node, Instant deadline);
     void note(BrokerId node, const std::optional<Error>& error);
     [[nodiscard]] runtime::Task<void> connect(LinkKey key, Instant deadline);
 
     runtime::World& world_;
     PeerOptions options_;
     runtime::TaskGroup tasks_;
-    std::map<BrokerId, runtime::Endpoint> endpoints_;
+    std::string cluster_id_;
+    std::map<BrokerId, NodeAddresses> addresses_;
     std::map<LinkKey, std::shared_ptr<Link>> links_;
     std::set<BrokerId> answering_;
     std::map<BrokerId, Instant> vanished_;  // since when

@@ -80,7 +80,10 @@ BrokerId Quorum::leader() const {
 std::optional<runtime::Endpoint> Quorum::leader_endpoint() const {
     const BrokerId id = leader();
     if (id == kNoBroker) return std::nullopt;
-    return id == inner_->config.node ? inner_->own_endpoint : inner_->peers.endpoint(id);
+    return endpoint_of(id);
+}
+std::optional<runtime::Endpoint> Quorum::endpoint_of(BrokerId voter) const {
+    return inner_->endpoint_of(voter);
 }
 bool Quorum::is_voter() const {
     return inner_->raft && inner_->raft->is_voter();

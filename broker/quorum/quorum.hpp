@@ -32,8 +32,8 @@ struct QuorumConfig {
     BrokerId node{1};
     Uuid directory_id;       // of this node's data directory
     std::string cluster_id;  // 22 characters; empty: requests are not checked
-    // The quorum as it is first made; the newest VotersRecord of the log or snapshot wins. Empty:
-    // this node alone.
+    // The quorum as it is first made; the newest VotersRecord of the log or snapshot says who
+    // votes, but these addresses are tried before its own. Empty: this node alone.
     std::vector<Voter> voters;
     // Where the others reach this node, for BeginQuorumEpoch and leader hints. Known at the latest
     // when start() is called: set_endpoint().
@@ -88,6 +88,8 @@ class Quorum {
     [[nodiscard]] LeaderEpoch epoch() const;
     [[nodiscard]] BrokerId leader() const;  // kNoBroker: unknown
     [[nodiscard]] std::optional<runtime::Endpoint> leader_endpoint() const;
+    // Where a voter is reached, as far as this node knows.
+    [[nodiscard]] std::optional<runtime::Endpoint> endpoint_of(BrokerId voter) const;
     [[nodiscard]] bool is_voter() const;
     // Committed end, exclusive; at least the end of the latest snapshot. Never goes back.
     [[nodiscard]] Offset high_watermark() const;

@@ -58,14 +58,16 @@ struct Quorum::Inner : LogListener {
     runtime::Task<void> send_begin(BrokerId to, BeginAsk ask);
     runtime::Task<void> send_end(BrokerId to, EndAsk ask);
     void learn_endpoints();
+    std::optional<runtime::Endpoint> configured_endpoint(BrokerId voter) const;
+    std::optional<runtime::Endpoint> endpoint_of(BrokerId voter) const {
+        return voter == config.node ? own_endpoint : peers.voter_address(voter);
+    }
     // One request that stop() ends at once.
     template <class Request>
     runtime::Task<Result<typename Request::Response>> ask(
         BrokerId node, PeerLane lane, Request request, Instant deadline
     ) {
-        const auto at = peers.endpoint(node);
-        if (!at) co_return fail(ErrorCode::kNotFound, "no address of a voter is known");
-        SEALANE_CO_TRY(const auto open, co_await peers.connection(*at, lane, deadline));
+        SEALANE_CO_TRY(const auto open, co_await peers.connection_to(node, lane, deadline));
         if (tasks.stopping()) co_return fail(Error::stopped());
         asking.insert(open);
         auto answer = co_await open->send(std::move(request), deadline);
@@ -113,7 +115,7 @@ struct Quorum::Inner : LogListener {
     // Names the leader's address in an answer, when there is a leader.
     template <class Response>
     void name_leader(Response& response, BrokerId of) const {
-        const auto at = of == config.node ? own_endpoint : peers.endpoint(of);
+        const auto at = endpoint_of(of);
         if (of == kNoBroker || !at) return;
         auto& node = response.node_endpoints.emplace_back();
         node.node_id = of;

@@ -132,8 +132,7 @@ Task<kafka::UpdateRaftVoterResponse> Quorum::update_voter(kafka::UpdateRaftVoter
     const LeaderView view = inner_->raft->view();
     response.current_leader.leader_id = view.leader;
     response.current_leader.leader_epoch = view.epoch;
-    const auto at = view.leader == inner_->config.node ? inner_->own_endpoint
-                                                       : inner_->peers.endpoint(view.leader);
+    const auto at = inner_->endpoint_of(view.leader);
     if (at) {
         response.current_leader.host = at->host;
         response.current_leader.port = at->port;

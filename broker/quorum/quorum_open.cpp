@@ -40,6 +40,9 @@ Task<Status> Quorum::Inner::open(PartitionLog& metadata_log, std::string in) {
     if (const Status kept = co_await reserve.keep(directory); !kept) {
         lines.warning("no room kept for metadata", {{"error", kept.error()}});
     }
+    for (const QuorumConfig::Voter& voter : config.voters) {
+        peers.set_address(voter.id, AddressSource::kConfiguration, voter.endpoint);
+    }
     learn_endpoints();
     log->set_listener(this);
     co_return Status{};

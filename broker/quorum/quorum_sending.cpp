@@ -162,12 +162,23 @@ void Quorum::Inner::learn_endpoints() {
         for (const VoterEndpoint& endpoint : node.endpoints) {
             if (endpoint.listener == config.listener) best = &endpoint;
         }
-        // Only news: what a leader said about itself since is newer than an old record.
         const bool known = learnt.contains(id) && learnt.at(id) == *best;
         if (known) continue;
         learnt.insert_or_assign(id, *best);
-        peers.set_endpoint(id, {.host = best->host, .port = best->port, .unix_path = {}});
+        const runtime::Endpoint stored{best->host, best->port, {}};
+        peers.set_address(id, AddressSource::kVoterRecord, stored);
+        const auto configured = configured_endpoint(id);
+        if (!configured || *configured == stored) continue;
+        lines.info(
+            "controller.quorum.voters overrides the stored address of a voter",
+            {{"node", id}, {"configured", configured->to_string()}, {"stored", stored.to_string()}}
+        );
     }
+}
+
+std::optional<runtime::Endpoint> Quorum::Inner::configured_endpoint(BrokerId voter) const {
+    const auto found = std::ranges::find(config.voters, voter, &QuorumConfig::Voter::id);
+    return found == config.voters.end() ? std::nullopt : std::optional(found->endpoint);
 }
 
 }  // namespace sealane::broker::quorum

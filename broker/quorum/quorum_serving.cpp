@@ -128,7 +128,7 @@ Task<kafka::BeginQuorumEpochResponse> Quorum::Inner::begin(kafka::BeginQuorumEpo
         ends, config.listener, &kafka::BeginQuorumEpochRequest::LeaderEndpoint::name
     );
     if (answer.error == ErrorCode::kNone && at != ends.end() && !at->host.empty()) {
-        peers.set_endpoint(wanted.leader, {.host = at->host, .port = at->port, .unix_path = {}});
+        peers.set_address(wanted.leader, AddressSource::kAnnouncement, {at->host, at->port, {}});
     }
     answer_partition(response, answer.view).error_code = answer.error;
     name_leader(response, answer.view.leader);
@@ -274,8 +274,7 @@ kafka::FetchResponse Quorum::Inner::fetch_response(const FetchVerdict& verdict, 
     }
     if (verdict.snapshot) partition.snapshot_id = {verdict.snapshot->end, verdict.snapshot->epoch};
     partition.records = std::move(records);
-    const auto at =
-        verdict.view.leader == config.node ? own_endpoint : peers.endpoint(verdict.view.leader);
+    const auto at = endpoint_of(verdict.view.leader);
     if (at && verdict.view.leader != kNoBroker) {
         response.node_endpoints.push_back({verdict.view.leader, at->host, at->port, std::nullopt});
     }
@@ -340,6 +339,10 @@ void Quorum::Inner::describe_replicas(kafka::DescribeQuorumResponse& response) c
         partition.current_voters.push_back(replica(progress));
         auto& listed = response.nodes.emplace_back();
         listed.node_id = id;
+        if (const auto at = configured_endpoint(id)) {
+            listed.listeners.push_back({upper_case(config.listener), at->host, at->port});
+            continue;
+        }
         for (const VoterEndpoint& end : node.endpoints) {
             listed.listeners.push_back({upper_case(end.listener), end.host, end.port});
         }

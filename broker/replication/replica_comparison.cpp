@@ -62,7 +62,7 @@ Task<ReplicaComparison::Look> ReplicaComparison::same(PartitionPtr partition, Ra
     request.end_offset = range.to;
     const auto answer = co_await peers_.send(
         partition->leader(),
-        PeerLane::kController,
+        PeerLane::kBroker,
         std::move(request),
         world_.now() + kComparisonPatience
     );

@@ -117,7 +117,7 @@ Task<void> ReplicaFetcher::end_long_poll() {
     FetchRequest nothing;
     nothing.replica_state = {context_.replicas.self, context_.broker_epoch()};
     (void)co_await context_.peers.send(
-        leader_, PeerLane::kController, std::move(nothing), context_.world.now() + 1s
+        leader_, PeerLane::kBroker, std::move(nothing), context_.world.now() + 1s
     );
 }
 

@@ -53,6 +53,7 @@ Connection::Connection(
       stream_(std::move(stream)),
       listener_config_(listener),
       listener_(listener.name),
+      serves_controller_(shared.config.is_controller_listener(listener.name)),
       answered_(shared.figures.answered[listener.name]),
       number_(number),
       accepted_(shared.world.now()),
@@ -98,6 +99,20 @@ Task<void> Connection::run() {
 void Connection::take_principal(std::string principal, Proof proof) {
     principal_ = std::move(principal);
     rights_ = rights_of(shared_.config, principal_, proof);
+    grant_node_rights();
+}
+
+// A node introduces itself with its first request, ApiVersions, and may log in after that.
+void Connection::grant_node_rights() {
+    if (!claims_node_ || rights_.node) return;
+    std::optional<SaslMechanism> mechanism;
+    if (sasl_ != nullptr) {
+        if (!sasl_->authenticated()) return;
+        mechanism = identity::sasl_mechanism(sasl_->mechanism());
+    }
+    if (!accepts_as_node(shared_.config, listener_, principal_, mechanism)) return;
+    rights_.node = true;
+    rights_.super_user = true;
 }
 
 // Who the certificate says it is. On listeners with SASL nobody is anybody yet.
@@ -318,6 +333,7 @@ RequestContext Connection::context_of(std::int16_t key, std::int16_t version) co
     context.listener = listener_;
     context.private_apis = rights_.private_apis;
     context.cluster_action = rights_.super_user;
+    context.node = rights_.node;
     context.connection = number_;
     context.received = shared_.world.now();
     return context;
@@ -346,6 +362,16 @@ Task<bool> Connection::serve(BufferSlice frame) {
             Error(ErrorCode::kUnsupported, "API key " + std::to_string(request.key))
         );
     }
+    if (serves_controller_ && !is_served_by_controllers(*api, request.key)) {
+        co_return refuse(
+            "connection closed: a client on a controller listener",
+            Error(
+                ErrorCode::kUnsupported,
+                std::string(kafka::name_of(kafka::ApiKey{request.key})) +
+                    " is not served on listener " + listener_ + " (controller.listener.names)"
+            )
+        );
+    }
     ++shared_.figures.requests[request.key];
     if (request.version < api->versions.min || request.version > api->versions.max) {
         if (api->answer_unsupported) {
@@ -362,13 +388,17 @@ Task<bool> Connection::serve(BufferSlice frame) {
             )
         );
     }
-    RequestContext context = context_of(request.key, request.version);
     const auto header_version =
         static_cast<std::int16_t>(flexible_header(request.key, request.version) ? 2 : 1);
     auto header = kafka::decode_prefix<kafka::RequestHeader>(frame, header_version);
     if (!header) {
         co_return refuse("connection closed: malformed request header", header.error());
     }
+    if (header->client_id && !claims_node_ && header->client_id->starts_with(kNodeClientId)) {
+        claims_node_ = shared_.config.is_node_listener(listener_);
+        grant_node_rights();
+    }
+    RequestContext context = context_of(request.key, request.version);
     context.client_id = std::move(header->client_id).value_or("");
     RawReply reply = co_await api->handler(std::move(context), std::move(frame));
     co_return take_answer(request, std::move(reply));

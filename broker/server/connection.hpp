@@ -79,6 +79,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] runtime::Task<bool> serve(BufferSlice frame);
     [[nodiscard]] bool take_identity();
     void take_principal(std::string principal, Proof proof);
+    void grant_node_rights();
     [[nodiscard]] runtime::Task<void> rest();
     [[nodiscard]] runtime::Task<void> write_replies();
     void wake_writer();
@@ -113,6 +114,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::unique_ptr<runtime::Stream> stream_;
     const ListenerConfig& listener_config_;
     std::string listener_;
+    bool serves_controller_;    // the listener is in controller.listener.names
+    bool claims_node_ = false;  // the peer introduced itself as a node on a listener of nodes
     std::map<std::int16_t, telemetry::Histogram>& answered_;
     std::uint64_t number_;
     std::string principal_;

@@ -60,7 +60,9 @@ Task<bool> Connection::serve_sasl(Answering request, BufferSlice frame) {
     const auto header = kafka::decode_prefix<kafka::RequestHeader>(frame, header_version);
     if (!header) co_return refuse("connection closed: malformed request header", header.error());
     const Instant deadline = accepted_ + shared_.config.sasl_limits.authentication;
-    if (shared_.ports.wait_until_ready && !sasl_->authenticated() &&
+    // This node becomes ready only after the other nodes have logged in to form the quorum.
+    const bool waits = !sasl_->authenticated() && !serves_controller_ && !claims_node_;
+    if (shared_.ports.wait_until_ready && waits &&
         !co_await shared_.ports.wait_until_ready(deadline)) {
         co_return refuse(
             "connection closed: not ready",

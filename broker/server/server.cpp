@@ -117,8 +117,7 @@ std::string_view Server::limit_reached(const Bound& bound, const std::string& ip
 bool Server::delays(
     const Bound& bound, const std::string& ip, std::unique_ptr<runtime::Stream>& stream
 ) {
-    const bool of_nodes =
-        bound_.size() > 1 && bound.config.name == config_.inter_broker_listener().name;
+    const bool of_nodes = bound_.size() > 1 && config_.is_node_listener(bound.config.name);
     if (of_nodes) return false;
     const Duration rest = ports_.connection_rest ? ports_.connection_rest(ip) : Duration::zero();
     if (rest <= Duration::zero()) return false;

@@ -77,7 +77,7 @@ Task<Result<Duration>> authenticate(
 ) {
     const bool shows_secret = options.mechanism == SaslMechanism::kPlain ||
                               options.mechanism == SaslMechanism::kOauthBearer;
-    if (shows_secret && !tls) {
+    if (shows_secret && !tls && !options.allows_cleartext) {
         co_return fail(
             ErrorCode::kBadConfig,
             concat("SASL ", name_of(options.mechanism), " sends the secret itself: it needs TLS")

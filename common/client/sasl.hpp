@@ -25,6 +25,8 @@ struct SaslOptions {
     std::string user;         // not for OAUTHBEARER: the token names it
     std::string secret_file;  // the password, or the token; mode 0600; a newline at its end is none
     std::string secret = {};  // itself, instead of a file
+    // Whether PLAIN and OAUTHBEARER may send the secret without TLS (Kafka's SASL_PLAINTEXT).
+    bool allows_cleartext = false;
     friend bool operator==(const SaslOptions&, const SaslOptions&) = default;
 };
 

@@ -8,6 +8,7 @@
 
 #include <concepts>
 #include <initializer_list>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -38,6 +39,11 @@ class LogSink {
         std::span<const LogField> fields
     ) = 0;
     [[nodiscard]] virtual bool enabled(LogLevel level, std::string_view module) const = 0;
+    // Sets the level of a module and the modules below it; the empty module stands for all. Without
+    // a level the module follows its parent again. Returns false if this sink's levels are fixed.
+    virtual bool set_level(std::string_view /*module*/, std::optional<LogLevel> /*level*/) {
+        return false;
+    }
 };
 
 // A module's handle on the sink. Cheap to copy.

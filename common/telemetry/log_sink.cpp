@@ -99,12 +99,15 @@ bool SpdlogSink::enabled(runtime::LogLevel level, std::string_view module) const
     return level >= *least;
 }
 
-void SpdlogSink::set_level(std::string_view module, runtime::LogLevel level) {
+bool SpdlogSink::set_level(std::string_view module, std::optional<runtime::LogLevel> level) {
     if (module.empty()) {
-        options_.level = level;
+        options_.level = level.value_or(LogOptions{}.level);
+    } else if (level) {
+        options_.module_levels.insert_or_assign(std::string(module), *level);
     } else {
-        options_.module_levels.insert_or_assign(std::string(module), level);
+        options_.module_levels.erase(std::string(module));
     }
+    return true;
 }
 
 }  // namespace sealane::telemetry

@@ -61,8 +61,7 @@ class SpdlogSink final : public runtime::LogSink {
     ) override;
     [[nodiscard]] bool enabled(runtime::LogLevel level, std::string_view module) const override;
 
-    // An empty module sets the general level.
-    void set_level(std::string_view module, runtime::LogLevel level);
+    bool set_level(std::string_view module, std::optional<runtime::LogLevel> level) override;
     // All lines suppressed so far.
     [[nodiscard]] std::uint64_t suppressed_total() const { return suppressed_total_; }
 

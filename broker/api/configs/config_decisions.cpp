@@ -149,6 +149,7 @@ std::vector<DescribedConfig> describe_topic_configs(
                 synonym(of_broker.name.name, std::move(here), ConfigSource::kStaticBroker)
             );
         chain.push_back(synonym(of_broker.name.name, fallback, ConfigSource::kDefault));
+        if (setting->legacy && chain.size() == 1) continue;
         configs.push_back(shown(of_topic, std::move(chain), options));
     }
     return configs;
@@ -169,6 +170,7 @@ std::vector<DescribedConfig> describe_broker_configs(
         if (here != fallback || named.setting->required)
             chain.push_back(synonym(named.name.name, std::move(here), ConfigSource::kStaticBroker));
         chain.push_back(synonym(named.name.name, fallback, ConfigSource::kDefault));
+        if (named.setting->legacy && chain.size() == 1) continue;
         DescribedConfig described = shown(named, std::move(chain), options);
         described.read_only = !is_dynamic(named);
         configs.push_back(std::move(described));

@@ -1,6 +1,7 @@
-// DescribeConfigs: topics, and this broker by its number.
+// DescribeConfigs: topics, and this broker and its loggers by its number.
 
 #include "broker/api/configs/config_handlers.hpp"
+#include "broker/api/configs/loggers.hpp"
 #include "broker/metadata/dynamic_config.hpp"
 
 #include <algorithm>
@@ -58,6 +59,13 @@ Described describe_setting(
     );
 }
 
+Described describe_own_loggers(
+    const Services& services, const std::string& name, const DescribeOptions& options
+) {
+    SEALANE_CHECK(check_logger_resource(services.config.node_id, name));
+    return describe_loggers(services.world.log_sink(), options);
+}
+
 DescribeConfigsResponse describe_all(
     const Services& services, const DescribeConfigsRequest& request
 ) {
@@ -81,7 +89,9 @@ DescribeConfigsResponse describe_all(
         result.resource_type = resource.resource_type;
         result.resource_name = resource.resource_name;
         result.error_message.reset();
-        auto described = describe_setting(*image, layers, resource, options);
+        auto described = resource.resource_type == kLoggerResource
+                             ? describe_own_loggers(services, resource.resource_name, options)
+                             : describe_setting(*image, layers, resource, options);
         if (described) {
             result.configs = *std::move(described);
         } else {

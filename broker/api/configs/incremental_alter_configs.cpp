@@ -1,6 +1,9 @@
 // IncrementalAlterConfigs (KIP-339): sets, deletes, appends and subtracts single values.
 
 #include "broker/api/configs/config_handlers.hpp"
+#include "broker/api/configs/loggers.hpp"
+
+#include <algorithm>
 
 namespace sealane::broker {
 namespace {
@@ -9,10 +12,18 @@ using kafka::IncrementalAlterConfigsRequest;
 using kafka::IncrementalAlterConfigsResponse;
 using runtime::Task;
 
+// Such a request is not forwarded to the controller.
+bool alters_loggers(const IncrementalAlterConfigsRequest& request) {
+    return std::ranges::any_of(request.resources, [](const auto& resource) {
+        return resource.resource_type == kLoggerResource;
+    });
+}
+
 Task<Reply<IncrementalAlterConfigsResponse>> incremental_alter_configs(
     Services& services, IncrementalAlterConfigsRequest request
 ) {
     const auto named = mentions_of(request.resources);
+    const bool stayed_here = alters_loggers(request);
     IncrementalAlterConfigsResponse response;
     for (const auto& resource : request.resources) {
         std::vector<ConfigEdit> edits;
@@ -26,7 +37,18 @@ Task<Reply<IncrementalAlterConfigsResponse>> incremental_alter_configs(
         };
         alteration.validate_only = request.validate_only;
         alteration.repeated = named.repeats({resource.resource_type, resource.resource_name});
-        const Status altered = co_await alter_config(services, std::move(alteration));
+        Status altered;
+        if (resource.resource_type == kLoggerResource) {
+            altered = check_logger_resource(services.config.node_id, resource.resource_name);
+            if (altered)
+                altered = alter_loggers(services.world.log_sink(), edits, request.validate_only);
+        } else if (stayed_here) {
+            altered = fail(
+                ErrorCode::kInvalidRequest, "Alter loggers and other resources in separate requests"
+            );
+        } else {
+            altered = co_await alter_config(services, std::move(alteration));
+        }
         auto& answer = response.responses.emplace_back();
         answer.resource_type = resource.resource_type;
         answer.resource_name = resource.resource_name;
@@ -47,6 +69,14 @@ void add_incremental_alter_configs(ApiRegistry& registry, Services& services) {
             RequestContext, IncrementalAlterConfigsRequest request
         ) -> Task<Reply<IncrementalAlterConfigsResponse>> {
             return incremental_alter_configs(services, std::move(request));
+        }
+    );
+    registry.keep_local(
+        kafka::ApiKey::kIncrementalAlterConfigs,
+        [](const RequestContext& context, BufferSlice body) {
+            const auto request =
+                kafka::decode_prefix<IncrementalAlterConfigsRequest>(body, context.api_version);
+            return request && alters_loggers(*request);
         }
     );
 }

@@ -2,6 +2,7 @@
 // resources, which is all that version 0 asks for.
 
 #include "broker/api/configs/config_handlers.hpp"
+#include "broker/api/configs/loggers.hpp"
 
 #include <algorithm>
 #include <array>
@@ -15,7 +16,9 @@ using runtime::Task;
 
 constexpr std::int16_t kByType = 1;
 // Topics, brokers, loggers of brokers, client metrics, groups.
-constexpr std::array<std::int8_t, 5> kTypes{kTopicResource, kBrokerResource, 8, 16, 32};
+constexpr std::array<std::int8_t, 5> kTypes{
+    kTopicResource, kBrokerResource, kLoggerResource, 16, 32
+};
 
 ListConfigResourcesResponse list(
     const Services& services, const ListConfigResourcesRequest& request, std::int16_t version
@@ -37,10 +40,9 @@ ListConfigResourcesResponse list(
         for (const auto& [name, topic] : services.metadata.image()->topics())
             response.config_resources.push_back({name, kTopicResource});
     }
-    if (wanted(kBrokerResource)) {
-        response.config_resources.push_back(
-            {std::to_string(services.config.node_id.value), kBrokerResource}
-        );
+    for (const std::int8_t type : {kBrokerResource, kLoggerResource}) {
+        if (!wanted(type)) continue;
+        response.config_resources.push_back({std::to_string(services.config.node_id.value), type});
     }
     return response;
 }

@@ -8,6 +8,10 @@ sealane_test(broker_cluster_test
     SOURCES cluster_test.cpp exporter_figures_test.cpp growing_cluster_test.cpp
     DEPS sealane_broker sealane_client sealane_simulation_world)
 
+sealane_test(broker_operations_test
+    SOURCES kafka_cluster_test.cpp restarted_cluster_test.cpp throttles_test.cpp
+    DEPS sealane_broker sealane_broker_config_file sealane_client sealane_simulation_world)
+
 sealane_test(broker_security_test
     SOURCES access_matrix_test.cpp access_test.cpp node_rights_test.cpp quota_test.cpp
             sasl_listener_test.cpp

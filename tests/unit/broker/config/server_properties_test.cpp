@@ -51,7 +51,7 @@ TEST(ServerProperties, TheFileThatKafkaShipsIsRead) {
     EXPECT_EQ(config.log_dir, "/tmp/kraft-combined-logs");
     ASSERT_EQ(config.listeners.size(), 2U);
     EXPECT_EQ(config.listeners[0].name, "PLAINTEXT");
-    EXPECT_EQ(config.listeners[0].address.to_string(), "0.0.0.0:9092");
+    EXPECT_EQ(config.listeners[0].address.to_string(), "[::]:9092");
     EXPECT_EQ(config.listeners[0].advertised->to_string(), "localhost:9092");
     EXPECT_EQ(config.inter_broker_listener().name, "PLAINTEXT");
     EXPECT_EQ(config.topic_defaults.retention_ms, 24LL * 3600 * 1000);
@@ -86,22 +86,61 @@ TEST(ServerProperties, NoLimitIsTheMostThereIs) {
 TEST(ServerProperties, WithoutAnAddressClientsAreToldThisHost) {
     const BrokerConfig config = read("node.id=1\nlog.dirs=/tmp/x\n");
     ASSERT_EQ(config.listeners.size(), 1U);
-    EXPECT_EQ(config.listeners[0].address.to_string(), "0.0.0.0:9092");
+    EXPECT_EQ(config.listeners[0].address.to_string(), "[::]:9092");
     EXPECT_EQ(config.listeners[0].advertised->to_string(), "this.host:9092");
 }
 
-TEST(ServerProperties, CertificatesArePemFiles) {
-    const std::string tls =
-        "node.id=1\nlog.dirs=/tmp/x\nlisteners=SSL://10.0.0.1:9093\n"
+TEST(ServerProperties, AListenersOwnKeysOverrideTheGeneralOnes) {
+    const BrokerConfig config = read(
+        "node.id=1\nlog.dirs=/tmp/x\nlisteners=SSL://10.0.0.1:9093,OUT://10.0.0.1:9094\n"
+        "listener.security.protocol.map=SSL:SSL,OUT:SASL_SSL\n"
         "security.inter.broker.protocol=SSL\nssl.client.auth=required\n"
-        "ssl.keystore.location=/etc/own.pem\nssl.truststore.location=/etc/ca.pem\n";
-    EXPECT_NE(complaint(tls).find("ssl.keystore.type=PEM"), std::string::npos);
-    const BrokerConfig config = read(tls + "ssl.keystore.type=PEM\nssl.truststore.type=PEM\n");
-    ASSERT_TRUE(config.listeners.at(0).tls.has_value());
-    EXPECT_EQ(config.listeners[0].tls->certificate_file, "/etc/own.pem");
-    EXPECT_EQ(config.listeners[0].tls->key_file, "/etc/own.pem");
-    EXPECT_EQ(config.listeners[0].tls->ca_file, "/etc/ca.pem");
-    EXPECT_EQ(config.listeners[0].tls->client_auth, runtime::TlsIdentity::ClientAuth::kRequired);
+        "ssl.keystore.location=/etc/own.jks\nssl.keystore.password=one\nssl.key.password=two\n"
+        "ssl.truststore.location=/etc/ca.jks\nssl.truststore.password=three\n"
+        "listener.name.out.ssl.keystore.location=/etc/public.p12\n"
+        "listener.name.out.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512\n"
+        "listener.name.out.plain.sasl.jaas.config=M required user_alice=\"a b;\" user_bob=c;\n"
+        "listener.name.out.connections.max.reauth.ms=60000\n"
+    );
+    using Auth = runtime::TlsIdentity::ClientAuth;
+    const runtime::TlsIdentity expected{
+        "SSL",
+        "/etc/ca.jks",
+        "/etc/own.jks",
+        "/etc/own.jks",
+        Auth::kRequired,
+        "",
+        "one",
+        "two",
+        "three"
+    };
+    EXPECT_EQ(config.listeners.at(0).tls, expected);
+    const ListenerConfig& out = config.listeners.at(1);
+    ASSERT_TRUE(out.tls && out.sasl);
+    EXPECT_EQ(out.tls->key_file, "/etc/public.p12");
+    EXPECT_EQ(out.tls->client_auth, Auth::kNone) << "the general key is not for SASL_SSL";
+    EXPECT_EQ(out.sasl->mechanisms.size(), 2U);
+    EXPECT_EQ(out.sasl->max_reauth, 1min);
+    const std::map<std::string, std::string> users{{"alice", "a b;"}, {"bob", "c"}};
+    EXPECT_EQ(out.sasl->passwords.at(SaslMechanism::kPlain), users);
+    EXPECT_TRUE(config.ignored_keys.empty());
+}
+
+TEST(ServerProperties, ReferencesAreResolvedAndDataUnderTheirTextIsNotLeftBehind) {
+    const std::string text = with(
+        "config.providers=env\nlog.dirs=${env:DATA}/kafka\n"
+        "config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider"
+    );
+    config::ProviderSources sources;
+    sources.environment = [](const std::string&) { return "/srv"; };
+    EXPECT_EQ(parse_broker_config(text, "s.properties", "h", sources)->log_dir, "/srv/kafka");
+    sources.read_file = [](const std::string& path) -> Result<std::string> {
+        if (path == "${env:DATA}/kafka/meta.properties") return "version=1";
+        return fail(ErrorCode::kNotFound);
+    };
+    const auto refused = parse_broker_config(text, "s.properties", "h", sources);
+    ASSERT_FALSE(refused);
+    EXPECT_NE(refused.error().detail().find("holds data"), std::string::npos);
 }
 
 TEST(ServerProperties, WhatWouldChangeAPromiseIsRefused) {
@@ -110,8 +149,12 @@ TEST(ServerProperties, WhatWouldChangeAPromiseIsRefused) {
              {"remote.log.storage.system.enable=true", "no tiered storage"},
              {"create.topic.policy.class.name=com.example.Policy", "Java"},
              {"zookeeper.connect=zk:2181", "ZooKeeper"},
-             {"listener.name.plaintext.sasl.enabled.mechanisms=PLAIN", "YAML"},
-             {"listener.security.protocol.map=PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT", "YAML"},
+             {"listener.name.plaintext.max.connections=5", "for a single listener"},
+             {"listener.name.plaintext.principal.builder.class=com.example.Builder", "Java"},
+             {"listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT", "GSSAPI"},
+             {"listener.security.protocol.map=PLAINTEXT:SSL", "ssl.keystore.location"},
+             {"inter.broker.listener.name=CONTROLLER", "serves no records"},
+             {"log.dirs=${env:DATA}", "config.providers.env.class"},
              {"listeners=LAN://10.0.0.1:9092", "listener.security.protocol.map"},
              {"listeners=10.0.0.1:9092", "NAME://host:port"},
              {"advertised.listeners=PLAINTEXT://0.0.0.0:9092", "every address"},

@@ -1,7 +1,9 @@
 // DescribeConfigs, AlterConfigs, IncrementalAlterConfigs and ListConfigResources in every version.
 
 #include "broker/api/configs/config_decisions.hpp"
+#include "broker/api/configs/loggers.hpp"
 #include "broker/api/topic_creation.hpp"
+#include "common/telemetry/log_sink.hpp"
 #include "tests/unit/broker/api/groups/broker_in_memory.hpp"
 
 #include <algorithm>
@@ -57,7 +59,10 @@ TEST_F(ConfigApis, TopicKeysHaveValueSourceAndSynonyms) {
     for (std::int16_t version = 0; version <= 4; ++version) {
         const auto result = describe(version, kTopicResource, "t");
         EXPECT_EQ(result.error_code, ErrorCode::kNone);
-        EXPECT_EQ(result.configs.size(), topic_settings().size());
+        EXPECT_EQ(
+            std::ssize(result.configs),
+            std::ranges::count(topic_settings(), false, &Setting::legacy)
+        );
         const auto at = std::ranges::find(result.configs, "retention.ms", &Described::name);
         ASSERT_NE(at, result.configs.end());
         EXPECT_EQ(at->value, "1000");
@@ -159,9 +164,55 @@ TEST_F(ConfigApis, AlterConfigsReplacesEverything) {
     }
 }
 
+TEST_F(ConfigApis, KeysOfKafka3AreAcceptedAndDescribedOnlyWhereSet) {
+    EXPECT_TRUE(describe(4, kTopicResource, "t", {"message.format.version"}).configs.empty());
+    EXPECT_EQ(edit("message.format.version", 0, "3.0-IV1"), ErrorCode::kNone);
+    EXPECT_EQ(edit("message.downconversion.enable", 0, "false"), ErrorCode::kNone);
+    EXPECT_EQ(key("message.format.version").value, "3.0-IV1");
+    const TopicConfig config = effective_config(
+        {},
+        {{"message.timestamp.difference.max.ms", "500"}, {"message.timestamp.after.max.ms", "7"}}
+    );
+    EXPECT_EQ(config.timestamp_before_max_ms, 500);
+    EXPECT_EQ(config.timestamp_after_max_ms, 7);
+}
+
+TEST_F(ConfigApis, ListsOfThrottledReplicasAreChecked) {
+    const std::string name = "leader.replication.throttled.replicas";
+    for (const char* good : {"*", "0:1", "0:1, 12:3", ""})
+        EXPECT_EQ(edit(name, 0, good), ErrorCode::kNone) << good;
+    for (const char* bad : {"all", "0", "0:", "0:1,*", "0:1:2"})
+        EXPECT_EQ(edit(name, 0, bad), ErrorCode::kInvalidConfig) << bad;
+}
+
+TEST(Loggers, LevelsAreSetAndDeletedByModule) {
+    telemetry::LogOptions options;
+    options.write_line = [](std::string_view) {};
+    telemetry::SpdlogSink sink(options);
+    const auto level_of = [&sink](const std::string& logger) {
+        return describe_loggers(sink, {.keys = {logger}}).at(0).value;
+    };
+    EXPECT_EQ(level_of("root"), "INFO");
+    EXPECT_TRUE(alter_loggers(sink, {{"broker.replication", 0, "TRACE"}}, true));
+    EXPECT_EQ(level_of("broker.replication"), "INFO");
+    EXPECT_TRUE(
+        alter_loggers(sink, {{"broker.replication", 0, "DEBUG"}, {"root", 0, "WARN"}}, false)
+    );
+    EXPECT_TRUE(sink.enabled(runtime::LogLevel::kDebug, "broker.replication.scrub"));
+    EXPECT_EQ(level_of("broker.server"), "WARN");
+    EXPECT_TRUE(alter_loggers(sink, {{"broker.replication", 1, std::nullopt}}, false));
+    EXPECT_EQ(level_of("broker.replication"), "WARN");
+    for (const ConfigEdit& wrong : std::vector<ConfigEdit>{
+             {"kafka.server", 0, "INFO"}, {"tls", 0, "LOUD"}, {"tls", 2, "INFO"}, {"root", 1, {}}
+         }) {
+        EXPECT_FALSE(alter_loggers(sink, {{"log", 0, "DEBUG"}, wrong}, false)) << wrong.key;
+        EXPECT_EQ(level_of("log"), "WARN");
+    }
+}
+
 TEST_F(ConfigApis, ResourcesAreListedByType) {
     EXPECT_TRUE(ask(ListConfigResourcesRequest{}, 0).config_resources.empty());
-    EXPECT_EQ(ask(ListConfigResourcesRequest{}, 1).config_resources.size(), 2U);
+    EXPECT_EQ(ask(ListConfigResourcesRequest{}, 1).config_resources.size(), 3U);
     ListConfigResourcesRequest brokers;
     brokers.resource_types = {kBrokerResource};
     const auto listed = ask(brokers, 1).config_resources;

@@ -1,0 +1,40 @@
+#include "broker/api/rights.hpp"
+
+namespace sealane::broker {
+
+bool accepts_as_node(
+    const BrokerConfig& config,
+    std::string_view listener,
+    std::string_view principal,
+    std::optional<SaslMechanism> mechanism
+) {
+    if (!config.is_node_listener(listener)) return false;
+    if (config.cluster.trusts_node_listeners) return true;
+    // Only the operator can set these passwords: those of PLAIN are in a file, and only a super
+    // user may change the SCRAM credential of a super user.
+    if (mechanism == SaslMechanism::kPlain) return config.may_act_as_broker(principal);
+    const bool scram =
+        mechanism == SaslMechanism::kScramSha256 || mechanism == SaslMechanism::kScramSha512;
+    return scram && rights_of(config, principal, Proof::kSecret).super_user;
+}
+
+bool is_served_by_controllers(const ApiEntry& api, std::int16_t key) {
+    using enum kafka::ApiKey;
+    switch (kafka::ApiKey{key}) {
+        case kApiVersions:
+        case kDescribeAcls:
+        case kDescribeCluster:
+        case kDescribeConfigs:
+        case kDescribeUserScramCredentials:
+        case kFetch:
+        case kSaslAuthenticate:
+        case kSaslHandshake:
+            return true;
+        case kWriteTxnMarkers:
+            return false;
+        default:
+            return key < ApiRegistry::kFirstPrivateKey && (api.is_controller || api.is_cluster);
+    }
+}
+
+}  // namespace sealane::broker
