@@ -11,12 +11,17 @@ sealane_library(sealane_simulation_scenario
             scenario/replicated_pair.cpp scenario/replicated_plan.cpp
             scenario/scenario_result.cpp scenario/sim_process.cpp
             scenario/moves.cpp scenario/moves_judge.cpp scenario/moves_plan.cpp scenario/moving_clients.cpp
+            scenario/everyday_work.cpp scenario/forked_trial.cpp scenario/operations.cpp
+            scenario/operations_judge.cpp scenario/operations_plan.cpp scenario/operations_sites.cpp
+            scenario/record_checks.cpp scenario/recovery_commands.cpp scenario/reference_model.cpp
+            scenario/topology_servers.cpp
             scenario/transaction_ledger.cpp scenario/transactional_clients.cpp
             scenario/single_cluster_run.cpp scenario/transactional_cluster.cpp
     DEPS sealane_simulation_world sealane_checker sealane_checker_json sealane_broker
-         sealane_mirror sealane_mirror_config_file sealane_client sealane_topology_drill sealane_topology_parse sealane_topology_plan)
+         sealane_broker_config_file sealane_mirror sealane_mirror_config_file sealane_client sealane_telemetry
+         sealane_topology_drill sealane_topology_parse sealane_topology_plan sealane_topology_rules)
 sealane_test(simulation_plan_test
-    SOURCES plan_test.cpp replica_watch_test.cpp transaction_ledger_test.cpp
+    SOURCES plan_test.cpp reference_model_test.cpp replica_watch_test.cpp transaction_ledger_test.cpp
     DEPS sealane_simulation_scenario)
 sealane_program(sealane-simulation
     SOURCES main.cpp driver/isolated_run.cpp driver/mutant_table.cpp driver/shrink.cpp

@@ -24,9 +24,8 @@ DEFINE_uint64(first, 1, "with --minutes and --hours: the first seed");
 DEFINE_string(
     scenario,
     "all",
-    "replicated, outages, transactional, mirrored, pair (two replicated clusters), leases and "
-    "moves (between "
-    "two clusters), or all in turn"
+    "replicated, outages, transactional, mirrored, pair (two replicated clusters), leases, "
+    "moves and operations (failover between two clusters), or all in turn"
 );
 DEFINE_int32(jobs, 1, "so many runs at a time");
 DEFINE_bool(verbose, false, "print every line of the trace");
@@ -193,7 +192,7 @@ int usage() {
     std::fprintf(
         stderr,
         "usage: tests/simulation/run "
-        "[--scenario replicated|outages|transactional|mirrored|pair|moves|leases|all] "
+        "[--scenario replicated|outages|transactional|mirrored|pair|moves|leases|operations|all] "
         "--seed N | --seeds A-B | --minutes M | --hours H\n"
     );
     return 64;
@@ -205,7 +204,15 @@ int main(int argc, char** argv) {
     gflags::SetUsageMessage("--seed N | --seeds A-B | --minutes M | --hours H");
     gflags::ParseCommandLineFlags(&argc, &argv, true);
     constexpr std::string_view kScenarios[] = {
-        "all", "leases", "mirrored", "moves", "outages", "pair", "replicated", "transactional"
+        "all",
+        "leases",
+        "mirrored",
+        "moves",
+        "operations",
+        "outages",
+        "pair",
+        "replicated",
+        "transactional"
     };
     if (std::ranges::find(kScenarios, FLAGS_scenario) == std::end(kScenarios)) return usage();
     if (!FLAGS_mutant.empty() && !sealane::kMutantsBuilt) {

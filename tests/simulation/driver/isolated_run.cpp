@@ -3,6 +3,7 @@
 #include "common/base/mutants.hpp"
 #include "tests/simulation/scenario/mirrored_clusters.hpp"
 #include "tests/simulation/scenario/moves.hpp"
+#include "tests/simulation/scenario/operations.hpp"
 #include "tests/simulation/scenario/replicated_cluster.hpp"
 #include "tests/simulation/scenario/replicated_pair.hpp"
 #include "tests/simulation/scenario/transactional_cluster.hpp"
@@ -118,6 +119,7 @@ ScenarioResult run_once(const RunRequest& request) {
         return run_moves(request.seed, OnIsolation::kWrite, request.options);
     if (request.scenario == "leases")
         return run_moves(request.seed, OnIsolation::kStop, request.options);
+    if (request.scenario == "operations") return run_operations(request.seed, request.options);
     if (request.scenario == "pair") return run_replicated_pair(request.seed, request.options);
     if (request.scenario == "transactional")
         return run_transactional_cluster(request.seed, request.options);
@@ -155,6 +157,7 @@ std::string tail_of(std::FILE* file) {
 }  // namespace
 
 std::vector<std::string> describe(const RunRequest& request) {
+    if (request.scenario == "operations") return describe_operations(request.seed, request.options);
     if (request.scenario == "pair") return describe_replicated_pair(request.seed, request.options);
     if (request.scenario == "transactional")
         return describe_transactional_cluster(request.seed, request.options);

@@ -105,14 +105,14 @@ class MovesRun {
     }
     void start_clients() {
         for (std::size_t i = 0; i < clients_.size(); ++i) {
-            const bool transactional = i + 1 == clients_.size();
+            clients_[i].transactional = i + 1 == clients_.size();
             processes_.push_back(make_process(
                 "c" + std::to_string(i),
-                moving_writer_program(clients_[i], transactional, simulator_)
+                moving_writer_program(plan_.topology, clients_[i], simulator_)
             ));
             processes_.back()->start();
         }
-        processes_.push_back(make_process("group", moving_group_program(group_)));
+        processes_.push_back(make_process("group", moving_group_program(plan_.topology, group_)));
         processes_.back()->start();
     }
     void schedule_faults() {
@@ -218,8 +218,9 @@ class MovesRun {
     }
     WholeCluster read(const std::string& cluster) {
         WholeCluster whole;
-        const auto reader =
-            make_process("r" + std::to_string(readers_++), whole_reader_program(cluster, whole));
+        const auto reader = make_process(
+            "r" + std::to_string(readers_++), whole_reader_program(plan_.topology, cluster, whole)
+        );
         reader->start();
         simulator_.run_until([&whole] { return whole.done; }, simulator_.now() + 60s);
         return whole;
@@ -245,12 +246,7 @@ class MovesRun {
         result_.crashes = faults_.crashes();
         result_.notes = std::to_string(plan_.moves.size()) + " commands";
         take_trace(result_, simulator_);
-        if (!result_.violations.empty())
-            for (const auto& server : servers_)
-                if (server->running() && !server->program()->describe().empty())
-                    result_.last_lines.push_back(
-                        server->host() + " " + server->program()->describe()
-                    );
+        describe_servers(result_, servers_);
         return std::move(result_);
     }
 

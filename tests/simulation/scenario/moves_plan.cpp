@@ -1,11 +1,10 @@
 #include "tests/simulation/scenario/moves_plan.hpp"
 
 #include "common/base/assert.hpp"
-#include "mirror/app/config_file.hpp"
 #include "tests/simulation/scenario/programs.hpp"
 #include "tests/simulation/scenario/snapshot_knob.hpp"
+#include "tests/simulation/scenario/topology_servers.hpp"
 #include "topology/model/parse.hpp"
-#include "topology/plan/render.hpp"
 
 #include <utility>
 
@@ -37,15 +36,6 @@ broker::BrokerConfig broker_config(const std::string& host, Rng& rng) {
     config.checkpoint_interval = std::chrono::milliseconds(rng.between(50, 5'000));
     snapshot_within_segments(config);
     return config;
-}
-
-mirror::MirrorConfig mirror_config(const topology::Topology& topology, const std::string& domain) {
-    const auto text = topology::render_mirror(topology, domain);
-    SEALANE_ASSERT(text);
-    auto config = mirror::parse_config(*text, domain);
-    SEALANE_ASSERT(config);
-    config->admin_address.reset();
-    return *std::move(config);
 }
 
 void add_leases(topology::Topology& topology, Rng& rng) {
@@ -84,7 +74,7 @@ MovesPlan draw_moves(Rng& rng, OnIsolation policy) {
     if (policy == OnIsolation::kStop) add_leases(plan.topology, rng);
     for (const std::string name : {"alpha", "beta", "region"}) {
         plan.servers.push_back({name, broker_program(broker_config(name, rng))});
-        plan.servers.push_back({"m-" + name, mirror_program(mirror_config(plan.topology, name))});
+        plan.servers.push_back({"m-" + name, mirror_program(rendered_mirror(plan.topology, name))});
     }
     const auto pause = [&rng] { return std::chrono::milliseconds(rng.between(200, 4'000)); };
     Sides sides;

@@ -7,10 +7,8 @@
 #include "common/client/producer.hpp"
 #include "common/client/transactional_producer.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
-#include "topology/recovery/abandon_target.hpp"
-#include "topology/recovery/failover.hpp"
-#include "topology/recovery/rejoin.hpp"
-#include "topology/recovery/switchover.hpp"
+#include "tests/simulation/scenario/recovery_commands.hpp"
+#include "tests/simulation/scenario/topology_servers.hpp"
 
 namespace sealane::simulation {
 namespace {
@@ -29,15 +27,20 @@ client::ClientOptions client_options(const std::string& cluster) {
 // Sends to one cluster until that refuses or is silent, then to the other.
 class Writer final : public Program {
  public:
-    Writer(SimWorld& world, MovingWriter& state, bool transactional, const Simulator& clock)
-        : world_(world), clock_(clock), state_(state), transactional_(transactional) {}
+    Writer(
+        SimWorld& world,
+        const topology::Topology& topology,
+        MovingWriter& state,
+        const Simulator& clock
+    )
+        : world_(world), topology_(topology), clock_(clock), state_(state) {}
 
     Task<Status> run() override {
         for (std::size_t side = 0; !state_.stop; ++side) {
             at_ = state_.clusters[side % state_.clusters.size()];
-            client::ClusterClient cluster(world_, client_options(at_));
-            if (transactional_) co_await write_transactions(cluster);
-            if (!transactional_) co_await write_records(cluster);
+            client::ClusterClient cluster(world_, client_of(topology_, at_));
+            if (state_.transactional) co_await write_transactions(cluster);
+            if (!state_.transactional) co_await write_records(cluster);
             co_await cluster.stop();
             co_await world_.sleep(100ms);
         }
@@ -47,8 +50,10 @@ class Writer final : public Program {
 
  private:
     kafka::Record next_record() {
-        const std::string text = WrittenRecord{state_.name, state_.sent++}.text();
-        return kafka::text_record(text, text, world_.wall());
+        const std::int64_t number = state_.sent++;
+        const std::string text = WrittenRecord{state_.name, number}.text();
+        const std::string key = state_.keys == 0 ? text : std::to_string(number % state_.keys);
+        return kafka::text_record(key, text, world_.wall());
     }
     Task<void> write_records(client::ClusterClient& cluster) {
         client::Producer producer(cluster, {.linger = 1ms, .delivery_timeout = 2s});
@@ -63,12 +68,13 @@ class Writer final : public Program {
             takes = sent.has_value();
             if (takes) state_.acknowledged.insert(value);
             if (takes) state_.answers.push_back({at_, began, clock_.now()});
-            co_await world_.sleep(Duration(world_.rng().between(2'000'000, 40'000'000)));
+            co_await world_.sleep(Duration(world_.rng().between(2'000'000, state_.pause_max.count())
+            ));
         }
         co_await producer.stop();
     }
     Task<void> write_transactions(client::ClusterClient& cluster) {
-        client::TransactionalProducer producer(cluster, state_.name, 20s);
+        client::TransactionalProducer producer(cluster, state_.name, state_.transaction_timeout);
         if (!co_await producer.begin_anew(world_.now() + 5s)) co_return;
         while (!state_.stop) {
             kafka::RecordBatchBuilder builder({});
@@ -92,20 +98,21 @@ class Writer final : public Program {
     }
 
     SimWorld& world_;
+    const topology::Topology& topology_;
     const Simulator& clock_;
     MovingWriter& state_;
-    bool transactional_;
     std::string at_;
 };
 
 class GroupReader final : public Program {
  public:
-    GroupReader(SimWorld& world, MovingGroup& state) : world_(world), state_(state) {}
+    GroupReader(SimWorld& world, const topology::Topology& topology, MovingGroup& state)
+        : world_(world), topology_(topology), state_(state) {}
 
     Task<Status> run() override {
         while (true) {
             const std::string at = state_.cluster;
-            client::ClusterClient cluster(world_, client_options(at));
+            client::ClusterClient cluster(world_, client_of(topology_, at));
             client::Consumer consumer(cluster, {.max_wait = 200ms});
             (void)co_await read(cluster, consumer, at);  // whatever ends it, it begins again
             co_await consumer.stop();
@@ -118,7 +125,7 @@ class GroupReader final : public Program {
     Task<Status> read(client::ClusterClient& cluster, client::Consumer& consumer, std::string at) {
         SEALANE_CO_TRY(
             auto offsets,
-            co_await client::fetch_committed(cluster, "readers", std::nullopt, world_.now() + 2s)
+            co_await client::fetch_committed(cluster, state_.name, std::nullopt, world_.now() + 2s)
         );
         Offset& next = offsets[state_.partition].offset;
         consumer.assign(state_.partition, client::StartAt::at(std::max(next, Offset(0))));
@@ -130,14 +137,15 @@ class GroupReader final : public Program {
             for (const auto& one : records) state_.read.emplace(one.record.value->text());
             next = records.back().record.offset + 1;
             if (world_.now() < due) continue;
-            SEALANE_CO_CHECK(
-                co_await client::commit_offsets(cluster, "readers", offsets, {}, world_.now() + 2s)
-            );
+            SEALANE_CO_CHECK(co_await client::commit_offsets(
+                cluster, state_.name, offsets, {}, world_.now() + 2s
+            ));
             due = world_.now() + 300ms;
         }
     }
 
     SimWorld& world_;
+    const topology::Topology& topology_;
     MovingGroup& state_;
 };
 
@@ -167,9 +175,7 @@ class Mover final : public Program {
                 state_.on_first_try(move);
             }
             world_.log("op").info("types", {{"move", to_string(move)}});
-            topology::ClusterPool pool(world_, plan_.topology);
-            const Status done = co_await type(pool, move);
-            co_await pool.stop();
+            const Status done = co_await type(move);
             world_.log("op").info(
                 "is told", {{"result", done ? "done" : done.error().to_string()}}
             );
@@ -185,43 +191,20 @@ class Mover final : public Program {
     }
 
  private:
-    Task<Status> type(topology::ClusterPool& pool, const Move& move) {
-        const topology::Link& link = *plan_.topology.find_link(move.link);
-        const auto soon = [this] { return world_.now() + kCommandTimeout; };
-        const topology::FailoverOptions forced{.force = true};
-        switch (move.kind) {
-            case Move::Kind::kSwitchover: {
-                SEALANE_CO_TRY(const auto plan, co_await plan_switchover(pool, link, soon()));
-                SEALANE_CO_CHECK(co_await run_switchover(pool, plan, kCommandTimeout));
-                break;
-            }
-            case Move::Kind::kFailover: {
-                SEALANE_CO_TRY(const auto plan, co_await plan_failover(pool, link, forced, soon()));
-                SEALANE_CO_CHECK(co_await run_failover(pool, plan, soon()));
-                break;
-            }
-            case Move::Kind::kFailBack: {
-                SEALANE_CO_TRY(
-                    const auto plan, co_await plan_abandon_target(pool, link, forced, soon())
-                );
-                SEALANE_CO_CHECK(co_await run_abandon_target(pool, plan, soon()));
-                break;
-            }
-            case Move::Kind::kRejoin: {
-                SEALANE_CO_TRY(const auto plan, co_await plan_rejoin(pool, link, soon()));
-                SEALANE_CO_CHECK(co_await run_rejoin(pool, plan, soon()));
-                break;
-            }
-            case Move::Kind::kNewTopic:
-                if (!co_await make_topic(
-                        world_, move.target(), "notes." + std::to_string(state_.next)
-                    ))
-                    co_return fail(ErrorCode::kDeadlineExceeded, "the topic was not created");
+    Task<Status> type(const Move& move) {
+        if (move.kind == Move::Kind::kNewTopic) {
+            if (co_await make_topic(world_, move.target(), "notes." + std::to_string(state_.next)))
+                co_return Status{};
+            co_return fail(ErrorCode::kDeadlineExceeded, "the topic was not created");
         }
+        using enum RecoveryCommand;
+        // In the order of Move::Kind.
+        constexpr RecoveryCommand kCommands[] = {kSwitchover, kFailover, kAbandonTarget, kRejoin};
+        const RecoveryCommand command = kCommands[static_cast<std::size_t>(move.kind)];
+        const topology::Link& link = *plan_.topology.find_link(move.link);
+        SEALANE_CO_CHECK(co_await run_recovery_command(world_, plan_.topology, link, command));
         co_return Status{};
     }
-
-    static constexpr Duration kCommandTimeout = 20s;
 
     SimWorld& world_;
     const MovesPlan& plan_;
@@ -248,8 +231,8 @@ class TopicMaker final : public Program {
 
 class WholeReader final : public Program {
  public:
-    WholeReader(SimWorld& world, const std::string& cluster, WholeCluster& out)
-        : world_(world), out_(out), cluster_(world, client_options(cluster)) {}
+    WholeReader(SimWorld& world, client::ClientOptions cluster, WholeCluster& out)
+        : world_(world), out_(out), cluster_(world, std::move(cluster)) {}
 
     Task<Status> run() override {
         while (!out_.done) {
@@ -306,15 +289,17 @@ class WholeReader final : public Program {
 }  // namespace
 
 SimProcess::Factory moving_writer_program(
-    MovingWriter& state, bool transactional, const Simulator& clock
+    const topology::Topology& topology, MovingWriter& state, const Simulator& clock
 ) {
-    return [&state, transactional, &clock](SimWorld& world) {
-        return std::make_unique<Writer>(world, state, transactional, clock);
+    return [&topology, &state, &clock](SimWorld& world) {
+        return std::make_unique<Writer>(world, topology, state, clock);
     };
 }
 
-SimProcess::Factory moving_group_program(MovingGroup& state) {
-    return [&state](SimWorld& world) { return std::make_unique<GroupReader>(world, state); };
+SimProcess::Factory moving_group_program(const topology::Topology& topology, MovingGroup& state) {
+    return [&topology, &state](SimWorld& world) {
+        return std::make_unique<GroupReader>(world, topology, state);
+    };
 }
 
 SimProcess::Factory mover_program(const MovesPlan& plan, MoverState& state) {
@@ -327,9 +312,11 @@ SimProcess::Factory topic_program(std::string cluster, std::string topic, bool& 
     };
 }
 
-SimProcess::Factory whole_reader_program(std::string cluster, WholeCluster& out) {
-    return [cluster, &out](SimWorld& world) {
-        return std::make_unique<WholeReader>(world, cluster, out);
+SimProcess::Factory whole_reader_program(
+    const topology::Topology& topology, std::string cluster, WholeCluster& out
+) {
+    return [options = client_of(topology, cluster), &out](SimWorld& world) {
+        return std::make_unique<WholeReader>(world, options, out);
     };
 }
 

@@ -25,6 +25,10 @@ struct MovingWriter {
     std::string name;
     TopicPartition partition;
     std::vector<std::string> clusters{"alpha", "beta"};  // that it tries in turn
+    bool transactional = false;
+    Duration transaction_timeout = 20s;
+    Duration pause_max = 40ms;  // between two records outside transactions
+    std::int64_t keys = 0;      // record n has the key n % keys; 0: every record has its own
     std::vector<Acknowledgement> answers;
     std::int64_t sent = 0;
     std::set<std::string> acknowledged;  // values
@@ -32,17 +36,20 @@ struct MovingWriter {
     bool finished = false;
 };
 [[nodiscard]] SimProcess::Factory moving_writer_program(
-    MovingWriter& state, bool transactional, const Simulator& clock
+    const topology::Topology& topology, MovingWriter& state, const Simulator& clock
 );
 
 // A group that is led to whichever cluster is written, and goes on there from what it finds
 // committed.
 struct MovingGroup {
+    std::string name = "readers";
     TopicPartition partition;
     std::string cluster = "alpha";
     std::set<std::string> read;  // values
 };
-[[nodiscard]] SimProcess::Factory moving_group_program(MovingGroup& state);
+[[nodiscard]] SimProcess::Factory moving_group_program(
+    const topology::Topology& topology, MovingGroup& state
+);
 
 struct MoverState {
     std::size_t next = 0;  // of the plan
@@ -60,6 +67,8 @@ struct WholeCluster {
     std::map<TopicPartition, checker::LogContent> logs;
     bool done = false;
 };
-[[nodiscard]] SimProcess::Factory whole_reader_program(std::string cluster, WholeCluster& out);
+[[nodiscard]] SimProcess::Factory whole_reader_program(
+    const topology::Topology& topology, std::string cluster, WholeCluster& out
+);
 
 }  // namespace sealane::simulation

@@ -11,4 +11,13 @@ void take_trace(ScenarioResult& result, Simulator& simulator) {
     result.last_lines.assign(lines.begin(), lines.end());
 }
 
+void describe_servers(
+    ScenarioResult& result, const std::vector<std::unique_ptr<SimProcess>>& servers
+) {
+    if (result.violations.empty()) return;
+    for (const auto& server : servers)
+        if (server->running() && !server->program()->describe().empty())
+            result.last_lines.push_back(server->host() + " " + server->program()->describe());
+}
+
 }  // namespace sealane::simulation

@@ -2,6 +2,7 @@
 // What a run of any scenario is told and tells.
 
 #include "tests/checker/violation.hpp"
+#include "tests/simulation/scenario/sim_process.hpp"
 #include "tests/simulation/world/simulator.hpp"
 
 #include <cstdint>
@@ -39,5 +40,9 @@ struct ScenarioOptions {
 
 // What the trace knows: hash, length, and the last lines when something is wrong.
 void take_trace(ScenarioResult& result, Simulator& simulator);
+// When something is wrong, adds the state of each running server to the last lines.
+void describe_servers(
+    ScenarioResult& result, const std::vector<std::unique_ptr<SimProcess>>& servers
+);
 
 }  // namespace sealane::simulation

@@ -1,5 +1,7 @@
 #include "tests/simulation/world/sim_world.hpp"
 
+#include <filesystem>
+
 namespace sealane::simulation {
 
 using runtime::Task;
@@ -61,9 +63,11 @@ Uuid SimWorld::random_uuid() {
 }
 
 namespace {
-// The certificate's path stands for its subject.
+// The certificate's path stands for its subject. In a topology's layout it is <domain>/<role>.crt.
 std::string principal_of(const runtime::TlsIdentity& tls) {
-    return "User:CN=" + tls.certificate_file;
+    const std::filesystem::path file(tls.certificate_file);
+    if (file.extension() != ".crt") return "User:CN=" + tls.certificate_file;
+    return "User:CN=" + file.stem().string() + ",O=" + file.parent_path().filename().string();
 }
 }  // namespace
 
