@@ -63,6 +63,8 @@ DEFINE_string(config, "", "NAME=VALUE: a topic configuration; repeat for more");
 DEFINE_string(key_separator, "", "TEXT: what stands between key and value; default: no keys");
 DEFINE_int64(partition, -1, "NUMBER: only this partition");
 DEFINE_string(offset, "beginning", "beginning|end|NUMBER|TIME: where to start");
+DEFINE_string(until, "end", "end|NUMBER|TIME: stop before this offset or time");
+DEFINE_bool(overwrite, false, "in compacted topics, write old values over newer ones");
 DEFINE_int64(count, 0, "NUMBER: stop after this many records; 0: no limit");
 DEFINE_bool(exit, false, "stop at the end of the topic instead of waiting for more");
 DEFINE_string(file, "", "FILE: read records from it, a line each, instead of standard input");
@@ -149,6 +151,8 @@ constexpr std::array kNames = {
     "key_separator",
     "partition",
     "offset",
+    "until",
+    "overwrite",
     "count",
     "exit",
     "file",

@@ -1,5 +1,7 @@
-// sealane salvage list, read, produce: the records that only the old writer of a link has.
+// sealane salvage list, read, produce: the records that a failover left behind.
 
+#include "common/base/printable.hpp"
+#include "common/config/scalar.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
@@ -7,9 +9,8 @@
 #include "topology/cli/question.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/record_json.hpp"
-#include "topology/links/link_fence.hpp"
-#include "topology/links/link_status.hpp"
-#include "topology/recovery/salvage.hpp"
+#include "topology/cluster/start_place.hpp"
+#include "topology/recovery/salvage_replay.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
@@ -21,173 +22,285 @@ namespace {
 
 using runtime::Task;
 
-// Of one link, with what reading it needs.
-struct Wreck {
+struct SalvageCall {
     const CommandContext& context;
-    const Link& link;
-    client::ClusterClient& old_writer;
-    client::ClusterClient& new_writer;
-    std::vector<SalvagePart> parts;
+    ClusterPool& pool;
+    SalvageCatalog catalog;
+    SalvageFilter filter;
     Duration patience{0};
-    std::string name;
 };
-using WreckBody = std::function<Task<Result<ExitCode>>(Wreck&)>;
+using SalvageBody = std::function<Task<Result<ExitCode>>(SalvageCall&)>;
 
-Task<Result<ExitCode>> look_at_wreck(
-    CommandContext context, ClusterPool& pool, const Link& link, WreckBody body
+Status read_salvage_bound(
+    const std::string& flag,
+    const std::string& text,
+    std::optional<Offset>& offset,
+    std::optional<WallTime>& time
 ) {
-    SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
-    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
-    if (state.state != LinkState::kPromoted)
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "link " + link.name.value + " is " + std::string(name_of(state.state)) + ": " +
-                link.to.value + " gets what " + link.from.value + " has"
+    using Kind = client::StartAt::Kind;
+    const auto place = parse_start(text);
+    if (!place)
+        return fail(
+            ErrorCode::kBadConfig,
+            "--" + flag + " is an offset or a time such as 2026-12-01T08:00Z, not '" + text + "'"
         );
-    if (state.ends.empty())
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "link " + link.name.value +
-                " was promoted by an earlier version, which did not keep "
-                "where the records of " +
-                link.to.value + " begin"
-        );
-    SEALANE_CO_TRY(const bool follows, co_await follows_target(pool, link, state, deadline));
-    if (follows)
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            link.from.value + " follows " + link.to.value +
-                " again; what only it had is in its topics salvage.*"
-        );
-    SEALANE_CO_TRY(client::ClusterClient* const old_writer, pool.get(link.from.value));
-    SEALANE_CO_TRY(client::ClusterClient* const new_writer, pool.get(link.to.value));
-    auto parts = co_await find_salvage(*old_writer, *new_writer, state.ends, state.bound, deadline);
-    if (!parts) co_return fail(parts.error().in(link.from.value));
-    const Duration patience = deadline - context.world.now();
-    Wreck wreck{
-        context, link, *old_writer, *new_writer, *std::move(parts), patience, wreck_name(state)
-    };
-    co_return co_await body(wreck);
+    if (place->kind == Kind::kTimestamp) time = place->timestamp;
+    if (place->kind == Kind::kOffset) offset = place->offset;
+    if (place->kind == Kind::kEarliest) offset = Offset(0);
+    if (place->kind == Kind::kLatest) offset = Offset(INT64_MAX);
+    return {};
 }
 
-Task<ExitCode> with_wreck(CommandContext context, WreckBody body) {
+Result<SalvageFilter> salvage_filter(const Invocation& invocation) {
+    SalvageFilter filter;
+    for (const std::string& topic : invocation.list("topic")) filter.topics.insert(topic);
+    for (const std::string& text : invocation.list("partition")) {
+        const auto index = config::parse_int(text);
+        if (!index || *index < 0 || *index > INT32_MAX)
+            return fail(ErrorCode::kBadConfig, "--partition is a number from 0 on, not " + text);
+        filter.partitions.emplace(static_cast<std::int32_t>(*index));
+    }
+    SEALANE_CHECK(read_salvage_bound(
+        "offset", invocation.text("offset"), filter.from_offset, filter.from_time
+    ));
+    SEALANE_CHECK(read_salvage_bound(
+        "until", invocation.text("until"), filter.until_offset, filter.until_time
+    ));
+    const bool empty =
+        (filter.from_time && filter.until_time && filter.from_time >= filter.until_time) ||
+        (filter.from_offset && filter.until_offset && filter.from_offset >= filter.until_offset);
+    if (empty) return fail(ErrorCode::kBadConfig, "--until must be after --offset");
+    return filter;
+}
+
+Task<Result<ExitCode>> open_salvage(
+    CommandContext context, ClusterPool& pool, const Link& link, SalvageBody body
+) {
+    SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
+    SEALANE_CO_TRY(SalvageFilter filter, salvage_filter(context.invocation));
+    const Duration patience = deadline - context.world.now();
+    SEALANE_CO_TRY(auto catalog, co_await read_salvage_catalog(pool, link, filter, patience));
+    for (const std::string& line : catalog.notes) note(line);
+    for (const std::string& topic : filter.topics) {
+        const auto is_of_topic = [&topic](const SalvageTail& tail) {
+            return tail.part.partition.topic == topic;
+        };
+        if (std::ranges::none_of(catalog.tails, is_of_topic))
+            note("link " + link.name.value + " has no salvage of topic " + topic);
+    }
+    SalvageCall call{context, pool, std::move(catalog), std::move(filter), patience};
+    co_return co_await body(call);
+}
+
+Task<ExitCode> with_salvage(CommandContext context, SalvageBody body) {
     const auto topology = command_topology(context);
     if (!topology) co_return refused(topology.error());
     const auto link = named_link(*topology, context.invocation.arguments.front());
     if (!link) co_return refused(link.error());
     ClusterPool pool = open_pool(context, *topology);
-    const auto code = co_await look_at_wreck(context, pool, **link, std::move(body));
+    const auto code = co_await open_salvage(context, pool, **link, std::move(body));
     co_await pool.stop();
     if (!code) co_return refused(code.error());
     co_return *code;
 }
 
-struct Summary {
-    std::int64_t records = 0;
-    WallTime oldest;
-    WallTime newest;
-};
-
-Task<Result<Summary>> summary_of(const Wreck& wreck, SalvagePart part) {
-    Summary summary;
-    const auto count = [&summary](const client::ConsumerRecord& one) {
-        const WallTime at = one.record.timestamp;
-        summary.oldest = summary.records == 0 ? at : std::min(summary.oldest, at);
-        summary.newest = std::max(summary.newest, at);
-        ++summary.records;
+boost::json::object tail_json(const SalvageTail& tail, const TailSummary& summary, bool knows) {
+    return {
+        {"topic", tail.part.partition.topic},
+        {"partition", tail.part.partition.partition.value},
+        {"from", tail.part.from.value},
+        {"to", tail.part.to.value},
+        {"records", summary.records},
+        {"oldest_ms", summary.oldest.ms},
+        {"newest_ms", summary.newest.ms},
+        {"produced", knows ? boost::json::value(summary.produced) : boost::json::value()},
+        {"authority_epoch", tail.authority_epoch},
+        {"cluster", tail.cluster},
+        {"stored_in", tail.stored_in()}
     };
-    SEALANE_CO_CHECK(co_await read_salvage(wreck.old_writer, std::move(part), count, wreck.patience)
-    );
-    co_return summary;
 }
 
-Task<Result<ExitCode>> list(Wreck& wreck) {
-    Table table({"PARTITION", "FROM", "TO", "RECORDS", "OLDEST", "NEWEST"});
+Task<Result<ExitCode>> list_salvage(SalvageCall& call) {
+    const SalvageCatalog& catalog = call.catalog;
+    const Link& link = catalog.link;
+    Table table(
+        {"PARTITION", "FROM", "TO", "RECORDS", "OLDEST", "NEWEST", "PRODUCED", "EPOCH", "STORED IN"}
+    );
     boost::json::array rows;
-    std::int64_t records = 0;
-    for (const SalvagePart& part : wreck.parts) {
-        SEALANE_CO_TRY(const Summary summary, co_await summary_of(wreck, part));
-        records += summary.records;
+    std::int64_t at_source = 0;
+    std::int64_t at_target = 0;
+    for (const SalvageTail& tail : catalog.tails) {
+        SEALANE_CO_TRY(
+            const TailSummary summary,
+            co_await summarize_tail(call.pool, catalog, tail, call.filter, call.patience)
+        );
+        if (summary.records == 0) continue;
+        (tail.cluster == link.from.value ? at_source : at_target) += summary.records;
         table.row(
-            {part.partition.to_string(),
-             std::to_string(part.from.value),
-             std::to_string(part.to.value - 1),
+            {tail.part.partition.to_string(),
+             std::to_string(tail.part.from.value),
+             std::to_string(tail.part.to.value - 1),
              count_text(summary.records),
              utc_text(summary.oldest),
-             utc_text(summary.newest)}
+             utc_text(summary.newest),
+             catalog.silent_target ? "unknown" : count_text(summary.produced),
+             std::to_string(tail.authority_epoch),
+             tail.cluster + "/" + tail.stored_in()}
         );
-        rows.push_back(boost::json::object{
-            {"topic", part.partition.topic},
-            {"partition", part.partition.partition.value},
-            {"from", part.from.value},
-            {"to", part.to.value},
-            {"records", summary.records},
-            {"oldest_ms", summary.oldest.ms},
-            {"newest_ms", summary.newest.ms}
-        });
+        rows.push_back(tail_json(tail, summary, !catalog.silent_target));
     }
-    if (wreck.context.invocation.json()) {
-        print_json(boost::json::object{{"records", records}, {"partitions", std::move(rows)}});
+    if (catalog.silent_target)
+        note("only " + link.from.value + " was asked: " + catalog.silent_target->to_string());
+    if (call.context.invocation.json()) {
+        print_json(
+            boost::json::object{{"records", at_source + at_target}, {"partitions", std::move(rows)}}
+        );
         co_return ExitCode::kOk;
     }
     if (!table.empty()) print(table.text());
-    print(
-        count_text(records) + " records of " + wreck.link.from.value + " that " +
-        wreck.link.to.value + " never got\n"
-    );
-    co_return ExitCode::kOk;
-}
-
-Task<Result<ExitCode>> read(Wreck& wreck) {
-    const auto show = [](const client::ConsumerRecord& record) {
-        print_json_text(boost::json::serialize(record_json(record)) + "\n");
-    };
-    for (const SalvagePart& part : wreck.parts)
-        SEALANE_CO_CHECK(co_await read_salvage(wreck.old_writer, part, show, wreck.patience));
-    co_return ExitCode::kOk;
-}
-
-Task<Result<ExitCode>> produce(Wreck& wreck) {
-    const std::string& to = wreck.link.to.value;
-    std::int64_t offsets = 0;
-    for (const SalvagePart& part : wreck.parts) offsets += part.to - part.from;
-    note(
-        "up to " + count_text(offsets) + " records of " + wreck.link.from.value +
-        " are written behind what " + to +
-        " has got since. Where the latest value of a key counts, an old one may replace a newer."
-    );
-    const auto end = co_await confirm(
-        wreck.context,
-        "Write them to " + to + "?",
-        "sealane salvage produce '" + wreck.link.name.value + "' --yes"
-    );
-    if (end) co_return *end;
-    SalvageWriter writer(wreck.old_writer, wreck.new_writer, wreck.name);
-    SEALANE_CO_CHECK(co_await writer.join(wreck.context.world.now() + wreck.patience));
-    std::int64_t written = 0;
-    for (const SalvagePart& part : wreck.parts) {
-        SEALANE_CO_TRY(
-            const std::int64_t some,
-            co_await writer.write(part, part.partition.topic, wreck.patience)
+    const auto total = [](std::int64_t records, const Text& holder, const Text& other) {
+        print(
+            count_text(records) + " records of " + holder.value + " that " + other.value +
+            " never got\n"
         );
-        written += some;
-    }
-    print(count_text(written) + " records written to " + to + "\n");
+    };
+    if (at_source > 0 || at_target == 0) total(at_source, link.from, link.to);
+    if (at_target > 0) total(at_target, link.to, link.from);
     co_return ExitCode::kOk;
+}
+
+Task<Result<ExitCode>> print_salvage(SalvageCall& call) {
+    const auto show = [&call](const client::ConsumerRecord& record) -> Status {
+        if (call.context.interrupted()) return fail(Error::stopped());
+        if (call.filter.selects(record.record))
+            print_json_text(boost::json::serialize(record_json(record)) + "\n");
+        return {};
+    };
+    for (const SalvageTail& tail : call.catalog.tails)
+        SEALANE_CO_CHECK(co_await read_tail(call.pool, call.catalog, tail, show, call.patience));
+    co_return ExitCode::kOk;
+}
+
+// A line for each reason why records of a partition are not written.
+std::string left_out_text(const Replay& replay) {
+    const std::string& primary = replay.primary;
+    std::string text;
+    for (const TailReplay& tail : replay.tails) {
+        const auto line = [&](std::int64_t records, const std::string& why) {
+            if (records > 0)
+                text += tail.partition.to_string() + ": " + count_text(records) +
+                        " records left out: " + why + "\n";
+        };
+        line(
+            tail.without_destination,
+            (tail.destination == ReplayDestination::kDeleted
+                 ? "the topic was deleted. Create it at " + primary
+                 : primary + " does not have this partition. Create or grow the topic there") +
+                " and rerun to write them"
+        );
+        line(tail.newer_value, "their keys have a newer value or tombstone at " + primary);
+        line(tail.maybe_deleted, "their keys may have been deleted at " + primary + " since");
+        std::string keys;
+        for (const std::string& key : tail.left_out_keys)
+            keys += (keys.empty() ? "  keys such as " : ", ") + printable(key.substr(0, 40));
+        if (!keys.empty())
+            text += keys + "; --overwrite writes the old values over the newer ones\n";
+    }
+    return text;
+}
+
+boost::json::object replay_json(const Replay& replay) {
+    boost::json::array rows;
+    for (const TailReplay& tail : replay.tails)
+        rows.push_back(boost::json::object{
+            {"topic", tail.partition.topic},
+            {"partition", tail.partition.partition.value},
+            {"authority_epoch", tail.authority_epoch},
+            {"written", tail.written},
+            {"produced_before", tail.produced_before},
+            {"newer_value", tail.newer_value},
+            {"maybe_deleted", tail.maybe_deleted},
+            {"without_destination", tail.without_destination}
+        });
+    return {
+        {"cluster", replay.primary},
+        {"written", replay.total(&TailReplay::written)},
+        {"partitions", std::move(rows)}
+    };
+}
+
+// The command as it was typed, so that a script gets the same selection.
+std::string produce_command(const SalvageCall& call) {
+    std::string command = "sealane salvage produce '" + call.catalog.link.name.value + "'";
+    const Invocation& invocation = call.context.invocation;
+    for (const std::string flag : {"topic", "partition", "offset", "until"})
+        for (const std::string& value : invocation.list(flag))
+            command += " --" + flag + "='" + value + "'";
+    for (const std::string flag : {"overwrite", "force"})
+        if (invocation.enabled(flag)) command += " --" + flag;
+    return command + " --yes";
+}
+
+Task<Result<ExitCode>> produce_salvage(SalvageCall& call) {
+    const CommandContext& context = call.context;
+    const ReplayOptions options{
+        call.filter,
+        context.invocation.enabled("overwrite"),
+        context.invocation.enabled("force"),
+        call.patience
+    };
+    if (!context.invocation.enabled("yes")) {
+        SEALANE_CO_TRY(
+            const Replay plan,
+            co_await plan_replay(context.operation(), call.pool, call.catalog, options)
+        );
+        if (const std::int64_t records = plan.total(&TailReplay::written); records > 0) {
+            note(
+                left_out_text(plan) + count_text(records) + " records will be appended to their " +
+                "partitions at " + plan.primary +
+                ", after the records written since the failover." +
+                (options.overwrite ? " In compacted topics they replace newer values." : "")
+            );
+            const auto end = co_await confirm(
+                context, "Write them to " + plan.primary + "?", produce_command(call)
+            );
+            if (end) co_return *end;
+        }
+    }
+    SEALANE_CO_TRY(
+        const Replay done,
+        co_await run_replay(context.operation(), call.pool, call.catalog, options)
+    );
+    const std::int64_t before = done.total(&TailReplay::produced_before);
+    if (context.invocation.json()) {
+        print_json(replay_json(done));
+    } else {
+        print(
+            left_out_text(done) + count_text(done.total(&TailReplay::written)) +
+            " records written to " + done.primary +
+            (before > 0 ? "; " + count_text(before) + " were written before\n" : "\n")
+        );
+    }
+    // Deleting a topic gives its records up, unless the operator asks for them by name.
+    const auto is_unfinished = [&call](const TailReplay& tail) {
+        return tail.destination == ReplayDestination::kNeverCreated ||
+               (tail.destination == ReplayDestination::kDeleted && !call.filter.topics.empty());
+    };
+    co_return std::ranges::any_of(done.tails, is_unfinished) ? ExitCode::kFailed : ExitCode::kOk;
 }
 
 CommandSpec salvage_command(
-    std::string verb, std::string summary, std::string details, WreckBody body
+    std::string verb, std::string summary, std::string details, SalvageBody body
 ) {
     CommandSpec command{
         .words = "salvage " + std::move(verb),
         .arguments = "LINK",
         .summary = std::move(summary),
         .details = std::move(details),
-        .flags = {"topology"},
+        .flags = {"topology", "topic", "partition", "offset", "until"},
         .arguments_min = 1,
         .arguments_max = 1,
-        .body = [body](CommandContext context) { return with_wreck(context, body); }
+        .body = [body](CommandContext context) { return with_salvage(context, body); }
     };
     return command;
 }
@@ -198,23 +311,33 @@ std::vector<CommandSpec> salvage_commands() {
     std::vector<CommandSpec> commands;
     commands.push_back(salvage_command(
         "list",
-        "After a failover: which records only the old source has",
-        "They lie at the source, behind where the target took over, and can be read as long as it\n"
-        "keeps them.",
-        list
+        "List the records that a link's failovers left behind",
+        "The old primary acknowledged these records and the new one never got them. They are "
+        "listed\n"
+        "before and after `link rejoin`, with the offsets that they had at the old primary. "
+        "--offset\n"
+        "and --until take such an offset, or a time that is compared with each record's timestamp.",
+        list_salvage
     ));
     commands.push_back(salvage_command(
-        "read", "Print them, a line of JSON each, as topic consume --output=json does", "", read
+        "read",
+        "Print the salvaged records as lines of JSON",
+        "The format is that of `topic consume --output=json`. Records are selected as in `salvage "
+        "list`.",
+        print_salvage
     ));
     commands.push_back(salvage_command(
         "produce",
-        "Write them into the same partitions of the target",
-        "Behind what the target has got since; keys, headers and times stay. Each is written "
-        "once,\n"
-        "however often the command is typed, also after it broke off.",
-        produce
+        "Append the salvaged records to their partitions at the current primary",
+        "Keys, headers and timestamps are preserved. Each record is written once, however often "
+        "the\n"
+        "command is rerun and whatever it selects. In a compacted topic, a record is left out if "
+        "its\n"
+        "key has a newer value or tombstone. Exit code 1 means that a partition has to be created\n"
+        "first. --force writes while the standby is down, and duplicates what was produced there.",
+        produce_salvage
     ));
-    commands.back().flags.emplace_back("yes");
+    for (const char* flag : {"overwrite", "force", "yes"}) commands.back().flags.emplace_back(flag);
     return commands;
 }
 

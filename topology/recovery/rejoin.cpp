@@ -121,7 +121,7 @@ Task<Result<std::int64_t>> keep(
     const RejoinClusters& at, const RejoinPlan& plan, Instant deadline
 ) {
     client::Admin admin(at.old_primary);
-    SalvageWriter writer(at.old_primary, at.old_primary, "kept." + wreck_name(plan.moved));
+    SalvageKeeper writer(at.old_primary, wreck_name(plan.moved));
     if (plan.parts.empty() || SEALANE_MUTANT("cut-before-kept")) co_return 0;
     SEALANE_CO_CHECK(co_await writer.join(deadline));
     std::int64_t records = 0;
@@ -153,6 +153,8 @@ Task<Result<std::int64_t>> keep(
 
 Task<Status> look(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
     SEALANE_CO_TRY(LinkEnds there, co_await close_old_primary(at, plan, deadline));
+    // The tails of topics that do not rejoin are kept too: the link forgets where they begin.
+    const LinkEnds tails = common_ends(there, plan.moved.ends);
     SEALANE_CO_CHECK(co_await match_topics(at, plan, there, deadline));
     plan.common = common_ends(there, plan.moved.ends);
     SEALANE_CO_TRY(
@@ -167,10 +169,14 @@ Task<Status> look(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) 
         );
     SEALANE_CO_TRY(
         plan.parts,
-        co_await find_salvage(
-            at.old_primary, at.new_primary, plan.common, plan.moved.bound, deadline
-        )
+        co_await find_salvage(at.old_primary, at.new_primary, tails, plan.moved.bound, deadline)
     );
+    if (plan.moved.closed.empty()) co_return Status{};
+    const std::string takeover =
+        plan.moved.link + "@" + std::to_string(plan.moved.authority_epoch - 1);
+    SEALANE_CO_CHECK(co_await exclude_replayed(
+        at.old_primary, takeover, plan.parts, deadline - at.pool.world().now()
+    ));
     co_return Status{};
 }
 

@@ -93,6 +93,14 @@ Task<Result<LinkEnds>> check_common_history(
     co_return ends;
 }
 
+Task<Result<Offset>> compacted_to(
+    client::ClusterClient& cluster, TopicPartition partition, Offset log_start, Instant deadline
+) {
+    const kafka::MirrorLinkEnd start{partition.topic, partition.partition, log_start};
+    SEALANE_CO_TRY(const auto answer, co_await digest(cluster, start, log_start, deadline));
+    co_return answer.rewritten_to;
+}
+
 Task<Status> check_no_readers(
     client::ClusterClient& old_writer,
     client::ClusterClient& new_writer,

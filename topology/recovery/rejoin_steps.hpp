@@ -26,6 +26,11 @@ using LinkEnds = std::vector<kafka::MirrorLinkEnd>;
     Instant deadline
 );
 
+// The offset below which compaction may have removed records. `log_start` is the partition's.
+[[nodiscard]] runtime::Task<Result<Offset>> compacted_to(
+    client::ClusterClient& cluster, TopicPartition partition, Offset log_start, Instant deadline
+);
+
 // Fails, naming all of them, while groups that have read the topics have members at the old
 // primary.
 [[nodiscard]] runtime::Task<Status> check_no_readers(

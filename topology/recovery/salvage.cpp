@@ -1,8 +1,10 @@
 #include "topology/recovery/salvage.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/config/scalar.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "topology/recovery/record_stream.hpp"
+#include "topology/recovery/salvage_journal.hpp"
 
 #include <algorithm>
 
@@ -14,9 +16,10 @@ using runtime::Task;
 constexpr std::size_t kBatchBytes = 256U << 10U;
 constexpr Duration kTransactionTimeout = 60s;
 constexpr Duration kLookAtSalvage = 50ms;
+constexpr std::string_view kKeptOriginHeader = "sealane.salvage";
 
-std::string salvage_name(std::string_view wreck) {
-    return "salvage." + std::string(wreck);
+std::string kept_index_name(std::string_view failover) {
+    return "salvage.kept." + std::string(failover);
 }
 
 Result<BufferSlice> batch_of(kafka::RecordBatchBuilder builder) {
@@ -30,16 +33,22 @@ Result<BufferSlice> batch_of(const kafka::Record& record) {
     return batch_of(std::move(builder));
 }
 
-// The id that the old writer's topic has now; nothing: there is none.
-Task<Result<std::optional<Uuid>>> id_now(
-    client::ClusterClient& cluster, std::string topic, Instant deadline
-) {
+using TopicsByName = std::map<std::string, client::TopicInfo>;
+
+Task<Result<TopicsByName>> topics_by_name(client::ClusterClient& cluster, Instant deadline) {
     client::Admin admin(cluster);
-    const auto found = co_await admin.describe_topic(std::move(topic), deadline);
-    if (found) co_return std::optional(found->id);
-    if (found.error().code() == ErrorCode::kUnknownTopicOrPartition)
-        co_return std::optional<Uuid>();
-    co_return fail(found.error());
+    SEALANE_CO_TRY(auto listed, co_await admin.list_topics(deadline));
+    TopicsByName topics;
+    for (client::TopicInfo& topic : listed) topics[topic.name] = topic;
+    co_return topics;
+}
+
+// Whether the new primary still has the log that it took over at `end`.
+bool continues_at(const TopicsByName& topics, const kafka::MirrorLinkEnd& end) {
+    const auto topic = topics.find(end.topic);
+    return end.end_offset > Offset(0) && topic != topics.end() &&
+           (end.topic_id.is_zero() || end.topic_id == topic->second.id) &&
+           end.partition_index.value < std::ssize(topic->second.partitions);
 }
 
 // The new writer aborts what was open at `end` when it has taken over; until then nobody can tell
@@ -68,6 +77,11 @@ Task<Result<std::map<ProducerId, Offset>>> unended_at(
 ) {
     std::map<ProducerId, Offset> unended;
     SEALANE_CO_TRY(
+        const auto last,
+        co_await client::list_offset(new_writer, partition, client::StartAt::latest(), deadline)
+    );
+    if (last.offset < end) co_return unended;  // the topic was recreated
+    SEALANE_CO_TRY(
         const Offset stable, co_await when_all_ended(new_writer, partition, end, deadline)
     );
     if (stable == end) co_return unended;
@@ -94,6 +108,7 @@ Offset SalvagePart::begin() const {
 }
 
 bool SalvagePart::holds(const client::ConsumerRecord& record) const {
+    if (excluded.contains(record.producer)) return false;
     if (record.record.offset >= from) return true;
     const auto open = unended.find(record.producer);
     return open != unended.end() && record.record.offset >= open->second;
@@ -109,16 +124,24 @@ Task<Result<std::vector<SalvagePart>>> find_salvage(
     std::vector<SalvagePart> parts;
     std::map<TopicPartition, client::StartAt> firsts;
     std::map<TopicPartition, client::StartAt> lasts;
-    for (const kafka::MirrorLinkTopic& topic : topics) {
-        SEALANE_CO_TRY(const auto id, co_await id_now(old_writer, topic.source_topic, deadline));
-        if (id != topic.source_topic_id) continue;
-        for (const kafka::MirrorLinkEnd& end : ends) {
-            if (end.topic != topic.target_topic) continue;
-            const TopicPartition partition{topic.source_topic, end.partition_index};
-            parts.push_back({partition, *id, end.end_offset, end.end_offset});
-            firsts.emplace(partition, client::StartAt::earliest());
-            lasts.emplace(partition, client::StartAt::latest());
-        }
+    std::set<TopicPartition> continued;
+    SEALANE_CO_TRY(const auto at_old, co_await topics_by_name(old_writer, deadline));
+    SEALANE_CO_TRY(const auto at_new, co_await topics_by_name(new_writer, deadline));
+    std::map<std::string, const kafka::MirrorLinkTopic*> by_target;
+    for (const kafka::MirrorLinkTopic& topic : topics) by_target[topic.target_topic] = &topic;
+    for (const kafka::MirrorLinkEnd& end : ends) {
+        const auto bound = by_target.find(end.topic);
+        if (bound == by_target.end()) continue;
+        const auto now = at_old.find(bound->second->source_topic);
+        if (now == at_old.end() || now->second.id != bound->second->source_topic_id ||
+            end.partition_index.value >= std::ssize(now->second.partitions))
+            continue;
+        const TopicPartition partition{now->first, end.partition_index};
+        parts.push_back({partition, now->second.id, end.end_offset, end.end_offset, end.end_offset}
+        );
+        firsts.emplace(partition, client::StartAt::earliest());
+        lasts.emplace(partition, client::StartAt::latest());
+        if (continues_at(at_new, end)) continued.insert(partition);
     }
     const auto starts = co_await client::list_offsets(old_writer, firsts, false, deadline);
     const auto stable = co_await client::list_offsets(old_writer, lasts, true, deadline);
@@ -131,6 +154,7 @@ Task<Result<std::vector<SalvagePart>>> find_salvage(
     }
     std::erase_if(parts, [](const SalvagePart& part) { return part.from >= part.to; });
     for (SalvagePart& part : parts) {
+        if (part.from > part.diverged_at || !continued.contains(part.partition)) continue;
         SEALANE_CO_TRY(
             part.unended, co_await unended_at(new_writer, part.partition, part.from, deadline)
         );
@@ -140,35 +164,53 @@ Task<Result<std::vector<SalvagePart>>> find_salvage(
     co_return parts;
 }
 
-Task<Status> read_salvage(
-    client::ClusterClient& old_writer, SalvagePart part, SalvageVisitor visit, Duration patience
+Task<Status> exclude_replayed(
+    client::ClusterClient& target,
+    std::string failover,
+    std::vector<SalvagePart>& parts,
+    Duration patience
 ) {
-    RecordStream records(
-        old_writer, part.partition, part.begin(), part.to, client::Isolation::kReadCommitted
-    );
-    Status status{};
-    while (status) {
-        auto next = co_await records.next(old_writer.world().now() + patience);
-        if (!next) status = fail(next.error());
-        if (!next || !*next) break;
-        if (part.holds(**next)) visit(**next);
-    }
-    co_await records.stop();
-    co_return status;
+    SalvageJournal journal;
+    SEALANE_CO_CHECK(co_await read_salvage_journal(
+        target, std::move(failover), JournalExtent::kCommitted, journal, patience
+    ));
+    for (SalvagePart& part : parts) part.excluded = journal.producers;
+    co_return Status{};
 }
 
-SalvageWriter::SalvageWriter(
-    client::ClusterClient& old_writer, client::ClusterClient& new_writer, std::string_view wreck
-)
-    : old_writer_(old_writer),
-      new_writer_(new_writer),
-      reader_(new_writer, salvage_name(wreck)),
-      producer_(new_writer, "sealane-" + salvage_name(wreck), kTransactionTimeout) {}
+void add_kept_origin(kafka::Record& record, const KeptOrigin& origin) {
+    const std::string value = origin.failover + ":" + std::to_string(origin.offset.value);
+    record.headers.push_back({std::string(kKeptOriginHeader), BufferSlice::copy_of(value)});
+}
 
-Task<Status> SalvageWriter::make_topic(Instant deadline) {
+std::optional<KeptOrigin> take_kept_origin(kafka::Record& record) {
+    if (record.headers.empty()) return std::nullopt;
+    const kafka::RecordHeader& header = record.headers.back();
+    if (header.key != kKeptOriginHeader || !header.value) return std::nullopt;
+    const std::string_view value = header.value->text();
+    const std::size_t colon = value.rfind(':');
+    if (colon == std::string_view::npos) return std::nullopt;
+    const auto offset = config::parse_int(value.substr(colon + 1));
+    if (!offset || *offset < 0 || *offset == INT64_MAX) return std::nullopt;
+    KeptOrigin origin{std::string(value.substr(0, colon)), Offset(*offset)};
+    record.headers.pop_back();
+    return origin;
+}
+
+std::string kept_index_topic(std::string_view failover) {
+    return kafka::positions_topic_of(kept_index_name(failover));
+}
+
+SalvageKeeper::SalvageKeeper(client::ClusterClient& old_writer, std::string failover)
+    : cluster_(old_writer),
+      failover_(std::move(failover)),
+      reader_(old_writer, kept_index_name(failover_)),
+      producer_(old_writer, "sealane-" + kept_index_name(failover_), kTransactionTimeout) {}
+
+Task<Status> SalvageKeeper::make_topic(Instant deadline) {
     SEALANE_CO_TRY(const bool there, co_await reader_.exists(deadline));
     if (there) co_return Status{};
-    client::Admin admin(new_writer_);
+    client::Admin admin(cluster_);
     client::NewTopic topic;
     topic.name = reader_.partition().topic;
     topic.partitions = 1;
@@ -178,12 +220,12 @@ Task<Status> SalvageWriter::make_topic(Instant deadline) {
     co_return made;
 }
 
-Task<Status> SalvageWriter::join(Instant deadline) {
+Task<Status> SalvageKeeper::join(Instant deadline) {
     SEALANE_CO_CHECK(co_await make_topic(deadline));
     SEALANE_CO_CHECK(co_await producer_.begin_anew(deadline));
     // A word of our own, behind everything that was committed before.
-    const kafka::LinkOwner me{new_writer_.world().random_uuid(), 0};
-    SEALANE_CO_TRY(const auto word, kafka::owner_record(me, new_writer_.world().wall()));
+    const kafka::LinkOwner me{cluster_.world().random_uuid(), 0};
+    SEALANE_CO_TRY(const auto word, kafka::owner_record(me, cluster_.world().wall()));
     SEALANE_CO_TRY(BufferSlice batch, batch_of(word));
     std::vector<client::TransactionalProducer::Batches> parts;
     parts.push_back({reader_.partition(), {batch}});
@@ -193,22 +235,24 @@ Task<Status> SalvageWriter::join(Instant deadline) {
     co_return co_await reader_.read_to(me, deadline);
 }
 
-kafka::MirrorOrigin SalvageWriter::origin_of(const SalvagePart& part) const {
+kafka::MirrorOrigin SalvageKeeper::origin_of(const SalvagePart& part) const {
     return {
-        old_writer_.metadata().cluster_id(),
+        cluster_.metadata().cluster_id(),
         part.topic_id,
         part.partition.topic,
         part.partition.partition
     };
 }
 
-Task<Status> SalvageWriter::commit(SalvagePart part, Bunch bunch, Instant deadline) {
+Task<Status> SalvageKeeper::commit(SalvagePart part, Bunch bunch, Instant deadline) {
     kafka::LinkPosition position;
     position.target_topic = bunch.topic;
     position.next = bunch.next;
+    position.last_epoch = bunch.last_epoch;
+    position.others = part.diverged_at;
     SEALANE_CO_TRY(
         const auto record,
-        kafka::position_record(origin_of(part), position, new_writer_.world().wall())
+        kafka::position_record(origin_of(part), position, cluster_.world().wall())
     );
     SEALANE_CO_TRY(BufferSlice kept, batch_of(record));
     std::vector<client::TransactionalProducer::Batches> parts;
@@ -221,7 +265,7 @@ Task<Status> SalvageWriter::commit(SalvagePart part, Bunch bunch, Instant deadli
     co_return co_await producer_.commit(deadline);
 }
 
-Task<Result<std::int64_t>> SalvageWriter::write(
+Task<Result<std::int64_t>> SalvageKeeper::write(
     SalvagePart part, std::string topic, Duration patience
 ) {
     const auto& known = reader_.positions().positions;
@@ -229,15 +273,16 @@ Task<Result<std::int64_t>> SalvageWriter::write(
     Offset first = part.begin();
     if (before != known.end()) first = std::max(first, before->second.next);
     if (first >= part.to) co_return 0;
+    LeaderEpoch last_epoch = before == known.end() ? kNoLeaderEpoch : before->second.last_epoch;
     RecordStream records(
-        old_writer_, part.partition, first, part.to, client::Isolation::kReadCommitted
+        cluster_, part.partition, first, part.to, client::Isolation::kReadCommitted
     );
     const kafka::BatchOptions options{.codec = kafka::Codec::kLz4, .size_limit = kBatchBytes};
     kafka::RecordBatchBuilder builder(options);
     std::int64_t count = 0;
     Status status{};
     for (bool more = true; more && status;) {
-        const Instant limit = new_writer_.world().now() + patience;
+        const Instant limit = cluster_.world().now() + patience;
         auto next = co_await records.next(limit);
         if (!next) {
             status = fail(next.error());
@@ -245,6 +290,8 @@ Task<Result<std::int64_t>> SalvageWriter::write(
         }
         more = next->has_value();
         if (more && !part.holds(**next)) continue;
+        if (more) add_kept_origin((**next).record, {failover_, (**next).record.offset});
+        if (more) last_epoch = (**next).leader_epoch;
         const bool taken = more && builder.add((**next).record);
         if (taken) ++count;
         if (taken) continue;
@@ -255,7 +302,8 @@ Task<Result<std::int64_t>> SalvageWriter::write(
             if (!batch) status = fail(batch.error());
             if (batch) full = *std::move(batch);
         }
-        if (status) status = co_await commit(part, {topic, std::move(full), until}, limit);
+        if (status)
+            status = co_await commit(part, {topic, std::move(full), until, last_epoch}, limit);
         if (more && status && builder.add((**next).record)) ++count;
     }
     co_await records.stop();

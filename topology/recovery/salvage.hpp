@@ -1,37 +1,38 @@
 #pragma once
-// The records that only the old writer of a link has: what it acknowledged and its target never got
-// before it took over. They are read where they lie, and written into the topics of the new writer
-// in transactions that also keep how far that is, so each is written once, however often it is
-// tried.
+// The tail of an old primary: the records that it acknowledged and the link's other cluster never
+// got. A rejoin copies the tail into a salvage topic before it truncates the log.
 
 #include "common/client/consumer.hpp"
 #include "common/client/transactional_producer.hpp"
 #include "common/link/link_positions.hpp"
 
-#include <functional>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace sealane::topology {
 
-// Of one partition, which has the same name in both clusters.
+// The tail of one partition, which has the same name in both clusters.
 struct SalvagePart {
     TopicPartition partition;
-    Uuid topic_id;  // at the old writer
+    Uuid topic_id;  // at the old primary
     Offset from{};
-    Offset to{};  // one past the last
-    // Transactions that began before `from`, and where. The new writer had to abort them, not
+    Offset to{};           // one past the last
+    Offset diverged_at{};  // below `from` if retention has deleted the start of the tail
+    // Transactions that began before `from`, and where. The new primary had to abort them, not
     // knowing how they end; what the old one has committed of them is salvaged as well.
     std::map<ProducerId, Offset> unended = {};
+    std::set<ProducerId> excluded = {};  // see exclude_replayed()
 
     // The first offset that may hold any of it.
     [[nodiscard]] Offset begin() const;
     [[nodiscard]] bool holds(const client::ConsumerRecord& record) const;
 };
 
-// Behind `ends`, as far as transactions have ended. Topics that are not there any more, or were
-// made anew, have no part.
+// The tails after `ends`, as far as transactions have ended. A topic that the old primary has
+// deleted or recreated has none. The topic need not exist at the new primary.
 [[nodiscard]] runtime::Task<Result<std::vector<SalvagePart>>> find_salvage(
     client::ClusterClient& old_writer,
     client::ClusterClient& new_writer,
@@ -40,21 +41,37 @@ struct SalvagePart {
     Instant deadline
 );
 
-// In their order, without aborted ones. `patience`: for each bunch that is fetched.
-using SalvageVisitor = std::function<void(const client::ConsumerRecord&)>;
-[[nodiscard]] runtime::Task<Status> read_salvage(
-    client::ClusterClient& old_writer, SalvagePart part, SalvageVisitor visit, Duration patience
+// For the tails of an abandoned target. What was produced there from the salvage of `failover` is
+// no salvage itself: the source is the primary again and has never lost those records.
+[[nodiscard]] runtime::Task<Status> exclude_replayed(
+    client::ClusterClient& target,
+    std::string failover,
+    std::vector<SalvagePart>& parts,
+    Duration patience
 );
 
-class SalvageWriter {
+// Where a record of a salvage topic came from. Its last header says so: "korea->tokyo@1:18668".
+struct KeptOrigin {
+    std::string failover;  // the link and its authority epoch
+    Offset offset{};
+};
+void add_kept_origin(kafka::Record& record, const KeptOrigin& origin);
+// Removes the header again. Records that an earlier version kept have none.
+[[nodiscard]] std::optional<KeptOrigin> take_kept_origin(kafka::Record& record);
+
+// The topic that lists the tails which a rejoin has kept, as link positions: `target_topic` is the
+// salvage topic, `next` the end of the copy, `others` the offset at which the logs diverged and
+// `last_epoch` the leader epoch of the last record.
+[[nodiscard]] std::string kept_index_topic(std::string_view failover);
+
+// Copies tails into salvage topics of the same cluster. Each transaction also stores how far the
+// copy is, so a rerun copies no record twice.
+class SalvageKeeper {
  public:
-    // `wreck`: names what is salvaged, and is another one for every failover.
-    SalvageWriter(
-        client::ClusterClient& old_writer, client::ClusterClient& new_writer, std::string_view wreck
-    );
+    SalvageKeeper(client::ClusterClient& old_writer, std::string failover);
     // Ends what another run had begun, and learns how far the runs before came.
     [[nodiscard]] runtime::Task<Status> join(Instant deadline);
-    // What is left of the part, into the same partition of `topic`; how many records that was.
+    // Copies the rest of the part into the same partition of `topic`, and counts those records.
     [[nodiscard]] runtime::Task<Result<std::int64_t>> write(
         SalvagePart part, std::string topic, Duration patience
     );
@@ -66,12 +83,13 @@ class SalvageWriter {
         std::string topic;
         std::optional<BufferSlice> batch;
         Offset next{};
+        LeaderEpoch last_epoch = kNoLeaderEpoch;
     };
     [[nodiscard]] runtime::Task<Status> commit(SalvagePart part, Bunch bunch, Instant deadline);
     [[nodiscard]] kafka::MirrorOrigin origin_of(const SalvagePart& part) const;
 
-    client::ClusterClient& old_writer_;
-    client::ClusterClient& new_writer_;
+    client::ClusterClient& cluster_;
+    std::string failover_;
     client::LinkPositionsReader reader_;
     client::TransactionalProducer producer_;
 };

@@ -1,0 +1,52 @@
+#include "topology/links/current_primary.hpp"
+
+#include "common/link/pair_of_clusters.hpp"
+#include "topology/links/link_fence.hpp"
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+Task<Result<kafka::MirrorLinksResponse>> read_links_report(
+    ClusterPool& pool, std::string name, Instant deadline
+) {
+    if (const Error* silent = pool.silent(name)) co_return fail(silent->in(name));
+    SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
+    auto report = co_await cluster->send_any(kafka::MirrorLinksRequest{}, deadline);
+    if (!report && report.error().code() == ErrorCode::kUnsupportedVersion)
+        co_return kafka::MirrorLinksResponse{};
+    if (!report) co_return fail(report.error().in(name));
+    if (report->error_code != ErrorCode::kNone)
+        co_return fail(report->error_code, name + ": listing its links");
+    co_return report;
+}
+
+}  // namespace
+
+Task<PairReports> read_pair_reports(ClusterPool& pool, const Link& link, Instant deadline) {
+    auto source = co_await read_links_report(pool, link.from.value, deadline);
+    auto target = co_await read_links_report(pool, link.to.value, deadline);
+    co_return PairReports{std::move(source), std::move(target)};
+}
+
+std::optional<std::string> current_primary(
+    const Topology& topology, const Link& link, const PairReports& reports
+) {
+    std::vector<std::string> links{link.name.value};
+    if (const Link* reverse = way_back(topology, link)) links.push_back(reverse->name.value);
+    std::optional<client::PairOfClusters> source;
+    std::optional<client::PairOfClusters> target;
+    if (reports.source) source.emplace(*reports.source, links);
+    if (reports.target) target.emplace(*reports.target, links);
+    const bool source_writes = source && source->writes_here();
+    // A cluster that no link has reached yet accepts writes too, so the epochs decide.
+    const bool target_writes = target && target->writes_here();
+    if (!source) return target_writes && target->reign() > 0 ? link.to.value : link.from.value;
+    if (source_writes)
+        return target_writes && target->reign() > source->reign() ? link.to.value : link.from.value;
+    if (target_writes || !target) return link.to.value;
+    return std::nullopt;
+}
+
+}  // namespace sealane::topology

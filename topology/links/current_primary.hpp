@@ -1,0 +1,30 @@
+#pragma once
+// Which of the two clusters of a replica link is the primary now.
+
+#include "common/kafka/messages/mirror.hpp"
+#include "topology/links/cluster_pool.hpp"
+
+#include <optional>
+#include <string>
+
+namespace sealane::topology {
+
+// The links and fences that the two clusters of a link report. The report of a cluster that keeps
+// no links (Apache Kafka) is empty.
+struct PairReports {
+    Result<kafka::MirrorLinksResponse> source;
+    Result<kafka::MirrorLinksResponse> target;
+};
+
+// A cluster that the pool knows to be silent is not asked again.
+[[nodiscard]] runtime::Task<PairReports> read_pair_reports(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+// The primary's name. It is a silent cluster if the other one reports that it is not the primary,
+// and the link's source if both are silent. There is none in the middle of a switchover.
+[[nodiscard]] std::optional<std::string> current_primary(
+    const Topology& topology, const Link& link, const PairReports& reports
+);
+
+}  // namespace sealane::topology

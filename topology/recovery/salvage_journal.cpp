@@ -1,0 +1,110 @@
+#include "topology/recovery/salvage_journal.hpp"
+
+#include "common/link/link_positions.hpp"
+#include "topology/recovery/record_stream.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+// Earlier versions produced a tail in order and stored only how far they had come.
+Task<Status> read_produced_positions(
+    client::ClusterClient& cluster, std::string failover, SalvageJournal& journal, Instant deadline
+) {
+    client::LinkPositionsReader reader(cluster, "salvage." + failover);
+    SEALANE_CO_TRY(const bool exists, co_await reader.exists(deadline));
+    if (!exists) co_return Status{};
+    SEALANE_CO_CHECK(co_await reader.read(deadline));
+    for (const auto& [origin, position] : reader.positions().positions) {
+        const SalvagedLog log{
+            {origin.topic_name, origin.partition_index}, origin.topic_id.to_string()
+        };
+        journal.produced[log].add(Offset(0), position.next);
+    }
+    co_return Status{};
+}
+
+}  // namespace
+
+Status SalvageJournal::apply(const kafka::Record& entry) {
+    const auto malformed = [&entry] {
+        return fail(
+            ErrorCode::kMalformed,
+            "the record at offset " + std::to_string(entry.offset.value) + " is no journal entry"
+        );
+    };
+    boost::system::error_code error;
+    const auto parsed = boost::json::parse(entry.value ? entry.value->text() : "", error);
+    if (error || !parsed.is_object()) return malformed();
+    const auto* topic = parsed.get_object().if_contains("topic");
+    const auto* id = parsed.get_object().if_contains("topic_id");
+    const auto* partition = parsed.get_object().if_contains("partition");
+    const auto* offsets = parsed.get_object().if_contains("offsets");
+    if (topic == nullptr || !topic->is_string() || id == nullptr || !id->is_string() ||
+        partition == nullptr || offsets == nullptr || !offsets->is_array())
+        return malformed();
+    const PartitionId index(partition->to_number<std::int32_t>(error));
+    if (error) return malformed();
+    OffsetSet& set =
+        produced[{{std::string(topic->get_string()), index}, std::string(id->get_string())}];
+    for (const boost::json::value& range : offsets->get_array()) {
+        const auto* ends = range.if_array();
+        if (ends == nullptr || ends->size() != 2 || !ends->front().is_int64() ||
+            !ends->back().is_int64())
+            return malformed();
+        set.add(Offset(ends->front().get_int64()), Offset(ends->back().get_int64()));
+    }
+    return {};
+}
+
+std::string salvage_journal_topic(std::string_view failover) {
+    return kafka::positions_topic_of("salvage.produced." + std::string(failover));
+}
+
+kafka::Record salvage_journal_entry(
+    const SalvagedLog& log, const OffsetSet& offsets, WallTime now
+) {
+    boost::json::array ranges;
+    for (const auto& [from, to] : offsets.ranges())
+        ranges.push_back(boost::json::array{from.value, to.value});
+    const boost::json::object entry{
+        {"topic", log.partition.topic},
+        {"topic_id", log.topic_id},
+        {"partition", log.partition.partition.value},
+        {"offsets", std::move(ranges)}
+    };
+    return kafka::text_record(std::nullopt, boost::json::serialize(entry), now);
+}
+
+Task<Status> read_salvage_journal(
+    client::ClusterClient& cluster,
+    std::string failover,
+    JournalExtent extent,
+    SalvageJournal& journal,
+    Duration patience
+) {
+    const Instant deadline = cluster.world().now() + patience;
+    SEALANE_CO_CHECK(co_await read_produced_positions(cluster, failover, journal, deadline));
+    const TopicPartition partition{salvage_journal_topic(failover), PartitionId(0)};
+    SEALANE_CO_CHECK(co_await cluster.refresh({partition.topic}, deadline));
+    if (extent == JournalExtent::kCommitted && cluster.metadata().topic(partition.topic) == nullptr)
+        co_return Status{};
+    SEALANE_CO_TRY(
+        const auto log,
+        co_await log_range(cluster, partition, extent == JournalExtent::kCommitted, deadline)
+    );
+    const auto apply = [&journal](client::ConsumerRecord& entry) -> Result<Reading> {
+        SEALANE_CHECK(journal.apply(entry.record));
+        journal.producers.insert(entry.producer);
+        return Reading::kContinue;
+    };
+    const Status read = co_await read_committed(cluster, partition, log, apply, patience);
+    if (!read) co_return fail(read.error().in(partition.topic));
+    co_return Status{};
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,408 @@
+#include "topology/recovery/salvage_replay.hpp"
+
+#include "common/client/admin.hpp"
+#include "common/client/topic_settings.hpp"
+#include "common/config/scalar.hpp"
+#include "common/kafka/records/record_batch_builder.hpp"
+#include "topology/recovery/newer_values.hpp"
+#include "topology/recovery/rejoin_steps.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr std::int64_t kReplayBatchBytes = 256 << 10U;
+constexpr std::size_t kReplayBatchRecords = 10'000;  // bounds the size of a journal entry
+constexpr std::size_t kRecordOverhead = 32;          // at most, for a record or a header
+constexpr std::size_t kKeysNamed = 5;
+constexpr Duration kReplayTransactionTimeout = 60s;
+
+std::size_t encoded_size_bound(const kafka::Record& record) {
+    const auto size = [](const std::optional<BufferSlice>& bytes) {
+        return bytes ? bytes->size() : 0;
+    };
+    std::size_t bound = kRecordOverhead + size(record.key) + size(record.value);
+    for (const kafka::RecordHeader& header : record.headers)
+        bound += kRecordOverhead + header.key.size() + size(header.value);
+    return bound;
+}
+
+Result<BufferSlice> replay_batch(const std::vector<kafka::Record>& records) {
+    kafka::RecordBatchBuilder builder({.codec = kafka::Codec::kLz4});
+    for (const kafka::Record& record : records)
+        if (!builder.add(record)) return fail(ErrorCode::kOutOfBounds, "the batch is too large");
+    SEALANE_TRY(const auto batch, std::move(builder).build());
+    return batch.bytes();
+}
+
+// Writes the records of one failover together with their journal entries.
+class ReplayWriter {
+ public:
+    ReplayWriter(client::ClusterClient& primary, std::string failover, Duration patience)
+        : primary_(primary),
+          failover_(std::move(failover)),
+          patience_(patience),
+          producer_(primary, "sealane-salvage." + failover_, kReplayTransactionTimeout) {}
+
+    // Fences other runs, then reads what they have committed. The empty entry in between puts this
+    // run's producer id into the journal.
+    Task<Status> join(SalvageJournal& journal) {
+        client::NewTopic topic;
+        topic.name = salvage_journal_topic(failover_);
+        topic.partitions = 1;
+        topic.configs = {
+            {"cleanup.policy", "delete"}, {"retention.ms", "-1"}, {"retention.bytes", "-1"}
+        };
+        client::Admin admin(primary_);
+        const Status made = co_await admin.create_topic(std::move(topic), limit());
+        if (!made && made.error().code() != ErrorCode::kTopicAlreadyExists) co_return made;
+        SEALANE_CO_CHECK(co_await abort());
+        SEALANE_CO_CHECK(co_await write({}, {}));
+        SEALANE_CO_CHECK(co_await commit());
+        co_return co_await read_salvage_journal(
+            primary_, failover_, JournalExtent::kAll, journal, patience_
+        );
+    }
+
+    // Opens a transaction. Returns the offset that the first record got.
+    Task<Result<Offset>> write(SalvagedLog log, const std::vector<kafka::Record>& records) {
+        OffsetSet offsets;
+        for (const kafka::Record& record : records) offsets.add(record.offset, record.offset + 1);
+        SEALANE_CO_TRY(
+            const auto entry,
+            replay_batch({salvage_journal_entry(log, offsets, primary_.world().wall())})
+        );
+        std::vector<client::TransactionalProducer::Batches> parts;
+        parts.push_back({{salvage_journal_topic(failover_), PartitionId(0)}, {entry}});
+        if (!records.empty()) {
+            SEALANE_CO_TRY(const auto batch, replay_batch(records));
+            parts.push_back({log.partition, {batch}});
+        }
+        SEALANE_CO_TRY(const auto written, co_await producer_.write(std::move(parts), limit()));
+        for (const auto& part : written)
+            if (part.error) co_return fail(*part.error);
+        co_return written.back().offsets.front();
+    }
+    Task<Status> commit() { return producer_.commit(limit()); }
+    Task<Status> abort() { return producer_.begin_anew(limit()); }
+
+ private:
+    [[nodiscard]] Instant limit() { return primary_.world().now() + patience_; }
+
+    client::ClusterClient& primary_;
+    std::string failover_;
+    Duration patience_;
+    client::TransactionalProducer producer_;
+};
+
+// What the tails of one run share.
+struct ReplayRun {
+    OperationContext context;
+    ClusterPool& pool;
+    SalvageCatalog catalog;
+    ReplayOptions options;
+    client::ClusterClient& primary;
+    bool writes = false;
+    std::map<std::string, client::TopicInfo> topics = {};
+    std::map<std::string, client::TopicSettings> settings = {};
+    std::map<std::int32_t, ReplayWriter> writers = {};
+};
+
+class TailReplayer {
+ public:
+    TailReplayer(ReplayRun& run, const SalvageTail& tail)
+        : run_(run), tail_(tail), partition_(tail.part.partition), patience_(run.options.patience) {
+        result_.partition = partition_;
+        result_.authority_epoch = tail.authority_epoch;
+    }
+
+    Task<Result<TailReplay>> replay() {
+        SEALANE_CO_TRY(
+            const TailSummary summary,
+            co_await summarize_tail(run_.pool, run_.catalog, tail_, run_.options.filter, patience_)
+        );
+        result_.produced_before = summary.produced;
+        if (summary.produced == summary.records) co_return result_;
+        result_.destination = destination();
+        if (result_.destination != ReplayDestination::kExists) {
+            result_.without_destination = summary.records - summary.produced;
+            co_return result_;
+        }
+        SEALANE_CO_TRY(const bool untruncated, co_await is_still_in_the_log());
+        result_.produced_before = untruncated ? summary.records : 0;
+        if (untruncated) co_return result_;
+        if (run_.writes) SEALANE_CO_CHECK(co_await join());
+        SEALANE_CO_TRY(const std::string policy, setting("cleanup.policy"));
+        if (policy.contains("compact") && !run_.options.overwrite)
+            SEALANE_CO_CHECK(co_await collect_keys());
+        SEALANE_CO_TRY(client::ClusterClient* const holder, run_.pool.get(tail_.cluster));
+        TailStream records(*holder, tail_, run_.catalog.failover_name(tail_.authority_epoch));
+        const Status copied = co_await copy(records);
+        co_await records.stop();
+        if (!copied) co_return fail(copied.error());
+        co_return result_;
+    }
+
+ private:
+    [[nodiscard]] Instant limit() const { return run_.context.world.now() + patience_; }
+
+    [[nodiscard]] Result<std::string> setting(const std::string& key) const {
+        const auto topic = run_.settings.find(partition_.topic);
+        if (topic != run_.settings.end() && topic->second.contains(key))
+            return topic->second.at(key).value;
+        return fail(ErrorCode::kNotFound, "the primary does not report the topic's " + key);
+    }
+    [[nodiscard]] Result<std::int64_t> number_setting(const std::string& key) const {
+        SEALANE_TRY(const std::string text, setting(key));
+        return config::parse_int(text);
+    }
+
+    [[nodiscard]] ReplayDestination destination() const {
+        const auto topic = run_.topics.find(partition_.topic);
+        if (topic == run_.topics.end())
+            return tail_.part.diverged_at > Offset(0) ? ReplayDestination::kDeleted
+                                                      : ReplayDestination::kNeverCreated;
+        return partition_.partition.value < std::ssize(topic->second.partitions)
+                   ? ReplayDestination::kExists
+                   : ReplayDestination::kNeverCreated;
+    }
+
+    // The old primary may be the primary again without having truncated this log. Equal leader
+    // epochs mean the same records.
+    Task<Result<bool>> is_still_in_the_log() {
+        if (tail_.cluster != run_.catalog.primary ||
+            run_.topics.at(partition_.topic).id != tail_.part.topic_id)
+            co_return false;
+        if (!tail_.kept) co_return true;
+        SEALANE_CO_TRY(LogRange range, co_await log_range(run_.primary, partition_, true, limit()));
+        if (range.from > tail_.part.diverged_at) co_return false;
+        range.from = tail_.part.diverged_at;
+        bool same = false;
+        const auto first = [&](client::ConsumerRecord& one) -> Result<Reading> {
+            same = one.leader_epoch <= tail_.kept->last_epoch;
+            return Reading::kStop;
+        };
+        SEALANE_CO_CHECK(co_await read_committed(run_.primary, partition_, range, first, patience_)
+        );
+        co_return same;
+    }
+
+    Task<Status> join() {
+        const std::int32_t epoch = tail_.authority_epoch;
+        const auto [writer, is_new] = run_.writers.try_emplace(
+            epoch, run_.primary, run_.catalog.failover_name(epoch), patience_
+        );
+        if (!is_new) co_return Status{};
+        co_return co_await writer->second.join(run_.catalog.journals.at(epoch));
+    }
+
+    Task<Result<NewerValues::History>> read_history() {
+        NewerValues::History history{tail_.part.diverged_at, WallTime{INT64_MIN}};
+        SEALANE_CO_TRY(const auto log, co_await log_range(run_.primary, partition_, true, limit()));
+        scanned_ = log.from;
+        SEALANE_CO_TRY(const std::int64_t tombstone_ms, number_setting("delete.retention.ms"));
+        SEALANE_CO_TRY(
+            const Offset compacted,
+            co_await compacted_to(run_.primary, partition_, log.from, limit())
+        );
+        if (compacted > history.diverged_at)
+            history.forgets_before = WallTime{run_.context.world.wall().ms - tombstone_ms};
+        if (log.from > history.diverged_at) history.forgets_before = WallTime{INT64_MAX};
+        co_return history;
+    }
+
+    Task<Status> collect_keys() {
+        SEALANE_CO_TRY(const auto history, co_await read_history());
+        newer_.emplace(history);
+        const auto add = [this](const client::ConsumerRecord& one) {
+            return newer_->add_salvaged(
+                one.record, run_.catalog.was_produced(tail_, one.record.offset)
+            );
+        };
+        co_return co_await read_tail(run_.pool, run_.catalog, tail_, add, patience_);
+    }
+
+    // Reads the primary's partition on to `end`.
+    Task<Status> scan_primary(Offset end) {
+        std::set<ProducerId> replayers;
+        for (const auto& [epoch, journal] : run_.catalog.journals)
+            if (epoch <= tail_.authority_epoch)
+                replayers.insert(journal.producers.begin(), journal.producers.end());
+        const auto add = [&](client::ConsumerRecord& one) -> Result<Reading> {
+            if (run_.context.interrupted()) return fail(Error::stopped());
+            newer_->add_at_primary(one.record, replayers.contains(one.producer));
+            return Reading::kContinue;
+        };
+        SEALANE_CO_CHECK(
+            co_await read_committed(run_.primary, partition_, {scanned_, end}, add, patience_)
+        );
+        scanned_ = std::max(scanned_, end);
+        co_return Status{};
+    }
+
+    // Returns whether any record was left out.
+    bool leave_out_superseded(std::vector<kafka::Record>& batch) {
+        const auto is_superseded = [this](const kafka::Record& record) {
+            const NewerValues::Verdict verdict = newer_->judge(record);
+            if (verdict == NewerValues::Verdict::kSafe) return false;
+            ++(verdict == NewerValues::Verdict::kNewerValue ? result_.newer_value
+                                                            : result_.maybe_deleted);
+            std::vector<std::string>& keys = result_.left_out_keys;
+            if (keys.size() < kKeysNamed && std::ranges::count(keys, record.key->text()) == 0)
+                keys.emplace_back(record.key->text());
+            return true;
+        };
+        return std::erase_if(batch, is_superseded) > 0;
+    }
+
+    // A client may write one of the keys between the scan and the append. So the gap is scanned
+    // too before the commit, and the batch is aborted and written again without such a key.
+    Task<Status> flush(std::vector<kafka::Record> batch) {
+        if (newer_ && !batch.empty()) {
+            SEALANE_CO_TRY(
+                const auto log, co_await log_range(run_.primary, partition_, false, limit())
+            );
+            SEALANE_CO_CHECK(co_await scan_primary(log.to));
+            leave_out_superseded(batch);
+        }
+        while (run_.writes && !batch.empty()) {
+            ReplayWriter& writer = run_.writers.at(tail_.authority_epoch);
+            const auto at = co_await writer.write(tail_.log(), batch);
+            Status checked{};
+            if (!at) checked = fail(at.error());
+            if (at && newer_) checked = co_await scan_primary(*at);
+            if (checked && !(newer_ && leave_out_superseded(batch))) {
+                SEALANE_CO_CHECK(co_await writer.commit());
+                break;
+            }
+            // An open transaction would block the partition's read_committed consumers.
+            const Status aborted = co_await writer.abort();
+            SEALANE_CO_CHECK(checked);
+            SEALANE_CO_CHECK(aborted);
+        }
+        result_.written += std::ssize(batch);
+        co_return Status{};
+    }
+
+    Task<Status> copy(TailStream& records) {
+        SEALANE_CO_TRY(const std::int64_t largest, number_setting("max.message.bytes"));
+        const std::int64_t most_bytes = std::min(kReplayBatchBytes, largest / 2);
+        std::vector<kafka::Record> batch;
+        std::size_t bytes = 0;
+        while (!run_.context.interrupted()) {
+            SEALANE_CO_TRY(auto next, co_await records.next(patience_));
+            if (!next) co_return co_await flush(std::move(batch));
+            if (!run_.options.filter.selects(next->record)) continue;
+            if (run_.catalog.was_produced(tail_, next->record.offset)) {
+                ++result_.produced_before;
+                continue;
+            }
+            const std::size_t size = encoded_size_bound(next->record);
+            if (std::cmp_greater(bytes + size, most_bytes) || batch.size() >= kReplayBatchRecords) {
+                SEALANE_CO_CHECK(co_await flush(std::exchange(batch, {})));
+                bytes = 0;
+            }
+            bytes += size;
+            batch.push_back(std::move(next->record));
+        }
+        co_return fail(Error::stopped());
+    }
+
+    ReplayRun& run_;
+    const SalvageTail& tail_;
+    TopicPartition partition_;
+    Duration patience_;
+    TailReplay result_;
+    std::optional<NewerValues> newer_;  // in a compacted topic
+    Offset scanned_{};
+};
+
+Result<std::string> replay_primary(const SalvageCatalog& catalog, const ReplayOptions& options) {
+    const Link& link = catalog.link;
+    if (!catalog.primary)
+        return fail(
+            ErrorCode::kBusy,
+            "neither " + link.from.value + " nor " + link.to.value +
+                " is the primary now; rerun when the switchover or failover has ended"
+        );
+    if (catalog.silent_target && *catalog.primary == link.to.value)
+        return fail(*catalog.silent_target);
+    if (catalog.silent_target && !options.without_standby)
+        return fail(catalog.silent_target->in(
+            link.to.value + " knows which records were produced while it was the primary. Rerun " +
+            "when it is back, or add --force, which duplicates those records"
+        ));
+    return *catalog.primary;
+}
+
+Task<Status> describe_destinations(ReplayRun& run) {
+    const Instant deadline = run.context.world.now() + run.options.patience;
+    std::set<std::string> wanted;
+    for (const SalvageTail& tail : run.catalog.tails) wanted.insert(tail.part.partition.topic);
+    client::Admin admin(run.primary);
+    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
+    std::vector<std::string> names;
+    for (const client::TopicInfo& topic : topics) {
+        if (!wanted.contains(topic.name)) continue;
+        run.topics[topic.name] = topic;
+        names.push_back(topic.name);
+    }
+    if (names.empty()) co_return Status{};
+    std::vector<std::string> keys{"cleanup.policy", "delete.retention.ms", "max.message.bytes"};
+    SEALANE_CO_TRY(
+        run.settings,
+        co_await client::read_topic_settings(
+            run.primary, std::move(names), std::move(keys), deadline
+        )
+    );
+    co_return Status{};
+}
+
+Task<Result<Replay>> replay_tails(
+    OperationContext context,
+    ClusterPool& pool,
+    SalvageCatalog catalog,
+    ReplayOptions options,
+    bool writes
+) {
+    Replay replay;
+    SEALANE_CO_TRY(replay.primary, replay_primary(catalog, options));
+    SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(replay.primary));
+    ReplayRun run{
+        std::move(context), pool, std::move(catalog), std::move(options), *primary, writes
+    };
+    const Status described = co_await describe_destinations(run);
+    if (!described) co_return fail(described.error().in(replay.primary));
+    for (const SalvageTail& tail : run.catalog.tails) {
+        TailReplayer replayer(run, tail);
+        auto done = co_await replayer.replay();
+        if (!done) co_return fail(done.error().in(tail.part.partition.to_string()));
+        replay.tails.push_back(*std::move(done));
+    }
+    co_return replay;
+}
+
+}  // namespace
+
+std::int64_t Replay::total(std::int64_t TailReplay::* count) const {
+    std::int64_t sum = 0;
+    for (const TailReplay& tail : tails) sum += tail.*count;
+    return sum;
+}
+
+Task<Result<Replay>> plan_replay(
+    OperationContext context, ClusterPool& pool, SalvageCatalog catalog, ReplayOptions options
+) {
+    return replay_tails(std::move(context), pool, std::move(catalog), std::move(options), false);
+}
+
+Task<Result<Replay>> run_replay(
+    OperationContext context, ClusterPool& pool, SalvageCatalog catalog, ReplayOptions options
+) {
+    return replay_tails(std::move(context), pool, std::move(catalog), std::move(options), true);
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,59 @@
+#include "topology/recovery/stranded_topics.hpp"
+
+#include "common/link/pair_of_clusters.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace sealane::topology {
+namespace {
+
+// A rejoined topic stays fenced until the failback. What follows the point of divergence in it is
+// the new primary's records, so it has no tail any more.
+std::optional<StrandedTopics> without_rejoined(
+    StrandedTopics stranded, const kafka::MirrorLinksResponse& old_primary
+) {
+    std::set<std::string> replicas;
+    for (const auto& link : old_primary.links) {
+        if (link.kind != kafka::kReplicaLink || link.state == kafka::kLinkPromoted) continue;
+        for (const kafka::MirrorLinkTopic& topic : link.topics) replicas.insert(topic.target_topic);
+    }
+    const auto is_replica = [&replicas](const kafka::MirrorLinkTopic& topic) {
+        return replicas.contains(topic.source_topic);
+    };
+    stranded.others_rejoined = std::erase_if(stranded.topics, is_replica) > 0;
+    if (stranded.topics.empty()) return std::nullopt;
+    return stranded;
+}
+
+}  // namespace
+
+std::optional<StrandedTopics> stranded_topics(
+    const std::string& link,
+    const kafka::MirrorLinksResponse& source,
+    const kafka::MirrorLinksResponse& target
+) {
+    using Report = kafka::MirrorLinksResponse;
+    const auto state = std::ranges::find(target.links, link, &Report::Link::name);
+    const auto fence = std::ranges::find(source.fences, link, &Report::Fence::link);
+    const auto own_fence = std::ranges::find(target.fences, link, &Report::Fence::link);
+    const bool promoted = state != target.links.end() && state->state == kafka::kLinkPromoted;
+    const auto takes_back = [&state](const Report::Fence& one) {
+        return client::is_taken_back(*state, one);
+    };
+    if (promoted && own_fence != target.fences.end() && takes_back(*own_fence))
+        return StrandedTopics{true, state->authority_epoch, own_fence->topics, state->ends};
+    const bool has_fence = fence != source.fences.end();
+    if (promoted && std::ranges::none_of(target.fences, takes_back)) {
+        // The fence also lists topics that never reached the target, and a failback removes topics
+        // from it. It does not exist before the source hears of the failover, or after a promotion.
+        const bool fenced = has_fence && state->authority_epoch % 2 != 0 &&
+                            fence->authority_epoch >= state->authority_epoch;
+        const auto& topics = fenced ? fence->topics : state->topics;
+        return without_rejoined({false, state->authority_epoch, topics, state->ends}, source);
+    }
+    if (!has_fence || fence->planned) return std::nullopt;
+    return without_rejoined({false, fence->authority_epoch, fence->topics, fence->ends}, source);
+}
+
+}  // namespace sealane::topology
