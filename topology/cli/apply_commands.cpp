@@ -53,18 +53,21 @@ Task<ExitCode> apply(CommandContext context) {
     const auto planned = co_await look(context);
     if (!planned) co_return refused(planned.error());
     print(planned_text(*planned));
-    if (any_unknown(*planned)) {
+    if (is_blocked(*planned)) {
         note("nothing was changed: first every host has to answer");
         co_return ExitCode::kUnreachable;
     }
-    if (!any_work(*planned)) co_return ExitCode::kOk;
+    const ExitCode success = any_unknown(*planned) ? ExitCode::kUnreachable : ExitCode::kOk;
+    if (!any_work(*planned)) co_return success;
     if (const auto ends = co_await confirm(
             context, "Do it?", "sealane topology apply --yes " + planned->topology.file
         ))
         co_return *ends;
     PrintedSteps steps;
     const Status done = co_await run_deployment(context.operation(), *planned, patience, steps);
-    if (done) co_return ExitCode::kOk;
+    if (done && success != ExitCode::kOk)
+        note("everything else is applied; rerun when the skipped hosts are back");
+    if (done) co_return success;
     print_error(done.error());
     note("what is done stays done; the same command goes on from here");
     co_return exit_code_for(done.error());
@@ -99,7 +102,10 @@ std::vector<CommandSpec> apply_commands() {
              "brokers the cluster\n"
              "has to be healthy again, for which each time --timeout is waited (5m). Topics and "
              "quotas come last.\n"
-             "It stops at the first trouble, and goes on from there when it is typed again.",
+             "It stops at the first trouble, and goes on from there when it is typed again.\n"
+             "Replicated topics are created and changed at the current primary of their link. An "
+             "old primary that is\n"
+             "down is skipped and named, with exit code 4.",
          .flags = {"topology", "yes"},
          .arguments_min = 0,
          .arguments_max = 1,

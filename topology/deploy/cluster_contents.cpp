@@ -6,6 +6,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/task_group.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/deploy/link_primaries.hpp"
 #include "topology/links/cluster_access.hpp"
 
 #include <boost/json/object.hpp>
@@ -20,7 +21,7 @@ namespace {
 using runtime::Task;
 
 Task<Status> read_held_topics(
-    client::ClusterClient& client, const Cluster& wanted, HeldContents& held, Instant deadline
+    client::ClusterClient& client, const PlacedTopics& wanted, HeldContents& held, Instant deadline
 ) {
     if (wanted.topics.empty()) co_return Status{};
     std::set<std::string> keys;
@@ -64,23 +65,28 @@ Task<void> read_copies(client::ClusterClient& client, HeldContents& held, Instan
 }
 
 Task<Result<ContentPlan>> plan_of_cluster(
-    client::ClusterClient& client, const Cluster& cluster, Instant deadline
+    client::ClusterClient& client, const Cluster& cluster, PlacedTopics placed, Instant deadline
 ) {
     HeldContents held;
-    SEALANE_CO_CHECK(co_await read_held_topics(client, cluster, held, deadline));
+    SEALANE_CO_CHECK(co_await read_held_topics(client, placed, held, deadline));
     co_await read_copies(client, held, deadline);
     if (!cluster.quotas.empty()) {
         SEALANE_CO_TRY(const auto quotas, co_await client::list_quotas(client, deadline));
         for (const client::ClientQuota& quota : quotas)
             held.quotas.push_back({quota.entity, quota.limits});
     }
-    co_return plan_contents(cluster.name.value, cluster.topics, cluster.quotas, held);
+    // The replication factor in another cluster's entry is no reason to reassign a topic here.
+    for (WantedTopic& topic : placed.topics)
+        if (placed.adopted.contains(topic.name.value) && held.topics.contains(topic.name.value))
+            topic.replication_factor = -1;
+    co_return plan_contents(cluster.name.value, placed.topics, cluster.quotas, held);
 }
 
 Task<void> look_at(
     OperationContext context, const Topology& topology, PlannedContents& planned, Instant deadline
 ) {
     const Cluster& cluster = *topology.find_cluster(planned.cluster);
+    if (planned.placed.topics.empty() && cluster.quotas.empty()) co_return;
     auto options = client_options(topology, cluster);
     if (!options) {
         planned.trouble = options.error();
@@ -88,7 +94,7 @@ Task<void> look_at(
     }
     have_little_patience(*options);
     client::ClusterClient client(context.world, *std::move(options));
-    auto found = co_await plan_of_cluster(client, cluster, deadline);
+    auto found = co_await plan_of_cluster(client, cluster, planned.placed, deadline);
     co_await client.stop();
     if (found) {
         planned.plan = *std::move(found);
@@ -138,13 +144,25 @@ Task<std::vector<PlannedContents>> look_at_contents(
     OperationContext context, const Topology& topology, Instant deadline
 ) {
     std::vector<PlannedContents> all;
-    for (const Cluster& cluster : topology.clusters)
-        if (!cluster.topics.empty() || !cluster.quotas.empty())
-            all.push_back({cluster.name.value, {}, {}});
+    const Duration patience = deadline - context.world.now();
+    LinkPrimaries primaries;
+    if (!std::ranges::all_of(topology.clusters, [](const auto& one) { return one.topics.empty(); }))
+        primaries = (co_await read_link_primaries(context.world, topology)).of_links;
+    deadline = context.world.now() + patience;
+    auto placed = place_topics(topology, primaries);
+    for (const Cluster& cluster : topology.clusters) {
+        PlacedTopics& here = placed[cluster.name.value];
+        if (!cluster.topics.empty() || !cluster.quotas.empty() || !here.topics.empty())
+            all.push_back({cluster.name.value, std::move(here), {}, {}});
+    }
     runtime::TaskGroup questions(context.world);
     for (PlannedContents& one : all)
         questions.spawn([&]() -> Task<void> { return look_at(context, topology, one, deadline); });
     co_await questions.join();
+    for (PlannedContents& one : all) {
+        std::ranges::copy(one.placed.notes, std::back_inserter(one.plan.left));
+        std::ranges::copy(one.placed.undecided, std::back_inserter(one.plan.impossible));
+    }
     co_return all;
 }
 
@@ -198,7 +216,8 @@ boost::json::array contents_json(const std::vector<PlannedContents>& all) {
             {"cluster", one.cluster},
             {"changes", std::move(changes)},
             {"impossible",
-             boost::json::array(one.plan.impossible.begin(), one.plan.impossible.end())}
+             boost::json::array(one.plan.impossible.begin(), one.plan.impossible.end())},
+            {"notes", boost::json::array(one.plan.left.begin(), one.plan.left.end())}
         };
         if (one.trouble) row["error"] = one.trouble->to_string();
         rows.push_back(std::move(row));

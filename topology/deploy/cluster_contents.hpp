@@ -5,6 +5,7 @@
 #include "topology/base/operation.hpp"
 #include "topology/model/topology.hpp"
 #include "topology/plan/content_plan.hpp"
+#include "topology/plan/topic_placement.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -14,11 +15,12 @@ namespace sealane::topology {
 
 struct PlannedContents {
     std::string cluster;
+    PlacedTopics placed;
     ContentPlan plan;
     std::optional<Error> trouble;  // the cluster did not say what it has
 };
 
-// Of every cluster for which the file names any; all are asked at once.
+// Covers every cluster for which the file names any, and the current primaries of their topics.
 [[nodiscard]] runtime::Task<std::vector<PlannedContents>> look_at_contents(
     OperationContext context, const Topology& topology, Instant deadline
 );

@@ -2,6 +2,7 @@
 
 #include "topology/deploy/health_wait.hpp"
 #include "topology/deploy/host_access.hpp"
+#include "topology/deploy/link_primaries.hpp"
 
 #include <algorithm>
 
@@ -12,15 +13,44 @@ using runtime::Task;
 
 constexpr Duration kLookPatience = 10s;
 
+// The brokers of a lost primary are started only if all of their hosts answer: the cluster could
+// not become healthy otherwise.
+bool is_skipped_with(
+    const DeploymentPlan& planned, const std::string& lost, const PlannedProcess& one
+) {
+    if (one.process.cluster.empty())
+        return one.trouble &&
+               one.process.unit.ends_with("@" + std::string(planned.topology.domain_of(lost)));
+    return one.process.cluster == lost &&
+           std::ranges::any_of(planned.processes, [&lost](const PlannedProcess& other) {
+               return other.process.cluster == lost && other.trouble;
+           });
+}
+
+bool is_skipped(const DeploymentPlan& planned, const PlannedProcess& one) {
+    return std::ranges::any_of(planned.lost, [&](const auto& lost) {
+        return is_skipped_with(planned, lost.first, one);
+    });
+}
+
+bool is_skipped(const DeploymentPlan& planned, const std::string& cluster) {
+    return planned.lost.contains(cluster) &&
+           std::ranges::any_of(planned.contents, [&cluster](const PlannedContents& one) {
+               return one.cluster == cluster && one.trouble;
+           });
+}
+
 // A cluster of which a broker has still to be started need not answer yet.
 void expect_to_start(DeploymentPlan& planned, PlannedContents& contents) {
     const bool starts = std::ranges::any_of(planned.processes, [&](const PlannedProcess& one) {
-        return one.process.cluster == contents.cluster && !one.trouble && !one.there.active;
+        return one.process.cluster == contents.cluster && !one.trouble && !one.there.active &&
+               !is_skipped(planned, one);
     });
     if (!starts || !contents.trouble) return;
     contents.trouble.reset();
     const Cluster& cluster = *planned.topology.find_cluster(contents.cluster);
-    contents.plan = plan_contents(contents.cluster, cluster.topics, cluster.quotas, {});
+    contents.plan.changes =
+        plan_contents(contents.cluster, contents.placed.topics, cluster.quotas, {}).changes;
 }
 
 class Application {
@@ -36,7 +66,8 @@ class Application {
     Task<Status> run() {
         for (const PlannedProcess& one : planned_.processes) {
             if (context_.interrupted()) co_return fail(Error::stopped());
-            if (one.has_work()) SEALANE_CO_CHECK(co_await change(one));
+            if (one.has_work() && !is_skipped(planned_, one))
+                SEALANE_CO_CHECK(co_await change(one));
         }
         if (planned_.contents.empty()) co_return Status();
         co_return co_await fill_clusters();
@@ -67,6 +98,7 @@ class Application {
         );
         std::string impossible;
         for (PlannedContents& one : all) {
+            if (is_skipped(planned_, one.cluster)) continue;
             if (one.trouble) co_return fail(one.trouble->in(one.cluster));
             if (!one.plan.impossible.empty()) impossible = one.plan.impossible.front();
             SEALANE_CO_CHECK(co_await change_contents(
@@ -106,11 +138,13 @@ class Application {
 Task<Result<DeploymentPlan>> plan_deployment(
     OperationContext context, Topology topology, ProgressSink& progress
 ) {
-    DeploymentPlan planned{std::move(topology), {}, {}};
+    DeploymentPlan planned{std::move(topology), {}, {}, {}};
     SEALANE_CO_TRY(planned.processes, wanted_processes(planned.topology));
     co_await look_at_hosts(context, planned.topology, planned.processes, progress);
     planned.contents =
         co_await look_at_contents(context, planned.topology, context.world.now() + kLookPatience);
+    if (any_unknown(planned))
+        planned.lost = (co_await read_link_primaries(context.world, planned.topology)).lost;
     for (PlannedContents& one : planned.contents) expect_to_start(planned, one);
     co_return planned;
 }
@@ -131,13 +165,44 @@ bool any_unknown(const DeploymentPlan& planned) {
            std::ranges::any_of(planned.contents, is_unknown);
 }
 
+bool is_blocked(const DeploymentPlan& planned) {
+    const auto blocks_process = [&planned](const PlannedProcess& one) {
+        return one.trouble && !is_skipped(planned, one);
+    };
+    const auto blocks_contents = [&planned](const PlannedContents& one) {
+        return one.trouble && !is_skipped(planned, one.cluster);
+    };
+    return std::ranges::any_of(planned.processes, blocks_process) ||
+           std::ranges::any_of(planned.contents, blocks_contents);
+}
+
+std::string skipped_text(const DeploymentPlan& planned) {
+    std::string text;
+    for (const auto& [lost, successor] : planned.lost) {
+        std::string skipped;
+        const auto add = [&skipped](const std::string& what) {
+            skipped += (skipped.empty() ? "" : ", ") + what;
+        };
+        for (const PlannedProcess& one : planned.processes)
+            if (is_skipped_with(planned, lost, one)) add(one.name);
+        if (is_skipped(planned, lost)) add("its quotas and the topics that did not fail over");
+        if (!skipped.empty())
+            text += lost + " is down and " + successor +
+                    " has taken over. Skipped until it is back: " + skipped + "\n";
+    }
+    return text;
+}
+
 bool any_work(const DeploymentPlan& planned) {
-    return std::ranges::any_of(planned.processes, &PlannedProcess::has_work) ||
+    const auto has_work = [&planned](const PlannedProcess& one) {
+        return one.has_work() && !is_skipped(planned, one);
+    };
+    return std::ranges::any_of(planned.processes, has_work) ||
            std::ranges::any_of(planned.contents, &ContentPlan::has_work, &PlannedContents::plan);
 }
 
 std::string planned_text(const DeploymentPlan& planned) {
-    return contents_text(planned.contents) + plan_text(planned.processes);
+    return contents_text(planned.contents) + plan_text(planned.processes) + skipped_text(planned);
 }
 
 }  // namespace sealane::topology

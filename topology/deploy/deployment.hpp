@@ -11,6 +11,9 @@ struct DeploymentPlan {
     Topology topology;
     std::vector<PlannedProcess> processes;
     std::vector<PlannedContents> contents;
+    // Old primaries that are down, each with the cluster that has taken over. A deployment skips
+    // them: the new primary must stay manageable while the other site is lost.
+    std::map<std::string, std::string> lost;
 };
 
 // Asks every host and cluster, and changes nothing.
@@ -27,6 +30,10 @@ struct DeploymentPlan {
 
 // Whether a host or cluster did not say what it has.
 [[nodiscard]] bool any_unknown(const DeploymentPlan& planned);
+// The same, except for what belongs to a lost primary.
+[[nodiscard]] bool is_blocked(const DeploymentPlan& planned);
+// A line for each lost primary, with the processes, topics and quotas that are skipped.
+[[nodiscard]] std::string skipped_text(const DeploymentPlan& planned);
 [[nodiscard]] bool any_work(const DeploymentPlan& planned);
 [[nodiscard]] std::string planned_text(const DeploymentPlan& planned);
 

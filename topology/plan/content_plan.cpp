@@ -28,13 +28,6 @@ void plan_topic(
     const std::string& cluster, const WantedTopic& wanted, const HeldTopic& held, ContentPlan& plan
 ) {
     const std::string& name = wanted.name.value;
-    if (!held.filled_by.empty()) {
-        plan.left.push_back(
-            "topic " + name + " is a copy that link " + held.filled_by +
-            " fills: its settings come from there"
-        );
-        return;
-    }
     if (wanted.partitions > held.partitions) {
         plan.changes.push_back(
             {"~ topic " + name + ": " + counted(held.partitions, "partition") + " -> " +
@@ -65,6 +58,23 @@ void plan_topic(
     }
     if (!settings.config.empty())
         plan.changes.push_back({"~ topic " + name + ": " + text, std::move(settings)});
+}
+
+// A replica takes its partitions and settings from the link's source.
+void plan_replica(const WantedTopic& wanted, const HeldTopic& held, ContentPlan& plan) {
+    WantedTopic shared = wanted;
+    shared.replication_factor = -1;
+    ContentPlan differences;
+    plan_topic("", shared, held, differences);
+    const std::string what =
+        "topic " + wanted.name.value + " is a replica that link " + held.filled_by + " fills";
+    if (differences.has_work()) {
+        plan.impossible.push_back(
+            what + ", and differs from the file: change it at the link's source"
+        );
+    } else {
+        plan.left.push_back(what + ": its settings come from the link's source");
+    }
 }
 
 void plan_quota(const WantedQuota& wanted, const HeldContents& held, ContentPlan& plan) {
@@ -105,6 +115,8 @@ ContentPlan plan_contents(
         const auto found = held.topics.find(wanted.name.value);
         if (found == held.topics.end()) {
             plan.changes.push_back({creation_text(wanted), wanted});
+        } else if (!found->second.filled_by.empty()) {
+            plan_replica(wanted, found->second, plan);
         } else {
             plan_topic(cluster, wanted, found->second, plan);
         }

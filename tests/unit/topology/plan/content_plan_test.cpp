@@ -62,9 +62,18 @@ TEST(ContentPlan, SaysWhatNoCommandMayDoUnasked) {
 TEST(ContentPlan, LeavesACopyToItsLink) {
     HeldContents held;
     held.topics["a"] = {1, 1, {}, "beta->alpha"};
-    const ContentPlan plan = plan_contents("alpha", {topic("a", 6)}, {}, held);
+    const ContentPlan plan = plan_contents("alpha", {topic("a", 1, 3)}, {}, held);
     EXPECT_FALSE(plan.has_work());
     EXPECT_EQ(plan.left.size(), 1U);
+    const ContentPlan grown = plan_contents("alpha", {topic("a", 6)}, {}, held);
+    EXPECT_TRUE(grown.changes.empty());
+    EXPECT_EQ(
+        grown.impossible,
+        Lines(
+            {"topic a is a replica that link beta->alpha fills, and differs from the file: change "
+             "it at the link's source"}
+        )
+    );
 }
 
 TEST(ContentPlan, QuotasAreComparedLimitByLimit) {

@@ -1,0 +1,20 @@
+#pragma once
+// Asks the clusters of a topology which of them are the primaries of its replica links.
+
+#include "common/runtime/world.hpp"
+#include "topology/plan/topic_placement.hpp"
+
+namespace sealane::topology {
+
+struct CurrentPrimaries {
+    LinkPrimaries of_links;
+    // Old primaries that do not answer, each with the cluster that has taken over from it.
+    std::map<std::string, std::string> lost;
+};
+
+// Takes a few seconds if a cluster does not answer.
+[[nodiscard]] runtime::Task<CurrentPrimaries> read_link_primaries(
+    runtime::World& world, const Topology& topology
+);
+
+}  // namespace sealane::topology

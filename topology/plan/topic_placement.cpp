@@ -1,0 +1,92 @@
+#include "topology/plan/topic_placement.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace sealane::topology {
+namespace {
+
+bool lists_topic(const Cluster* cluster, const std::string& topic) {
+    return cluster != nullptr && std::ranges::any_of(cluster->topics, [&topic](const auto& one) {
+               return one.name == topic;
+           });
+}
+
+struct OtherPrimary {
+    const Link* link = nullptr;  // null: the topic stays where it is listed
+    std::optional<std::string> cluster;
+};
+
+// Only the first link to each other cluster counts. Two new clusters both look like the primary,
+// and a topic that both list must be created at one of them only.
+OtherPrimary other_primary(
+    const Topology& topology,
+    const LinkPrimaries& primaries,
+    const std::string& cluster,
+    const std::string& topic
+) {
+    std::set<std::string> asked;
+    for (const Link& link : topology.links) {
+        if (link.kind != LinkKind::kReplica || !link.topics.selects(topic)) continue;
+        const bool leaves = link.from == cluster;
+        const std::string& other = leaves ? link.to.value : link.from.value;
+        const bool arrives = link.to == cluster && lists_topic(topology.find_cluster(other), topic);
+        if ((!leaves && !arrives) || !asked.insert(other).second) continue;
+        const auto known = primaries.find(link.name.value);
+        const std::optional<std::string> primary =
+            known == primaries.end() ? link.from.value : known->second;
+        if (primary != cluster) return {&link, primary};
+    }
+    return {};
+}
+
+void adopt_topic(WantedTopic topic, const Cluster& primary, PlacedTopics& there) {
+    if (!there.adopted.insert(topic.name.value).second) return;
+    if (std::cmp_greater(topic.replication_factor, primary.brokers.size())) {
+        there.notes.push_back(
+            "topic " + topic.name.value +
+            " has the default replication factor here: " + primary.name.value + " has fewer than " +
+            std::to_string(topic.replication_factor) + " brokers"
+        );
+        topic.replication_factor = -1;
+    }
+    there.topics.push_back(std::move(topic));
+}
+
+}  // namespace
+
+std::map<std::string, PlacedTopics> place_topics(
+    const Topology& topology, const LinkPrimaries& primaries
+) {
+    std::map<std::string, PlacedTopics> placed;
+    for (const Cluster& cluster : topology.clusters) {
+        const std::string& name = cluster.name.value;
+        PlacedTopics& here = placed[name];
+        for (const WantedTopic& topic : cluster.topics) {
+            const OtherPrimary other = other_primary(topology, primaries, name, topic.name.value);
+            if (other.link == nullptr) {
+                here.topics.push_back(topic);
+                continue;
+            }
+            const std::string subject = "topic " + topic.name.value;
+            const std::string& link = other.link->name.value;
+            if (!other.cluster) {
+                here.undecided.push_back(
+                    subject + ": link " + link + " has no primary now; rerun when its switchover " +
+                    "or failover has ended"
+                );
+                continue;
+            }
+            const Cluster* primary = topology.find_cluster(*other.cluster);
+            const bool has_own = lists_topic(primary, topic.name.value);
+            here.notes.push_back(
+                subject + (has_own ? " follows its entry under " : " is applied at ") +
+                *other.cluster + ", the current primary of link " + link
+            );
+            if (!has_own) adopt_topic(topic, *primary, placed[*other.cluster]);
+        }
+    }
+    return placed;
+}
+
+}  // namespace sealane::topology
