@@ -62,7 +62,7 @@ folders:
   topology/links: {allow: [common, topology/base, topology/model], external: [boost, posix]}
   topology/recovery: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
   topology/deploy: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/cluster, topology/links], external: [boost, posix]}
-  topology/drill: {allow: [common, topology/base, topology/model, topology/cluster, topology/links, topology/recovery], external: [boost, spdlog, posix]}
+  topology/drill: {allow: [common, topology/base, topology/model, topology/plan, topology/cluster, topology/links, topology/recovery], external: [boost, spdlog, posix]}
   topology/demo: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/links, topology/deploy], external: [boost, posix, codecs]}
   topology/console: {allow: [common, topology/base, topology/model, topology/rules, topology/cluster, topology/links, topology/deploy, topology/drill, topology/demo], external: [boost, posix]}
   # Only the command line prints, prompts, reads flags and returns exit codes. No other folder includes it.

@@ -171,6 +171,8 @@ std::string_view name_of(ReadinessCheck::Verdict verdict) {
             return "warning";
         case ReadinessCheck::Verdict::kFailed:
             return "FAILED";
+        case ReadinessCheck::Verdict::kUnknown:
+            return "unknown";
     }
     return "";
 }

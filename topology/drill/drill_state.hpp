@@ -59,7 +59,7 @@ struct DrillEvent {
 
 // One thing that a rehearsal looked at.
 struct ReadinessCheck {
-    enum class Verdict : std::uint8_t { kOk, kWarning, kFailed };
+    enum class Verdict : std::uint8_t { kOk, kWarning, kFailed, kUnknown };
     std::string name;
     Verdict verdict = Verdict::kOk;
     std::string what;  // that was seen

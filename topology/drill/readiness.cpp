@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <limits>
 
 namespace sealane::topology {
 namespace {
@@ -12,6 +14,9 @@ using Verdict = ReadinessCheck::Verdict;
 
 constexpr std::int64_t kMsOfDay = 86'400'000;
 constexpr std::int64_t kWarnDays = 30;
+constexpr double kMsOfHour = 3'600'000;
+constexpr int kOutlookHours = 30 * 24;
+constexpr std::size_t kNamesShown = 20;
 constexpr double kSpare = 0.1;  // of the disk, to work with
 
 std::string day_text(WallTime at) {
@@ -22,7 +27,71 @@ std::string gib(std::int64_t bytes) {
     return fmt::format("{:.1f} GiB", static_cast<double>(bytes) / (1U << 30U));
 }
 
+std::optional<int> hours_until_full(const BrokerRoom& room) {
+    const auto left = static_cast<double>(room.free_bytes - room.missing_bytes);
+    for (int hours = 1; hours <= kOutlookHours; ++hours) {
+        double grown = 0;
+        for (const PartitionGrowth& one : room.growth)
+            grown += std::min(one.bytes_per_hour * hours, one.most_bytes);
+        if (grown > left) return hours;
+    }
+    return std::nullopt;
+}
+
+ReadinessCheck judge_broker_room(const std::string& standby, const BrokerRoom& room) {
+    if (room.free_bytes < 0)
+        return {"room", Verdict::kUnknown, room.broker + " does not report its free space", ""};
+    const std::int64_t left = room.free_bytes - room.missing_bytes;
+    const auto whole = static_cast<double>(room.free_bytes + room.used_bytes);
+    ReadinessCheck check{
+        "room",
+        left < 0 ? Verdict::kFailed : Verdict::kWarning,
+        room.broker + " has " + gib(room.free_bytes) + " free",
+        "give " + standby + " larger disks, or the topics a shorter retention"
+    };
+    const auto hours = left < 0 ? std::nullopt : hours_until_full(room);
+    if (!hours && static_cast<double>(left) >= whole * kSpare)
+        return {"room", Verdict::kOk, gib(left) + " are free on the fullest broker", ""};
+    check.what += " of " + gib(room.free_bytes + room.used_bytes);
+    if (room.missing_bytes > 0) check.what += " and has yet to receive " + gib(room.missing_bytes);
+    if (hours)
+        check.what += *hours <= 48
+                          ? fmt::format("; at the recent rate it is full within {} h", *hours)
+                          : fmt::format("; at the recent rate it is full in {} days", *hours / 24);
+    return check;
+}
+
+int severity_of(Verdict verdict) {
+    constexpr std::array kRising{
+        Verdict::kOk, Verdict::kUnknown, Verdict::kWarning, Verdict::kFailed
+    };
+    return static_cast<int>(std::ranges::find(kRising, verdict) - kRising.begin());
+}
+
 }  // namespace
+
+std::string names_text(const std::vector<std::string>& names) {
+    std::string text;
+    for (std::size_t i = 0; i < std::min(names.size(), kNamesShown); ++i)
+        text += (i == 0 ? "" : ", ") + names[i];
+    if (names.size() > kNamesShown) text += fmt::format(" and {} more", names.size() - kNamesShown);
+    return text;
+}
+
+PartitionGrowth growth_of(const PartitionHistory& partition) {
+    if (partition.records <= 0 || partition.recent_records <= 0) return {};
+    const auto bytes = static_cast<double>(partition.bytes);
+    // A burst that has just begun is spread over an hour.
+    const double hours = std::max(1.0, static_cast<double>(partition.recent_ms) / kMsOfHour);
+    const double rate = bytes * static_cast<double>(partition.recent_records) /
+                        static_cast<double>(partition.records) / hours;
+    double largest = std::numeric_limits<double>::infinity();
+    if (partition.retention_ms >= 0)
+        largest = rate * static_cast<double>(partition.retention_ms) / kMsOfHour;
+    if (partition.retention_bytes >= 0)
+        largest = std::min(largest, static_cast<double>(partition.retention_bytes));
+    return {rate, std::max(0.0, largest - bytes)};
+}
 
 ReadinessCheck judge_certificate(const std::string& file, WallTime not_after, WallTime now) {
     const std::int64_t days = (not_after.ms - now.ms) / kMsOfDay;
@@ -41,31 +110,18 @@ ReadinessCheck judge_certificate(const std::string& file, WallTime not_after, Wa
 }
 
 ReadinessCheck judge_room(const std::string& standby, const std::vector<BrokerRoom>& brokers) {
-    ReadinessCheck check{"room", Verdict::kOk, "", ""};
-    std::int64_t least = -1;
-    for (const BrokerRoom& one : brokers) {
-        if (one.free_bytes < 0) {
-            check = {"room", Verdict::kWarning, one.broker + " does not say how much is free", ""};
-            continue;
-        }
-        const std::int64_t left = one.free_bytes - one.missing_bytes;
-        const auto whole = static_cast<double>(one.free_bytes + one.used_bytes);
-        const bool tight = static_cast<double>(left) < whole * kSpare;
-        if (left < 0 || (tight && check.verdict != Verdict::kFailed)) {
-            check.verdict = left < 0 ? Verdict::kFailed : Verdict::kWarning;
-            check.what = fmt::format(
-                "{} has {} free and lacks {} of what is to come",
-                one.broker,
-                gib(one.free_bytes),
-                gib(one.missing_bytes)
-            );
-            check.mend = "give " + standby + " larger disks, or a shorter retention to the topics";
-        }
-        least = least < 0 ? left : std::min(least, left);
+    ReadinessCheck worst{
+        "room", Verdict::kUnknown, standby + " does not report its free space", ""
+    };
+    std::optional<std::pair<int, std::int64_t>> highest;
+    for (const BrokerRoom& room : brokers) {
+        ReadinessCheck check = judge_broker_room(standby, room);
+        const std::pair rank{severity_of(check.verdict), room.missing_bytes - room.free_bytes};
+        if (highest && rank <= *highest) continue;
+        highest = rank;
+        worst = std::move(check);
     }
-    if (brokers.empty()) check = {"room", Verdict::kWarning, "no broker says how much is free", ""};
-    if (check.what.empty()) check.what = gib(least) + " are free on the fullest broker";
-    return check;
+    return worst;
 }
 
 ReadinessCheck judge_lag(
@@ -78,9 +134,9 @@ ReadinessCheck judge_lag(
         return check;
     }
     check.what += fmt::format("; objective {} ms", to_ms(*objectives.rpo));
-    if (records > 0 && !behind) check.verdict = Verdict::kWarning;
+    if (records > 0 && !behind) check.verdict = Verdict::kUnknown;
     if (behind && *behind > *objectives.rpo) check.verdict = Verdict::kFailed;
-    if (check.verdict == Verdict::kWarning)
+    if (check.verdict == Verdict::kUnknown)
         check.mend = "name the mirrors' admin addresses in the topology: they know how old it is";
     if (check.verdict == Verdict::kFailed) check.mend = "sealane link status says what holds it up";
     return check;

@@ -13,11 +13,31 @@ namespace sealane::topology {
     const std::string& file, WallTime not_after, WallTime now
 );
 
+// "a, b, c". A long list ends with the number of names that are not shown.
+[[nodiscard]] std::string names_text(const std::vector<std::string>& names);
+
+// Growth is estimated from the records whose timestamps are at most this old.
+inline constexpr Duration kGrowthWindow = std::chrono::hours(24);
+struct PartitionHistory {
+    std::int64_t bytes = 0;
+    std::int64_t records = 0;
+    std::int64_t recent_records = 0;
+    std::int64_t recent_ms = 0;      // the age of the first of those
+    std::int64_t retention_ms = -1;  // -1: no limit
+    std::int64_t retention_bytes = -1;
+};
+struct PartitionGrowth {
+    double bytes_per_hour = 0;
+    double most_bytes = 0;  // that it still grows before retention stops it; may be infinite
+};
+[[nodiscard]] PartitionGrowth growth_of(const PartitionHistory& partition);
+
 struct BrokerRoom {
     std::string broker;
     std::int64_t free_bytes = -1;  // -1: not told
     std::int64_t used_bytes = 0;
     std::int64_t missing_bytes = 0;  // what its copies lack of the primary's
+    std::vector<PartitionGrowth> growth = {};
 };
 [[nodiscard]] ReadinessCheck judge_room(
     const std::string& standby, const std::vector<BrokerRoom>& brokers

@@ -7,12 +7,15 @@
 #include "topology/base/text_format.hpp"
 #include "topology/cluster/cluster_health.hpp"
 #include "topology/cluster/cluster_reader.hpp"
-#include "topology/drill/client_rights.hpp"
+#include "topology/drill/application_reader.hpp"
+#include "topology/drill/disk_reader.hpp"
 #include "topology/drill/group_places.hpp"
+#include "topology/drill/offsite_copies.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/who_asks.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/recovery/last_word.hpp"
 
@@ -204,42 +207,14 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
     checks.push_back(judge_lag(status.lag(), behind, link.objectives));
 }
 
-Task<std::map<BrokerId, BrokerDisk>> disks_of(
-    ClusterPool& pool, std::string name, Instant deadline
-) {
-    std::map<BrokerId, BrokerDisk> none;
-    const auto cluster = pool.get(name);
-    if (!cluster || pool.silent(name) != nullptr) co_return none;
-    ClusterState state;
-    for (const BrokerId broker : (*cluster)->metadata().broker_ids())
-        state.brokers.push_back({broker, "", "", false});
-    co_return co_await read_disks(**cluster, state, deadline);
-}
-
-Task<void> check_room(ClusterPool& pool, const Link& link, Checks& checks, Instant deadline) {
-    if (pool.silent(link.to.value) != nullptr) co_return;
-    const auto there = co_await disks_of(pool, link.to.value, deadline);
-    std::map<TopicPartition, std::int64_t> wanted;
-    for (const auto& [broker, disk] : co_await disks_of(pool, link.from.value, deadline))
-        for (const auto& [partition, bytes] : disk.sizes)
-            if (link.topics.selects(partition.topic))
-                wanted[partition] = std::max(wanted[partition], bytes);
-    std::vector<BrokerRoom> rooms;
-    for (const auto& [broker, disk] : there) {
-        BrokerRoom room{
-            link.to.value + " broker " + std::to_string(broker.value),
-            disk.free_bytes,
-            disk.used_bytes,
-            0
-        };
-        for (const auto& [partition, bytes] : disk.sizes) {
-            const auto full = wanted.find(partition);
-            if (full != wanted.end())
-                room.missing_bytes += std::max<std::int64_t>(0, full->second - bytes);
-        }
-        rooms.push_back(std::move(room));
-    }
-    checks.push_back(judge_room(link.to.value, rooms));
+void check_offsite_copies(const Topology& topology, const Link& link, Checks& checks) {
+    const Domain* domain = topology.find_domain(topology.domain_of(link.to.value));
+    std::error_code error;
+    const bool lacks_key = domain != nullptr &&
+                           topology.find_cluster(link.to.value)->has_tls_listener() &&
+                           !std::filesystem::exists(domain->secrets.value + "/ca.key", error);
+    for (ReadinessCheck& check : judge_offsite_copies(topology, link, {this_host(), lacks_key}))
+        checks.push_back(std::move(check));
 }
 
 Task<void> check_groups(ClusterPool& pool, const Link& link, Checks& checks, Instant deadline) {
@@ -281,11 +256,12 @@ Task<std::vector<ReadinessCheck>> check_readiness(
         co_await check_health(pool, name, checks, deadline);
     }
     co_await check_link(pool, link, checks, deadline);
-    if (pool.silent(both.front()) == nullptr && pool.silent(both.back()) == nullptr)
-        checks.push_back(co_await compare_client_rights(pool, link, deadline));
-    co_await check_room(pool, link, checks, deadline);
     co_await check_groups(pool, link, checks, deadline);
+    checks.push_back(co_await check_standby_disks(pool, link, deadline));
+    for (ReadinessCheck& check : co_await check_applications(pool, link, deadline))
+        checks.push_back(std::move(check));
     check_way_back(pool.topology(), link, checks);
+    check_offsite_copies(pool.topology(), link, checks);
     co_return checks;
 }
 

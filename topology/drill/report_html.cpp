@@ -223,6 +223,14 @@ std::string checks_text(const std::vector<ReadinessCheck>& checks) {
         if (!check.mend.empty()) text += fmt::format("{:<22}{}\n", "", check.mend);
     }
     if (checks.empty()) return text;
+    const auto warnings =
+        std::ranges::count(checks, ReadinessCheck::Verdict::kWarning, &ReadinessCheck::verdict);
+    const auto unknown =
+        std::ranges::count(checks, ReadinessCheck::Verdict::kUnknown, &ReadinessCheck::verdict);
+    if (warnings + unknown > 0)
+        text += fmt::format(
+            "warnings: {}, unknown: {}; applications may be affected by these\n", warnings, unknown
+        );
     return text + (is_ready(checks) ? "ready: a failover would work\n\n"
                                     : "NOT READY: what FAILED is to be mended first\n\n");
 }

@@ -121,7 +121,7 @@ export function drill(visit, name) {
     const seen = told.report?.checks ?? [];
     looked.hidden = !seen.length;
     checks.update(seen.map((check, at) => ({ ...check, at })), (check) => check.at, (check) => [
-      check.check, verdict(check.verdict, { ok: "good", warning: "care" }[check.verdict] ?? "bad"), check.seen, check.mend]);
+      check.check, verdict(check.verdict, { ok: "good", warning: "care", unknown: "care" }[check.verdict] ?? "bad"), check.seen, check.mend]);
     return null;
   });
   return () => {};

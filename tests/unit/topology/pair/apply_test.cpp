@@ -1,0 +1,100 @@
+// The topics of the topology file are applied at the current primary.
+#include "tests/unit/topology/pair/pair_bench.hpp"
+#include "topology/deploy/deployment.hpp"
+#include "topology/deploy/link_primaries.hpp"
+
+namespace sealane::topology::testing {
+namespace {
+
+void want_at_source(PairBench& b, const std::map<std::string, std::int32_t>& topics) {
+    std::vector<WantedTopic>& wanted = b.topology.find_cluster("source")->topics;
+    wanted.clear();
+    for (const auto& [name, partitions] : topics)
+        wanted.push_back({{name, {}}, partitions, -1, {}});
+}
+
+Task<DeploymentPlan> plan_topics(PairBench& b) {
+    auto contents = co_await look_at_contents(b.context(), b.topology, b.world().now() + 5s);
+    auto primaries = co_await read_link_primaries(b.world(), b.topology);
+    co_return DeploymentPlan{b.topology, {}, std::move(contents), std::move(primaries.lost)};
+}
+
+Task<DeploymentPlan> apply_topics(PairBench& b) {
+    DeploymentPlan plan = co_await plan_topics(b);
+    EXPECT_FALSE(is_blocked(plan)) << planned_text(plan);
+    ProgressSink quiet;
+    must(co_await run_deployment(b.context(), plan, 30s, quiet));
+    co_await b.replicate();
+    co_return plan;
+}
+
+// As "orders:2".
+Task<Texts> topics_at(PairBench& b, std::string cluster) {
+    client::Admin admin(b.bench.cluster(cluster));
+    Texts texts;
+    for (const client::TopicInfo& topic : must(co_await admin.list_topics(b.soon())))
+        if (!topic.name.starts_with("__"))
+            texts.push_back(topic.name + ":" + std::to_string(topic.partitions.size()));
+    std::ranges::sort(texts);
+    co_return texts;
+}
+
+TEST(Apply, FollowsASwitchoverAndTheFailback) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        want_at_source(b, {{"orders", 1}});
+        co_await apply_topics(b);
+        co_await b.switch_over("link");
+        want_at_source(b, {{"orders", 2}, {"orders2", 1}, {"local", 1}});
+        const DeploymentPlan plan = co_await apply_topics(b);
+        EXPECT_TRUE(planned_text(plan).contains("topic orders2 is applied at target"));
+        EXPECT_EQ(co_await topics_at(b, "target"), (Texts{"orders2:1", "orders:2"}));
+        EXPECT_EQ(co_await topics_at(b, "source"), (Texts{"local:1", "orders2:1", "orders:2"}));
+        EXPECT_FALSE(any_work(co_await plan_topics(b)));
+        co_await b.switch_over("back");
+        want_at_source(b, {{"orders", 3}});
+        co_await apply_topics(b);
+        EXPECT_EQ(co_await topics_at(b, "target"), (Texts{"orders2:1", "orders:3"}));
+    });
+}
+
+TEST(Apply, ContinuesWhileTheOldPrimaryIsDown) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        want_at_source(b, {{"orders", 1}});
+        co_await apply_topics(b);
+        co_await b.stop_mirror();
+        co_await b.lose_primary();
+        want_at_source(b, {{"orders", 2}, {"orders2", 1}, {"local", 1}});
+        DeploymentPlan plan = co_await apply_topics(b);
+        EXPECT_EQ(co_await topics_at(b, "target"), (Texts{"orders2:1", "orders:2"}));
+        EXPECT_TRUE(any_unknown(plan));
+        const Error down(ErrorCode::kIo, "no route to host");
+        plan.processes.push_back({"source-1", {"source", "sealane-broker", "source"}, {}, {}, down}
+        );
+        EXPECT_FALSE(is_blocked(plan));
+        EXPECT_EQ(
+            skipped_text(plan),
+            "source is down and target has taken over. Skipped until it is back: source-1, its "
+            "quotas and the topics that did not fail over\n"
+        );
+        plan.processes.push_back({"target-1", {"target", "sealane-broker", "target"}, {}, {}, down}
+        );
+        EXPECT_TRUE(is_blocked(plan));
+    });
+}
+
+TEST(Apply, NeverFallsBackToTheStandby) {
+    for (const bool switched : {false, true})
+        PairBench().run([switched](PairBench& b) -> Task<void> {
+            want_at_source(b, {{"orders", 1}});
+            co_await apply_topics(b);
+            if (switched) co_await b.switch_over("link");
+            co_await b.set_running(b.bench.broker(switched ? "target" : "source"), false);
+            want_at_source(b, {{"orders", 1}, {"orders2", 1}});
+            const DeploymentPlan plan = co_await plan_topics(b);
+            EXPECT_TRUE(is_blocked(plan));
+            EXPECT_FALSE(any_work(plan));
+        });
+}
+
+}  // namespace
+}  // namespace sealane::topology::testing
