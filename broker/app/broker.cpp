@@ -8,11 +8,15 @@
 #include "broker/api/services.hpp"
 #include "broker/app/admission.hpp"
 #include "broker/app/cluster_ports.hpp"
+#include "broker/app/disk_watch.hpp"
 #include "broker/app/exporter_figures.hpp"
 #include "broker/app/housekeeping.hpp"
 #include "broker/app/lifecycle.hpp"
 #include "broker/app/live_config.hpp"
 #include "broker/app/log_cleaner.hpp"
+#include "broker/app/node_health.hpp"
+#include "broker/app/resource_plan.hpp"
+#include "broker/app/retrying_world.hpp"
 #include "broker/app/sasl_mechanisms.hpp"
 #include "broker/app/wiring.hpp"
 #include "broker/log/segment_name.hpp"
@@ -36,11 +40,12 @@ constexpr Duration kProbePatience = 100ms;
 
 class Broker::Impl {
  public:
-    Impl(runtime::World& world, BrokerConfig config)
-        : config_(std::move(config)),
+    Impl(RetryingWorld& world, BrokerConfig config)
+        : limits_(world.process_limits()),
+          config_(fit_to_memory(std::move(config), limits_.memory_bytes)),
           world_(world),
           log_(world.log("broker")),
-          directory_(world, directory_config(config_)),
+          directory_(world, directory_config(config_, limits_)),
           peers_(world, peer_options(config_)),
           quorum_(world, quorum_config(config_), peers_),
           metadata_(world, quorum_, config_.cluster.snapshot_bytes),
@@ -87,13 +92,17 @@ class Broker::Impl {
           lifecycle_(world, config_, controller_, metadata_),
           hold_(services_),
           housekeeping_(world, config_, partitions_, hold_),
-          cleaner_(world, config_.cleaner, partitions_, hold_) {
+          cleaner_(world, config_.cleaner, partitions_, hold_),
+          disk_watch_(world, partitions_, quorum_),
+          health_(services_, world, limits_, health_ports()) {
+        world.on_no_descriptor([this] { return directory_.close_idle_file(); });
         register_apis();
     }
 
     Task<Status> start() {
         SEALANE_CO_CHECK(validate(config_));
         SEALANE_CO_CHECK(sasl_.check());
+        SEALANE_CO_CHECK(apply_limits());
         SEALANE_CO_CHECK(co_await open_directory());
         SEALANE_CO_CHECK(co_await open_quorum());
         SEALANE_CO_CHECK(co_await listen());
@@ -103,6 +112,7 @@ class Broker::Impl {
         live_.start();
         controller_duties_.start();
         ports_.start();
+        disk_watch_.start();
         if (config_.cluster.has(NodeRole::kBroker)) SEALANE_CO_CHECK(co_await join_cluster());
         admission_.open();
         serving_ = true;
@@ -114,10 +124,12 @@ class Broker::Impl {
 
     Task<void> stop() {
         if (std::exchange(stopped_, true)) co_return;
+        world_.stop_waiting_at(world_.now() + kRetirePatience + kDrainGrace);
         if (serving_) co_await lifecycle_.retire(world_.now() + kRetirePatience);
         serving_ = false;
         admission_.close();
         co_await lifecycle_.stop();
+        co_await disk_watch_.stop();
         co_await controller_duties_.stop();
         if (opened_) co_await quorum_.stop();
         co_await server_.drain(kDrainGrace);
@@ -148,9 +160,11 @@ class Broker::Impl {
     [[nodiscard]] ExporterFigures& exporter_figures() { return exporter_figures_; }
     [[nodiscard]] Services& services() { return services_; }
     [[nodiscard]] bool serving() const { return serving_; }
+    [[nodiscard]] NodeHealth& health() { return health_; }
 
     void collect(runtime::MetricSink& sink) const {
         server_.collect(sink);
+        health_.collect(sink);
         directory_.collect(sink);
         replication_.collect(sink);
         cleaner_.collect(sink);
@@ -164,6 +178,7 @@ class Broker::Impl {
  private:
     void register_apis() {
         services_.is_in_touch = [this] { return lifecycle_.is_in_touch(); };
+        services_.conditions = [this] { return health_.conditions(); };
         register_core_apis(registry_, services_);
         register_cluster_apis(registry_, services_);
         register_group_apis(registry_, services_);
@@ -218,6 +233,33 @@ class Broker::Impl {
             .sasl = [this](const ListenerConfig& listener) { return sasl_.of(listener); },
             .wait_until_ready = [this](Instant deadline) { return admission_.wait_open(deadline); },
         };
+    }
+
+    NodeHealth::Ports health_ports() {
+        return {
+            .is_serving = [this] { return serving_; },
+            .is_out_of_connections = [this] { return server_.is_out_of_descriptors(); },
+        };
+    }
+
+    Status apply_limits() {
+        SEALANE_TRY(const DescriptorPlan plan, plan_descriptors(limits_));
+        server_.limit_descriptors(plan.client_connections, plan.node_connections);
+        if (plan.client_connections < config_.limits.max_connections) {
+            log_.info(
+                "the limit of open files allows fewer connections than max.connections",
+                {{"open_files", limits_.descriptors}, {"connections", plan.client_connections}}
+            );
+        }
+        if (limits_.memory_bytes != 0) {
+            log_.info(
+                "buffers fit the memory limit",
+                {{"memory_bytes", limits_.memory_bytes},
+                 {"queued.max.request.bytes", config_.limits.in_flight_bytes},
+                 {"fetch.max.bytes", config_.fetch_max_bytes}}
+            );
+        }
+        return {};
     }
 
     void take_rates() {
@@ -355,8 +397,9 @@ class Broker::Impl {
         co_return Status{};
     }
 
+    runtime::ProcessLimits limits_;
     BrokerConfig config_;
-    runtime::World& world_;
+    RetryingWorld& world_;
     runtime::Log log_;
     LogDirectory directory_;
     ApiRegistry registry_;
@@ -383,6 +426,8 @@ class Broker::Impl {
     RetentionHold hold_;
     Housekeeping housekeeping_;
     LogCleaner cleaner_;
+    DiskWatch disk_watch_;
+    NodeHealth health_;
     std::function<void(const std::string&)> told_ = [](const std::string&) {};
     bool opened_ = false;
     bool serving_ = false;
@@ -397,7 +442,8 @@ struct Broker::Metrics final : runtime::MetricSource {
 };
 
 Broker::Broker(runtime::World& world, BrokerConfig config)
-    : impl_(std::make_unique<Impl>(world, std::move(config))),
+    : world_(std::make_unique<RetryingWorld>(world)),
+      impl_(std::make_unique<Impl>(*world_, std::move(config))),
       metrics_(std::make_unique<Metrics>(*impl_)) {}
 Broker::~Broker() = default;
 
@@ -430,6 +476,9 @@ ExporterFigures& Broker::exporter_figures() {
 }
 Services& Broker::services() {
     return impl_->services();
+}
+NodeHealth& Broker::health() {
+    return impl_->health();
 }
 bool Broker::serving() const {
     return impl_->serving();

@@ -14,6 +14,8 @@
 namespace sealane::broker {
 
 class ExporterFigures;
+class NodeHealth;
+class RetryingWorld;
 struct Services;
 
 class Broker {
@@ -45,12 +47,14 @@ class Broker {
     [[nodiscard]] ExporterFigures& exporter_figures();
     // Listening and ready for clients.
     [[nodiscard]] bool serving() const;
+    [[nodiscard]] NodeHealth& health();
     // For tests: everything that handlers see.
     [[nodiscard]] Services& services();
 
  private:
     class Impl;
     struct Metrics;
+    std::unique_ptr<RetryingWorld> world_;
     std::unique_ptr<Impl> impl_;
     std::unique_ptr<Metrics> metrics_;
 };

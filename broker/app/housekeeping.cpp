@@ -1,5 +1,9 @@
 #include "broker/app/housekeeping.hpp"
 
+#include "broker/log/disk_space.hpp"
+
+#include <algorithm>
+
 namespace sealane::broker {
 
 using runtime::Task;
@@ -19,7 +23,15 @@ Housekeeping::Housekeeping(
 
 void Housekeeping::start() {
     tasks_.spawn([this]() -> Task<void> {
-        while (co_await tasks_.sleep(config_.retention_check_interval)) co_await run_once();
+        constexpr Duration kUrgentInterval = 1s;
+        Instant due = world_.now() + config_.retention_check_interval;
+        while (co_await tasks_.sleep(std::min(due - world_.now(), kUrgentInterval))) {
+            if (world_.now() >= due) {
+                co_await run_once();
+                due = world_.now() + config_.retention_check_interval;
+            }
+            co_await free_space();
+        }
     });
 }
 
@@ -33,22 +45,48 @@ Task<void> Housekeeping::run_once() {
         if (partition->closed()) continue;
         const WallTime idle_since{now.ms - to_ms(config_.producer_id_expiration)};
         partition->producers().expire(idle_since, now);
-        auto done = co_await hold_.expire(partition, now);
-        if (!done) {
-            if (done.error().is_stopped() || partition->closed()) continue;
+        if (const Status done = co_await expire(partition, now); !done) {
             log_.error(
                 "retention failed",
                 {{"partition", partition->id().to_string()}, {"error", done.error()}}
             );
-        } else if (*done != 0) {
-            log_.info(
-                "segments expired",
-                {{"partition", partition->id().to_string()},
-                 {"segments", *done},
-                 {"log_start", partition->log_start()}}
-            );
         }
     }
+}
+
+// Failures are left to run_once() to log, which does not repeat them every second.
+Task<void> Housekeeping::free_space() {
+    const bool full = partitions_.context().disk_full;
+    std::vector<PartitionPtr> urgent;
+    for (const auto& [id, partition] : partitions_.all()) {
+        const bool lacks_follower =
+            partition->leads() && partition->leadership().isr().size() < partition->replica_count();
+        if (full || lacks_follower) urgent.push_back(partition);
+    }
+    if (full) co_await hold_.look_at_disk();
+    for (const PartitionPtr& partition : urgent) {
+        if (tasks_.stopping()) co_return;
+        (void)co_await expire(partition, world_.wall());
+        if (full && !partition->closed()) (void)co_await partition->log().delete_emptied_segment();
+    }
+    LogDirectory& directory = partitions_.directory();
+    if (full || directory.disk().budget().is_filling()) co_await directory.remove_deleted_now();
+}
+
+Task<Status> Housekeeping::expire(PartitionPtr partition, WallTime now) {
+    if (partition->closed()) co_return Status{};
+    const auto gone = co_await hold_.expire(partition, now);
+    if (!gone && (gone.error().is_stopped() || partition->closed())) co_return Status{};
+    SEALANE_CO_CHECK(gone);
+    if (*gone != 0) {
+        log_.info(
+            "segments expired",
+            {{"partition", partition->id().to_string()},
+             {"segments", *gone},
+             {"log_start", partition->log_start()}}
+        );
+    }
+    co_return Status{};
 }
 
 }  // namespace sealane::broker

@@ -1,6 +1,8 @@
 #pragma once
 // Housekeeping: what a broker does on its own from time to time: retention of every partition, and
-// forgetting idempotent producers that have gone.
+// forgetting idempotent producers that have gone. Retention runs every second where writes may
+// wait for it: on a full disk, where deleted files also go at once, and at the leader of an
+// under-replicated partition, whose followers may be full.
 
 #include "broker/config/broker_config.hpp"
 #include "broker/mirrored/retention_hold.hpp"
@@ -23,6 +25,10 @@ class Housekeeping {
     [[nodiscard]] runtime::Task<void> run_once();
 
  private:
+    [[nodiscard]] runtime::Task<void> free_space();
+    // Logs what was deleted. A partition that has been closed is no failure.
+    [[nodiscard]] runtime::Task<Status> expire(PartitionPtr partition, WallTime now);
+
     runtime::World& world_;
     const BrokerConfig& config_;
     PartitionTable& partitions_;

@@ -5,10 +5,12 @@
 #include "broker/app/config_file.hpp"
 #include "broker/app/exporter_figures.hpp"
 #include "broker/app/named_files.hpp"
+#include "broker/app/node_health.hpp"
 #include "broker/config/settings.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
 #include "common/runtime_asio/asio_world.hpp"
+#include "common/runtime_asio/memory_limit.hpp"
 #include "common/telemetry/admin_server.hpp"
 #include "common/telemetry/configuration_file.hpp"
 #include "common/telemetry/log_sink.hpp"
@@ -23,6 +25,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <malloc.h>
+#include <system_error>
 #include <unistd.h>
 
 DEFINE_string(config, "", "the broker's file: YAML, or Kafka's server.properties");
@@ -87,6 +90,29 @@ std::string ready_line(const broker::Broker& broker, const broker::BrokerConfig&
     return line;
 }
 
+void add_probes(telemetry::AdminServer& admin, broker::Broker& broker, const std::string& doing) {
+    broker::NodeHealth& health = broker.health();
+    admin.add_liveness_check("metadata", [&health] { return health.check_alive(); });
+    admin.add_readiness_check("serving", [&broker, &doing]() -> Status {
+        if (broker.serving()) return {};
+        return fail(ErrorCode::kBusy, "not serving: " + doing);
+    });
+    admin.add_readiness_check("quorum", [&health] { return health.check_quorum(); });
+    admin.add_readiness_check("replicas", [&health] { return health.check_replicas(); });
+    admin.add_readiness_check("disk", [&health] { return health.check_disk(); });
+    admin.handle_late(
+        "/safe-to-restart",
+        [&health](telemetry::HttpRequest) -> Task<telemetry::HttpResponse> {
+            const auto safe = co_await health.check_safe_to_restart();
+            const std::string text = safe ? *safe : safe.error().to_string();
+            telemetry::HttpResponse response;
+            response.status = safe ? 200 : 503;
+            response.body = (safe ? "ok\n" : "not ok\n") + text + (text.empty() ? "" : "\n");
+            co_return response;
+        }
+    );
+}
+
 Task<int> serve(
     runtime::World& world,
     const broker::BrokerConfig& config,
@@ -123,10 +149,7 @@ Task<int> serve(
         doing = text;
         service.say(text);
     });
-    admin.add_readiness_check("serving", [&broker, &doing]() -> Status {
-        if (broker.serving()) return {};
-        return fail(ErrorCode::kBusy, "not serving: " + doing);
-    });
+    add_probes(admin, broker, doing);
     std::string admin_at;
     Status started{};
     if (config.admin_address) {
@@ -158,6 +181,14 @@ Task<int> serve(
     co_return code;
 }
 
+// Under a memory limit, the allocator keeps at most a sixteenth of it for later requests.
+void keep_freed_memory() {
+    const std::uint64_t share = asio_runtime::cgroup_memory_limit() / 16;
+    const bool limited = share != 0 && share < kKeepBytes;
+    mallopt(M_MMAP_THRESHOLD, kKeepBytes);
+    mallopt(M_TRIM_THRESHOLD, limited ? static_cast<int>(share) : kKeepBytes);
+}
+
 asio_runtime::TlsVersions tls_versions(const std::vector<std::string>& protocols) {
     using asio_runtime::TlsVersion;
     const bool has_12 = std::ranges::find(protocols, "TLSv1.2") != protocols.end();
@@ -166,6 +197,32 @@ asio_runtime::TlsVersions tls_versions(const std::vector<std::string>& protocols
         .oldest = has_12 ? TlsVersion::kTls12 : TlsVersion::kTls13,
         .newest = has_13 ? TlsVersion::kTls13 : TlsVersion::kTls12,
     };
+}
+
+// All threads start here, so a limit on threads (pids.max, TasksMax, ulimit -u) cannot hit a broker
+// that runs. Under such a limit it runs with fewer.
+Result<std::unique_ptr<asio_runtime::AsioWorld>> make_world(
+    runtime::LogSink& sink, asio_runtime::AsioWorldOptions options
+) {
+    for (bool fewest = false;; fewest = true) {
+        try {
+            return std::make_unique<asio_runtime::AsioWorld>(sink, options);
+        } catch (const std::system_error& error) {
+            if (fewest) {
+                return fail(
+                    ErrorCode::kBusy,
+                    std::string("cannot start a thread: ") + error.what() +
+                        "; a broker needs at least 6 (pids.max, TasksMax, ulimit -u)"
+                );
+            }
+            runtime::Log(sink, "broker")
+                .warning(
+                    "cannot start all threads; running on one shard", {{"error", error.what()}}
+                );
+            options.shards = 1;
+            options.pool_threads = 2;
+        }
+    }
 }
 
 }  // namespace
@@ -202,12 +259,13 @@ int main(int argc, char** argv) {
         std::printf("%s is good\n", FLAGS_config.c_str());
         return kStopped;
     }
-    mallopt(M_MMAP_THRESHOLD, kKeepBytes);
-    mallopt(M_TRIM_THRESHOLD, kKeepBytes);
+    keep_freed_memory();
     telemetry::SpdlogSink sink(log_options);
-    asio_runtime::AsioWorld world(
+    const auto made = make_world(
         sink, {.tls = tls_versions(config->tls_protocols), .shards = config->limits.shards}
     );
+    if (!made) return complain(made.error(), kFailed);
+    asio_runtime::AsioWorld& world = **made;
     return world.run([&world, &config, &file](asio_runtime::StopSignal& stop) {
         return serve(world, *config, file, stop);
     });

@@ -1,7 +1,9 @@
 #include "broker/app/wiring.hpp"
 
 #include "broker/api/rights.hpp"
+#include "broker/app/resource_plan.hpp"
 #include "broker/metadata/topic_decisions.hpp"
+#include "broker/quorum/reserve.hpp"
 #include "common/identity/sha256.hpp"
 
 #include <charconv>
@@ -42,7 +44,9 @@ const TopicPartition& metadata_partition() {
     return kPartition;
 }
 
-LogDirectoryConfig directory_config(const BrokerConfig& config) {
+LogDirectoryConfig directory_config(
+    const BrokerConfig& config, const runtime::ProcessLimits& limits
+) {
     LogDirectoryConfig directory;
     directory.path = config.log_dir;
     directory.node_id = config.node_id;
@@ -50,6 +54,12 @@ LogDirectoryConfig directory_config(const BrokerConfig& config) {
     directory.default_log = log_config(config.topic_defaults);
     directory.checkpoint_interval = config.checkpoint_interval;
     directory.snapshot_bytes = config.log_snapshot_bytes;
+    directory.reserve_bytes = config.disk_reserve_bytes;
+    directory.spare_file = config.log_dir + "/" + metadata_partition().to_string() + "/" +
+                           std::string(quorum::Reserve::kFile);
+    directory.tail_cache_bytes = fit_tail_cache(directory.tail_cache_bytes, limits.memory_bytes);
+    // Without a plan the broker refuses to start.
+    directory.descriptors = plan_descriptors(limits).value_or(DescriptorPlan{}).log_files;
     return directory;
 }
 

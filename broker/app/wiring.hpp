@@ -7,13 +7,16 @@
 #include "broker/peers/peers.hpp"
 #include "broker/quorum/quorum.hpp"
 #include "broker/replication/replication_config.hpp"
+#include "common/runtime/resources.hpp"
 
 namespace sealane::broker {
 
 // __cluster_metadata-0.
 [[nodiscard]] const TopicPartition& metadata_partition();
 
-[[nodiscard]] LogDirectoryConfig directory_config(const BrokerConfig& config);
+[[nodiscard]] LogDirectoryConfig directory_config(
+    const BrokerConfig& config, const runtime::ProcessLimits& limits
+);
 [[nodiscard]] LogSettings metadata_log_settings();
 [[nodiscard]] PeerOptions peer_options(const BrokerConfig& config);
 [[nodiscard]] quorum::QuorumConfig quorum_config(const BrokerConfig& config);

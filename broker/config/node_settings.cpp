@@ -179,6 +179,13 @@ constexpr auto kNodeRows = std::to_array<Setting>({
      .least = 1,
      .meaning = "How often retention looks.",
      .place = kAt<&B::retention_check_interval>},
+    {.broker = {{{"sealane.disk.reserve.bytes"}}},
+     .type = Type::kLong,
+     .unit = kBytes,
+     .least = -1,
+     .meaning = "Free disk space that producers may not use; -1: a sixteenth of the disk, at most "
+                "256 MiB.",
+     .place = kAt<&B::disk_reserve_bytes>},
     {.broker = {{{"log.cleaner.enable"}}},
      .type = Type::kBoolean,
      .meaning =

@@ -15,7 +15,10 @@ runtime::Task<Result<std::shared_ptr<runtime::File>>> FileCache::use(
         }
         co_return slot.file_;
     }
-    SEALANE_CO_TRY(auto opened, co_await files_.open(std::move(path), mode));
+    ++opening_;
+    auto result = co_await files_.open(std::move(path), mode);
+    --opening_;
+    SEALANE_CO_TRY(auto opened, std::move(result));
     // Somebody else may have opened it meanwhile: one handle a file, so that errors meet there.
     if (slot.file_ == nullptr) keep(slot, std::move(opened));
     co_return slot.file_;
@@ -29,14 +32,22 @@ void FileCache::keep(CachedFile& slot, std::shared_ptr<runtime::File> file) {
     if (recent_.size() > max_open_) close_least_recent();
 }
 
-void FileCache::close_least_recent() {
+bool FileCache::make_room() {
+    while (recent_.size() + opening_ >= descriptors_) {
+        if (!close_least_recent()) return false;
+    }
+    return true;
+}
+
+bool FileCache::close_least_recent() {
     for (auto at = recent_.end(); at != recent_.begin();) {
         --at;
         CachedFile& slot = **at;
         if (slot.pinned_ || slot.file_.use_count() > 1 || at == recent_.begin()) continue;
         forget(slot);
-        return;
+        return true;
     }
+    return false;
 }
 
 void FileCache::forget(CachedFile& slot) {

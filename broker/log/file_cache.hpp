@@ -6,6 +6,8 @@
 #include "broker/log/verified_runs.hpp"
 #include "common/runtime/files.hpp"
 
+#include <algorithm>
+#include <cstdint>
 #include <list>
 #include <memory>
 #include <string>
@@ -42,8 +44,9 @@ class CachedFile {
 
 class FileCache {
  public:
-    FileCache(runtime::FileSystem& files, std::size_t max_open)
-        : files_(files), max_open_(max_open) {}
+    // Idle files are closed above `max_open`. `descriptors` bounds all, also those in use.
+    FileCache(runtime::FileSystem& files, std::size_t max_open, std::size_t descriptors = SIZE_MAX)
+        : files_(files), max_open_(std::min(max_open, descriptors)), descriptors_(descriptors) {}
     FileCache(const FileCache&) = delete;
     FileCache& operator=(const FileCache&) = delete;
 
@@ -54,14 +57,22 @@ class FileCache {
     );
     // Lets go of the handle (before the file is renamed, replaced or removed).
     void forget(CachedFile& slot);
+    // Closes the idle file that was used least recently. False: every file is in use.
+    bool close_least_recent();
+    // Whether one more file may be opened. Closes idle files if that is necessary.
+    [[nodiscard]] bool make_room();
+    // Whether a response may keep a file open until it is sent. With few descriptors, one response
+    // for many partitions would take them all.
+    [[nodiscard]] bool may_lend() const { return recent_.size() <= descriptors_ / 2; }
     [[nodiscard]] std::size_t open_files() const { return recent_.size(); }
     [[nodiscard]] runtime::FileSystem& files() { return files_; }
 
  private:
     void keep(CachedFile& slot, std::shared_ptr<runtime::File> file);
-    void close_least_recent();
     runtime::FileSystem& files_;
     std::size_t max_open_;
+    std::size_t descriptors_;
+    std::size_t opening_ = 0;
     std::list<CachedFile*> recent_;  // most recently used first
 };
 

@@ -1,9 +1,11 @@
 // Appending: admission, offsets, one write, then everything that is derived.
 
+#include "broker/log/disk_space.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/roll_policy.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/kafka/records/batch_patch.hpp"
+#include "common/runtime/resources.hpp"
 
 namespace sealane::broker {
 
@@ -92,7 +94,7 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append(
     const bool stamps = origin != AppendOrigin::kCoordinator &&
                         opening.config.timestamp_type == kafka::TimestampType::kLogAppendTime;
     const WallTime now = stamps ? shared.world.wall() : WallTime{};
-    SEALANE_CO_CHECK(co_await roll_if_needed(
+    SEALANE_CO_CHECK(co_await prepare_append(
         bytes.size(), end + (offsets - 1), stamps ? now : latest_timestamp(batches)
     ));
     Offset next = end;
@@ -132,7 +134,7 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append_as_is(BufferSlice bytes,
     }
     SEALANE_CO_TRY(const auto duplicate, admit(AppendOrigin::kAsIs));
     SEALANE_ASSERT(!duplicate);  // offsets say what is there already
-    SEALANE_CO_CHECK(co_await roll_if_needed(bytes.size(), next - 1, latest_timestamp(batches)));
+    SEALANE_CO_CHECK(co_await prepare_append(bytes.size(), next - 1, latest_timestamp(batches)));
     AppendOutcome outcome;
     outcome.base_offset = batches.front().base_offset();
     outcome.last_offset = next - 1;
@@ -143,7 +145,7 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append_as_is(BufferSlice bytes,
     co_return outcome;
 }
 
-Task<Status> PartitionLog::Inner::roll_if_needed(
+Task<Status> PartitionLog::Inner::prepare_append(
     std::size_t bytes, Offset last, WallTime max_timestamp
 ) {
     // An append of several batches (mirrors, coordinators) stays together, in a segment that is
@@ -155,6 +157,10 @@ Task<Status> PartitionLog::Inner::roll_if_needed(
             std::to_string(largest) + " bytes do not fit segment.bytes " +
                 std::to_string(opening.config.segment_bytes)
         );
+    }
+    if (shared.disk != nullptr && !shared.disk->take_allowance(bytes)) {
+        const Status admitted = co_await shared.disk->admit(bytes, opening.reserve_access);
+        if (!admitted) co_return refuse_write(admitted.error(), true);
     }
     const Segment& segment = active();
     const ActiveParts& parts = *segment.active;
@@ -168,15 +174,16 @@ Task<Status> PartitionLog::Inner::roll_if_needed(
         .jitter_ms = parts.jitter_ms,
     };
     const AppendFacts append{bytes, last, max_timestamp, shared.world.wall()};
-    if (must_roll(opening.config, facts, append)) co_return co_await roll_now();
-    co_return Status{};
+    if (!must_roll(opening.config, facts, append)) co_return Status{};
+    const Status rolled = co_await roll_now();
+    co_return rolled ? rolled : fail(runtime::read_only_as_no_space(rolled.error()));
 }
 
-Task<Status> PartitionLog::Inner::roll_now() {
+Task<Status> PartitionLog::Inner::roll_now(OldIndexes indexes) {
     const SegmentPtr old = segments.back();
     if (old->size == 0 && old->base == end) co_return Status{};
     // A failure here (a full disk) leaves the old segment active; the next append tries again.
-    SEALANE_CO_CHECK(co_await files.finish_indexes(*old));
+    if (indexes == OldIndexes::kFinish) SEALANE_CO_CHECK(co_await files.finish_indexes(*old));
     const DigestHash chain = old->active->chain;
     SEALANE_CO_CHECK(co_await add_segment(end));
     active().active->before = chain;
@@ -196,6 +203,9 @@ Task<Status> PartitionLog::Inner::write(BufferSlice bytes) {
             co_return refuse_write(saved.error(), true);
     }
     const SegmentPtr segment = segments.back();
+    // A file stays open until its sync. With more busy logs than descriptors, appends take turns.
+    while (!segment->log_file.is_open() && !shared.file_cache.make_room())
+        co_await shared.world.sleep(1ms);
     segment->log_file.pin(opening.config.flush == FlushMode::kSynced);
     SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
     const bool notes = segment->log_file.verified().is_worth_noting(bytes.size());
@@ -206,18 +216,19 @@ Task<Status> PartitionLog::Inner::write(BufferSlice bytes) {
         co_return Status{};
     }
     // An unknown part of it is in the file: cut it off, or nothing may be appended ever again.
-    const auto cut = co_await file->truncate(segment->size);
+    const bool is_undone = co_await file->truncate(segment->size) || file->size() == segment->size;
+    if (segment->synced_size >= segment->size) segment->log_file.pin(false);
     const std::string name = files.path(segment->base, kLogSuffix);
-    co_return refuse_write(written.error().in("writing " + name), cut.has_value());
+    co_return refuse_write(written.error().in("writing " + name), is_undone);
 }
 
 Status PartitionLog::Inner::refuse_write(const Error& cause, bool is_undone) {
-    if (!is_undone || cause.code() != ErrorCode::kNoSpace) {
+    if (!is_undone || !runtime::is_shortage(cause)) {
         go_offline(cause);
         return fail(ErrorCode::kKafkaStorageError, offline->to_string());
     }
-    ++figures.refused_no_space;
-    return fail(cause);
+    if (cause.code() != ErrorCode::kBusy) ++figures.refused_no_space;
+    return fail(runtime::read_only_as_no_space(cause));
 }
 
 // What was written is right: it can be sent from the file.

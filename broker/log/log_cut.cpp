@@ -7,10 +7,28 @@
 #include "broker/log/retention_plan.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/base/mutants.hpp"
+#include "common/runtime/resources.hpp"
 
 namespace sealane::broker {
 
 using runtime::Task;
+
+namespace {
+
+// Clocks of producers differ. By default a broker accepts timestamps up to an hour ahead.
+constexpr std::int64_t kHourAheadMs = 3'600'000;
+
+bool has_future_record(const Segment& segment, WallTime now) {
+    return segment.max_timestamp.ms > now.ms + kHourAheadMs;
+}
+
+// Deleting files helps a full disk, and cannot be done on a read-only one.
+bool failed_on_full_disk(const Status& done) {
+    return !done && done.error().code() == ErrorCode::kNoSpace &&
+           !runtime::is_read_only(done.error());
+}
+
+}  // namespace
 
 Task<Status> PartitionLog::Inner::truncate_to(Offset to) {
     const auto turn = co_await turns.take();
@@ -78,7 +96,22 @@ Task<Status> PartitionLog::Inner::truncate_active(Offset to) {
     SEALANE_CO_CHECK(co_await remove_segment_files(last->base));
     epochs_dirty |= epochs.truncate_from_end(end);
     SEALANE_CO_CHECK(co_await save_epochs());
-    co_return co_await restore_states();
+    SEALANE_CO_CHECK(co_await restore_states());
+    co_return co_await leave_lent_file();
+}
+
+// sendfile gives a socket the file's pages, not a copy. A batch appended where a truncated one was
+// would appear, with a valid checksum, in a response that is still queued. So later batches go into
+// another file, and such a response ends in zeros or breaks off.
+Task<Status> PartitionLog::Inner::leave_lent_file() {
+    Segment& last = active();
+    if (!last.lent) co_return Status{};
+    if (last.size != 0) co_return co_await roll_now();
+    shared.file_cache.forget(last.log_file);
+    last.lent = false;
+    co_return co_await runtime::write_file_atomically(
+        shared.world.files(), files.path(last.base, kLogSuffix), BufferSlice()
+    );
 }
 
 Task<Status> PartitionLog::Inner::drop_last_segments(std::size_t keep) {
@@ -138,10 +171,57 @@ Task<Status> PartitionLog::Inner::raise_log_start(Offset start) {
     LogBounds next = bounds;
     next.log_start = start;
     SEALANE_CO_CHECK(co_await save_bounds(next));
+    note_log_start(start);
+    co_return Status{};
+}
+
+void PartitionLog::Inner::note_log_start(Offset start) {
     log_start = start;
     trust_to(start);
     epochs_dirty |= epochs.truncate_from_start(start);
     for (LogState* state : opening.states) state->log_starts_at(start);
+}
+
+std::size_t PartitionLog::Inner::sealed_below(Offset offset) const {
+    std::size_t count = 0;
+    while (count + 1 < segments.size() && segments[count + 1]->base <= offset) ++count;
+    return count;
+}
+
+Task<Status> PartitionLog::Inner::roll_to_delete() {
+    const Status rolled = co_await roll_now();
+    if (!failed_on_full_disk(rolled)) co_return rolled;
+    co_return co_await roll_now(OldIndexes::kAbandon);
+}
+
+Task<Status> PartitionLog::Inner::delete_below(Offset start) {
+    Status raised = co_await raise_log_start(start);
+    if (failed_on_full_disk(raised)) {
+        SEALANE_CO_CHECK(co_await delete_without_space(start));
+        raised = co_await raise_log_start(start);
+    }
+    SEALANE_CO_CHECK(raised);
+    co_return co_await drop_first_segments(sealed_below(log_start));
+}
+
+// The log start cannot be saved, but a log never starts below its first segment. Each deletion is
+// durable before the next, so that a crash leaves no hole.
+Task<Status> PartitionLog::Inner::delete_without_space(Offset start) {
+    if (start >= end) SEALANE_CO_CHECK(co_await roll_to_delete());
+    auto& fs = shared.world.files();
+    SEALANE_CO_CHECK(co_await fs.sync_directory(files.directory()));
+    for (std::size_t left = sealed_below(start); left > 0; --left) {
+        note_log_start(std::max(log_start, segments[1]->base));
+        Status dropped = co_await drop_first_segments(1);
+        if (dropped) dropped = co_await fs.sync_directory(files.directory());
+        if (!dropped) {
+            go_offline(dropped.error().in("deleting segments of " + files.directory()));
+            co_return check_usable();
+        }
+    }
+    SEALANE_CO_CHECK(co_await remove_deleted_files(Instant::never()));
+    // The snapshots of the last roll may not have fitted, and their records are gone now.
+    snapshot_end();
     co_return Status{};
 }
 
@@ -161,12 +241,11 @@ Task<Status> PartitionLog::Inner::drop_first_segments(std::size_t count) {
     co_return Status{};
 }
 
-Task<Result<std::size_t>> PartitionLog::Inner::apply_retention(
+Task<Result<RetentionPlan>> PartitionLog::Inner::retention_plan(
     WallTime now, Offset high_watermark, LogHold hold
 ) {
-    const auto turn = co_await turns.take();
-    SEALANE_CO_CHECK(check_usable());
     std::vector<SegmentFacts> facts;
+    SegmentPtr oldest_kept;
     bool ages = opening.config.retention_deletes && opening.config.retention_ms >= 0;
     for (std::size_t i = 0; i < segments.size(); ++i) {
         const SegmentPtr segment = segments[i];
@@ -174,14 +253,51 @@ Task<Result<std::size_t>> PartitionLog::Inner::apply_retention(
         // The first that is young enough stays, and all behind it: nobody asks for their times.
         if (!ages || segment->size == 0) continue;
         SEALANE_CO_TRY(fact.newest, co_await files.newest_time(*segment, end_of(i)));
+        // Once DeleteRecords has removed that record, it no longer keeps the rest of its segment.
+        if (has_future_record(*segment, now) && segment->max_timestamp_offset < log_start) {
+            SEALANE_CO_TRY(fact.newest, co_await files.last_written(*segment));
+        }
         ages = is_too_old(opening.config, fact, now);
+        if (!ages) oldest_kept = segment;
     }
-    const RetentionPlan plan =
-        plan_retention(opening.config, facts, log_start, high_watermark, now, hold);
+    note_oldest_kept(oldest_kept.get(), now);
+    co_return plan_retention(opening.config, facts, log_start, high_watermark, now, hold);
+}
+
+void PartitionLog::Inner::note_oldest_kept(const Segment* segment, WallTime now) {
+    if (segment == nullptr || !has_future_record(*segment, now) ||
+        segment->max_timestamp_offset < log_start) {
+        future_record.reset();
+        return;
+    }
+    const Offset offset = segment->max_timestamp_offset;
+    if (!future_record) {
+        log.warning(
+            "a record with a future timestamp holds back retention",
+            {{"partition", opening.topic_partition.to_string()},
+             {"offset", offset},
+             {"timestamp", segment->max_timestamp.ms},
+             {"hours_ahead", (segment->max_timestamp.ms - now.ms) / kHourAheadMs}}
+        );
+    }
+    future_record = TimestampOffset{offset, segment->max_timestamp, epochs.epoch_at(offset)};
+}
+
+Task<Result<std::size_t>> PartitionLog::Inner::apply_retention(
+    WallTime now, Offset high_watermark, LogHold hold
+) {
+    const auto turn = co_await turns.take();
+    SEALANE_CO_CHECK(check_usable());
+    SEALANE_CO_TRY(const RetentionPlan plan, co_await retention_plan(now, high_watermark, hold));
     if (plan.segments == 0) co_return std::size_t{0};
-    if (plan.roll_first) SEALANE_CO_CHECK(co_await roll_now());
-    SEALANE_CO_CHECK(co_await raise_log_start(end_of(plan.segments - 1)));
-    SEALANE_CO_CHECK(co_await drop_first_segments(plan.segments));
+    const Offset start = end_of(plan.segments - 1);
+    if (plan.roll_first) {
+        // Deleting the sealed segments first frees the space and the inodes that a roll needs.
+        if (failed_on_full_disk(co_await roll_now()))
+            SEALANE_CO_CHECK(co_await delete_without_space(active().base));
+        SEALANE_CO_CHECK(co_await roll_to_delete());
+    }
+    SEALANE_CO_CHECK(co_await delete_below(start));
     log.info(
         "retention deleted segments",
         {{"partition", opening.topic_partition.to_string()},

@@ -23,6 +23,7 @@ Task<Status> LogDirectory::open(LogSettingsOf settings_of) {
     auto& fs = in.world.files();
     SEALANE_CO_CHECK(co_await fs.make_directories(in.config.path));
     SEALANE_CO_CHECK(co_await in.take_lock());
+    co_await in.free_spare_file();
     SEALANE_CO_CHECK(co_await in.check_identity());
     SEALANE_CO_CHECK(co_await in.read_checkpoint());
     SEALANE_CO_CHECK(co_await in.open_all(std::move(settings_of)));
@@ -60,10 +61,15 @@ Task<Result<PartitionLog*>> LogDirectory::create(
         if (const auto found = in.failed.find(partition); found != in.failed.end()) {
             co_return fail(found->second);
         }
-        if (!in.creating.insert(partition).second) {
+        if (in.creating.contains(partition)) {
             co_return fail(ErrorCode::kAlreadyExists, partition.to_string() + " is being made");
         }
+        SEALANE_CO_CHECK(co_await in.clear_name(partition));
         opening = in.opening_of(partition, std::move(settings));
+        constexpr std::uint64_t kEmptyLogBytes = 16U << 10U;
+        if (!in.disk.take_allowance(kEmptyLogBytes))
+            SEALANE_CO_CHECK(co_await in.disk.admit(kEmptyLogBytes, opening.reserve_access));
+        in.creating.insert(partition);
         opening.topic_id = topic_id;
         opening.clean_stop = false;
         opening.recovery_point = opening.promised = Offset(0);
@@ -99,6 +105,26 @@ Task<Result<PartitionLog*>> LogDirectory::reopen(TopicPartition partition, LogSe
     PartitionLog* opened = log->get();
     in.logs.emplace(std::move(partition), *std::move(log));
     co_return opened;
+}
+
+Task<void> LogDirectory::unload(TopicPartition partition) {
+    Inner& in = *inner_;
+    const auto turn = co_await in.turns.take();
+    const auto found = in.logs.find(partition);
+    if (in.closed || found == in.logs.end() || !found->second->offline_cause()) co_return;
+    const std::unique_ptr<PartitionLog> log = std::move(found->second);
+    in.logs.erase(found);
+    in.prepared_points.erase(partition);
+    in.failed.insert_or_assign(partition, *log->offline_cause());
+    (void)co_await log->close();  // it reports that it is offline
+}
+
+bool LogDirectory::close_idle_file() {
+    return inner_->file_cache.close_least_recent();
+}
+
+DiskSpace& LogDirectory::disk() {
+    return inner_->disk;
 }
 
 void LogDirectory::set_high_watermarks(std::function<HighWatermarks()> current) {

@@ -18,7 +18,11 @@ struct LogDirectoryConfig {
     Uuid cluster_id;
     LogConfig default_log;
     std::size_t open_parallelism = 8;
-    std::size_t max_open_files = 1024;
+    std::size_t max_open_files = 1024;   // idle files are closed above this number
+    std::size_t descriptors = SIZE_MAX;  // for all open segments and indexes, also those in use
+    std::int64_t reserve_bytes = -1;     // see DiskBudget
+    // A file that only holds space. It is removed before the logs are opened on a full disk.
+    std::string spare_file;
     std::size_t tail_cache_bytes = 64U << 20U;
     std::size_t tail_cache_bytes_per_log = 4U << 20U;
     Duration checkpoint_interval = 5s;
@@ -57,12 +61,20 @@ class LogDirectory : public runtime::MetricSource {
     [[nodiscard]] runtime::Task<Result<PartitionLog*>> reopen(
         TopicPartition partition, LogSettings settings
     );
+    // Closes a log that is offline and lists it in failed(), so that reopen() can recover it.
+    [[nodiscard]] runtime::Task<void> unload(TopicPartition partition);
     // Closes the logs and renames their directories to `-delete`, with one write of the files that
-    // name all logs; the files go after file.delete.delay.ms. Returns those that failed:
-    // kUnknownTopicOrPartition when one is not here.
+    // name all logs; the files go after file.delete.delay.ms, or at once on a disk without space.
+    // Returns those that failed, which are retried with every checkpoint, and
+    // kUnknownTopicOrPartition for one that is not here.
     [[nodiscard]] runtime::Task<std::map<TopicPartition, Error>> remove_all(
         std::vector<TopicPartition> partitions
     );
+    // Removes deleted segments and partitions without waiting for file.delete.delay.ms.
+    [[nodiscard]] runtime::Task<void> remove_deleted_now();
+    // Gives a descriptor back to the process. False: every open file is in use.
+    bool close_idle_file();
+    [[nodiscard]] DiskSpace& disk();
     // Takes a damaged log out of use: its directory is kept as `<topic>-<p>.<id>-damaged`, and
     // create() may make an empty one. Returns where it is now. kUnknownTopicOrPartition.
     [[nodiscard]] runtime::Task<Result<std::string>> set_aside(TopicPartition partition);

@@ -3,6 +3,7 @@
 // change `logs`, and while clients are served a checkpoint takes it anew for each log.
 
 #include "broker/log/checkpoint_text.hpp"
+#include "broker/log/disk_space.hpp"
 #include "broker/log/file_cache.hpp"
 #include "broker/log/log_directory.hpp"
 #include "broker/log/tail_cache.hpp"
@@ -21,6 +22,7 @@ struct LogDirectory::Inner {
     Inner(runtime::World& with, LogDirectoryConfig how);
 
     runtime::Task<Status> take_lock();
+    runtime::Task<void> free_spare_file();
     runtime::Task<Status> check_identity();
     runtime::Task<Status> read_checkpoint();
     runtime::Task<Status> open_all(LogSettingsOf settings_of);
@@ -55,6 +57,9 @@ struct LogDirectory::Inner {
     runtime::Task<Status> write_promises();
     runtime::Task<void> keep_promising();
     runtime::Task<Status> forget(std::vector<TopicPartition> partitions);
+    // These two need the turn. The first works off `to_remove`.
+    runtime::Task<Status> finish_removals();
+    runtime::Task<Status> clear_name(TopicPartition partition);
     // Durable with the next sync of the data directory.
     runtime::Task<Result<std::string>> rename_aside(std::string directory, std::string_view kind);
     runtime::Task<void> remove_due(Instant now);
@@ -71,7 +76,7 @@ struct LogDirectory::Inner {
     [[nodiscard]] RecoveryLimits limits() const {
         return {config.snapshot_bytes, config.checkpoint_interval};
     }
-    [[nodiscard]] LogShared shared() { return {world, file_cache, tail_cache}; }
+    [[nodiscard]] LogShared shared() { return {world, file_cache, tail_cache, &disk}; }
     [[nodiscard]] LogOpening opening_of(const TopicPartition& partition, LogSettings settings);
 
     runtime::World& world;
@@ -85,6 +90,7 @@ struct LogDirectory::Inner {
     bool is_asked = false;  // for a checkpoint, by a log that has grown fast
     FileCache file_cache;
     TailCache tail_cache;
+    DiskSpace disk;
     std::unique_ptr<runtime::FileLock> lock;
     DirectoryIdentity identity;
     OffsetCheckpoint recovery_points;  // as in the file
@@ -101,6 +107,8 @@ struct LogDirectory::Inner {
     std::map<TopicPartition, std::unique_ptr<PartitionLog>> logs;
     std::map<TopicPartition, Error> failed;
     std::set<TopicPartition> creating;
+    // Deleted logs whose directories still have their names, with their file.delete.delay.ms.
+    std::map<TopicPartition, Duration> to_remove;
     struct DeletedDirectory {
         std::string path;
         Instant remove_at;

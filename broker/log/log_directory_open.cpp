@@ -26,6 +26,11 @@ Uuid fresh_id(runtime::World& world) {
         if (!id.is_zero() && !id.to_string().starts_with('-')) return id;
     }
 }
+
+ReserveAccess reserve_access_of(std::string_view topic) {
+    if (topic == "__cluster_metadata") return ReserveAccess::kAll;
+    return topic.starts_with("__") ? ReserveAccess::kHalf : ReserveAccess::kNone;
+}
 }  // namespace
 
 LogDirectory::Inner::Inner(runtime::World& with, LogDirectoryConfig how)
@@ -35,8 +40,9 @@ LogDirectory::Inner::Inner(runtime::World& with, LogDirectoryConfig how)
       tasks(world),
       turns(world.waits()),
       promise_turns(world.waits()),
-      file_cache(world.files(), config.max_open_files),
+      file_cache(world.files(), config.max_open_files, config.descriptors),
       tail_cache(config.tail_cache_bytes, config.tail_cache_bytes_per_log),
+      disk(world, config.path, config.reserve_bytes),
       promise_file(world.files(), path(kDurableOffsetsFile)) {}
 
 Task<Status> LogDirectory::Inner::take_lock() {
@@ -51,6 +57,13 @@ Task<Status> LogDirectory::Inner::take_lock() {
     }
     lock = *std::move(taken);
     co_return Status{};
+}
+
+Task<void> LogDirectory::Inner::free_spare_file() {
+    co_await disk.observe();
+    if (config.spare_file.empty() || disk.budget().has_margin()) co_return;
+    log.warning("starting on a nearly full disk", {{"state", disk.describe()}});
+    (void)co_await world.files().remove(config.spare_file);
 }
 
 Task<Status> LogDirectory::Inner::check_identity() {
@@ -127,6 +140,7 @@ LogOpening LogDirectory::Inner::opening_of(const TopicPartition& partition, LogS
     opening.states = std::move(settings.states);
     opening.clean_stop = clean_stop;
     opening.limits = limits();
+    opening.reserve_access = reserve_access_of(partition.topic);
     opening.ask_for_checkpoint = [this] {
         is_asked = true;
         asked.notify_all();
@@ -159,15 +173,19 @@ Task<Status> LogDirectory::Inner::open_all(LogSettingsOf settings_of) {
     });
     if (clean_stop) co_return Status{};
     // Recovery has moved the recovery points: keep that, another crash may come soon.
-    co_return co_await checkpoint(Pace::kAllAtOnce);
+    const Status saved = co_await checkpoint(Pace::kAllAtOnce);
+    // On a full disk the old checkpoint stays true.
+    co_return saved || saved.error().code() == ErrorCode::kNoSpace ? Status{} : saved;
 }
 
 Task<void> LogDirectory::Inner::for_all_logs(
     std::vector<TopicPartition> partitions, std::function<Task<void>(TopicPartition)> body
 ) {
     const bool many = partitions.size() >= kManyLogs;
-    const std::size_t at_once =
-        many ? kManyLogs : std::max<std::size_t>(config.open_parallelism, 1);
+    constexpr std::size_t kFilesPerLog = 4;  // a segment, its two indexes and its digest
+    const std::size_t at_once = std::max<std::size_t>(
+        std::min(many ? kManyLogs : config.open_parallelism, config.descriptors / kFilesPerLog), 1
+    );
     world.files().gather_syncs(many);
     co_await runtime::for_each_at_once(world, std::move(partitions), std::move(body), at_once);
     world.files().gather_syncs(false);

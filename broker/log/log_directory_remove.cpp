@@ -23,6 +23,8 @@ Task<std::map<TopicPartition, Error>> LogDirectory::remove_all(
     for (TopicPartition& partition : partitions) {
         if (going.insert(in.logs.extract(partition)).inserted) {
             found.push_back(std::move(partition));
+        } else if (in.failed.erase(partition) != 0) {
+            in.to_remove.emplace(std::move(partition), Duration::zero());
         } else {
             left.emplace(
                 partition, Error(ErrorCode::kUnknownTopicOrPartition, partition.to_string())
@@ -42,25 +44,52 @@ Task<std::map<TopicPartition, Error>> LogDirectory::remove_all(
     co_await runtime::for_each_at_once<TopicPartition>(
         in.world, found, close, std::max<std::size_t>(in.config.open_parallelism, 1)
     );
-    Status done = co_await in.forget(found);
-    std::vector<Inner::DeletedDirectory> renamed;
-    for (const auto& [partition, log] : going) {
-        if (!done) break;
-        auto path = co_await in.rename_aside(log->directory(), kDeletedDirectorySuffix);
-        const Duration delay = std::chrono::milliseconds(log->config().file_delete_delay_ms);
-        if (path) {
-            renamed.push_back({*std::move(path), in.world.now() + delay});
-        } else {
-            left.emplace(partition, std::move(path).error());
-        }
-    }
-    if (done) done = co_await in.world.files().sync_directory(in.config.path);
-    if (done) {
-        std::ranges::move(renamed, std::back_inserter(in.deleted));
-    } else {
-        for (const TopicPartition& partition : found) left.emplace(partition, done.error());
+    for (const auto& [partition, log] : going)
+        in.to_remove[partition] = std::chrono::milliseconds(log->config().file_delete_delay_ms);
+    if (const Status done = co_await in.finish_removals(); !done) {
+        for (const auto& [partition, delay] : in.to_remove) left.emplace(partition, done.error());
     }
     co_return left;
+}
+
+Task<Status> LogDirectory::Inner::finish_removals() {
+    if (to_remove.empty()) co_return Status{};
+    auto& fs = world.files();
+    std::vector<TopicPartition> partitions;
+    for (const auto& [partition, delay] : to_remove) partitions.push_back(partition);
+    // Without space the checkpoints keep naming these logs, until clear_name() or the next one.
+    const Status forgotten = co_await forget(partitions);
+    if (!forgotten && forgotten.error().code() != ErrorCode::kNoSpace) co_return forgotten;
+    std::vector<DeletedDirectory> renamed;
+    Status done;
+    for (const auto& [partition, delay] : to_remove) {
+        auto aside = co_await rename_aside(path(partition.to_string()), kDeletedDirectorySuffix);
+        if (aside) {
+            renamed.push_back({*std::move(aside), world.now() + delay});
+        } else if (aside.error().code() != ErrorCode::kNotFound) {
+            done = fail(aside.error());
+        }
+    }
+    SEALANE_CO_CHECK(co_await fs.sync_directory(config.path));
+    for (DeletedDirectory& directory : renamed) {
+        if (forgotten || !co_await fs.remove_tree(directory.path))
+            deleted.push_back(std::move(directory));
+    }
+    if (done) to_remove.clear();
+    co_return done;
+}
+
+// A new log must inherit neither the files nor the checkpointed offsets of a deleted one.
+Task<Status> LogDirectory::Inner::clear_name(TopicPartition partition) {
+    if (to_remove.contains(partition)) SEALANE_CO_CHECK(co_await finish_removals());
+    const bool named = recovery_points.contains(partition) || promises.contains(partition) ||
+                       high_watermarks.contains(partition);
+    if (!named) co_return Status{};
+    co_return co_await forget({std::move(partition)});
+}
+
+Task<void> LogDirectory::remove_deleted_now() {
+    return inner_->remove_due(Instant::never());
 }
 
 Task<Result<std::string>> LogDirectory::set_aside(TopicPartition partition) {
@@ -102,6 +131,11 @@ Task<Result<std::string>> LogDirectory::Inner::rename_aside(
 }
 
 Task<void> LogDirectory::Inner::remove_due(Instant now) {
+    if (!to_remove.empty()) {
+        const auto turn = co_await turns.take();
+        if (const Status done = co_await finish_removals(); !done)
+            log.warning("cannot remove deleted partitions", {{"cause", done.error()}});
+    }
     for (std::size_t i = 0; i < deleted.size();) {
         if (deleted[i].remove_at > now) {
             ++i;

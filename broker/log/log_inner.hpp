@@ -101,8 +101,10 @@ struct PartitionLog::Inner {
     );
     runtime::Task<Result<AppendOutcome>> append_as_is(BufferSlice batches, OffsetGaps gaps);
     Result<std::optional<DuplicateAppend>> admit(AppendOrigin origin);
-    runtime::Task<Status> roll_if_needed(std::size_t bytes, Offset last, WallTime max_timestamp);
-    runtime::Task<Status> roll_now();
+    // Checks that the append fits a segment and the disk, and rolls if it is due.
+    runtime::Task<Status> prepare_append(std::size_t bytes, Offset last, WallTime max_timestamp);
+    enum class OldIndexes : std::uint8_t { kFinish, kAbandon };
+    runtime::Task<Status> roll_now(OldIndexes indexes = OldIndexes::kFinish);
     runtime::Task<Status> write(BufferSlice batches);
     Status refuse_write(const Error& cause, bool is_undone);
     void note_written(Segment& segment, const runtime::FileStamp& after);
@@ -225,10 +227,22 @@ struct PartitionLog::Inner {
     // log_cut.cpp
     runtime::Task<Status> truncate_to(Offset to);
     runtime::Task<Status> truncate_active(Offset to);
+    runtime::Task<Status> leave_lent_file();
     runtime::Task<Status> restart_at(Offset start);
     runtime::Task<Status> drop_last_segments(std::size_t keep);
     runtime::Task<Status> raise_log_start(Offset start);
+    void note_log_start(Offset start);
+    // Raises the log start and deletes the sealed segments below it, also on a disk without space.
+    runtime::Task<Status> delete_below(Offset start);
+    runtime::Task<Status> delete_without_space(Offset start);
+    // Seals the active segment, which the caller deletes next.
+    runtime::Task<Status> roll_to_delete();
+    [[nodiscard]] std::size_t sealed_below(Offset offset) const;
     runtime::Task<Status> drop_first_segments(std::size_t count);
+    runtime::Task<Result<RetentionPlan>> retention_plan(
+        WallTime now, Offset high_watermark, LogHold hold
+    );
+    void note_oldest_kept(const Segment* segment, WallTime now);
     runtime::Task<Result<std::size_t>> apply_retention(
         WallTime now, Offset high_watermark, LogHold hold
     );
@@ -288,7 +302,7 @@ struct PartitionLog::Inner {
     Offset opened_end = kNoOffset;
     bool opened_clean = false;  // nothing was written when it was opened
     bool rescan_all = false;    // recovery must look at every batch
-    bool unsynced = false;      // a sync had failed when the log was last open
+    bool unsynced = false;      // a sync has failed, now or when the log was last open
     bool closed = false;
     bool cleaning = false;  // one is under way
     bool swapping = false;  // files are between old and new: readers wait
@@ -299,6 +313,7 @@ struct PartitionLog::Inner {
     Offset written_point{0};                // and what the data directory's file holds at least
     std::optional<Error> offline;
     std::optional<Error> replayed_damage;  // the first damaged batch that went into the states
+    std::optional<TimestampOffset> future_record;
     LogListener* listener = nullptr;
     LogFigures figures;
 

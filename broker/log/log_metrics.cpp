@@ -6,6 +6,7 @@
 namespace sealane::broker {
 
 void LogDirectory::collect(runtime::MetricSink& sink) const {
+    inner_->disk.collect(sink);
     LogFigures sum;
     std::uint64_t bytes = 0;
     std::uint64_t segments = 0;

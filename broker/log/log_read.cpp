@@ -120,6 +120,7 @@ Task<Result<LogReadOutcome>> PartitionLog::Inner::read(LogRead request) {
         const bool goes_on = known_position(*segment, now.from).has_value();
         auto outcome = co_await read_segment(segment, now);
         if (cuts != cuts_before) continue;
+        if (outcome && outcome->records.has_stretches()) segment->lent = true;
         // Each segment begins where the one before it ends.
         if (outcome && outcome->next_offset == kNoOffset) {
             outcome = fail(
@@ -200,6 +201,7 @@ Task<Result<std::uint32_t>> PartitionLog::Inner::start_position(SegmentPtr segme
 Task<Result<LogReadOutcome>> PartitionLog::Inner::read_segment(
     SegmentPtr segment, LogRead request
 ) {
+    request.to_be_sent = request.to_be_sent && shared.file_cache.may_lend();
     if (request.to_be_sent) {
         SEALANE_CO_TRY(auto stretch, co_await read_stretch(segment, request));
         if (stretch) co_return *std::move(stretch);

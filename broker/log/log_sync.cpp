@@ -34,7 +34,11 @@ Task<void> PartitionLog::Inner::run_sync() {
 }
 
 Task<void> PartitionLog::Inner::note_failed_sync(Error cause) {
+    // Without a descriptor the sync was never attempted, so the kernel has lost nothing.
+    const bool attempted = cause.code() != ErrorCode::kBusy;
+    unsynced |= attempted;
     go_offline(std::move(cause));
+    if (!attempted) co_return;
     // Whoever opens the log next has to know, unless the machine restarts.
     (void)co_await shared.world.files().open(path(kUnsyncedFile), OpenMode::kCreate);
 }
@@ -84,6 +88,7 @@ void PartitionLog::Inner::advance_durable(Offset to) {
 void PartitionLog::Inner::go_offline(Error cause) {
     if (offline) return;
     offline = std::move(cause);
+    for (const SegmentPtr& segment : segments) segment->log_file.pin(false);
     log.error(
         "log is offline",
         {{"partition", opening.topic_partition.to_string()},

@@ -4,6 +4,7 @@
 
 #include "broker/log/log_inner.hpp"
 #include "common/base/mutants.hpp"
+#include "common/runtime/resources.hpp"
 
 namespace sealane::broker {
 
@@ -118,13 +119,30 @@ Task<Status> PartitionLog::delete_records(Offset new_start) {
                 std::to_string(inner_->end.value)
         );
     }
-    SEALANE_CO_CHECK(co_await inner_->raise_log_start(new_start));
-    std::size_t whole = 0;
-    while (whole + 1 < inner_->segments.size() &&
-           inner_->segments[whole + 1]->base <= inner_->log_start) {
-        ++whole;
-    }
-    co_return co_await inner_->drop_first_segments(whole);
+    co_return co_await inner_->delete_below(new_start);
+}
+
+Task<Status> PartitionLog::delete_emptied_segment() {
+    const Inner::Use use(*inner_);
+    const auto turn = co_await inner_->turns.take();
+    SEALANE_CO_CHECK(inner_->check_usable());
+    if (inner_->log_start < inner_->end || inner_->active().size == 0) co_return Status{};
+    SEALANE_CO_CHECK(co_await inner_->roll_to_delete());
+    co_return co_await inner_->delete_below(inner_->end);
+}
+
+Task<Result<Offset>> PartitionLog::expired_end(WallTime now, LogHold hold) {
+    const Inner::Use use(*inner_);
+    const auto turn = co_await inner_->turns.take();
+    SEALANE_CO_CHECK(inner_->check_usable());
+    SEALANE_CO_TRY(
+        const RetentionPlan plan, co_await inner_->retention_plan(now, inner_->end, hold)
+    );
+    co_return plan.segments == 0 ? inner_->log_start : inner_->end_of(plan.segments - 1);
+}
+
+const std::optional<TimestampOffset>& PartitionLog::future_record() const {
+    return inner_->future_record;
 }
 
 Task<Result<std::size_t>> PartitionLog::apply_retention(
@@ -246,6 +264,9 @@ std::size_t PartitionLog::segment_count() const {
 }
 const std::optional<Error>& PartitionLog::offline_cause() const {
     return inner_->offline;
+}
+bool PartitionLog::is_offline_by_shortage() const {
+    return inner_->offline && runtime::is_shortage(*inner_->offline) && !inner_->unsynced;
 }
 const LogFigures& PartitionLog::figures() const {
     return inner_->figures;

@@ -9,11 +9,12 @@
 // Durability: end_offset() is the page cache, durable_offset() is what survives a power loss. Every
 // append starts the group commit (one sync in flight). A failed sync, or a failed repair of a
 // failed write, takes the log offline with its cause: appends answer kKafkaStorageError, reads of
-// what was durable go on. A full disk does not: the torn part is cut off, the append answers
-// kNoSpace, and the next one tries again.
+// what was durable go on. A full or read-only disk does not: the torn part is cut off, the append
+// answers kNoSpace, and the next one tries again. Deleting records works on a disk without space.
 
 #include "broker/log/checkpoint_plan.hpp"
 #include "broker/log/cleaning.hpp"
+#include "broker/log/disk_budget.hpp"
 #include "broker/log/epoch_cache.hpp"
 #include "broker/log/log_config.hpp"
 #include "broker/log/log_state.hpp"
@@ -30,6 +31,7 @@
 
 namespace sealane::broker {
 
+class DiskSpace;
 class FileCache;
 class TailCache;
 
@@ -38,6 +40,7 @@ struct LogShared {
     runtime::World& world;
     FileCache& file_cache;
     TailCache& tail_cache;
+    DiskSpace* disk = nullptr;  // null: appends may fill the disk
 };
 
 struct LogOpening {
@@ -53,6 +56,7 @@ struct LogOpening {
     Offset promised{0};
     bool clean_stop = false;  // the last process closed every log: nothing to scan
     RecoveryLimits limits;
+    ReserveAccess reserve_access = ReserveAccess::kNone;
     // Told when the recovery point could move a long way; must not suspend.
     std::function<void()> ask_for_checkpoint;
     // Outlive the log.
@@ -216,6 +220,12 @@ class PartitionLog {
     [[nodiscard]] runtime::Task<Result<std::size_t>> apply_retention(
         WallTime now, Offset high_watermark, LogHold hold = {}
     );
+    // Where the log would start after retention if all its records were committed.
+    [[nodiscard]] runtime::Task<Result<Offset>> expired_end(WallTime now, LogHold hold = {});
+    // Deletes the active segment if all its records are below the log start.
+    [[nodiscard]] runtime::Task<Status> delete_emptied_segment();
+    // The batch whose timestamp, more than an hour ahead, stopped the last run of retention.
+    [[nodiscard]] const std::optional<TimestampOffset>& future_record() const;
     // Starts a new segment now (unless the active one is empty).
     [[nodiscard]] runtime::Task<Status> roll();
     // When every append that was called for before has ended, one way or the other.
@@ -274,6 +284,9 @@ class PartitionLog {
     [[nodiscard]] std::uint64_t size_bytes() const;
     [[nodiscard]] std::size_t segment_count() const;
     [[nodiscard]] const std::optional<Error>& offline_cause() const;
+    // Whether the log is offline only because a resource ran out in the middle of an operation. No
+    // sync has failed then, and opening the log again recovers every record.
+    [[nodiscard]] bool is_offline_by_shortage() const;
     [[nodiscard]] const LogFigures& figures() const;
 
  private:

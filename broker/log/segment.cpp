@@ -190,9 +190,9 @@ Task<Status> SegmentFiles::sync_indexes(Segment& segment) const {
         segment.active->indexes_dirty = false;
     }
     for (const auto suffix : {kIndexSuffix, kTimeIndexSuffix, kDigestSuffix}) {
+        // A sync needs no write access, and opening for it would fail on a read-only disk.
         SEALANE_CO_TRY(
-            auto file,
-            co_await cache_->files().open(path(segment.base, suffix), OpenMode::kReadWrite)
+            auto file, co_await cache_->files().open(path(segment.base, suffix), OpenMode::kRead)
         );
         SEALANE_CO_CHECK(co_await file->sync());
     }
@@ -215,9 +215,12 @@ Task<Result<std::vector<std::string>>> SegmentFiles::mark_deleted(
     for (const std::string& suffix : suffixes) {
         const std::string from = path(segment.base, suffix);
         std::string to = from + std::string(kDeletedSuffix);
-        if (const auto status = co_await cache_->files().rename(from, to); status) {
-            renamed.push_back(std::move(to));
-        } else if (status.error().code() != ErrorCode::kNotFound) {
+        Status status = co_await cache_->files().rename(from, to);
+        if (status) renamed.push_back(std::move(to));
+        // The longer name may need another block of the directory.
+        if (!status && status.error().code() == ErrorCode::kNoSpace)
+            status = co_await cache_->files().remove(from);
+        if (!status && status.error().code() != ErrorCode::kNotFound) {
             co_return fail(status.error().in("renaming " + from));
         }
     }

@@ -47,6 +47,7 @@ struct Segment {
     Offset max_timestamp_offset = kNoOffset;
     bool indexes_synced = true;  // of a sealed segment
     bool dropped = false;        // taken out of the log: its files may vanish at any moment
+    bool lent = false;           // a socket was given pages of its file, and may still hold them
     CachedFile log_file;
     std::unique_ptr<ActiveParts> active;  // null: sealed
 };

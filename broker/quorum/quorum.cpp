@@ -58,6 +58,10 @@ void Quorum::start() {
 void Quorum::on_full_disk(std::function<void()> callback) {
     inner_->told_full = std::move(callback);
 }
+Task<void> Quorum::release_reserve() {
+    const Inner::Use use(*inner_);
+    (void)co_await inner_->reserve.release();
+}
 Task<Status> Quorum::keep_reserve() {
     const Inner::Use use(*inner_);
     co_return co_await inner_->reserve.keep(inner_->directory);

@@ -110,6 +110,8 @@ class Quorum {
     // Called when something of the metadata did not fit on the disk. There is a little room kept
     // for it; who stores other things there should stop.
     void on_full_disk(std::function<void()> callback);
+    // Gives that room to whoever frees space.
+    [[nodiscard]] runtime::Task<void> release_reserve();
     // Keeps that room again, if it was used. kNoSpace.
     [[nodiscard]] runtime::Task<Status> keep_reserve();
 

@@ -2,6 +2,7 @@
 
 #include "broker/quorum/quorum_inner.hpp"
 #include "broker/quorum/quorum_state_file.hpp"
+#include "common/runtime/resources.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -54,13 +55,24 @@ Task<bool> Quorum::Inner::save(ElectionState state) {
         const auto written =
             co_await runtime::write_file_atomically(world.files(), path, quorum_state_text(state));
         if (written) co_return true;
-        if (written.error().code() != ErrorCode::kNoSpace || closing) {
+        if (!runtime::is_shortage(written.error()) || closing) {
             give_up(written.error().in("writing " + path));
             co_return false;
         }
         if (co_await release_reserve()) continue;
         // Room may be made; until then nothing that rests on it is said.
         lines.error("no room for quorum-state", {{"error", written.error()}});
+        (void)co_await work.wait_until(world.now() + kTryDiskAgain);
+    }
+}
+
+// A truncation that fails without taking the log offline has changed nothing, and is tried again.
+Task<Status> Quorum::Inner::truncate_log(Offset to) {
+    for (;;) {
+        const Status cut = co_await log->truncate_to(to);
+        if (cut || !runtime::is_shortage(cut.error()) || closing) co_return cut;
+        if (co_await release_reserve()) continue;
+        lines.error("no room to truncate the metadata log", {{"error", cut.error()}});
         (void)co_await work.wait_until(world.now() + kTryDiskAgain);
     }
 }
@@ -74,7 +86,7 @@ Task<bool> Quorum::Inner::change_log(const Effects& fx, BufferSlice bytes, Effec
         lines.info(
             "metadata log truncated", {{"from", log->end_offset()}, {"to", *fx.truncate_to}}
         );
-        const auto cut = co_await log->truncate_to(*fx.truncate_to);
+        const auto cut = co_await truncate_log(*fx.truncate_to);
         if (!cut) {
             give_up(cut.error());
             co_return false;

@@ -6,7 +6,7 @@ using runtime::Task;
 
 Task<Status> Reserve::keep(std::string directory) {
     if (whole_) co_return Status{};
-    path_ = directory + "/reserve";
+    path_ = directory + "/" + std::string(kFile);
     const std::uint64_t before = releases_;
     Status written;
     {
@@ -14,6 +14,8 @@ Task<Status> Reserve::keep(std::string directory) {
         if (!file) co_return fail(file.error());
         const BufferSlice zeros = BufferSlice::copy_of(std::string(kBytes, '\0'));
         written = co_await (*file)->write_at(0, BufferChain(zeros));
+        // After a power loss on a full disk, the space could not be had again.
+        if (written) written = co_await (*file)->sync();
     }
     if (!written) {
         (void)co_await world_.files().remove(path_);

@@ -15,6 +15,8 @@ class Reserve {
     // A few thousand changes.
     static constexpr std::size_t kBytes = 1U << 20U;
 
+    static constexpr std::string_view kFile = "reserve";
+
     explicit Reserve(runtime::World& world) : world_(world) {}
     // Makes it whole in `directory`, if it is not. On failure (kNoSpace) there is none.
     [[nodiscard]] runtime::Task<Status> keep(std::string directory);

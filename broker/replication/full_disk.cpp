@@ -1,5 +1,6 @@
 #include "broker/replication/full_disk.hpp"
 
+#include "broker/log/disk_space.hpp"
 #include "broker/metadata/alter_partition.hpp"
 
 #include <algorithm>
@@ -14,8 +15,6 @@ namespace {
 
 // Metadata that shows a set without this node ends the asking; refusals pass.
 constexpr Duration kAskAgain = 100ms;
-// Room for a while, not for the next batch only.
-constexpr std::uint64_t kFreeBytes = 8U << 20U;
 constexpr std::size_t kTrialBytes = 1U << 20U;
 constexpr std::string_view kTrialFile = "/room-trial.tmp";
 
@@ -139,10 +138,9 @@ Task<void> FullDisk::try_disk() {
 
 Task<Status> FullDisk::write_something() {
     // Nothing is written before there is plenty: what is left may be just what others need.
-    const auto free = co_await world_.files().free_bytes(config_.directory);
-    if (free && *free < kFreeBytes) {
-        co_return fail(ErrorCode::kNoSpace, std::to_string(*free) + " bytes are free");
-    }
+    DiskSpace& disk = table_.directory().disk();
+    co_await disk.observe();
+    if (!disk.budget().has_margin()) co_return fail(ErrorCode::kNoSpace, disk.describe());
     SEALANE_CO_CHECK(co_await ports_.keep_reserve());
     SEALANE_CO_TRY(
         const auto file,

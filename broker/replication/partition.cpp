@@ -328,6 +328,12 @@ Task<Result<std::size_t>> Partition::apply_retention(WallTime now, const LogHold
     const Offset bound = leads() ? high_watermark_ : log_start();
     auto gone = co_await log_->apply_retention(now, bound, hold);
     if (!closed_ && gone && *gone != 0) notify();
+    if (!gone || !is_stalled() || high_watermark_ <= log_start()) co_return gone;
+    // The segment that holds the high watermark stays until the followers are back, and full
+    // followers need space for that. They free it when the log start has passed their records.
+    const Offset committed = high_watermark_;
+    SEALANE_CO_TRY(const Offset expired, co_await log_->expired_end(now, hold));
+    if (expired > committed && is_stalled()) SEALANE_CO_CHECK(co_await delete_records(committed));
     co_return gone;
 }
 

@@ -170,6 +170,10 @@ class Partition final : public LogListener {
     // What min.insync.replicas comes to here, and whether the in-sync set is smaller.
     [[nodiscard]] std::int32_t min_isr() const;
     [[nodiscard]] bool is_under_min_isr() const { return leadership_.under_min_isr(min_isr()); }
+    // Whether this leader has records that cannot be committed until more replicas are in sync.
+    [[nodiscard]] bool is_stalled() const {
+        return leads() && is_under_min_isr() && high_watermark_ < log_end();
+    }
     // kNotEnoughReplicas: the in-sync set is below its minimum, so acks=all is refused at once.
     [[nodiscard]] Status check_min_isr() const;
     // Success when the high watermark has reached `end` in this reign: kRequestTimedOut (also when

@@ -1,6 +1,7 @@
 #include "broker/replication/partition_table.hpp"
 
 #include "broker/metadata/dynamic_config.hpp"
+#include "common/runtime/resources.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -155,7 +156,7 @@ Task<Status> PartitionTable::apply(Change change) {
     if (done) done = co_await take_role(find(change.id), change);
     // Closed meanwhile: roles end with the node, whatever the others made of it.
     if (done || closed_) co_return Status{};
-    if (done.error().code() == ErrorCode::kNoSpace) {
+    if (runtime::is_shortage(done.error())) {
         unfinished_.insert(change.id.topic);
         context_.note_full_disk();
     }
@@ -173,8 +174,7 @@ Task<Status> PartitionTable::open(const Change& change) {
         const auto failed = directory_.failed().find(change.id);
         const bool is_there = failed != directory_.failed().end();
         // Room may have been made since.
-        if (is_there && failed->second.code() != ErrorCode::kNoSpace)
-            co_return fail(failed->second);
+        if (is_there && !runtime::is_shortage(failed->second)) co_return fail(failed->second);
         LogSettings settings = settings_for(change.id);
         settings.config = log_config(change.config);
         if (is_there) {
@@ -299,7 +299,8 @@ std::vector<PartitionTable::Damaged> PartitionTable::damaged() const {
     std::vector<Damaged> all;
     if (image_ == nullptr || closed_) return all;
     for (const auto& [id, partition] : partitions_) {
-        if (partition->replica_count() < 2 || partition->closed()) continue;
+        if (partition->closed()) continue;
+        if (partition->replica_count() < 2 && !partition->log().is_offline_by_shortage()) continue;
         const auto& offline = partition->log().offline_cause();
         const auto& cause = offline ? offline : partition->damage();
         if (cause) all.push_back({id, partition->topic_id(), *cause});
@@ -309,7 +310,8 @@ std::vector<PartitionTable::Damaged> PartitionTable::damaged() const {
         const auto index = static_cast<std::size_t>(id.partition.value);
         if (topic == nullptr || index >= topic->partitions.size()) continue;
         const PartitionState& state = topic->partitions[index];
-        if (state.replicas.size() > 1 && is_here(state)) all.push_back({id, topic->id, cause});
+        const bool recoverable = state.replicas.size() > 1 || runtime::is_shortage(cause);
+        if (recoverable && is_here(state)) all.push_back({id, topic->id, cause});
     }
     return all;
 }
@@ -324,9 +326,27 @@ Result<PartitionTable::Change> PartitionTable::change_here(const TopicPartition&
     return change_of(topic, index);
 }
 
+// A leader first hands over to another in-sync replica, as it does on a full disk.
+Task<Status> PartitionTable::unload(PartitionPtr partition) {
+    const Error cause = *partition->log().offline_cause();
+    if (partition->leads() && partition->leadership().has_successor()) {
+        context_.note_full_disk();
+        co_return fail(cause);
+    }
+    tell(partition, ReplicaRole::kNone);
+    partition->close();
+    erase(partition->id());
+    failures_.insert_or_assign(partition->id(), cause);
+    co_await directory_.unload(partition->id());
+    co_return Status{};
+}
+
 Task<Status> PartitionTable::reopen(TopicPartition id) {
     const auto turn = co_await turns_.take();
     if (closed_) co_return fail(Error::stopped());
+    if (const PartitionPtr partition = find(id);
+        partition && partition->log().is_offline_by_shortage())
+        SEALANE_CO_CHECK(co_await unload(partition));
     if (!directory_.failed().contains(id)) co_return fail(ErrorCode::kReplicaNotAvailable);
     SEALANE_CO_TRY(Change change, change_here(id));
     LogSettings settings = settings_for(id);

@@ -69,6 +69,9 @@ class PartitionTable {
     [[nodiscard]] PartitionPtr find(std::string_view topic, PartitionId partition) const;
     // Why the log of a replica that should be here is not open; null: none has failed.
     [[nodiscard]] const Error* failure(const TopicPartition& partition) const;
+    [[nodiscard]] const std::map<TopicPartition, Error, std::less<>>& failures() const {
+        return failures_;
+    }
     [[nodiscard]] const std::map<TopicPartition, PartitionPtr, std::less<>>& all() const {
         return partitions_;
     }
@@ -86,8 +89,8 @@ class PartitionTable {
         Error cause;
     };
     [[nodiscard]] std::vector<Damaged> damaged() const;
-    // One whose log did not open: tries it again, and gives it its role. kReplicaNotAvailable when
-    // it is no such one; else why it still does not open.
+    // Opens a log that did not open, or that a shortage took offline, and gives the replica its
+    // role. kReplicaNotAvailable when it is no such log; else why it still does not open.
     [[nodiscard]] runtime::Task<Status> reopen(TopicPartition id);
     // Moves the damaged log aside (kept as `*-damaged`) and begins an empty one that follows the
     // leader. Only when the image has another leader and this node in no in-sync set: else
@@ -103,6 +106,7 @@ class PartitionTable {
         LogEpochs epochs = LogEpochs::kOwn;
     };
     [[nodiscard]] runtime::Task<Status> open(const Change& change);
+    [[nodiscard]] runtime::Task<Status> unload(PartitionPtr partition);
     [[nodiscard]] runtime::Task<Status> apply(Change change);
     [[nodiscard]] runtime::Task<void> apply_some(std::vector<Change>& left, Status& first);
     [[nodiscard]] runtime::Task<Status> take_role(PartitionPtr partition, const Change& change);

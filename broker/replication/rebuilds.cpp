@@ -1,5 +1,7 @@
 #include "broker/replication/rebuilds.hpp"
 
+#include "common/runtime/resources.hpp"
+
 namespace sealane::broker {
 
 using runtime::Task;
@@ -50,7 +52,10 @@ Task<bool> Rebuilds::mend(PartitionTable::Damaged damaged) {
         co_return true;
     }
     // Room may be made; nothing is wrong with the log.
-    if (reopened.error().code() == ErrorCode::kNoSpace) co_return false;
+    if (runtime::is_shortage(reopened.error())) co_return false;
+    const auto& image = table_.image();
+    const PartitionState* state = image->partition(damaged.id);
+    if (state != nullptr && state->replicas.size() < 2) co_return false;  // there is no other copy
     if (!reported_.contains(damaged.id)) {
         log_.error(
             "replica is damaged", {{"partition", damaged.id.to_string()}, {"cause", damaged.cause}}

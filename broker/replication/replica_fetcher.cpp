@@ -130,6 +130,12 @@ Task<void> ReplicaFetcher::run() {
             continue;
         }
         if (followed_.empty()) forget_session();
+        if (context_.replicas.disk_full) {
+            co_await follow_log_starts();
+            if (context_.replicas.disk_full && !tasks_.stopping())
+                (void)co_await wake_.wait_until(context_.world.now() + kLongestPause);
+            continue;
+        }
         (void)co_await wake_.wait_until(next_try(now));
     }
 }

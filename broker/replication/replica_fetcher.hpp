@@ -137,6 +137,8 @@ class ReplicaFetcher {
     [[nodiscard]] runtime::Task<void> fit_bounds(
         Asked asked, std::optional<Offset> start, std::optional<Offset> end
     );
+    [[nodiscard]] runtime::Task<void> follow_log_starts();
+    [[nodiscard]] runtime::Task<Status> follow_log_start(Asked asked, Offset start);
     [[nodiscard]] runtime::Task<void> wait_written();
     [[nodiscard]] runtime::Task<void> end_long_poll();
     [[nodiscard]] Followed* find(const Key& key);

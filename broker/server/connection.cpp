@@ -400,6 +400,8 @@ Task<bool> Connection::serve(BufferSlice frame) {
     }
     RequestContext context = context_of(request.key, request.version);
     context.client_id = std::move(header->client_id).value_or("");
+    // On a plaintext listener, clients may have the same principal as the nodes.
+    of_node_ |= rights_.node && (claims_node_ || context.client_id.starts_with("broker-"));
     RawReply reply = co_await api->handler(std::move(context), std::move(frame));
     co_return take_answer(request, std::move(reply));
 }

@@ -67,6 +67,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] bool idle() const { return queue_.size() == 0; }
     [[nodiscard]] const runtime::Peer& peer() const { return stream_->peer(); }
     [[nodiscard]] const std::string& listener() const { return listener_; }
+    // Whether another node of the cluster has sent a request on it.
+    [[nodiscard]] bool is_of_node() const { return of_node_; }
     // Breaks the connection if its certificate has been revoked since it was let in.
     void close_unless_trusted();
 
@@ -132,6 +134,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     std::size_t block_charge_ = 0;  // of the budget, for a frame that is not whole yet
     Rights rights_;
     bool served_any_ = false;
+    bool of_node_ = false;
     bool closed_ = false;
     bool draining_ = false;   // what is ready still leaves
     bool finishing_ = false;  // what was asked still gets its answer

@@ -7,6 +7,7 @@ using runtime::Task;
 namespace {
 constexpr std::size_t kMostDelayed = 1000;
 constexpr Duration kLongestDelay = 10s;
+constexpr Duration kProvisionalTime = 2s;
 constexpr Duration kTrustCheck = 2s;
 constexpr std::size_t kTrustAtOnce = 10;
 constexpr Duration kAcceptRetry = 100ms;  // out of file descriptors: nothing to wait for but time
@@ -122,7 +123,7 @@ bool Server::delays(
     const Duration rest = ports_.connection_rest ? ports_.connection_rest(ip) : Duration::zero();
     if (rest <= Duration::zero()) return false;
     ++figures_.throttled_connections;
-    if (delayed_ >= kMostDelayed) {
+    if (delayed_ >= kMostDelayed || descriptors() >= client_descriptors_) {
         stream->close();
         return true;
     }
@@ -136,10 +137,43 @@ bool Server::delays(
     return true;
 }
 
+bool Server::find_descriptor() {
+    if (descriptors() < client_descriptors_) return true;
+    if (descriptors() - client_descriptors_ < node_descriptors_) return true;
+    while (!provisional_.empty()) {
+        if (close_if_client(provisional_.extract(provisional_.begin()).value())) return true;
+    }
+    return false;
+}
+
+void Server::keep_only_if_node(std::uint64_t number) {
+    provisional_.insert(number);
+    tasks_.spawn([this, number]() -> Task<void> {
+        if (!co_await tasks_.sleep(kProvisionalTime)) co_return;
+        if (provisional_.erase(number) != 0 && descriptors() > client_descriptors_)
+            close_if_client(number);
+    });
+}
+
+bool Server::close_if_client(std::uint64_t number) {
+    const auto found = connections_.find(number);
+    if (found == connections_.end() || found->second->is_of_node()) return false;
+    ++figures_.refused;
+    log_.warning(
+        "connection refused: too many",
+        {{"peer", found->second->peer().address},
+         {"limit", "open files"},
+         {"open", connections_.size()}}
+    );
+    found->second->close();
+    return true;
+}
+
 void Server::admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream) {
     const std::string ip = ip_of(stream->peer());
     ++figures_.accepted;
-    const std::string_view limit = limit_reached(bound, ip);
+    std::string_view limit = limit_reached(bound, ip);
+    if (limit.empty() && !find_descriptor()) limit = "open files";
     if (!limit.empty()) {
         ++figures_.refused;
         log_.warning(
@@ -156,6 +190,7 @@ void Server::admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream) 
         std::make_shared<Connection>(shared_, std::move(stream), bound.config, number);
     connections_.emplace(number, connection);
     figures_.open = connections_.size();
+    if (descriptors() > client_descriptors_) keep_only_if_node(number);
     tasks_.spawn([this, connection, number, ip]() -> Task<void> {
         co_await connection->run();
         connections_.erase(number);

@@ -24,6 +24,16 @@ class Server final : public runtime::MetricSource {
 
     // kAddressInUse names listener and address.
     [[nodiscard]] runtime::Task<Status> bind();
+    // Bounds connections by their share of the file descriptors. Beyond `clients`, up to `nodes`
+    // more are accepted, and closed after 2 s unless they come from another node. Nodes and clients
+    // may share a listener, so only a request tells them apart.
+    void limit_descriptors(std::size_t clients, std::size_t nodes) {
+        client_descriptors_ = clients;
+        node_descriptors_ = nodes;
+    }
+    [[nodiscard]] bool is_out_of_descriptors() const {
+        return descriptors() >= client_descriptors_;
+    }
     // Accepts from now on.
     void serve();
     // Accepts nobody, reads no new requests; waits until replies have left or `grace` is over.
@@ -51,6 +61,11 @@ class Server final : public runtime::MetricSource {
     // Ends connections whose certificates are revoked while they are open.
     [[nodiscard]] runtime::Task<void> watch_trust(const Bound* bound);
     void admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream);
+    [[nodiscard]] std::size_t descriptors() const { return connections_.size() + delayed_; }
+    // Closes the oldest provisional client if all descriptors are taken. False: there is none.
+    [[nodiscard]] bool find_descriptor();
+    void keep_only_if_node(std::uint64_t number);
+    bool close_if_client(std::uint64_t number);
     // Nothing: it is welcome. Else the limit that it is over.
     [[nodiscard]] std::string_view limit_reached(const Bound& bound, const std::string& ip) const;
     // An address that connects too often: closed after a while, so that it does not come at once.
@@ -67,6 +82,10 @@ class Server final : public runtime::MetricSource {
     ServerPorts ports_;
     LineBudget refusals_;
     std::size_t delayed_ = 0;  // connections that wait for their end
+    std::size_t client_descriptors_ = SIZE_MAX;
+    std::size_t node_descriptors_ = 0;
+    std::set<std::uint64_t>
+        provisional_;  // connections that were accepted beyond the clients' share
     ByteBudget budget_;
     runtime::TaskGroup tasks_;
     ConnectionShared shared_;

@@ -6,7 +6,12 @@ namespace sealane::asio_runtime {
 
 BlockingPool::BlockingPool(runtime::WaitQueue& waits, std::size_t threads) : waits_(waits) {
     threads_.reserve(threads);
-    for (std::size_t i = 0; i < threads; ++i) threads_.emplace_back([this] { serve(); });
+    try {
+        for (std::size_t i = 0; i < threads; ++i) threads_.emplace_back([this] { serve(); });
+    } catch (...) {
+        stop();  // destroying a running thread would end the process
+        throw;
+    }
 }
 
 BlockingPool::~BlockingPool() {

@@ -39,8 +39,10 @@ Result<std::unique_ptr<runtime::FileLock>> lock_file(const std::string& path) {
         return fail(ErrorCode::kLocked, "lock " + path + ": held by " + holder_of(*file));
     }
     const std::string content = std::to_string(::getpid()) + "\n";
-    if (::ftruncate(file->fd, 0) != 0 ||
-        ::pwrite(file->fd, content.data(), content.size(), 0) < 0) {
+    const bool written =
+        ::ftruncate(file->fd, 0) == 0 && ::pwrite(file->fd, content.data(), content.size(), 0) >= 0;
+    // The process id only improves an error message, so a full disk may go without it.
+    if (!written && errno != ENOSPC && errno != EDQUOT) {
         return fail(file_error(errno, "write " + path));
     }
     return std::make_unique<HeldLock>(std::move(file));

@@ -3,6 +3,7 @@
 #include "common/runtime_asio/error_map.hpp"
 #include "common/runtime_asio/file_lock.hpp"
 #include "common/runtime_asio/linux_file.hpp"
+#include "common/runtime_asio/memory_limit.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -10,7 +11,10 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <filesystem>
+#include <fstream>
 #include <functional>
+#include <iterator>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <system_error>
@@ -127,6 +131,40 @@ Task<Result<std::uint64_t>> LinuxFileSystem::total_bytes(std::string path) {
 
 Task<Result<std::unique_ptr<runtime::FileLock>>> LinuxFileSystem::lock(std::string path) {
     co_return co_await pool_.run([path] { return lock_file(path); });
+}
+
+runtime::ProcessLimits LinuxFileSystem::process_limits() {
+    runtime::ProcessLimits limits;
+    rlimit files{};
+    if (::getrlimit(RLIMIT_NOFILE, &files) == 0 && files.rlim_cur != RLIM_INFINITY)
+        limits.descriptors = files.rlim_cur;
+    std::error_code unreadable;
+    limits.descriptors_open = static_cast<std::uint64_t>(
+        std::distance(fs::directory_iterator("/proc/self/fd", unreadable), fs::directory_iterator())
+    );
+    limits.memory_bytes = cgroup_memory_limit();
+    return limits;
+}
+
+std::uint64_t LinuxFileSystem::memory_in_use() {
+    std::uint64_t size = 0;
+    std::uint64_t resident = 0;
+    std::uint64_t backed_by_files = 0;
+    if (!(std::ifstream("/proc/self/statm") >> size >> resident >> backed_by_files)) return 0;
+    return (resident - backed_by_files) * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
+}
+
+Task<Result<runtime::VolumeState>> LinuxFileSystem::volume_state(std::string path) {
+    co_return co_await pool_.run([path]() -> Result<runtime::VolumeState> {
+        SpaceStatus status{};
+        if (::statvfs(path.c_str(), &status) != 0)
+            return fail(file_error(errno, "statvfs " + path));
+        return runtime::VolumeState{
+            .total_inodes = status.f_files,
+            .free_inodes = status.f_favail,
+            .read_only = (status.f_flag & ST_RDONLY) != 0,
+        };
+    });
 }
 
 }  // namespace sealane::asio_runtime

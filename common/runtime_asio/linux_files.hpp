@@ -4,13 +4,14 @@
 // pool. Paths stand in every error.
 
 #include "common/runtime/files.hpp"
+#include "common/runtime/resources.hpp"
 #include "common/runtime/shards.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
 #include "common/runtime_asio/sync_queue.hpp"
 
 namespace sealane::asio_runtime {
 
-class LinuxFileSystem final : public runtime::FileSystem {
+class LinuxFileSystem final : public runtime::FileSystem, public runtime::Resources {
  public:
     LinuxFileSystem(BlockingPool& pool, runtime::Shards& shards)
         : pool_(pool), shards_(shards), syncs_(pool) {}
@@ -30,6 +31,11 @@ class LinuxFileSystem final : public runtime::FileSystem {
     [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::FileLock>>> lock(std::string path
     ) override;
     void gather_syncs(bool on) override { syncs_.gather(on); }
+
+    [[nodiscard]] runtime::ProcessLimits process_limits() override;
+    [[nodiscard]] std::uint64_t memory_in_use() override;
+    [[nodiscard]] runtime::Task<Result<runtime::VolumeState>> volume_state(std::string path
+    ) override;
 
  private:
     BlockingPool& pool_;

@@ -51,14 +51,22 @@ struct ThreadLoops::Helper {
 
 ThreadLoops::ThreadLoops(EventLoop& owner, ShardId count) : owner_(owner) {
     if (count == 0) count = own_processors();
-    for (ShardId shard = 1; shard < count; ++shard)
-        helpers_.push_back(std::make_unique<Helper>(owner, shard));
+    try {
+        for (ShardId shard = 1; shard < count; ++shard)
+            helpers_.push_back(std::make_unique<Helper>(owner, shard));
+    } catch (...) {
+        stop();  // destroying a running thread would end the process
+        throw;
+    }
 }
 
-ThreadLoops::~ThreadLoops() = default;
+ThreadLoops::~ThreadLoops() {
+    stop();
+}
 
 void ThreadLoops::stop() {
     for (const auto& helper : helpers_) {
+        if (!helper->thread.joinable()) continue;
         boost::asio::io_context& io = helper->loop.io();
         io.stop();
         helper->thread.join();

@@ -38,8 +38,22 @@ groups:
         annotations:
           summary: "{{ $value }} logs of {{ $labels.instance }} refuse appends after a disk error"
           description: The broker's log names file and position. Look at the disk, then restart the broker.
+      - alert: SealaneDiskFilling
+        expr: sealane_disk_filling == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the disk of {{ $labels.instance }} will be full soon"
+          description: "`sealane cluster health` shows the time that is left. Shorten retention or enlarge the disk."
+      - alert: SealaneRetentionHeldBack
+        expr: sealane_log_future_timestamp_partitions > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "a future timestamp holds back retention in {{ $value }} partitions of {{ $labels.instance }}"
+          description: "`sealane cluster health` names the partition and the offset."
       - alert: SealaneDiskFull
-        expr: sealane_replication_lack_room > 0 or increase(sealane_log_no_space_total[5m]) > 0
+        expr: sealane_disk_writable == 0 or sealane_replication_lack_room > 0 or increase(sealane_log_no_space_total[5m]) > 0
         labels: {severity: critical}
         annotations:
           summary: "the disk of {{ $labels.instance }} is full"

@@ -11,6 +11,8 @@ tests:
       - {series: 'sealane_controller_active{cluster="korea", instance="b"}', values: "0x40"}
       - {series: 'sealane_replication_under_min_isr_partitions{instance="a"}', values: "0x40"}
       - {series: 'sealane_replication_under_replicated_partitions{instance="a"}', values: "0x5 3x6 0x30"}
+      - {series: 'sealane_disk_filling{instance="a"}', values: "0x5 1x4 0x30"}
+      - {series: 'sealane_disk_writable{instance="a"}', values: "1x40"}
       - {series: 'sealane_server_failed_handshakes_total{instance="a"}', values: "7x40"}
       - {series: 'sealane_mirror_link_verdict{link="a->b", verdict="OK"}', values: "1x40"}
       - {series: 'sealane_mirror_link_verdict{link="a->b", verdict="BROKEN"}', values: "0x40"}
@@ -29,6 +31,9 @@ tests:
       - {series: 'sealane_replication_under_min_isr_partitions{instance="b"}', values: "4x40"}
       - {series: 'sealane_replication_under_replicated_partitions{instance="b"}', values: "4x40"}
       - {series: 'sealane_log_offline_partitions{instance="b"}', values: "1x40"}
+      - {series: 'sealane_disk_filling{instance="b"}', values: "1x40"}
+      - {series: 'sealane_disk_writable{instance="c"}', values: "0x40"}
+      - {series: 'sealane_log_future_timestamp_partitions{instance="b"}', values: "1x40"}
       - {series: 'sealane_log_no_space_total{instance="b"}', values: "0+1x40"}
       - {series: 'sealane_log_corrupt_reads_total{instance="b"}', values: "0+1x40"}
       - {series: 'sealane_cleaner_uncleanable_partitions{instance="b"}', values: "1x40"}
@@ -44,7 +49,9 @@ tests:
           - {labels: '{alertname="SealaneWritesRefused"}', value: 1}
           - {labels: '{alertname="SealaneUnderReplicated"}', value: 1}
           - {labels: '{alertname="SealaneLogOffline"}', value: 1}
-          - {labels: '{alertname="SealaneDiskFull"}', value: 1}
+          - {labels: '{alertname="SealaneDiskFull"}', value: 2}
+          - {labels: '{alertname="SealaneDiskFilling"}', value: 1}
+          - {labels: '{alertname="SealaneRetentionHeldBack"}', value: 1}
           - {labels: '{alertname="SealaneStoredBytesDamaged"}', value: 1}
           - {labels: '{alertname="SealaneCompactionStuck"}', value: 1}
           - {labels: '{alertname="SealaneHandshakesFail"}', value: 1}

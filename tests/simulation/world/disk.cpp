@@ -152,6 +152,18 @@ std::uint64_t Disk::used() const {
     return sum;
 }
 
+Status Disk::check_writable(const std::string& path) const {
+    if (faults.read_only) return fail(runtime::read_only_error(path));
+    return {};
+}
+
+Status Disk::check_creatable(const std::string& path) const {
+    if (names_.contains(path)) return {};
+    SEALANE_CHECK(check_writable(path));
+    if (used_inodes() < faults.inodes) return {};
+    return fail(ErrorCode::kNoSpace, path + ": no inode left (injected)");
+}
+
 Result<std::shared_ptr<Inode>> Disk::open(const std::string& path, runtime::OpenMode mode) {
     const auto found = names_.find(path);
     const bool exists = found != names_.end();

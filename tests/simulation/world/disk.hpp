@@ -6,6 +6,7 @@
 #include "common/base/rng.hpp"
 #include "common/base/time.hpp"
 #include "common/runtime/files.hpp"
+#include "common/runtime/resources.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -71,11 +72,17 @@ class Disk {
         bool write_fails = false;  // EIO
         bool sync_fails = false;   // EIO
         std::uint64_t capacity = kNoLimit;
-        Duration latency = 50us;  // of a write or read
+        std::uint64_t inodes = kNoLimit;  // files and directories
+        bool read_only = false;           // EROFS
+        bool out_of_descriptors = false;  // EMFILE: no file or directory opens
+        Duration latency = 50us;          // of a write or read
         Duration sync_latency = 300us;
         std::string bad_paths;  // syncs of files with this in their path fail; empty: of none
     };
     Faults faults;
+    // Of the process on this disk's host. Files that it has open count against `descriptors`.
+    runtime::ProcessLimits limits;
+    std::uint64_t memory_in_use = 0;
     // Paths that contain this are not kept by sync; empty: an honest disk.
     std::string lies_about;
 
@@ -90,6 +97,10 @@ class Disk {
     // files. For observers.
     std::function<void(const std::string& path, ByteView content)> on_durable_name;
     [[nodiscard]] std::uint64_t used() const;
+    [[nodiscard]] std::uint64_t used_inodes() const { return names_.size(); }
+    // Whether the faults let a call change `path`, or create it.
+    [[nodiscard]] Status check_writable(const std::string& path) const;
+    [[nodiscard]] Status check_creatable(const std::string& path) const;
     [[nodiscard]] bool has_room(std::size_t bytes) const {
         return faults.capacity == kNoLimit || used() + bytes <= faults.capacity;
     }

@@ -39,8 +39,16 @@ class SimStretch final : public StoredBytes {
 
 class SimFile final : public runtime::File, public runtime::FileTime {
  public:
-    SimFile(SimWorld& world, std::shared_ptr<Inode> inode, std::string path)
-        : world_(world), inode_(std::move(inode)), path_(std::move(path)) {}
+    SimFile(
+        SimWorld& world,
+        std::shared_ptr<Inode> inode,
+        std::string path,
+        std::shared_ptr<bool> descriptor
+    )
+        : world_(world),
+          inode_(std::move(inode)),
+          path_(std::move(path)),
+          descriptor_(std::move(descriptor)) {}
 
     Task<Result<BufferSlice>> read_at(std::uint64_t at, std::size_t count) override {
         co_await world_.sleep(world_.disk().faults.latency);
@@ -55,6 +63,7 @@ class SimFile final : public runtime::File, public runtime::FileTime {
     Task<Status> write_at(std::uint64_t at, BufferChain bytes) override {
         co_await world_.sleep(world_.disk().faults.latency);
         const auto& faults = world_.disk().faults;
+        SEALANE_CO_CHECK(world_.disk().check_writable(path_));
         if (faults.write_fails) co_return fail(ErrorCode::kIo, path_ + ": EIO (injected)");
         if (!world_.disk().has_room(bytes.size())) {
             // As real disks do: a part may have been written.
@@ -86,6 +95,7 @@ class SimFile final : public runtime::File, public runtime::FileTime {
     }
     Task<Status> truncate(std::uint64_t size) override {
         co_await world_.sleep(world_.disk().faults.latency);
+        SEALANE_CO_CHECK(world_.disk().check_writable(path_));
         inode_->truncate(size);
         inode_->set_modified(world_.wall());
         co_return Status{};
@@ -108,6 +118,7 @@ class SimFile final : public runtime::File, public runtime::FileTime {
     SimWorld& world_;
     std::shared_ptr<Inode> inode_;
     std::string path_;
+    std::shared_ptr<bool> descriptor_;
 };
 
 class SimLock final : public runtime::FileLock {
@@ -126,40 +137,51 @@ Task<Result<std::unique_ptr<runtime::File>>> SimWorld::open(
     std::string path, runtime::OpenMode mode
 ) {
     co_await sleep(disk_.faults.latency);
+    SEALANE_CO_CHECK(check_descriptor(path));
+    if (mode != runtime::OpenMode::kRead) SEALANE_CO_CHECK(disk_.check_writable(path));
+    if (mode == runtime::OpenMode::kCreate || mode == runtime::OpenMode::kCreateExclusive)
+        SEALANE_CO_CHECK(disk_.check_creatable(path));
     SEALANE_CO_TRY(auto inode, disk_.open(path, mode));
-    co_return std::make_unique<SimFile>(*this, std::move(inode), std::move(path));
+    co_return std::make_unique<SimFile>(*this, std::move(inode), std::move(path), open_files_);
 }
 
 Task<Status> SimWorld::rename(std::string from, std::string to) {
     co_await sleep(disk_.faults.latency);
+    SEALANE_CO_CHECK(disk_.check_writable(from));
     co_return disk_.rename(from, to);
 }
 
 Task<Status> SimWorld::remove(std::string path) {
     co_await sleep(disk_.faults.latency);
+    SEALANE_CO_CHECK(disk_.check_writable(path));
     co_return disk_.remove(path);
 }
 
 Task<Status> SimWorld::remove_tree(std::string path) {
     co_await sleep(disk_.faults.latency);
+    SEALANE_CO_CHECK(check_descriptor(path));
+    SEALANE_CO_CHECK(disk_.check_writable(path));
     disk_.remove_tree(path);
     co_return Status{};
 }
 
 Task<Status> SimWorld::make_directories(std::string path) {
     co_await sleep(disk_.faults.latency);
+    SEALANE_CO_CHECK(disk_.check_creatable(path));
     disk_.make_directories(path);
     co_return Status{};
 }
 
 Task<Status> SimWorld::sync_directory(std::string path) {
     co_await sleep(disk_.faults.sync_latency);
+    SEALANE_CO_CHECK(check_descriptor(path));
     disk_.sync_directory(path);
     co_return Status{};
 }
 
 Task<Result<std::vector<runtime::DirectoryEntry>>> SimWorld::list(std::string path) {
     co_await sleep(disk_.faults.latency);
+    SEALANE_CO_CHECK(check_descriptor(path));
     co_return disk_.list(path);
 }
 
@@ -170,6 +192,22 @@ Task<Result<std::uint64_t>> SimWorld::free_bytes(std::string) {
 
 Task<Result<std::uint64_t>> SimWorld::total_bytes(std::string) {
     co_return disk_.faults.capacity;
+}
+
+Task<Result<runtime::VolumeState>> SimWorld::volume_state(std::string) {
+    const std::uint64_t total = disk_.faults.inodes;
+    co_return runtime::VolumeState{
+        .total_inodes = total,
+        .free_inodes = total - std::min(total, disk_.used_inodes()),
+        .read_only = disk_.faults.read_only,
+    };
+}
+
+Status SimWorld::check_descriptor(const std::string& path) const {
+    const auto open = static_cast<std::uint64_t>(open_files_.use_count() - 1);
+    const bool at_limit = disk_.limits.descriptors != 0 && open >= disk_.limits.descriptors;
+    if (!at_limit && !disk_.faults.out_of_descriptors) return {};
+    return fail(ErrorCode::kBusy, path + ": too many open files (injected)");
 }
 
 Task<Result<std::unique_ptr<runtime::FileLock>>> SimWorld::lock(std::string path) {

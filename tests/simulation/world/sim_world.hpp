@@ -35,7 +35,8 @@ struct HostClock {
 class SimWorld final : public runtime::World,
                        public runtime::Network,
                        public runtime::Resolver,
-                       private runtime::FileSystem,
+                       public runtime::FileSystem,
+                       public runtime::Resources,
                        private runtime::LogSink {
  public:
     // `host`: its address on the network; `name`: what the trace calls it. Without a clock: a
@@ -111,6 +112,11 @@ class SimWorld final : public runtime::World,
     runtime::Task<Result<std::uint64_t>> free_bytes(std::string path) override;
     runtime::Task<Result<std::uint64_t>> total_bytes(std::string path) override;
     runtime::Task<Result<std::unique_ptr<runtime::FileLock>>> lock(std::string path) override;
+    [[nodiscard]] Status check_descriptor(const std::string& path) const;
+    // Resources
+    runtime::ProcessLimits process_limits() override { return disk_.limits; }
+    std::uint64_t memory_in_use() override { return disk_.memory_in_use; }
+    runtime::Task<Result<runtime::VolumeState>> volume_state(std::string path) override;
     // LogSink
     void write(
         runtime::LogLevel level,
@@ -131,6 +137,8 @@ class SimWorld final : public runtime::World,
     std::uint64_t error_lines_ = 0;
     Instant armed_ = Instant::never();  // when the next wake-up is scheduled
     std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+    // Every open file holds a copy, so that the use count tells how many there are.
+    std::shared_ptr<bool> open_files_ = std::make_shared<bool>();
     runtime::WaitQueue waits_;
     SimLoops loops_;
     runtime::Shards shards_;

@@ -180,8 +180,12 @@ TEST_F(LogCheckAhead, NothingThatWasCutMeanwhileGoesOut) {
     ASSERT_TRUE(bench_.append(make_batch("instead")));
     const auto now = bench_.send(Offset(5), kAnswer);
     ASSERT_TRUE(now.outcome);
-    EXPECT_EQ(now.outcome->next_offset, Offset(7));
-    EXPECT_EQ(now.records, 2);
+    EXPECT_EQ(now.outcome->next_offset, Offset(6)) << "the truncation has ended the segment";
+    EXPECT_EQ(now.records, 1);
+    const auto next = bench_.send(Offset(6), kAnswer);
+    ASSERT_TRUE(next.outcome);
+    EXPECT_EQ(next.outcome->next_offset, Offset(7));
+    EXPECT_LT(next.outcome->records.size(), 1000U);
 }
 
 TEST_F(LogCheckAhead, TheLogClosesMeanwhile) {

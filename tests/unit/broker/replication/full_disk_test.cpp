@@ -1,112 +1,12 @@
 // Three real brokers in virtual time whose disks are full for a while: who leads, who is in sync,
 // and what producers are told.
 
-#include "broker/peers/peers.hpp"
-#include "common/kafka/messages/produce.hpp"
-#include "common/kafka/messages/topics.hpp"
-#include "tests/unit/broker/app/cluster_fixture.hpp"
+#include "tests/unit/broker/replication/one_topic_cluster.hpp"
 
 namespace sealane::broker {
 namespace {
 
-using runtime::Task;
-
-constexpr const char* kTopic = "orders";
-
-class FullDiskTest : public BrokerCluster {
- protected:
-    void create_topic(std::int16_t replication = 3) {
-        start_all(3);
-        run([&]() -> Task<void> {
-            client::ClusterClient cluster(client_world_, client_options());
-            client::Admin admin(cluster);
-            client::NewTopic topic;
-            topic.name = kTopic;
-            topic.partitions = 1;
-            topic.replication = replication;
-            topic.configs = {{"min.insync.replicas", "1"}, {"segment.bytes", "4096"}};
-            const Status made = co_await admin.create_topic(topic, client_world_.now() + 20s);
-            EXPECT_TRUE(made) << (made ? "" : made.error().to_string());
-            co_await cluster.stop();
-        });
-        ASSERT_TRUE(run_until([&] { return in_sync() == static_cast<std::size_t>(replication); }));
-        ASSERT_TRUE(run_until([&] { return leader() < 3; }));
-        ASSERT_EQ(produce(leader()), ErrorCode::kNone);
-    }
-    PartitionPtr replica(std::size_t index) {
-        return services(index).partitions.find(TopicPartition{kTopic, PartitionId(0)});
-    }
-    std::size_t leader() {
-        for (std::size_t i = 0; i < nodes_.size(); ++i) {
-            if (const PartitionPtr here = replica(i); here && here->leads()) return i;
-        }
-        return nodes_.size();
-    }
-    bool in_sync_as_seen(std::size_t by, std::size_t member) {
-        const auto& isr = state(by, kTopic)->isr;
-        return std::ranges::find(isr, nodes_[member]->config.node_id) != isr.end();
-    }
-    std::size_t in_sync() {
-        const PartitionState* known = state(0, kTopic);
-        return known == nullptr ? 0 : known->isr.size();
-    }
-    void fill(std::size_t index, std::uint64_t left = 0) {
-        simulation::Disk& disk = nodes_[index]->disk;
-        disk.faults.capacity = disk.used() + left;
-    }
-    void lose_digests(std::size_t index) {
-        simulation::Disk& disk = nodes_[index]->disk;
-        const std::string directory = "/data/" + std::string(kTopic) + "-0";
-        const auto files = disk.list(directory);
-        ASSERT_TRUE(files);
-        for (const auto& file : *files)
-            if (file.name.ends_with(".digest"))
-                EXPECT_TRUE(disk.remove(directory + "/" + file.name));
-    }
-    void free(std::size_t index) {
-        nodes_[index]->disk.faults.capacity = simulation::Disk::kNoLimit;
-    }
-    // One batch with acks=all; what the broker says.
-    ErrorCode produce(std::size_t to) {
-        ErrorCode said = ErrorCode::kUnknownServerError;
-        run([&]() -> Task<void> {
-            kafka::RecordBatchBuilder builder({});
-            EXPECT_TRUE(builder.add(kafka::text_record("k", "v", client_world_.wall())));
-            kafka::ProduceRequest request;
-            request.acks = -1;
-            request.timeout_ms = 10'000;
-            auto& topic = request.topic_data.emplace_back();
-            topic.name = kTopic;
-            topic.topic_id = services(to).metadata.image()->topic(kTopic)->id;
-            topic.partition_data.emplace_back().records =
-                BufferSlice::copy_of(std::move(builder).build()->bytes().view());
-            const auto answer = co_await peers_.send_to(
-                runtime::Endpoint{host(to), kPort, ""},
-                PeerLane::kController,
-                std::move(request),
-                client_world_.now() + 20s
-            );
-            EXPECT_TRUE(answer) << (answer ? "" : answer.error().to_string());
-            if (answer) said = answer->responses.at(0).partition_responses.at(0).error_code;
-        });
-        return said;
-    }
-    // A node that leads nothing of the quorum: its disk has to carry the topic only.
-    void lead_elsewhere_than_the_controller() {
-        ASSERT_TRUE(run_until([&] { return controller() < 3; }));
-        if (leader() != controller()) return;
-        fill(leader());
-        (void)produce(leader());
-        ASSERT_TRUE(run_until([&] { return leader() < 3 && leader() != controller(); }));
-        for (std::size_t i = 0; i < 3; ++i) free(i);
-        ASSERT_TRUE(run_until([&] { return in_sync() == 3; }));
-    }
-    void TearDown() override {
-        run([&]() -> Task<void> { co_await peers_.stop(); });
-    }
-
-    Peers peers_{client_world_, {.client_id = "test", .tls = std::nullopt}};
-};
+using FullDiskTest = OneTopicCluster;
 
 TEST_F(FullDiskTest, ALeaderHandsOverAndComesBackWhenThereIsRoom) {
     create_topic();
@@ -193,23 +93,112 @@ TEST_F(FullDiskTest, TheOnlyReplicaStaysAndTriesAgain) {
     EXPECT_EQ(produce(at), ErrorCode::kNone);
 }
 
-// There is room for what a start writes, and none for the digests that the log has lost.
-TEST_F(FullDiskTest, TheOnlyReplicaIsOpenedWhenThereIsRoomAfterTheStart) {
+// Only the metadata's reserve file has room for the digests that the log has lost.
+TEST_F(FullDiskTest, TheOnlyReplicaIsRecoveredOnADiskWithoutAFreeByte) {
     create_topic(1);
     const std::size_t at = leader();
     for (int i = 0; i < 200; ++i) ASSERT_EQ(produce(at), ErrorCode::kNone);
-    for (std::uint64_t left = 512; !serves(at) || replica(at) != nullptr; left += 512) {
-        ASSERT_LT(left, 20'000U);
-        kill(at);
-        lose_digests(at);
-        fill(at, left);
-        start(at);
-        ASSERT_TRUE(run_until([&] { return serves(at) || nodes_[at]->started; }));
-        simulator_.run_for(3s);
-    }
-    free(at);
+    kill(at);
+    lose_digests(at);
+    fill(at);
+    nodes_[at]->config.disk_reserve_bytes = 0;
+    start(at);
     ASSERT_TRUE(run_until([&] { return leader() == at; }));
+    EXPECT_EQ(replica(at)->log_end(), Offset(201));
+    free(at);
     EXPECT_EQ(produce(at), ErrorCode::kNone);
+}
+
+// Records fill disks of 16 MiB. All of them are in one active segment.
+class SmallDisks : public OneTopicCluster {
+ protected:
+    static constexpr std::uint64_t kCapacity = 16U << 20U;
+    static constexpr std::size_t kValueBytes = 400'000;
+
+    void fill_with_records(std::int16_t replication) {
+        configs_.clear();
+        create_topic(replication);
+        for (const auto& node : nodes_) node->disk.faults.capacity = kCapacity;
+        simulator_.run_for(2s);
+        for (int refused = 0; refused < 5;) {
+            const bool taken =
+                leader() < 3 && produce(leader(), kValueBytes, 1000) == ErrorCode::kNone;
+            refused = taken ? 0 : refused + 1;
+            if (!taken) simulator_.run_for(500ms);
+        }
+    }
+    std::uint64_t used(std::size_t index) { return nodes_[index]->disk.used(); }
+    bool all_freed() { return std::max({used(0), used(1), used(2)}) < kCapacity / 4; }
+};
+
+TEST_F(SmallDisks, ProducersAreRefusedBeforeTheReserveIsTouched) {
+    fill_with_records(1);
+    const std::size_t at = leader();
+    EXPECT_GT(used(at), kCapacity * 7 / 8);
+    EXPECT_LT(used(at), kCapacity * 15 / 16 + 20'000);
+    EXPECT_EQ(produce(at), ErrorCode::kKafkaStorageError) << "a small batch must not overtake";
+    EXPECT_EQ(conditions(at), "disk-full");
+    EXPECT_FALSE(health(at).is_ready());
+    EXPECT_TRUE(health(at).check_alive());
+}
+
+TEST_F(SmallDisks, LowerRetentionFreesAllThreeDisks) {
+    fill_with_records(3);
+    set_topic_config("retention.ms", "1000");
+    ASSERT_TRUE(run_until([&] { return all_freed() && in_sync() == 3 && all_ready(); }, 40s));
+    EXPECT_EQ(produce(leader()), ErrorCode::kNone);
+}
+
+// The leader alone holds a record that is never committed, in the segment that holds all others.
+TEST_F(SmallDisks, LowerRetentionFreesDisksWhoseLastRecordsAreUncommitted) {
+    configs_.clear();
+    create_topic();
+    const std::size_t at = leader();
+    for (int i = 0; i < 30; ++i) ASSERT_EQ(produce(at, kValueBytes), ErrorCode::kNone);
+    const std::size_t first = (at + 1) % 3;
+    const std::size_t second = (at + 2) % 3;
+    fill(first);
+    ASSERT_TRUE(run_until([&] { return in_sync() == 2; }));
+    fill(second);
+    ASSERT_NE(produce(at, kValueBytes, 1000), ErrorCode::kNone);
+    fill(at);
+    ASSERT_TRUE(run_until([&] { return replica(at)->is_stalled(); }));
+    set_topic_config("retention.ms", "1000");
+    ASSERT_TRUE(run_until([&] { return all_freed() && in_sync() == 3 && all_ready(); }, 60s));
+    EXPECT_EQ(produce(leader()), ErrorCode::kNone);
+}
+
+TEST_F(SmallDisks, DeletingRecordsFreesAFullFollower) {
+    configs_.clear();
+    create_topic();
+    const std::size_t at = leader();
+    for (int i = 0; i < 30; ++i) ASSERT_EQ(produce(at, kValueBytes), ErrorCode::kNone);
+    const std::size_t full = (at + 1) % 3;
+    fill(full);
+    ASSERT_TRUE(run_until([&] { return in_sync() == 2; }));
+    administer([&](client::Admin& admin, Instant deadline) -> runtime::Task<Status> {
+        SEALANE_CO_CHECK(co_await admin.delete_records(
+            {kTopic, PartitionId(0)}, replica(at)->log_end(), deadline
+        ));
+        co_return Status{};
+    });
+    EXPECT_TRUE(run_until([&] { return used(full) < kCapacity / 4 && in_sync() == 3; }, 30s));
+}
+
+TEST_F(SmallDisks, ABrokerStartsOnAFullDiskAndDeletesATopic) {
+    fill_with_records(1);
+    const std::size_t at = leader();
+    const Offset acknowledged = replica(at)->high_watermark();
+    kill(at);
+    fill(at);  // another program has taken the reserve too
+    start(at);
+    wait_serving(at);
+    ASSERT_TRUE(run_until([&] { return leader() == at; }));
+    EXPECT_GE(replica(at)->high_watermark(), acknowledged);
+    administer([](client::Admin& admin, Instant deadline) {
+        return admin.delete_topic(kTopic, deadline);
+    });
+    EXPECT_TRUE(run_until([&] { return all_freed() && all_ready(); }, 20s));
 }
 
 }  // namespace

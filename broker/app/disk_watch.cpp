@@ -1,0 +1,51 @@
+#include "broker/app/disk_watch.hpp"
+
+#include "broker/log/disk_space.hpp"
+
+#include <utility>
+
+namespace sealane::broker {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kDiskCheckInterval = 1s;
+constexpr Duration kDiskWarningInterval = std::chrono::minutes(10);
+// With less, another program has used up the reserve.
+constexpr std::uint64_t kBytesToWorkWith = 64U << 10U;
+
+}  // namespace
+
+DiskWatch::DiskWatch(runtime::World& world, PartitionTable& partitions, quorum::Quorum& quorum)
+    : world_(world),
+      partitions_(partitions),
+      quorum_(quorum),
+      log_(world.log("broker.disk")),
+      tasks_(world) {}
+
+void DiskWatch::start() {
+    tasks_.spawn([this]() -> Task<void> {
+        co_await check();
+        while (co_await tasks_.sleep(kDiskCheckInterval)) co_await check();
+    });
+}
+
+Task<void> DiskWatch::check() {
+    DiskSpace& disk = partitions_.directory().disk();
+    co_await disk.observe();
+    const DiskState state = disk.budget().state();
+    const bool changed = std::exchange(logged_state_, state) != state;
+    if (state == DiskState::kWritable) {
+        if (!disk.budget().is_filling() || world_.now() < next_warning_) co_return;
+        next_warning_ = world_.now() + kDiskWarningInterval;
+        log_.warning("the disk is filling up", {{"state", disk.describe()}});
+        co_return;
+    }
+    if (changed) log_.error("the disk takes no more records", {{"state", disk.describe()}});
+    if (!partitions_.context().disk_full) partitions_.context().note_full_disk();
+    if (state == DiskState::kFull && disk.budget().facts().free_bytes < kBytesToWorkWith)
+        co_await quorum_.release_reserve();
+}
+
+}  // namespace sealane::broker

@@ -1,0 +1,217 @@
+#include "broker/app/node_health.hpp"
+
+#include "broker/api/controller_channel.hpp"
+#include "broker/app/restart_safety.hpp"
+#include "broker/log/disk_space.hpp"
+#include "broker/metadata/dynamic_config.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
+
+namespace sealane::broker {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kSafetyCheckTimeout = 2s;
+// A wait for a descriptor is reported for this long.
+constexpr Duration kDescriptorReportTime = 10s;
+
+// Gathers partitions under one condition, whose message is about the first of them.
+void add_partition(
+    NodeHealth::Condition& condition, const TopicPartition& id, std::string message
+) {
+    if (condition.partitions.empty()) condition.message = std::move(message);
+    condition.partitions.push_back({id.topic, id.partition});
+}
+
+NodeHealth::Condition condition_of(std::string_view kind, std::string message = {}) {
+    return {std::string(kind), std::move(message), {}};
+}
+
+}  // namespace
+
+Status NodeHealth::check_alive() const {
+    const std::optional<Error>& failed = services_.quorum.figures().failed;
+    if (!failed) return {};
+    return fail(failed->in("this node has left the metadata quorum until it is restarted"));
+}
+
+Status NodeHealth::check_quorum() const {
+    if (!ports_.is_serving()) return fail(ErrorCode::kBusy, "this node is starting or stopping");
+    if (services_.active_controller() == kNoBroker) {
+        const auto reach = services_.quorum.reach();
+        return fail(
+            ErrorCode::kNotController,
+            "the metadata quorum has no leader; this node reaches " +
+                std::to_string(reach.reached) + " of " + std::to_string(reach.voters) + " voters"
+        );
+    }
+    const bool is_broker = services_.config.cluster.has(NodeRole::kBroker);
+    if (is_broker && !services_.metadata.image()->is_active(services_.config.node_id))
+        return fail(ErrorCode::kBrokerNotAvailable, "this broker is fenced or shutting down");
+    return {};
+}
+
+Status NodeHealth::check_replicas() const {
+    const auto image = services_.metadata.image();
+    if (image == nullptr) return {};
+    const auto behind = replicas_out_of_sync(*image, services_.config.node_id);
+    if (behind.empty()) return {};
+    return fail(ErrorCode::kReplicaNotAvailable, "out of sync in " + name_partitions(behind));
+}
+
+Status NodeHealth::check_disk() const {
+    const DiskSpace& disk = services_.partitions.directory().disk();
+    if (disk.budget().state() != DiskState::kWritable)
+        return fail(ErrorCode::kNoSpace, disk.describe());
+    if (!services_.partitions.context().disk_full) return {};
+    return fail(
+        ErrorCode::kNoSpace,
+        "the disk refused a write and has not passed its next test yet; " + disk.describe()
+    );
+}
+
+bool NodeHealth::is_ready() const {
+    return check_alive() && check_quorum() && check_disk() && check_replicas();
+}
+
+Task<Result<kafka::DescribeQuorumResponse::PartitionData>> NodeHealth::describe_quorum() {
+    const Instant deadline = world_.now() + kSafetyCheckTimeout;
+    kafka::DescribeQuorumRequest request;
+    auto& topic = request.topics.emplace_back();
+    topic.topic_name = kMetadataTopic;
+    topic.partitions.emplace_back();
+    SEALANE_CO_TRY(auto response, co_await services_.controller.send(std::move(request), deadline));
+    if (response.error_code != ErrorCode::kNone) co_return fail(response.error_code);
+    if (response.topics.empty() || response.topics[0].partitions.empty())
+        co_return fail(ErrorCode::kMalformed, "the controller did not describe the quorum");
+    auto quorum = std::move(response.topics[0].partitions[0]);
+    if (quorum.error_code != ErrorCode::kNone) co_return fail(quorum.error_code);
+    while (services_.metadata.applied() < quorum.high_watermark) {
+        if (!co_await services_.metadata.changed().wait_until(deadline))
+            co_return fail(ErrorCode::kDeadlineExceeded, "this node's metadata is not up to date");
+    }
+    co_return quorum;
+}
+
+Task<Result<std::string>> NodeHealth::check_safe_to_restart() {
+    if (!ports_.is_serving()) co_return fail(ErrorCode::kBusy, "this node is starting or stopping");
+    const auto quorum = co_await describe_quorum();
+    if (!quorum) co_return fail(quorum.error().in("the state of the cluster is not known"));
+    const auto image = services_.metadata.image();
+    const BrokerId self = services_.config.node_id;
+    const RestartImpact impact =
+        restart_impact(*image, topic_defaults(services_.file_config.topic_defaults, *image), self);
+    if (!impact.wait_for.empty()) {
+        co_return fail(
+            ErrorCode::kNotEnoughReplicas,
+            "other replicas must be in sync first, or acks=all stops for " +
+                name_partitions(impact.wait_for)
+        );
+    }
+    std::string missing;
+    for (const BrokerId id : voters_to_wait_for(*quorum, *image, self))
+        missing += (missing.empty() ? "" : ", ") + std::to_string(id.value);
+    if (!missing.empty()) {
+        co_return fail(
+            ErrorCode::kNotEnoughReplicas,
+            "the metadata quorum needs this node while these voters are down or behind: " + missing
+        );
+    }
+    if (impact.unavoidable.empty()) co_return std::string();
+    co_return "acks=all stops during any restart of this broker for lack of replicas in " +
+        name_partitions(impact.unavoidable);
+}
+
+std::vector<NodeHealth::Condition> NodeHealth::conditions() const {
+    std::vector<Condition> all;
+    if (const Status alive = check_alive(); !alive)
+        all.push_back(condition_of(kafka::condition::kMetadataFailed, alive.error().detail()));
+    add_disk_conditions(all);
+    add_log_conditions(all);
+    add_process_conditions(all);
+    return all;
+}
+
+void NodeHealth::add_disk_conditions(std::vector<Condition>& conditions) const {
+    const DiskSpace& disk = services_.partitions.directory().disk();
+    if (const Status writable = check_disk(); !writable) {
+        const bool read_only = disk.budget().state() == DiskState::kReadOnly;
+        conditions.push_back(condition_of(
+            read_only ? kafka::condition::kDiskReadOnly : kafka::condition::kDiskFull,
+            writable.error().detail()
+        ));
+    } else if (disk.budget().is_filling()) {
+        conditions.push_back(condition_of(kafka::condition::kDiskFilling, disk.describe()));
+    }
+}
+
+void NodeHealth::add_log_conditions(std::vector<Condition>& conditions) const {
+    constexpr std::int64_t kHourMs = 3'600'000;
+    Condition offline = condition_of(kafka::condition::kLogOffline);
+    Condition future = condition_of(kafka::condition::kFutureTimestamp);
+    for (const auto& [id, cause] : services_.partitions.failures())
+        add_partition(offline, id, cause.to_string());
+    for (const auto& [id, partition] : services_.partitions.all()) {
+        if (partition->closed()) continue;
+        const PartitionLog& log = partition->log();
+        if (const auto& cause = log.offline_cause()) add_partition(offline, id, cause->to_string());
+        const auto& record = log.future_record();
+        if (!record || !partition->leads()) continue;
+        add_partition(
+            future,
+            id,
+            "the batch that ends at offset " + std::to_string(record->offset.value) + " of " +
+                id.to_string() + " has a timestamp " +
+                std::to_string((record->timestamp.ms - world_.wall().ms) / kHourMs) + " h ahead"
+        );
+    }
+    if (!offline.partitions.empty()) conditions.push_back(std::move(offline));
+    if (!future.partitions.empty()) conditions.push_back(std::move(future));
+}
+
+void NodeHealth::add_process_conditions(std::vector<Condition>& conditions) const {
+    const auto waited = world_.last_descriptor_wait();
+    const bool logs_wait = waited && world_.now() - *waited < kDescriptorReportTime;
+    if (logs_wait || ports_.is_out_of_connections()) {
+        conditions.push_back(condition_of(
+            kafka::condition::kFileDescriptors,
+            std::string(logs_wait ? "logs wait for file descriptors" : "new clients are refused") +
+                " at the limit of " + std::to_string(limits_.descriptors) + " open files"
+        ));
+    }
+    if (limits_.memory_bytes == 0) return;
+    const std::uint64_t used = world_.memory_in_use();
+    if (used < limits_.memory_bytes - limits_.memory_bytes / 10) return;
+    conditions.push_back(condition_of(
+        kafka::condition::kMemory,
+        size_in_words(used) + " of its memory limit of " + size_in_words(limits_.memory_bytes) +
+            " are in use"
+    ));
+}
+
+void NodeHealth::collect(runtime::MetricSink& sink) const {
+    std::size_t held_back = 0;
+    for (const auto& [id, partition] : services_.partitions.all()) {
+        if (partition->leads() && partition->log().future_record()) ++held_back;
+    }
+    sink.gauge("sealane_broker_ready", "1 while /readyz answers 200.", is_ready() ? 1 : 0);
+    sink.gauge(
+        "sealane_log_future_timestamp_partitions",
+        "Led partitions whose retention a future timestamp holds back.",
+        static_cast<double>(held_back)
+    );
+    sink.counter(
+        "sealane_broker_descriptor_waits_total",
+        "File operations that waited for a file descriptor.",
+        static_cast<double>(world_.descriptor_waits())
+    );
+    if (limits_.memory_bytes == 0) return;
+    sink.gauge(
+        "sealane_broker_memory_limit_bytes",
+        "Memory limit of the process's control group.",
+        static_cast<double>(limits_.memory_bytes)
+    );
+}
+
+}  // namespace sealane::broker

@@ -1,0 +1,105 @@
+#include "broker/app/retrying_world.hpp"
+
+#include <algorithm>
+
+namespace sealane::broker {
+
+using runtime::Task;
+
+namespace {
+
+// Operations that hold descriptors may be the ones that wait, so the wait must end.
+constexpr Duration kDescriptorTimeout = 20s;
+// The kernel does not announce a free descriptor.
+constexpr Duration kDescriptorRetryInterval = 10ms;
+
+}  // namespace
+
+template <class T>
+Task<Result<T>> RetryingWorld::retry(std::function<Task<Result<T>>()> operation) {
+    const Instant deadline = now() + kDescriptorTimeout;
+    for (bool waited = false;;) {
+        Result<T> result = co_await operation();
+        if (result) co_return result;
+        if (result.error().code() != ErrorCode::kBusy ||
+            now() >= std::min(deadline, last_deadline_))
+            co_return fail(runtime::read_only_as_no_space(std::move(result).error()));
+        if (close_idle_file_()) continue;
+        if (!std::exchange(waited, true)) ++descriptor_waits_;
+        if (!last_wait_ || now() - *last_wait_ > kDescriptorTimeout)
+            log("broker").warning("waiting for a file descriptor", {{"error", result.error()}});
+        last_wait_ = now();
+        co_await sleep(kDescriptorRetryInterval);
+    }
+}
+
+Task<Result<std::unique_ptr<runtime::File>>> RetryingWorld::open(
+    std::string path, runtime::OpenMode mode
+) {
+    return retry<std::unique_ptr<runtime::File>>([this, path = std::move(path), mode] {
+        return inner_.files().open(path, mode);
+    });
+}
+
+Task<Status> RetryingWorld::rename(std::string from, std::string to) {
+    return retry<void>([this, from = std::move(from), to = std::move(to)] {
+        return inner_.files().rename(from, to);
+    });
+}
+
+Task<Status> RetryingWorld::remove(std::string path) {
+    return retry<void>([this, path = std::move(path)] { return inner_.files().remove(path); });
+}
+
+Task<Status> RetryingWorld::remove_tree(std::string path) {
+    return retry<void>([this, path = std::move(path)] { return inner_.files().remove_tree(path); });
+}
+
+Task<Status> RetryingWorld::make_directories(std::string path) {
+    return retry<void>([this, path = std::move(path)] {
+        return inner_.files().make_directories(path);
+    });
+}
+
+// kBusy comes from opening the directory, so no failed sync is ever repeated.
+Task<Status> RetryingWorld::sync_directory(std::string path) {
+    return retry<void>([this, path = std::move(path)] {
+        return inner_.files().sync_directory(path);
+    });
+}
+
+Task<Result<std::vector<runtime::DirectoryEntry>>> RetryingWorld::list(std::string path) {
+    return retry<std::vector<runtime::DirectoryEntry>>([this, path = std::move(path)] {
+        return inner_.files().list(path);
+    });
+}
+
+Task<Result<std::uint64_t>> RetryingWorld::free_bytes(std::string path) {
+    return inner_.files().free_bytes(std::move(path));
+}
+
+Task<Result<std::uint64_t>> RetryingWorld::total_bytes(std::string path) {
+    return inner_.files().total_bytes(std::move(path));
+}
+
+Task<Result<std::unique_ptr<runtime::FileLock>>> RetryingWorld::lock(std::string path) {
+    return inner_.files().lock(std::move(path));
+}
+
+runtime::ProcessLimits RetryingWorld::process_limits() {
+    Resources* const resources = runtime::resources_of(inner_.files());
+    return resources == nullptr ? runtime::ProcessLimits{} : resources->process_limits();
+}
+
+std::uint64_t RetryingWorld::memory_in_use() {
+    Resources* const resources = runtime::resources_of(inner_.files());
+    return resources == nullptr ? 0 : resources->memory_in_use();
+}
+
+Task<Result<runtime::VolumeState>> RetryingWorld::volume_state(std::string path) {
+    Resources* const resources = runtime::resources_of(inner_.files());
+    if (resources == nullptr) co_return runtime::VolumeState{};
+    co_return co_await resources->volume_state(std::move(path));
+}
+
+}  // namespace sealane::broker

@@ -1,0 +1,39 @@
+#pragma once
+// DiskSpace: observes the disk of a data directory for its DiskBudget, and refuses the appends that
+// the budget does not admit.
+
+#include "broker/log/disk_budget.hpp"
+#include "common/runtime/metrics.hpp"
+#include "common/runtime/world.hpp"
+
+#include <string>
+
+namespace sealane::broker {
+
+class DiskSpace {
+ public:
+    DiskSpace(runtime::World& world, std::string path, std::int64_t reserve_bytes)
+        : world_(world), path_(std::move(path)), budget_(reserve_bytes) {}
+
+    // The fast path of an append. False: admit() decides.
+    [[nodiscard]] bool take_allowance(std::uint64_t bytes) { return budget_.take_allowance(bytes); }
+    // Observes the disk first. Fails with kNoSpace and the text of describe().
+    [[nodiscard]] runtime::Task<Status> admit(std::uint64_t bytes, ReserveAccess access);
+    // Keeps the last observation when the file system does not answer.
+    [[nodiscard]] runtime::Task<void> observe();
+
+    [[nodiscard]] const DiskBudget& budget() const { return budget_; }
+    // The state and its figures, for people: "/data is full: 1.0 MiB of 16.0 MiB are free ...".
+    [[nodiscard]] std::string describe() const;
+    void collect(runtime::MetricSink& sink) const;
+
+ private:
+    runtime::World& world_;
+    std::string path_;
+    DiskBudget budget_;
+};
+
+// "512 B", "1.5 MiB".
+[[nodiscard]] std::string size_in_words(std::uint64_t bytes);
+
+}  // namespace sealane::broker

@@ -1,0 +1,69 @@
+#include "broker/log/disk_budget.hpp"
+
+#include <gtest/gtest.h>
+
+namespace sealane::broker {
+namespace {
+
+constexpr std::uint64_t kMebibyte = 1U << 20U;
+constexpr std::uint64_t kGibibyte = 1U << 30U;
+
+DiskFacts disk_with(std::uint64_t free_bytes) {
+    return {.total_bytes = 100 * kGibibyte, .free_bytes = free_bytes};
+}
+
+TEST(DiskBudget, SizesTheReserveByTheDiskUnlessItIsSet) {
+    DiskBudget budget(-1);
+    budget.observe(Instant(), disk_with(kGibibyte));
+    EXPECT_EQ(budget.reserve_bytes(), 256 * kMebibyte);
+    budget.observe(Instant(), {.total_bytes = 16 * kMebibyte, .free_bytes = 16 * kMebibyte});
+    EXPECT_EQ(budget.reserve_bytes(), kMebibyte);
+    EXPECT_EQ(DiskBudget(5).reserve_bytes(), 5U);
+}
+
+TEST(DiskBudget, KeepsTheReserveForInternalTopicsAndMetadata) {
+    DiskBudget budget(-1);
+    budget.observe(Instant(), disk_with(258 * kMebibyte));
+    EXPECT_TRUE(budget.take_allowance(kMebibyte));
+    EXPECT_FALSE(budget.take_allowance(1));
+    EXPECT_FALSE(budget.admit(3 * kMebibyte, ReserveAccess::kNone));
+    EXPECT_EQ(budget.state(), DiskState::kFull);
+    EXPECT_FALSE(budget.admit(1, ReserveAccess::kNone));
+    EXPECT_TRUE(budget.admit(100 * kMebibyte, ReserveAccess::kHalf));
+    EXPECT_FALSE(budget.admit(100 * kMebibyte, ReserveAccess::kHalf));
+    EXPECT_TRUE(budget.admit(100 * kMebibyte, ReserveAccess::kAll));
+}
+
+TEST(DiskBudget, AFullDiskResumesOnlyWithAMargin) {
+    DiskBudget budget(-1);
+    budget.observe(Instant(), disk_with(255 * kMebibyte));
+    budget.observe(Instant(), disk_with(263 * kMebibyte));
+    EXPECT_EQ(budget.state(), DiskState::kFull);
+    budget.observe(Instant(), disk_with(264 * kMebibyte));
+    EXPECT_TRUE(budget.has_margin());
+}
+
+TEST(DiskBudget, AFileSystemThatReportsNoSizeIsNotFull) {
+    DiskBudget budget(1000);
+    budget.observe(Instant(), {});
+    EXPECT_TRUE(budget.admit(kGibibyte, ReserveAccess::kNone));
+    EXPECT_TRUE(budget.has_margin());
+    EXPECT_FALSE(budget.is_filling());
+}
+
+TEST(DiskBudget, ForecastsWhenTheReserveIsReached) {
+    DiskBudget budget(0);
+    for (std::uint64_t second = 0; second <= 4000; ++second) {
+        const Instant now = Instant() + std::chrono::seconds(second);
+        budget.observe(now, disk_with((80'000 - 10 * second) * kMebibyte));
+        if (second < 30) EXPECT_FALSE(budget.time_until_full());
+        if (second == 100) EXPECT_FALSE(budget.is_filling()) << "more than half is free";
+    }
+    EXPECT_EQ(budget.time_until_full(), std::chrono::seconds(4000));
+    EXPECT_TRUE(budget.is_filling());
+    budget.observe(Instant() + std::chrono::seconds(4001), disk_with(90 * kGibibyte));
+    EXPECT_FALSE(budget.time_until_full());
+}
+
+}  // namespace
+}  // namespace sealane::broker

@@ -1,0 +1,136 @@
+// Liveness, readiness and "safe to restart" of real brokers in virtual time.
+
+#include "tests/unit/broker/replication/one_topic_cluster.hpp"
+
+#include <gmock/gmock.h>
+
+namespace sealane::broker {
+namespace {
+
+using testing::HasSubstr;
+
+class NodeHealthTest : public OneTopicCluster {
+ protected:
+    NodeHealthTest() { configs_.clear(); }
+    Result<std::string> safe_to_restart(std::size_t index) {
+        std::optional<Result<std::string>> answer;
+        nodes_[index]->tasks->spawn([&]() -> runtime::Task<void> {
+            answer = co_await health(index).check_safe_to_restart();
+        });
+        EXPECT_TRUE(run_until([&] { return answer.has_value(); }, 5s));
+        return answer.value_or(fail(ErrorCode::kDeadlineExceeded));
+    }
+    std::string why_unsafe(std::size_t index) {
+        const auto safe = safe_to_restart(index);
+        return safe ? "it is safe" : safe.error().detail();
+    }
+};
+
+TEST_F(NodeHealthTest, ARestartedBrokerIsReadyOnlyWhenItIsInSync) {
+    create_topic();
+    const std::size_t at = leader();
+    const std::size_t away = (at + 1) % 3;
+    stop(away);
+    for (int i = 0; i < 20; ++i) ASSERT_EQ(produce(at, 400'000), ErrorCode::kNone);
+    nodes_[away]->config.cluster.replica_fetch_max_bytes = 500'000;
+    nodes_[away]->disk.faults.sync_latency = 200ms;
+    start(away);
+    wait_serving(away);
+    ASSERT_FALSE(health(away).check_replicas());
+    EXPECT_EQ(
+        health(away).check_replicas().error().detail(), "out of sync in 1 partition (orders-0)"
+    );
+    EXPECT_THAT(why_unsafe(at), HasSubstr("acks=all stops for 1 partition (orders-0)"));
+    ASSERT_TRUE(run_until([&] { return health(away).is_ready(); }));
+    EXPECT_EQ(replica(away)->log_end(), replica(at)->log_end());
+    simulator_.run_for(2s);
+    EXPECT_EQ(safe_to_restart(at), "");
+}
+
+TEST_F(NodeHealthTest, WithoutAQuorumABrokerIsAliveButNotReady) {
+    create_topic();
+    kill(1);
+    kill(2);
+    ASSERT_TRUE(run_until([&] { return !health(0).is_ready(); }, 6s));
+    simulator_.run_for(10s);
+    ASSERT_FALSE(health(0).check_quorum());
+    EXPECT_THAT(health(0).check_quorum().error().detail(), HasSubstr("reaches 1 of 3 voters"));
+    EXPECT_TRUE(health(0).check_alive());
+    EXPECT_THAT(why_unsafe(0), HasSubstr("not known"));
+}
+
+// No replica can catch up with a partition that has no leader, so readiness must not wait for it.
+TEST_F(NodeHealthTest, AClusterStartsFromColdWithoutItsLastLeader) {
+    create_topic();
+    const std::size_t last = leader();
+    kill((last + 1) % 3);
+    ASSERT_TRUE(run_until([&] { return !in_sync_as_seen(last, (last + 1) % 3); }));
+    kill((last + 2) % 3);
+    kill(last);
+    start((last + 1) % 3);
+    start((last + 2) % 3);
+    ASSERT_TRUE(run_until([&] {
+        return health((last + 1) % 3).is_ready() && health((last + 2) % 3).is_ready();
+    }));
+    start(last);
+    EXPECT_TRUE(run_until([&] { return all_ready() && in_sync() == 3; }));
+}
+
+TEST_F(NodeHealthTest, TheQuorumMustBeAbleToSpareTheNode) {
+    start_all(3);
+    simulator_.run_for(2s);
+    EXPECT_EQ(safe_to_restart(0), "");
+    stop(2);
+    simulator_.run_for(3s);
+    EXPECT_THAT(why_unsafe(0), HasSubstr("voters are down or behind: 3"));
+}
+
+TEST_F(NodeHealthTest, APartitionWithOneReplicaIsNamedAndBlocksNoRestart) {
+    create_topic(1);
+    simulator_.run_for(2s);
+    EXPECT_THAT(safe_to_restart(leader()).value_or("unsafe"), HasSubstr("1 partition (orders-0)"));
+}
+
+TEST_F(NodeHealthTest, AFailedMetadataLogEndsLiveness) {
+    create_topic();
+    const std::size_t broken = (controller() + 1) % 3;
+    nodes_[broken]->disk.faults.bad_paths = "__cluster_metadata";
+    set_topic_config("retention.ms", "1000000");
+    ASSERT_TRUE(run_until([&] { return !health(broken).check_alive(); }, 10s));
+    EXPECT_EQ(conditions(broken), "metadata-failed");
+}
+
+TEST_F(NodeHealthTest, AnOfflineLogIsReported) {
+    create_topic(1);
+    const std::size_t at = leader();
+    nodes_[at]->disk.faults.bad_paths = kTopic;
+    EXPECT_EQ(produce(at), ErrorCode::kKafkaStorageError);
+    nodes_[at]->disk.faults = {};
+    simulator_.run_for(10s);
+    EXPECT_EQ(conditions(at), "log-offline") << "a failed sync is not retried";
+}
+
+TEST_F(NodeHealthTest, AFutureTimestampThatHoldsBackRetentionIsReported) {
+    configs_ = {{"message.timestamp.after.max.ms", "999999999999"}, {"retention.ms", "1000"}};
+    create_topic(1);
+    const std::size_t at = leader();
+    timestamps_ahead_ms_ = 1000LL * 3'600'000;
+    ASSERT_EQ(produce(at), ErrorCode::kNone);
+    ASSERT_TRUE(run_until([&] { return conditions(at) == "future-timestamp"; }, 6min));
+    EXPECT_THAT(health(at).conditions()[0].message, HasSubstr("offset 1 of orders-0"));
+
+    // What cluster health advises must help, although the record's segment holds later ones.
+    timestamps_ahead_ms_ = 0;
+    ASSERT_EQ(produce(at), ErrorCode::kNone);
+    administer([](client::Admin& admin, Instant deadline) -> runtime::Task<Status> {
+        SEALANE_CO_CHECK(
+            co_await admin.delete_records({kTopic, PartitionId(0)}, Offset(2), deadline)
+        );
+        co_return Status{};
+    });
+    EXPECT_TRUE(run_until([&] { return replica(at)->log_start() == Offset(3); }, 6min));
+    EXPECT_EQ(conditions(at), "");
+}
+
+}  // namespace
+}  // namespace sealane::broker
