@@ -1,6 +1,9 @@
 #include "topology/cluster/cluster_health.hpp"
 
+#include "common/kafka/messages/broker_conditions.hpp"
+
 #include <algorithm>
+#include <set>
 
 namespace sealane::topology {
 
@@ -29,6 +32,10 @@ class Judge {
     ClusterHealth run() {
         sort_partitions();
         judge_quorum();
+        for (const ClusterBroker& broker : state_.brokers) {
+            for (const ReportedCondition& condition : broker.conditions)
+                judge_condition(broker.id, condition);
+        }
         judge_partitions();
         judge_replicas();
         judge_brokers();
@@ -44,8 +51,11 @@ class Judge {
     }
 
  private:
+    [[nodiscard]] std::string sealane(const std::string& words) const {
+        return "sealane " + words + (state_.access.empty() ? "" : " ") + state_.access;
+    }
     [[nodiscard]] std::string command(const std::string& words) const {
-        return "sealane cluster " + words + (state_.access.empty() ? "" : " ") + state_.access;
+        return sealane("cluster " + words);
     }
     void find(ClusterVerdict severity, std::string kind, std::string what, std::string next) {
         found_.push_back({severity, std::move(kind), std::move(what), std::move(next)});
@@ -75,37 +85,133 @@ class Judge {
         }
     }
 
+    // Whether clients are refused: the broker leads one of the partitions, or no broker does. No
+    // partitions stands for all that it holds.
+    [[nodiscard]] bool refuses_clients(BrokerId broker, const std::vector<TopicPartition>& which)
+        const {
+        const auto depends = [broker](const ClusterPartition& partition) {
+            return partition.leader == broker ||
+                   (partition.leader == kNoBroker && partition.has_replica(broker));
+        };
+        if (which.empty()) return std::ranges::any_of(state_.partitions, depends);
+        return std::ranges::any_of(which, [&](const TopicPartition& id) {
+            const ClusterPartition* partition = state_.partition(id);
+            return partition != nullptr && depends(*partition);
+        });
+    }
+
+    void judge_condition(BrokerId broker, const ReportedCondition& reported) {
+        namespace kind = kafka::condition;
+        const std::string free_space = "enlarge the disk, delete a topic, or lower retention: " +
+                                       sealane("topic set TOPIC retention.ms=MS");
+        const auto blocking = refuses_clients(broker, reported.partitions)
+                                  ? ClusterVerdict::kUnavailable
+                                  : ClusterVerdict::kDegraded;
+        const auto say = [&](ClusterVerdict severity, const std::string& what, std::string next) {
+            const std::string who = "broker " + std::to_string(broker.value) + ": ";
+            find(severity, reported.kind, who + what, std::move(next));
+        };
+        const std::string partitions = count_of(reported.partitions.size(), "partition") + " (" +
+                                       first_names(reported.partitions) + ")";
+        if (reported.kind == kind::kDiskFull) {
+            say(blocking, reported.message, free_space);
+        } else if (reported.kind == kind::kDiskFilling) {
+            say(ClusterVerdict::kHealthy, reported.message, free_space);
+        } else if (reported.kind == kind::kDiskReadOnly) {
+            say(blocking, reported.message, "check the kernel log, and make the disk writable");
+        } else if (reported.kind == kind::kLogOffline) {
+            say(blocking,
+                "offline log in " + partitions + ": " + reported.message,
+                "fix the cause; after a disk error, restart the broker");
+        } else if (reported.kind == kind::kFutureTimestamp) {
+            say(ClusterVerdict::kHealthy,
+                "retention is held back in " + partitions + ": " + reported.message,
+                "delete the records up to and including that offset, or set retention.bytes");
+        } else if (reported.kind == kind::kMetadataFailed) {
+            say(ClusterVerdict::kDegraded,
+                reported.message,
+                "fix the cause, then restart the broker");
+        } else if (reported.kind == kind::kFileDescriptors) {
+            say(ClusterVerdict::kDegraded,
+                reported.message,
+                "close idle clients, or raise the limit (LimitNOFILE, ulimit -Hn)");
+        } else if (reported.kind == kind::kMemory) {
+            say(ClusterVerdict::kDegraded, reported.message, "raise the memory limit");
+        } else {
+            say(ClusterVerdict::kDegraded, reported.message, "");  // from a newer broker
+        }
+    }
+
+    [[nodiscard]] static bool cannot_write(const ClusterBroker& broker) {
+        return std::ranges::any_of(broker.conditions, [](const ReportedCondition& reported) {
+            return reported.kind == kafka::condition::kDiskFull ||
+                   reported.kind == kafka::condition::kDiskReadOnly ||
+                   reported.kind == kafka::condition::kLogOffline ||
+                   reported.kind == kafka::condition::kMetadataFailed;
+        });
+    }
+
+    // What to do about the brokers whose replicas of these partitions are missing.
+    [[nodiscard]] std::string advice_for(const std::vector<TopicPartition>& which) const {
+        std::set<BrokerId> missing;
+        for (const TopicPartition& id : which) {
+            const ClusterPartition* partition = state_.partition(id);
+            if (partition == nullptr) continue;
+            for (const BrokerId replica : partition->replicas) {
+                if (partition->leader == kNoBroker || !contains(partition->in_sync, replica))
+                    missing.insert(replica);
+            }
+        }
+        std::vector<BrokerId> down;
+        std::vector<BrokerId> blocked;
+        std::vector<BrokerId> behind;
+        for (const BrokerId id : missing) {
+            const ClusterBroker* broker = state_.broker(id);
+            if (broker == nullptr || broker->fenced || !broker->unreachable.empty()) {
+                down.push_back(id);
+            } else {
+                (cannot_write(*broker) ? blocked : behind).push_back(id);
+            }
+        }
+        std::string advice;
+        const auto add = [&advice](const char* before, const auto& ids, const char* after) {
+            if (ids.empty()) return;
+            advice += before + std::string(ids.size() == 1 ? "broker " : "brokers ") +
+                      id_list(ids) + after + "; ";
+        };
+        add("start ", down, "");
+        add("fix the storage of running ", blocked, "");
+        add("wait for running ", behind, " to catch up");
+        return advice + "see: " + command("brokers");
+    }
+
     void judge_partitions() {
         const auto say = [this](
                              ClusterVerdict severity,
                              const std::string& kind,
                              const std::vector<TopicPartition>& which,
-                             const std::string& meaning,
-                             const std::string& next
+                             const std::string& meaning
                          ) {
             if (which.empty()) return;
             find(
                 severity,
                 kind,
                 count_of(which.size(), "partition") + " " + meaning + ": " + first_names(which),
-                next
+                advice_for(which)
             );
         };
         say(ClusterVerdict::kUnavailable,
             "leaderless",
             health_.leaderless,
-            "without a leader, neither readable nor writable",
-            "start the brokers that hold them; see: " + command("brokers"));
+            "without a leader, neither readable nor writable");
         say(ClusterVerdict::kUnavailable,
             "under-min-isr",
             health_.under_min_in_sync,
-            "below min.insync.replicas, where acks=all is refused",
-            "start the brokers that hold them; see: " + command("brokers"));
+            "below min.insync.replicas, where acks=all is refused");
         say(ClusterVerdict::kDegraded,
             "under-replicated",
             health_.under_replicated,
-            "with replicas out of sync",
-            "see who is behind: " + command("brokers"));
+            "with replicas out of sync");
     }
 
     // Partitions that stop with one broker although others could hold them, too.
@@ -161,9 +267,18 @@ class Judge {
 
     void judge_brokers() {
         for (const ClusterBroker& broker : state_.brokers) {
+            const std::string id = std::to_string(broker.id.value);
+            if (!broker.unreachable.empty()) {
+                find(
+                    ClusterVerdict::kDegraded,
+                    "broker",
+                    "broker " + id + " at " + broker.address +
+                        " does not answer: " + broker.unreachable,
+                    "check that it runs, and that this machine can reach its address"
+                );
+            }
             if (!broker.fenced) continue;
             health_.fenced.push_back(broker.id);
-            const std::string id = std::to_string(broker.id.value);
             find(
                 ClusterVerdict::kDegraded,
                 "broker",

@@ -17,7 +17,7 @@ struct HealthFinding {
     // kHealthy: somebody may want it so, and ought to know.
     ClusterVerdict severity = ClusterVerdict::kDegraded;
     // "leaderless", "under-min-isr", "under-replicated", "few-replicas", "broker", "quorum",
-    // "link"
+    // "link", or the kind of a condition that a broker reports, such as "disk-full"
     std::string kind;
     std::string what;
     std::string next;  // the command that helps; empty: none does by itself

@@ -3,6 +3,7 @@
 #include "common/client/admin_cluster.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/runtime/at_once.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -15,6 +16,7 @@ using runtime::Task;
 
 // Elections take less.
 constexpr Duration kQuorumPatience = std::chrono::seconds(6);
+constexpr Duration kConditionsTimeout = std::chrono::seconds(3);
 
 QuorumNode quorum_node(const kafka::DescribeQuorumResponse::ReplicaState& replica) {
     return {
@@ -107,6 +109,34 @@ Task<void> read_quorum(client::ClusterAdmin& admin, ClusterState& state, Instant
     }
 }
 
+// Brokers are asked at the same time, so that several dead ones cost one timeout.
+Task<void> read_conditions(client::ClusterClient& cluster, ClusterState& state, Instant deadline) {
+    std::vector<ClusterBroker*> live;
+    for (ClusterBroker& broker : state.brokers) {
+        if (!broker.fenced) live.push_back(&broker);
+    }
+    client::ClusterAdmin admin(cluster);
+    const auto read = [&admin, deadline](ClusterBroker* broker) -> Task<void> {
+        const auto reported = co_await admin.conditions(broker->id, deadline);
+        if (!reported) {
+            // A broker that refuses the request is alive.
+            const ErrorCode code = reported.error().code();
+            if (!is_wire_code(code) || is_retriable(code))
+                broker->unreachable = reported.error().to_string();
+            co_return;
+        }
+        for (const client::BrokerCondition& from : *reported) {
+            auto& to = broker->conditions.emplace_back(from.kind, from.message);
+            for (const auto& one : from.partitions)
+                to.partitions.push_back({one.topic, one.partition_index});
+        }
+    };
+    const std::size_t count = live.size();
+    co_await runtime::for_each_at_once<ClusterBroker*>(
+        cluster.world(), std::move(live), read, count
+    );
+}
+
 // By link. A source that holds nothing for links (Apache Kafka, a reader without ACLs) has none.
 Task<std::vector<ExpiredForLink>> expired_for_links(
     client::ClusterClient& source, Instant deadline
@@ -157,7 +187,9 @@ Task<Result<ClusterState>> read_cluster_state(
     const Duration patience = std::min<Duration>(left / 2, kQuorumPatience);
     co_await read_quorum(admin, state, cluster.world().now() + patience);
     if (state.quorum_error.empty()) co_await read_reassignments(admin, state, deadline);
-    const Instant limit = cluster.world().now() + patience;
+    const Duration timeout = std::min(patience / 2, kConditionsTimeout);
+    co_await read_conditions(cluster, state, cluster.world().now() + timeout);
+    const Instant limit = std::min(deadline, cluster.world().now() + patience);
     state.expired = co_await expired_for_links(cluster, limit);
     co_return state;
 }

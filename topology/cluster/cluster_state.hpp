@@ -13,11 +13,20 @@
 
 namespace sealane::topology {
 
+// What a broker reports about itself.
+struct ReportedCondition {
+    std::string kind;  // see common/kafka/messages/broker_conditions.hpp
+    std::string message;
+    std::vector<TopicPartition> partitions = {};  // empty: it concerns the whole broker
+};
+
 struct ClusterBroker {
     BrokerId id = kNoBroker;
     std::string address;
     std::string rack;     // empty: none
     bool fenced = false;  // registered, but its session has ended
+    std::vector<ReportedCondition> conditions = {};
+    std::string unreachable = {};  // why a broker that is not fenced did not answer; empty: it did
 };
 
 struct ClusterPartition {

@@ -151,5 +151,58 @@ TEST(ClusterHealth, AVoterOfUnknownTimesIsNotCalledSilent) {
     EXPECT_TRUE(judge_health(cluster.state()).healthy());
 }
 
+TEST(ClusterHealth, NamesAFullDiskAsTheCauseAndDoesNotAskToStartRunningBrokers) {
+    StateBuilder cluster = three();
+    cluster.state().brokers[2].conditions = {{"disk-full", "the disk of /data is full"}};
+    cluster.at("t", 0).in_sync = ids({1, 2});
+    auto health = judge_health(cluster.state());
+    EXPECT_EQ(health.verdict, ClusterVerdict::kDegraded);
+    EXPECT_EQ(kinds(health), "disk-full under-replicated");
+    EXPECT_EQ(health.findings[0].what, "broker 3: the disk of /data is full");
+    EXPECT_TRUE(health.findings[1].next.starts_with("fix the storage of running broker 3; "));
+
+    cluster.state().brokers[0].conditions = cluster.state().brokers[2].conditions;
+    health = judge_health(cluster.state());
+    EXPECT_EQ(health.verdict, ClusterVerdict::kUnavailable) << "broker 1 leads a partition";
+}
+
+TEST(ClusterHealth, TellsStoppedBrokersFromThoseThatCatchUp) {
+    StateBuilder cluster = three();
+    cluster.state().brokers[1].fenced = true;
+    cluster.at("t", 0).in_sync = ids({1});
+    EXPECT_EQ(
+        judge_health(cluster.state()).findings[0].next,
+        "start broker 2; wait for running broker 3 to catch up; see: sealane cluster brokers "
+        "--cluster=c"
+    );
+}
+
+TEST(ClusterHealth, AnOfflineLogIsUnavailableWhereItLeads) {
+    StateBuilder cluster = three();
+    cluster.state().brokers[0].conditions = {{"log-offline", "IO: sync failed", {named("t", 1)}}};
+    EXPECT_EQ(judge_health(cluster.state()).verdict, ClusterVerdict::kDegraded);
+    cluster.state().brokers[0].conditions[0].partitions = {named("t", 0)};
+    EXPECT_EQ(judge_health(cluster.state()).verdict, ClusterVerdict::kUnavailable);
+}
+
+TEST(ClusterHealth, WarnsWithoutChangingTheVerdict) {
+    StateBuilder cluster = three();
+    cluster.state().brokers[0].conditions = {
+        {"disk-filling", "full in 3 h"}, {"future-timestamp", "100 h ahead", {named("t", 0)}}
+    };
+    const auto health = judge_health(cluster.state());
+    EXPECT_TRUE(health.healthy());
+    EXPECT_EQ(kinds(health), "disk-filling future-timestamp");
+}
+
+TEST(ClusterHealth, WhatIsNotKnownIsNotHealthy) {
+    StateBuilder cluster = three();
+    cluster.state().brokers[0].conditions = {{"of-a-newer-broker", "something"}};
+    cluster.state().brokers[1].unreachable = "CONNECTION_REFUSED";
+    const auto health = judge_health(cluster.state());
+    EXPECT_EQ(health.verdict, ClusterVerdict::kDegraded);
+    EXPECT_EQ(kinds(health), "of-a-newer-broker broker");
+}
+
 }  // namespace
 }  // namespace sealane::topology
