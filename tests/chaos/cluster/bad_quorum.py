@@ -85,7 +85,7 @@ def quorum_lost(cluster, report):
     with report.case(PART, "quorum lost: readiness", "what /readyz of the third says") as saw:
         status, text = left.page("/readyz")
         saw(f"{status}: {text.strip()}")
-        check(status in (200, 503), text)
+        check(status == 503, text)
     with report.case(PART, "quorum back", "both start again; nothing is lost"):
         for number in (2, 3):
             cluster.nodes[number].spawn()
