@@ -36,6 +36,7 @@ STANDBY = "ops/docs/disaster-recovery/set-up-a-standby.md"
 SWITCHOVER = "ops/docs/disaster-recovery/switchover.md"
 FAILOVER = "ops/docs/disaster-recovery/failover.md"
 FAILBACK = "ops/docs/disaster-recovery/failback.md"
+SALVAGE = "ops/docs/disaster-recovery/salvage.md"
 PROMOTE = "ops/docs/disaster-recovery/promote.md"
 DRILLS = "ops/docs/disaster-recovery/drills.md"
 SPLIT_BRAIN = "ops/docs/disaster-recovery/split-brain-protection.md"
@@ -263,7 +264,7 @@ def lose_primary(reader, unreplicated):
     check("delete" not in reader.do("sealane link status"), "the status suggests deleting records that only korea has")
 
 
-@story(SWITCHOVER, FAILOVER, FAILBACK)
+@story(SWITCHOVER, FAILOVER, FAILBACK, SALVAGE)
 def runbooks(reader):
     start_standby(reader)
     reader.follow(SWITCHOVER)
@@ -279,6 +280,9 @@ def runbooks(reader):
     reader.follow(FAILBACK, "1. Rejoin the old primary")
     check_equal(reader)
     check(len(records(reader, "korea", "salvage.orders")) == 50, "the rejoin did not salvage the lost records")
+    before = records(reader, "tokyo")
+    reader.follow(SALVAGE)
+    check(records(reader, "tokyo") == before + [str(number) for number in range(1, 51)], "the salvaged records were not appended")
     switch_back(reader)
 
     lose_primary(reader, 5)
