@@ -5,11 +5,11 @@ from collections.abc import Callable
 
 import yaml
 from harness import kcat, setting_up
+from harness.connect_worker import class_path, set_up_connect
 from harness.failures import Failed, check
 from harness.kafka_jars import KafkaBroker, java, set_up_tools
 from harness.processes import Daemon
 from harness.waiting import wait_for
-from interop.support.connect_worker import class_path, set_up_connect
 
 README = "README.md"
 TOUR = "ops/docs/start/tour.md"

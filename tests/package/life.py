@@ -86,7 +86,7 @@ def sends_from_the_page_cache(machine, _):
     machine.run("apt-get install -y --no-install-recommends strace")
     machine.run("yes $(printf '%0999d' 0) | head -n 8000 | kcat -b 127.0.0.1:9092 -P -t bulk")
     machine.run(f"systemd-run --unit=trace strace -f -e trace=sendfile -o /srv/calls -p {main_process(machine)}")
-    wait_for(lambda: "attached" in machine.run("journalctl -u trace -o cat"), "strace")
+    wait_for("strace attached", lambda: "attached" in machine.run("journalctl -u trace -o cat"), PATIENCE)
     machine.run("kcat -b 127.0.0.1:9092 -C -t bulk -e -q >/dev/null; systemctl stop trace")
     expect_text(machine.run("cat /srv/calls"), "sendfile(")
 

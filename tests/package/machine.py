@@ -53,7 +53,9 @@ def apt_source():
     listed = subprocess.run(["apt-get", "indextargets", "--format", "$(SITE) $(RELEASE)"],
                             capture_output=True, text=True, check=True).stdout
     sites = [line.split()[0] for line in listed.splitlines() if line.split()[1] in CODENAMES.values()]
-    return sites[0] if sites else "http://deb.debian.org/debian"
+    if not sites:
+        raise Failed("apt has no source for Debian 12 or 13 on this host: configure one and run apt-get update")
+    return sites[0]
 
 
 def bare_system(release, cache):

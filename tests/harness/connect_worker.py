@@ -4,9 +4,9 @@ import json
 import urllib.error
 import urllib.request
 
-from harness.kafka_jars import java
-from harness.processes import Daemon, free_ports
-from harness.setting_up import TOOLS, maven
+from .kafka_jars import java
+from .processes import Daemon, free_ports
+from .setting_up import TOOLS, maven
 
 # A rebalance after a worker was lost waits this long for it to come back; the default is minutes.
 REJOIN_MS = 1000
