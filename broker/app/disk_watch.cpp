@@ -25,9 +25,15 @@ DiskWatch::DiskWatch(runtime::World& world, PartitionTable& partitions, quorum::
       tasks_(world) {}
 
 void DiskWatch::start() {
-    tasks_.spawn([this]() -> Task<void> {
-        co_await check();
-        while (co_await tasks_.sleep(kDiskCheckInterval)) co_await check();
+    // A refused write ends the wait, so that producers do not get the space of the reserve file.
+    runtime::Event& refused = partitions_.context().lacks_room;
+    tasks_.on_stop([&refused] { refused.notify_all(); });
+    tasks_.spawn([this, &refused]() -> Task<void> {
+        while (!tasks_.stopping()) {
+            co_await check();
+            if (tasks_.stopping()) co_return;
+            (void)co_await refused.wait_until(world_.now() + kDiskCheckInterval);
+        }
     });
 }
 
