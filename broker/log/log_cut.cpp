@@ -3,6 +3,7 @@
 // Segments at the end go newest first and at the start oldest first after the log start is durable,
 // so that a crash at any moment leaves one run of offsets without a hole.
 
+#include "broker/log/disk_space.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/retention_plan.hpp"
 #include "broker/log/segment_name.hpp"
@@ -145,6 +146,12 @@ Task<Status> PartitionLog::Inner::restart_at(Offset start) {
     rewritten_to = written_point = start;
     trust_to(start);
     sync_requested = start;
+    // The new segment may need the space and the inodes of the old ones.
+    if (done && shared.disk != nullptr) {
+        co_await shared.disk->observe();
+        if (!shared.disk->budget().has_margin())
+            done = co_await remove_deleted_files(Instant::never());
+    }
     if (done) {
         next.log_start = next.first_dirty = next.rewritten_to = start;
         done = co_await save_bounds(next);

@@ -192,16 +192,18 @@ Task<Status> PartitionLog::Inner::add_segment(Offset base) {
         segment->active->jitter_ms =
             shared.world.rng().between(0, opening.config.segment_jitter_ms - 1);
     }
+    // The log file comes last. If a failed roll left one, appends would continue in the old
+    // segment, and the next opening would take the empty file for the end of the log.
+    SEALANE_CO_CHECK(co_await files.trim_files(*segment));
     SEALANE_CO_TRY(
         const auto file,
         co_await shared.file_cache.use(
             segment->log_file, files.path(base, kLogSuffix), OpenMode::kCreate
         )
     );
-    // What a crash or a failed roll left under this name is not part of the log.
+    // What a crash left under this name is not part of the log.
     SEALANE_CO_TRY(const std::uint64_t size, file->size());
     if (size != 0) SEALANE_CO_CHECK(co_await file->truncate(0));
-    SEALANE_CO_CHECK(co_await files.trim_files(*segment));
     directory_dirty = true;
     segments.push_back(std::move(segment));
     co_return Status{};

@@ -35,7 +35,7 @@ struct Quorum::Inner : LogListener {
     runtime::Task<Status> step(Decide decide, BufferSlice bytes = {});
     runtime::Task<void> perform(Effects fx, BufferSlice bytes);
     runtime::Task<bool> save(ElectionState state);
-    runtime::Task<Status> truncate_log(Offset to);
+    runtime::Task<Status> cut_log(std::function<runtime::Task<Status>()> cut);
     runtime::Task<bool> change_log(const Effects& fx, BufferSlice bytes, Effects& next);
     // As PartitionLog's two appends; with the reserve, should the disk be full.
     runtime::Task<Result<AppendOutcome>> write_log(BufferSlice bytes, AppendOrigin origin);

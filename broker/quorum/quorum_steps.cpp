@@ -66,13 +66,15 @@ Task<bool> Quorum::Inner::save(ElectionState state) {
     }
 }
 
-// A truncation that fails without taking the log offline has changed nothing, and is tried again.
-Task<Status> Quorum::Inner::truncate_log(Offset to) {
+// A truncation or restart that fails without taking the log offline has changed nothing, and is
+// tried again.
+Task<Status> Quorum::Inner::cut_log(std::function<Task<Status>()> cut) {
     for (;;) {
-        const Status cut = co_await log->truncate_to(to);
-        if (cut || !runtime::is_shortage(cut.error()) || closing) co_return cut;
+        const Status done = co_await cut();
+        if (done || log->offline_cause() || !runtime::is_shortage(done.error()) || closing)
+            co_return done;
         if (co_await release_reserve()) continue;
-        lines.error("no room to truncate the metadata log", {{"error", cut.error()}});
+        lines.error("no room to truncate the metadata log", {{"error", done.error()}});
         (void)co_await work.wait_until(world.now() + kTryDiskAgain);
     }
 }
@@ -86,7 +88,7 @@ Task<bool> Quorum::Inner::change_log(const Effects& fx, BufferSlice bytes, Effec
         lines.info(
             "metadata log truncated", {{"from", log->end_offset()}, {"to", *fx.truncate_to}}
         );
-        const auto cut = co_await truncate_log(*fx.truncate_to);
+        const auto cut = co_await cut_log([&] { return log->truncate_to(*fx.truncate_to); });
         if (!cut) {
             give_up(cut.error());
             co_return false;
@@ -168,7 +170,8 @@ Task<void> Quorum::Inner::write_snapshot_part(const Effects& fx, BufferSlice byt
     if (!fx.install) co_return;
     const auto content = co_await snapshots.finish_parts(*fx.install);
     if (!content) co_return refused_write(content.error(), next);
-    if (const auto restarted = co_await log->restart_at(fx.install->end); !restarted) {
+    const auto restarted = co_await cut_log([&] { return log->restart_at(fx.install->end); });
+    if (!restarted) {
         co_return give_up(restarted.error());
     }
     ++figures.snapshots_loaded;

@@ -91,5 +91,18 @@ TEST(LogWithoutSpace, ADeletedPartitionIsRemovedAndItsSuccessorStartsEmpty) {
     world.drop_all();
 }
 
+TEST(LogWithoutSpace, ARollThatRanOutOfInodesLeavesNoSegmentBehind) {
+    LogBench bench;
+    ASSERT_TRUE(bench.open());
+    ASSERT_TRUE(bench.append(make_batch("before")));
+    bench.world.files().fail_matching("create", "01.digest", ErrorCode::kNoSpace);
+    ASSERT_FALSE(bench.world.run(bench.log->roll()));
+    ASSERT_TRUE(bench.append(make_batch("after")));
+    ASSERT_TRUE(bench.world.run(bench.log->close()));
+    ASSERT_TRUE(bench.open(Offset(2), true));
+    EXPECT_FALSE(bench.log->offline_cause());
+    EXPECT_EQ(bench.log->end_offset(), Offset(2));
+}
+
 }  // namespace
 }  // namespace sealane::broker
