@@ -121,6 +121,7 @@ Task<Status> create_one(
                 image, services.controller_duties.policy(image), services.world.rng(), topic
             )
         );
+        SEALANE_CHECK(services.may_create(image, topic.name));
         count(*result, records);
         return records;
     };

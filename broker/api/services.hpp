@@ -54,6 +54,12 @@ struct Services {
         [](const Image&, std::string_view) { return Status{}; };
     // Whether a link fills the topic: it holds what its source does, and nothing that begins here.
     std::function<bool(std::string_view topic)> is_replica = [](std::string_view) { return false; };
+    // Whether another cluster has taken the topic over, or is about to.
+    std::function<bool(std::string_view topic)> is_fenced = [](std::string_view) { return false; };
+    // Whether a topic of this name may be created: kPolicyViolation where another cluster is its
+    // primary. The image may be one that is not published yet.
+    std::function<Status(const Image& image, std::string_view topic)> may_create =
+        [](const Image&, std::string_view) { return Status{}; };
     // Whether what was appended is acknowledged still. Not where another cluster has taken the
     // topic over without waiting for the rest: kNotLeaderOrFollower.
     std::function<Status(const Image& image, std::string_view topic)> may_acknowledge =

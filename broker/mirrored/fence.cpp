@@ -1,6 +1,7 @@
 #include "broker/mirrored/fence.hpp"
 
 #include "broker/mirrored/promotion_plan.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/kafka/codec/instantiate.hpp"
 
 #include <algorithm>
@@ -70,7 +71,69 @@ void keep_cuts(const Image& image, const Fence& left, Fence& now) {
     }
 }
 
+// A fence that an older program set gets its scope from the next request of its epoch, unless some
+// of its topics have failed back since.
+bool lacks_scope(const Fence& known, const kafka::AlterMirrorLinkRequest& request) {
+    if (!known.scope.empty() || request.scope.empty() || request.topics.empty()) return false;
+    std::set<Uuid> ids;
+    for (const kafka::MirrorLinkTopic& topic : known.topics) ids.insert(topic.source_topic_id);
+    return std::ranges::all_of(request.topics, [&ids](const kafka::MirrorLinkTopic& topic) {
+        return ids.contains(topic.source_topic_id);
+    });
+}
+
+// A cluster with new disks may hear of the old failover only after it has copied the topics and
+// become their primary again. That request is about topics that no longer exist.
+bool is_from_before_failback(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
+    std::set<Uuid> namesakes;
+    for (const kafka::MirrorLinkTopic& topic : request.topics) {
+        if (image.topic(topic.source_topic_id) != nullptr) return false;
+        if (const auto now = image.topic(topic.source_topic)) namesakes.insert(now->id);
+    }
+    const LinkTable links = LinkTable::of(image);
+    return std::ranges::any_of(links.links(), [&](const auto& entry) {
+        const LinkState& link = entry.second;
+        return link.source_cluster_id == request.writer_cluster_id &&
+               std::ranges::any_of(link.ends, [&namesakes](const kafka::MirrorLinkEnd& end) {
+                   return namesakes.contains(end.topic_id);
+               });
+    });
+}
+
+std::vector<kafka::MirrorLinkTopic> existing_topics(const Image& image, const Fence& fence) {
+    std::vector<kafka::MirrorLinkTopic> topics = fence.topics;
+    std::erase_if(topics, [&image](const kafka::MirrorLinkTopic& topic) {
+        return image.topic(topic.source_topic_id) == nullptr;
+    });
+    return topics;
+}
+
 }  // namespace
+
+void fence_scope(const Image& image, const kafka::TopicScope& scope, Fence& fence) {
+    fence.scope = scope;
+    const LinkTable links = LinkTable::of(image);
+    const FenceTable fences = FenceTable::of(image);
+    std::map<std::string, kafka::MirrorLinkTopic> topics;
+    for (const kafka::MirrorLinkTopic& topic : fence.topics) topics[topic.source_topic] = topic;
+    for (const auto& [name, topic] : image.topics()) {
+        if (!config::scope_covers(scope, name) || links.owner_of(name) != nullptr) continue;
+        const std::string* other = fences.link_over(topic->id);
+        if (other == nullptr || *other == fence.link) topics[name] = {name, topic->id, name};
+    }
+    fence.topics.clear();
+    for (auto& [name, topic] : topics) fence.topics.push_back(std::move(topic));
+}
+
+Result<Records> release_scope(const Image& image, const std::string& link) {
+    const FenceTable fences = FenceTable::of(image);
+    const auto known = fences.fences().find(link);
+    if (known == fences.fences().end() || known->second.scope.empty()) return Records{};
+    Fence released = known->second;
+    released.scope = {};
+    SEALANE_TRY(auto record, record_of(released));
+    return Records{std::move(record)};
+}
 
 Result<MetadataRecord> record_of(const Fence& fence) {
     SEALANE_TRY(BufferSlice value, kafka::encode(fence, kVersion));
@@ -155,18 +218,25 @@ LinkDecision decide_fence(
     fence.ends = request.ends;
     if (!comes_back) fence.topics = request.topics;
     if (comes_back && known != table.fences().end()) fence.ends = known->second.ends;
+    bool takes_scope = !comes_back && !request.scope.empty();
     if (known != table.fences().end() && known->second.authority_epoch >= fence.authority_epoch) {
+        decision.answer.fenced = existing_topics(image, known->second);
         decision.answer.link_epoch = known->second.authority_epoch;
         const bool same = known->second.authority_epoch == fence.authority_epoch;
         const bool moves = same && known->second.planned && !known->second.moved && !fence.planned;
         const bool tells_ends = same && known->second.ends.empty() && !request.ends.empty();
-        if (!moves && !tells_ends) return decision;
+        takes_scope = takes_scope && same && lacks_scope(known->second, request) &&
+                      !is_from_before_failback(image, request);
+        if (!moves && !tells_ends && !takes_scope) return decision;
         fence = known->second;
         fence.moved = fence.moved || moves;
         if (tells_ends) fence.ends = request.ends;
-    } else if (known != table.fences().end()) {
-        keep_cuts(image, known->second, fence);
+    } else {
+        takes_scope = takes_scope && !is_from_before_failback(image, request);
+        if (known != table.fences().end()) keep_cuts(image, known->second, fence);
     }
+    if (takes_scope) fence_scope(image, request.scope, fence);
+    decision.answer.fenced = existing_topics(image, fence);
     if (comes_back && known != table.fences().end()) {
         auto raised = begin_new_reign(image, known->second, own_id, fence);
         if (!raised) return refuse(raised.error().code(), raised.error().detail());

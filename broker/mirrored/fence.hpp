@@ -5,7 +5,8 @@
 //
 // A  A fence only ever gives way to one of a higher authority epoch: words of the past change
 //    nothing, however late they come. In its own epoch a planned move ends, once.
-// B  It holds topics by id. One that is made anew under the old name is open.
+// B  It holds topics by id: those that the target had, and all others in the link's scope. No topic
+//    can be created in that scope while the fence stands (standby.hpp), so the list stays complete.
 
 #include "broker/mirrored/cuts.hpp"
 #include "broker/mirrored/link_state.hpp"
@@ -35,6 +36,7 @@ struct Fence {
     LeaderEpoch since = kNoLeaderEpoch;
     // The same of earlier turns of the other cluster.
     MirrorCuts cuts;
+    kafka::TopicScope scope;  // empty once the fence is lifted, or where an older program set it
 
     static void fields(auto& io, auto& m) {
         using kafka::Since;
@@ -47,6 +49,7 @@ struct Fence {
         io.field("Ends", m.ends, Since{0}, kafka::Tagged{2});
         io.field("SinceEpoch", m.since, Since{0}, kafka::Tagged{3});
         io.field("Cuts", m.cuts, Since{0}, kafka::Tagged{4});
+        io.field("Scope", m.scope, Since{0}, kafka::Tagged{5});
     }
     friend bool operator==(const Fence&, const Fence&) = default;
 };
@@ -76,6 +79,13 @@ using FenceView = ImageView<FenceTable>;
 [[nodiscard]] std::int32_t reign_over(
     const Image& image, const std::vector<kafka::MirrorLinkTopic>& topics
 );
+
+// Extends the fence to `scope` and to the topics in it. Replicas are read-only already, and topics
+// under another link's fence (a drill's probes) stay with that one.
+void fence_scope(const Image& image, const kafka::TopicScope& scope, Fence& fence);
+
+// Lets clients create topics in the scope of the link's fence again. Fenced topics stay fenced.
+[[nodiscard]] Result<Records> release_scope(const Image& image, const std::string& link);
 
 // `own_id`: of this cluster. In its name a fence is lifted.
 [[nodiscard]] LinkDecision decide_fence(

@@ -1,8 +1,10 @@
 #include "broker/mirrored/link_moves.hpp"
 
 #include "broker/mirrored/fence.hpp"
+#include "common/config/name_scope.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace sealane::broker {
 namespace {
@@ -30,6 +32,22 @@ bool is_fenced(const Image& image, const LinkState& link) {
     });
 }
 
+// Topics that were created here since the link was promoted are reopened with the others. Their
+// ids at the source are unknown, so a rejoin finds no common history for them.
+void bind_later_topics(const Image& image, LinkState& link) {
+    std::set<std::string> bound;
+    for (const kafka::MirrorLinkTopic& topic : link.topics) bound.insert(topic.target_topic);
+    const FenceTable fences = FenceTable::of(image);
+    for (const auto& [name, topic] : image.topics()) {
+        const std::string* fence = fences.link_over(topic->id);
+        if (fence == nullptr || bound.contains(name)) continue;
+        const bool is_ours = fences.fences().at(*fence).writer_cluster_id == link.source_cluster_id;
+        if (is_ours && config::scope_covers(link.scope, name))
+            link.topics.push_back({name, Uuid{}, name});
+    }
+    std::ranges::sort(link.topics, {}, &kafka::MirrorLinkTopic::source_topic);
+}
+
 // The source was told to go on while this cluster could not be reached: from now on it is the old
 // writer, and can follow once it rejoins.
 LinkDecision overrule(
@@ -45,6 +63,7 @@ LinkDecision overrule(
     for (const kafka::MirrorLinkTopic& bound : link.topics)
         if (const auto topic = image.topic(bound.target_topic))
             fence.topics.push_back({bound.target_topic, topic->id, bound.source_topic});
+    fence_scope(image, link.scope, fence);
     LinkDecision decision = accept(&link, changed);
     auto record = record_of(fence);
     if (!record) return refuse(record.error().code(), record.error().detail(), &link);
@@ -85,6 +104,7 @@ LinkDecision promote(
     if (open || (lost && request.takes_authority)) {
         changed.state = kafka::kLinkPromoting;
         changed.reopened = !open;
+        if (changed.reopened) bind_later_topics(image, changed);
         changed.awaits_lease = link.lease_ms > 0 && is_taken(changed) && !ends_switchover;
         changed.awaits_witness = changed.awaits_lease && link.witnessed;
         changed.switching_over = false;

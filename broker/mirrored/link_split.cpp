@@ -54,6 +54,7 @@ LinkDecision split_off(
     part.name = request.into;
     part.kind = link.kind;
     part.source_cluster_id = link.source_cluster_id;
+    part.split_from = link.name;
     part.state = kafka::kLinkPaused;
     part.epoch += known == nullptr ? 0 : 1;
     part.authority_epoch += part.authority_epoch % 2;  // the source writes these topics

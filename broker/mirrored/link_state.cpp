@@ -4,6 +4,7 @@
 #include "broker/mirrored/hold.hpp"
 #include "broker/mirrored/link_moves.hpp"
 #include "broker/mirrored/link_split.hpp"
+#include "broker/mirrored/standby.hpp"
 #include "common/kafka/codec/instantiate.hpp"
 
 #include <algorithm>
@@ -56,6 +57,7 @@ LinkDecision upsert(const LinkState* link, const Request& request) {
         made.authority_epoch = known_to_source(request);
         made.lease_ms = request.lease_ms;
         made.witnessed = request.witnessed;
+        made.scope = request.scope;
         return accept(nullptr, made);
     }
     if (link->kind != request.kind)
@@ -86,6 +88,9 @@ LinkDecision upsert(const LinkState* link, const Request& request) {
         changed.witnessed = request.witnessed;
     }
     changed.target_authority = std::max(link->target_authority, request.target_authority);
+    changed.scope = request.scope;
+    // A mirror that reports no scope is older and would never withdraw these.
+    if (request.scope.empty()) changed.reverse_scopes.clear();
     changed.source_reign = std::max(link->source_reign, request.source_reign);
     if (changed.source_reign > link->source_reign) ++changed.epoch;
     return accept(link, changed);
@@ -132,7 +137,8 @@ std::pair<ErrorCode, std::string> check_pin(
     const Image& image,
     const LinkTable& links,
     const LinkState& link,
-    const kafka::MirrorLinkTopic& topic
+    const kafka::MirrorLinkTopic& topic,
+    bool is_fenced_at_source
 ) {
     if (const Status name = check_topic_name(topic.target_topic); !name)
         return {name.error().code(), name.error().detail()};
@@ -150,8 +156,9 @@ std::pair<ErrorCode, std::string> check_pin(
             };
         return {ErrorCode::kInvalidRequest, "bound to target topic " + bound->target_topic};
     }
-    // The source is being fenced from the topics that there were.
-    if (link.switching_over) return {ErrorCode::kInvalidRequest, "the link is switching over"};
+    // A topic that the source has not fenced would have two primaries after the switchover.
+    if (link.switching_over && !is_fenced_at_source)
+        return {ErrorCode::kInvalidRequest, "the link is switching over"};
     for (const auto& [name, other] : links.links()) {
         // An aggregate link that follows the primary keeps its bindings at the standby, unused.
         if (other.state == kafka::kLinkPromoted || other.target_authority > 0) continue;
@@ -174,8 +181,9 @@ LinkDecision pin(
 ) {
     LinkState changed = link;
     std::vector<Response::TopicResult> results;
+    const bool fenced = request.authority_epoch == link.authority_epoch;
     for (const kafka::MirrorLinkTopic& topic : request.topics) {
-        auto [code, why] = check_pin(image, links, changed, topic);
+        auto [code, why] = check_pin(image, links, changed, topic, fenced);
         Response::TopicResult result;
         result.source_topic = topic.source_topic;
         result.error_code = code;
@@ -317,6 +325,8 @@ LinkDecision decide_link(const Image& image, const Request& request) {
         case kafka::kLinkSplit:
             if (!open) return refuse(ErrorCode::kInvalidRequest, "the link is promoted", link);
             return split_off(image, links, *link, request);
+        case kafka::kLinkStandBy:
+            return stand_by(*link, request);
         default:
             return refuse(ErrorCode::kInvalidRequest, "unknown operation", link);
     }

@@ -61,6 +61,11 @@ struct LinkState {
     // Promoting by force: the source may not know of it, so what it was promised has to run out.
     bool awaits_lease = false;
     bool awaits_witness = false;
+    kafka::TopicScope scope;  // the names that a replica link covers; older mirrors report none
+    // The scopes of the idle reverse links, once this cluster is the standby (standby.hpp).
+    std::vector<kafka::TopicScope> reverse_scopes;
+    std::string split_from;  // set in a link that link_split.hpp created
+    bool rejoined = false;   // at least once; in records of older versions only `cuts` shows it
 
     static void fields(auto& io, auto& m) {
         using kafka::Since;
@@ -84,6 +89,10 @@ struct LinkState {
         io.field("Witnessed", m.witnessed, Since{0}, kafka::Tagged{11});
         io.field("AwaitsLease", m.awaits_lease, Since{0}, kafka::Tagged{12});
         io.field("AwaitsWitness", m.awaits_witness, Since{0}, kafka::Tagged{13});
+        io.field("Scope", m.scope, Since{0}, kafka::Tagged{20});
+        io.field("ReverseScopes", m.reverse_scopes, Since{0}, kafka::Tagged{21});
+        io.field("SplitFrom", m.split_from, Since{0}, kafka::Tagged{22});
+        io.field("Rejoined", m.rejoined, Since{0}, kafka::Tagged{23});
         io.field("TargetAuthority", m.target_authority, Since{0}, kafka::Tagged{30});
     }
     friend bool operator==(const LinkState&, const LinkState&) = default;

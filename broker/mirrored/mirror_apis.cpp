@@ -6,6 +6,7 @@
 #include "broker/metadata/producer_id_blocks.hpp"
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/rejoin.hpp"
+#include "broker/mirrored/standby.hpp"
 #include "broker/mirrored/witness.hpp"
 #include "common/base/mutants.hpp"
 
@@ -151,6 +152,9 @@ LinkDecision release_link(const Image& image, const kafka::AlterMirrorLinkReques
             decision.records.emplace_back(
                 ExtensionRecord{std::string(family), request.link_name, std::nullopt}
             );
+    const auto unscoped = release_scope(image, request.link_name);
+    if (!unscoped) return broker::refuse(unscoped.error().code(), unscoped.error().detail());
+    decision.records.insert(decision.records.end(), unscoped->begin(), unscoped->end());
     if (decision.records.empty())
         return broker::refuse(
             ErrorCode::kResourceNotFound, "nothing is kept for a link " + request.link_name
@@ -173,6 +177,28 @@ void register_leases(ApiRegistry& registry, const std::shared_ptr<MirrorServices
         }
     );
     mirror->broker.metric_sources.push_back(&mirror->leases);
+}
+
+// What the other handlers ask before they change a topic.
+void register_write_checks(Services& services, const std::shared_ptr<MirrorServices>& mirror) {
+    services.may_produce = [mirror](const Image&, std::string_view topic) {
+        return may_produce(*mirror, topic);
+    };
+    services.is_replica = [mirror](std::string_view topic) {
+        return mirror->table().owner_of(topic) != nullptr;
+    };
+    services.is_fenced = [mirror](std::string_view topic) { return !check_fences(*mirror, topic); };
+    services.may_create = [guard = std::make_shared<CreationGuard>()](
+                              const Image& image, std::string_view topic
+                          ) { return guard->check(image, topic); };
+    services.may_acknowledge = [mirror](const Image&, std::string_view topic) -> Status {
+        SEALANE_CHECK(check_fences(*mirror, topic, true));
+        return mirror->leases.check(topic);
+    };
+    services.cuts_transactions = [mirror] {
+        return mirror->fences.at(mirror->broker.metadata.image()).cuts_transactions() ||
+               mirror->leases.lacks_any();
+    };
 }
 
 LinkDecision decide_link(
@@ -270,20 +296,7 @@ void register_mirror_apis(ApiRegistry& registry, Services& services) {
                                                       const std::shared_ptr<const Image>& image,
                                                       std::string_view topic
                                                   ) { return view->at(image).is_filled(topic); });
-    services.may_produce = [mirror](const Image&, std::string_view topic) {
-        return may_produce(*mirror, topic);
-    };
-    services.is_replica = [mirror](std::string_view topic) {
-        return mirror->table().owner_of(topic) != nullptr;
-    };
-    services.may_acknowledge = [mirror](const Image&, std::string_view topic) -> Status {
-        SEALANE_CHECK(check_fences(*mirror, topic, true));
-        return mirror->leases.check(topic);
-    };
-    services.cuts_transactions = [mirror] {
-        return mirror->fences.at(mirror->broker.metadata.image()).cuts_transactions() ||
-               mirror->leases.lacks_any();
-    };
+    register_write_checks(services, mirror);
     services.on_ready.push_back([mirror] {
         mirror->broker.tasks.spawn([mirror] { return end_abandoned_transactions(*mirror); });
     });

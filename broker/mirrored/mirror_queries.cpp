@@ -88,8 +88,10 @@ Task<Reply<kafka::MirrorLinksResponse>> mirror_links(
     kafka::MirrorLinksResponse response;
     response.cluster_id = mirror.broker.cluster_id;
     response.abilities = kafka::kKeepsTimestamps | kafka::kFollowsPrimary;
+    const std::string& source = request.source_cluster_id;
     for (const auto& [name, link] : mirror.table().links()) {
         if (request.link_name && *request.link_name != name) continue;
+        if (!source.empty() && source != link.source_cluster_id) continue;
         kafka::MirrorLinksResponse::Link answer;
         answer.name = name;
         answer.kind = link.kind;
@@ -105,8 +107,13 @@ Task<Reply<kafka::MirrorLinksResponse>> mirror_links(
         answer.cuts = link.cuts;
         answer.target_authority = link.target_authority;
         answer.awaits_witness = link.awaits_witness;
+        answer.scope = link.scope;
+        answer.reverse_scopes = link.reverse_scopes;
+        answer.split_from = link.split_from;
+        answer.rejoined = link.rejoined || !link.cuts.empty();
         response.links.push_back(std::move(answer));
     }
+    if (!source.empty()) co_return response;
     for (const auto& [name, fence] : mirror.fences.at(mirror.broker.metadata.image()).fences()) {
         if (request.link_name && *request.link_name != name) continue;
         response.fences.push_back(

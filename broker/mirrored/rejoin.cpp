@@ -1,6 +1,7 @@
 #include "broker/mirrored/rejoin.hpp"
 
 #include "broker/mirrored/cuts.hpp"
+#include "common/config/name_scope.hpp"
 
 #include <algorithm>
 #include <map>
@@ -42,6 +43,36 @@ void note_cuts(const Image& image, LinkState& link) {
     }
 }
 
+// Whether the link's source has taken over from this cluster, and nothing of the link has become
+// writable here since.
+bool is_fenced_by_source(const Image& image, const FenceTable& fences, const LinkState& link) {
+    const auto is_writable = [&](const kafka::MirrorLinkTopic& bound) {
+        const Image::TopicPtr topic = image.topic(bound.target_topic);
+        return topic != nullptr && fences.link_over(topic->id) == nullptr;
+    };
+    if (link.state == kafka::kLinkPromoted && std::ranges::any_of(link.topics, is_writable))
+        return false;
+    return std::ranges::any_of(fences.fences(), [&link](const auto& entry) {
+        const Fence& fence = entry.second;
+        return fence.writer_cluster_id == link.source_cluster_id && !fence.topics.empty();
+    });
+}
+
+// Whether the promoted link takes back what the fence gave to its source. Topics that were copied
+// anew since have other ids, so the scope decides too.
+bool is_lifted_by(const Fence& fence, const LinkState& link, const std::set<Uuid>& opened) {
+    const auto is_opened = [&opened](const kafka::MirrorLinkTopic& fenced) {
+        return opened.contains(fenced.source_topic_id);
+    };
+    const auto is_in_scope = [&fence](const kafka::MirrorLinkTopic& bound) {
+        return config::scope_covers(fence.scope, bound.target_topic);
+    };
+    const bool reverses =
+        fence.writer_cluster_id == link.source_cluster_id && link.split_from.empty();
+    return std::ranges::any_of(fence.topics, is_opened) ||
+           (reverses && std::ranges::any_of(link.topics, is_in_scope));
+}
+
 }  // namespace
 
 LinkDecision decide_rejoin(const Image& image, const Request& request) {
@@ -56,10 +87,15 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
         return topics.contains(topic.source_topic);
     };
     const bool fills = link->state == kafka::kLinkRunning && !topics.empty();
+    LinkState changed = *link;
+    changed.rejoined = true;
     if (link->rejoining || (fills && std::ranges::all_of(request.topics, is_filled)))
-        return accept(link, *link);
+        return accept(link, changed);
     const bool moves = link->state == kafka::kLinkPromoting || link->switching_over;
-    if (link->kind != kafka::kReplicaLink || moves || request.topics.empty() ||
+    const FenceTable fences = FenceTable::of(image);
+    // Without topics: the clusters have none in common any more, and the link copies them anew.
+    const bool has_cause = !request.topics.empty() || is_fenced_by_source(image, fences, *link);
+    if (link->kind != kafka::kReplicaLink || moves || !has_cause ||
         std::ranges::any_of(request.topics, is_filled))
         return refuse(
             ErrorCode::kInvalidRequest,
@@ -67,14 +103,12 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
             "back",
             link
         );
-    const FenceTable fences = FenceTable::of(image);
     std::set<TopicPartition> ends;
     for (const kafka::MirrorLinkEnd& end : request.ends)
         ends.insert({end.topic, end.partition_index});
     for (const kafka::MirrorLinkTopic& topic : request.topics)
         if (std::string why = trouble_with(image, fences, topic, ends); !why.empty())
             return refuse(ErrorCode::kPolicyViolation, std::move(why), link);
-    LinkState changed = *link;
     changed.state = kafka::kLinkPromoting;
     changed.rejoining = true;
     changed.ends = request.ends;
@@ -93,15 +127,18 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
 
 Result<Records> lift_fences(const Image& image, const LinkState& link) {
     Records records;
-    for (const auto& [name, fence] : FenceTable::of(image).fences()) {
+    std::set<Uuid> opened;
+    for (const kafka::MirrorLinkTopic& bound : link.topics)
+        if (const Image::TopicPtr topic = image.topic(bound.target_topic)) opened.insert(topic->id);
+    const FenceTable fences = FenceTable::of(image);
+    for (const auto& [name, fence] : fences.fences()) {
+        if (!is_lifted_by(fence, link, opened)) continue;
         Fence changed = fence;
+        changed.scope = {};
         std::erase_if(changed.topics, [&](const kafka::MirrorLinkTopic& fenced) {
-            return std::ranges::any_of(link.topics, [&](const kafka::MirrorLinkTopic& bound) {
-                const Image::TopicPtr topic = image.topic(bound.target_topic);
-                return topic != nullptr && topic->id == fenced.source_topic_id;
-            });
+            return opened.contains(fenced.source_topic_id) ||
+                   image.topic(fenced.source_topic_id) == nullptr;
         });
-        if (changed == fence) continue;
         SEALANE_TRY(auto record, record_of(changed));
         records.push_back(std::move(record));
     }

@@ -18,7 +18,8 @@ namespace sealane::broker {
     const Image& image, const kafka::AlterMirrorLinkRequest& request
 );
 
-// The fences over topics of the link, without them: its target writes from now on.
+// The fences over topics of the link, without them and without their scopes: the link's target is
+// the primary from now on.
 [[nodiscard]] Result<Records> lift_fences(const Image& image, const LinkState& link);
 
 }  // namespace sealane::broker

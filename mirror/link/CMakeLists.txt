@@ -1,6 +1,6 @@
 # Deciders: frames, cutting batches into runs, copying one partition, lag.
 sealane_core_library(sealane_mirror_link_core
-    SOURCES append_pace.cpp foreign_batches.cpp frames.cpp lag_gauge.cpp link_rights.cpp link_verdict.cpp name_filter.cpp
+    SOURCES append_pace.cpp foreign_batches.cpp frames.cpp lag_gauge.cpp link_direction.cpp link_rights.cpp link_verdict.cpp name_filter.cpp
             partition_copy.cpp run_splitter.cpp target_role.cpp topic_settings.cpp
     DEPS sealane_base sealane_config_values sealane_identity_core sealane_kafka sealane_kafka_records)
 
@@ -16,7 +16,7 @@ sealane_client_library(sealane_mirror_link_rounds
             link_witness.cpp producer_leases.cpp source_lease.cpp witness_call.cpp
             mapped_topic.cpp mirrormaker_positions.cpp producer_moves.cpp producer_status.cpp producer_targets.cpp rights_keeper.cpp
             source_assignments.cpp source_choice.cpp source_fence.cpp source_hold.cpp source_marks.cpp source_pair.cpp source_reports.cpp
-            source_rights.cpp target_leaders.cpp target_pair.cpp topic_beginning.cpp topic_binding.cpp topic_fitting.cpp topic_keeper.cpp
+            source_rights.cpp target_leaders.cpp target_pair.cpp topic_beginning.cpp topic_binding.cpp topic_direction.cpp topic_fitting.cpp topic_keeper.cpp
     DEPS sealane_mirror_link)
 sealane_seldom(sealane_mirror_link_rounds)
 target_link_libraries(sealane_mirror_link PUBLIC sealane_mirror_link_rounds)

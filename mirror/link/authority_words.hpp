@@ -33,7 +33,8 @@ struct AuthorityWord {
 // source may be told to go on when the target cannot be reached.
 struct Farewell {
     std::int32_t epoch = 0;  // 0: none
-    std::vector<kafka::MirrorLinkEnd> ends;
+    std::vector<kafka::MirrorLinkEnd>
+        ends;  // with the source's topic ids, except from older halves
     // The source was told so: its clients write on. In a later epoch than the one in which the
     // target has taken over: it is to close.
     bool called_off = false;

@@ -30,6 +30,7 @@ Task<Status> ProducerHalf::register_target() {
             began_elsewhere_ || (!answer->links.empty() && !answer->links.front().topics.empty());
     board_.target_abilities = answer->abilities;
     board_.known = answer->links.empty() ? decltype(board_.known)() : answer->links.front();
+    board_.registered = board_.known;
     co_return Status{};
 }
 

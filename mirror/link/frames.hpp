@@ -86,6 +86,7 @@ struct Hello {
     // primary. A standby reads no records.
     std::string target = {};
     PairWord target_state = {};
+    std::string target_cluster_id = {};  // so that the source side can find the reverse links
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Link", m.link, kafka::Since{0});
@@ -102,6 +103,7 @@ struct Hello {
         io.field("OnlyLooks", m.only_looks, kafka::Since{0}, kafka::Tagged{4});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{5});
         io.field("OfWitness", m.of_witness, kafka::Since{0}, kafka::Tagged{6});
+        io.field("TargetClusterId", m.target_cluster_id, kafka::Since{0}, kafka::Tagged{20});
         io.field("Target", m.target, kafka::Since{0}, kafka::Tagged{30});
         io.field("TargetState", m.target_state, kafka::Since{0}, kafka::Tagged{31});
     }
@@ -141,6 +143,7 @@ struct Welcome {
     std::string serves = {};           // the cluster of a target pair that this half works for
     // Sent to a target pair: every cluster id under which origins of this source may be stored.
     std::vector<std::string> source_cluster_ids = {};
+    kafka::TopicScope scope = {};  // of a replica link: what the patterns of both sides select
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Refusal", m.refusal, kafka::Since{0}, kafka::NullableSince{0});
@@ -154,6 +157,7 @@ struct Welcome {
         io.field("AuthorityEpoch", m.authority_epoch, kafka::Since{0}, kafka::Tagged{5});
         io.field("Promise", m.promise, kafka::Since{0}, kafka::Tagged{6});
         io.field("Consents", m.consents, kafka::Since{0}, kafka::Tagged{7});
+        io.field("Scope", m.scope, kafka::Since{0}, kafka::Tagged{20});
         io.field("OtherTarget", m.other_target, kafka::Since{0}, kafka::Tagged{30});
         io.field("Serves", m.serves, kafka::Since{0}, kafka::Tagged{31});
         io.field("SourceClusterIds", m.source_cluster_ids, kafka::Since{0}, kafka::Tagged{32});
@@ -202,6 +206,21 @@ struct Unassign {
     friend bool operator==(const Unassign&, const Unassign&) = default;
 };
 
+// A replica link from this link's target to its source, as the source has it.
+struct ReverseLink {
+    std::string name;
+    kafka::TopicScope scope;
+    bool follows = false;   // the source is its standby
+    bool promoted = false;  // the source has taken over
+    static void fields(auto& io, auto& m) {
+        io.field("Name", m.name, kafka::Since{0});
+        io.field("Scope", m.scope, kafka::Since{0});
+        io.field("Follows", m.follows, kafka::Since{0});
+        io.field("Promoted", m.promoted, kafka::Since{0});
+    }
+    friend bool operator==(const ReverseLink&, const ReverseLink&) = default;
+};
+
 struct Topics {
     static constexpr auto kSchema = frame_schema("Topics", 6);
     struct Config {
@@ -219,20 +238,24 @@ struct Topics {
         std::int32_t partition_count = 0;
         std::vector<Config> configs;    // those set on the topic, by name
         bool settings_unknown = false;  // they cannot be read
+        bool is_copy = false;           // a replica link has copied it from this link's target
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, kafka::Since{0});
             io.field("Id", m.id, kafka::Since{0});
             io.field("PartitionCount", m.partition_count, kafka::Since{0});
             io.field("Configs", m.configs, kafka::Since{0});
             io.field("SettingsUnknown", m.settings_unknown, kafka::Since{0}, kafka::Tagged{0});
+            io.field("IsCopy", m.is_copy, kafka::Since{0}, kafka::Tagged{20});
         }
         friend bool operator==(const Topic&, const Topic&) = default;
     };
     std::vector<Topic> topics;  // all that match, by name
     bool has_others = false;    // the source has topics that do not match
+    std::vector<ReverseLink> reverse_links = {};
     static void fields(auto& io, auto& m) {
         io.field("Topics", m.topics, kafka::Since{0});
         io.field("HasOthers", m.has_others, kafka::Since{0}, kafka::Tagged{0});
+        io.field("ReverseLinks", m.reverse_links, kafka::Since{0}, kafka::Tagged{20});
     }
     friend bool operator==(const Topics&, const Topics&) = default;
 };
@@ -339,7 +362,7 @@ struct Groups {
         }
         friend bool operator==(const Group&, const Group&) = default;
     };
-    std::vector<Group> groups;  // those that changed since the frame before; all in the first
+    std::vector<Group> groups;  // all that changed, each with all its offsets (none: it is gone)
     static void fields(auto& io, auto& m) { io.field("Groups", m.groups, kafka::Since{0}); }
     friend bool operator==(const Groups&, const Groups&) = default;
 };

@@ -26,10 +26,13 @@ void GroupKeeper::on_groups(const Groups& groups) {
         GroupStatus& status = status_[group.name];
         status.group = group.name;
         status.target_group = target_group(group.name);
-        for (const Groups::Offsets& offset : group.offsets)
-            sync_.on_source(
-                {group.name, {offset.topic, offset.partition}}, offset.offset, offset.metadata
-            );
+        std::set<TopicPartition> committed;
+        for (const Groups::Offsets& offset : group.offsets) {
+            const TopicPartition partition{offset.topic, offset.partition};
+            sync_.on_source({group.name, partition}, offset.offset, offset.metadata);
+            committed.insert(partition);
+        }
+        sync_.keep_only(group.name, committed);
     }
 }
 
@@ -46,6 +49,7 @@ std::optional<TopicPartition> GroupKeeper::target_of(const TopicPartition& sourc
 Task<void> GroupKeeper::follow() {
     if (!board_.running()) co_return;
     const bool all = round_++ % kAllEvery == 0;
+    sync_.set_source_decides(board_.target_was_primary());
     compared_.clear();
     places_.clear();
     const auto groups = sync_.groups(all ? GroupSync::Which::kAll : GroupSync::Which::kMoved);

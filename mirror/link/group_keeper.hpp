@@ -17,6 +17,8 @@ class GroupKeeper {
     explicit GroupKeeper(LinkBoard& board);
 
     void on_groups(const Groups& groups);
+    // A new session reports all groups again.
+    void forget_source() { sync_ = GroupSync(board_.context.half.link); }
     // One round: reads what the target has, translates, writes.
     [[nodiscard]] runtime::Task<void> follow();
     [[nodiscard]] std::vector<GroupStatus> status() const;

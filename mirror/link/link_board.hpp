@@ -9,6 +9,7 @@
 #include "common/runtime/event.hpp"
 #include "mirror/link/consumer_half.hpp"
 #include "mirror/link/frame_stream.hpp"
+#include "mirror/link/link_direction.hpp"
 #include "mirror/link/link_status.hpp"
 #include "mirror/link/partition_copy.hpp"
 
@@ -65,6 +66,11 @@ struct LinkBoard {
     std::string source_cluster_id;  // of the connected consumer half
     // Of a source that is a pair: what the target knew of the link when the halves met.
     kafka::MirrorLinksResponse::Link known;
+    kafka::MirrorLinksResponse::Link registered;  // as the target has it, read every second
+    LinkDirection direction;                      // of a replica link
+    // During a switchover: its authority epoch, and the topics that the source has fenced in it.
+    std::int32_t fenced_epoch = 0;
+    std::set<std::string> fenced_topics;
     std::string target_cluster_id;
     // The cluster that this link, or another one into the same topics, filled through the mirror
     // API: nothing may be carried there without it.
@@ -99,6 +105,8 @@ struct LinkBoard {
     [[nodiscard]] bool running() const {
         return stream != nullptr && link_state == kafka::kLinkRunning;
     }
+    // Whether the target has rejoined: what it has from its time as the primary is out of date.
+    [[nodiscard]] bool target_was_primary() const { return registered.rejoined; }
     [[nodiscard]] CarriedPartition* by_id(std::int64_t assignment) {
         const auto key = by_assignment.find(assignment);
         if (key == by_assignment.end()) return nullptr;

@@ -164,6 +164,20 @@ std::set<AclEntry> rights_at_target(
     return wanted;
 }
 
+void drop_implied(const std::set<AclEntry>& there, std::set<AclEntry>& wanted) {
+    for (const AclEntry& broad : there) {
+        const auto prefix = prefix_of(broad);
+        if (!prefix) continue;
+        std::erase_if(wanted, [&](const AclEntry& entry) {
+            const bool same_rule = entry.resource_type == broad.resource_type &&
+                                   entry.principal == broad.principal && entry.host == broad.host &&
+                                   entry.operation == broad.operation &&
+                                   entry.permission == broad.permission;
+            return same_rule && entry.resource_name.starts_with(*prefix) && !there.contains(entry);
+        });
+    }
+}
+
 RightsPlan plan_rights(
     const std::set<AclEntry>& wanted,
     const std::set<AclEntry>& there,

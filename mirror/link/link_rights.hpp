@@ -53,6 +53,10 @@ void add_names_of(const std::set<AclEntry>& owned, const RightsRules& rules, Tak
     const std::vector<kafka::LinkRight>& told, const RightsRules& rules, const TakenNames& names
 );
 
+// Removes from `wanted` the entries that the target lacks but grants or denies by a prefixed or
+// wildcard entry. On an old primary such copies would outlive the revocation of their original.
+void drop_implied(const std::set<AclEntry>& there, std::set<AclEntry>& wanted);
+
 // DENY comes before ALLOW and goes after it, so that nobody may do in between what he never may.
 struct RightsPlan {
     std::vector<AclEntry> add_deny;

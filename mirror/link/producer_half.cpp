@@ -120,6 +120,7 @@ Task<Status> ProducerHalf::run_session() {
         session.spawn([this, &session] { return control_loop(session); });
         session.spawn([this, &session] { return credit_loop(session); });
         lease_round_ = 0;
+        groups_.forget_source();
         if (board_.context.half.lease > Duration(0))
             session.spawn([this, &session] { return promise_loop(session); });
         session.spawn([this, &session] { return group_loop(session); });
@@ -213,6 +214,7 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
     if (targets_) targets_->on_welcome(*welcome);
     board_.source_cluster_id = welcome->cluster_id;
     reign_ = welcome->pair.reign;
+    scope_ = welcome->scope;
     authority_at_source_ = welcome->authority_epoch;
     co_return Status{};
 }
@@ -227,6 +229,7 @@ Task<Status> ProducerHalf::register_link() {
     request.source_reign = reign_;
     request.target_authority = targets_ ? 1 : 0;
     request.authority_epoch = authority_at_source_;
+    request.scope = scope_;
     request.lease_ms = board_.context.half.lease_ms();
     request.witnessed = board_.context.half.witness_socket.has_value();
     SEALANE_CO_TRY(
@@ -326,6 +329,12 @@ void ProducerHalf::hear_farewell(const Farewell& told) {
     farewell_ = told;
     if (SEALANE_MUTANT("early-switchover")) farewell_.ends.clear();
     farewell_told_ = board_.world().now();
+    // A topic that was created just before the fence is replicated before the target takes over.
+    if (!told.called_off && std::exchange(board_.fenced_epoch, told.epoch) != told.epoch) {
+        board_.fenced_topics.clear();
+        for (const kafka::MirrorLinkEnd& end : told.ends) board_.fenced_topics.insert(end.topic);
+        topics_.look_again();
+    }
     board_.tell();
 }
 
@@ -426,6 +435,7 @@ Task<void> ProducerHalf::follow_link_state() {
     }
     link_was_missing_ = false;
     const auto& link = answer->links.front();
+    board_.registered = link;
     follow_authority(link);
     changed_ = {link.changed_by, link.changed_at_ms};
     // What another mirror has bound since, under the ids of the other cluster.

@@ -110,6 +110,7 @@ class ProducerHalf {
     bool began_elsewhere_ = false;  // the link has run at the other cluster of that pair
     std::int32_t reign_ = 0;        // of the cluster of a pair that is read; 0: it is none
     std::int32_t authority_at_source_ = 0;  // as the source knew it when the halves met
+    kafka::TopicScope scope_;               // as the consumer half reported it
     std::string trouble_;                   // why there is no session, empty when there is one
     bool refused_ = false;                  // by the target or the other half, and not only for now
     std::string notice_;  // what the other half does otherwise, although the link runs

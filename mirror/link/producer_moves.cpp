@@ -50,12 +50,16 @@ Task<void> ProducerHalf::pair_loop(runtime::TaskGroup& session) {
 bool ProducerHalf::has_everything() const {
     if (!authority_.planned || farewell_.epoch != authority_.epoch) return false;
     if (board_.world().now() - farewell_told_ > kFarewellHolds) return false;
-    return farewell_.called_off ||
-           std::ranges::all_of(farewell_.ends, [this](const kafka::MirrorLinkEnd& end) {
-               const auto found = board_.copies.find({end.topic, end.partition_index});
-               return found != board_.copies.end() && found->second.copy.is_placed() &&
-                      found->second.copy.lag().position() >= end.end_offset;
-           });
+    if (farewell_.called_off) return true;
+    if (!topics_.is_settled() || !rights_.is_settled()) return false;
+    return std::ranges::all_of(farewell_.ends, [this](const kafka::MirrorLinkEnd& end) {
+        const auto found = board_.copies.find({end.topic, end.partition_index});
+        if (found == board_.copies.end()) return false;
+        const CarriedPartition& carried = found->second;
+        const bool same_topic = end.topic_id.is_zero() || end.topic_id == carried.origin.topic_id;
+        return same_topic && carried.copy.is_placed() &&
+               carried.copy.lag().position() >= end.end_offset;
+    });
 }
 
 // What the target has acknowledged it may have lost since, with its disk. Then it is copied again,

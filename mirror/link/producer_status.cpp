@@ -104,6 +104,11 @@ LinkStatus ProducerHalf::status() const {
     if (status.cause.empty()) status.cause = nothing;
     add_topics(status);
     add_partitions(status, now);
+    if (board_.link_state == kafka::kLinkRunning) {
+        if (board_.direction.awaits_rejoin)
+            status.verdict = worse(status.verdict, Verdict::kStalled);
+        if (status.cause.empty()) status.cause = board_.direction.notice;
+    }
     if (status.cause.empty()) status.cause = notice_;
     status.lag = lag_of(status, known, now);
     return status;

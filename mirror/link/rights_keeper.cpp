@@ -24,18 +24,33 @@ void RightsKeeper::on_rights(Rights told) {
     board_.tell();
 }
 
+AclReach RightsKeeper::reach() const {
+    if (!board_.running()) return AclReach::kNone;
+    return board_.context.half.kind == LinkKind::kReplica ? board_.direction.acls : AclReach::kAll;
+}
+
+// A new topic may need the entries that a prefixed ACL stands for.
+bool RightsKeeper::has_news() const {
+    return fresh_ || reach() != reach_ || board_.topics.size() != topic_count_;
+}
+
 Task<void> RightsKeeper::loop(
     std::function<std::vector<std::string>()> groups, runtime::TaskGroup& tasks
 ) {
     while (!tasks.stopping()) {
         const Instant next = board_.world().now() + kCompareRightsEvery;
         fresh_ = false;
+        reach_ = reach();
+        topic_count_ = board_.topics.size();
         // What cannot be read at the source stays at the target as it was.
-        if (told_ && told_->trouble.empty() && board_.running()) {
+        if (told_ && told_->trouble.empty() && reach_ != AclReach::kNone) {
+            following_ = true;
             const Status done = co_await follow(groups());
+            following_ = false;
             trouble_ = done ? "" : done.error().to_string();
         }
-        while (!tasks.stopping() && !fresh_ && board_.world().now() < next)
+        board_.flow.notify_all();  // a switchover may wait for this round
+        while (!tasks.stopping() && !has_news() && board_.world().now() < next)
             co_await board_.changed.wait_until(next);
     }
 }
@@ -56,7 +71,16 @@ Task<Status> RightsKeeper::follow(std::vector<std::string> groups) {
     std::set<AclEntry> owned;
     for (const kafka::LinkRight& right : notebook_.notes().rights) owned.insert(entry_of(right));
     add_names_of(owned, rules, names);
-    const std::set<AclEntry> wanted = rights_at_target(told_->entries, rules, names);
+    std::set<AclEntry> wanted = rights_at_target(told_->entries, rules, names);
+    if (reach_ == AclReach::kPinnedTopics) {
+        const auto is_foreign = [this](const AclEntry& entry) {
+            return entry.resource_type != ResourceType::kTopic ||
+                   !board_.topics.contains(entry.resource_name);
+        };
+        std::erase_if(wanted, is_foreign);
+        std::erase_if(owned, is_foreign);
+    }
+    if (board_.target_was_primary()) drop_implied(there, wanted);
     RightsPlan plan = plan_rights(wanted, there, owned);
     if (!plan.empty()) SEALANE_CO_CHECK(co_await carry_out(std::move(plan), deadline));
     carried_ = wanted.size();

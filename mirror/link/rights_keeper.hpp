@@ -19,8 +19,12 @@ class RightsKeeper {
         std::function<std::vector<std::string>()> groups, runtime::TaskGroup& tasks
     );
     [[nodiscard]] RightsStatus status() const;
+    // Whether the last report of the consumer half has been applied, as far as it can be.
+    [[nodiscard]] bool is_settled() const { return !told_ || (!has_news() && !following_); }
 
  private:
+    [[nodiscard]] AclReach reach() const;
+    [[nodiscard]] bool has_news() const;
     [[nodiscard]] runtime::Task<Status> follow(std::vector<std::string> groups);
     [[nodiscard]] runtime::Task<Status> carry_out(RightsPlan plan, Instant deadline);
     [[nodiscard]] runtime::Task<Status> note(
@@ -34,6 +38,9 @@ class RightsKeeper {
     NameFilter groups_;
     std::optional<Rights> told_;
     bool fresh_ = false;
+    bool following_ = false;
+    AclReach reach_ = AclReach::kNone;  // in the last round
+    std::size_t topic_count_ = 0;       // likewise
     std::size_t carried_ = 0;
     std::string trouble_;
 };

@@ -3,6 +3,7 @@
 #include "common/link/fenced_ends.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace sealane::mirror {
@@ -16,9 +17,12 @@ constexpr Duration kClosing = 1s;
 constexpr Duration kSayAgain = 500ms;
 }  // namespace
 
-SourceFence::SourceFence(HalfContext& context, const NameFilter& topics, Say say)
+SourceFence::SourceFence(
+    HalfContext& context, const NameFilter& topics, const kafka::TopicScope& scope, Say say
+)
     : context_(context),
       topics_(topics),
+      scope_(scope),
       say_(std::move(say)),
       log_(context.world.log("mirror.source")) {}
 
@@ -86,6 +90,7 @@ Task<Status> SourceFence::settle(AuthorityWord word) {
     request.topics = word.topics;
     request.planned = word.planned;
     request.ends = word.ends;
+    request.scope = scope_;
     const Instant now = context_.world.now();
     SEALANE_CO_TRY(const auto answer, co_await context_.cluster.send_any(request, now + kPatience));
     if (answer.error_code != ErrorCode::kNone)
@@ -108,19 +113,28 @@ Task<Status> SourceFence::settle(AuthorityWord word) {
         co_await say_(std::move(farewell));
         co_return Status{};
     }
-    const Instant limit = context_.world.now() + kClosing;
-    client::FencedTopics fenced{context_.half.link, word.epoch, word.topics};
-    SEALANE_CO_TRY(
-        farewell.ends, co_await client::fenced_ends(context_.cluster, std::move(fenced), limit)
-    );
-    for (const kafka::MirrorLinkTopic& topic : word.topics) {
-        const bool there = std::ranges::any_of(farewell.ends, [&topic](const auto& end) {
-            return end.topic == topic.source_topic;
-        });
-        if (!there) co_return fail(ErrorCode::kBusy, topic.source_topic + " is not at the source");
-    }
+    // An older broker fences only what it is asked to, and does not list it.
+    auto fenced = answer.fenced.empty() ? word.topics : answer.fenced;
+    SEALANE_CO_TRY(farewell.ends, co_await final_ends(word.epoch, std::move(fenced)));
     co_await say_(std::move(farewell));
     co_return Status{};
+}
+
+Task<Result<std::vector<kafka::MirrorLinkEnd>>> SourceFence::final_ends(
+    std::int32_t epoch, std::vector<kafka::MirrorLinkTopic> topics
+) {
+    std::map<std::string, Uuid> ids;
+    for (const kafka::MirrorLinkTopic& topic : topics)
+        ids[topic.source_topic] = topic.source_topic_id;
+    const Instant limit = context_.world.now() + kClosing;
+    client::FencedTopics fenced{context_.half.link, epoch, std::move(topics)};
+    SEALANE_CO_TRY(
+        auto ends, co_await client::fenced_ends(context_.cluster, std::move(fenced), limit)
+    );
+    for (kafka::MirrorLinkEnd& end : ends) end.topic_id = ids.at(end.topic);
+    for (const kafka::MirrorLinkEnd& end : ends) ids.erase(end.topic);
+    if (ids.empty()) co_return ends;
+    co_return fail(ErrorCode::kBusy, ids.begin()->first + " is not at the source");
 }
 
 }  // namespace sealane::mirror

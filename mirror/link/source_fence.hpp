@@ -14,7 +14,10 @@ class SourceFence {
  public:
     using Say = std::function<runtime::Task<void>(Farewell)>;
     // `topics`: those that may leave the source over this link; a peer can close no others.
-    SourceFence(HalfContext& context, const NameFilter& topics, Say say);
+    // The fence also covers `scope`, for topics that the target has not heard of.
+    SourceFence(
+        HalfContext& context, const NameFilter& topics, const kafka::TopicScope& scope, Say say
+    );
     void hear(const AuthorityWord& word, runtime::TaskGroup& tasks);
     // The authority epoch in which the source writes, once it has taken the right back; 0: it never
     // lost it, or does not tell.
@@ -24,9 +27,13 @@ class SourceFence {
     // Until the source has kept the newest word.
     [[nodiscard]] runtime::Task<void> follow(runtime::TaskGroup& tasks);
     [[nodiscard]] runtime::Task<Status> settle(AuthorityWord word);
+    [[nodiscard]] runtime::Task<Result<std::vector<kafka::MirrorLinkEnd>>> final_ends(
+        std::int32_t epoch, std::vector<kafka::MirrorLinkTopic> topics
+    );
 
     HalfContext& context_;
     const NameFilter& topics_;
+    const kafka::TopicScope& scope_;
     Say say_;
     runtime::Log log_;
     AuthorityWord newest_;

@@ -2,6 +2,7 @@
 // assigned partitions, committed group offsets.
 
 #include "common/client/topic_settings.hpp"
+#include "mirror/link/link_direction.hpp"
 #include "mirror/link/source_session.hpp"
 #include "mirror/link/topic_settings.hpp"
 
@@ -84,6 +85,20 @@ Task<void> SourceSession::read_settings(const Topics& topics, bool all) {
     }
 }
 
+// Called after the topics were listed: a link pins a topic before it creates the copy.
+Task<Status> SourceSession::find_reverse_links(Topics& topics) {
+    if (target_cluster_id_.empty()) co_return Status{};
+    kafka::MirrorLinksRequest request;
+    request.source_cluster_id = target_cluster_id_;
+    const auto links =
+        co_await context_.cluster.send_any(std::move(request), context_.world.now() + kPatience);
+    // Apache Kafka is never the target of a replica link.
+    if (!links && links.error().code() == ErrorCode::kUnsupportedVersion) co_return Status{};
+    if (!links) co_return fail(links.error());
+    add_reverse_links(*links, target_cluster_id_, scope_, topics);
+    co_return Status{};
+}
+
 Task<Status> SourceSession::tell_topics(bool with_configs) {
     SEALANE_CO_TRY(
         const auto listed, co_await admin_.list_topics(context_.world.now() + kPatience)
@@ -108,6 +123,7 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
         topic.partition_count = static_cast<std::int32_t>(info.partitions.size());
         topics.topics.push_back(std::move(topic));
     }
+    SEALANE_CO_CHECK(co_await find_reverse_links(topics));
     co_await read_settings(topics, with_configs);
     for (Topics::Topic& topic : topics.topics) {
         const auto known = configs_.find(topic.name);
@@ -199,6 +215,8 @@ Task<Status> SourceSession::tell_groups() {
     Groups changed;
     for (const auto& [name, offsets] : committed)
         if (offsets) take_group(name, *offsets, changed);
+    for (const auto& [name, told] : told_groups_)
+        if (!committed.contains(name)) take_group(name, {}, changed);
     if (!changed.groups.empty()) stream_->send(changed);
     co_return Status{};
 }
@@ -214,12 +232,18 @@ void SourceSession::take_group(
         );
     }
     auto& told = told_groups_[name];
-    if (told == now || now.offsets.empty()) return;
+    if (told.offsets == now.offsets) return;
     told = now;
     changed.groups.push_back(std::move(now));
 }
 
 Task<void> SourceSession::say_farewell(Farewell farewell) {
+    // What the target lacks of these at the switchover would be undone by the reverse link.
+    if (!farewell.called_off && flushed_epoch_ != farewell.epoch) {
+        if (co_await tell_topics(true)) flushed_epoch_ = farewell.epoch;
+        const LeavingNames names{topics_, asked_topics_, groups_, asked_groups_};
+        if (tells_rights_) co_await rights_.tell(names, *stream_);
+    }
     if (!groups_.takes_nothing()) (void)co_await tell_groups();
     ping(std::move(farewell));
 }

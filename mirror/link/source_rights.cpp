@@ -23,15 +23,19 @@ Task<Result<std::set<AclEntry>>> SourceRights::read() {
     co_return entries;
 }
 
+Task<void> SourceRights::tell(LeavingNames names, FrameStream& stream) {
+    const auto entries = co_await read();
+    if (!entries && entries.error().is_stopped()) co_return;
+    Rights now = told_.value_or(Rights{});
+    now.trouble = entries ? "" : entries.error().to_string();
+    if (entries) now.entries = rights_that_leave(*entries, names);
+    if (told_ != now) stream.send(now);
+    told_ = std::move(now);
+}
+
 Task<void> SourceRights::loop(LeavingNames names, FrameStream& stream, runtime::TaskGroup& tasks) {
     while (!tasks.stopping()) {
-        const auto entries = co_await read();
-        if (!entries && entries.error().is_stopped()) co_return;
-        Rights now = told_.value_or(Rights{});
-        now.trouble = entries ? "" : entries.error().to_string();
-        if (entries) now.entries = rights_that_leave(*entries, names);
-        if (told_ != now) stream.send(now);
-        told_ = std::move(now);
+        co_await tell(names, stream);
         co_await tasks.sleep(kReadRightsEvery);
     }
 }

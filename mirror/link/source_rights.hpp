@@ -18,6 +18,8 @@ class SourceRights {
     [[nodiscard]] runtime::Task<void> loop(
         LeavingNames names, FrameStream& stream, runtime::TaskGroup& tasks
     );
+    // Reads them now, and sends them if they have changed.
+    [[nodiscard]] runtime::Task<void> tell(LeavingNames names, FrameStream& stream);
 
  private:
     [[nodiscard]] runtime::Task<Result<std::set<AclEntry>>> read();

@@ -56,7 +56,9 @@ SourceSession::SourceSession(
       admin_(context.cluster),
       topics_(context.half.topics_include, context.half.topics_exclude),
       groups_(context.half.groups_include, context.half.groups_exclude),
-      fence_(context, topics_, [this](Farewell last) { return say_farewell(std::move(last)); }),
+      fence_(
+          context, topics_, scope_, [this](Farewell last) { return say_farewell(std::move(last)); }
+      ),
       rights_(context),
       hold_(
           context,
@@ -147,6 +149,12 @@ Task<void> SourceSession::welcome_link(const Hello& hello, Welcome& welcome) {
             (groups_.takes_nothing() ? "consumer" : "producer") + " half";
     asked_topics_ = NameFilter(hello.topics_include, hello.topics_exclude);
     asked_groups_ = NameFilter(hello.groups_include, hello.groups_exclude);
+    if (context_.half.kind != LinkKind::kReplica) co_return;
+    target_cluster_id_ = hello.target_cluster_id;
+    scope_.patterns = {{context_.half.topics_include, context_.half.topics_exclude}};
+    kafka::TopicPatterns asked{hello.topics_include, hello.topics_exclude};
+    if (asked != scope_.patterns.front()) scope_.patterns.push_back(std::move(asked));
+    welcome.scope = scope_;
 }
 
 Task<void> SourceSession::welcome_pair(const Hello& hello, Welcome& welcome) {

@@ -100,6 +100,7 @@ class SourceSession {
     [[nodiscard]] runtime::Task<void> topic_loop();
     [[nodiscard]] runtime::Task<void> ends_loop();
     [[nodiscard]] runtime::Task<Status> tell_topics(bool with_configs);
+    [[nodiscard]] runtime::Task<Status> find_reverse_links(Topics& topics);
     [[nodiscard]] runtime::Task<void> read_settings(const Topics& topics, bool all);
     void tell_ends();
     void tell_end(const TopicPartition& partition, Offset end);
@@ -111,7 +112,7 @@ class SourceSession {
     void take_group(
         const std::string& name, const client::GroupOffsets& committed, Groups& changed
     );
-    // Behind the last offsets that groups have committed.
+    // Sends it after the final topic settings, ACLs and group offsets.
     [[nodiscard]] runtime::Task<void> say_farewell(Farewell farewell);
     void begin_anew(const TopicPartition& partition);
     void look_afresh(Assigned& assigned, const Error& error, Offset from);
@@ -128,6 +129,7 @@ class SourceSession {
     client::Admin admin_;
     NameFilter topics_;
     NameFilter groups_;
+    kafka::TopicScope scope_;  // of a replica link, from the greeting on
     SourceFence fence_;
     SourceRights rights_;
     bool tells_rights_ = false;
@@ -136,6 +138,8 @@ class SourceSession {
     NameFilter asked_topics_{{}, {}};
     NameFilter asked_groups_{{}, {}};
     std::optional<SourcePair> pair_;  // when the source is one
+    std::string target_cluster_id_;   // older producer halves do not report it
+    std::int32_t flushed_epoch_ = 0;  // the switchover for which settings and ACLs were sent
     bool greeted_ = false;
     bool only_looks_ = false;
     PairWord target_state_;  // reign 0: the link has one target

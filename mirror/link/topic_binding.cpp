@@ -35,9 +35,13 @@ Task<Status> TopicKeeper::pin(std::vector<Topics::Topic> wanted) {
     kafka::AlterMirrorLinkRequest request;
     request.link_name = board_.context.half.link;
     request.operation = kafka::kLinkPinTopics;
+    const bool is_fenced = board_.registered.switching_over &&
+                           board_.fenced_epoch == board_.registered.authority_epoch;
+    if (is_fenced) request.authority_epoch = board_.fenced_epoch;
     for (const Topics::Topic& topic : wanted) {
         const auto carried = board_.topics.find(topic.name);
         if (carried != board_.topics.end() && carried->second.ready) continue;
+        if (is_fenced && !board_.fenced_topics.contains(topic.name)) continue;
         kafka::MirrorLinkTopic bound;
         bound.source_topic = topic.name;
         bound.source_topic_id = topic.id;
@@ -180,18 +184,24 @@ bool TopicKeeper::forget_copies(const std::string& source) {
 Task<void> TopicKeeper::forget_gone(const Topics& told) {
     std::set<std::string_view> at_source;
     for (const Topics::Topic& topic : told.topics) at_source.insert(topic.name);
+    std::map<std::string, std::string> known;  // target names by source name
+    for (const auto& [name, topic] : board_.topics) known[name] = topic.target;
+    // These may have been deleted while no mirror ran.
+    if (board_.context.half.kind == LinkKind::kReplica)
+        for (const kafka::MirrorLinkTopic& topic : board_.registered.topics)
+            known.emplace(topic.source_topic, topic.target_topic);
     std::set<std::string> targets;
-    for (const auto& [name, topic] : board_.topics) {
-        const bool here = board_.context.cluster.metadata().topic(topic.target) != nullptr;
-        if (!here && !at_source.contains(name)) targets.insert(topic.target);
+    for (const auto& [name, target] : known) {
+        const bool here = board_.context.cluster.metadata().topic(target) != nullptr;
+        if (!here && !at_source.contains(name)) targets.insert(target);
     }
     if (targets.empty()) co_return;
     const auto there = co_await look_up(targets);
     if (!there) co_return;
     for (const client::TopicInfo& copy : *there) targets.erase(copy.name);
     std::vector<std::string> gone;
-    for (const auto& [name, topic] : board_.topics)
-        if (!at_source.contains(name) && targets.contains(topic.target)) gone.push_back(name);
+    for (const auto& [name, target] : known)
+        if (!at_source.contains(name) && targets.contains(target)) gone.push_back(name);
     if (gone.empty()) co_return;
     if (board_.foreign == nullptr && !co_await unpin(gone)) co_return;
     for (const std::string& name : gone) forget_topic(name);

@@ -60,6 +60,13 @@ std::string TopicKeeper::target_of(const std::string& source) const {
 
 Task<void> TopicKeeper::follow() {
     if (!told_ || !board_.running()) co_return;
+    following_ = true;
+    co_await follow_once();
+    following_ = false;
+    board_.tell();
+}
+
+Task<void> TopicKeeper::follow_once() {
     const bool compare = fresh_ || unfinished_ || looks_++ % kCompareEvery == 0;
     fresh_ = false;
     unfinished_ = false;
@@ -71,6 +78,7 @@ Task<void> TopicKeeper::follow() {
     if (!listed) unfinished_ = true;
     if (!listed) co_return;
     co_await forget_gone(told);
+    hold_back(told);
     note_gone(told);
     note_remade();
     std::erase_if(told.topics, [this](const Topics::Topic& topic) { return is_in_doubt(topic); });
@@ -93,10 +101,11 @@ Task<void> TopicKeeper::follow() {
             );
         co_return;
     }
+    find_direction(*told_);  // with the topics that were just pinned
+    co_await report_standby();
     co_await fit_targets(told, compare);
     for (auto& [key, carried] : board_.copies) carried.copy.try_again(board_.world().now());
     board_.look_at_all();
-    board_.tell();
 }
 
 // Topics and partitions that were there and are not any more, or are other ones.

@@ -28,6 +28,8 @@ class TopicKeeper {
     // Nothing is followed until the consumer half reports its topics again.
     void forget_report() { told_.reset(); }
     [[nodiscard]] bool has_work() const;
+    // Whether the last report of the consumer half has been applied, as far as it can be.
+    [[nodiscard]] bool is_settled() const { return !fresh_ && !following_; }
     [[nodiscard]] bool are_told() const { return told_.has_value(); }
     // Whether a topic was stopped because its id is not the one that the target knows.
     [[nodiscard]] bool has_recreated() const;
@@ -37,6 +39,13 @@ class TopicKeeper {
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
 
  private:
+    [[nodiscard]] runtime::Task<void> follow_once();
+    // These four are in topic_direction.cpp.
+    [[nodiscard]] std::set<std::string> pinned_topics() const;
+    void find_direction(const Topics& told);
+    // Removes from `told` the topics whose primary is the target.
+    void hold_back(Topics& told);
+    [[nodiscard]] runtime::Task<void> report_standby();
     [[nodiscard]] std::string target_of(const std::string& source) const;
     // What the source had when the link began, from its notes, or written there now. False: it is
     // not known yet.
@@ -119,6 +128,7 @@ class TopicKeeper {
     std::optional<Topics> told_;
     Instant told_at_;
     bool fresh_ = false;
+    bool following_ = false;
     bool unfinished_ = false;
     Instant next_look_;
     int looks_ = 0;

@@ -34,6 +34,12 @@ void GroupSync::on_source(const GroupPartition& which, Offset offset, std::strin
     entry.metadata = std::move(metadata);
 }
 
+void GroupSync::keep_only(const std::string& group, const std::set<TopicPartition>& committed) {
+    auto at = entries_.lower_bound({group, {}});
+    while (at != entries_.end() && at->first.group == group)
+        at = committed.contains(at->first.source) ? std::next(at) : entries_.erase(at);
+}
+
 std::vector<std::string> GroupSync::groups(Which which) const {
     std::vector<std::string> all;
     for (const auto& [key, entry] : entries_) {
@@ -54,6 +60,7 @@ std::vector<GroupSync::Committed> GroupSync::committed(const std::string& group)
 }
 
 bool GroupSync::was_set_back(const Entry& entry, const TargetCommit& there) const {
+    if (source_decides_) return true;
     // A consumer here has read on: links write no epochs.
     if (there.epoch != kNoLeaderEpoch) return false;
     if (const auto carried = marked(there.metadata, link_)) return *carried > entry.source;

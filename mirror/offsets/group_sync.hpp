@@ -6,6 +6,7 @@
 //   the target has nothing, or less              the source's offset
 //   more, written by this link for a later one   the source's offset: the group was set back there
 //   more, written by somebody else               left alone: the group has moved and read on
+//   more, at a target that was the primary       the source's offset: that commit is out of date
 //
 // Offsets are never beyond the target's data: until that has come, a group stands at its end.
 
@@ -13,6 +14,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +40,10 @@ class GroupSync {
 
     // The source group has committed `offset`.
     void on_source(const GroupPartition& which, Offset offset, std::string metadata);
+    // Forgets the group's other offsets: the source has deleted them, as it does with their topic.
+    void keep_only(const std::string& group, const std::set<TopicPartition>& committed);
+    // Whether the source's offsets also replace those that consumers committed at the target.
+    void set_source_decides(bool decides) { source_decides_ = decides; }
     // Groups to compare with the target: those that have moved, or all.
     enum class Which { kMoved, kAll };
     [[nodiscard]] std::vector<std::string> groups(Which which) const;
@@ -77,6 +83,7 @@ class GroupSync {
     [[nodiscard]] bool was_set_back(const Entry& entry, const TargetCommit& there) const;
 
     std::string link_;
+    bool source_decides_ = false;
     std::map<GroupPartition, Entry> entries_;
 };
 

@@ -27,12 +27,16 @@ TransactionEnd end_of(const WriteTxnMarkersRequest::WritableTxnMarker& marker) {
     };
 }
 
+bool has_open_transaction(const Partition& partition, TransactionalProducer producer) {
+    const auto& known = partition.producers().entries();
+    const auto found = known.find(producer.id);
+    return found != known.end() && found->second.in_transaction();
+}
+
 // A topic follows another cluster once its transactions have ended. One of which the coordinator
 // does not know that yet needs no marker any more.
 Status check_ended(const Partition& partition, TransactionalProducer producer) {
-    const auto& known = partition.producers().entries();
-    const auto found = known.find(producer.id);
-    if (found == known.end() || !found->second.in_transaction()) return {};
+    if (!has_open_transaction(partition, producer)) return {};
     return fail(
         ErrorCode::kPolicyViolation,
         partition.id().to_string() + " is a replica: the source has to end the transaction"
@@ -114,13 +118,23 @@ class MarkerCall {
         // this one follows: then the marker would stand where the source has something else.
         if (broker.is_replica(id.topic)) co_return check_ended(*partition, end.producer);
         SEALANE_CO_CHECK(partition->check_min_isr());
-        SEALANE_CO_TRY(ShardAppend marker, encode_marker(end, broker.world.wall()));
         waiting.reign = partition->reign();
+        waiting.partition = partition;
+        // A fenced log ends once no transaction is open in it, and the new primary continues at
+        // that offset. A marker that ends nothing would make the two logs diverge.
+        if (broker.is_fenced(id.topic)) {
+            co_await partition->log().finish_appends();
+            if (broker.is_fenced(id.topic) && !has_open_transaction(*partition, end.producer)) {
+                waiting.until = partition->log_end();  // an earlier marker may still be in flight
+                waiting_.push_back(std::move(waiting));
+                co_return Status{};
+            }
+        }
+        SEALANE_CO_TRY(ShardAppend marker, encode_marker(end, broker.world.wall()));
         SEALANE_CO_TRY(
             const AppendOutcome outcome,
             co_await partition->append(std::move(marker.batch), marker.origin)
         );
-        waiting.partition = partition;
         waiting.until = outcome.last_offset + 1;
         waiting_.push_back(std::move(waiting));
         co_return Status{};

@@ -21,6 +21,7 @@
 #include "common/base/ids.hpp"
 #include "common/kafka/codec/codec.hpp"
 #include "common/kafka/messages/mirror_promote.hpp"
+#include "common/kafka/messages/mirror_scope.hpp"
 #include "common/kafka/messages/mirror_turns.hpp"
 
 #include <cstdint>
@@ -291,8 +292,12 @@ struct MirrorLinksRequest {
         request_schema("MirrorLinksRequest", ApiKey::kMirrorLinks);
 
     std::optional<std::string> link_name;  // null: all
+    // If set, only the links from that cluster are wanted, without fences and holds. Older brokers
+    // ignore it.
+    std::string source_cluster_id;
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0}, NullableSince{0});
+        io.field("SourceClusterId", m.source_cluster_id, Since{0}, Tagged{0});
     }
     friend bool operator==(const MirrorLinksRequest&, const MirrorLinksRequest&) = default;
 };
@@ -353,9 +358,13 @@ struct MirrorLinksResponse {
         bool switching_over = false;       // the target opens when it has all of the source
         std::string changed_by;            // who has paused or resumed it last, in words
         std::int64_t changed_at_ms = -1;
-        std::vector<MirrorCut> cuts;        // by partition, the oldest first
-        bool awaits_witness = false;        // promoting: it has not consented yet
-        std::int32_t target_authority = 0;  // as in AlterMirrorLinkRequest
+        std::vector<MirrorCut> cuts;             // by partition, the oldest first
+        bool awaits_witness = false;             // promoting: it has not consented yet
+        std::int32_t target_authority = 0;       // as in AlterMirrorLinkRequest
+        TopicScope scope;                        // of a replica link, as its mirror registered it
+        std::vector<TopicScope> reverse_scopes;  // as in kLinkStandBy
+        std::string split_from;                  // the link that kLinkSplit took its topics from
+        bool rejoined = false;  // the target was the primary once, and has followed since
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, Since{0});
             io.field("Kind", m.kind, Since{0});
@@ -370,6 +379,10 @@ struct MirrorLinksResponse {
             io.field("ChangedAtMs", m.changed_at_ms, Since{0}, Tagged{4});
             io.field("Cuts", m.cuts, Since{0}, Tagged{5});
             io.field("AwaitsWitness", m.awaits_witness, Since{0}, Tagged{6});
+            io.field("Scope", m.scope, Since{0}, Tagged{20});
+            io.field("ReverseScopes", m.reverse_scopes, Since{0}, Tagged{21});
+            io.field("SplitFrom", m.split_from, Since{0}, Tagged{22});
+            io.field("Rejoined", m.rejoined, Since{0}, Tagged{23});
             io.field("TargetAuthority", m.target_authority, Since{0}, Tagged{30});
         }
         friend bool operator==(const Link&, const Link&) = default;
@@ -442,6 +455,9 @@ inline constexpr std::int8_t kLinkRelease = 12;
 // Topics of a replica link go to a link of their own, Into, which can be promoted alone. Nothing
 // else of the link notices.
 inline constexpr std::int8_t kLinkSplit = 20;
+// The target is the standby of a pair: ReverseScopes has the scopes of the idle links that lead
+// back. Clients cannot create topics there under names that both directions cover.
+inline constexpr std::int8_t kLinkStandBy = 21;
 
 struct AlterMirrorLinkRequest {
     using Response = AlterMirrorLinkResponse;
@@ -456,6 +472,7 @@ struct AlterMirrorLinkRequest {
     std::vector<MirrorLinkTopic> topics;
     bool takes_authority = false;  // promote: the source is to be fenced
     // Fence. Promote, call off: the end of the switchover that began in it, and of no other.
+    // Pin: the switchover in which the source has fenced the topics.
     std::int32_t authority_epoch = 0;
     std::string writer_cluster_id;    // fence
     bool planned = false;             // fence: transactions that are open may still be committed
@@ -477,6 +494,8 @@ struct AlterMirrorLinkRequest {
     std::int32_t lease_ms = 0;   // upsert: as in LeaseTerms (mirror_lease.hpp)
     bool witnessed = false;      // upsert: likewise
     bool source_is_off = false;  // promote: the operator's word, so that no lease is waited for
+    TopicScope scope;            // upsert, fence: the names that a replica link covers
+    std::vector<TopicScope> reverse_scopes;  // stand by
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0});
         io.field("Operation", m.operation, Since{0});
@@ -498,6 +517,8 @@ struct AlterMirrorLinkRequest {
         io.field("Witnessed", m.witnessed, Since{0}, Tagged{11});
         io.field("SourceIsOff", m.source_is_off, Since{0}, Tagged{12});
         io.field("Into", m.into, Since{0}, Tagged{20});
+        io.field("Scope", m.scope, Since{0}, Tagged{21});
+        io.field("ReverseScopes", m.reverse_scopes, Since{0}, Tagged{22});
         io.field("TargetAuthority", m.target_authority, Since{0}, Tagged{30});
     }
     friend bool operator==(const AlterMirrorLinkRequest&, const AlterMirrorLinkRequest&) = default;
@@ -539,6 +560,8 @@ struct AlterMirrorLinkResponse {
     std::int32_t link_epoch = -1;
     std::vector<TopicResult> topics;
     std::vector<PromotedPartition> promoted;
+    // Fence: the fenced topics that exist, including those that only the scope covers.
+    std::vector<MirrorLinkTopic> fenced;
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{0});
@@ -547,6 +570,7 @@ struct AlterMirrorLinkResponse {
         io.field("LinkEpoch", m.link_epoch, Since{0});
         io.field("Topics", m.topics, Since{0});
         io.field("Promoted", m.promoted, Since{0});
+        io.field("Fenced", m.fenced, Since{0}, Tagged{0});
     }
     friend bool operator==(const AlterMirrorLinkResponse&, const AlterMirrorLinkResponse&) =
         default;

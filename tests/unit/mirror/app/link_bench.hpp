@@ -251,6 +251,17 @@ class LinkBench {
     void heed_rights() { heeds_rights_ = true; }
     // The same for retention, which records of other tests are far too old for.
     void expire_soon() { expires_soon_ = true; }
+    // Restarts everything with an authorizer and TLS. The mirror and scripts are super users that
+    // show this certificate.
+    void secure_with(std::string certificate_file) {
+        tls_.emplace().certificate_file = std::move(certificate_file);
+        heed_rights();
+        for (ClusterAccess& cluster : mirror_config_.clusters) cluster.tls = tls_;
+        for (SimProcess* process : {&broker("source"), &broker("target"), &mirror()}) {
+            process->crash();
+            process->start();
+        }
+    }
     Rng& rng() { return simulator_.rng(); }
 
  private:
@@ -276,15 +287,20 @@ class LinkBench {
             now.authorizer.allow_without_acl = heeds_rights_;
             if (!heeds_rights_ && (host == "source" || target_ == Target::kSealane))
                 now.mirror_principals = {"User:ANONYMOUS"};
+            if (tls_) {
+                now.listeners.front().tls = tls_;
+                now.super_users = {"User:CN=" + tls_->certificate_file};
+            }
             return std::make_unique<Running<broker::Broker>>(world, now);
         };
         brokers_[host] = std::make_unique<SimProcess>(simulator_, network_, host, make);
         brokers_[host]->start();
     }
     static runtime::Endpoint at(const std::string& host) { return {host, 9092, ""}; }
-    static client::ClientOptions options(const std::string& host) {
+    [[nodiscard]] client::ClientOptions options(const std::string& host) const {
         client::ClientOptions made;
         made.bootstrap = {at(host)};
+        made.tls = tls_;
         return made;
     }
     static MirrorConfig make_config(LinkKind kind, OnGap on_gap) {
@@ -316,6 +332,7 @@ class LinkBench {
     MirrorConfig mirror_config_;
     Target target_;
     bool heeds_rights_ = false;
+    std::optional<runtime::TlsIdentity> tls_;
     bool expires_soon_ = false;
     std::map<std::string, std::unique_ptr<SimProcess>> brokers_;
     std::unique_ptr<SimProcess> mirror_;

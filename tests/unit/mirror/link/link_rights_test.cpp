@@ -152,5 +152,13 @@ TEST(LinkRights, ATopicThatTheSourceDoesNotListNowKeepsItsRights) {
     );
 }
 
+TEST(LinkRights, AnOldPrimaryGetsNoCopiesOfItsOwnPrefixedEntries) {
+    const std::set<AclEntry> there{topic("logs.^"), topic("logs.b")};
+    const AclEntry write = topic("logs.a", AclOperation::kWrite);
+    std::set<AclEntry> wanted{topic("logs.a"), topic("logs.b"), topic("other"), write};
+    drop_implied(there, wanted);
+    EXPECT_EQ(wanted, std::set({topic("logs.b"), topic("other"), write}));
+}
+
 }  // namespace
 }  // namespace sealane::mirror

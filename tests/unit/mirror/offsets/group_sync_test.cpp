@@ -93,6 +93,27 @@ TEST(GroupSync, LeavesAGroupAloneThatHasMovedAndReadOn) {
     EXPECT_FALSE(bench.carry());
 }
 
+TEST(GroupSync, AResetReplacesWhatConsumersCommittedAtAnOldPrimary) {
+    Bench bench;
+    bench.read_at_target(500);
+    bench.commit_at_source(3);
+    bench.sync.set_source_decides(true);
+    EXPECT_EQ(bench.carry(), Offset(4));
+    EXPECT_FALSE(bench.carry());
+}
+
+TEST(GroupSync, ForgetsOffsetsThatTheSourceHasDeleted) {
+    Bench bench;
+    const GroupPartition kept{"g", {"other", PartitionId(0)}};
+    bench.commit_at_source(5);
+    bench.sync.on_source(kept, Offset(7), "");
+    bench.sync.on_source({"h", kOne.source}, Offset(9), "");
+    bench.sync.keep_only("g", {kept.source});
+    ASSERT_EQ(bench.sync.committed("g").size(), 1U);
+    EXPECT_EQ(bench.sync.committed("g").front().which, kept);
+    EXPECT_EQ(bench.sync.committed("h").size(), 1U);
+}
+
 TEST(GroupSync, LeavesAloneWhatAnotherLinkWrote) {
     Bench bench;
     bench.there = TargetCommit{Offset(50), kNoLeaderEpoch, "sealane-link c->b 49"};

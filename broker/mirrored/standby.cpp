@@ -1,0 +1,57 @@
+#include "broker/mirrored/standby.hpp"
+
+#include "common/config/name_scope.hpp"
+
+#include <algorithm>
+
+namespace sealane::broker {
+namespace {
+
+// Without a reverse link the target may have topics of its own under the link's patterns, as it
+// does during a migration.
+bool stands_by_for(const LinkState& link, std::string_view topic) {
+    const auto covers = [topic](const kafka::TopicScope& scope) {
+        return config::scope_covers(scope, topic);
+    };
+    return link.state != kafka::kLinkPromoted && covers(link.scope) &&
+           std::ranges::any_of(link.reverse_scopes, covers);
+}
+
+}  // namespace
+
+LinkDecision stand_by(const LinkState& link, const kafka::AlterMirrorLinkRequest& request) {
+    if (link.kind != kafka::kReplicaLink)
+        return refuse(ErrorCode::kInvalidRequest, "only a replica link has a standby", &link);
+    LinkState changed = link;
+    changed.reverse_scopes = request.reverse_scopes;
+    return accept(&link, changed);
+}
+
+Status CreationGuard::check(const Image& image, std::string_view topic) {
+    if (link_records_ != image.extensions(kLinkFamily)) {
+        link_records_ = image.extensions(kLinkFamily);
+        links_ = LinkTable::of(image);
+    }
+    if (fence_records_ != image.extensions(kFenceFamily)) {
+        fence_records_ = image.extensions(kFenceFamily);
+        fences_ = FenceTable::of(image);
+    }
+    if (links_.owner_of(topic) != nullptr) return {};
+    const std::string advice =
+        ", whose patterns cover " + std::string(topic) +
+        ". Create the topic at the primary; sealane link status shows which cluster that is";
+    for (const auto& [name, link] : links_.links())
+        if (stands_by_for(link, topic))
+            return fail(
+                ErrorCode::kPolicyViolation, "this cluster is the standby of link " + name + advice
+            );
+    for (const auto& [name, fence] : fences_.fences())
+        if (config::scope_covers(fence.scope, topic))
+            return fail(
+                ErrorCode::kPolicyViolation,
+                "this cluster is no longer the primary of link " + name + advice
+            );
+    return {};
+}
+
+}  // namespace sealane::broker

@@ -1,0 +1,30 @@
+#pragma once
+// Matches topic names against the scope of a replica link. Brokers, mirrors and the command line
+// must agree on it. The scope's type (kafka::TopicScope) belongs to the wire protocol.
+
+#include "common/config/scalar.hpp"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+
+namespace sealane::config {
+
+// Internal topics and the salvage belong to one cluster whatever the patterns say: a fenced
+// cluster still has to create and write them.
+[[nodiscard]] inline bool is_cluster_local(std::string_view topic) {
+    return topic.starts_with("__") || topic.starts_with("salvage.");
+}
+
+template <class Scope>
+[[nodiscard]] bool scope_covers(const Scope& scope, std::string_view topic) {
+    const auto matches = [topic](const std::string& glob) { return glob_matches(glob, topic); };
+    const auto selects = [&matches](const auto& patterns) {
+        return std::ranges::any_of(patterns.include, matches) &&
+               std::ranges::none_of(patterns.exclude, matches);
+    };
+    return !scope.empty() && !is_cluster_local(topic) &&
+           std::ranges::all_of(scope.patterns, selects);
+}
+
+}  // namespace sealane::config

@@ -1,0 +1,104 @@
+#include "mirror/link/link_direction.hpp"
+
+#include "common/config/name_scope.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+namespace {
+
+using RegisteredLink = kafka::MirrorLinksResponse::Link;
+
+// False only where no name can be in both scopes.
+bool may_overlap(const kafka::TopicScope& one, const kafka::TopicScope& other) {
+    for (const kafka::TopicPatterns& ours : one.patterns) {
+        for (const kafka::TopicPatterns& theirs : other.patterns) {
+            const bool meet = std::ranges::any_of(ours.include, [&theirs](const std::string& a) {
+                return std::ranges::any_of(theirs.include, [&a](const std::string& b) {
+                    return config::globs_overlap(a, b);
+                });
+            });
+            if (!meet) return false;
+        }
+    }
+    return true;
+}
+
+bool covers_any(const kafka::TopicScope& scope, const auto& names) {
+    return std::ranges::any_of(names, [&scope](const std::string& name) {
+        return config::scope_covers(scope, name);
+    });
+}
+
+std::string notice_of(const ReverseLink& reverse, bool both_replicate) {
+    if (reverse.promoted)
+        return "idle: the target does not follow yet; run: sealane link rejoin '" + reverse.name +
+               "'";
+    if (!both_replicate) return "idle: the target is the primary of link " + reverse.name;
+    return "link " + reverse.name +
+           " replicates topics of the same patterns in the other direction; delete the topics "
+           "that were created at the standby, on both clusters";
+}
+
+}  // namespace
+
+void add_reverse_links(
+    const kafka::MirrorLinksResponse& at_source,
+    const std::string& target_id,
+    const kafka::TopicScope& scope,
+    Topics& topics
+) {
+    std::set<std::string_view> copies;
+    for (const RegisteredLink& link : at_source.links) {
+        if (link.kind != kafka::kReplicaLink || link.source_cluster_id != target_id) continue;
+        const bool promoted = link.state == kafka::kLinkPromoted;
+        bool follows = !link.reverse_scopes.empty();
+        for (const kafka::MirrorLinkTopic& topic : link.topics) {
+            // A drill's probes never flow back, although they are promoted.
+            if (!promoted || !link.split_from.empty()) copies.insert(topic.target_topic);
+            follows = follows || config::scope_covers(scope, topic.target_topic);
+        }
+        if (link.scope.empty() || !may_overlap(link.scope, scope)) continue;
+        topics.reverse_links.push_back({link.name, link.scope, follows && !promoted, promoted});
+    }
+    for (Topics::Topic& topic : topics.topics) topic.is_copy = copies.contains(topic.name);
+}
+
+LinkDirection decide_direction(const Topics& source, const TargetTopics& target) {
+    LinkDirection direction;
+    bool is_shared = false;
+    for (const ReverseLink& reverse : source.reverse_links) {
+        const bool replicates = covers_any(reverse.scope, target.pinned);
+        const bool stands_by =
+            replicates || std::ranges::count(target.reverse_scopes, reverse.scope) > 0;
+        if (!reverse.follows && stands_by) direction.reverse_scopes.push_back(reverse.scope);
+        // An old primary may have continued alone, so only a rejoin makes it the standby. With new
+        // disks it has nothing to lose and follows at once.
+        const bool awaits_rejoin =
+            reverse.promoted && !stands_by && covers_any(reverse.scope, target.topics);
+        if (!reverse.follows && !awaits_rejoin) continue;
+        direction.awaits_rejoin = direction.awaits_rejoin || awaits_rejoin;
+        for (const Topics::Topic& topic : source.topics) {
+            if (!config::scope_covers(reverse.scope, topic.name)) continue;
+            is_shared = true;
+            direction.notice = notice_of(reverse, replicates);
+            if (!replicates) direction.held_back.insert(topic.name);
+        }
+    }
+    for (const Topics::Topic& topic : source.topics) {
+        if (target.pinned.contains(topic.name)) continue;
+        // Each cluster may have a salvage of its own under the same name.
+        const bool stays_local = config::is_cluster_local(topic.name) &&
+                                 !source.reverse_links.empty() &&
+                                 (target.pinned.empty() || target.topics.contains(topic.name));
+        if (topic.is_copy || stays_local) direction.held_back.insert(topic.name);
+    }
+    if (!target.pinned.empty()) {
+        direction.acls = is_shared ? AclReach::kPinnedTopics : AclReach::kAll;
+    } else if (!direction.reverse_scopes.empty()) {
+        direction.acls = AclReach::kAll;
+    }
+    return direction;
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,47 @@
+#pragma once
+// Decides which of two replica links in opposite directions replicates a topic: only the link that
+// leads away from the primary. The other one is idle and changes nothing at its target. A core.
+//
+// No setting names the primary. The link that pins the first topic makes its target the standby for
+// all names in its scope, and only a switchover or failover changes that.
+
+#include "mirror/link/frames.hpp"
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace sealane::mirror {
+
+// On the source side: adds what the source cluster's links say about `topics`. `scope` is this
+// link's, and `target_id` is the id of its target cluster.
+void add_reverse_links(
+    const kafka::MirrorLinksResponse& at_source,
+    const std::string& target_id,
+    const kafka::TopicScope& scope,
+    Topics& topics
+);
+
+// What the link's target has.
+struct TargetTopics {
+    std::set<std::string> pinned;                   // to this link
+    std::vector<kafka::TopicScope> reverse_scopes;  // as last reported with kLinkStandBy
+    std::set<std::string> topics;  // that exist and that this link's patterns select
+};
+
+enum class AclReach : std::uint8_t {
+    kNone,          // the link is idle, or it is not known yet which cluster is the primary
+    kPinnedTopics,  // the reverse link replicates other topics at the same time
+    kAll,
+};
+
+struct LinkDirection {
+    std::set<std::string> held_back;  // topics of the source that the link must not replicate
+    std::vector<kafka::TopicScope> reverse_scopes;  // for kLinkStandBy
+    AclReach acls = AclReach::kNone;
+    bool awaits_rejoin = false;  // the source has taken over, and the target does not follow yet
+    std::string notice;          // for the link's status; empty when the link simply replicates
+};
+[[nodiscard]] LinkDirection decide_direction(const Topics& source, const TargetTopics& target);
+
+}  // namespace sealane::mirror
