@@ -49,6 +49,11 @@ DEFINE_string(signal, "KILL", "KILL|STOP|CONT|TERM: STOP pauses a process, CONT 
 DEFINE_bool(purge, false, "remove data, keys and logs as well");
 DEFINE_bool(yes, false, "do not ask");
 DEFINE_bool(abort, false, "give up what has begun");
+DEFINE_bool(
+    delete_stale_copies,
+    false,
+    "first delete the target's copies of topics that the source has deleted or recreated"
+);
 DEFINE_bool(force, false, "also when that gives up what need not be given up");
 DEFINE_bool(
     other_side_is_off,
@@ -145,6 +150,7 @@ constexpr std::array kNames = {
     "force",
     "other_side_is_off",
     "abort",
+    "delete_stale_copies",
     "partitions",
     "replication_factor",
     "config",

@@ -172,7 +172,7 @@ std::vector<CommandSpec> moves() {
              "again, the command watches it end. --abort gives it up while the target is not "
              "open.\n"
              "Where the topology has a link that leads back, the old source then follows over it.",
-         .flags = {"topology", "yes", "abort", "force", "other-side-is-off"},
+         .flags = {"topology", "yes", "abort", "force", "other-side-is-off", "delete-stale-copies"},
          .arguments_min = 1,
          .arguments_max = 1,
          .body = switchover_command},

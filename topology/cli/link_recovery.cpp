@@ -151,17 +151,22 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
     const std::string& from = session.link.from.value;
     const std::string& to = session.link.to.value;
     const std::string command = link_command("switchover", session.name);
+    const bool deletes = session.context.invocation.enabled("delete-stale-copies");
+    const StaleCopies stale = deletes ? StaleCopies::kDelete : StaleCopies::kRefuse;
     SEALANE_CO_TRY(
         const SwitchoverPlan plan,
-        co_await plan_switchover(session.pool, session.link, session.deadline())
+        co_await plan_switchover(session.pool, session.link, session.deadline(), stale)
     );
     if (!plan.has_begun) {
+        for (const OldCopy& copy : plan.stale_copies)
+            if (copy.exists) note(given_up(session.link, copy));
+        const std::string flags = deletes ? " --delete-stale-copies --yes" : " --yes";
         note(
             "Producers at " + from + " are refused until " + to +
             " has every record; nothing is lost. Then " + to + " is the primary."
         );
         const auto end =
-            co_await confirm(session.context, "Switch over to " + to + "?", command + " --yes");
+            co_await confirm(session.context, "Switch over to " + to + "?", command + flags);
         if (end) co_return *end;
     }
     const bool json = session.context.invocation.json();
@@ -207,7 +212,6 @@ Task<Result<ExitCode>> rejoin(const LinkSession& session) {
         const RejoinPlan plan, co_await plan_rejoin(session.pool, session.link, session.deadline())
     );
     const std::string& old = plan.link.from.value;
-    for (const std::string& line : plan.notes) note(line);
     if (plan.stage == RejoinPlan::Stage::kNotBegun) {
         note(rejoin_plan_text(plan));
         const auto end = co_await confirm(

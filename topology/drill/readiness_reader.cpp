@@ -17,6 +17,7 @@
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/identity_files.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
 
 #include <algorithm>
@@ -232,7 +233,7 @@ Task<void> check_groups(ClusterPool& pool, const Link& link, Checks& checks, Ins
 }
 
 void check_way_back(const Topology& topology, const Link& link, Checks& checks) {
-    if (way_back(topology, link) != nullptr) return;
+    if (reverse_link(topology, link) != nullptr) return;
     checks.push_back(
         {"way back",
          Verdict::kWarning,

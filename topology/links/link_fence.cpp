@@ -1,6 +1,8 @@
 #include "topology/links/link_fence.hpp"
 
+#include "common/config/name_scope.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/model/reverse_link.hpp"
 
 #include <algorithm>
 
@@ -9,12 +11,23 @@ namespace {
 
 using runtime::Task;
 
-// In the source's names; the target's topic of a replica link has the same.
-std::int64_t behind(const LinkStatus& status, const kafka::MirrorLinkEnd& end) {
-    const TopicPartition id{end.topic, end.partition_index};
-    const auto source = std::ranges::find(status.partitions, id, &LinkPartitionStatus::source);
-    if (source == status.partitions.end()) return 0;
-    return std::max<std::int64_t>(0, source->source_end - end.end_offset);
+// The offsets at the source after the point where the target took over. A topic or partition that
+// the target never had counts in full.
+std::int64_t records_left_behind(const LinkStatus& status) {
+    std::set<Uuid> pinned;
+    for (const kafka::MirrorLinkTopic& topic : status.bound) pinned.insert(topic.source_topic_id);
+    std::map<TopicPartition, Offset> ends;
+    for (const kafka::MirrorLinkEnd& end : status.ends)
+        ends[{end.topic, end.partition_index}] = end.end_offset;
+    std::int64_t records = 0;
+    for (const LinkPartitionStatus& one : status.partitions) {
+        const auto end = ends.find(one.source);
+        const bool is_shared = pinned.contains(one.topic_id) && end != ends.end();
+        if (!is_shared && config::is_cluster_local(one.source.topic)) continue;
+        const Offset from = is_shared ? end->second : std::max(one.source_start, Offset(0));
+        records += std::max<std::int64_t>(0, one.source_end - from);
+    }
+    return records;
 }
 
 Task<Result<bool>> is_fenced(
@@ -38,18 +51,13 @@ std::string unfenced_text(const ClusterPool& pool, const std::string& from) {
     return from + " does not answer; it is fenced when it is back";
 }
 
-const Link* way_back(const Topology& topology, const Link& link) {
-    const auto found = std::ranges::find_if(topology.links, [&link](const Link& other) {
-        return other.kind == LinkKind::kReplica && other.from.value == link.to.value &&
-               other.to.value == link.from.value;
-    });
-    return found == topology.links.end() ? nullptr : &*found;
-}
-
-bool fills_again(const std::vector<kafka::MirrorLinkTopic>& back, const LinkStatus& moved) {
-    return std::ranges::any_of(back, [&moved](const kafka::MirrorLinkTopic& topic) {
-        return moved.binds(topic.target_topic);
-    });
+bool follows_again(
+    const std::vector<kafka::MirrorLinkTopic>& pinned, bool rejoined, const LinkStatus& moved
+) {
+    // A cluster with new disks begins to follow without a rejoin.
+    return rejoined || std::ranges::any_of(pinned, [&moved](const kafka::MirrorLinkTopic& topic) {
+               return moved.binds(topic.target_topic);
+           });
 }
 
 Task<Result<bool>> follows_target(
@@ -59,11 +67,11 @@ Task<Result<bool>> follows_target(
     SEALANE_CO_TRY(
         const auto answer, co_await source->send_any(kafka::MirrorLinksRequest{}, deadline)
     );
-    const Link* back = way_back(pool.topology(), link);
+    const Link* back = reverse_link(pool.topology(), link);
     if (back == nullptr) co_return false;
     co_return std::ranges::any_of(answer.links, [&](const auto& one) {
         return one.name == back->name.value && one.state != kafka::kLinkPromoted &&
-               fills_again(one.topics, status);
+               follows_again(one.topics, one.rejoined, status);
     });
 }
 
@@ -85,8 +93,7 @@ Task<void> look_at_fence(
         co_return;
     }
     const auto fenced = co_await is_fenced(pool, link, status.authority_epoch, deadline);
-    std::int64_t records = 0;
-    for (const kafka::MirrorLinkEnd& end : status.ends) records += behind(status, end);
+    const std::int64_t records = records_left_behind(status);
     status.fence = SourceFenceStatus{fenced && *fenced, records};
     if (!fenced) {
         status.cause = from + " cannot be fenced: " + fenced.error().to_string();

@@ -15,11 +15,9 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<Result<bool>> follows_target(
     ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
 );
-// The link that leads back, filled the other way round; null: there is none.
-[[nodiscard]] const Link* way_back(const Topology& topology, const Link& link);
-// Whether `back` fills topics that `moved` has carried.
-[[nodiscard]] bool fills_again(
-    const std::vector<kafka::MirrorLinkTopic>& back, const LinkStatus& moved
+// The same from the topics of a reverse link that is not promoted, and whether it has rejoined.
+[[nodiscard]] bool follows_again(
+    const std::vector<kafka::MirrorLinkTopic>& pinned, bool rejoined, const LinkStatus& moved
 );
 // Names a failover of the link among all that it has had.
 [[nodiscard]] std::string wreck_name(const LinkStatus& status);

@@ -205,7 +205,7 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
             if (there != positions.end())
                 next = next_of(link, source_id, topic, bound.contains(topic.name), there->second);
             if (next == kNoOffset) next = start ? begin : Offset(0);
-            all.push_back({id, end->offset, next, begin});
+            all.push_back({id, end->offset, next, begin, topic.id});
         }
     }
     co_return all;

@@ -3,6 +3,7 @@
 #include "common/runtime/at_once.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/model/reverse_link.hpp"
 
 #include <algorithm>
 
@@ -63,7 +64,7 @@ Task<LeaseStatus> lease_status(ClusterPool& pool, const Link& link, Instant dead
         };
     if (held->alone) {
         std::string words = from + " writes without a lease until " + to + " has rejoined";
-        if (const Link* moved = way_back(pool.topology(), link))
+        if (const Link* moved = reverse_link(pool.topology(), link))
             words += ": sealane link rejoin '" + moved->name.value + "'";
         co_return LeaseStatus{"alone", std::move(words)};
     }

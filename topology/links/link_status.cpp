@@ -1,5 +1,6 @@
 #include "topology/links/link_status.hpp"
 
+#include "common/config/name_scope.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/task_group.hpp"
@@ -9,6 +10,7 @@
 #include "topology/links/link_lease.hpp"
 #include "topology/links/link_rpo.hpp"
 #include "topology/links/written_side.hpp"
+#include "topology/model/reverse_link.hpp"
 
 #include <algorithm>
 #include <set>
@@ -70,6 +72,7 @@ Task<Status> read_lag(
     client::ClusterClient& source,
     client::ClusterClient& target,
     const Link& link,
+    bool reverse_link_exists,
     LinkStatus& status,
     Instant deadline
 ) {
@@ -80,6 +83,13 @@ Task<Status> read_lag(
     SEALANE_CO_TRY(
         status.partitions, co_await read_partitions(source, target, link, topics, status, deadline)
     );
+    // Each cluster of a pair may have a salvage of its own under the same name.
+    if (reverse_link_exists)
+        std::erase_if(status.partitions, [&](const LinkPartitionStatus& one) {
+            const std::string& topic = one.source.topic;
+            return config::is_cluster_local(topic) && !status.binds(topic) &&
+                   target.metadata().topic(topic) != nullptr;
+        });
     status.lag_is_known = true;
     status.cause = stopped_by_topics(status, link, topics);
     if (status.cause.empty()) status.cause = stopped_by_target(status, link, target.metadata());
@@ -111,7 +121,7 @@ void judge_state(LinkStatus& status) {
 Task<void> judge_way_back(
     ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
 ) {
-    const Link* there = way_back(pool.topology(), link);
+    const Link* there = reverse_link(pool.topology(), link);
     if (link.kind != LinkKind::kReplica || there == nullptr) co_return;
     const auto other = co_await link_state(pool, *there, deadline);
     if (!other || other->bound.empty()) co_return;
@@ -204,12 +214,14 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& asked, Instant de
     co_await count_rights(**target, link, status, deadline);
     Status lag{};
     if (const Error* why = pool.silent(link.from.value)) lag = fail(*why);
-    if (lag) lag = co_await read_lag(**source, **target, link, status, deadline);
+    const bool is_pair = reverse_link(pool.topology(), link) != nullptr;
+    if (lag) lag = co_await read_lag(**source, **target, link, is_pair, status, deadline);
     for (const LinkPartitionStatus& partition : status.partitions)
         if (partition.next != kNoOffset)
             status.expired += std::max<std::int64_t>(0, partition.source_start - partition.next);
     judge_state(status);
-    if (status.verdict == LinkHealth::kBroken && (status.bound.empty() || status.awaits_rejoin))
+    const bool may_be_idle = (status.bound.empty() && !status.rejoined) || status.awaits_rejoin;
+    if (lag && status.state == LinkState::kRunning && may_be_idle)
         co_await judge_way_back(pool, link, status, deadline);
     const bool mirror_is_known =
         pool.mirrors().contains(std::string(pool.topology().domain_of(link.to.value)));
@@ -231,7 +243,7 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& asked, Instant de
 Task<LinkStatus> link_status(ClusterPool& pool, const Link& link, Instant deadline) {
     LinkStatus status = co_await status_of_ends(pool, link, deadline);
     if (!link.lease || status.is_taken() || status.rests) co_return status;
-    const Link* there = way_back(pool.topology(), link);
+    const Link* there = reverse_link(pool.topology(), link);
     if (there != nullptr && status.state == LinkState::kUnknown &&
         pool.silent(link.from.value) == nullptr) {
         // The target cannot say that this is the way back; the source can, that it is a standby.

@@ -23,6 +23,7 @@ struct LinkPartitionStatus {
     Offset source_end = kNoOffset;
     Offset next = kNoOffset;  // source offset that the target continues from
     Offset source_start = kNoOffset;
+    Uuid topic_id = {};  // at the source
     [[nodiscard]] std::int64_t lag() const { return source_end - next; }
 };
 
@@ -58,6 +59,7 @@ struct LinkStatus {
     std::string changed_by;
     WallTime changed_at;
     std::vector<kafka::MirrorLinkTopic> bound;  // source topics and the ids the link holds on to
+    kafka::TopicScope scope;                    // as a replica link's mirror has registered it
     // What was carried, where the target keeps no links (Apache Kafka).
     std::optional<kafka::LinkPositions> kept;
     std::set<std::string> drilled;     // topics that a drill has taken out of the link
@@ -70,6 +72,7 @@ struct LinkStatus {
     std::vector<kafka::MirrorLinkTopic> closed;
     // The way back: its source has taken topics over from its target, which does not follow yet.
     bool awaits_rejoin = false;
+    bool rejoined = false;             // its target was the primary once, and has followed since
     bool awaits_witness = false;       // promoting
     std::optional<LeaseStatus> lease;  // with on_isolation: stop, while it is the source's turn
     std::optional<SourceFenceStatus> fence;

@@ -2,8 +2,8 @@
 
 #include "common/config/yaml.hpp"
 #include "topology/model/identity_files.hpp"
+#include "topology/model/name_sets.hpp"
 #include "topology/model/quorum.hpp"
-#include "topology/rules/name_sets.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -2,6 +2,7 @@
 
 #include "common/client/list_offsets.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/lease.hpp"
 
 #include <algorithm>
@@ -69,7 +70,7 @@ Task<std::optional<std::int64_t>> records_kept(
 Task<Result<AbandonPlan>> plan_abandon_target(
     ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
 ) {
-    const Link* const reverse = way_back(pool.topology(), link);
+    const Link* const reverse = reverse_link(pool.topology(), link);
     const std::string name =
         reverse != nullptr ? reverse->name.value : link.to.value + "->" + link.from.value;
     SEALANE_CO_TRY(auto fence, co_await fence_of(pool, link, deadline));

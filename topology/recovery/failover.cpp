@@ -1,6 +1,7 @@
 #include "topology/recovery/failover.hpp"
 
 #include "topology/links/link_fence.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
 
 #include <algorithm>
@@ -112,7 +113,7 @@ Task<Result<FailoverPlan>> plan_failover(
         co_return fail(
             ErrorCode::kInvalidRequest, "topics of an aggregate link are writable already: " + name
         );
-    const Link* const reverse = way_back(pool.topology(), link);
+    const Link* const reverse = reverse_link(pool.topology(), link);
     // The target alone decides; a source that is gone holds nothing up.
     SEALANE_CO_TRY(const LinkStatus state, co_await newest_state(pool, link, reverse, deadline));
     FailoverPlan plan;

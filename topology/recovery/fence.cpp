@@ -1,6 +1,7 @@
 #include "topology/recovery/fence.hpp"
 
 #include "topology/links/link_fence.hpp"
+#include "topology/model/name_sets.hpp"
 
 #include <algorithm>
 
@@ -24,9 +25,14 @@ Task<FenceOutcome> fence_source(ClusterPool& pool, const Link& link, Instant dea
     request.writer_cluster_id = (*target)->metadata().cluster_id();
     request.topics = state->bound;
     request.ends = state->ends;
+    request.scope = state->scope;
+    if (request.scope.empty()) {
+        NameSet topics = NameSet::of(link.topics);
+        request.scope.patterns.push_back({std::move(topics.include), std::move(topics.exclude)});
+    }
     const auto answer = co_await (*source)->send_any(std::move(request), deadline);
     if (answer && answer->error_code == ErrorCode::kNone)
-        co_return FenceOutcome{true, from + " is fenced"};
+        co_return FenceOutcome{true, from + " is fenced", answer->fenced};
     const std::string why =
         answer ? answer->error_message.value_or("it refuses") : answer.error().to_string();
     co_return FenceOutcome{

@@ -9,6 +9,8 @@ namespace sealane::topology {
 struct FenceOutcome {
     bool fenced = false;  // false: clients of the source may still be writing
     std::string text;     // "korea is fenced", or why it is not
+    // All fenced topics that the source has. Older brokers do not report them.
+    std::vector<kafka::MirrorLinkTopic> topics = {};
 };
 
 // Sends the target's authority epoch to the source, which persists it.

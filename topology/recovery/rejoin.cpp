@@ -2,11 +2,15 @@
 
 #include "common/base/mutants.hpp"
 #include "common/client/admin.hpp"
+#include "common/client/topic_settings.hpp"
 #include "common/link/fenced_ends.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/recovery/lease.hpp"
+#include "topology/recovery/record_stream.hpp"
+#include "topology/recovery/rejoin_acls.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -16,6 +20,7 @@ namespace {
 
 using runtime::Task;
 using Stage = RejoinPlan::Stage;
+using Action = RejoinTopic::Action;
 
 // Whatever the old topic took is taken again.
 constexpr std::int64_t kLargestRecord = 100 << 20U;
@@ -65,7 +70,7 @@ Task<Result<Stage>> find_stage(const RejoinClusters& at, RejoinPlan& plan, Insta
         );
     SEALANE_CO_TRY(const LinkStatus back, co_await link_state(at.pool, plan.back, deadline));
     if (back.state == LinkState::kPromoting) co_return Stage::kTruncating;
-    if (back.state == LinkState::kPromoted || !fills_again(back.bound, plan.moved))
+    if (back.state == LinkState::kPromoted || !follows_again(back.bound, back.rejoined, plan.moved))
         co_return Stage::kNotBegun;
     if (back.state == LinkState::kRunning) co_return Stage::kFollows;
     co_return fail(
@@ -75,45 +80,132 @@ Task<Result<Stage>> find_stage(const RejoinClusters& at, RejoinPlan& plan, Insta
     );
 }
 
-// The old writer acknowledges nothing any more, and no transaction is open in what it has.
-Task<Result<LinkEnds>> close_old_primary(
-    const RejoinClusters& at, RejoinPlan& plan, Instant deadline
+// Fences the old primary, and returns the topics that are fenced there.
+Task<Result<std::vector<kafka::MirrorLinkTopic>>> fence_old_primary(
+    const RejoinClusters& at, const RejoinPlan& plan, Instant deadline
 ) {
-    std::string told = plan.link.from.value + " is closed";
-    if (plan.moved.closed.empty())
-        told = (co_await fence_source(at.pool, plan.link, deadline)).text;
-    client::FencedTopics fenced{plan.link.name.value, plan.moved.authority_epoch, plan.moved.bound};
-    auto ends = co_await client::fenced_ends(at.old_primary, std::move(fenced), deadline);
-    if (!ends) co_return fail(ends.error().in(told));
+    if (!plan.moved.closed.empty()) co_return plan.moved.closed;
+    FenceOutcome fence = co_await fence_source(at.pool, plan.link, deadline);
+    if (!fence.fenced) co_return fail(ErrorCode::kDeadlineExceeded, fence.text);
+    if (fence.topics.empty()) co_return plan.moved.bound;
+    co_return std::move(fence.topics);
+}
+
+Task<Result<TopicShapes>> topic_shapes(client::ClusterClient& cluster, Instant deadline) {
+    client::Admin admin(cluster);
+    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
+    TopicShapes shapes;
+    for (const client::TopicInfo& topic : topics)
+        shapes[topic.name] = {topic.id, static_cast<std::int32_t>(topic.partitions.size())};
+    co_return shapes;
+}
+
+// Plans each topic, and returns where the old primary's logs end. By then it acknowledges nothing
+// any more, and no transaction is open in them.
+Task<Result<LinkEnds>> match_topics(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
+    SEALANE_CO_TRY(const auto fenced, co_await fence_old_primary(at, plan, deadline));
+    client::FencedTopics asked{plan.link.name.value, plan.moved.authority_epoch, fenced};
+    auto ends = co_await client::fenced_ends(at.old_primary, std::move(asked), deadline);
+    if (!ends) co_return fail(ends.error().in(plan.link.from.value));
+    TopicShapes at_old;
+    for (const kafka::MirrorLinkEnd& end : *ends) ++at_old[end.topic].partitions;
+    for (const kafka::MirrorLinkTopic& topic : fenced)
+        if (at_old.contains(topic.source_topic))
+            at_old[topic.source_topic].id = topic.source_topic_id;
+    SEALANE_CO_TRY(const TopicShapes at_new, co_await topic_shapes(at.new_primary, deadline));
+    plan.topics = plan_rejoin_topics(at_old, at_new, plan.shared, plan.back.topics);
     co_return ends;
 }
 
-// Leaves out topics that the new writer has deleted, or that the way back is not for.
-Task<Status> match_topics(
-    const RejoinClusters& at, RejoinPlan& plan, LinkEnds& there, Instant deadline
+Task<Status> create_at_new_primary(
+    const RejoinClusters& at, const RejoinTopic& topic, Instant deadline
 ) {
-    client::Admin admin(at.new_primary);
-    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
-    for (const kafka::MirrorLinkTopic& bound : plan.moved.bound) {
-        const auto has = [&bound](const kafka::MirrorLinkEnd& end) {
-            return end.topic == bound.source_topic;
-        };
-        if (std::ranges::none_of(there, has)) continue;
-        const auto now = std::ranges::find(topics, bound.target_topic, &client::TopicInfo::name);
-        if (now != topics.end() && plan.back.topics.selects(now->name)) {
-            plan.topics.push_back({now->name, now->id, bound.source_topic});
-            continue;
-        }
-        std::erase_if(there, has);
-        const std::string why = now == topics.end()
-                                    ? plan.link.to.value + " has deleted "
-                                    : "link " + plan.back.name.value + " does not carry ";
-        plan.notes.push_back(
-            why + bound.target_topic + "; " + plan.link.from.value + " keeps it as it is"
-        );
+    client::Admin old_admin(at.old_primary);
+    client::ConfigResource resource;
+    resource.name = topic.name;
+    SEALANE_CO_TRY(const auto all, co_await old_admin.describe_configs(resource, deadline));
+    std::vector<std::string> keys;
+    // Replication throttles name brokers of the old primary.
+    for (const auto& [key, entry] : all)
+        if (!key.ends_with(".throttled.replicas")) keys.push_back(key);
+    SEALANE_CO_TRY(
+        auto settings,
+        co_await client::read_topic_settings(at.old_primary, {topic.name}, keys, deadline)
+    );
+    client::NewTopic wanted{topic.name, topic.at_old.partitions, -1, {}};
+    for (const auto& [key, setting] : settings[topic.name])
+        if (setting.own) wanted.configs[key] = setting.value;
+    client::Admin new_admin(at.new_primary);
+    const Status created = co_await new_admin.create_topic(std::move(wanted), deadline);
+    if (!created && created.error().code() == ErrorCode::kTopicAlreadyExists) co_return Status{};
+    co_return created;
+}
+
+// The old primary may have taken over again while the operator read the plan.
+Task<Status> check_still_fenced(
+    const RejoinClusters& at, const RejoinPlan& plan, Instant deadline
+) {
+    kafka::MirrorLinksRequest request;
+    request.link_name = plan.link.name.value;
+    SEALANE_CO_TRY(const auto links, co_await at.old_primary.send_any(request, deadline));
+    std::set<Uuid> fenced;
+    for (const auto& fence : links.fences)
+        for (const kafka::MirrorLinkTopic& topic : fence.topics)
+            fenced.insert(topic.source_topic_id);
+    for (const RejoinTopic& topic : plan.topics)
+        if (topic.action != Action::kLeave && !fenced.contains(topic.at_old.id))
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                topic.name + " is not fenced at " + plan.link.from.value +
+                    ", so nothing is deleted there; see: sealane link status"
+            );
+    co_return Status{};
+}
+
+Task<Status> align_topic(const RejoinClusters& at, const RejoinTopic& topic, Instant deadline) {
+    if (topic.grows_at_new()) {
+        client::Admin admin(at.new_primary);
+        const Status grown =
+            co_await admin.create_partitions(topic.name, topic.at_old.partitions, deadline);
+        const bool has_them = !grown && grown.error().code() == ErrorCode::kInvalidPartitions;
+        co_return has_them ? Status{} : grown;
     }
-    if (!plan.topics.empty()) co_return Status{};
-    co_return fail(ErrorCode::kInvalidRequest, "no topic of the link is left that could follow");
+    if (topic.action == Action::kCreate)
+        SEALANE_CO_CHECK(co_await create_at_new_primary(at, topic, deadline));
+    client::Admin admin(at.old_primary);
+    const Status deleted = co_await admin.delete_topic(topic.name, deadline);
+    const bool is_gone = !deleted && deleted.error().code() == ErrorCode::kUnknownTopicOrPartition;
+    co_return is_gone ? Status{} : deleted;
+}
+
+// Runs after the salvage is kept. The reverse link then copies anew what is deleted here.
+Task<Status> align_topics(const RejoinClusters& at, const RejoinPlan& plan, Instant deadline) {
+    bool checked = false;
+    for (const RejoinTopic& topic : plan.topics) {
+        if (!topic.deletes_at_old() && !topic.grows_at_new()) continue;
+        if (!std::exchange(checked, true))
+            SEALANE_CO_CHECK(co_await check_still_fenced(at, plan, deadline));
+        const Status aligned = co_await align_topic(at, topic, deadline);
+        if (!aligned) co_return fail(aligned.error().in(topic.name));
+    }
+    co_return Status{};
+}
+
+// Transaction markers and aborted records are nothing that the new primary lacks.
+Task<Status> drop_empty_tails(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
+    std::vector<SalvagePart> parts;
+    for (SalvagePart& part : plan.parts) {
+        RecordStream records(
+            at.old_primary, part.partition, part.begin(), part.to, client::Isolation::kReadCommitted
+        );
+        auto next = co_await records.next(deadline);
+        while (next && *next && !part.holds(**next)) next = co_await records.next(deadline);
+        co_await records.stop();
+        if (!next) co_return fail(next.error());
+        if (*next) parts.push_back(std::move(part));
+    }
+    plan.parts = std::move(parts);
+    co_return Status{};
 }
 
 // Into topics of their own at the old writer, each record once.
@@ -152,32 +244,48 @@ Task<Result<std::int64_t>> keep(
 }
 
 Task<Status> look(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
-    SEALANE_CO_TRY(LinkEnds there, co_await close_old_primary(at, plan, deadline));
-    // The tails of topics that do not rejoin are kept too: the link forgets where they begin.
-    const LinkEnds tails = common_ends(there, plan.moved.ends);
-    SEALANE_CO_CHECK(co_await match_topics(at, plan, there, deadline));
-    plan.common = common_ends(there, plan.moved.ends);
+    SEALANE_CO_TRY(const LinkEnds there, co_await match_topics(at, plan, deadline));
+    plan.common.clear();
+    LinkEnds tails;
+    LinkEnds truncated;
+    std::vector<kafka::MirrorLinkTopic> salvaged;
+    for (const RejoinTopic& topic : plan.topics) {
+        // The tails of topics that do not rejoin are kept too: the link forgets where they begin.
+        tails.insert(tails.end(), topic.common.begin(), topic.common.end());
+        salvaged.push_back({topic.name, topic.at_old.id, topic.name});
+        if (topic.action == Action::kLeave) continue;
+        plan.common.insert(plan.common.end(), topic.common.begin(), topic.common.end());
+        if (topic.action == Action::kTruncate)
+            truncated.insert(truncated.end(), topic.common.begin(), topic.common.end());
+    }
     SEALANE_CO_TRY(
         plan.cuts,
-        co_await check_common_history(at.old_primary, at.new_primary, plan.common, deadline)
+        co_await check_common_history(
+            at.old_primary, at.new_primary, std::move(truncated), deadline
+        )
     );
-    constexpr auto kEnd = &kafka::MirrorLinkEnd::end_offset;
-    plan.cuts_nothing = std::ranges::equal(there, plan.cuts, {}, kEnd, kEnd);
+    std::map<TopicPartition, Offset> ends;
+    for (const kafka::MirrorLinkEnd& end : there)
+        ends[{end.topic, end.partition_index}] = end.end_offset;
+    plan.cuts_nothing = std::ranges::all_of(plan.cuts, [&ends](const kafka::MirrorLinkEnd& cut) {
+        return ends[{cut.topic, cut.partition_index}] == cut.end_offset;
+    });
     if (!plan.cuts_nothing)
         SEALANE_CO_CHECK(
             co_await check_no_readers(at.old_primary, at.new_primary, plan.common, deadline)
         );
     SEALANE_CO_TRY(
         plan.parts,
-        co_await find_salvage(at.old_primary, at.new_primary, tails, plan.moved.bound, deadline)
+        co_await find_salvage(at.old_primary, at.new_primary, tails, salvaged, deadline)
     );
-    if (plan.moved.closed.empty()) co_return Status{};
-    const std::string takeover =
-        plan.moved.link + "@" + std::to_string(plan.moved.authority_epoch - 1);
-    SEALANE_CO_CHECK(co_await exclude_replayed(
-        at.old_primary, takeover, plan.parts, deadline - at.pool.world().now()
-    ));
-    co_return Status{};
+    if (!plan.moved.closed.empty()) {
+        const std::string takeover =
+            plan.moved.link + "@" + std::to_string(plan.moved.authority_epoch - 1);
+        SEALANE_CO_CHECK(co_await exclude_replayed(
+            at.old_primary, takeover, plan.parts, deadline - at.pool.world().now()
+        ));
+    }
+    co_return co_await drop_empty_tails(at, plan, deadline);
 }
 
 // Cuts and follows. Groups are looked at again behind the cut: one may have come meanwhile.
@@ -185,12 +293,15 @@ Task<Status> follow(const RejoinClusters& at, const RejoinPlan& plan, Instant de
     kafka::AlterMirrorLinkRequest request;
     request.link_name = plan.back.name.value;
     request.operation = kafka::kLinkRejoin;
-    request.topics = plan.topics;
     request.ends = plan.cuts;
-    for (const kafka::MirrorLinkEnd& end : plan.cuts) {
-        const TopicPartition partition{end.topic, end.partition_index};
-        SEALANE_CO_TRY(const auto leader, co_await at.new_primary.leader(partition, deadline));
-        request.source_epoch = std::max(request.source_epoch, leader.epoch);
+    for (const RejoinTopic& topic : plan.topics) {
+        if (topic.action != Action::kTruncate) continue;
+        request.topics.push_back({topic.name, topic.at_new.id, topic.name});
+        for (std::int32_t i = 0; i < topic.at_new.partitions; ++i) {
+            const TopicPartition partition{topic.name, PartitionId(i)};
+            SEALANE_CO_TRY(const auto leader, co_await at.new_primary.leader(partition, deadline));
+            request.source_epoch = std::max(request.source_epoch, leader.epoch);
+        }
     }
     SEALANE_CO_CHECK(co_await alter_link(at.pool, plan.back, std::move(request), deadline));
     SEALANE_CO_CHECK(co_await lower_groups(at, plan, deadline));
@@ -206,8 +317,10 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
     SEALANE_CO_TRY(plan.moved, co_await link_state(pool, link, deadline));
     LinkStatus& moved = plan.moved;
     const bool target_follows =
-        !moved.is_taken() && moved.authority_epoch > 0 && !moved.bound.empty() &&
+        !moved.is_taken() && moved.authority_epoch > 0 &&
+        (moved.rejoined || !moved.bound.empty()) &&
         (moved.state == LinkState::kRunning || moved.state == LinkState::kPromoting);
+    plan.shared = shared_topics(moved.bound, moved.ends, !moved.closed.empty());
     if (!moved.closed.empty()) {
         // The source has continued without the target, which rejoins over the link itself.
         std::swap(plan.link.from, plan.link.to);
@@ -216,7 +329,7 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
         std::swap(plan.link.from, plan.link.to);
         plan.stage = Stage::kFollows;
         co_return plan;
-    } else if (const Link* back = way_back(pool.topology(), link)) {
+    } else if (const Link* back = reverse_link(pool.topology(), link)) {
         plan.back = *back;
     } else {
         co_return fail(
@@ -246,6 +359,10 @@ Task<Result<RejoinOutcome>> run_rejoin(
     if (plan.stage == Stage::kNotBegun) {
         SEALANE_CO_CHECK(co_await lower_groups(at, plan, deadline));
         SEALANE_CO_TRY(outcome.salvaged, co_await keep(at, plan, deadline));
+        SEALANE_CO_CHECK(co_await align_topics(at, plan, deadline));
+        if (const Link* outbound = reverse_link(pool.topology(), plan.back))
+            SEALANE_CO_CHECK(co_await hand_over_acls(at.old_primary, *outbound, plan.back, deadline)
+            );
         SEALANE_CO_CHECK(co_await resume_lease(pool, plan.back, deadline));
     }
     SEALANE_CO_CHECK(co_await follow(at, plan, deadline));
@@ -263,6 +380,11 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
                 " records, kept in " + kept_topic(plan, part.partition.topic) + "\n";
     }
     if (offsets == 0) text = old + " has nothing that " + now + " never got.\n";
+    for (const RejoinTopic& topic : plan.topics)
+        if (const std::string line = rejoin_topic_text(topic, plan.back); !line.empty())
+            text += "  " + line + "\n";
+    if (plan.back.acls)
+        text += "The ACLs of these topics and groups become those of " + now + ".\n";
     return text + old + " is truncated to where " + now + " took over, and follows it over link " +
            plan.back.name.value + ".";
 }
@@ -275,6 +397,13 @@ Task<Status> rejoin_without_loss(ClusterPool& pool, const Link& link, Duration t
         co_return fail(
             ErrorCode::kInvalidRequest, "it has records that " + link.to.value + " never got"
         );
+    for (const RejoinTopic& topic : plan.topics)
+        if (topic.action == Action::kDelete || topic.action == Action::kReplace)
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                "deleting its copy of " + topic.name + " needs confirmation: " + link.to.value +
+                    " no longer has that topic"
+            );
     SEALANE_CO_CHECK(co_await run_rejoin(pool, plan, pool.world().now() + timeout));
     co_return Status{};
 }

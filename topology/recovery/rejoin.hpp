@@ -4,7 +4,7 @@
 // rerun after an interruption at any point.
 
 #include "topology/links/link_status.hpp"
-#include "topology/recovery/rejoin_steps.hpp"
+#include "topology/recovery/rejoin_topics.hpp"
 #include "topology/recovery/salvage.hpp"
 
 namespace sealane::topology {
@@ -16,15 +16,15 @@ struct RejoinPlan {
         kFollows,
     };
     Stage stage = Stage::kNotBegun;
-    Link link;                                   // from the old primary to the new one
-    Link back;                                   // from the new primary to the old one
-    LinkStatus moved;                            // the link that has failed over
-    std::vector<kafka::MirrorLinkTopic> topics;  // as `back` is to replicate them
-    LinkEnds common;                             // where the logs diverge
-    LinkEnds cuts;                               // where the old primary is truncated
+    Link link;         // from the old primary to the new one
+    Link back;         // from the new primary to the old one
+    LinkStatus moved;  // the link that has failed over
+    SharedTopics shared;
+    std::vector<RejoinTopic> topics;
+    LinkEnds common;  // where the logs diverge
+    LinkEnds cuts;    // where the old primary is truncated
     std::vector<SalvagePart> parts;
-    bool cuts_nothing = false;       // so no group offset can be above a truncation
-    std::vector<std::string> notes;  // about topics that are left out
+    bool cuts_nothing = false;  // so no group offset can be above a truncation
 };
 
 struct RejoinOutcome {
@@ -41,7 +41,8 @@ struct RejoinOutcome {
 // What an operator reads before confirming a plan that has not begun.
 [[nodiscard]] std::string rejoin_plan_text(const RejoinPlan& plan);
 
-// The end of a switchover. Fails, and changes nothing, if there would be records to salvage.
+// The end of a switchover. Fails, and changes nothing, if there would be records to salvage or
+// to delete.
 [[nodiscard]] runtime::Task<Status> rejoin_without_loss(
     ClusterPool& pool, const Link& link, Duration timeout
 );

@@ -66,19 +66,6 @@ Task<Result<Offset>> check_partition(
 
 }  // namespace
 
-LinkEnds common_ends(const LinkEnds& there, const LinkEnds& taken_over) {
-    std::map<TopicPartition, Offset> known;
-    for (const kafka::MirrorLinkEnd& end : taken_over)
-        known.emplace(TopicPartition{end.topic, end.partition_index}, end.end_offset);
-    LinkEnds ends;
-    for (const kafka::MirrorLinkEnd& one : there) {
-        const auto found = known.find({one.topic, one.partition_index});
-        const Offset end = found == known.end() ? Offset(0) : found->second;
-        ends.push_back({one.topic, one.partition_index, end});
-    }
-    return ends;
-}
-
 Task<Result<LinkEnds>> check_common_history(
     client::ClusterClient& old_writer,
     client::ClusterClient& new_writer,

@@ -11,10 +11,6 @@ namespace sealane::topology {
 
 using LinkEnds = std::vector<kafka::MirrorLinkEnd>;
 
-// For every partition that the old writer still has (`there`) where common history ends: nowhere
-// where the new one has none of it.
-[[nodiscard]] LinkEnds common_ends(const LinkEnds& there, const LinkEnds& taken_over);
-
 // Where each partition is to be cut: at its end, when both clusters hold the same batches just
 // below it. Where compaction at the old writer has dropped records for newer ones that the new
 // writer never got, nothing stays, and all is copied anew. kCorrupt names the first partition that

@@ -75,6 +75,31 @@ Task<Result<OldCopy>> plan_renewal(
     co_return co_await find_copy(*target, link, topic, deadline);
 }
 
+Task<Result<std::vector<OldCopy>>> find_stale_copies(
+    ClusterPool& pool, const Link& link, const LinkStatus& state, Instant deadline
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
+    client::Admin admin(*source);
+    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
+    std::set<Uuid> ids;
+    for (const client::TopicInfo& topic : topics) ids.insert(topic.id);
+    std::vector<OldCopy> copies;
+    for (const kafka::MirrorLinkTopic& bound : state.bound) {
+        if (ids.contains(bound.source_topic_id)) continue;
+        // Asked again by name: a listing may come from a broker that is behind.
+        const auto now = co_await admin.describe_topic(bound.source_topic, deadline);
+        if (now && now->id == bound.source_topic_id) continue;
+        if (!now && now.error().code() != ErrorCode::kUnknownTopicOrPartition)
+            co_return fail(now.error().in(link.from.value));
+        SEALANE_CO_TRY(
+            OldCopy copy, co_await find_copy(*target, link, bound.source_topic, deadline)
+        );
+        copies.push_back(std::move(copy));
+    }
+    co_return copies;
+}
+
 Task<Status> run_renewal(
     ClusterPool& pool, const Link& link, std::string topic, OldCopy copy, Instant deadline
 ) {

@@ -20,6 +20,10 @@ struct OldCopy {
 [[nodiscard]] runtime::Task<Status> run_renewal(
     ClusterPool& pool, const Link& link, std::string topic, OldCopy copy, Instant deadline
 );
+// The copies at the target of a replica link whose topic the source has deleted or recreated.
+[[nodiscard]] runtime::Task<Result<std::vector<OldCopy>>> find_stale_copies(
+    ClusterPool& pool, const Link& link, const LinkStatus& state, Instant deadline
+);
 // What run_renewal() deletes, in words.
 [[nodiscard]] std::string given_up(const Link& link, const OldCopy& copy);
 

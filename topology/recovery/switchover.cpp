@@ -1,7 +1,9 @@
 #include "topology/recovery/switchover.hpp"
 
+#include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/rejoin.hpp"
 
@@ -11,6 +13,8 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kLookAtLink = 20ms;
+constexpr Duration kLookForCopies = 500ms;
+constexpr Duration kLastLookForCopies = 2s;
 
 // `epoch`: of the switchover. A broker that answers may not have heard of it yet.
 bool has_moved(const LinkStatus& state, std::int32_t epoch) {
@@ -63,6 +67,31 @@ Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) 
     );
 }
 
+Error has_stale_copies(const SwitchoverPlan& plan) {
+    const Link& link = plan.link;
+    std::string text = link.to.value + " has copies of topics that were deleted or recreated at " +
+                       link.from.value + ". Nothing was changed.\n";
+    for (const OldCopy& copy : plan.stale_copies)
+        text += "  " + copy.topic + ": " + count_text(copy.records) + " records\n";
+    return {
+        ErrorCode::kInvalidRequest,
+        text + "To delete these copies and switch over: " +
+            link_command("switchover", link.name.value, " --delete-stale-copies")
+    };
+}
+
+// Also waits until the target has the topics that were recreated.
+Task<Status> delete_stale_copies(ClusterPool& pool, const SwitchoverPlan& plan, Instant deadline) {
+    for (const OldCopy& copy : plan.stale_copies)
+        SEALANE_CO_CHECK(co_await run_renewal(pool, plan.link, copy.topic, copy, deadline));
+    const Instant last_look = deadline + -kLastLookForCopies;
+    while (true) {
+        const Status close = co_await check_close(pool, plan.link, deadline);
+        if (close || pool.world().now() >= last_look) co_return close;
+        co_await pool.world().sleep(kLookForCopies);
+    }
+}
+
 Task<Result<LinkStatus>> await_opening(
     ClusterPool& pool,
     const SwitchoverPlan& plan,
@@ -87,7 +116,7 @@ Task<Result<LinkStatus>> await_opening(
 }  // namespace
 
 Task<Result<SwitchoverPlan>> plan_switchover(
-    ClusterPool& pool, const Link& link, Instant deadline
+    ClusterPool& pool, const Link& link, Instant deadline, StaleCopies stale
 ) {
     if (link.kind != LinkKind::kReplica)
         co_return fail(
@@ -104,13 +133,18 @@ Task<Result<SwitchoverPlan>> plan_switchover(
             "clients write to " + link.from.value + " again, and " + link.to.value +
                 " does not follow yet: " + link_command("rejoin", state.taken_back_by)
         );
-    const SwitchoverPlan plan{
+    SwitchoverPlan plan{
         link,
         state.switching_over || state.is_taken(),
         state.authority_epoch + (state.is_taken() ? 0 : 1)
     };
     if (plan.has_begun) co_return plan;
-    SEALANE_CO_CHECK(co_await check_close(pool, link, deadline));
+    if (const Status close = co_await check_close(pool, link, deadline); !close) {
+        if (pool.silent(link.from.value) != nullptr) co_return fail(close.error());
+        SEALANE_CO_TRY(plan.stale_copies, co_await find_stale_copies(pool, link, state, deadline));
+        if (plan.stale_copies.empty()) co_return fail(close.error());
+        if (stale == StaleCopies::kRefuse) co_return fail(has_stale_copies(plan));
+    }
     SEALANE_CO_TRY(client::ClusterClient* const client, pool.get(link.from.value));
     kafka::MirrorLinksRequest request;
     request.link_name = link.name.value;
@@ -125,6 +159,8 @@ Task<Result<SwitchoverOutcome>> run_switchover(
 ) {
     runtime::World& world = pool.world();
     const Link& link = plan.link;
+    if (!plan.stale_copies.empty())
+        SEALANE_CO_CHECK(co_await delete_stale_copies(pool, plan, world.now() + timeout));
     if (!plan.has_begun)
         SEALANE_CO_CHECK(co_await order(pool, link, kafka::kLinkSwitchOver, world.now() + timeout));
     const Instant began = world.now();
@@ -134,7 +170,7 @@ Task<Result<SwitchoverOutcome>> run_switchover(
     );
     outcome.took = world.now() - began;
     hooks.opened(outcome);
-    const Link* const reverse = way_back(pool.topology(), link);
+    const Link* const reverse = reverse_link(pool.topology(), link);
     if (reverse == nullptr) co_return outcome;
     outcome.reverse_link = reverse->name.value;
     const Status follows = co_await rejoin_without_loss(pool, link, timeout);

@@ -4,6 +4,7 @@
 
 #include "topology/links/link_status.hpp"
 #include "topology/recovery/abandon_target.hpp"
+#include "topology/recovery/renewal.hpp"
 
 #include <functional>
 
@@ -11,9 +12,14 @@ namespace sealane::topology {
 
 struct SwitchoverPlan {
     Link link;
-    bool has_begun = false;            // an earlier run has ordered it
-    std::int32_t authority_epoch = 0;  // that the target takes
+    bool has_begun = false;                  // an earlier run has ordered it
+    std::int32_t authority_epoch = 0;        // that the target takes
+    std::vector<OldCopy> stale_copies = {};  // deleted first
 };
+
+// What a switchover does about copies of topics that the source has deleted or recreated. Opening
+// them at the target would bring deleted records back.
+enum class StaleCopies : std::uint8_t { kRefuse, kDelete };
 
 struct SwitchoverOutcome {
     LinkStatus state;  // of the link when the target became the primary
@@ -33,7 +39,7 @@ struct SwitchoverHooks {
 // Changes nothing. Refuses with kInvalidRequest unless the source can be fenced and the target
 // follows it closely: producers wait for as long as the target takes to catch up.
 [[nodiscard]] runtime::Task<Result<SwitchoverPlan>> plan_switchover(
-    ClusterPool& pool, const Link& link, Instant deadline
+    ClusterPool& pool, const Link& link, Instant deadline, StaleCopies stale = StaleCopies::kRefuse
 );
 // `timeout` limits each step. After kDeadlineExceeded or kStopped the switchover may be continuing.
 [[nodiscard]] runtime::Task<Result<SwitchoverOutcome>> run_switchover(

@@ -1,6 +1,6 @@
 // What may flow between security domains, and whether it is protected on the way.
 
-#include "topology/rules/name_sets.hpp"
+#include "topology/model/name_sets.hpp"
 #include "topology/rules/rule_functions.hpp"
 
 namespace sealane::topology {

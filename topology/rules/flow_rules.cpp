@@ -1,6 +1,6 @@
 // Where topics and groups flow: circles, second owners, and links that carry nothing.
 
-#include "topology/rules/name_sets.hpp"
+#include "topology/model/name_sets.hpp"
 #include "topology/rules/rule_functions.hpp"
 
 namespace sealane::topology {

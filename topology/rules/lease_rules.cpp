@@ -1,6 +1,6 @@
 // Links whose source stops when it is cut off: whether that can be kept.
 
-#include "topology/rules/name_sets.hpp"
+#include "topology/model/name_sets.hpp"
 #include "topology/rules/rule_functions.hpp"
 
 namespace sealane::topology {

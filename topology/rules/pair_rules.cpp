@@ -1,6 +1,6 @@
 // Clusters that hold the same topics and take turns in writing them, and links that read from them.
 
-#include "topology/rules/name_sets.hpp"
+#include "topology/model/name_sets.hpp"
 #include "topology/rules/rule_functions.hpp"
 
 #include <algorithm>

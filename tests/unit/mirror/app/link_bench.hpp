@@ -253,7 +253,8 @@ class LinkBench {
     void expire_soon() { expires_soon_ = true; }
     // Restarts everything with an authorizer and TLS. The mirror and scripts are super users that
     // show this certificate.
-    void secure_with(std::string certificate_file) {
+    void secure_with(std::string certificate_file, std::string principal) {
+        super_user_ = std::move(principal);
         tls_.emplace().certificate_file = std::move(certificate_file);
         heed_rights();
         for (ClusterAccess& cluster : mirror_config_.clusters) cluster.tls = tls_;
@@ -289,7 +290,7 @@ class LinkBench {
                 now.mirror_principals = {"User:ANONYMOUS"};
             if (tls_) {
                 now.listeners.front().tls = tls_;
-                now.super_users = {"User:CN=" + tls_->certificate_file};
+                now.super_users = {super_user_};
             }
             return std::make_unique<Running<broker::Broker>>(world, now);
         };
@@ -333,6 +334,7 @@ class LinkBench {
     Target target_;
     bool heeds_rights_ = false;
     std::optional<runtime::TlsIdentity> tls_;
+    std::string super_user_;
     bool expires_soon_ = false;
     std::map<std::string, std::unique_ptr<SimProcess>> brokers_;
     std::unique_ptr<SimProcess> mirror_;

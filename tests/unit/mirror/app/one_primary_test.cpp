@@ -132,7 +132,7 @@ Task<bool> has_acl(LinkBench& b, std::string cluster, AclEntry entry) {
 TEST(OnePrimary, ARevokedAclStaysRevoked) {
     LinkBench bench(LinkKind::kReplica);
     for (HalfConfig& half : bench.mirror_config().halves) half.acls = true;
-    bench.secure_with("admin");
+    bench.secure_with("admin", "User:CN=admin");
     add_way_back(bench);
     bench.run([](LinkBench& b) -> Task<void> {
         const AclEntry alice = may_do_all("User:alice");

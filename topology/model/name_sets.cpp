@@ -1,4 +1,4 @@
-#include "topology/rules/name_sets.hpp"
+#include "topology/model/name_sets.hpp"
 
 #include <algorithm>
 #include <bitset>

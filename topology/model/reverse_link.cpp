@@ -1,0 +1,21 @@
+#include "topology/model/reverse_link.hpp"
+
+#include "topology/model/name_sets.hpp"
+
+namespace sealane::topology {
+
+const Link* reverse_link(const Topology& topology, const Link& link) {
+    if (link.kind != LinkKind::kReplica) return nullptr;
+    const NameSet topics = source_topics(link);
+    const Link* partial = nullptr;
+    for (const Link& other : topology.links) {
+        const bool leads_back = other.kind == LinkKind::kReplica && other.from == link.to.value &&
+                                other.to == link.from.value;
+        if (!leads_back || !find_name({topics, source_topics(other)})) continue;
+        if (!find_name({topics}, {source_topics(other)})) return &other;
+        if (partial == nullptr) partial = &other;
+    }
+    return partial;
+}
+
+}  // namespace sealane::topology
