@@ -41,17 +41,30 @@ PairOfClusters::PairOfClusters(kafka::MirrorLinksResponse told, std::vector<std:
     std::erase_if(told_.fences, [&](const Fence& fence) { return is_other(fence.link); });
 }
 
+void PairOfClusters::narrow_to(const std::function<bool(const std::string&)>& takes) {
+    const auto is_taken = [&takes](const kafka::MirrorLinkTopic& topic) {
+        return takes(topic.source_topic);
+    };
+    for (const Link& link : told_.links)
+        if (std::ranges::any_of(link.topics, is_taken)) deciding_.insert(link.name);
+    for (const Fence& fence : told_.fences)
+        if (std::ranges::any_of(fence.topics, is_taken)) deciding_.insert(fence.link);
+}
+
 bool PairOfClusters::writes_here() const {
+    const auto decides = [this](const std::string& link) {
+        return deciding_.empty() || deciding_.contains(link);
+    };
     for (const Link& link : told_.links) {
-        if (link.topics.empty()) continue;
+        if (link.topics.empty() || !decides(link.name)) continue;
         // Topics that the other side had deleted may stay fenced when the rest has come home.
         return link.state == kafka::kLinkPromoted &&
                std::ranges::none_of(told_.fences, [&link](const Fence& fence) {
                    return is_taken_back(link, fence);
                });
     }
-    return std::ranges::all_of(told_.fences, [](const Fence& fence) {
-        return fence.topics.empty();
+    return std::ranges::all_of(told_.fences, [&decides](const Fence& fence) {
+        return fence.topics.empty() || !decides(fence.link);
     });
 }
 

@@ -5,7 +5,9 @@
 
 #include "common/kafka/messages/mirror.hpp"
 
+#include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +25,9 @@ class PairOfClusters {
     // `links`: the names of the replica links between the two, in one or both directions.
     PairOfClusters(kafka::MirrorLinksResponse told, std::vector<std::string> links);
 
+    // Links for other topics may have the other primary. From now on writes_here() ignores them,
+    // unless no link has a topic that `takes` selects. reign() keeps counting all links.
+    void narrow_to(const std::function<bool(const std::string&)>& takes);
     // Whether clients may write the topics at the cluster that told.
     [[nodiscard]] bool writes_here() const;
     // Like writes_here(), but also right before the first topic is replicated, when nothing in the
@@ -52,6 +57,7 @@ class PairOfClusters {
 
  private:
     kafka::MirrorLinksResponse told_;  // of those links only
+    std::set<std::string> deciding_;   // the links that writes_here() heeds; empty: all
 };
 
 }  // namespace sealane::client

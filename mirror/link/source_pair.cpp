@@ -8,12 +8,14 @@ SourcePair::SourcePair(client::ClusterClient& cluster, const Hello& hello)
     : cluster_(cluster),
       links_(hello.pair_links),
       source_cluster_id_(hello.source_cluster_id),
-      known_(hello.known_topics) {}
+      known_(hello.known_topics),
+      topics_(hello.topics_include, hello.topics_exclude) {}
 
 runtime::Task<Status> SourcePair::look(Instant deadline) {
     SEALANE_CO_TRY(auto told, co_await cluster_.send_any(kafka::MirrorLinksRequest{}, deadline));
     if (told.error_code != ErrorCode::kNone) co_return fail(told.error_code, "its links");
     pair_.emplace(std::move(told), links_);
+    pair_->narrow_to([this](const std::string& topic) { return topics_.takes(topic); });
     co_return Status{};
 }
 

@@ -7,6 +7,7 @@
 #include "common/client/log_extents.hpp"
 #include "common/link/pair_of_clusters.hpp"
 #include "mirror/link/frames.hpp"
+#include "mirror/link/name_filter.hpp"
 
 namespace sealane::mirror {
 
@@ -41,6 +42,7 @@ class SourcePair {
     std::vector<std::string> links_;
     std::string source_cluster_id_;
     std::vector<kafka::MirrorLinkTopic> known_;
+    NameFilter topics_;
     std::optional<client::PairOfClusters> pair_;
 };
 

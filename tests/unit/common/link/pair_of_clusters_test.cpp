@@ -42,6 +42,20 @@ PairOfClusters pair(kafka::MirrorLinksResponse told) {
     return {std::move(told), {kThere, kBack}};
 }
 
+TEST(PairOfClusters, LinksForOtherTopicsDoNotDecideWhoIsThePrimary) {
+    kafka::MirrorLinksResponse told = target(kThere, kafka::kLinkPromoted, 1);
+    told.links.push_back(told.links.front());
+    told.links.back().name = "bills";
+    told.links.back().state = kafka::kLinkRunning;
+    told.links.back().topics = {{"bills", id_of(3), "bills"}};
+    for (const std::string topic : {"log", "bills"}) {
+        PairOfClusters both(told, {kThere, "bills"});
+        both.narrow_to([&topic](const std::string& name) { return name == topic; });
+        EXPECT_EQ(both.writes_here(), topic == "log");
+        EXPECT_EQ(both.reign(), 1);
+    }
+}
+
 TEST(PairOfClusters, TheFirstWriterWritesUntilItIsFenced) {
     kafka::MirrorLinksResponse alpha;
     alpha.cluster_id = "alpha-id";
