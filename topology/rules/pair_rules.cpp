@@ -1,6 +1,7 @@
 // Clusters that hold the same topics and take turns in writing them, and links that read from them.
 
 #include "topology/model/name_sets.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/rules/rule_functions.hpp"
 
 #include <algorithm>
@@ -90,6 +91,37 @@ void judge_split_pairs(Judgement& judgement) {
                 "keep one of the two links, with from: [" + one + ", " + other + "]"
             );
         }
+    }
+}
+
+void judge_reverse_links(Judgement& judgement) {
+    const Topology& topology = judgement.topology();
+    // Apache Kafka cannot be a standby, and other rules report unknown clusters.
+    const auto is_sealane = [&topology](const Text& name) {
+        const Cluster* cluster = topology.find_cluster(name.value);
+        return cluster != nullptr && cluster->kind == ClusterKind::kSealane;
+    };
+    for (const Link& link : topology.links) {
+        const std::string& from = link.from.value;
+        const std::string& to = link.to.value;
+        if (link.kind != LinkKind::kReplica || from == to) continue;
+        if (!is_sealane(link.from) || !is_sealane(link.to)) continue;
+        const Link* reverse = reverse_link(topology, link);
+        std::vector<NameSet> covered;
+        if (reverse != nullptr) covered.push_back(source_topics(*reverse));
+        const auto missing = find_name({source_topics(link)}, covered);
+        if (!missing) continue;
+        judgement.find(
+            link.mark,
+            "link " + link.name.value,
+            reverse == nullptr ? "it has no reverse link, so " + from + " cannot follow " + to +
+                                     " after a failover"
+                               : "its reverse link " + reverse->name.value +
+                                     " does not cover topics such as '" + *missing + "'",
+            reverse == nullptr
+                ? "add a replica link from " + to + " to " + from + " with the same topics"
+                : "give both links the same topics"
+        );
     }
 }
 

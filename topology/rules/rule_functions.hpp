@@ -30,6 +30,7 @@ void judge_rights_to_others(Judgement& judgement);
 // pair_rules.cpp
 void judge_split_pairs(Judgement& judgement);
 void judge_pairs(Judgement& judgement);
+void judge_reverse_links(Judgement& judgement);
 // lease_rules.cpp
 void judge_leases(Judgement& judgement);
 void judge_witnesses(Judgement& judgement);

@@ -329,6 +329,17 @@ constexpr std::array kRules{
         "Name a Sealane cluster in a third domain and datacenter; one small broker will do.",
         judge_witnesses
     },
+    Rule{
+        "T035",
+        kWarning,
+        "a replica link without a reverse link",
+        "After a switchover or failover the old primary becomes the standby over a replica link in "
+        "the opposite direction. Topics that no such link covers have no standby from then on, and "
+        "cannot fail back.",
+        "Add a replica link with the same topics in the opposite direction, and a crossing for it. "
+        "A one-way migration needs none.",
+        judge_reverse_links
+    },
 };
 
 }  // namespace

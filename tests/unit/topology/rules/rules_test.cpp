@@ -41,11 +41,18 @@ std::string healthy_with(std::string_view part, std::string_view other) {
     return with(std::string(kHealthy), part, other);
 }
 
-Findings judge_text(const std::string& text) {
+Findings all_findings(const std::string& text) {
     config::Problems problems("t.yaml");
     const Topology topology = parse_topology(text, problems);
     EXPECT_TRUE(problems.empty()) << problems.to_string();
     return judge(topology);
+}
+
+// Most files here have a replica link in one direction only. The ReverseLinks tests cover that.
+Findings judge_text(const std::string& text) {
+    Findings findings = all_findings(text);
+    std::erase_if(findings, [](const Finding& finding) { return finding.rule == "T035"; });
+    return findings;
 }
 
 std::string listing(const Findings& findings) {
@@ -445,7 +452,7 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
           place_cases(),
           quorum_cases()}) {
         for (const Case& bad : cases) {
-            for (const Finding& finding : judge_text(bad.text)) met.insert(finding.rule);
+            for (const Finding& finding : all_findings(bad.text)) met.insert(finding.rule);
         }
     }
     for (const Rule& rule : all_rules()) EXPECT_TRUE(met.contains(std::string(rule.id))) << rule.id;
@@ -476,6 +483,37 @@ TEST(Rules, StandFilesWithHolesInThem) {
     );
     EXPECT_FALSE(problems.empty());
     EXPECT_TRUE(has_errors(judge(topology)));
+}
+
+TEST(ReverseLinks, ALinkWithoutOneIsNamed) {
+    const Findings findings = all_findings(std::string(kHealthy));
+    EXPECT_FALSE(has_errors(findings));
+    EXPECT_EQ(
+        listing(findings),
+        "t.yaml:15:5: warning[T035]: link e1->w1: it has no reverse link, so e1 cannot follow w1 "
+        "after a failover; add a replica link from w1 to e1 with the same topics\n"
+    );
+}
+
+TEST(ReverseLinks, EachTeamNeedsItsOwnForAllOfItsTopics) {
+    EXPECT_EQ(
+        listing(all_findings(R"(version: 1
+name: t
+domains: [{name: d}]
+clusters:
+  - {name: k, domain: d, kind: kafka, bootstrap: ["k1:9093"]}
+  - {name: a, domain: d, brokers: [{id: 1}]}
+  - {name: b, domain: d, brokers: [{id: 1}]}
+links:
+  - {from: k, to: a, kind: replica, topics: ["legacy*"]}
+  - {name: orders, from: a, to: b, kind: replica, topics: ["orders*"]}
+  - {name: bills, from: a, to: b, kind: replica, topics: ["bills", "ads"]}
+  - {name: orders-back, from: b, to: a, kind: replica, topics: ["orders*"]}
+  - {name: bills-back, from: b, to: a, kind: replica, topics: ["bills"]}
+)")),
+        "t.yaml:11:5: warning[T035]: link bills: its reverse link bills-back does not cover topics "
+        "such as 'ads'; give both links the same topics\n"
+    );
 }
 
 TEST(HealthyTopology, SmallOne) {
