@@ -1,7 +1,7 @@
 #include "topology/links/current_primary.hpp"
 
 #include "common/link/pair_of_clusters.hpp"
-#include "topology/links/link_fence.hpp"
+#include "topology/model/reverse_link.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -34,7 +34,7 @@ std::optional<std::string> current_primary(
     const Topology& topology, const Link& link, const PairReports& reports
 ) {
     std::vector<std::string> links{link.name.value};
-    if (const Link* reverse = way_back(topology, link)) links.push_back(reverse->name.value);
+    if (const Link* reverse = reverse_link(topology, link)) links.push_back(reverse->name.value);
     std::optional<client::PairOfClusters> source;
     std::optional<client::PairOfClusters> target;
     if (reports.source) source.emplace(*reports.source, links);

@@ -275,8 +275,7 @@ Task<Status> look(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) 
             co_await check_no_readers(at.old_primary, at.new_primary, plan.common, deadline)
         );
     SEALANE_CO_TRY(
-        plan.parts,
-        co_await find_salvage(at.old_primary, at.new_primary, tails, salvaged, deadline)
+        plan.parts, co_await find_salvage(at.old_primary, at.new_primary, tails, salvaged, deadline)
     );
     if (!plan.moved.closed.empty()) {
         const std::string takeover =

@@ -1,6 +1,7 @@
 #include "topology/recovery/stranded_topics.hpp"
 
 #include "common/link/pair_of_clusters.hpp"
+#include "topology/recovery/rejoin_topics.hpp"
 
 #include <algorithm>
 #include <set>
@@ -26,6 +27,26 @@ std::optional<StrandedTopics> without_rejoined(
     return stranded;
 }
 
+// The link's ends do not apply to a topic that the old primary has recreated: all of it is
+// stranded.
+LinkEnds shared_ends(
+    const kafka::MirrorLinksResponse::Link& link,
+    const std::vector<kafka::MirrorLinkTopic>& fenced,
+    bool target_is_old
+) {
+    const SharedTopics shared = shared_topics(link.topics, link.ends, target_is_old);
+    std::set<std::string_view> recreated;
+    for (const kafka::MirrorLinkTopic& topic : fenced) {
+        const auto found = shared.find(topic.source_topic);
+        if (found == shared.end() || !found->second.old_id) continue;
+        if (*found->second.old_id != topic.source_topic_id) recreated.insert(topic.source_topic);
+    }
+    LinkEnds ends = link.ends;
+    for (kafka::MirrorLinkEnd& end : ends)
+        if (recreated.contains(end.topic)) end.end_offset = Offset(0);
+    return ends;
+}
+
 }  // namespace
 
 std::optional<StrandedTopics> stranded_topics(
@@ -42,7 +63,12 @@ std::optional<StrandedTopics> stranded_topics(
         return client::is_taken_back(*state, one);
     };
     if (promoted && own_fence != target.fences.end() && takes_back(*own_fence))
-        return StrandedTopics{true, state->authority_epoch, own_fence->topics, state->ends};
+        return StrandedTopics{
+            true,
+            state->authority_epoch,
+            own_fence->topics,
+            shared_ends(*state, own_fence->topics, true)
+        };
     const bool has_fence = fence != source.fences.end();
     if (promoted && std::ranges::none_of(target.fences, takes_back)) {
         // The fence also lists topics that never reached the target, and a failback removes topics
@@ -50,7 +76,9 @@ std::optional<StrandedTopics> stranded_topics(
         const bool fenced = has_fence && state->authority_epoch % 2 != 0 &&
                             fence->authority_epoch >= state->authority_epoch;
         const auto& topics = fenced ? fence->topics : state->topics;
-        return without_rejoined({false, state->authority_epoch, topics, state->ends}, source);
+        return without_rejoined(
+            {false, state->authority_epoch, topics, shared_ends(*state, topics, false)}, source
+        );
     }
     if (!has_fence || fence->planned) return std::nullopt;
     return without_rejoined({false, fence->authority_epoch, fence->topics, fence->ends}, source);

@@ -98,9 +98,11 @@ class PairOperator {
         co_await b.sleep(5s);
     }
     Task<void> expect_everywhere(TopicPartition partition, std::vector<std::string> records) {
-        for (const char* cluster : {"source", "target"})
+        for (const char* cluster : {"source", "target"}) {
+            EXPECT_TRUE(co_await b.cluster(cluster).refresh_all(b.soon()));  // for new topic ids
             EXPECT_EQ(co_await b.read(cluster, partition), records)
                 << partition.to_string() << " at " << cluster;
+        }
     }
     static const Link& link(const std::string& name) { return *pair_topology().find_link(name); }
 
