@@ -224,6 +224,29 @@ TEST(Salvage, WaitsForAPartitionThatThePrimaryNeverGot) {
     });
 }
 
+TEST(Salvage, HasAllOfTopicsThatWereCreatedJustBeforeTheFailure) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await strand_orders(b);
+        client::Admin admin(b.bench.cluster("source"));
+        must(co_await admin.delete_topic("orders", b.soon()));
+        co_await b.bench.create("source", "orders", 1);
+        co_await b.bench.create("source", kOther.topic, 1);
+        co_await b.write("source", kOrders, {"again"});
+        co_await b.write("source", kOther, {"late"});
+        co_await b.fail_over();
+        const Texts all{"orders-0@0 again", "orders-other-0@0 late"};
+        EXPECT_EQ(co_await salvaged(b), all);
+        const Replay done = co_await replay(b);
+        EXPECT_EQ(done.total(&TailReplay::written), 1);
+        EXPECT_EQ(done.total(&TailReplay::without_destination), 1);
+        co_await b.rejoin();
+        EXPECT_EQ(co_await salvaged(b), all);
+        EXPECT_EQ((co_await catalog_of(b)).notes, Texts{});
+        EXPECT_EQ(co_await written(b), 1);
+        EXPECT_EQ(co_await b.read("target", kOther), Texts{"late"});
+    });
+}
+
 TEST(Salvage, LeavesNewerValuesAndTombstonesAlone) {
     for (const bool rejoins : {false, true})
         PairBench().run([rejoins](PairBench& b) -> Task<void> {
