@@ -112,7 +112,11 @@ bool PairOfClusters::is_primary(bool is_first) const {
     const bool took_over = std::ranges::any_of(told_.links, [](const Link& link) {
         return link.state == kafka::kLinkPromoted;
     });
-    return writes_here() && (is_first || took_over);
+    // A fence has no topics if the link had replicated none.
+    const bool was_replaced = std::ranges::any_of(told_.fences, [this](const Fence& fence) {
+        return fence.writer_cluster_id != told_.cluster_id;
+    });
+    return writes_here() && (took_over || (is_first && !was_replaced));
 }
 
 std::vector<std::string> PairOfClusters::cluster_ids() const {

@@ -1,8 +1,10 @@
 # Two local datacenters feed a regional cluster, and the region has a standby.
 #
 #   seoul --aggregate-->  korea --replica--> tokyo
-#   busan --aggregate-->
+#   busan --aggregate-->        <--replica--
 #
+# The aggregate links write to whichever of korea and tokyo is the primary. The reverse link is idle
+# until tokyo has taken over.
 # Each cluster lies in a security domain of its own: no certificate of one is accepted in another.
 # Addresses are left out: whoever runs this (sealane demo up) assigns free ports.
 version: 1
@@ -87,10 +89,22 @@ crossings:
     to: tokyo
     topics: ["*"]
     why: tokyo takes over when korea is lost
+  - from: seoul
+    to: tokyo
+    topics: ["logs.*"]
+    why: the logs go to tokyo while it is the primary
+  - from: busan
+    to: tokyo
+    topics: ["logs.*"]
+    why: the logs go to tokyo while it is the primary
+  - from: tokyo
+    to: korea
+    topics: ["*"]
+    why: korea catches up before a failback
 
 links:
   - from: seoul
-    to: korea
+    to: [korea, tokyo]
     kind: aggregate
     topics: ["logs.*"]
     groups: ["*"]
@@ -98,7 +112,7 @@ links:
     objectives:
       rpo: 5s
   - from: busan
-    to: korea
+    to: [korea, tokyo]
     kind: aggregate
     topics: ["logs.*"]
     groups: ["*"]
@@ -107,6 +121,15 @@ links:
       rpo: 5s
   - from: korea
     to: tokyo
+    kind: replica
+    topics: ["*"]
+    groups: ["*"]
+    detection: 3s
+    objectives:
+      rpo: 5s
+      rto: 30s
+  - from: tokyo
+    to: korea
     kind: replica
     topics: ["*"]
     groups: ["*"]

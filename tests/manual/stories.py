@@ -37,6 +37,7 @@ SWITCHOVER = "ops/docs/disaster-recovery/switchover.md"
 FAILOVER = "ops/docs/disaster-recovery/failover.md"
 FAILBACK = "ops/docs/disaster-recovery/failback.md"
 SALVAGE = "ops/docs/disaster-recovery/salvage.md"
+AGGREGATES = "ops/docs/disaster-recovery/aggregates.md"
 PROMOTE = "ops/docs/disaster-recovery/promote.md"
 DRILLS = "ops/docs/disaster-recovery/drills.md"
 SPLIT_BRAIN = "ops/docs/disaster-recovery/split-brain-protection.md"
@@ -92,6 +93,33 @@ def readme(reader):
 @story(TOUR)
 def tour(reader):
     reader.follow(TOUR)
+
+
+@story(AGGREGATES)
+def aggregates(reader):
+    start_demo(reader)
+    reader.follow(AGGREGATES)
+    reader.do('eval "$(sealane demo env)"')
+    records = reader.do("kcat -b $KOREA_PLAIN -C -t logs.app -e -q").split()
+    check(records == [str(number) for number in range(1, 111)], f"korea does not have each record once: {records}")
+    check("salvage.logs" not in reader.do("sealane topic list --cluster=korea"), "aggregated records were salvaged")
+    # A tail in which aggregated records surround records that a client wrote to korea.
+    reader.do("sealane link pause 'korea->tokyo'")
+    for first, last, cluster in ((111, 120, "seoul"), (121, 123, "korea"), (124, 130, "seoul")):
+        reader.do(f"seq {first} {last} | sealane topic produce logs.app --cluster={cluster}")
+        reader.until("kcat -b $KOREA_PLAIN -C -t logs.app -e -q", f"^{last}$")
+    reader.do("sealane link failover 'korea->tokyo' --force")
+    reader.until("sealane link status", "korea is fenced; 3 records that tokyo never got")
+    salvaged = re.findall(r'"value":"(\d+)"', reader.do("sealane salvage read 'korea->tokyo'"))
+    check(salvaged == ["121", "122", "123"], f"the salvage has {salvaged}")
+    reader.do("sealane link rejoin 'korea->tokyo'")
+    reader.do("sealane salvage produce 'korea->tokyo'")
+    reader.until("kcat -b $TOKYO_PLAIN -C -t logs.app -e -q", "^130$")
+    records = sorted(map(int, reader.do("kcat -b $TOKYO_PLAIN -C -t logs.app -e -q").split()))
+    check(records == list(range(1, 131)), f"tokyo does not have each record once: {records}")
+    reader.do("sealane link pause 'seoul->korea'")
+    reader.do("sealane link switchover 'tokyo->korea'")
+    reader.until("sealane link status", r"^seoul->korea +aggregate +PAUSED")
 
 
 @story(CLIENTS)

@@ -12,6 +12,7 @@
 #include "topology/demo/demo_up.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/verification_report.hpp"
 
 #include <boost/json/array.hpp>
@@ -83,6 +84,22 @@ Task<Result<std::vector<LinkStatus>>> wait_until_equal(
     }
 }
 
+// The commands that make the original primary the primary again, if a link has failed over.
+std::string failback_steps(const Topology& topology, const std::vector<LinkStatus>& links) {
+    std::string text;
+    for (const LinkStatus& status : links) {
+        const Link* link = topology.find_link(status.link);
+        const Link* reverse = reverse_link(topology, *link);
+        // The topology names a link before its reverse link.
+        if (!status.writes_at_target() || reverse == nullptr || reverse < link) continue;
+        text += "\n" + status.to + " is the primary. To fail back to " + status.from + ":\n";
+        if (status.followed_over.empty()) text += "  " + link_command("rejoin", status.link) + "\n";
+        text +=
+            "  " + link_command("switchover", reverse->name.value) + "\n  sealane link verify\n";
+    }
+    return text;
+}
+
 Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) {
     ClusterPool pool(run.context.world, run.topology);
     const auto links = co_await wait_until_equal(run, pool, deadline);
@@ -117,6 +134,7 @@ Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) 
     }
     if (!fed.empty()) print("\n" + table.text());
     print("\n" + link_status_text(*links) + "\n" + link_verdicts_text(*verdicts));
+    print(failback_steps(run.topology, *links));
     for (const LinkVerdict& verdict : *verdicts) {
         if (verdict.different() != 0)
             co_return fail(

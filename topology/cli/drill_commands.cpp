@@ -17,6 +17,7 @@
 #include "topology/drill/report_files.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/who_asks.hpp"
+#include "topology/model/reverse_link.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -94,6 +95,13 @@ void print_result(const Order& order, const DrillResult& result, const std::stri
     print(report_text(result) + "report   " + report + "\n");
     const std::string& link = result.plan.link;
     if (result.plan.scope == DrillScope::kProbes) return;
+    const Link* reverse = reverse_link(order.pool.topology(), order.link);
+    if (order.in_demo && reverse != nullptr)
+        return note(
+            result.plan.primary + " is down, and " + result.plan.standby +
+            " is the primary. To fail back:\n  sealane demo up\n  " + link_command("rejoin", link) +
+            "\n  " + link_command("switchover", reverse->name.value)
+        );
     if (order.in_demo)
         return note(
             "the link is promoted and " + result.plan.primary +
@@ -319,7 +327,7 @@ std::vector<CommandSpec> drill_commands() {
              "on.\n\n"
              "Without --topology and these flags: kills the primary of the demo's replica link "
              "with\n"
-             "SIGKILL, and leaves the demo promoted.\n\n"
+             "SIGKILL, fails over, and prints the commands that fail back.\n\n"
              "Writes report.html and report.json. Exit code 3 when an acknowledged record was "
              "lost, "
              "an\n"

@@ -11,6 +11,7 @@
 #include "topology/links/link_report.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/verification_report.hpp"
 
 #include <boost/json/array.hpp>
@@ -37,7 +38,7 @@ Task<ExitCode> list(CommandContext context) {
             {link.name.value,
              std::string(name_of(link.kind)),
              link.from.value,
-             link.to.value,
+             link.or_to ? link.to.value + "," + link.or_to->value : link.to.value,
              topics}
         );
         rows.push_back(boost::json::object{
@@ -45,6 +46,7 @@ Task<ExitCode> list(CommandContext context) {
             {"kind", std::string(name_of(link.kind))},
             {"from", link.from.value},
             {"to", link.to.value},
+            {"or_to", link.or_to ? boost::json::value(link.or_to->value) : boost::json::value()},
             {"topics", topics}
         });
     }
@@ -94,6 +96,19 @@ Task<ExitCode> status(CommandContext context) {
     }
 }
 
+// Of a replica link and its reverse link, the idle one has nothing to compare.
+Task<std::vector<const Link*>> links_in_use(ClusterPool& pool, Instant deadline) {
+    std::vector<const Link*> links;
+    for (const Link& link : pool.topology().links) {
+        if (link.kind == LinkKind::kReplica && reverse_link(pool.topology(), link) != nullptr) {
+            const LinkStatus status = co_await link_status(pool, link, deadline);
+            if (status.rests || !status.followed_over.empty()) continue;
+        }
+        links.push_back(&link);
+    }
+    co_return links;
+}
+
 Task<ExitCode> verify(CommandContext context) {
     const auto topology = command_topology(context);
     const auto deadline = command_deadline(context);
@@ -104,11 +119,9 @@ Task<ExitCode> verify(CommandContext context) {
         if (!link) co_return refused(link.error());
         links.push_back(*link);
     }
-    if (links.empty()) {
-        for (const Link& link : topology->links) links.push_back(&link);
-    }
     Progress progress(context.invocation.enabled("quiet"));
     ClusterPool pool = open_pool(context, *topology);
+    if (links.empty()) links = co_await links_in_use(pool, *deadline);
     const auto verdicts = co_await verify_links(pool, links, progress, *deadline);
     co_await pool.stop();
     if (!verdicts) co_return refused(verdicts.error());

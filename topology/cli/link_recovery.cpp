@@ -6,6 +6,7 @@
 #include "topology/cli/question.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/links/link_report.hpp"
+#include "topology/links/written_side.hpp"
 #include "topology/recovery/failover_report.hpp"
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/promotion.hpp"
@@ -308,19 +309,20 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
 
 Task<Result<ExitCode>> renew(const LinkSession& session) {
     const std::string& topic = session.context.invocation.arguments.at(1);
+    const Link link = co_await written_side(session.pool, session.link, session.deadline());
     SEALANE_CO_TRY(
-        OldCopy copy, co_await plan_renewal(session.pool, session.link, topic, session.deadline())
+        OldCopy copy, co_await plan_renewal(session.pool, link, topic, session.deadline())
     );
     if (!session.context.invocation.enabled("yes")) {
         print_error(
             {ErrorCode::kBadConfig,
-             "this gives up: " + given_up(session.link, copy) +
+             "this gives up: " + given_up(link, copy) +
                  "; to do it: " + link_command("renew", session.name, " " + topic + " --yes")}
         );
         co_return ExitCode::kUsage;
     }
     SEALANE_CO_CHECK(
-        co_await run_renewal(session.pool, session.link, topic, std::move(copy), session.deadline())
+        co_await run_renewal(session.pool, link, topic, std::move(copy), session.deadline())
     );
     print("link " + session.name + " replicates the recreated topic " + topic + " now\n");
     co_return ExitCode::kOk;

@@ -114,17 +114,18 @@ std::string next_command(const Link& link, const LinkStatus& status, const std::
     const auto command = status.cause.rfind(kCommand);
     if (command != std::string::npos) return status.cause.substr(command + 2);
     if (verdict == LinkHealth::kPaused) return "sealane link resume " + name;
+    if (!status.followed_over.empty()) return link_command("switchover", status.followed_over);
     if (verdict == LinkHealth::kPromoted && link.kind == LinkKind::kReplica &&
         status.writes_at_target())
-        return "sealane link rejoin " + name;
+        return status.lag_is_known ? "sealane link rejoin " + name : start;
     if (verdict == LinkHealth::kBroken && status.cause.contains(": recreated at the source"))
         return "sealane link renew " + name + " " + in_quotes(topic_of(status.cause));
     if (verdict == LinkHealth::kBroken) return "sealane link verify " + name;
     if (verdict == LinkHealth::kStalled && status.cause.starts_with("the mirror process"))
         return start;
     // Whoever does not answer is named in front of the reason.
-    const bool target_is_silent = status.cause.contains(": " + link.to.value + ": ");
-    if (verdict == LinkHealth::kTargetLost || target_is_silent) return look_at(link.to.value);
+    const bool target_is_silent = status.cause.contains(": " + status.to + ": ");
+    if (verdict == LinkHealth::kTargetLost || target_is_silent) return look_at(status.to);
     if (verdict == LinkHealth::kSourceLost || verdict == LinkHealth::kUnreachable)
         return look_at(status.from);
     return verdict == LinkHealth::kStalled ? "sealane link status" : "";
@@ -142,6 +143,8 @@ json::object link_row(
         {"or_from", link.or_from ? json::value(link.or_from->value) : json::value()},
         {"reads", link.from.value},
         {"to", link.to.value},
+        {"or_to", link.or_to ? json::value(link.or_to->value) : json::value()},
+        {"writes", link.to.value},
         {"kind", name_of(link.kind)},
         {"topics", describe(link.topics, kPatternsShown)},
         {"verdict", nullptr},
@@ -154,6 +157,7 @@ json::object link_row(
     };
     if (status == nullptr) return row;
     row["reads"] = status->from;
+    row["writes"] = status->to;
     row["verdict"] = name_of(status->verdict);
     row["cause"] = status->cause;
     row["next"] = next_command(link, *status, start);

@@ -218,6 +218,7 @@ Task<void> ConsoleState::watch_mirror(std::string domain) {
 // Whether clusters and mirrors of the link were asked at all.
 bool ConsoleState::can_judge(const Link& link) const {
     std::vector<std::string> clusters{link.from.value, link.to.value};
+    if (link.or_to) clusters.push_back(link.or_to->value);
     if (link.or_from) clusters.push_back(link.or_from->value);
     return std::ranges::all_of(clusters, [this](const std::string& name) {
         const std::string domain(topology_.domain_of(name));

@@ -125,8 +125,9 @@ Task<Result<json::object>> answer_link_groups(ConsoleState& state, telemetry::Ht
     if (link == nullptr) co_return fail(ErrorCode::kNotFound, "the topology has no such link");
     const LinkStatus* status = state.link(link->name.value);
     const std::string from = status != nullptr ? status->from : link->from.value;
+    const std::string to = status != nullptr ? status->to : link->to.value;
     SEALANE_CO_TRY(client::ClusterClient* const source, state.pool().get(from));
-    SEALANE_CO_TRY(client::ClusterClient* const target, state.pool().get(link->to.value));
+    SEALANE_CO_TRY(client::ClusterClient* const target, state.pool().get(to));
     const Instant deadline = state.context().world.now() + kGroupsPatience;
     client::Admin admin(*source);
     SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));

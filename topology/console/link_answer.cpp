@@ -63,11 +63,12 @@ void add_word(const json::object& entry, Rows& rows) {
 
 Task<Rows> partition_rows(ConsoleState& state, const Link& link) {
     Rows rows;
-    if (const LinkStatus* status = state.link(link.name.value))
+    const LinkStatus* status = state.link(link.name.value);
+    const std::string target = status != nullptr ? status->to : link.to.value;
+    if (status != nullptr)
         for (const LinkPartitionStatus& partition : status->partitions)
             rows.emplace(partition.source, partition_row(partition));
-    const auto address =
-        state.mirrors().find(std::string(state.topology().domain_of(link.to.value)));
+    const auto address = state.mirrors().find(std::string(state.topology().domain_of(target)));
     if (address == state.mirrors().end()) co_return rows;
     const auto to = runtime::Endpoint::parse(address->second);
     if (!to) co_return rows;
@@ -78,7 +79,8 @@ Task<Rows> partition_rows(ConsoleState& state, const Link& link) {
     if (!page || page->status != 200) co_return rows;
     boost::system::error_code broken;
     const json::value document = json::parse(page->body, broken);
-    const json::object* entry = broken ? nullptr : entry_of(document, link.name.value, "producer");
+    const json::object* entry =
+        broken ? nullptr : entry_of(document, link.name.value, "producer", target);
     if (entry != nullptr) add_word(*entry, rows);
     co_return rows;
 }
@@ -99,6 +101,7 @@ json::object certificates_of(const ConsoleState& state, const Link& link) {
     const Topology& topology = state.topology();
     domains.emplace(topology.domain_of(link.from.value));
     domains.emplace(topology.domain_of(link.to.value));
+    if (link.or_to) domains.emplace(topology.domain_of(link.or_to->value));
     if (link.or_from) domains.emplace(topology.domain_of(link.or_from->value));
     const auto ends = certificate_ends(topology, state.context().world.wall());
     json::object answer{{"certificates", json::array()}};

@@ -2,6 +2,7 @@
 
 #include "common/config/name_scope.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/refetched_records.hpp"
 #include "topology/model/reverse_link.hpp"
 
 #include <algorithm>
@@ -12,22 +13,29 @@ namespace {
 using runtime::Task;
 
 // The offsets at the source after the point where the target took over. A topic or partition that
-// the target never had counts in full.
-std::int64_t records_left_behind(const LinkStatus& status) {
+// the target never had counts in full. Records that aggregate links fetch again do not count.
+Task<std::int64_t> records_left_behind(
+    ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
+) {
     std::set<Uuid> pinned;
     for (const kafka::MirrorLinkTopic& topic : status.bound) pinned.insert(topic.source_topic_id);
     std::map<TopicPartition, Offset> ends;
     for (const kafka::MirrorLinkEnd& end : status.ends)
         ends[{end.topic, end.partition_index}] = end.end_offset;
     std::int64_t records = 0;
+    std::map<TopicPartition, Offset> tails;
     for (const LinkPartitionStatus& one : status.partitions) {
         const auto end = ends.find(one.source);
         const bool is_shared = pinned.contains(one.topic_id) && end != ends.end();
         if (!is_shared && config::is_cluster_local(one.source.topic)) continue;
         const Offset from = is_shared ? end->second : std::max(one.source_start, Offset(0));
         records += std::max<std::int64_t>(0, one.source_end - from);
+        if (from < one.source_end) tails.emplace(one.source, from);
     }
-    return records;
+    if (const auto refetched = co_await find_refetched(pool, link, std::move(tails), deadline))
+        for (const auto& [partition, offsets] : *refetched)
+            records -= std::min(records, offsets.size());
+    co_return records;
 }
 
 Task<Result<bool>> is_fenced(
@@ -90,10 +98,11 @@ Task<void> look_at_fence(
     const auto follows = co_await follows_target(pool, link, status, deadline);
     if (follows && *follows) {
         status.cause = from + " follows " + link.to.value;
+        status.followed_over = reverse_link(pool.topology(), link)->name.value;
         co_return;
     }
     const auto fenced = co_await is_fenced(pool, link, status.authority_epoch, deadline);
-    const std::int64_t records = records_left_behind(status);
+    const std::int64_t records = co_await records_left_behind(pool, link, status, deadline);
     status.fence = SourceFenceStatus{fenced && *fenced, records};
     if (!fenced) {
         status.cause = from + " cannot be fenced: " + fenced.error().to_string();

@@ -106,6 +106,7 @@ boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
         }
         rows.push_back(boost::json::object{
             {"link", link.link},
+            {"target", link.to},
             {"kind", std::string(name_of(link.kind))},
             {"verdict", name_of(link.verdict)},
             {"state", name_of(link.state)},

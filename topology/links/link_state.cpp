@@ -6,6 +6,7 @@
 #include "topology/links/link_status.hpp"
 #include "topology/links/link_topics.hpp"
 #include "topology/links/who_asks.hpp"
+#include "topology/links/written_side.hpp"
 
 #include <algorithm>
 
@@ -191,9 +192,35 @@ std::string link_command(std::string_view verb, const std::string& link, std::st
     return "sealane link " + std::string(verb) + " '" + link + "'" + std::string(flags);
 }
 
+namespace {
+
+Task<Result<Answer>> alter_at_both_targets(
+    ClusterPool& pool, const Link& link, kafka::AlterMirrorLinkRequest request, Instant deadline
+) {
+    std::vector<Link> targets = (co_await written_side(pool, link, deadline)).per_target();
+    for (Link& one : targets) one.or_to.reset();
+    SEALANE_CO_TRY(Answer answer, co_await alter_link(pool, targets[0], request, deadline));
+    const auto standby = co_await alter_link(pool, targets[1], request, deadline);
+    if (standby) co_return answer;
+    co_return fail(
+        standby.error().code(),
+        "link " + link.name.value + " is " +
+            std::string(name_of(link_state_of(answer.link_state))) + " at the primary " +
+            targets[0].to.value + ", but unchanged at " + targets[1].to.value + " (" +
+            standby.error().detail() + "); rerun the command before " + targets[1].to.value +
+            " takes over"
+    );
+}
+
+}  // namespace
+
 Task<Result<Answer>> alter_link(
     ClusterPool& pool, const Link& link, kafka::AlterMirrorLinkRequest request, Instant deadline
 ) {
+    const bool pauses_or_resumes =
+        request.operation == kafka::kLinkPause || request.operation == kafka::kLinkResume;
+    if (link.or_to && pauses_or_resumes)
+        co_return co_await alter_at_both_targets(pool, link, std::move(request), deadline);
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
     const auto kept = co_await positions_kept_by(*target, link, deadline);
     if (!kept) co_return fail(kept.error().in(link.to.value));

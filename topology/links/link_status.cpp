@@ -189,12 +189,24 @@ Task<void> explain_authority(
         co_await find_stranded(pool, link, status, deadline);
 }
 
-Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& asked, Instant deadline) {
-    const Link link = co_await written_side(pool, asked, deadline);
+void explain_target(const Link& asked, const ActiveEnds& ends, LinkStatus& status) {
+    const bool runs = status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
+    if (ends.lacks_primary && runs) {
+        status.verdict = LinkHealth::kStalled;
+        status.cause = "neither " + asked.to.value + " nor " + asked.or_to->value +
+                       " is the primary: a switchover or failover has not ended, or `to` does not "
+                       "name the original primary first";
+    } else if (status.cause.empty() && status.to != asked.to.value) {
+        status.cause = "writes to " + status.to + ", which is the primary";
+    }
+}
+
+Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& link, Instant deadline) {
     LinkStatus status;
     status.link = link.name.value;
     status.kind = link.kind;
     status.from = link.from.value;
+    status.to = link.to.value;
     const auto target = pool.get(link.to.value);
     const auto source = pool.get(link.from.value);
     if (!target || !source) {
@@ -241,7 +253,9 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& asked, Instant de
 }  // namespace
 
 Task<LinkStatus> link_status(ClusterPool& pool, const Link& link, Instant deadline) {
-    LinkStatus status = co_await status_of_ends(pool, link, deadline);
+    const ActiveEnds ends = co_await active_ends(pool, link, deadline);
+    LinkStatus status = co_await status_of_ends(pool, ends.link, deadline);
+    explain_target(link, ends, status);
     if (!link.lease || status.is_taken() || status.rests) co_return status;
     const Link* there = reverse_link(pool.topology(), link);
     if (there != nullptr && status.state == LinkState::kUnknown &&

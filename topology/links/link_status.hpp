@@ -44,6 +44,7 @@ struct LinkStatus {
     std::string link;
     LinkKind kind = LinkKind::kReplica;
     std::string from;  // the cluster that it reads now
+    std::string to;    // the cluster that it writes now
     LinkState state = LinkState::kUnknown;
     std::int32_t epoch = -1;
     LinkHealth verdict = LinkHealth::kUnreachable;
@@ -68,6 +69,7 @@ struct LinkStatus {
     std::vector<kafka::MirrorLinkEnd> ends;  // where the target's own records begin
     // The link over which the source has taken the topics back since; empty: it has not.
     std::string taken_back_by;
+    std::string followed_over;  // the reverse link, once the source has rejoined as the standby
     // Of a target that the source has gone on without: its own topics, which are closed.
     std::vector<kafka::MirrorLinkTopic> closed;
     // The way back: its source has taken topics over from its target, which does not follow yet.
@@ -118,7 +120,8 @@ struct LinkStatus {
     std::string_view verb, const std::string& link, std::string_view flags = ""
 );
 
-// One AlterMirrorLink at the link's target; a refusal is an error.
+// One AlterMirrorLink at the link's target; a refusal is an error. A pause or resume goes to both
+// targets of a link that has two, so that it outlasts a failover.
 [[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> alter_link(
     ClusterPool& pool, const Link& link, kafka::AlterMirrorLinkRequest request, Instant deadline
 );

@@ -7,7 +7,7 @@ namespace sealane::topology {
 namespace json = boost::json;
 
 const json::object* entry_of(
-    const json::value& page, std::string_view link, std::string_view role
+    const json::value& page, std::string_view link, std::string_view role, std::string_view target
 ) {
     const json::object* top = page.if_object();
     const json::value* links = top == nullptr ? nullptr : top->if_contains("links");
@@ -15,6 +15,7 @@ const json::object* entry_of(
     for (const json::value& value : links->get_array()) {
         const json::object* one = value.if_object();
         if (one == nullptr || !one->contains("link") || !one->contains("role")) continue;
+        if (one->contains("target") && text_of(*one, "target") != target) continue;
         if (one->at("link") == json::value(link) && one->at("role") == json::value(role))
             return one;
     }

@@ -12,8 +12,12 @@
 namespace sealane::topology {
 
 // The entry of a link in one role; null when there is none.
+// `target` chooses among the halves of a link that has two targets.
 [[nodiscard]] const boost::json::object* entry_of(
-    const boost::json::value& page, std::string_view link, std::string_view role
+    const boost::json::value& page,
+    std::string_view link,
+    std::string_view role,
+    std::string_view target = {}
 );
 [[nodiscard]] std::string text_of(const boost::json::object& object, std::string_view key);
 [[nodiscard]] std::optional<std::int64_t> number_of(

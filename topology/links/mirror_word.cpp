@@ -59,7 +59,7 @@ void judge_half(
         status.cause = "the mirror process of domain " + domain + " does not answer at " + address;
         return;
     }
-    const json::object* entry = entry_of(*page, status.link, role);
+    const json::object* entry = entry_of(*page, status.link, role, status.to);
     if (entry == nullptr && unreachable) return;
     if (entry == nullptr) {
         status.verdict = LinkHealth::kStalled;
@@ -84,6 +84,25 @@ void judge_half(
     }
 }
 
+// The link works without its half at the standby, but only until the next failover.
+void judge_standby_half(
+    const Topology& topology, const Link& link, const MirrorPages& pages, LinkStatus& status
+) {
+    const std::string& standby = status.to == link.to.value ? link.or_to->value : link.to.value;
+    const auto page = pages.find(std::string(topology.domain_of(standby)));
+    // The replica link to the standby shows a mirror or a cluster that is down.
+    if (page == pages.end() || !page->second) return;
+    const json::object* entry = entry_of(*page->second, status.link, "producer", standby);
+    std::string why = "its mirror does not run the link";
+    if (entry != nullptr) {
+        const auto verdict = link_health_named(text_of(*entry, "verdict"));
+        if (verdict != LinkHealth::kBroken && verdict != LinkHealth::kStalled) return;
+        why = text_of(*entry, "cause");
+    }
+    status.cause += (status.cause.empty() ? "" : "; ") +
+                    ("it would not follow a failover to " + standby + ": " + why);
+}
+
 // An address of a host's own is somebody else's here, unless this is that host.
 bool is_reached(const MirrorProcess& mirror) {
     if (!mirror.host || !is_loopback(mirror.admin->host) || is_loopback(mirror.host->value))
@@ -99,7 +118,8 @@ MirrorAddresses addresses_for(
 ) {
     MirrorAddresses needed;
     for (const Link* link : links) {
-        for (const std::string& cluster : {link->from.value, link->to.value}) {
+        for (const std::string& cluster :
+             {link->from.value, link->to.value, link->or_to.value_or(link->to).value}) {
             const auto found = known.find(std::string(topology.domain_of(cluster)));
             if (found != known.end()) needed.insert(*found);
         }
@@ -156,7 +176,8 @@ void add_mirror_word(
     const Link* link = topology.find_link(status.link);
     if (link == nullptr || status.rests) return;
     for (const auto& [cluster, role] :
-         {std::pair{link->to.value, "producer"}, std::pair{link->from.value, "consumer"}}) {
+         {std::pair{link->or_to ? status.to : link->to.value, "producer"},
+          std::pair{link->from.value, "consumer"}}) {
         const std::string domain(topology.domain_of(cluster));
         const auto page = pages.find(domain);
         // Of a pair only one cluster's half is at work.
@@ -165,6 +186,8 @@ void add_mirror_word(
         judge_half(domain, addresses.at(domain), page->second, role, status);
     }
     judge_rpo(*link, status);
+    if (link->or_to && status.verdict == LinkHealth::kOk)
+        judge_standby_half(topology, *link, pages, status);
 }
 
 Task<std::vector<LinkStatus>> ask_links(
@@ -173,7 +196,8 @@ Task<std::vector<LinkStatus>> ask_links(
     std::set<std::string> clusters;
     for (const Link* link : links) clusters.insert({link->from.value, link->to.value});
     for (const Link* link : links)
-        if (link->or_from) clusters.insert(link->or_from->value);
+        for (const auto& second : {link->or_from, link->or_to})
+            if (second) clusters.insert(second->value);
     co_await pool.call(std::move(clusters), deadline);
     std::vector<LinkStatus> all(links.size());
     MirrorPages pages;

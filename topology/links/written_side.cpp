@@ -1,39 +1,73 @@
 #include "topology/links/written_side.hpp"
 
 #include "common/link/pair_of_clusters.hpp"
+#include "topology/model/name_sets.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace sealane::topology {
 namespace {
 
 using runtime::Task;
+using PairMember = std::optional<client::PairOfClusters>;
 
-// In which reign clients write there; below 0: they do not, or it does not tell.
-Task<std::int32_t> reign_of(
-    ClusterPool& pool, std::string cluster, const Link& link, Instant deadline
+// One cluster of a pair may be lost, and must not use up the time for the other one.
+constexpr Duration kPairMemberTimeout = 5s;
+constexpr std::int32_t kNotPrimary = -2;
+constexpr std::int32_t kMayBePrimary = -1;
+
+// Nothing if the cluster does not answer.
+Task<PairMember> ask_pair_member(
+    ClusterPool& pool, std::string cluster, std::vector<const Link*> replicas, Instant deadline
 ) {
-    std::vector<std::string> links;
-    for (const Link* replica : pool.topology().pair_links(link))
-        links.push_back(replica->name.value);
     const auto asked = pool.get(cluster);
-    if (!asked || pool.silent(cluster) != nullptr) co_return -1;
-    auto told = co_await (*asked)->send_any(kafka::MirrorLinksRequest{}, deadline);
-    if (!told || told->error_code != ErrorCode::kNone) co_return -1;
-    client::PairOfClusters pair(*std::move(told), std::move(links));
-    pair.narrow_to([&link](const std::string& topic) { return link.topics.selects(topic); });
-    co_return pair.writes_here() ? pair.reign() : -1;
+    if (!asked || pool.silent(cluster) != nullptr) co_return std::nullopt;
+    const Instant limit = std::min(deadline, pool.world().now() + kPairMemberTimeout);
+    auto told = co_await (*asked)->send_any(kafka::MirrorLinksRequest{}, limit);
+    if (!told || told->error_code != ErrorCode::kNone) co_return std::nullopt;
+    std::vector<std::string> names;
+    names.reserve(replicas.size());
+    for (const Link* replica : replicas) names.push_back(replica->name.value);
+    co_return client::PairOfClusters(*std::move(told), std::move(names));
+}
+
+std::int32_t rank_as_source(PairMember member, const Link& link) {
+    if (member)
+        member->narrow_to([&link](const std::string& topic) { return link.topics.selects(topic); });
+    return member && member->writes_here() ? member->reign() : kNotPrimary;
+}
+
+std::int32_t rank_as_target(const PairMember& member, bool is_first) {
+    if (!member) return kMayBePrimary;
+    return member->is_primary(is_first) ? member->reign() : kNotPrimary;
 }
 
 }  // namespace
 
+Task<ActiveEnds> active_ends(ClusterPool& pool, const Link& link, Instant deadline) {
+    ActiveEnds ends{link};
+    if (link.or_from) {
+        const auto replicas = pool.topology().pair_links(link);
+        const auto first = co_await ask_pair_member(pool, link.from.value, replicas, deadline);
+        const auto second = co_await ask_pair_member(pool, link.or_from->value, replicas, deadline);
+        if (rank_as_source(second, link) > rank_as_source(first, link))
+            std::swap(ends.link.from, *ends.link.or_from);
+    }
+    if (!link.or_to) co_return ends;
+    const auto replicas = replicas_of_targets(pool.topology(), link);
+    const std::int32_t first =
+        rank_as_target(co_await ask_pair_member(pool, link.to.value, replicas, deadline), true);
+    const std::int32_t second = rank_as_target(
+        co_await ask_pair_member(pool, link.or_to->value, replicas, deadline), false
+    );
+    if (second > first) std::swap(ends.link.to, *ends.link.or_to);
+    ends.lacks_primary = std::max(first, second) == kNotPrimary;
+    co_return ends;
+}
+
 Task<Link> written_side(ClusterPool& pool, const Link& link, Instant deadline) {
-    Link read = link;
-    if (!read.or_from) co_return read;
-    const std::int32_t first = co_await reign_of(pool, read.from.value, link, deadline);
-    const std::int32_t second = co_await reign_of(pool, read.or_from->value, link, deadline);
-    if (second > first) std::swap(read.from, *read.or_from);
-    co_return read;
+    co_return (co_await active_ends(pool, link, deadline)).link;
 }
 
 }  // namespace sealane::topology

@@ -1,11 +1,21 @@
 #pragma once
-// Of a link that reads from a pair of clusters, the one to which clients write.
+// For a link with an active/passive pair at either end: the clusters that it reads and writes now.
 
 #include "topology/links/link_status.hpp"
 
 namespace sealane::topology {
 
-// The link with that cluster as its `from`. As it is, when its source is no pair, or nobody tells.
+struct ActiveEnds {
+    // With the primaries as its `from` and `to`. If no target reports that it is the primary, `to`
+    // is one that does not answer.
+    Link link;
+    bool lacks_primary = false;  // both targets answer, and neither is the primary
+};
+[[nodiscard]] runtime::Task<ActiveEnds> active_ends(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+// The link of active_ends().
 [[nodiscard]] runtime::Task<Link> written_side(
     ClusterPool& pool, const Link& link, Instant deadline
 );

@@ -1,6 +1,7 @@
 #include "topology/recovery/failover.hpp"
 
 #include "topology/links/link_fence.hpp"
+#include "topology/links/refetched_records.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
 
@@ -145,6 +146,8 @@ Task<Result<FailoverPlan>> plan_failover(
     plan.source_text =
         source.life == SourceLife::kAlive ? source.sign : link.from.value + " does not answer";
     FailoverLoss& loss = plan.loss.emplace();
+    for (const Link* aggregate : following_links(pool.topology(), link))
+        plan.following.push_back(aggregate->name.value);
     // If the source has continued without the target, their offsets cannot be compared.
     if (!state.taken_back_by.empty()) co_return plan;
     if (source.word) loss.known = *std::move(source.word);

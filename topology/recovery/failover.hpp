@@ -17,7 +17,8 @@ struct FailoverPlan {
     bool has_begun = false;  // an earlier run has ordered the promotion
     // Of a promotion that has not begun.
     std::optional<FailoverLoss> loss;
-    std::string source_text;  // "korea does not answer"
+    std::vector<std::string> following;  // aggregate links that resume at the new primary
+    std::string source_text;             // "korea does not answer"
 
     // Whether running it gives up records, so that an operator should confirm it.
     [[nodiscard]] bool loses_records() const { return loss || (abandon && !abandon->is_done); }

@@ -80,6 +80,9 @@ std::string failover_plan_text(const FailoverPlan& plan) {
             loss_details(link, plan.loss->known);
     text +=
         "Lost records stay on the disks of " + from + ", and can be salvaged when it is back.\n";
+    for (const std::string& aggregate : plan.following)
+        text += "Not lost: the records of link " + aggregate + ", which " + link.to.value +
+                " fetches again from their source.\n";
     text += "Failing over makes the topics of " + link.to.value + " writable and fences " + from +
             ".\n";
     if (plan.options.other_side_is_off && link.lease)

@@ -284,6 +284,7 @@ Task<Status> look(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) 
             at.old_primary, takeover, plan.parts, deadline - at.pool.world().now()
         ));
     }
+    SEALANE_CO_CHECK(co_await exclude_refetched(at.pool, plan.link, plan.parts, deadline));
     co_return co_await drop_empty_tails(at, plan, deadline);
 }
 
@@ -374,8 +375,9 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
     std::string text;
     std::int64_t offsets = 0;
     for (const SalvagePart& part : plan.parts) {
+        const std::int64_t count = part.to - part.from - part.refetched.size();
         offsets += part.to - part.from;
-        text += "  " + part.partition.to_string() + ": " + count_text(part.to - part.from) +
+        text += "  " + part.partition.to_string() + ": " + count_text(count) +
                 " records, kept in " + kept_topic(plan, part.partition.topic) + "\n";
     }
     if (offsets == 0) text = old + " has nothing that " + now + " never got.\n";

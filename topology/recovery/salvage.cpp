@@ -109,9 +109,23 @@ Offset SalvagePart::begin() const {
 
 bool SalvagePart::holds(const client::ConsumerRecord& record) const {
     if (excluded.contains(record.producer)) return false;
-    if (record.record.offset >= from) return true;
+    if (record.record.offset >= from) return !refetched.contains(record.record.offset);
     const auto open = unended.find(record.producer);
     return open != unended.end() && record.record.offset >= open->second;
+}
+
+Task<Status> exclude_refetched(
+    ClusterPool& pool, const Link& moved, std::vector<SalvagePart>& parts, Instant deadline
+) {
+    std::map<TopicPartition, Offset> tails;
+    for (const SalvagePart& part : parts) tails.emplace(part.partition, part.from);
+    SEALANE_CO_TRY(auto found, co_await find_refetched(pool, moved, std::move(tails), deadline));
+    for (SalvagePart& part : parts)
+        part.refetched = found[part.partition].within(part.from, part.to);
+    std::erase_if(parts, [](const SalvagePart& part) {
+        return part.unended.empty() && part.refetched.size() == part.to - part.from;
+    });
+    co_return Status{};
 }
 
 Task<Result<std::vector<SalvagePart>>> find_salvage(

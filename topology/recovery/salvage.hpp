@@ -5,6 +5,7 @@
 #include "common/client/consumer.hpp"
 #include "common/client/transactional_producer.hpp"
 #include "common/link/link_positions.hpp"
+#include "topology/links/refetched_records.hpp"
 
 #include <map>
 #include <optional>
@@ -25,6 +26,7 @@ struct SalvagePart {
     // knowing how they end; what the old one has committed of them is salvaged as well.
     std::map<ProducerId, Offset> unended = {};
     std::set<ProducerId> excluded = {};  // see exclude_replayed()
+    OffsetRanges refetched = {};         // see exclude_refetched()
 
     // The first offset that may hold any of it.
     [[nodiscard]] Offset begin() const;
@@ -39,6 +41,11 @@ struct SalvagePart {
     std::vector<kafka::MirrorLinkEnd> ends,
     std::vector<kafka::MirrorLinkTopic> topics,
     Instant deadline
+);
+
+// Leaves out the records that aggregate links fetch again at the new primary, which is `moved.to`.
+[[nodiscard]] runtime::Task<Status> exclude_refetched(
+    ClusterPool& pool, const Link& moved, std::vector<SalvagePart>& parts, Instant deadline
 );
 
 // For the tails of an abandoned target. What was produced there from the salvage of `failover` is

@@ -104,6 +104,9 @@ class CatalogReader {
             std::string takeover = catalog_.failover_name(stranded.authority_epoch - 1);
             SEALANE_CO_CHECK(co_await exclude_replayed(*old_primary, takeover, *parts, patience_));
         }
+        Link moved = link;
+        if (stranded.at_target) std::swap(moved.from, moved.to);
+        SEALANE_CO_CHECK(co_await exclude_refetched(pool_, moved, *parts, limit()));
         for (SalvagePart& part : *parts) {
             SalvageTail tail{stranded.authority_epoch, holder, std::move(part), std::nullopt};
             // An interrupted rejoin has copied only the start of the tail.

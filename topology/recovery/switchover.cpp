@@ -15,6 +15,7 @@ using runtime::Task;
 constexpr Duration kLookAtLink = 20ms;
 constexpr Duration kLookForCopies = 500ms;
 constexpr Duration kLastLookForCopies = 2s;
+constexpr Duration kMirrorNoticesRejoin = 5s;
 
 // `epoch`: of the switchover. A broker that answers may not have heard of it yet.
 bool has_moved(const LinkStatus& state, std::int32_t epoch) {
@@ -48,10 +49,21 @@ Error cannot_be_fenced(const Link& link, std::string_view why) {
     };
 }
 
+// A failback is a rejoin and then a switchover, and the mirror needs a moment to notice the rejoin.
+Task<LinkStatus> settled_status(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Instant last_look = std::min(deadline, pool.world().now() + kMirrorNoticesRejoin);
+    while (true) {
+        std::vector<const Link*> one{&link};
+        auto all = co_await ask_links(pool, std::move(one), deadline);
+        const bool may_settle = all.front().rejoined && all.front().verdict == LinkHealth::kStalled;
+        if (!may_settle || pool.world().now() + kLookForCopies >= last_look)
+            co_return std::move(all.front());
+        co_await pool.world().sleep(kLookForCopies);
+    }
+}
+
 Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) {
-    std::vector<const Link*> one{&link};
-    const auto all = co_await ask_links(pool, std::move(one), deadline);
-    const LinkStatus& status = all.front();
+    const LinkStatus status = co_await settled_status(pool, link, deadline);
     for (const LinkPartitionStatus& partition : status.partitions)
         if (!status.binds(partition.source.topic))
             co_return fail(

@@ -77,6 +77,26 @@ TEST(LinkState, OfAPairNobodyAppendsWhoReadsFromAnEarlierWriter) {
     EXPECT_EQ(cluster.alter(request).error_code, ErrorCode::kNone) << "one cluster from now on";
 }
 
+TEST(LinkState, ANewPrimaryAdoptsTheOriginsOfItsLogOncePerPeriod) {
+    Cluster cluster;
+    const std::int32_t before = cluster.upsert(kafka::kAggregateLink).link_epoch;
+    cluster.pin("stale", 1, "stale");
+    Request request;
+    request.link_name = "korea->tokyo";
+    request.kind = kafka::kAggregateLink;
+    request.source_cluster_id = "standby-of-korea-id";
+    request.target_authority = 1;
+    EXPECT_EQ(cluster.alter(request).error_code, ErrorCode::kInconsistentClusterId);
+    request.target_authority = 2;
+    request.topics = {{"log", Uuid{{2}}, "log"}};
+    EXPECT_GT(cluster.alter(request).link_epoch, before) << "appends with the old pins are refused";
+    const LinkState adopted = *LinkTable::of(cluster.image).find("korea->tokyo");
+    EXPECT_EQ(adopted.source_cluster_id, "standby-of-korea-id");
+    EXPECT_EQ(adopted.topics, request.topics);
+    cluster.pin("later", 3, "later");
+    EXPECT_TRUE(decide_link(cluster.image, request).records.empty());
+}
+
 TEST(LinkState, OfATargetThatWasReplacedGoesOnWithTheEpochOfItsSource) {
     Cluster cluster;
     Request request;

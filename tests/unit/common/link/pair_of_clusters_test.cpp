@@ -56,6 +56,20 @@ TEST(PairOfClusters, LinksForOtherTopicsDoNotDecideWhoIsThePrimary) {
     }
 }
 
+TEST(PairOfClusters, OnlyOneIsThePrimaryBeforeAnyTopicIsReplicated) {
+    kafka::MirrorLinksResponse alpha = target(kBack, kafka::kLinkRunning, 0);
+    kafka::MirrorLinksResponse beta = target(kThere, kafka::kLinkRunning, 0);
+    alpha.links[0].topics.clear();
+    beta.links[0].topics.clear();
+    EXPECT_TRUE(pair(alpha).is_primary(true));
+    EXPECT_FALSE(pair(beta).is_primary(false));
+    beta.links[0].state = kafka::kLinkPromoted;
+    fence(alpha, kThere, 1, false);
+    alpha.fences[0].writer_cluster_id = "beta-id";
+    EXPECT_FALSE(pair(alpha).is_primary(true));
+    EXPECT_TRUE(pair(beta).is_primary(false));
+}
+
 TEST(PairOfClusters, TheFirstWriterWritesUntilItIsFenced) {
     kafka::MirrorLinksResponse alpha;
     alpha.cluster_id = "alpha-id";

@@ -16,6 +16,7 @@ class RegionBench {
     struct Shape {
         bool source_pair = false;
         bool target_pair = true;
+        bool far_mirrors = false;  // the targets reach seoul's mirror over the network
         std::uint64_t seed = 1;
     };
 
@@ -191,6 +192,9 @@ class RegionBench {
     static runtime::Endpoint socket_of(const std::string& from, const std::string& to) {
         return {"", 0, "/run/" + from + "-" + to + ".sock"};
     }
+    static runtime::Endpoint door_of(const std::string& site) {
+        return {"mirror-" + site, 9790, ""};
+    }
     static std::string partner_of(const std::string& site) {
         if (site == "korea" || site == "tokyo") return site == "korea" ? "tokyo" : "korea";
         return site == "seoul" ? "busan" : "seoul";
@@ -228,7 +232,10 @@ class RegionBench {
         made.kind = LinkKind::kAggregate;
         if (shape.target_pair) made.target_pair = {"korea", "tokyo"};
         if (shape.target_pair && role == HalfRole::kConsumer) made.target_cluster = to;
-        if (role == HalfRole::kConsumer) return made;
+        const bool consumes = role == HalfRole::kConsumer;
+        if (shape.far_mirrors) made.peer = "User:CN=" + (consumes ? to : from);
+        if (shape.far_mirrors) made.socket = consumes ? runtime::Endpoint{} : door_of(from);
+        if (consumes) return made;
         if (shape.target_pair) made.target_links = {"korea->tokyo", "tokyo->korea"};
         if (shape.source_pair) made.other_socket = socket_of("busan", to);
         if (shape.source_pair) made.pair_links = {"seoul->busan", "busan->seoul"};
@@ -241,6 +248,11 @@ class RegionBench {
         config.topic_interval = 500ms;
         config.group_interval = 500ms;
         config.clusters = {{half.cluster, {address_of(half.cluster)}, std::nullopt}};
+        if (!half.peer.empty()) {
+            // The simulated network takes a certificate's path for its subject.
+            config.links.emplace().tls.certificate_file = half.cluster;
+            config.links->address = door_of(half.cluster);
+        }
         config.halves.push_back(std::move(half));
     }
     void configure(const Shape& shape) {

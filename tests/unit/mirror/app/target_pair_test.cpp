@@ -54,6 +54,16 @@ TEST(TargetPair, LosesAndDuplicatesNothingAcrossFailoverRejoinAndFailback) {
     });
 }
 
+TEST(TargetPair, BothTargetsReachTheSourcesMirrorAtOneAddress) {
+    RegionBench({.far_mirrors = true}).run([](RegionBench& b) -> Task<void> {
+        co_await b.create("seoul");
+        co_await leave_tokyo_behind(b);
+        EXPECT_TRUE(b.status("tokyo").connected) << b.status("tokyo").cause;
+        co_await lose_korea(b);
+        co_await b.expect_all_once("tokyo");
+    });
+}
+
 TEST(TargetPair, AnIsolatedPrimaryThatKeepsAppendingLeavesNoTrace) {
     RegionBench({}).run([](RegionBench& b) -> Task<void> {
         co_await b.create("seoul");

@@ -260,6 +260,17 @@ TEST(RenderMirror, HoldsTheHalvesAndKeysOfOneDomainOnly) {
         "    role: consumer\n"
         "    cluster: seoul\n"
         "    socket: \"unix:/run/sealane/seoul-+korea.sock\"\n"
+        "    target.pair: [korea, tokyo]\n"
+        "    target.cluster: korea\n"
+        "    kind: aggregate\n"
+        "    topics: {include: [\"logs.*\"], exclude: [\"__*\"]}\n"
+        "    groups: {include: [\"*\"], exclude: []}\n"
+        "  - link: \"seoul->korea\"\n"
+        "    role: consumer\n"
+        "    cluster: seoul\n"
+        "    socket: \"unix:/run/sealane/seoul-+korea@+tokyo.sock\"\n"
+        "    target.pair: [korea, tokyo]\n"
+        "    target.cluster: tokyo\n"
         "    kind: aggregate\n"
         "    topics: {include: [\"logs.*\"], exclude: [\"__*\"]}\n"
         "    groups: {include: [\"*\"], exclude: []}\n"
@@ -284,15 +295,15 @@ TEST(RenderMirror, IsAcceptedByTheMirror) {
         EXPECT_EQ(config->domain, domain);
     }
     const auto korea = mirror::parse_config(*render_mirror(topology, "korea"), "korea");
-    ASSERT_EQ(korea->halves.size(), 3U);
+    ASSERT_EQ(korea->halves.size(), 4U);
     EXPECT_EQ(korea->halves[0].role, mirror::HalfRole::kProducer);
     EXPECT_EQ(korea->halves[0].kind, mirror::LinkKind::kAggregate);
     EXPECT_EQ(korea->halves[0].group_prefix, "seoul.");
     EXPECT_EQ(korea->halves[2].role, mirror::HalfRole::kConsumer);
     EXPECT_EQ(korea->halves[2].kind, mirror::LinkKind::kReplica);
     const auto tokyo = mirror::parse_config(*render_mirror(topology, "tokyo"), "tokyo");
-    ASSERT_EQ(tokyo->halves.size(), 1U);
-    EXPECT_EQ(tokyo->halves[0].socket, korea->halves[2].socket);
+    ASSERT_EQ(tokyo->halves.size(), 4U);
+    EXPECT_EQ(tokyo->halves[2].socket, korea->halves[2].socket);
     EXPECT_EQ(tokyo->clusters[0].tls->key_file, "pki/tokyo/mirror.key");
 }
 
@@ -353,6 +364,7 @@ TEST(HostFolders, LetMirrorsOnTwoHostsKnowEachOther) {
     std::erase_if(topology.links, [](const Link& link) {
         return link.name.value != "seoul->korea";
     });
+    topology.links[0].or_to.reset();
     MirrorProcess seoul;
     seoul.domain.value = "seoul";
     seoul.host.emplace("m.seoul.example");

@@ -15,7 +15,7 @@ function actionsOf(link) {
   const isPaused = link.verdict === "PAUSED";
   const buttons = [isPaused
     ? action("Resume", { title: "Resume the link", path: "/v1/resume", link: link.name, explanation: "It goes on where it stood; nothing was lost meanwhile as long as the source kept it." })
-    : action("Pause", { title: "Pause the link", path: "/v1/pause", link: link.name, explanation: `${link.to} falls behind until somebody resumes it. Records stay at ${link.reads}.` })];
+    : action("Pause", { title: "Pause the link", path: "/v1/pause", link: link.name, explanation: `${link.writes ?? link.to} falls behind until somebody resumes it. Records stay at ${link.reads}.` })];
   if (link.kind === "replica") {
     buttons.push(action("Rehearse a failover", {
       title: "Rehearse with probes", path: "/v1/rehearse", link: link.name, done: () => { location.hash = "#/drills"; },
@@ -26,9 +26,10 @@ function actionsOf(link) {
 }
 
 function headOf(link) {
+  const target = link.writes ?? link.to;
   const rests = link.or_from ? ` (${link.reads === link.from ? link.or_from : link.from} rests)` : "";
   return node("div", "summary",
-    node("h1", "", linkTo(link.reads, "cluster", link.reads), " → ", linkTo(link.to, "cluster", link.to), rests),
+    node("h1", "", linkTo(link.reads, "cluster", link.reads), " → ", linkTo(target, "cluster", target), rests),
     node("p", "", verdict(linkVerdict(link), linkColour(link)), ...(linkVerdict(link) === "LATE" ? [] : [" for ", lasting(link.since_ms)]), ` · ${behind(link)}${allowed(link)}`),
     node("p", "soft", `${link.name}: ${link.kind} of ${link.topics}`),
     link.cause ? node("p", "", link.cause) : null, command(link.next), actionsOf(link));

@@ -7,14 +7,18 @@ const LABELS_UP_TO = 24;  // more lines than that would hide the map
 const BROKERS_UP_TO = 12;
 
 // A link that reads from a pair of clusters has a line from each; the one that rests is thin.
+// Lines end at the cluster that the link writes now.
 function linesOf(links) {
   return links.flatMap((link) => [link.from, link.or_from].filter(Boolean).map((from) => ({
-    from, to: link.to, link, rests: link.or_from !== null && link.or_from !== undefined && from !== link.reads,
+    from, to: link.writes ?? link.to, link, rests: link.or_from !== null && link.or_from !== undefined && from !== link.reads,
   })));
 }
 
-// How many links lie before a cluster: what feeds others stands to the left of them.
-function columnsOf(clusters, lines) {
+// How many links lie before a cluster: what feeds others stands to the left of them. The places
+// follow the topology, so a reverse link or a failover does not move them.
+function columnsOf(clusters, all) {
+  const planned = all.map(({ from, link }) => ({ from, to: link.to }));
+  const lines = planned.filter((line, at) => !planned.slice(0, at).some((one) => one.from === line.to && one.to === line.from));
   const column = new Map(clusters.map((cluster) => [cluster.name, 0]));
   for (let round = 0; round < clusters.length; ++round) {
     let moved = false;

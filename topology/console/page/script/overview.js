@@ -11,7 +11,7 @@ const TROUBLES_SHOWN = 8;
 const HISTORY_EVERY_MS = 10_000;
 
 const clusterColour = (cluster) => colourOf(cluster.verdict);
-const titleOf = (link) => `${link.or_from ? `${link.from} or ${link.or_from}` : link.from} → ${link.to}`;
+const titleOf = (link) => `${link.or_from ? `${link.from} or ${link.or_from}` : link.from} → ${link.writes ?? link.to}`;
 
 export function troubles() {
   const isTrouble = (colour) => colour === "bad" || colour === "care";
