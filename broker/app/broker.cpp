@@ -35,6 +35,7 @@ namespace {
 constexpr Duration kDrainGrace = 2s;
 constexpr Duration kRetirePatience = 5s;
 constexpr Duration kProbePatience = 100ms;
+constexpr Duration kDescriptorStall = 1s;
 
 }  // namespace
 
@@ -177,7 +178,7 @@ class Broker::Impl {
 
  private:
     void register_apis() {
-        services_.is_in_touch = [this] { return lifecycle_.is_in_touch(); };
+        services_.is_in_touch = [this] { return lifecycle_.is_in_touch() && !may_miss_metadata(); };
         services_.conditions = [this] { return health_.conditions(); };
         register_core_apis(registry_, services_);
         register_cluster_apis(registry_, services_);
@@ -233,6 +234,17 @@ class Broker::Impl {
             .sasl = [this](const ListenerConfig& listener) { return sasl_.of(listener); },
             .wait_until_ready = [this](Instant deadline) { return admission_.wait_open(deadline); },
         };
+    }
+
+    // Heartbeats continue while a shortage keeps this node from storing or applying metadata, so it
+    // may not learn that other brokers lead its partitions now.
+    [[nodiscard]] bool may_miss_metadata() {
+        const auto waited = world_.last_descriptor_wait();
+        const bool waits = waited && world_.now() - *waited < kDescriptorStall;
+        if (!waits && !partitions_.context().disk_full) return false;
+        return std::ranges::any_of(partitions_.all(), [](const auto& entry) {
+            return entry.second->leads() && entry.second->leadership().has_successor();
+        });
     }
 
     NodeHealth::Ports health_ports() {

@@ -96,6 +96,7 @@ AlterPartitionRequest FullDisk::withdrawals() const {
 }
 
 Task<void> FullDisk::leave(AlterPartitionRequest request) {
+    const auto image = table_.image();
     const auto answer = co_await ports_.alter_partition(std::move(request));
     if (!answer || answer->error_code != ErrorCode::kNone) {
         const Error cause = answer ? Error(answer->error_code) : answer.error();
@@ -110,6 +111,7 @@ Task<void> FullDisk::leave(AlterPartitionRequest request) {
             const ErrorCode code = data.error_code;
             const bool out = code == ErrorCode::kNone || code == ErrorCode::kNewLeaderElected;
             if (!out || named == nullptr) continue;
+            outdated_ = image;
             log_.warning(
                 "the disk is full: replica leaves the in-sync set",
                 {{"topic", named->name},
@@ -141,6 +143,9 @@ Task<Status> FullDisk::write_something() {
     DiskSpace& disk = table_.directory().disk();
     co_await disk.observe();
     if (!disk.budget().has_margin()) co_return fail(ErrorCode::kNoSpace, disk.describe());
+    if (outdated_ != nullptr && outdated_ == table_.image())
+        co_return fail(ErrorCode::kNoSpace, "the metadata does not show the withdrawal yet");
+    outdated_.reset();
     SEALANE_CO_CHECK(co_await ports_.keep_reserve());
     SEALANE_CO_TRY(
         const auto file,

@@ -42,6 +42,9 @@ class FullDisk {
     const ReplicationPorts& ports_;
     runtime::Log log_;
     FullDiskPace pace_;
+    // The image of the last withdrawal that the controller accepted. A node that could not store
+    // metadata still has it, and believes that it leads.
+    std::shared_ptr<const Image> outdated_;
     runtime::TaskGroup tasks_;
 };
 
