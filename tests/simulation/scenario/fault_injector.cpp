@@ -61,8 +61,11 @@ void FaultInjector::strike(Fault fault) {
             target->disk().faults.sync_latency = 200ms;
             return;
         case FaultKind::kFullDisk:
-            hurt_.insert(fault.host);
-            target->disk().faults.capacity = target->disk().used() + 2'000;
+        case FaultKind::kNoInodes:
+        case FaultKind::kNoDescriptors:
+        case FaultKind::kReadOnlyDisk:
+        case FaultKind::kTightLimits:
+            exhaust(*target, fault.kind);
             return;
         case FaultKind::kBadDisk:
             target->disk().faults.sync_fails = true;
@@ -127,6 +130,7 @@ void FaultInjector::relieve(const Fault& fault) {
     SimProcess* target = server(fault.host);
     switch (fault.kind) {
         case FaultKind::kCrash:
+        case FaultKind::kTightLimits:
             if (!target->running()) restart(*target);
             return;
         case FaultKind::kCutBoth:
@@ -172,6 +176,9 @@ void FaultInjector::relieve(const Fault& fault) {
             return;
         case FaultKind::kSlowDisk:
         case FaultKind::kFullDisk:
+        case FaultKind::kNoInodes:
+        case FaultKind::kNoDescriptors:
+        case FaultKind::kReadOnlyDisk:
             target->disk().faults = {};
             return;
         case FaultKind::kBadDisk:
@@ -181,6 +188,21 @@ void FaultInjector::relieve(const Fault& fault) {
             network_.latency_max = 2ms;
             return;
     }
+}
+
+void FaultInjector::exhaust(SimProcess& target, FaultKind kind) {
+    Disk& disk = target.disk();
+    if (kind == FaultKind::kTightLimits) {
+        // They stay for the rest of the run: a broker must work within them.
+        disk.limits = {.descriptors = 256, .memory_bytes = 64U << 20U};
+        crash(target);
+        return;
+    }
+    hurt_.insert(target.host());
+    if (kind == FaultKind::kFullDisk) disk.faults.capacity = disk.used() + 2'000;
+    if (kind == FaultKind::kNoInodes) disk.faults.inodes = disk.used_inodes() + 2;
+    if (kind == FaultKind::kNoDescriptors) disk.faults.out_of_descriptors = true;
+    if (kind == FaultKind::kReadOnlyDisk) disk.faults.read_only = true;
 }
 
 void FaultInjector::crash(SimProcess& target) {

@@ -60,6 +60,7 @@ class FaultInjector {
     [[nodiscard]] SimProcess* server(const std::string& host);
     void strike(Fault fault);
     void relieve(const Fault& fault);
+    void exhaust(SimProcess& target, FaultKind kind);
     void crash(SimProcess& target);
     void rot_when_safe(SimProcess& target, Instant until);
     void wipe_when_safe(SimProcess& target, Instant until, Duration down);

@@ -33,6 +33,10 @@ constexpr Named kNames[] = {
     {FaultKind::kStopPowerLoss, "stop-power-loss"},
     {FaultKind::kWornDisk, "worn-disk"},
     {FaultKind::kAssassin, "assassin"},
+    {FaultKind::kNoInodes, "no-inodes"},
+    {FaultKind::kNoDescriptors, "no-descriptors"},
+    {FaultKind::kReadOnlyDisk, "read-only-disk"},
+    {FaultKind::kTightLimits, "tight-limits"},
 };
 
 bool is_between_two(FaultKind kind) {

@@ -36,6 +36,11 @@ enum class FaultKind {
     kStopPowerLoss,  // stopped politely, then the power goes; dies again soon after its start
     kWornDisk,       // syncs of topics' files fail, until the server was stopped politely
     kAssassin,       // whoever gets an office is silenced at once, again and again
+    // Resources that run out and come back, like kFullDisk.
+    kNoInodes,
+    kNoDescriptors,
+    kReadOnlyDisk,
+    kTightLimits,  // killed, and started again with little memory and few descriptors
 };
 
 // Whom a fault strikes. Those with an office are looked for when it strikes.

@@ -206,7 +206,11 @@ class Drawing {
         // one kind only.
         const bool none = rng_.chance(1, 4) && !options_.outages;
         const bool one = rng_.chance(1, 3);
-        const auto& all = options_.outages ? outage_kinds() : replicated_kinds();
+        auto all = options_.outages ? outage_kinds() : replicated_kinds();
+        if (!options_.outages && !options_.mirrored) {
+            all.insert(all.end(), {FaultKind::kNoInodes, FaultKind::kNoDescriptors});
+            all.insert(all.end(), {FaultKind::kReadOnlyDisk, FaultKind::kTightLimits});
+        }
         auto kinds = draw_kinds(rng_, all);
         if (one) kinds = {all[rng_.below(all.size())]};
         const std::int64_t mean_gap_ms = rng_.between(options_.outages ? 1'000 : 300, 5'000);
