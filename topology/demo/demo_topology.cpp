@@ -94,6 +94,12 @@ Status drop_plain_listeners(Node& broker, const std::string& cluster) {
 
 Status complete_broker(Node& broker, std::uint16_t first_port, PortPlan& ports) {
     std::uint16_t port = first_port;
+    if (broker.find("listeners") == nullptr) {
+        // The default listener is written out, because it needs an address too.
+        Node listeners = config::sequence_node();
+        set_entry(listeners.items.emplace_back(config::mapping_node()), "name", scalar_node("tls"));
+        set_entry(broker, "listeners", std::move(listeners));
+    }
     if (Node* listeners = child(broker, "listeners")) {
         for (Node& listener : listeners->items) {
             // Plain listeners get the round number, TLS the next, as people know it from Kafka.

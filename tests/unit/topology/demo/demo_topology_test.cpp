@@ -31,6 +31,19 @@ TEST(DemoTopology, CompletesTheShippedFileSoThatItCanRun) {
     EXPECT_EQ(topology->find_domain("korea")->secrets.value, "/demo/domains/korea");
 }
 
+TEST(DemoTopology, GivesTheDefaultListenerAnAddress) {
+    const std::string file =
+        "version: 1\nname: one\ndomains: [{name: d}]\nclusters: [{name: c, domain: d, brokers: "
+        "[{id: 1}]}]\n";
+    const auto text = complete_topology(file, "one.yaml", DemoHome("/demo"));
+    ASSERT_TRUE(text) << text.error().to_string();
+    const auto topology = parse_topology(*text, "completed");
+    ASSERT_TRUE(topology) << topology.error().to_string();
+    const Listener& listener = topology->clusters.at(0).brokers.at(0).listeners.at(0);
+    EXPECT_EQ(listener.security, ListenerSecurity::kTls);
+    EXPECT_TRUE(listener.address);
+}
+
 TEST(DemoTopology, MultipliesTheBrokersOfEveryCluster) {
     Uuid id;
     const DemoScale scale{5, [&id] {
