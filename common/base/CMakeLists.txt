@@ -1,3 +1,4 @@
 sealane_core_library(sealane_base
-    SOURCES assert.cpp buffer.cpp crc32c.cpp error_code.cpp ids.cpp printable.cpp result.cpp
+    SOURCES assert.cpp base64.cpp buffer.cpp crc32c.cpp error_code.cpp ids.cpp printable.cpp
+            result.cpp
     DEPS PkgConfig::ISAL)

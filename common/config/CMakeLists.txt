@@ -4,6 +4,6 @@ sealane_core_library(sealane_config_values
             time_text.cpp yaml_quote.cpp
     DEPS sealane_base)
 sealane_library(sealane_config
-    SOURCES codec.cpp json.cpp object_reader.cpp yaml.cpp yaml_text.cpp
+    SOURCES codec.cpp object_reader.cpp yaml.cpp yaml_text.cpp
     DEPS sealane_base sealane_config_values)
-target_link_libraries(sealane_config PRIVATE yaml-cpp Boost::json)
+target_link_libraries(sealane_config PRIVATE yaml-cpp)

@@ -1,6 +1,6 @@
 // TokenKeys: JSON web keys as OpenSSL keys, and the check of a signature.
 
-#include "common/identity/base64.hpp"
+#include "common/base/base64.hpp"
 #include "common/identity/jwt.hpp"
 
 #include <boost/json/parse.hpp>

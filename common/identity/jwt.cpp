@@ -1,6 +1,6 @@
 #include "common/identity/jwt.hpp"
 
-#include "common/identity/base64.hpp"
+#include "common/base/base64.hpp"
 
 #include <boost/json/parse.hpp>
 #include <boost/json/value.hpp>

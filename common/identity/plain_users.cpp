@@ -1,6 +1,6 @@
 #include "common/identity/plain_users.hpp"
 
-#include "common/identity/base64.hpp"
+#include "common/base/base64.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/scram.hpp"
 

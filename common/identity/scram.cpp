@@ -1,7 +1,7 @@
 #include "common/identity/scram.hpp"
 
 #include "common/base/assert.hpp"
-#include "common/identity/base64.hpp"
+#include "common/base/base64.hpp"
 #include "common/identity/certificate_facts.hpp"
 
 #include <openssl/evp.h>

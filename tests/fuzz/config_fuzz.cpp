@@ -3,7 +3,6 @@
 // their bounds, and what was read without a problem must survive being drawn.
 
 #include "common/config/jaas.hpp"
-#include "common/config/json.hpp"
 #include "common/config/properties.hpp"
 #include "common/config/providers.hpp"
 #include "common/config/yaml.hpp"
@@ -19,12 +18,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
     constexpr std::size_t kLinksMax = 6;  // the rules compare links by pairs
     const std::string_view text(reinterpret_cast<const char*>(bytes), size);
     config::Problems problems("fuzz");
-    const config::Node root = config::parse_yaml(text, problems);
-    (void)config::to_json(root);
+    (void)config::parse_yaml(text, problems);
     (void)problems.to_string();
     config::Node properties = config::parse_properties(text, problems);
     config::resolve_providers(properties, {}, problems);
-    (void)config::to_json(properties);
     (void)config::jaas_options(text);
     (void)mirror::parse_mirrormaker(text, "fuzz");
 

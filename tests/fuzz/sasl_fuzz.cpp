@@ -2,7 +2,7 @@
 // JSON web tokens and key sets, and the rules and files beside them. Nobody may get in.
 
 #include "common/base/assert.hpp"
-#include "common/identity/base64.hpp"
+#include "common/base/base64.hpp"
 #include "common/identity/principal_rules.hpp"
 #include "common/identity/sasl_exchange.hpp"
 

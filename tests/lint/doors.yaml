@@ -26,7 +26,7 @@ folders:
   common/runtime: {allow: [common/base], external: [boost]}
   common/runtime_asio: {allow: [common/base, common/runtime, common/identity], external: [boost, openssl, posix]}
   common/identity: {allow: [common/base, common/runtime], external: [boost, openssl, posix]}  # Boost.JSON for tokens
-  common/config: {allow: [common/base, common/runtime], external: [yaml, boost]}
+  common/config: {allow: [common/base, common/runtime], external: [yaml]}
   common/telemetry: {allow: [common/base, common/runtime, common/config], external: [boost, prometheus, spdlog, posix]}
   common/client: {allow: [common/base, common/identity, common/kafka, common/runtime], external: [boost]}
   # The link protocol, as mirrors and the command line speak it to clusters.

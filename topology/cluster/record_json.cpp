@@ -1,7 +1,7 @@
 #include "topology/cluster/record_json.hpp"
 
+#include "common/base/base64.hpp"
 #include "common/base/printable.hpp"
-#include "common/identity/base64.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -16,7 +16,7 @@ void add_bytes(
     } else if (is_utf8(bytes->text())) {
         to[name] = bytes->text();
     } else {
-        to[name + "_base64"] = identity::base64(bytes->text());
+        to[name + "_base64"] = base64(bytes->text());
     }
 }
 

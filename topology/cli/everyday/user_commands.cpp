@@ -1,7 +1,7 @@
 // sealane user list, set, delete: who logs in with a password.
 
+#include "common/base/base64.hpp"
 #include "common/client/scram_users.hpp"
-#include "common/identity/base64.hpp"
 #include "common/identity/secret_file.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
@@ -51,7 +51,7 @@ std::string unguessable_password(runtime::World& world) {
     std::string bytes;
     for (const Uuid& part : {world.random_uuid(), world.random_uuid()})
         bytes.append(part.bytes.begin(), part.bytes.end());
-    return identity::base64_url(bytes);
+    return base64_url(bytes);
 }
 
 Result<std::string> password_in(const std::string& file) {

@@ -1,6 +1,6 @@
 // PLAIN and OAUTHBEARER: users, tokens, keys.
 
-#include "common/identity/base64.hpp"
+#include "common/base/base64.hpp"
 #include "common/identity/secret_file.hpp"
 #include "tests/unit/common/identity/token_maker.hpp"
 

@@ -2,7 +2,7 @@
 
 #include "common/identity/scram.hpp"
 
-#include "common/identity/base64.hpp"
+#include "common/base/base64.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 #pragma once
 // Keys and tokens for tests: what an identity provider would make.
 
-#include "common/identity/base64.hpp"
+#include "common/base/base64.hpp"
 #include "common/identity/sasl_exchange.hpp"
 
 #include <openssl/core_names.h>

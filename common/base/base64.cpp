@@ -1,17 +1,17 @@
-#include "common/identity/base64.hpp"
+#include "common/base/base64.hpp"
 
 #include <cstdint>
 
-namespace sealane::identity {
+namespace sealane {
 
 namespace {
 
-constexpr std::string_view kStandard =
+constexpr std::string_view kBase64Standard =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-constexpr std::string_view kUrl =
+constexpr std::string_view kBase64Url =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-std::string encode(std::string_view bytes, std::string_view alphabet, bool padded) {
+std::string encode_sextets(std::string_view bytes, std::string_view alphabet, bool padded) {
     std::string text;
     text.reserve((bytes.size() + 2) / 3 * 4);
     std::uint32_t bits = 0;
@@ -30,7 +30,7 @@ std::string encode(std::string_view bytes, std::string_view alphabet, bool padde
     return text;
 }
 
-Result<std::string> decode(std::string_view text, std::string_view alphabet) {
+Result<std::string> decode_sextets(std::string_view text, std::string_view alphabet) {
     std::string bytes;
     bytes.reserve(text.size() / 4 * 3 + 3);
     std::uint32_t bits = 0;
@@ -56,21 +56,21 @@ Result<std::string> decode(std::string_view text, std::string_view alphabet) {
 }  // namespace
 
 std::string base64(std::string_view bytes) {
-    return encode(bytes, kStandard, true);
+    return encode_sextets(bytes, kBase64Standard, true);
 }
 
 std::string base64_url(std::string_view bytes) {
-    return encode(bytes, kUrl, false);
+    return encode_sextets(bytes, kBase64Url, false);
 }
 
 Result<std::string> decode_base64(std::string_view text) {
     if (text.size() % 4 != 0) return fail(ErrorCode::kMalformed, "base64 of a wrong length");
     for (int i = 0; i < 2 && text.ends_with('='); ++i) text.remove_suffix(1);
-    return decode(text, kStandard);
+    return decode_sextets(text, kBase64Standard);
 }
 
 Result<std::string> decode_base64_url(std::string_view text) {
-    return decode(text, kUrl);
+    return decode_sextets(text, kBase64Url);
 }
 
-}  // namespace sealane::identity
+}  // namespace sealane

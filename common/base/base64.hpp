@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace sealane::identity {
+namespace sealane {
 
 [[nodiscard]] std::string base64(std::string_view bytes);
 [[nodiscard]] std::string base64_url(std::string_view bytes);
@@ -14,4 +14,4 @@ namespace sealane::identity {
 [[nodiscard]] Result<std::string> decode_base64(std::string_view text);
 [[nodiscard]] Result<std::string> decode_base64_url(std::string_view text);
 
-}  // namespace sealane::identity
+}  // namespace sealane
