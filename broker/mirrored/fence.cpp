@@ -3,6 +3,7 @@
 #include "broker/mirrored/promotion_plan.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/kafka/codec/instantiate.hpp"
+#include "common/link/authority_epoch.hpp"
 
 #include <algorithm>
 #include <map>
@@ -200,7 +201,7 @@ LinkDecision decide_fence(
             ErrorCode::kInvalidRequest, "a fence needs a link, an authority epoch and the writer"
         );
     const bool comes_back = request.writer_cluster_id == own_id;
-    if (comes_back != (request.authority_epoch % 2 == 0))
+    if (comes_back != (AuthorityEpoch{request.authority_epoch}.source_writes()))
         return refuse(
             ErrorCode::kInvalidRequest,
             "even authority epochs are the source's, odd ones the target's"

@@ -1,6 +1,7 @@
 #include "broker/mirrored/lease_times.hpp"
 
 #include "common/base/mutants.hpp"
+#include "common/link/authority_epoch.hpp"
 
 #include <algorithm>
 
@@ -23,7 +24,7 @@ void HeldLease::renew(
     const bool is_own =
         asked.life == now.life && asked.steady_ns <= now.steady_ns && asked.wall_ms >= 0;
     if (promise.lease_ms <= 0 || !is_own || asked.steady_ns < since_.steady_ns) return;
-    const bool is_claim = promise.authority_epoch % 2 != 0;
+    const bool is_claim = AuthorityEpoch{promise.authority_epoch}.target_writes();
     if (is_claim && heard < promise.authority_epoch && !SEALANE_MUTANT("lease-past-claim")) return;
     since_ = SEALANE_MUTANT("lease-from-answer") ? now : asked;
     length_ = std::chrono::milliseconds(promise.lease_ms);

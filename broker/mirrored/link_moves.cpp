@@ -2,6 +2,7 @@
 
 #include "broker/mirrored/fence.hpp"
 #include "common/config/name_scope.hpp"
+#include "common/link/authority_epoch.hpp"
 
 #include <algorithm>
 #include <set>
@@ -10,7 +11,7 @@ namespace sealane::broker {
 namespace {
 
 bool is_taken(const LinkState& link) {
-    return link.authority_epoch % 2 != 0;
+    return AuthorityEpoch{link.authority_epoch}.target_writes();
 }
 
 // The next one also of a switchover that is ended by force, because the source lets transactions
@@ -132,8 +133,8 @@ LinkDecision switch_over(const LinkState& link) {
 LinkDecision call_off(
     const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
 ) {
-    const bool later =
-        request.authority_epoch > link.authority_epoch && request.authority_epoch % 2 == 0;
+    const bool later = request.authority_epoch > link.authority_epoch &&
+                       AuthorityEpoch{request.authority_epoch}.source_writes();
     if (link.state == kafka::kLinkPromoted && later) return overrule(image, link, request);
     if (link.state == kafka::kLinkPromoting || link.state == kafka::kLinkPromoted)
         return refuse(ErrorCode::kInvalidRequest, "the target writes already", &link);

@@ -1,5 +1,7 @@
 #include "broker/mirrored/link_split.hpp"
 
+#include "common/link/authority_epoch.hpp"
+
 #include <algorithm>
 
 namespace sealane::broker {
@@ -57,7 +59,7 @@ LinkDecision split_off(
     part.split_from = link.name;
     part.state = kafka::kLinkPaused;
     part.epoch += known == nullptr ? 0 : 1;
-    part.authority_epoch += part.authority_epoch % 2;  // the source writes these topics
+    part.authority_epoch = AuthorityEpoch{part.authority_epoch}.of_source().value;
     part.ends.clear();
     part.topics.clear();
     LinkState rest = link;

@@ -6,6 +6,7 @@
 #include "broker/mirrored/link_split.hpp"
 #include "broker/mirrored/standby.hpp"
 #include "common/kafka/codec/instantiate.hpp"
+#include "common/link/authority_epoch.hpp"
 
 #include <algorithm>
 
@@ -24,7 +25,7 @@ using Response = kafka::AlterMirrorLinkResponse;
 // from a reign of the target that ended when the source followed it; the next is the source's.
 std::int32_t known_to_source(const Request& request) {
     const std::int32_t known = std::max(0, request.authority_epoch);
-    return known + known % 2;
+    return AuthorityEpoch{known}.of_source().value;
 }
 
 // While this cluster was the standby, the link appended at the other cluster and bound topics

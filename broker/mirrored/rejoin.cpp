@@ -2,6 +2,7 @@
 
 #include "broker/mirrored/cuts.hpp"
 #include "common/config/name_scope.hpp"
+#include "common/link/authority_epoch.hpp"
 
 #include <algorithm>
 #include <map>
@@ -120,7 +121,7 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
     for (const auto& [name, topic] : topics) changed.topics.push_back(topic);
     note_cuts(image, changed);
     changed.source_epoch = request.source_epoch;
-    if (changed.authority_epoch % 2 != 0) ++changed.authority_epoch;  // the source writes
+    changed.authority_epoch = AuthorityEpoch{changed.authority_epoch}.of_source().value;
     ++changed.epoch;
     return accept(link, changed);
 }

@@ -1,6 +1,7 @@
 #include "broker/mirrored/witness.hpp"
 
 #include "common/base/endian.hpp"
+#include "common/link/authority_epoch.hpp"
 
 #include <array>
 
@@ -14,7 +15,7 @@ std::int32_t witnessed_claim(const Image& image, const std::string& link) {
 }
 
 Result<Records> record_claim(const Image& image, const std::string& link, std::int32_t claim) {
-    if (claim <= 0 || claim % 2 == 0)
+    if (claim <= 0 || AuthorityEpoch{claim}.source_writes())
         return fail(ErrorCode::kInvalidRequest, "a target claims odd authority epochs");
     const std::int32_t known = witnessed_claim(image, link);
     if (claim < known)

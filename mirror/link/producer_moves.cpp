@@ -2,6 +2,7 @@
 // over, ends switchovers, and, where the source is a pair of clusters, follows the one that is
 // written.
 
+#include "common/link/authority_epoch.hpp"
 #include "mirror/link/producer_half.hpp"
 #include "mirror/link/target_leaders.hpp"
 
@@ -23,7 +24,7 @@ constexpr Duration kLookAtPair = 1s;
 // The source is told at once: until it knows, its clients go on writing.
 void ProducerHalf::follow_authority(const kafka::MirrorLinksResponse::Link& link) {
     AuthorityWord word;
-    const bool taken = link.authority_epoch % 2 != 0;
+    const bool taken = AuthorityEpoch{link.authority_epoch}.target_writes();
     if (link.authority_epoch > 0) {
         word.epoch = link.authority_epoch;
         word.writer_cluster_id = taken ? board_.target_cluster_id : board_.source_cluster_id;

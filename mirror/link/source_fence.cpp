@@ -1,5 +1,6 @@
 #include "mirror/link/source_fence.hpp"
 
+#include "common/link/authority_epoch.hpp"
 #include "common/link/fenced_ends.hpp"
 
 #include <algorithm>
@@ -30,7 +31,8 @@ void SourceFence::hear(const AuthorityWord& word, runtime::TaskGroup& tasks) {
     // The move that was planned has ended: no more farewells.
     const bool ended = word.epoch == newest_.epoch && newest_.planned && !word.planned;
     // Said again, it is asked again: the source may have been told to go on without the target.
-    const bool holds = word.epoch == newest_.epoch && word.epoch % 2 != 0 && !word.planned;
+    const bool holds =
+        word.epoch == newest_.epoch && AuthorityEpoch{word.epoch}.target_writes() && !word.planned;
     const bool is_news = word.epoch > newest_.epoch || ended || holds;
     if (!is_news || context_.half.kind != LinkKind::kReplica) return;
     if (holds) settled_ = std::min(settled_, word.epoch - 1);
@@ -98,7 +100,8 @@ Task<Status> SourceFence::settle(AuthorityWord word) {
     Farewell farewell;
     farewell.epoch = word.epoch;
     farewell.called_off = answer.link_epoch > word.epoch;
-    const bool overruled = !word.planned && word.epoch % 2 != 0 && farewell.called_off;
+    const bool overruled =
+        !word.planned && AuthorityEpoch{word.epoch}.target_writes() && farewell.called_off;
     if (overruled) {
         log_.warning(
             "the source was told to go on while the target was away: the target closes",

@@ -1,5 +1,7 @@
 #include "mirror/link/source_hold.hpp"
 
+#include "common/link/authority_epoch.hpp"
+
 #include <algorithm>
 #include <set>
 #include <utility>
@@ -48,7 +50,7 @@ void SourceHold::began(const TopicPartition& partition, const Uuid& topic, Offse
 }
 
 void SourceHold::hear(const AuthorityWord& word) {
-    target_writes_ = word.epoch % 2 != 0 && !word.planned;
+    target_writes_ = AuthorityEpoch{word.epoch}.target_writes() && !word.planned;
 }
 
 Task<void> SourceHold::loop(runtime::TaskGroup& tasks) {

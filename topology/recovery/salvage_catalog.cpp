@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/config/scalar.hpp"
+#include "common/link/authority_epoch.hpp"
 #include "topology/recovery/stranded_topics.hpp"
 
 #include <algorithm>
@@ -35,7 +36,8 @@ class CatalogReader {
         if (stranded) SEALANE_CO_CHECK(co_await add_stranded(*stranded));
         if (catalog_.journals.empty()) SEALANE_CO_CHECK(check_has_moved(target));
         // `link promote` leaves the source open, but its records are meant for the target.
-        if (stranded && !stranded->at_target && stranded->authority_epoch % 2 == 0)
+        if (stranded && !stranded->at_target &&
+            AuthorityEpoch{stranded->authority_epoch}.source_writes())
             catalog_.primary = link.to.value;
         SEALANE_CO_CHECK(co_await read_journals(link.from.value));
         if (reports.target) SEALANE_CO_CHECK(co_await read_journals(link.to.value));

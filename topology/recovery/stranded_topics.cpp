@@ -1,5 +1,6 @@
 #include "topology/recovery/stranded_topics.hpp"
 
+#include "common/link/authority_epoch.hpp"
 #include "common/link/pair_of_clusters.hpp"
 #include "topology/recovery/rejoin_topics.hpp"
 
@@ -73,7 +74,7 @@ std::optional<StrandedTopics> stranded_topics(
     if (promoted && std::ranges::none_of(target.fences, takes_back)) {
         // The fence also lists topics that never reached the target, and a failback removes topics
         // from it. It does not exist before the source hears of the failover, or after a promotion.
-        const bool fenced = has_fence && state->authority_epoch % 2 != 0 &&
+        const bool fenced = has_fence && AuthorityEpoch{state->authority_epoch}.target_writes() &&
                             fence->authority_epoch >= state->authority_epoch;
         const auto& topics = fenced ? fence->topics : state->topics;
         return without_rejoined(
