@@ -58,7 +58,7 @@ Task<Status> end_in(Services& broker, const LinkState& link, PartitionPtr partit
     SEALANE_CO_CHECK(co_await abort(broker, partition->id(), open));
     broker.world.log("mirrored")
         .info(
-            "aborted transactions of the old writer",
+            "aborted transactions of the old primary",
             {{"partition", partition->id().to_string()}, {"transactions", open.size()}}
         );
     co_return Status{};

@@ -89,15 +89,15 @@ LinkDecision promote(
     const bool ends_switchover = request.authority_epoch != 0;
     const bool called_off = open && !link.switching_over;
     if (ends_switchover && (called_off || request.authority_epoch != link.authority_epoch))
-        return refuse(ErrorCode::kFencedStateEpoch, "the switchover was called off", &link);
+        return refuse(ErrorCode::kFencedStateEpoch, "the switchover was aborted", &link);
     LinkState changed = link;
     const bool lost = link.state == kafka::kLinkPromoted && is_fenced(image, link);
     const bool by_force = link.switching_over && !ends_switchover;
     if (lost && request.takes_authority && link.lease_ms > 0 && !request.source_is_off)
         return refuse(
             ErrorCode::kPolicyViolation,
-            "this cluster has not followed since the other one took over, so no lease stops that "
-            "one; if it is off, say so with --other-side-is-off",
+            "this cluster has not rejoined since the other one took over, so no lease stops the "
+            "other one; if it is off, confirm that with --other-side-is-off",
             &link
         );
     // Also of a link that was promoted without it.
@@ -123,7 +123,7 @@ LinkDecision switch_over(const LinkState& link) {
             ErrorCode::kInvalidRequest, "only a replica link that runs can switch over", &link
         );
     if (link.topics.empty())
-        return refuse(ErrorCode::kInvalidRequest, "the link has carried no topic", &link);
+        return refuse(ErrorCode::kInvalidRequest, "the link has replicated no topic", &link);
     LinkState changed = link;
     take_authority(changed, false);
     changed.switching_over = true;
@@ -137,7 +137,7 @@ LinkDecision call_off(
                        AuthorityEpoch{request.authority_epoch}.source_writes();
     if (link.state == kafka::kLinkPromoted && later) return overrule(image, link, request);
     if (link.state == kafka::kLinkPromoting || link.state == kafka::kLinkPromoted)
-        return refuse(ErrorCode::kInvalidRequest, "the target writes already", &link);
+        return refuse(ErrorCode::kInvalidRequest, "the target is already the primary", &link);
     if (request.authority_epoch != 0 && request.authority_epoch != link.authority_epoch)
         return refuse(ErrorCode::kFencedStateEpoch, "that switchover has ended", &link);
     LinkState changed = link;

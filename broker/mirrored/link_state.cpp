@@ -125,11 +125,11 @@ LinkDecision move_to(
 std::string why_taken(const Image& image, const TopicState& topic) {
     const FenceTable fences = FenceTable::of(image);
     if (const std::string* link = fences.link_over(topic.id))
-        return "clients wrote it here; to keep what only this cluster has, and to follow: sealane "
-               "link rejoin '" +
+        return "clients wrote it here; to salvage what only this cluster has, and to make it the "
+               "standby: sealane link rejoin '" +
                *link + "'";
     if (HoldTable::of(image).holds().contains(topic.id))
-        return "clients write it here, and links carry it from here: see sealane link status";
+        return "clients write it here, and links replicate it from here: see sealane link status";
     return "a topic that exists cannot become a replica: delete it or exclude it from the link";
 }
 
@@ -304,7 +304,7 @@ LinkDecision decide_link(const Image& image, const Request& request) {
             if (link->switching_over)
                 return refuse(
                     ErrorCode::kInvalidRequest,
-                    "writers of the source wait for the link: it is switching over",
+                    "the link is switching over, and producers at the source are waiting for it",
                     link
                 );
             return move_to(*link, request, kafka::kLinkPaused, open);

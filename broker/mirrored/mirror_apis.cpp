@@ -67,7 +67,7 @@ Task<Result<kafka::AlterMirrorLinkResponse>> when_promoted(
             response,
             Error(
                 ErrorCode::kRequestTimedOut,
-                "the promotion goes on; it waits for: " + promotion->trouble.to_string()
+                "the promotion continues; it waits for: " + promotion->trouble.to_string()
             )
         );
     } else if (promotion->trouble.code() != ErrorCode::kNone) {
@@ -157,7 +157,7 @@ LinkDecision release_link(const Image& image, const kafka::AlterMirrorLinkReques
     decision.records.insert(decision.records.end(), unscoped->begin(), unscoped->end());
     if (decision.records.empty())
         return broker::refuse(
-            ErrorCode::kResourceNotFound, "nothing is kept for a link " + request.link_name
+            ErrorCode::kResourceNotFound, "there is no retention hold for link " + request.link_name
         );
     return decision;
 }

@@ -122,7 +122,7 @@ Task<void> run_promotion(
             break;
         }
         if (promoted.error().to_string() != promotion->trouble.to_string())
-            log.info("promotion goes on", {{"link", name}, {"waits_for", promoted.error()}});
+            log.info("promotion continues", {{"link", name}, {"waits_for", promoted.error()}});
         promotion->trouble = promoted.error();
         if (!broker.metadata.is_active()) break;
         // What is missing comes with a change of the metadata, or from a leader in time.

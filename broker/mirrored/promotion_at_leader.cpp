@@ -62,7 +62,9 @@ Task<Status> wait_followers(MirrorServices& mirror, Opening opening, Instant sin
         SEALANE_CO_CHECK(opening.check());
         const Instant now = mirror.broker.world.now();
         if (now >= opening.deadline)
-            co_return fail(ErrorCode::kRequestTimedOut, "an in-sync replica has not cut its log");
+            co_return fail(
+                ErrorCode::kRequestTimedOut, "an in-sync replica has not truncated its log"
+            );
         co_await mirror.broker.world.sleep_until(std::min(opening.deadline, now + kLookAtFollowers)
         );
     }

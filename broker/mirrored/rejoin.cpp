@@ -23,7 +23,7 @@ std::string trouble_with(
     const Image::TopicPtr known = image.topic(topic.target_topic);
     if (known == nullptr) return topic.target_topic + " is unknown";
     if (fences.link_over(known->id) == nullptr)
-        return "clients may write " + topic.target_topic + ", so nothing is cut from it";
+        return "clients may write " + topic.target_topic + ", so it is not truncated";
     for (std::size_t i = 0; i < known->partitions.size(); ++i) {
         const PartitionId index(static_cast<std::int32_t>(i));
         if (!ends.contains({topic.target_topic, index}))

@@ -45,7 +45,7 @@ Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime
         carried && gone && *gone != 0 && partition->leads() && partition->log_start() > *carried;
     if (lost)
         log_.error(
-            "records expired that a link has not carried",
+            "records expired before a link replicated them",
             {{"partition", partition->id().to_string()},
              {"carried", *carried},
              {"log_start", partition->log_start()},
@@ -83,8 +83,8 @@ void RetentionHold::collect(runtime::MetricSink& sink) const {
         );
         sink.gauge(
             "sealane_mirror_hold_lost_records",
-            "Source offsets that went before the link carried them, until it has gone on behind "
-            "them.",
+            "Source offsets that expired before the link replicated them, until the link has "
+            "passed them.",
             static_cast<double>(figures.lost),
             {{"link", link}}
         );

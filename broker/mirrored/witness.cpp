@@ -22,8 +22,8 @@ Result<Records> record_claim(const Image& image, const std::string& link, std::i
         return fail(
             ErrorCode::kFencedStateEpoch,
             "the witness knows of authority epoch " + std::to_string(known) +
-                "; if that was an earlier link of this name, type there: sealane cluster release "
-                "'" +
+                "; if that was an earlier link of this name, run at the witness: sealane cluster "
+                "release '" +
                 link + "'"
         );
     if (claim == known) return Records{};

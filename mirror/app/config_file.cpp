@@ -97,7 +97,7 @@ void read_begin(ObjectReader& reader, HalfConfig& half) {
     if (named || kept)
         reader.wrong(
             named ? "mirrormaker.alias" : "mirrormaker.offsets",
-            "only of use with begin: mirrormaker",
+            "this key needs begin: mirrormaker",
             "leave it out"
         );
     if (place == "earliest") return;
@@ -111,7 +111,7 @@ void read_begin(ObjectReader& reader, HalfConfig& half) {
     if (!time)
         reader.wrong(
             "begin",
-            "'" + place + "' is no place to begin",
+            "'" + place + "' is not a valid starting position",
             "write earliest, latest, mirrormaker, or a time such as 2026-12-01T08:00:00Z"
         );
 }

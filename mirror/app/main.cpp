@@ -22,8 +22,8 @@
 #include <malloc.h>
 
 DEFINE_string(config, "", "the mirror's file: YAML, or MirrorMaker's mm2.properties");
-DEFINE_bool(check_config, false, "check the file and end");
-DEFINE_bool(print_topology, false, "print mm2.properties as a topology for `sealane`, and end");
+DEFINE_bool(check_config, false, "check the file and exit");
+DEFINE_bool(print_topology, false, "print mm2.properties as a topology for `sealane`, and exit");
 DEFINE_string(log_level, "info", "level, also by module: info,mirror.link=debug");
 DEFINE_bool(log_json, false, "log lines as JSON");
 DECLARE_bool(help);
@@ -128,7 +128,7 @@ Task<int> serve(
         std::fflush(stdout);
         service.ready("link halves: " + std::to_string(config.halves.size()));
         co_await follow_config(world, mirror, file, stop);
-        service.stopping("ending the links");
+        service.stopping("stopping the links");
         world.log("mirror").info("stopping");
     } else {
         service.say(started.error().to_string());

@@ -208,7 +208,7 @@ class Mirror::Impl final : public runtime::MetricSource {
             );
             if (!waived)
                 world_.log("mirror").error(
-                    "the source still needs the lease of a link that has ended: type sealane "
+                    "the source still requires the lease of a link that was removed: run sealane "
                     "cluster release",
                     {{"link", half.link}, {"error", waived.error()}}
                 );

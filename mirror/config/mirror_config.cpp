@@ -46,7 +46,7 @@ Status validate_witness(const HalfConfig& half, const MirrorConfig& config) {
 
 Status validate_lease(const HalfConfig& half, const MirrorConfig& config) {
     if (half.lease > Duration(0) && half.kind != LinkKind::kReplica)
-        return bad(half, "nobody takes over in an aggregate; remove lease.ms");
+        return bad(half, "an aggregate link cannot be failed over; remove lease.ms");
     if (!half.witness_socket && !half.witness_peer.empty())
         return bad(half, "witness.peer needs witness.socket");
     if (!half.witness_socket) return {};
@@ -111,14 +111,16 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
         return bad(half, "a replica keeps group names; remove group.prefix");
     if (half.kind == LinkKind::kReplica && half.begin.mirrormaker)
         return bad(
-            half, "MirrorMaker gives records other offsets: only an aggregate goes on where it was"
+            half,
+            "MirrorMaker assigns other offsets, so only an aggregate link can resume from its "
+            "positions"
         );
     if (half.target_topic.empty()) return bad(half, "target.topic is empty; leave it out");
     if (half.acls && !half.target_topic.contains("{topic}"))
         return bad(
             half,
-            "who may read one topic may not read what others put beside it: remove acls, or let "
-            "target.topic contain {topic}"
+            "a principal that may read one source topic would also read the other sources' "
+            "records: remove acls, or let target.topic contain {topic}"
         );
     if (half.other_socket.has_value() != !half.pair_links.empty())
         return bad(half, "other.socket and pair.links go together: name both or neither");

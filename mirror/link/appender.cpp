@@ -134,7 +134,7 @@ Task<void> Appender::send(Batch batch) {
     const Instant deadline = board_.world().now() + kAppendPatience;
     // Asking for the position finds the leader, and holds up nobody else.
     if (batch.leader == kNoBroker)
-        sent.failure = Error(ErrorCode::kLeaderNotAvailable, "nobody leads the partition now");
+        sent.failure = Error(ErrorCode::kLeaderNotAvailable, "the partition has no leader");
     while (batch.leader != kNoBroker && !tasks_.stopping()) {
         const auto connection = co_await board_.context.cluster.connection(
             batch.leader, client::Lane::kProduce, deadline
@@ -226,7 +226,7 @@ void Appender::take_answer(const Sent& sent, const Result<kafka::MirrorAppendRes
     // An answer with fewer partitions than asked: the rest is in an unknown state.
     Sent rest;
     rest.parts.assign(sent.parts.begin() + static_cast<std::ptrdiff_t>(at), sent.parts.end());
-    fail_parts(rest, {ErrorCode::kNetworkException, "the answer lacks the partition", kNoOffset});
+    fail_parts(rest, {ErrorCode::kNetworkException, "the response lacks the partition", kNoOffset});
 }
 
 void Appender::fail_parts(const Sent& sent, const PartitionCopy::Answer& why) {

@@ -167,7 +167,7 @@ void ForeignAppender::settle(const std::vector<Part>& parts, const Status& commi
         if (!committed) {
             answer.error = part.error ? part.error->code() : ErrorCode::kNetworkException;
             answer.detail = part.error ? part.error->detail()
-                                       : "transaction given up: " + committed.error().to_string();
+                                       : "transaction aborted: " + committed.error().to_string();
         }
         carried->second.copy.on_answer(board_.world().now(), answer);
         board_.stir(carried->second);

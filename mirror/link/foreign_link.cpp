@@ -64,8 +64,8 @@ Task<Status> ProducerHalf::register_foreign_target() {
         co_return fail(
             ErrorCode::kUnsupported,
             "target cluster " + half.cluster +
-                " does not serve the mirror API to this principal, so the link cannot go on from "
-                "one cluster of a pair to the other; leave out other.socket"
+                " does not serve the mirror API to this principal, so the link cannot follow a "
+                "failover of its source; remove other.socket"
         );
     refused_ = targets_.has_value();
     if (refused_)

@@ -46,8 +46,8 @@ Task<Status> ForeignTarget::join(Instant deadline) {
     if (replaced_)
         co_return fail(
             ErrorCode::kProducerFenced,
-            "another mirror fills this link now; stop one of the two, and start this one again if "
-            "it is to go on"
+            "another mirror runs this link now; stop one of the two, and restart this one if it "
+            "should continue"
         );
     SEALANE_CO_CHECK(co_await producer_.begin_anew(deadline));
     ++owner_.turn;

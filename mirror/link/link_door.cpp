@@ -46,7 +46,8 @@ Task<Result<BufferSlice>> read_first(runtime::Stream& stream, Instant deadline) 
     std::array<std::byte, kFrameLengthBytes> head;
     SEALANE_CO_CHECK(co_await runtime::read_exactly(stream, head, deadline));
     SEALANE_CO_TRY(const std::uint32_t size, announced_frame_size(head));
-    if (size > kLargestHello) co_return fail(ErrorCode::kOutOfBounds, "no mirror speaks like this");
+    if (size > kLargestHello)
+        co_return fail(ErrorCode::kOutOfBounds, "the peer does not speak the link protocol");
     MutableBuffer bytes(head.size() + size);
     std::ranges::copy(head, bytes.data());
     SEALANE_CO_CHECK(
@@ -98,7 +99,7 @@ Task<void> LinkDoor::greet(StreamPtr stream) {
     const Status done = co_await hand_over(stream);
     greeted_.erase(greeted);
     if (!done && !tasks_.stopping())
-        log_.warning("a mirror was not let in", {{"peer", address}, {"error", done.error()}});
+        log_.warning("a mirror was refused", {{"peer", address}, {"error", done.error()}});
     if (stream) stream->close();
 }
 

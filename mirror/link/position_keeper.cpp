@@ -90,7 +90,7 @@ Task<void> PositionKeeper::write_gaps() {
             board_.world()
                 .log("mirror.ledger")
                 .error(
-                    "gap cannot be noted, the partition waits",
+                    "the gap cannot be recorded, so the partition waits",
                     {{"link", board_.context.half.link}, {"error", written.error()}}
                 );
             co_await tasks_.sleep(5s);
@@ -149,8 +149,8 @@ Task<void> PositionKeeper::read_mirrormaker() {
     } else {
         const std::string mend =
             is_gone(mirrormaker_.error())
-                ? "; say in mirrormaker.alias what MirrorMaker calls the source, or leave out "
-                  "begin: mirrormaker to carry everything"
+                ? "; set mirrormaker.alias to MirrorMaker's name for the source, or remove begin: "
+                  "mirrormaker to replicate everything"
                 : "";
         mirrormaker_ = fail(
             mirrormaker_.error().code(),

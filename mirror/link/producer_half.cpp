@@ -68,7 +68,8 @@ Task<void> ProducerHalf::run() {
         if (!takes_over) why = sources_.next(ended ? "ended" : ended.error().to_string());
         if (!why.empty() && why != trouble_)
             log_.info(
-                "halves apart, trying again", {{"link", board_.context.half.link}, {"why", why}}
+                "not connected to the source side, retrying",
+                {{"link", board_.context.half.link}, {"why", why}}
             );
         trouble_ = why;
         if (takes_over || board_.world().now() - began > 10s) backoff.reset();
@@ -158,9 +159,9 @@ Task<Status> ProducerHalf::stand_by(FrameStream& stream, runtime::TaskGroup& ses
     }
     // What is known of the target is of the time when this mirror carried last.
     board_.target_cluster_id.clear();
-    log_.info("this mirror carries from now on", {{"link", board_.context.half.link}});
+    log_.info("this mirror is now the active one", {{"link", board_.context.half.link}});
     takes_over_ = true;
-    co_return fail(ErrorCode::kBusy, "the halves meet anew");
+    co_return fail(ErrorCode::kBusy, "reconnecting to the source side");
 }
 
 // The consumer half, in this process or behind the socket.
@@ -181,7 +182,9 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
     refused_ = welcome->refusal && welcome->source.silence_ms < 0 && welcome->pair.reign == 0;
     notice_ = welcome->notice;
     if (half.acls && !welcome->tells_rights)
-        notice_ = "no access rights follow: acls is missing at the consumer half, or it is older";
+        notice_ =
+            "ACLs are not replicated: the source side lacks the acls setting, or runs an older "
+            "version";
     if (welcome->refusal)
         co_return fail(
             ErrorCode::kInvalidRequest, "the consumer half refuses: " + *welcome->refusal

@@ -120,7 +120,7 @@ Task<bool> ProducerHalf::end_switchover() {
     const bool ended =
         co_await answer_farewell(called_off ? kafka::kLinkCallOff : kafka::kLinkPromote);
     log_.info(
-        called_off ? "switchover called off at the source" : "switchover",
+        called_off ? "switchover aborted at the source" : "switchover",
         {{"link", board_.context.half.link}, {"ended", ended}}
     );
     co_return ended;

@@ -86,8 +86,8 @@ LinkStatus ProducerHalf::status() const {
         status.verdict = worse(status.verdict, trouble ? Verdict::kStalled : Verdict::kStandby);
         if (status.cause.empty()) status.cause = trouble_;
         if (status.cause.empty())
-            status.cause = trouble ? "it is not known which mirror carries: " + trouble->to_string()
-                                   : "another mirror carries";
+            status.cause = trouble ? "the active mirror is not known: " + trouble->to_string()
+                                   : "another mirror is active";
         return status;
     }
     if (status.cause.empty()) status.cause = trouble_;

@@ -60,7 +60,7 @@ Task<Status> ProducerHalf::take_role(FrameStream& stream, runtime::TaskGroup& se
     );
     // A source pair translates its ids to those in Hello, which may have changed now.
     takes_over_ = true;
-    co_return fail(ErrorCode::kBusy, "the halves meet anew");
+    co_return fail(ErrorCode::kBusy, "reconnecting to the source side");
 }
 
 Task<void> ProducerHalf::role_loop(TargetRole role, PairWord state, runtime::TaskGroup& session) {

@@ -91,7 +91,7 @@ Task<Status> RightsKeeper::follow(std::vector<std::string> groups) {
 Task<Status> RightsKeeper::carry_out(RightsPlan plan, Instant deadline) {
     client::ClusterClient& cluster = board_.context.cluster;
     log_.info(
-        "access rights follow",
+        "ACLs replicated",
         {{"link", board_.context.half.link},
          {"added", plan.add_deny.size() + plan.add_allow.size()},
          {"removed", plan.remove_deny.size() + plan.remove_allow.size()}}

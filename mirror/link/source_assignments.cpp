@@ -112,7 +112,7 @@ Task<void> SourceSession::find_logs(std::vector<Assign> due) {
             const auto leader = context_.cluster.metadata().leader(partition);
             if (leader) by_leader[leader->broker].push_back(what);
             if (!leader)
-                begin_later(*assigned, Error(ErrorCode::kLeaderNotAvailable, "nobody leads it"));
+                begin_later(*assigned, Error(ErrorCode::kLeaderNotAvailable, "it has no leader"));
         }
     }
     for (auto& [leader, partitions] : by_leader) {
@@ -206,9 +206,9 @@ Task<void> SourceSession::begin_at(BrokerId leader, std::vector<Assign> led) {
                 what.assignment,
                 stopped(
                     Cause::kTopicRecreated,
-                    "the source holds something else at offset " +
+                    "the source has a different record at offset " +
                         std::to_string(what.mark.offset.value) +
-                        " than what was carried from there",
+                        " than the one that was replicated",
                     what.offset
                 )
             );
@@ -226,7 +226,7 @@ void SourceSession::begin_reading(Assigned& assigned, const LogExtent& log, Offs
     const Offset from = what.offset == kNoOffset ? beginning(what, log, place) : what.offset;
     if (from > log.end && from <= place)
         return begin_later(
-            assigned, Error(ErrorCode::kBusy, "the place to begin cannot be read yet")
+            assigned, Error(ErrorCode::kBusy, "the starting position cannot be read yet")
         );
     std::optional<Stopped> trouble = history_differs(what, log);
     if (!trouble) trouble = is_outside(from, log);
@@ -267,8 +267,8 @@ bool SourceSession::begins_in_common(Assigned& assigned, const LogExtent& log) {
             assigned,
             Error(
                 ErrorCode::kBusy,
-                unknown ? "the target has records of a later writer than this cluster knows"
-                        : "the place where this cluster took over cannot be read yet"
+                unknown ? "the target has records of a later primary than this cluster knows of"
+                        : "the offset at which this cluster took over cannot be read yet"
             )
         );
         return false;

@@ -66,7 +66,7 @@ Task<void> SourceFence::follow(runtime::TaskGroup& tasks) {
             settled_ = word.epoch;
             if (std::exchange(logged_, word.epoch) == word.epoch) continue;
             log_.info(
-                "the source knows who may write",
+                "source accepted the authority epoch",
                 {{"link", context_.half.link},
                  {"authority_epoch", word.epoch},
                  {"writer", word.writer_cluster_id}}
@@ -104,7 +104,7 @@ Task<Status> SourceFence::settle(AuthorityWord word) {
         !word.planned && AuthorityEpoch{word.epoch}.target_writes() && farewell.called_off;
     if (overruled) {
         log_.warning(
-            "the source was told to go on while the target was away: the target closes",
+            "the source has abandoned the target: fencing the target",
             {{"link", context_.half.link}, {"authority_epoch", answer.link_epoch}}
         );
         farewell.epoch = answer.link_epoch;

@@ -68,7 +68,7 @@ Task<void> SourceHold::loop(runtime::TaskGroup& tasks) {
         if (told) told = co_await release_former();
         if (!told && keeps_nothing(told.error().code())) {
             log_.info(
-                "the source keeps nothing for the link beyond its retention",
+                "the source has no retention hold for the link",
                 {{"link", context_.half.link}, {"why", told.error()}}
             );
             co_return;

@@ -119,7 +119,7 @@ Task<void> SourceLease::bring_to(BrokerId broker, kafka::MirrorLeaseRequest requ
     if (order.terms == held->terms || std::exchange(requiring_, true)) co_return;
     if (co_await client::alter_lease(context_.cluster, std::move(order), deadline))
         log_.info(
-            "the source has taken the target's terms of lease",
+            "the source accepted the target's lease terms",
             {{"link", half.link}, {"lease_ms", promise.lease_ms}, {"witnessed", promise.witnessed}}
         );
     requiring_ = false;

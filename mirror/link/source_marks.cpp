@@ -33,7 +33,7 @@ Task<Result<std::set<TopicPartition>>> SourceSession::find_made_again(const std:
         const auto fetched = co_await consumer.poll_batches(deadline);
         if (!fetched || !*fetched) {
             looked = fail(
-                fetched ? Error(ErrorCode::kDeadlineExceeded, "reading what was carried")
+                fetched ? Error(ErrorCode::kDeadlineExceeded, "reading replicated records")
                         : fetched.error()
             );
             break;

@@ -145,7 +145,7 @@ Task<void> SourceSession::welcome_link(const Hello& hello, Welcome& welcome) {
     }
     if (groups_.takes_nothing() != hello.groups_include.empty())
         welcome.notice =
-            std::string("no group offsets are carried: groups.include is missing at the ") +
+            std::string("group offsets are not replicated: groups.include is missing at the ") +
             (groups_.takes_nothing() ? "consumer" : "producer") + " half";
     asked_topics_ = NameFilter(hello.topics_include, hello.topics_exclude);
     asked_groups_ = NameFilter(hello.groups_include, hello.groups_exclude);
@@ -342,7 +342,7 @@ Task<void> SourceSession::forward(FetchedPartition fetched) {
 // The cluster was cut to follow the other one of the pair: whoever writes now is looked for.
 void SourceSession::begin_anew(const TopicPartition& partition) {
     log_.info(
-        "the log was cut, the halves meet anew",
+        "the log was truncated, reconnecting",
         {{"link", context_.half.link}, {"partition", partition.to_string()}}
     );
     stream_->close();

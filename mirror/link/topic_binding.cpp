@@ -16,7 +16,7 @@ namespace {
 constexpr Duration kMappedPatience = 30s;
 
 std::string made_again(const std::string& what_differs, const HalfConfig& half) {
-    const std::string rest = "; it is carried once the old copy is deleted at " + half.cluster +
+    const std::string rest = "; it is replicated once the old copy is deleted at " + half.cluster +
                              ", or by: sealane link renew";
     return what_differs + rest;
 }
@@ -136,10 +136,10 @@ void TopicKeeper::pin_here(const std::vector<Topics::Topic>& wanted) {
         stop_topic(
             topic,
             Cause::kTopicRecreated,
-            "the source's topic id is " + one.id.to_string() + ", this link carried " +
+            "the source's topic id is " + one.id.to_string() + ", this link replicated " +
                 before->to_string() +
-                "; to carry the new topic too, delete the old copy at the target, or exclude the "
-                "topic here and give it a link of its own"
+                "; to replicate the new topic too, delete the old copy at the target, or exclude "
+                "the topic here and give it a link of its own"
         );
     }
 }
@@ -169,7 +169,7 @@ Task<bool> TopicKeeper::release_gone() {
         if (!unbound) co_return false;
     }
     log_.info(
-        "carrying topics that were made again, their old copies are gone",
+        "replicating recreated topics whose old copies are deleted",
         {{"link", board_.context.half.link}, {"topics", gone.size()}}
     );
     co_return true;

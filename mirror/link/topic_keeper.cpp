@@ -126,7 +126,7 @@ void TopicKeeper::note_gone(const Topics& told) {
             stop_topic(
                 carried,
                 Cause::kTopicRecreated,
-                "the source's topic id is " + now->second.to_string() + ", this link carries " +
+                "the source's topic id is " + now->second.to_string() + ", this link replicates " +
                     carried.id.to_string()
             );
         } else if (carried.cause && carried.cause->cause == Cause::kTopicDeleted) {
@@ -151,7 +151,7 @@ void TopicKeeper::note_remade() {
             continue;
         }
         log_.warning(
-            there == nullptr ? "the target topic is gone" : "the target topic was made anew",
+            there == nullptr ? "the target topic is gone" : "the target topic was recreated",
             {{"link", board_.context.half.link}, {"topic", carried.target}}
         );
         carried.ready = false;
@@ -232,7 +232,8 @@ void TopicKeeper::on_made_again(const std::string& source, std::string detail) {
     stop_topic(
         topic->second,
         Cause::kTopicRecreated,
-        std::move(detail) + "; the new topic is carried once the old copy is deleted at the target"
+        std::move(detail) +
+            "; the new topic is replicated once the old copy is deleted at the target"
     );
 }
 

@@ -10,7 +10,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          description: A broker or mirror is gone, or its admin address cannot be reached.
+          description: A broker or mirror is down, or its admin address cannot be reached.
       - alert: SealaneWritesRefused
         expr: sealane_replication_under_min_isr_partitions > 0
         for: 1m
@@ -23,8 +23,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} partitions led by {{ $labels.instance }} lack a replica"
-          description: The next broker that goes away may stop writes. `sealane cluster health` names what is missing.
+          summary: "{{ $value }} partitions led by {{ $labels.instance }} are under-replicated"
+          description: Losing another broker may stop writes. `sealane cluster health` names the replicas that are out of sync.
       - alert: SealaneNoController
         expr: sum by (cluster) (sealane_controller_active) != 1
         for: 1m
@@ -62,8 +62,8 @@ groups:
         expr: increase(sealane_log_corrupt_reads_total[5m]) > 0 or increase(sealane_replication_scrub_finds_total[5m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} found stored bytes that have changed"
-          description: The replica is copied anew from its leader. Again and again means that the disk is failing.
+          summary: "{{ $labels.instance }} found corrupt data on disk"
+          description: The replica is copied again from its leader. If this repeats, the disk is failing.
       - alert: SealaneCompactionStuck
         expr: sealane_cleaner_uncleanable_partitions > 0
         for: 10m
@@ -77,21 +77,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "TLS handshakes with {{ $labels.instance }} fail"
-          description: Somebody's certificate is wrong, expired or revoked. The broker's log names it.
+          description: A peer's certificate is wrong, expired or revoked. The broker's log names it.
       - alert: SealaneConnectionsRefused
         expr: increase(sealane_server_refused_total[5m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses connections"
-          description: A limit on connections is reached, in all or for one address.
+          description: The broker's connection limit, or that of one client address, is reached.
 
       - alert: SealaneConfigurationOutdated
         expr: sealane_configuration_outdated == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} runs with something else than its configuration file says"
-          description: A broker takes a changed file with a restart. A mirror refuses it, and its log says why.
+          summary: "{{ $labels.instance }} has not applied a change to its configuration file"
+          description: A broker applies a changed file when it restarts. A mirror has refused the file, and its log says why.
 
   - name: sealane-links
     rules:
@@ -107,42 +107,42 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} partitions of {{ $labels.link }} are not carried"
-          description: They wait until somebody acts. `sealane link status` has the causes.
+          summary: "{{ $value }} partitions of {{ $labels.link }} are not being replicated"
+          description: They stay stopped until an operator acts. `sealane link status` has the causes.
       - alert: SealaneLinkBehind
         expr: sealane_mirror_lag_seconds > 5
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "link {{ $labels.link }} is {{ $value | humanizeDuration }} behind"
-          description: A failover now would lose more than five seconds. Put your own objective (RPO) here.
+          description: A failover now would lose more than 5 s of records. Set this threshold to your RPO.
       - alert: SealaneLinkApart
         expr: sealane_mirror_link_connected == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "the halves of {{ $labels.link }} do not meet"
-          description: A mirror process is gone, or the address where they meet cannot be reached.
+          summary: "the source and target sides of {{ $labels.link }} are not connected"
+          description: A mirror process is down, or the link's address cannot be reached.
       - alert: SealaneRecordsSkipped
         expr: increase(sealane_mirror_gaps_total[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "records of {{ $labels.link }} were lost at the source before they were carried"
-          description: The ledger of the target's mirror lists them (gaps.jsonl).
+          summary: "records of {{ $labels.link }} were lost at the source before they were replicated"
+          description: The gap ledger of the target's mirror lists them (gaps.jsonl).
       - alert: SealaneSourceGaveUp
         expr: sealane_mirror_hold_lost_records > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "records for {{ $labels.link }} expired at {{ $labels.instance }} before they were carried"
-          description: The source waits for a link only so long. Start its mirror; see sealane cluster health.
+          summary: "records for {{ $labels.link }} expired at {{ $labels.instance }} before they were replicated"
+          description: The source's retention hold has a time limit. Start the link's mirror; see sealane cluster health.
       - alert: SealaneLeaseVoterLost
         expr: sealane_mirror_lease_seconds == 0
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has no lease from the {{ $labels.voter }} of {{ $labels.link }}"
-          description: Writers stop when no voter is left, and a failover needs the witness. See sealane link status.
+          description: Writes stop when the last lease expires, and a failover needs the witness. See sealane link status.
       - alert: SealaneLeaseExpired
         expr: max without (voter) (sealane_mirror_lease_seconds) == 0
         for: 30s
@@ -159,12 +159,12 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} things run differently from topology {{ $labels.topology }}"
+          summary: "{{ $value }} differences from topology {{ $labels.topology }}"
           description: "`sealane topology drift` names them."
       - alert: SealaneDriftUnknown
         expr: sealane_topology_unknown > 0 or time() - sealane_topology_compared_time_seconds > 86400
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "nobody knows whether topology {{ $labels.topology }} is what runs"
+          summary: "the drift of topology {{ $labels.topology }} is unknown"
           description: A host or cluster did not answer, or nothing has been compared for a day.

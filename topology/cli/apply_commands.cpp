@@ -23,7 +23,7 @@ class PrintedSteps final : public ProgressSink {
 };
 
 Task<Result<DeploymentPlan>> look(CommandContext context) {
-    SEALANE_CO_TRY(Topology topology, sound_topology(context, "no host was asked"));
+    SEALANE_CO_TRY(Topology topology, sound_topology(context, "no host was contacted"));
     Progress progress(context.invocation.enabled("quiet"));
     co_return co_await plan_deployment(context.operation(), std::move(topology), progress);
 }
@@ -54,7 +54,7 @@ Task<ExitCode> apply(CommandContext context) {
     if (!planned) co_return refused(planned.error());
     print(planned_text(*planned));
     if (is_blocked(*planned)) {
-        note("nothing was changed: first every host has to answer");
+        note("Nothing was changed, because every host has to answer first.");
         co_return ExitCode::kUnreachable;
     }
     const ExitCode success = any_unknown(*planned) ? ExitCode::kUnreachable : ExitCode::kOk;
@@ -69,7 +69,7 @@ Task<ExitCode> apply(CommandContext context) {
         note("everything else is applied; rerun when the skipped hosts are back");
     if (done) co_return success;
     print_error(done.error());
-    note("what is done stays done; the same command goes on from here");
+    note("Finished steps stay in effect. To resume, rerun the command.");
     co_return exit_code_for(done.error());
 }
 
@@ -79,33 +79,33 @@ std::vector<CommandSpec> apply_commands() {
     return {
         {.words = "topology plan",
          .arguments = "[FILE]",
-         .summary = "Show what would change on which host",
-         .details =
-             "Compares configurations and keys in /etc/sealane of every host, and whether the "
-             "services run,\n"
-             "with the file; topics and quotas that it names with those of the clusters. Hosts are "
-             "reached by\n"
-             "ssh, or as `reach` in the file says. Changes nothing. Exit code 0 when all is as the "
-             "file says,\n"
-             "2 when something would change, 4 when a host or cluster did not answer.",
+         .summary = "Show what `topology apply` would change on each host",
+         .details = "Compares the topology file with the configurations, keys and services of "
+                    "every host, and with the\n"
+                    "topics and quotas of the clusters. Hosts are reached by ssh, or by the file's "
+                    "`reach` command.\n"
+                    "Nothing is changed. The exit code is 0 if everything matches the file, 2 if "
+                    "something would\n"
+                    "change, and 4 if a host or cluster did not answer.",
          .flags = {"topology"},
          .arguments_min = 0,
          .arguments_max = 1,
          .body = plan},
         {.words = "topology apply",
          .arguments = "[FILE]",
-         .summary = "Make the hosts what the file says, one after the other",
-         .details =
-             "Shows the plan and asks. Then each process gets its files. A broker with another "
-             "configuration\n"
-             "restarts; a mirror goes on, and only links that changed begin anew. Between two "
-             "brokers the cluster\n"
-             "has to be healthy again, for which each time --timeout is waited (5m). Topics and "
-             "quotas come last.\n"
-             "It stops at the first trouble, and goes on from there when it is typed again.\n"
-             "Replicated topics are created and changed at the current primary of their link. An "
-             "old primary that is\n"
-             "down is skipped and named, with exit code 4.",
+         .summary = "Deploy the topology to its hosts, one process at a time",
+         .details = "Shows the plan and asks for confirmation, then copies each process's files to "
+                    "/etc/sealane. A\n"
+                    "broker whose configuration has changed is restarted. A mirror keeps running "
+                    "and restarts only the\n"
+                    "links that have changed. Before and after each broker restart the command "
+                    "waits up to --timeout\n"
+                    "(default 5m) for a healthy cluster. Topics and quotas come last. The command "
+                    "stops at the first\n"
+                    "error; rerun it to resume.\n"
+                    "Replicated topics are created and changed at the current primary of their "
+                    "link. An old primary\n"
+                    "that is down is skipped and named, with exit code 4.",
          .flags = {"topology", "yes"},
          .arguments_min = 0,
          .arguments_max = 1,

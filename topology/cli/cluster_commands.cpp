@@ -122,7 +122,7 @@ Result<BrokerId> parse_broker(const std::string& text) {
     const char* const end = text.data() + text.size();
     const auto read = std::from_chars(text.data(), end, id);
     if (read.ec != std::errc{} || read.ptr != end || id < 0)
-        return fail(ErrorCode::kBadConfig, "'" + text + "' is no broker's number");
+        return fail(ErrorCode::kBadConfig, "'" + text + "' is not a broker id");
     return BrokerId(id);
 }
 
@@ -145,32 +145,30 @@ std::vector<CommandSpec> cluster_commands() {
         cluster_command({
             .words = "info",
             .summary = "Show a cluster's controller, metadata quorum and brokers",
-            .details = "LAG is the metadata records that a node of the quorum has still to fetch. "
-                       "A node that has\n"
-                       "not asked the leader for five seconds is SILENT.",
+            .details = "LAG is the number of metadata records that a node of the quorum has not "
+                       "fetched yet. A node that\n"
+                       "has not fetched from the leader for 5 s is SILENT.",
             .body = info,
         }),
         cluster_command({
             .words = "brokers",
             .summary = "List the brokers with their load and disks",
-            .details = "LEADS and HOLDS count partitions and replicas. A broker that is fenced has "
-                       "not sent a\n"
-                       "heartbeat for its session time; one that is gone holds replicas and is not "
-                       "registered.",
+            .details = "LEADS counts the partitions that a broker leads, and HOLDS its replicas. A "
+                       "fenced broker has sent\n"
+                       "no heartbeat within its session timeout. A broker that is gone has "
+                       "replicas but is not registered.",
             .body = brokers,
         }),
         cluster_command({
             .words = "health",
-            .summary = "Say whether a cluster is HEALTHY, DEGRADED or UNAVAILABLE, and why",
-            .details =
-                "UNAVAILABLE: a partition has no leader or refuses acks=all, or the metadata "
-                "quorum "
-                "does not\n"
-                "answer. DEGRADED: all is served, but a replica is out of sync, or a broker or "
-                "voter is away.\n"
-                "Exit code 0 when healthy, 10 when not, 4 when no broker answers. "
-                "--exit-when-healthy waits,\n"
-                "at most for --timeout.",
+            .summary = "Report whether a cluster is HEALTHY, DEGRADED or UNAVAILABLE, and why",
+            .details = "UNAVAILABLE: a partition has no leader or refuses acks=all, or the "
+                       "metadata quorum does not\n"
+                       "answer. DEGRADED: every partition is served, but a replica is out of sync, "
+                       "or a broker or voter is\n"
+                       "down. The exit code is 0 if the cluster is healthy, 10 if it is not, and 4 "
+                       "if no broker answers.\n"
+                       "--exit-when-healthy waits for up to --timeout.",
             .flags = {"watch", "exit-when-healthy"},
             .body = health,
         }),

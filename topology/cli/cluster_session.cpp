@@ -29,7 +29,8 @@ Result<std::optional<client::SaslOptions>> sasl_options(const Invocation& invoca
         has_user == (*mechanism == client::SaslMechanism::kOauthBearer)) {
         return fail(
             ErrorCode::kBadConfig,
-            "SASL needs --sasl-secret-file, and --sasl-user unless a token says who it is"
+            "SASL needs --sasl-secret-file, and also --sasl-user unless the mechanism is "
+            "OAUTHBEARER"
         );
     }
     return options;
@@ -43,7 +44,9 @@ Result<ChosenCluster> from_bootstrap(const Invocation& invocation) {
     }
     if (invocation.has("tls-ca") || invocation.has("tls-cert") || invocation.has("tls-key")) {
         if (!invocation.has("tls-ca")) {
-            return fail(ErrorCode::kBadConfig, "TLS needs --tls-ca=FILE, whom to trust");
+            return fail(
+                ErrorCode::kBadConfig, "TLS needs --tls-ca=FILE, the certificate authority to trust"
+            );
         }
         runtime::TlsIdentity identity;
         identity.domain = "command line";

@@ -40,7 +40,7 @@ Status log_in_by(const Topology& topology, const std::string& name, Serving& ser
         if (!std::filesystem::exists(file))
             return fail(
                 ErrorCode::kBadConfig,
-                "no " + file + "; make it on this machine: sealane domain issue " + name + " " +
+                "no " + file + "; issue it on this machine: sealane domain issue " + name + " " +
                     kConsoleRole
             );
     serving.options.tls = runtime::TlsIdentity{
@@ -74,10 +74,10 @@ Result<Serving> plan_serving(const CommandContext& context, const Topology& topo
     } else if (!is_loopback(serving.options.address.host)) {
         return fail(
             ErrorCode::kBadConfig,
-            "the console shows what the operator may see, so beyond this machine it needs TLS and "
-            "a "
-            "login: --login=DOMAIN lets in who shows that domain's operator certificate. Or leave "
-            "it here, and from the other machine: ssh -L 9600:127.0.0.1:9600 HOST"
+            "the console shows everything that the operator may see, so on any address but "
+            "loopback it needs TLS and a login. --login=DOMAIN admits browsers that present that "
+            "domain's operator certificate. Or keep it on loopback and open a tunnel from the "
+            "other machine: ssh -L 9600:127.0.0.1:9600 HOST"
         );
     }
     return serving;
@@ -134,7 +134,7 @@ Task<ExitCode> console(CommandContext context) {
                 (guard.principals ? "https://" : "http://") + bound->to_string() +
                 "/#key=" + guard.key + "\n"
             );
-            note("Ctrl-C ends it");
+            note("Press Ctrl-C to stop it.");
         }
         announced = true;
         auto changed = co_await until_changed(context, *topology, pages);
@@ -151,13 +151,14 @@ std::vector<CommandSpec> console_commands() {
     return {
         {.words = "console",
          .arguments = "[FILE]",
-         .summary = "Serve a page with the map of clusters and links, as they are now",
-         .details =
-             "For browsers on this machine: lag, partitions, groups, records and drills, as far as "
-             "the\n"
-             "operator's certificates may see them. It changes nothing but what is confirmed there "
-             "by\n"
-             "typing a link's name: pause, resume, a rehearsal. GET /v1/state has the map as JSON.",
+         .summary = "Serve the web console, a live view of clusters and links",
+         .details = "Shows replication lag, partitions, groups, records and drills to browsers on "
+                    "this machine, as far\n"
+                    "as the operator's certificates permit. The console can pause and resume a "
+                    "link and start a\n"
+                    "rehearsal, each confirmed by typing the link's name. It changes nothing else. "
+                    "GET /v1/state\n"
+                    "returns the overview as JSON.",
          .flags = {"topology", "listen", "login"},
          .arguments_min = 0,
          .arguments_max = 1,

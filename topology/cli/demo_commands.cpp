@@ -69,7 +69,7 @@ Task<Result<std::vector<LinkStatus>>> wait_until_equal(
         if (now - all_went_on >= kStoppedForGood) {
             co_return fail(
                 ErrorCode::kInvalidRequest,
-                "everything runs, but a link has stopped until its cause is mended:\n" +
+                "every process is running, but a link has stopped until its cause is fixed:\n" +
                     link_status_text(all)
             );
         }
@@ -146,9 +146,9 @@ Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) 
 
 std::string next_steps(const Topology& topology, const std::string& console) {
     std::string text = "\nNext\n";
-    if (!console.empty()) text += "  " + console + "\n      the same as a page for your browser\n";
+    if (!console.empty()) text += "  " + console + "\n      the web console\n";
     text +=
-        "  sealane demo status                 how it stands\n"
+        "  sealane demo status                 processes and links\n"
         "  sealane demo env                    addresses and certificates for kcat and other "
         "clients\n";
     if (!topology.links.empty()) {
@@ -158,7 +158,7 @@ std::string next_steps(const Topology& topology, const std::string& console) {
         if (found != nullptr && found->brokers.size() > 1) {
             text += "  sealane cluster health --cluster=" + cluster + "\n  sealane demo kill " +
                     cluster + "-" + std::to_string(found->brokers.back().id) +
-                    "            the cluster goes on without it\n";
+                    "            the cluster keeps serving without it\n";
         }
     }
     text +=
@@ -330,7 +330,7 @@ Task<ExitCode> kill_process(CommandContext context) {
         if (name != wanted) continue;
         if (!is_running(process.pid, process.program)) {
             co_return refused(
-                {ErrorCode::kNotFound, name + " does not run; start it: sealane demo up"}
+                {ErrorCode::kNotFound, name + " is not running; start it: sealane demo up"}
             );
         }
         signal_child(process.pid, process.program, *signal);
@@ -378,24 +378,20 @@ std::vector<CommandSpec> demo_commands() {
     return {
         {.words = "demo up",
          .arguments = "",
-         .summary =
-             "Start clusters, mirrors and security domains on this machine and feed real logs",
-         .details =
-             "Makes a certificate authority for every domain, starts a broker for every "
-             "cluster and a\n"
-             "mirror process for every domain, feeds this machine's logs and package "
-             "changelogs (or\n"
-             "the files named with --feed) into the local clusters, waits until every link "
-             "is up to\n"
-             "date and compares both ends record by record. Run again, it starts what does "
-             "not run.\n"
-             "With --brokers=3 each cluster has three brokers that replicate and elect among "
-             "themselves;\n"
-             "a demo keeps the size that it was made with. Besides TLS each broker has a plain "
-             "listener on\n"
-             "127.0.0.1 for quick looks, through which every user of this machine can read and "
-             "write every\n"
-             "domain; --tls-only leaves it out.",
+         .summary = "Start a demo of clusters and mirrors on this machine, and feed it real logs",
+         .details = "Creates a certificate authority (CA) for every security domain, and starts a "
+                    "broker for every\n"
+                    "cluster and a mirror for every domain. It feeds this machine's logs and "
+                    "package changelogs, or the\n"
+                    "files named with --feed, into the local clusters, waits until every link has "
+                    "caught up, and\n"
+                    "compares both ends record by record. Rerun it to start the processes that are "
+                    "not running.\n"
+                    "With --brokers=3 each cluster has three brokers. A demo keeps the size that "
+                    "it was created with.\n"
+                    "Each broker also has a plaintext listener on 127.0.0.1, through which every "
+                    "user of this machine\n"
+                    "can read and write every domain; --tls-only omits it.",
          .flags = {"brokers", "feed", "tls-only", "topology"},
          .body = up},
         {.words = "demo status",
@@ -413,9 +409,9 @@ std::vector<CommandSpec> demo_commands() {
         {.words = "demo kill",
          .arguments = "PROCESS",
          .summary = "Kill, pause or stop one process of the demo",
-         .details = "PROCESS is a name of sealane demo status: korea-2 for a broker (korea where a "
-                    "cluster has\n"
-                    "one), mirror-korea for a mirror. sealane demo up starts it again.",
+         .details = "PROCESS is a name from `sealane demo status`: korea-2 for a broker (korea if "
+                    "the cluster has only\n"
+                    "one), mirror-korea for a mirror. `sealane demo up` starts the process again.",
          .flags = {"signal"},
          .arguments_min = 1,
          .arguments_max = 1,

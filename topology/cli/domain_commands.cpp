@@ -53,7 +53,10 @@ Result<ExitCode> ca(const CommandContext& context) {
     if (why) return fail(ErrorCode::kIo, domain->secrets.value + ": " + why.message());
     const auto made = make_domain_authority(*domain, validity(context, kAuthorityDays));
     if (!made) return fail(made.error());
-    note("authority of " + domain->name.value + " made; keep it safe: " + authority_key(*domain));
+    note(
+        "certificate authority of " + domain->name.value +
+        " created; keep its key safe: " + authority_key(*domain)
+    );
     return ExitCode::kOk;
 }
 
@@ -72,14 +75,14 @@ Result<ExitCode> issue(const CommandContext& context) {
     if (!std::filesystem::exists(key))
         return fail(
             ErrorCode::kBadConfig,
-            "no " + key + " here; make one with: sealane domain ca " + domain->name.value
+            "no " + key + " here; create one with: sealane domain ca " + domain->name.value
         );
     SEALANE_TRY(const auto authority, identity::read_credential(client_identity(*domain).ca, key));
     std::vector<RoleKeys> roles = roles_of(topology, *domain);
     const std::vector<std::string> wanted(words.begin() + 1, words.end());
     for (const std::string& name : wanted) {
         if (name.empty() || name == "ca" || name.find_first_of("/.") != std::string::npos)
-            return fail(ErrorCode::kBadConfig, "'" + name + "' is no name for a role");
+            return fail(ErrorCode::kBadConfig, "'" + name + "' is not a valid role name");
         if (std::ranges::none_of(roles, [&name](const RoleKeys& role) {
                 return role.files.common_name == name;
             }))
@@ -136,10 +139,11 @@ std::vector<CommandSpec> domain_commands() {
     return {
         {.words = "domain ca",
          .arguments = "DOMAIN",
-         .summary = "Make the certificate authority of a security domain",
-         .details = "In the folder that the topology names (pki/DOMAIN), for ten years or --days. "
-                    "Its key ca.key stays on\n"
-                    "this machine; one that is there is never replaced.",
+         .summary = "Create the certificate authority (CA) of a security domain",
+         .details = "Writes the CA to the folder that the topology names (pki/DOMAIN). It is valid "
+                    "for ten years, or\n"
+                    "for --days. Its key, ca.key, stays on this machine. An existing CA is never "
+                    "replaced.",
          .flags = {"topology", "days"},
          .arguments_min = 1,
          .arguments_max = 1,
@@ -147,21 +151,22 @@ std::vector<CommandSpec> domain_commands() {
         {.words = "domain issue",
          .arguments = "DOMAIN [ROLE ...]",
          .summary =
-             "Issue, or renew, the certificates of a domain's brokers, mirror, operator, client",
+             "Issue or renew the certificates of a domain's brokers, mirror, operator and client",
          .details =
-             "All of them, or the roles that are named; a new name makes one more client, and "
-             "`console` what\n"
-             "sealane console --login shows on this machine. Brokers and mirrors read renewed "
-             "files at the next\n"
-             "connection.",
+             "Issues the certificates of all roles, or of the roles that are named. A new name "
+             "creates another\n"
+             "client certificate, and `console` creates the server certificate for `sealane "
+             "console --login` on\n"
+             "this machine. Brokers and mirrors use renewed files from their next connection on.",
          .flags = {"topology", "days"},
          .arguments_min = 1,
          .arguments_max = 20,
          .body = body_of(issue)},
         {.words = "domain expiry",
          .arguments = "",
-         .summary = "List when certificates end, the soonest first",
-         .details = "With --exit-code it exits 10 when one ends --within that time.",
+         .summary = "List when certificates expire, the soonest first",
+         .details = "With --exit-code, the exit code is 10 if a certificate expires within the "
+                    "time of --within.",
          .flags = {"topology", "within", "exit-code"},
          .body = body_of(expiry)},
     };

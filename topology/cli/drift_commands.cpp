@@ -104,7 +104,7 @@ Task<Drift> compare_contents(CommandContext context, const Topology& topology, I
             );
         for (const ContentChange& change : one.plan.changes)
             drift.found.push_back(
-                {one.cluster + " is not as the file says: " + change.text, "sealane topology apply"}
+                {one.cluster + " differs from the file: " + change.text, "sealane topology apply"}
             );
         for (std::string& line : one.plan.impossible)
             drift.found.push_back({one.cluster + ": " + std::move(line), "change the file"});
@@ -226,15 +226,14 @@ std::vector<CommandSpec> drift_commands() {
     return {
         {.words = "topology drift",
          .arguments = "[FILE]",
-         .summary = "Show what runs differently from the file",
-         .details =
-             "What `topology plan` would change, and what no host's files tell: brokers and links "
-             "that the file\n"
-             "does not have, brokers that are away, settings that were changed since a broker "
-             "runs. With\n"
-             "--metrics, Prometheus can tell when that becomes more than nothing. Exit code 0 when "
-             "nothing\n"
-             "differs, 2 when something does, 4 when something could not be compared.",
+         .summary = "Show where the running system differs from the topology file",
+         .details = "Reports what `topology plan` would change, and also what the hosts' files do "
+                    "not show: brokers and\n"
+                    "links that are not in the file, brokers that are down, and settings that were "
+                    "changed at run time.\n"
+                    "With --metrics, Prometheus can alert on drift. The exit code is 0 if nothing "
+                    "differs, 2 if\n"
+                    "something does, and 4 if something could not be compared.",
          .flags = {"topology", "metrics"},
          .arguments_min = 0,
          .arguments_max = 1,

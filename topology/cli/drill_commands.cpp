@@ -57,12 +57,12 @@ Task<std::optional<ExitCode>> check_alone(const Order& order, const DrillResult&
         if (process == getpid() || !is_running(process, self)) co_return std::nullopt;
         co_return refused(
             {ErrorCode::kInvalidRequest,
-             drill + " runs already, in process " + std::to_string(process)}
+             drill + " is already running, in process " + std::to_string(process)}
         );
     }
     note(drill + " was run on " + state.host + " by " + state.plan.by + ".");
     co_return co_await confirm(
-        order.context, "Does it run there no more, and shall it go on here?", order.again + " --yes"
+        order.context, "Has it stopped there, and should it resume here?", order.again + " --yes"
     );
 }
 
@@ -77,7 +77,7 @@ Task<Result<DrillResult>> begin_or_go_on(const Order& order) {
     co_return fail(
         ErrorCode::kInvalidRequest,
         "a " + std::string(name_of(open->plan.move)) + " drill of link " + order.plan.link +
-            " has not ended: type that again, or give it up: sealane drill abort --link=" +
+            " has not ended: rerun it, or abort it: sealane drill abort --link=" +
             in_quotes(order.plan.link)
     );
 }
@@ -105,7 +105,7 @@ void print_result(const Order& order, const DrillResult& result, const std::stri
     if (order.in_demo)
         return note(
             "the link is promoted and " + result.plan.primary +
-            " is down; begin anew: sealane demo down --purge && sealane demo up"
+            " is down; to start again: sealane demo down --purge && sealane demo up"
         );
     if (result.primary_follows)
         return note(
@@ -138,8 +138,8 @@ Task<ExitCode> run_order(Order order) {
         const bool interrupted = result.error().is_stopped();
         const ExitCode code = interrupted ? ExitCode::kInterrupted : refused(result.error());
         note(
-            "to go on: " + order.again +
-            "\nto give it up: sealane drill abort --link=" + in_quotes(order.plan.link)
+            "To resume, rerun: " + order.again +
+            "\nTo abort it: sealane drill abort --link=" + in_quotes(order.plan.link)
         );
         co_return code;
     }
@@ -197,18 +197,18 @@ Task<std::optional<ExitCode>> confirm_move(const Order& order) {
     if (plan.scope == DrillScope::kProbes) co_return std::nullopt;
     const bool planned = plan.move == DrillMove::kSwitchover;
     const std::string& command = order.context.invocation.text("lose");
-    const std::string how = command.empty() ? "by your hand" : "by: " + command;
+    const std::string how = command.empty() ? "by hand" : "by: " + command;
     note(
         planned
-            ? "Writers of " + plan.primary + " wait until " + plan.standby +
-                  " has everything; nothing is lost. Then clients write to " + plan.standby + "."
+            ? "Producers at " + plan.primary + " are refused until " + plan.standby +
+                  " has every record; nothing is lost. Then clients write to " + plan.standby + "."
             : plan.primary + " is lost, " + how + ". What " + plan.standby +
                   " does not have by then is lost until " + plan.primary +
                   " is back. Then clients write to " + plan.standby + "."
     );
     co_return co_await confirm(
         order.context,
-        "This moves every topic of link " + plan.link + ". Begin?",
+        "This changes the primary for every topic of link " + plan.link + ". Begin?",
         order.again + " --yes"
     );
 }
@@ -220,7 +220,8 @@ Task<Status> check_link_works(const Order& order) {
     if (all.front().verdict == LinkHealth::kOk) co_return Status{};
     co_return fail(
         ErrorCode::kInvalidRequest,
-        "link " + order.plan.link + " is " + all.front().verdict_and_cause() + "; nothing was begun"
+        "link " + order.plan.link + " is " + all.front().verdict_and_cause() +
+            "; the drill was not started"
     );
 }
 
@@ -245,7 +246,7 @@ Task<ExitCode> rehearse(Order order, Result<DrillPlan> plan) {
     order.checks.push_back(
         {"probes",
          ReadinessCheck::Verdict::kFailed,
-         plan ? "not tried, for what failed above" : plan.error().detail(),
+         plan ? "skipped, because a check above failed" : plan.error().detail(),
          ""}
     );
     if (order.context.invocation.json()) {
@@ -271,7 +272,8 @@ Task<ExitCode> drill_topology(CommandContext context, const Topology& topology) 
     if (foreign && asked.enabled("switchover"))
         co_return refused(
             {ErrorCode::kInvalidRequest,
-             (*link)->from.value + " is Apache Kafka and hands nothing over: use --failover"}
+             (*link)->from.value +
+                 " is Apache Kafka, which cannot be fenced for a switchover: use --failover"}
         );
     const bool planned = !foreign && !asked.enabled("failover");
     order.plan.can_refuse = !foreign;
@@ -298,8 +300,10 @@ Task<ExitCode> run(CommandContext context) {
         (asked.has("lose") && asked.enabled("probes-only"))) {
         print_error(
             {ErrorCode::kBadConfig,
-             kinds > 1 ? "one of --rehearse, --switchover and --failover"
-                       : "--lose is for --failover of everything: nothing else loses the primary"}
+             kinds > 1
+                 ? "choose one of --rehearse, --switchover and --failover"
+                 : "--lose needs --failover without --probes-only: no other drill stops the primary"
+            }
         );
         co_return ExitCode::kUsage;
     }
@@ -315,24 +319,26 @@ std::vector<CommandSpec> drill_commands() {
     std::vector<CommandSpec> commands{
         {.words = "drill run",
          .arguments = "",
-         .summary = "Rehearse or drill the move to a standby, measure it, and count what was lost",
-         .details =
-             "With --topology, on running clusters. --rehearse, the default, looks whether a "
-             "failover\n"
-             "would work and moves a probe topic of its own; nothing else changes. --switchover "
-             "and\n"
-             "--failover move every topic of the link, with --probes-only the probe topic alone. A "
-             "primary\n"
-             "is lost by --lose=COMMAND or by hand. Typed again after it broke off, a drill goes "
-             "on.\n\n"
-             "Without --topology and these flags: kills the primary of the demo's replica link "
-             "with\n"
-             "SIGKILL, fails over, and prints the commands that fail back.\n\n"
-             "Writes report.html and report.json. Exit code 3 when an acknowledged record was "
-             "lost, "
-             "an\n"
-             "objective of the link was missed, or a rehearsal found that a failover would not "
-             "work.",
+         .summary =
+             "Rehearse or drill a failover or switchover, and measure data loss and recovery time",
+         .details = "With --topology, the drill uses the running clusters. --rehearse, the "
+                    "default, checks whether a\n"
+                    "failover would work and moves a probe topic of its own; nothing else changes. "
+                    "--switchover and\n"
+                    "--failover move every topic of the link, or only the probe topic with "
+                    "--probes-only. For a\n"
+                    "failover, stop the primary with --lose=COMMAND or by hand. Rerun an "
+                    "interrupted drill to resume\n"
+                    "it.\n"
+                    "\n"
+                    "Without --topology and these flags, the drill kills the demo's primary with "
+                    "SIGKILL, fails over to\n"
+                    "its standby, and prints the commands that fail back.\n"
+                    "\n"
+                    "The drill writes report.html and report.json. The exit code is 3 if an "
+                    "acknowledged record was\n"
+                    "lost, an objective of the link was missed, or a rehearsal found that a "
+                    "failover would not work.",
          .flags =
              {"topology",
               "link",

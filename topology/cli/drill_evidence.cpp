@@ -28,13 +28,15 @@ Task<ExitCode> abort(CommandContext context) {
     const auto ended = co_await abort_drill(pool, **link, *deadline);
     co_await pool.stop();
     if (ended) {
-        print(ended->value_or("no drill of link " + (*link)->name.value + " is under way") + "\n");
+        print(
+            ended->value_or("no drill of link " + (*link)->name.value + " is in progress") + "\n"
+        );
         co_return ExitCode::kOk;
     }
     const ExitCode failed = refused(ended.error());
     note(
         "if " + (*link)->to.value + " is off, " + (*link)->from.value +
-        " can go on without it: sealane link switchover '" + (*link)->name.value +
+        " can continue without it: sealane link switchover '" + (*link)->name.value +
         "' --abort --force"
     );
     co_return failed;
@@ -117,7 +119,7 @@ Task<ExitCode> show(CommandContext context) {
     const auto state = entries.find(drill);
     if (report == entries.end() && state == entries.end())
         co_return refused(
-            {ErrorCode::kNotFound, "no drill " + drill + "; those there are: sealane drill list"}
+            {ErrorCode::kNotFound, "no drill " + drill + "; to list the drills: sealane drill list"}
         );
     print_json_text(report == entries.end() ? state->second + "\n" : report->second);
     co_return ExitCode::kOk;
@@ -129,21 +131,21 @@ std::vector<CommandSpec> evidence_commands() {
     return {
         {.words = "drill abort",
          .arguments = "",
-         .summary = "Give up a drill that broke off, and leave one cluster that clients write to",
-         .details = "A switchover that has not ended is called off; a standby that has taken over "
-                    "stays so.\n"
-                    "The probe topic is removed.",
+         .summary = "Abort an interrupted drill, and leave one cluster as the primary",
+         .details = "An unfinished switchover is aborted. A standby that has taken over stays the "
+                    "primary. The probe\n"
+                    "topic is deleted.",
          .flags = {"topology", "link"},
          .body = abort},
         {.words = "drill list",
          .arguments = "",
-         .summary = "List the drills that the clusters of the topology know of",
+         .summary = "List the drills that the topology's clusters have recorded",
          .details = "",
          .flags = {"topology"},
          .body = list_drills},
         {.words = "drill show",
          .arguments = "DRILL",
-         .summary = "Print the report of a drill as the clusters keep it, as JSON",
+         .summary = "Print a drill's stored report as JSON",
          .details = "",
          .flags = {"topology"},
          .arguments_min = 1,

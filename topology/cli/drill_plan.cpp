@@ -62,7 +62,7 @@ Result<DrillPlan> plan_drill(
         return fail(
             ErrorCode::kBadConfig,
             "link " + plan.link +
-                " does not carry topics named drill.*; add that pattern to its topics"
+                " does not replicate topics named drill.*; add that pattern to its topics"
         );
     }
     return plan;

@@ -11,107 +11,111 @@
 
 DEFINE_string(topology, "", "FILE: the topology file; default: the running demo's");
 DEFINE_string(cluster, "", "NAME: a cluster of the topology");
-DEFINE_string(bootstrap, "", "HOST:PORT,...: brokers to start from, instead of --cluster");
+DEFINE_string(bootstrap, "", "HOST:PORT,...: bootstrap brokers, instead of --cluster");
 DEFINE_string(tls_ca, "", "FILE: with --bootstrap, trust this certificate authority (PEM)");
-DEFINE_string(tls_cert, "", "FILE: with --bootstrap, show this client certificate (PEM)");
+DEFINE_string(tls_cert, "", "FILE: with --bootstrap, present this client certificate (PEM)");
 DEFINE_string(tls_key, "", "FILE: with --bootstrap, the certificate's key (PEM, mode 0600)");
 DEFINE_string(
     sasl_mechanism,
     "",
     "NAME: with --bootstrap, authenticate by PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"
 );
-DEFINE_string(sasl_user, "", "USER: with --sasl-mechanism, who we are");
+DEFINE_string(sasl_user, "", "USER: with --sasl-mechanism, the user name");
 DEFINE_string(
     sasl_secret_file, "", "FILE: with --sasl-mechanism, the password or token (mode 0600)"
 );
-DEFINE_string(output, "text", "text|json: how to print");
+DEFINE_string(output, "text", "text|json: output format");
 DEFINE_string(timeout, "30s", "DURATION: give up after this long");
 DEFINE_bool(quiet, false, "print results only, no progress");
-DEFINE_bool(verbose, false, "print log lines too");
+DEFINE_bool(verbose, false, "also print log lines");
 DEFINE_string(
     home,
     "",
     "DIR: where the demo keeps its state; default ~/.sealane/demo, for root /var/lib/sealane/demo"
 );
 DEFINE_string(
-    feed, "", "FILE: a file to feed into the local clusters, a record a line; repeat for more"
+    feed, "", "FILE: feed this file into the local clusters, one record per line; repeatable"
 );
-DEFINE_int64(brokers, 1, "COUNT: brokers of each cluster, 1 to 7");
+DEFINE_int64(brokers, 1, "COUNT: brokers in each cluster, 1 to 7");
 DEFINE_bool(
-    tls_only, false, "no plain listeners, which every user of this machine could read through"
+    tls_only, false, "omit the plaintext listeners, which every user of this machine could use"
 );
-DEFINE_bool(exit_when_healthy, false, "wait until healthy, at most for --timeout");
-DEFINE_string(exclude, "", "BROKER,...: brokers that shall hold nothing");
-DEFINE_string(topic, "", "TOPIC: only this topic; repeat for more");
-DEFINE_bool(voter, false, "take the broker out of the metadata quorum as well");
-DEFINE_bool(unclean, false, "let a replica lead that may lack acknowledged records");
-DEFINE_string(signal, "KILL", "KILL|STOP|CONT|TERM: STOP pauses a process, CONT lets it go on");
-DEFINE_bool(purge, false, "remove data, keys and logs as well");
-DEFINE_bool(yes, false, "do not ask");
-DEFINE_bool(abort, false, "give up what has begun");
+DEFINE_bool(exit_when_healthy, false, "wait for up to --timeout until the cluster is healthy");
+DEFINE_string(exclude, "", "BROKER,...: brokers that should hold no replicas");
+DEFINE_string(topic, "", "TOPIC: only this topic; repeatable");
+DEFINE_bool(voter, false, "also remove the broker from the metadata quorum");
+DEFINE_bool(unclean, false, "elect an out-of-sync replica; acknowledged records may be lost");
+DEFINE_string(signal, "KILL", "KILL|STOP|CONT|TERM: STOP pauses a process, and CONT resumes it");
+DEFINE_bool(purge, false, "also delete data, keys and logs");
+DEFINE_bool(yes, false, "do not ask for confirmation");
+DEFINE_bool(abort, false, "abort a switchover that is in progress");
 DEFINE_bool(
     delete_stale_copies,
     false,
     "first delete the target's copies of topics that the source has deleted or recreated"
 );
-DEFINE_bool(force, false, "also when that gives up what need not be given up");
+DEFINE_bool(force, false, "proceed even though acknowledged records may be lost");
 DEFINE_bool(
     other_side_is_off,
     false,
-    "your word that the other cluster takes no writes, in the place of a lease"
+    "do not wait for a lease; if the other cluster is still up, both will accept writes"
 );
-DEFINE_int64(partitions, 1, "COUNT: partitions");
+DEFINE_int64(partitions, 1, "COUNT: number of partitions");
 DEFINE_int64(
     replication_factor, -1, "COUNT: replicas of each partition; default: the cluster's own default"
 );
-DEFINE_string(config, "", "NAME=VALUE: a topic configuration; repeat for more");
-DEFINE_string(key_separator, "", "TEXT: what stands between key and value; default: no keys");
+DEFINE_string(config, "", "NAME=VALUE: a topic setting; repeatable");
+DEFINE_string(key_separator, "", "TEXT: the separator between key and value; default: no keys");
 DEFINE_int64(partition, -1, "NUMBER: only this partition");
 DEFINE_string(offset, "beginning", "beginning|end|NUMBER|TIME: where to start");
 DEFINE_string(until, "end", "end|NUMBER|TIME: stop before this offset or time");
 DEFINE_bool(overwrite, false, "in compacted topics, write old values over newer ones");
 DEFINE_int64(count, 0, "NUMBER: stop after this many records; 0: no limit");
 DEFINE_bool(exit, false, "stop at the end of the topic instead of waiting for more");
-DEFINE_string(file, "", "FILE: read records from it, a line each, instead of standard input");
+DEFINE_string(file, "", "FILE: read one record per line from this file instead of standard input");
 DEFINE_string(compression, "none", "none|gzip|snappy|lz4|zstd: codec of produced batches");
-DEFINE_string(acks, "all", "0|1|all: what to wait for");
+DEFINE_string(acks, "all", "0|1|all: the acknowledgements to wait for");
 DEFINE_bool(watch, false, "print again every second until interrupted");
 DEFINE_bool(exit_code, false, "exit 10 when something is not OK");
-DEFINE_string(format, "ascii", "svg|mermaid|ascii: kind of picture");
-DEFINE_string(listen, "127.0.0.1:9600", "ADDRESS:PORT: where to serve");
+DEFINE_string(format, "ascii", "svg|mermaid|ascii: format of the diagram");
+DEFINE_string(listen, "127.0.0.1:9600", "ADDRESS:PORT: the address to listen on");
+DEFINE_string(login, "", "DOMAIN: serve over TLS, and require this domain's operator certificate");
+DEFINE_string(to, "", "PATH: write to this path instead of standard output");
 DEFINE_string(
-    login, "", "DOMAIN: serve over TLS, for those who show this domain's operator certificate"
-);
-DEFINE_string(to, "", "PATH: write there instead of standard output");
-DEFINE_string(
-    metrics, "", "FILE: the result as metrics too, for node_exporter's textfile collector"
+    metrics, "", "FILE: also write the result as metrics, for node_exporter's textfile collector"
 );
 DEFINE_string(link, "", "NAME: a link of the topology, as in seoul->korea");
-DEFINE_int64(rate, 200, "NUMBER: probe records a second");
+DEFINE_int64(rate, 200, "NUMBER: probe records per second");
 DEFINE_string(baseline, "5s", "DURATION: how long to measure before the fault");
 DEFINE_string(report, "", "DIR: where to write report.html and report.json");
-DEFINE_bool(rehearse, false, "look whether a failover would work, and move a probe topic only");
-DEFINE_bool(switchover, false, "the primary hands over, nothing is lost");
-DEFINE_bool(failover, false, "the primary is lost, and the standby goes on without it");
-DEFINE_bool(probes_only, false, "move the probe topic and leave everything else as it is");
-DEFINE_string(lose, "", "COMMAND: ends the primary; default: somebody does it by hand");
-DEFINE_string(listener, "plain", "plain|tls: which listener");
-DEFINE_int64(days, 90, "COUNT: how long certificates hold");
-DEFINE_string(within, "30d", "DURATION: what ends sooner is told");
-DEFINE_string(unset, "", "NAME: give it its default again; repeat for more");
-DEFINE_string(password_file, "", "FILE: the password (mode 0600)");
-DEFINE_string(user, "", "USER: of this user; * for all that have none of their own");
-DEFINE_string(client_id, "", "NAME: of this client id; * for all that have none of their own");
-DEFINE_string(host, "", "ADDRESS: of clients at this address; * for all");
-DEFINE_string(group, "", "GROUP: on this group; repeat for more");
-DEFINE_string(transactional_id, "", "ID: on this transactional id; repeat for more");
-DEFINE_bool(cluster_wide, false, "on the cluster itself");
-DEFINE_bool(prefixed, false, "on everything whose name begins so");
-DEFINE_string(allow_principal, "", "PRINCIPAL: who may, as in User:reports; repeat for more");
+DEFINE_bool(rehearse, false, "check whether a failover would work, and move only a probe topic");
+DEFINE_bool(switchover, false, "drill a switchover, which loses nothing");
+DEFINE_bool(failover, false, "drill a failover after the loss of the primary");
+DEFINE_bool(probes_only, false, "move only the probe topic");
 DEFINE_string(
-    deny_principal, "", "PRINCIPAL: who may not, whatever else allows it; repeat for more"
+    lose, "", "COMMAND: a shell command that stops the primary; default: the operator stops it"
 );
-DEFINE_string(operation, "", "OPERATION: read, write, describe, create, all, ...; repeat for more");
+DEFINE_string(listener, "plain", "plain|tls: the listener to use");
+DEFINE_int64(days, 90, "COUNT: days for which certificates are valid");
+DEFINE_string(within, "30d", "DURATION: report certificates that expire within this time");
+DEFINE_string(unset, "", "NAME: reset this setting to its default; repeatable");
+DEFINE_string(password_file, "", "FILE: the password (mode 0600)");
+DEFINE_string(user, "", "USER: the quota of this user; * is the default for all users");
+DEFINE_string(
+    client_id, "", "NAME: the quota of this client id; * is the default for all client ids"
+);
+DEFINE_string(host, "", "ADDRESS: applies to clients at this IP address; * is every address");
+DEFINE_string(group, "", "GROUP: applies to this group; repeatable");
+DEFINE_string(transactional_id, "", "ID: applies to this transactional id; repeatable");
+DEFINE_bool(cluster_wide, false, "applies to the cluster itself");
+DEFINE_bool(prefixed, false, "match every resource whose name begins with the given name");
+DEFINE_string(
+    allow_principal, "", "PRINCIPAL: allow this principal, as in User:reports; repeatable"
+);
+DEFINE_string(
+    deny_principal, "", "PRINCIPAL: deny this principal, overriding any allow; repeatable"
+);
+DEFINE_string(operation, "", "OPERATION: read, write, describe, create, all, ...; repeatable");
 
 namespace sealane::topology {
 namespace {

@@ -98,7 +98,7 @@ std::vector<CommandSpec> group_commands() {
          .body = [](CommandContext context) { return with_cluster(context, show_groups); }},
         {.words = "group describe",
          .arguments = "GROUP",
-         .summary = "Show a group's committed offsets and lag",
+         .summary = "Show a group's committed offsets and consumer lag",
          .details = "",
          .flags = access,
          .arguments_min = 1,

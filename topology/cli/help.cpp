@@ -42,14 +42,17 @@ std::string command_help(const CommandSpec& command) {
 
 std::string overview() {
     std::string text =
-        "sealane: clusters, links between them, and drills of their failure\n\n"
-        "usage: sealane NOUN VERB [ARGUMENT ...] [--flag=value ...]\n\n";
+        "sealane: manage clusters, replication between them, and disaster recovery\n"
+        "\n"
+        "usage: sealane NOUN VERB [ARGUMENT ...] [--flag=value ...]\n"
+        "\n";
     for (const CommandSpec& command : command_table()) {
         text += fmt::format("  {:<24} {}\n", command.words, command.summary);
     }
     text +=
-        "\nFirst steps:   sealane demo up      then   sealane demo status\n"
-        "More on one:   sealane help topic create\n"
+        "\n"
+        "First steps:   sealane demo up      then   sealane demo status\n"
+        "Command help:  sealane help topic create\n"
         "Exit codes:    ";
     for (const char letter : exit_code_summary())
         text += letter == '\n' ? "\n               " : std::string(1, letter);
@@ -183,8 +186,7 @@ std::string completion_script(std::string_view shell) {
 
 std::string reference_markdown() {
     std::string text =
-        "# Commands of `sealane`\n\n"
-        "Made from the command table (`sealane reference`); a test compares.\n";
+        "# Commands of `sealane`\n\nThis page is the output of `sealane reference`.\n";
     for (const CommandSpec& command : command_table()) {
         text += fmt::format(
             "\n## sealane {}\n\n`sealane {}{}{}`\n\n{}.\n",

@@ -22,7 +22,7 @@ Result<Topology> sound_topology(const CommandContext& context, std::string_view 
     const Findings findings = judge(topology);
     for (const Finding& finding : findings) note(to_string(finding, topology.file));
     if (has_errors(findings))
-        return fail(ErrorCode::kBadConfig, concat(topology.file, " has mistakes; ", kept));
+        return fail(ErrorCode::kBadConfig, concat(topology.file, " has errors; ", kept));
     return topology;
 }
 

@@ -176,55 +176,59 @@ std::vector<CommandSpec> moves() {
     return {
         {.words = "link switchover",
          .arguments = "LINK",
-         .summary = "Planned: let clients write at the target of a replica link from now on",
-         .details =
-             "Writers of the source wait until the target has everything, usually a second or two, "
-             "and\n"
-             "nothing is lost. Refused unless the link follows closely. It goes on by itself; "
-             "typed\n"
-             "again, the command watches it end. --abort gives it up while the target is not "
-             "open.\n"
-             "Where the topology has a link that leads back, the old source then follows over it.",
+         .summary = "Switch over to the standby without losing records",
+         .details = "The source refuses writes until the target has every record, usually for 1 to "
+                    "2 s. Then the target\n"
+                    "is the primary. If the topology has a reverse link, the old primary becomes "
+                    "the standby. The\n"
+                    "command refuses if the link is not OK, or if the source is Apache Kafka. A "
+                    "switchover continues if\n"
+                    "the command is interrupted; rerun the command to wait for it. --abort cancels "
+                    "it until the target\n"
+                    "has opened.",
          .flags = {"topology", "yes", "abort", "force", "other-side-is-off", "delete-stale-copies"},
          .arguments_min = 1,
          .arguments_max = 1,
          .body = switchover_command},
         {.words = "link failover",
          .arguments = "LINK",
-         .summary = "The source of a replica link is lost: go on at its target",
-         .details =
-             "Says what is lost in each partition, in records and seconds, as the mirror knew the\n"
-             "source last; asks, or takes --yes; then makes the target writable. A source that "
-             "lives is\n"
-             "not given up without --force. Typed again after it broke off, it goes on.\n"
-             "With the link the other way round (to->from) it gives up a target that was lost "
-             "after "
-             "it had\n"
-             "taken over: clients write to the old source again, from where it was left.\n"
-             "With on_isolation: stop it waits for the end of the source's lease, and for the "
-             "witness.",
+         .summary = "Fail over to the target after losing the source",
+         .details = "Shows what is lost, as far as that is known, and asks for confirmation. Then "
+                    "it makes the target\n"
+                    "the primary and fences the source. A source that is still alive is failed "
+                    "over only with --force.\n"
+                    "With on_isolation: stop, the command waits for the source's lease to expire, "
+                    "and for the witness.\n"
+                    "Rerun it to resume after an interruption.\n"
+                    "With the reverse link's name (TARGET->SOURCE), it abandons a target that was "
+                    "lost after it had\n"
+                    "taken over and before the source had rejoined. The source then continues with "
+                    "the records that it\n"
+                    "has.",
          .flags = {"topology", "yes", "force", "other-side-is-off"},
          .arguments_min = 1,
          .arguments_max = 1,
          .body = failover_command},
         {.words = "link rejoin",
          .arguments = "LINK",
-         .summary = "After a move: let the old source follow, only the difference is copied",
-         .details = "What only the old source has is kept there in topics salvage.*, then its "
-                    "copies are cut\n"
-                    "back to where the target took over, and the link that leads back fills them.",
+         .summary = "Rejoin the old primary as the standby, copying only the difference",
+         .details = "Records that only the old primary has are saved there in topics named "
+                    "salvage.*. Then its logs are\n"
+                    "truncated to where the target took over, and the reverse link replicates the "
+                    "rest. To complete a\n"
+                    "failback, run `sealane link switchover` on the reverse link.",
          .flags = {"topology", "yes"},
          .arguments_min = 1,
          .arguments_max = 1,
          .body = rejoin_command},
         {.words = "link promote",
          .arguments = "LINK",
-         .summary = "Make the target of a replica link writable; the source stays so too",
-         .details = "Refused when the link has carried no topic. Afterwards it says what the "
-                    "target lacks, as\n"
-                    "far as the source, or else the mirror, can still tell. Exit code 3 when "
-                    "topics of the\n"
-                    "source were never carried: their writers and readers have nothing to move to.",
+         .summary = "Make the target of a replica link writable without fencing the source",
+         .details = "Both clusters accept writes afterwards, so their logs diverge. The command "
+                    "refuses if the link has\n"
+                    "replicated no topic. It reports what the target lacks, as far as the source "
+                    "or the mirror knows.\n"
+                    "The exit code is 3 if some topics of the source were never replicated.",
          .flags = {"topology", "yes"},
          .arguments_min = 1,
          .arguments_max = 1,
@@ -244,48 +248,53 @@ std::vector<CommandSpec> link_commands() {
          .body = list},
         {.words = "link status",
          .arguments = "",
-         .summary = "Show state and lag of links, asked from both ends",
-         .details =
-             "Lag is counted in records from the source's log end to the position that the target\n"
-             "continues from, so that a mirror that does not run shows as growing lag.",
+         .summary = "Show the state and replication lag of links",
+         .details = "The lag is the number of offsets between the source's log end and the "
+                    "target's position. Both\n"
+                    "clusters are asked, so a mirror that is down shows as growing lag. A link "
+                    "whose lag exceeds its\n"
+                    "RPO objective is LAGGING.",
          .flags = {"topology", "link", "watch", "exit-code"},
          .body = status},
         {.words = "link verify",
          .arguments = "[LINK ...]",
          .summary = "Compare source and target record by record",
-         .details =
-             "Replica links compare equal offsets, aggregate links go through the exact offset "
-             "map.\n"
-             "Exit code 65 when anything differs. Records that the target does not have yet are\n"
-             "counted as behind, not as different.",
+         .details = "Replica links are compared at equal offsets, and aggregate links through "
+                    "their exact offset map.\n"
+                    "The exit code is 65 if anything differs. Records that the target does not "
+                    "have yet count as\n"
+                    "behind, not as different.",
          .flags = {"topology"},
          .arguments_min = 0,
          .arguments_max = 100,
          .body = verify},
         change_command(
-            "link pause", "Stop carrying records; positions are kept", kafka::kLinkPause
+            "link pause", "Pause replication; the link keeps its positions", kafka::kLinkPause
         ),
         change_command(
-            "link resume", "Carry records again after a pause or a mended cause", kafka::kLinkResume
+            "link resume",
+            "Resume replication after a pause, or after fixing the cause of a stop",
+            kafka::kLinkResume
         ),
         {.words = "link waive",
          .arguments = "LINK",
-         .summary = "The target is off: let clients of the source write without a lease",
-         .details =
-             "For links with on_isolation: stop. The lease holds again when the target is back.",
+         .summary = "Let the source accept writes without a lease while the target is off",
+         .details = "Applies to links with on_isolation: stop. If the target is only isolated and "
+                    "an operator fails\n"
+                    "over to it, both clusters will accept writes. The lease applies again when "
+                    "the target is back.",
          .flags = {"topology", "yes"},
          .arguments_min = 1,
          .arguments_max = 1,
          .body = waive_command},
         {.words = "link renew",
          .arguments = "LINK TOPIC",
-         .summary = "Carry a topic anew that was deleted and made again at the source",
-         .details =
-             "A link never mixes two topics that had one name. A replica's old copy is deleted at "
-             "the\n"
-             "target, with the offsets that groups have there; an aggregate keeps what it has, and "
-             "the\n"
-             "new topic's records follow. Without --yes it only says what would be given up.",
+         .summary = "Replicate a topic that was deleted and recreated at the source",
+         .details = "A link never mixes two topics that had the same name. A replica link deletes "
+                    "the old copy at the\n"
+                    "target, with its group offsets. An aggregate link keeps its records and "
+                    "appends those of the new\n"
+                    "topic. Without --yes, the command only shows what would be deleted.",
          .flags = {"topology", "yes"},
          .arguments_min = 2,
          .arguments_max = 2,

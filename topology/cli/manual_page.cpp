@@ -60,9 +60,11 @@ std::string manual_page() {
     std::string text =
         ".TH SEALANE 1 \"\" \"sealane " SEALANE_VERSION
         "\" \"Sealane\"\n"
-        ".SH NAME\nsealane \\- clusters, links between them, and drills of their failure\n"
-        ".SH SYNOPSIS\n.B sealane\n\\fINOUN VERB\\fR [\\fIARGUMENT\\fR ...] "
-        "[\\-\\-\\fIflag\\fR=\\fIvalue\\fR ...]\n"
+        ".SH NAME\n"
+        "sealane \\- manage clusters, replication between them, and disaster recovery\n"
+        ".SH SYNOPSIS\n"
+        ".B sealane\n"
+        "\\fINOUN VERB\\fR [\\fIARGUMENT\\fR ...] [\\-\\-\\fIflag\\fR=\\fIvalue\\fR ...]\n"
         ".SH COMMANDS\n";
     for (const CommandSpec& command : command_table()) text += command_section(command);
     text += ".SH FLAGS OF EVERY COMMAND\n";

@@ -33,13 +33,13 @@ Task<Status> take_vote_away(ClusterSession& session, const ClusterState& state, 
     const std::string name = std::to_string(broker.value);
     const QuorumNode* voter = quorum.voter(broker);
     if (voter == nullptr)
-        co_return fail(ErrorCode::kVoterNotFound, "broker " + name + " is no voter");
+        co_return fail(ErrorCode::kVoterNotFound, "broker " + name + " is not a voter");
     if (quorum.voters.size() == 1)
         co_return fail(ErrorCode::kInvalidRequest, "broker " + name + " is the only voter");
     client::ClusterAdmin admin(session.cluster);
     SEALANE_CO_CHECK(co_await admin.remove_voter(broker, voter->directory, session.deadline));
     note(
-        "broker " + name + " votes no more; " + std::to_string(quorum.voters.size() - 1) +
+        "broker " + name + " is no longer a voter; " + std::to_string(quorum.voters.size() - 1) +
         " voter(s) are left"
     );
     co_return Status{};
@@ -58,11 +58,11 @@ Task<Result<ClusterState>> await_end(
         if (session.context.world.now() >= limit || session.context.interrupted()) {
             co_return fail(
                 ErrorCode::kInvalidRequest,
-                name + " runs; stop it (SIGTERM), then: sealane cluster remove " +
+                name + " is running; stop it (SIGTERM), then run: sealane cluster remove " +
                     std::to_string(broker.value) + " " + session.access
             );
         }
-        progress.update("waiting until " + name + " has ended");
+        progress.update("waiting until " + name + " has stopped");
         co_await session.context.world.sleep(500ms);
         SEALANE_CO_TRY(
             state, co_await read_cluster_state(session.cluster, session.access, session.deadline)
@@ -95,8 +95,8 @@ Task<Result<ExitCode>> remove(ClusterSession& session) {
         co_return fail(
             ErrorCode::kInvalidRequest,
             "broker " + id +
-                " is a voter of the metadata quorum; take its vote away as well: "
-                "sealane cluster remove " +
+                " is a voter of the metadata quorum; to remove it from the quorum too: sealane "
+                "cluster remove " +
                 id + " --voter " + session.access
         );
     }
@@ -106,7 +106,7 @@ Task<Result<ExitCode>> remove(ClusterSession& session) {
     client::ClusterAdmin admin(session.cluster);
     if (state.broker(broker) != nullptr)
         SEALANE_CO_CHECK(co_await admin.unregister_broker(broker, session.deadline));
-    progress.done("broker " + id + " is no part of " + session.name + " any more");
+    progress.done("broker " + id + " has been removed from " + session.name);
     co_return ExitCode::kOk;
 }
 
@@ -133,7 +133,7 @@ Task<Result<ExitCode>> add_voter(ClusterSession& session) {
     );
     SEALANE_CO_TRY(const QuorumState quorum, known_quorum(state));
     if (quorum.voter(broker) != nullptr) {
-        note(name + " votes already");
+        note(name + " is already a voter");
         co_return ExitCode::kOk;
     }
     const auto observer = std::ranges::find(quorum.observers, broker, &QuorumNode::id);
@@ -174,7 +174,7 @@ Result<std::optional<std::vector<TopicPartition>>> chosen_partitions(
     const std::int64_t only = invocation.number("partition");
     if (topics.empty()) {
         if (invocation.has("partition"))
-            return fail(ErrorCode::kBadConfig, "--partition of which topic? --topic=TOPIC");
+            return fail(ErrorCode::kBadConfig, "--partition needs --topic=TOPIC");
         return std::nullopt;
     }
     std::vector<TopicPartition> chosen;
@@ -245,8 +245,8 @@ std::string loss_text(
         return text + "loss       none: it has every acknowledged record\n";
     }
     return text + "loss       every record acknowledged after broker " + candidate +
-           " left the in-sync replicas, for ever; consumers\n"
-           "           behind the new end go back to it. Complete logs lie on broker(s) " +
+           " left the in-sync replicas, permanently; consumers\n"
+           "           past the new end are reset to it. Complete logs are on broker(s) " +
            brokers_named(election.may_have_more) + ": start one of them, and nothing is lost\n";
 }
 
@@ -324,9 +324,10 @@ CommandSpec broker_command(
 std::vector<CommandSpec> membership_commands() {
     CommandSpec removal = broker_command(
         "remove",
-        "Take a stopped, empty broker out of a cluster",
-        "Refused while it holds replicas (drain it first), while it votes (--voter takes its vote "
-        "away)\nand while it runs.",
+        "Remove a stopped, empty broker from a cluster",
+        "The command refuses while the broker is running, holds replicas (drain it first), or is a "
+        "voter\n"
+        "(--voter removes it from the quorum).",
         remove
     );
     removal.flags.insert(removal.flags.begin(), "voter");
@@ -334,25 +335,24 @@ std::vector<CommandSpec> membership_commands() {
         std::move(removal),
         broker_command(
             "voter add",
-            "Let a broker vote in the metadata quorum",
-            "It must run and follow the metadata log: sealane cluster info shows it as observer.",
+            "Add a broker to the voters of the metadata quorum",
+            "The broker must be running, and `sealane cluster info` must show it as an observer.",
             add_voter
         ),
         broker_command(
             "voter remove",
-            "Take a broker's vote in the metadata quorum away",
-            "The broker goes on serving. A majority of the voters must run.",
+            "Remove a broker from the voters of the metadata quorum",
+            "The broker keeps serving clients. A majority of the voters must be running.",
             remove_voter
         ),
         cluster_command({
             .words = "elect",
-            .summary = "Let preferred replicas lead, or force a leader and accept the loss",
-            .details =
-                "Without flags every partition gets its first replica as leader where that one is "
-                "in sync.\n"
-                "--unclean is for one partition that has no leader: what would be lost is printed "
-                "first,\n"
-                "and nothing is done without --yes.",
+            .summary = "Elect preferred leaders, or force an unclean election",
+            .details = "Without flags, each partition's first replica becomes its leader if it is "
+                       "in sync. --unclean is\n"
+                       "for one partition that has no leader, and may lose acknowledged records. "
+                       "It prints what would be\n"
+                       "lost, and does nothing without --yes.",
             .flags = {"topic", "partition", "unclean", "yes"},
             .body = elect,
         }),

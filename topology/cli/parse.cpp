@@ -160,12 +160,12 @@ Status check_arguments(const CommandSpec& command, const Invocation& invocation)
     const std::string usage = "usage: sealane " + command.words +
                               (command.arguments.empty() ? "" : " ") + command.arguments;
     if (invocation.arguments.size() < command.arguments_min) {
-        return fail(ErrorCode::kBadConfig, "something is missing; " + usage);
+        return fail(ErrorCode::kBadConfig, "an argument is missing; " + usage);
     }
     if (invocation.arguments.size() > command.arguments_max) {
         return fail(
             ErrorCode::kBadConfig,
-            "'" + invocation.arguments[command.arguments_max] + "' is one too many; " + usage
+            "'" + invocation.arguments[command.arguments_max] + "' is an extra argument; " + usage
         );
     }
     for (const auto& [name, values] : invocation.flags) {

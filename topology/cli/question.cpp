@@ -23,7 +23,7 @@ bool can_ask() {
 }
 
 Task<bool> ask_yes(CommandContext context, std::string question) {
-    note(question + " Type yes to go on:");
+    note(question + " Type yes to continue:");
     std::string answer;
     while (!answer.ends_with('\n')) {
         while (!has_input()) {

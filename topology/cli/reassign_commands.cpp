@@ -110,11 +110,11 @@ Task<Result<ExitCode>> plan(ClusterSession& session) {
     note(plan_summary(moves, bytes_of(moves, disks)));
     if (invocation.has("to")) {
         note(
-            "carry it out: sealane cluster reassign apply " + invocation.text("to") + " " +
+            "to run it: sealane cluster reassign apply " + invocation.text("to") + " " +
             session.access
         );
     } else {
-        note("keep it in a file with --to=plan.json, then: sealane cluster reassign apply");
+        note("save it with --to=plan.json, then run: sealane cluster reassign apply");
     }
     co_return ExitCode::kOk;
 }
@@ -131,13 +131,13 @@ Task<Result<ExitCode>> apply(ClusterSession& session) {
     SEALANE_CO_TRY(const ReassignmentPlan moves, check_assignment(state, assignment));
     Progress progress(invocation.enabled("quiet"));
     if (moves.empty()) {
-        progress.done(session.name + " is so already: nothing to move");
+        progress.done(session.name + " already matches the plan: nothing to move");
         co_return ExitCode::kOk;
     }
     // The way back, written before the first step.
     const std::string before = file + ".before";
     SEALANE_CO_CHECK(write_file(before, reassignment_json(moves, PlanSide::kFrom)));
-    progress.done("what is now is kept in " + before);
+    progress.done("the current assignment is saved in " + before);
     SEALANE_CO_CHECK(co_await carry_out(session, moves, progress, patient_deadline(session)));
     progress.done("moved " + std::to_string(moves.size()) + " partition(s) of " + session.name);
     co_return ExitCode::kOk;
@@ -206,7 +206,7 @@ Task<Result<ExitCode>> reassign_status(ClusterSession& session) {
             boost::json::object{{"cluster", session.name}, {"reassignments", std::move(rows)}}
         );
     } else if (table.empty()) {
-        note("nothing moves in " + session.name);
+        note("no reassignment is in progress in " + session.name);
     } else {
         print(table.text());
     }
@@ -219,7 +219,7 @@ Task<Result<ExitCode>> cancel(ClusterSession& session) {
     std::vector<client::PartitionTarget> targets;
     for (const auto& one : ongoing) targets.push_back({one.partition, std::nullopt});
     if (targets.empty()) {
-        note("nothing moves in " + session.name);
+        note("no reassignment is in progress in " + session.name);
         co_return ExitCode::kOk;
     }
     SEALANE_CO_TRY(
@@ -237,7 +237,7 @@ Task<Result<ExitCode>> cancel(ClusterSession& session) {
             Error(outcome.error, outcome.message).to_string()
         );
     }
-    note("gave up the moves of " + std::to_string(ongoing.size()) + " partition(s)");
+    note("cancelled the reassignment of " + std::to_string(ongoing.size()) + " partition(s)");
     co_return code;
 }
 
@@ -284,7 +284,7 @@ Task<Result<ExitCode>> drain(ClusterSession& session) {
     }
     co_return fail(
         ErrorCode::kReassignmentInProgress,
-        name + " gets new replicas as fast as it gives them away; stop making topics, then again"
+        name + " gets new replicas as fast as they are moved away; stop creating topics, and rerun"
     );
 }
 
@@ -294,42 +294,43 @@ std::vector<CommandSpec> reassign_commands() {
     return {
         cluster_command({
             .words = "reassign plan",
-            .summary = "Plan moves that balance replicas and leaders over brokers and racks",
-            .details =
-                "Moves as few replicas as it can. --exclude empties brokers, --replication-factor "
-                "changes\n"
-                "how many replicas each partition has. With --to the plan is written in the format "
-                "of\n"
-                "kafka-reassign-partitions. Nothing is changed.",
+            .summary =
+                "Plan a reassignment that balances replicas and leaders over brokers and racks",
+            .details = "The plan moves as few replicas as possible. --exclude empties brokers, and "
+                       "--replication-factor\n"
+                       "changes the number of replicas of each partition. --to writes the plan in "
+                       "the format of\n"
+                       "kafka-reassign-partitions. Nothing is changed.",
             .flags = {"exclude", "topic", "replication-factor", "to"},
             .body = plan,
         }),
         cluster_command({
             .words = "reassign apply",
             .arguments = "FILE",
-            .summary = "Carry out a plan and show its progress",
-            .details = "What is now is kept in FILE.before; applying that goes back. The cluster "
-                       "goes on moving\n"
-                       "when this command is interrupted; typed again, it goes on watching.",
+            .summary = "Run a reassignment plan and show its progress",
+            .details = "The current assignment is saved in FILE.before; apply that file to roll "
+                       "back. The reassignment\n"
+                       "continues if this command is interrupted. Rerun the command to watch it.",
             .arguments_min = 1,
             .arguments_max = 1,
             .body = apply,
         }),
         cluster_command({
             .words = "reassign status",
-            .summary = "List the partitions that are being moved",
+            .summary = "List the partitions that are being reassigned",
             .body = reassign_status,
         }),
         cluster_command({
             .words = "reassign cancel",
-            .summary = "Give up every move that is under way; replicas go back",
+            .summary = "Cancel all reassignments in progress, restoring the previous replicas",
             .body = cancel,
         }),
         cluster_command({
             .words = "drain",
             .arguments = "BROKER",
             .summary = "Move every replica and leadership off a broker",
-            .details = "Works for a dead broker too. Interrupted, it goes on when typed again.",
+            .details = "This also works for a broker that is down. Rerun the command to resume "
+                       "after an interruption.",
             .arguments_min = 1,
             .arguments_max = 1,
             .body = drain,

@@ -24,19 +24,19 @@ Result<std::pair<TopicPartition, std::vector<BrokerId>>> parse_entry(
         return fail(ErrorCode::kBadConfig, where + ": " + what);
     };
     const json::object* object = entry.if_object();
-    if (object == nullptr) return wrong("is no object");
+    if (object == nullptr) return wrong("is not an object");
     const json::value* topic = object->if_contains("topic");
-    if (topic == nullptr || !topic->is_string()) return wrong("'topic' is missing or no text");
+    if (topic == nullptr || !topic->is_string()) return wrong("'topic' is missing or not a string");
     const auto partition = small_number(object->if_contains("partition"));
-    if (!partition) return wrong("'partition' is missing or no number");
+    if (!partition) return wrong("'partition' is missing or not a number");
     const json::value* replicas = object->if_contains("replicas");
     if (replicas == nullptr || !replicas->is_array())
-        return wrong("'replicas' is missing or no list");
+        return wrong("'replicas' is missing or not a list");
     std::pair<TopicPartition, std::vector<BrokerId>> read;
     read.first = {std::string(topic->get_string()), PartitionId(*partition)};
     for (const json::value& replica : replicas->get_array()) {
         const auto id = small_number(&replica);
-        if (!id) return wrong("'replicas' holds something that is no broker's number");
+        if (!id) return wrong("'replicas' contains something that is not a broker id");
         read.second.emplace_back(*id);
     }
     return read;
@@ -63,7 +63,7 @@ Result<Assignment> parse_reassignment(const std::string& text, const std::string
     boost::system::error_code broken;
     const json::value document = json::parse(text, broken);
     if (broken)
-        return fail(ErrorCode::kBadConfig, file + " does not read as JSON: " + broken.message());
+        return fail(ErrorCode::kBadConfig, file + " is not valid JSON: " + broken.message());
     const json::object* root = document.if_object();
     const json::value* partitions = root == nullptr ? nullptr : root->if_contains("partitions");
     if (partitions == nullptr || !partitions->is_array()) {

@@ -41,9 +41,9 @@ Error still_moving(const ClusterSession& session, ErrorCode code, std::size_t le
     return {
         code,
         std::to_string(left) +
-            " partition(s) still move, and the cluster goes on by itself; look again: sealane "
-            "cluster reassign status " +
-            session.access + "; give it up: sealane cluster reassign cancel " + session.access
+            " partition(s) are still being reassigned, and the cluster continues by itself. To "
+            "watch: sealane cluster reassign status " +
+            session.access + "; to cancel: sealane cluster reassign cancel " + session.access
     };
 }
 
@@ -104,7 +104,8 @@ Task<Status> carry_out(
     if (refused > 0) {
         co_return fail(
             ErrorCode::kInvalidRequest,
-            std::to_string(refused) + " of " + std::to_string(plan.size()) + " moves were refused"
+            std::to_string(refused) + " of " + std::to_string(plan.size()) +
+                " reassignments were refused"
         );
     }
     co_return Status{};

@@ -21,7 +21,9 @@ runtime::Task<ExitCode> reference(CommandContext context) {
     const auto& arguments = context.invocation.arguments;
     const std::string form = arguments.empty() ? "markdown" : arguments.front();
     if (form != "markdown" && form != "man") {
-        print_error({ErrorCode::kBadConfig, "the reference comes as markdown or man, not " + form});
+        print_error(
+            {ErrorCode::kBadConfig, "the reference is available as markdown or man, not " + form}
+        );
         co_return ExitCode::kUsage;
     }
     print(form == "man" ? manual_page() : reference_markdown());

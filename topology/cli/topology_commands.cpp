@@ -65,7 +65,7 @@ Task<ExitCode> explain(CommandContext context) {
     }
     print(
         std::string(rule->id) + ": " + std::string(rule->title) + "\n\n" +
-        std::string(rule->explanation) + "\n\nTo mend: " + std::string(rule->mend) + "\n"
+        std::string(rule->explanation) + "\n\nTo fix it: " + std::string(rule->mend) + "\n"
     );
     co_return ExitCode::kOk;
 }
@@ -149,11 +149,14 @@ std::vector<CommandSpec> topology_commands() {
         ),
         command("topology graph", "Draw a topology", {"format", "to"}, graph),
         command(
-            "topology status", "Show how the live clusters and links stand", {"exit-code"}, status
+            "topology status",
+            "Show the live state of the topology's clusters and links",
+            {"exit-code"},
+            status
         ),
         {.words = "topology explain",
          .arguments = "RULE",
-         .summary = "Explain a rule of the verifier",
+         .summary = "Explain a validation rule",
          .details = "",
          .flags = {},
          .arguments_min = 1,

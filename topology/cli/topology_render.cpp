@@ -80,7 +80,7 @@ Task<ExitCode> render(CommandContext context) {
     const auto topology = sound_topology(context, "nothing was written");
     if (!topology) co_return refused(topology.error());
     if (!context.invocation.has("to"))
-        co_return refused({ErrorCode::kBadConfig, "where to? --to=DIR"});
+        co_return refused({ErrorCode::kBadConfig, "name the output folder: --to=DIR"});
     const fs::path into = context.invocation.text("to");
     const auto folders = host_folders(*topology);
     if (!folders) co_return refused(folders.error());
@@ -99,7 +99,7 @@ Task<ExitCode> render(CommandContext context) {
     }
     print(table.text());
     if (whole) co_return ExitCode::kOk;
-    note("make the keys with: sealane domain issue DOMAIN, then render again");
+    note("create the keys with `sealane domain issue DOMAIN`, then rerun");
     co_return ExitCode::kUnhealthy;
 }
 
@@ -109,11 +109,11 @@ std::vector<CommandSpec> render_commands() {
     return {
         {.words = "topology render",
          .arguments = "[FILE]",
-         .summary = "Write what each host needs in /etc/sealane: configurations and keys",
-         .details =
-             "A folder for each broker and each domain's mirror. Copy it to its host, as in\n"
-             "  rsync -a hosts/korea-1/ root@broker1.korea.example:/etc/sealane/\n"
-             "Files that are as they were stay untouched. A domain's CA key is never copied.",
+         .summary = "Write the configurations and keys that each host needs in /etc/sealane",
+         .details = "Writes one folder for each broker and for each domain's mirror. Copy a folder "
+                    "to its host, as in\n"
+                    "  rsync -a hosts/korea-1/ root@broker1.korea.example:/etc/sealane/\n"
+                    "Unchanged files are not rewritten. A domain's CA key is never copied.",
          .flags = {"topology", "to"},
          .arguments_min = 0,
          .arguments_max = 1,

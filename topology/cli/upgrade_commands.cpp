@@ -91,15 +91,16 @@ std::vector<BrokerId> older(const Upgrade& upgrade) {
 
 std::string next_step(const ClusterSession& session, const Upgrade& upgrade) {
     if (!upgrade.silent.empty()) {
-        return who(upgrade.silent) + " did not say what they know: start them, or take them out (" +
+        return who(upgrade.silent) +
+               " did not report their versions: start them, or remove them (" +
                "sealane cluster remove)\n";
     }
     if (const auto behind = older(upgrade); !behind.empty()) {
         return who(behind) + " run an older version; restart them with the new one\n";
     }
     if (to_raise(upgrade).empty())
-        return "All brokers are of one version, and all of it is in use.\n";
-    return "All brokers are of one version. Going back is possible until:\n"
+        return "All brokers run the same version, and the upgrade is finalized.\n";
+    return "All brokers run the same version. A downgrade is possible until you run:\n"
            "  sealane cluster upgrade finish " +
            session.access + "\n";
 }
@@ -145,7 +146,8 @@ Task<Result<ExitCode>> finish(ClusterSession& session) {
     }
     if (raised.empty()) {
         note(
-            "nothing to finish: everything that the brokers of " + session.name + " know is in use"
+            "nothing to finalize: every feature that the brokers of " + session.name +
+            " support is enabled"
         );
         co_return ExitCode::kOk;
     }
@@ -160,8 +162,8 @@ Task<Result<ExitCode>> finish(ClusterSession& session) {
     }
     if (const auto ends = co_await confirm(
             session.context,
-            changes + ". Afterwards brokers of the version before cannot join " + session.name +
-                " any more.",
+            changes + ". Afterwards, brokers of the previous version can no longer join " +
+                session.name + ".",
             "sealane cluster upgrade finish --yes " + session.access
         )) {
         co_return *ends;
@@ -185,15 +187,17 @@ std::vector<CommandSpec> upgrade_commands() {
     return {
         cluster_command({
             .words = "upgrade status",
-            .summary = "Show which features wait for all brokers to be of the new version",
-            .details = "Brokers are restarted with the new version one after the other; until "
-                       "upgrade finish the old one\nmay come back.",
+            .summary = "Show which features are waiting for a rolling upgrade to be finalized",
+            .details = "Restart the brokers with the new version one at a time. They can be "
+                       "downgraded until you run\n"
+                       "`sealane cluster upgrade finish`.",
             .body = upgrade_status,
         }),
         cluster_command({
             .words = "upgrade finish",
-            .summary = "Use what only the new version has; the old one cannot come back then",
-            .details = "Refused while a broker is of an older version or does not answer.",
+            .summary = "Finalize the upgrade; brokers cannot be downgraded afterwards",
+            .details =
+                "The command refuses while a broker runs an older version or does not answer.",
             .flags = {"yes"},
             .body = finish,
         }),

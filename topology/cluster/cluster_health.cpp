@@ -254,9 +254,9 @@ class Judge {
         find(
             severity,
             "few-replicas",
-            count_of(which.size(), "partition") + " would stop with one broker" +
+            count_of(which.size(), "partition") + " would be unavailable without one broker" +
                 (meaning.empty() ? "" : ", " + meaning) + ": " + first_names(which),
-            "copy them to more: " +
+            "add replicas: " +
                 command(
                     "reassign plan --replication-factor=" + std::to_string(replicas) +
                     " --topic=" + topics + " --to=plan.json"
@@ -294,7 +294,8 @@ class Judge {
                 ClusterVerdict::kDegraded,
                 "broker",
                 "broker " + text + " holds " +
-                    count_of(static_cast<std::size_t>(load.holds), "replica") + " and is not there",
+                    count_of(static_cast<std::size_t>(load.holds), "replica") +
+                    " and is not registered",
                 "start it, or move its replicas away: " + command("drain " + text)
             );
         }
@@ -309,8 +310,8 @@ class Judge {
                 "link",
                 count_of(static_cast<std::size_t>(expired.records), "record") +
                     " expired before link " + expired.link +
-                    " carried them: " + first_names(expired.partitions),
-                "start its mirror; for a link that is gone: " +
+                    " replicated them: " + first_names(expired.partitions),
+                "start its mirror; if the link has been removed: " +
                     command("release '" + expired.link + "'")
             );
         }
@@ -323,7 +324,8 @@ class Judge {
                 ClusterVerdict::kUnavailable,
                 "quorum",
                 "the metadata quorum does not answer (" + state_.quorum_error +
-                    "): nothing can be created, moved or elected; what has a leader is served",
+                    "): no topic can be created and no leader elected; partitions that have a "
+                    "leader are still served",
                 "start the voters; a majority of them must run"
             );
             return;
@@ -349,8 +351,8 @@ class Judge {
             "quorum",
             count_of(silent.size(), "voter") + " of " + std::to_string(quorum.voters.size()) +
                 " silent: " + id_list(silent) +
-                (silent.size() >= spare ? "; the loss of one more stops every change" : ""),
-            "start it, or let another one vote: sealane help cluster voter"
+                (silent.size() >= spare ? "; losing one more stops all metadata changes" : ""),
+            "start it, or add another voter: sealane help cluster voter"
         );
     }
 

@@ -95,7 +95,7 @@ void for_nodes(const QuorumState& quorum, const auto& each) {
 std::string quorum_text(const ClusterState& state) {
     if (!state.quorum) {
         return state.quorum_error.empty()
-                   ? "quorum    not told by this cluster\n"
+                   ? "quorum    not reported by this cluster\n"
                    : "quorum    does not answer: " + state.quorum_error + "\n";
     }
     const QuorumState& quorum = *state.quorum;

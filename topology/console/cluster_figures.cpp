@@ -260,8 +260,8 @@ Task<Result<json::object>> ClusterFigures::answer(std::string cluster, std::stri
     const ClusterMeasure& first = found->second.front();
     const ClusterMeasure& last = found->second.back();
     json::array care;
-    add_care(state, health.leaderless, "no leader: neither read nor written", care);
-    add_care(state, health.under_min_in_sync, "refuses acks=all: too few replicas in sync", care);
+    add_care(state, health.leaderless, "no leader: cannot be read or written", care);
+    add_care(state, health.under_min_in_sync, "refuses acks=all: too few in-sync replicas", care);
     add_care(state, health.under_replicated, "a replica is out of sync", care);
     answer["brokers"] = broker_rows(state, first, last);
     answer["care"] = std::move(care);

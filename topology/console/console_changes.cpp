@@ -69,9 +69,10 @@ Task<Result<json::object>> ConsoleChanges::rehearse(telemetry::HttpRequest reque
     const std::string& name = link->name.value;
     if (link->kind != LinkKind::kReplica)
         co_return fail(
-            ErrorCode::kInvalidRequest, name + " is no replica link: nothing to rehearse"
+            ErrorCode::kInvalidRequest,
+            name + " is not a replica link: there is nothing to rehearse"
         );
-    if (rehearses_) co_return fail(ErrorCode::kInvalidRequest, "a rehearsal is under way");
+    if (rehearses_) co_return fail(ErrorCode::kInvalidRequest, "a rehearsal is in progress");
     std::error_code failure;
     std::filesystem::create_directories(drills_home(), failure);
     const std::string program = std::filesystem::read_symlink("/proc/self/exe", failure).string();

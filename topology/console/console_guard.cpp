@@ -46,15 +46,16 @@ HttpResponse refusal(std::string_view why) {
 std::optional<HttpResponse> ConsoleGuard::refuse(
     const HttpRequest& request, const runtime::Peer& peer
 ) const {
-    if (!principals && !is_asked_as_local(request.host)) return refusal("ask for 127.0.0.1");
+    if (!principals && !is_asked_as_local(request.host))
+        return refusal("open the console at 127.0.0.1");
     if (principals && !principals->contains(peer.principal))
         return refusal(
             peer.principal == runtime::Peer().principal
-                ? "show the certificate of the domain's operator"
-                : peer.principal + " is no operator of this domain"
+                ? "present the certificate of the domain's operator"
+                : peer.principal + " is not an operator of this domain"
         );
     if (is_from_elsewhere(request, principals ? "https://" : "http://"))
-        return refusal("other pages get nothing here");
+        return refusal("requests from other sites are refused");
     const bool knows = identity::equal_in_constant_time(request.header("X-Sealane-Key"), key);
     if (needs_key(request) && !knows)
         return refusal("open the whole address that sealane console has printed");

@@ -91,7 +91,7 @@ json::object cluster_row(
         row["verdict"] = name_of(verdict);
         if (seen->state) row["partitions"] = seen->state->partitions.size();
         if (!seen->trouble.empty())
-            findings.push_back(finding("it does not answer everything: " + seen->trouble, ""));
+            findings.push_back(finding("some requests failed: " + seen->trouble, ""));
         for (const HealthFinding& one : seen->health.findings)
             findings.push_back(finding(one, start));
     }

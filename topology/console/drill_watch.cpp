@@ -137,7 +137,7 @@ void DrillWatch::show(const std::string& drill) {
     const json::value verdict = field(known.report, "verdict");
     if (state.phase == DrillPhase::kEnded && !verdict.is_null()) row["verdict"] = verdict;
     if (broke_off(state)) {
-        row["verdict"] = "broke off";
+        row["verdict"] = "interrupted";
         row["next"] = "sealane drill abort" + link;
     }
     state_.put("drills", std::move(row));
@@ -147,7 +147,7 @@ Result<json::object> DrillWatch::answer(const std::string& name) const {
     const auto found = drills_.find(name);
     const json::object* row = state_.board().row("drills", name);
     if (found == drills_.end() || row == nullptr)
-        return fail(ErrorCode::kNotFound, "the clusters know of no drill " + name);
+        return fail(ErrorCode::kNotFound, "the clusters have recorded no drill " + name);
     return json::object{
         {"drill", *row},
         {"events", events_of(*found->second.state)},

@@ -61,10 +61,10 @@ Task<Result<std::string>> start_at(DemoRun& run, std::uint16_t port, Instant dea
         if (!is_running(console.pid, console.program))
             co_return fail(
                 ErrorCode::kUnknownServerError,
-                "the console ended at start: " + read_text_file(log_of(run.home)).value_or("")
+                "the console exited at start: " + read_text_file(log_of(run.home)).value_or("")
             );
         if (run.context.world.now() >= deadline)
-            co_return fail(ErrorCode::kDeadlineExceeded, "the console does not serve yet");
+            co_return fail(ErrorCode::kDeadlineExceeded, "the console is not serving yet");
         co_await run.context.world.sleep(kLookAtConsole);
     }
     co_return printed_address(run.home);

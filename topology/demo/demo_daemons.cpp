@@ -100,7 +100,7 @@ Task<Status> await_daemon(runtime::World& world, DemoProcess& process, Instant d
         if (!is_running(process.pid, process.program)) {
             co_return fail(
                 ErrorCode::kUnknownServerError,
-                process.name + " ended at start: " + last_lines(read_text(log_of(process)), 4)
+                process.name + " exited at start: " + last_lines(read_text(log_of(process)), 4)
             );
         }
         if (world.now() >= deadline) {

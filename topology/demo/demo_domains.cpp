@@ -32,7 +32,7 @@ DomainUser demo_domain_user(std::size_t index) {
 Status make_owned_directory(const std::string& path, const DomainUser& user) {
     std::error_code failure;
     std::filesystem::create_directories(path, failure);
-    if (failure) return fail(ErrorCode::kIo, "cannot make " + path + ": " + failure.message());
+    if (failure) return fail(ErrorCode::kIo, "cannot create " + path + ": " + failure.message());
     if (chmod(path.c_str(), 0750) != 0)
         return fail(ErrorCode::kIo, "chmod " + path + ": " + std::strerror(errno));
     return give_to(path, user);

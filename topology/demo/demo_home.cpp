@@ -56,7 +56,7 @@ Result<DemoState> DemoHome::load() const {
     if (broken || !document.is_object() || !document.as_object().contains("processes")) {
         return fail(
             ErrorCode::kMalformed,
-            state_file() + " does not read as JSON; end its processes and remove " + directory_
+            state_file() + " is not valid JSON; stop its processes and remove " + directory_
         );
     }
     DemoState state;

@@ -129,13 +129,13 @@ Status prepare_home(const DemoHome& home) {
     std::error_code failure;
     std::filesystem::create_directories(home.run_directory(), failure);
     if (failure)
-        return fail(ErrorCode::kIo, "cannot make " + home.directory() + ": " + failure.message());
+        return fail(ErrorCode::kIo, "cannot create " + home.directory() + ": " + failure.message());
     if (geteuid() == 0 && !reachable_by_others(home.topology_file())) {
         return fail(
             ErrorCode::kBadConfig,
             home.directory() +
-                " lies in a folder closed to the users that the demo's processes run under; "
-                "choose another: --home=/var/lib/sealane/demo"
+                " is in a folder that the demo's users cannot enter; choose another: "
+                "--home=/var/lib/sealane/demo"
         );
     }
     // Where two domains' halves meet: the shared group makes and reaches sockets there.

@@ -26,11 +26,12 @@ Status check_certificate_names(const Topology& topology) {
                         file,
                         " does not name ",
                         address->host,
-                        ", where clients look for broker ",
+                        ", the advertised host of broker ",
                         std::to_string(broker.id),
                         " of ",
                         cluster.name.value,
-                        ": they would refuse it; make keys with: sealane domain issue ",
+                        ": clients would refuse it; issue new certificates with: sealane domain "
+                        "issue ",
                         domain->name.value
                     )
                 );

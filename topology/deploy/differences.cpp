@@ -50,7 +50,7 @@ void find_missing_brokers(const Cluster& cluster, const ClusterState& state, Dif
         if (seen != nullptr && !seen->fenced) continue;
         found.push_back(
             {"broker " + std::to_string(broker.id) + " of " + cluster.name.value +
-                 (seen != nullptr ? " is away" : " has never joined its cluster"),
+                 (seen != nullptr ? " is down" : " has never joined its cluster"),
              "sealane cluster health --cluster=" + cluster.name.value}
         );
     }
@@ -71,7 +71,7 @@ void find_strange_links(
         const std::string name = text_of(*one, "link");
         if (topology.find_link(name) != nullptr) continue;
         found.push_back(
-            {"the mirror of domain " + domain + " carries link " + name +
+            {"the mirror of domain " + domain + " runs link " + name +
                  ", which is not in the topology file",
              "sealane topology plan"}
         );
@@ -107,9 +107,9 @@ Task<Status> find_changed_settings(
         found.push_back(
             {key + " of " + cluster.name.value + " was changed at broker " + id_list(brokers) +
                  (value ? " to " + *value : "") +
-                 (wanted != nullptr ? "; the file says " + *wanted : "; the file does not say it"),
-             "put it into `options` of " + cluster.name.value +
-                 ", or take it back: kafka-configs --entity-type brokers --alter --delete-config " +
+                 (wanted != nullptr ? "; the file says " + *wanted : "; the file does not set it"),
+             "add it to `options` of " + cluster.name.value +
+                 ", or revert it: kafka-configs --entity-type brokers --alter --delete-config " +
                  key}
         );
     }
@@ -120,11 +120,11 @@ Difference difference_of(const PlannedProcess& process) {
     std::string what = process.name + " on " + process.process.host;
     const auto files = process.changed();
     if (!process.there.active) {
-        what += " does not run";
+        what += " is not running";
     } else if (!files.empty()) {
-        what += " has another " + files.front()->path;
+        what += " has a different " + files.front()->path;
     } else {
-        what += " began before its " + process.wanted.front().path + " was changed";
+        what += " started before its " + process.wanted.front().path + " was changed";
     }
     return {std::move(what), "sealane topology plan"};
 }

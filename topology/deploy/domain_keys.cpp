@@ -60,7 +60,7 @@ Result<identity::Credential> make_domain_authority(
     const std::string key = authority_key(domain);
     for (const std::string& file : {certificate, key}) {
         if (std::filesystem::exists(file))
-            return fail(ErrorCode::kDuplicateResource, file + " is there already and stays");
+            return fail(ErrorCode::kDuplicateResource, file + " already exists and is kept");
     }
     const std::string& name = domain.name.value;
     SEALANE_TRY(auto made, identity::make_authority({name + " authority", name}, validity));

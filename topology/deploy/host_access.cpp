@@ -115,7 +115,7 @@ Status ended(int status, const std::string& complaint) {
     const std::string said = last_line(complaint);
     const std::string code = WIFEXITED(status) ? concat("status ", WEXITSTATUS(status))
                                                : concat("signal ", WTERMSIG(status));
-    return fail(ErrorCode::kIo, said.empty() ? "the command ended with " + code : said);
+    return fail(ErrorCode::kIo, said.empty() ? "the command exited with " + code : said);
 }
 
 }  // namespace

@@ -54,7 +54,7 @@ std::string process_text(const PlannedProcess& one) {
             text += "      " + line + "\n";
     }
     if (one.there.unread)
-        text += "  ! " + one.wanted.front().path + " has changed since the process began\n";
+        text += "  ! " + one.wanted.front().path + " has changed since the process started\n";
     if (one.action() == ServiceAction::kNone) return text;
     return text + "  then " + std::string(name_of(one.action())) + " " + one.process.unit + "\n";
 }
@@ -108,7 +108,7 @@ Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
             if (!content) {
                 return fail(
                     ErrorCode::kNotFound,
-                    content.error().detail() + "; make keys with: sealane domain issue " +
+                    content.error().detail() + "; create keys with: sealane domain issue " +
                         folder.domain
                 );
             }
@@ -132,7 +132,7 @@ Task<void> look_at_hosts(
             one.trouble = known->second;
             continue;
         }
-        progress.update("looking at " + host);
+        progress.update("checking " + host);
         const auto answer = co_await run_on_host(
             context,
             topology.reach,
@@ -149,7 +149,7 @@ Task<void> look_at_hosts(
             one.there = *std::move(state);
         }
     }
-    progress.done("looked at " + std::to_string(all.size()) + " processes");
+    progress.done("checked " + std::to_string(all.size()) + " processes");
 }
 
 std::string plan_text(const std::vector<PlannedProcess>& all) {

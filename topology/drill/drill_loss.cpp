@@ -32,8 +32,8 @@ Task<Status> run_shell(OperationContext context, std::string command) {
                                              : "signal " + std::to_string(WTERMSIG(ended));
     co_return fail(
         ErrorCode::kInvalidRequest,
-        "the command that is to end the primary failed (" + how +
-            "), and nothing was moved: " + command
+        "the command to stop the primary failed (" + how +
+            "), and no failover was started: " + command
     );
 }
 
@@ -45,16 +45,16 @@ Task<Result<std::string>> lose(
     Instruct instruct
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(primary));
-    if (!co_await answers(*cluster)) co_return primary + " does not answer any more";
+    if (!co_await answers(*cluster)) co_return primary + " has already stopped answering";
     if (command.empty()) {
         instruct(
             "Now take " + primary +
-            " down, as this drill is to find it. It goes on by itself when nothing there answers."
+            " down. The drill continues by itself when no broker there answers."
         );
         co_return primary + " is taken down by hand";
     }
     SEALANE_CO_CHECK(co_await run_shell(context, command));
-    co_return primary + " is ended by " + command;
+    co_return primary + " is stopped by " + command;
 }
 
 }  // namespace

@@ -85,7 +85,7 @@ Task<Result<Part>> find_part(
     part.is_split = bound_in(before) != before.topics.end();
     if (!part.is_split && bound_in(whole) == whole.topics.end())
         co_return fail(
-            ErrorCode::kInvalidRequest, "link " + link + " does not carry " + topic + " any more"
+            ErrorCode::kInvalidRequest, "link " + link + " no longer replicates " + topic
         );
     part.topic = part.is_split ? *bound_in(before) : *bound_in(whole);
     const auto told = co_await ask_links(clusters.primary, part.name, deadline);
@@ -161,7 +161,7 @@ Task<Status> wait_for_ends(
         if (missing.empty()) co_return Status{};
         if (standby.world().now() + kLook >= deadline)
             co_return fail(
-                ErrorCode::kDeadlineExceeded, "the link does not carry the rest of " + missing
+                ErrorCode::kDeadlineExceeded, "the link has not replicated the rest of " + missing
             );
         if (!co_await standby.pause(kLook)) co_return fail(Error::stopped());
     }

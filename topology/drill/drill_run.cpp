@@ -52,7 +52,7 @@ class DrillSession {
         } else {
             ++result_.runs;
             is_begun_ = true;
-            mark("the drill goes on: " + std::string(name_of(result_.phase)));
+            mark("the drill resumes: " + std::string(name_of(result_.phase)));
             if (result_.phase != DrillPhase::kSetUp)
                 co_await learn_sent_probes(standby_, result_.plan.probes, result_.log);
         }
@@ -125,14 +125,14 @@ class DrillSession {
 
     Task<Status> set_up() {
         const ProbePlan& probes = result_.plan.probes;
-        hooks_.tell("making topic " + probes.topic + " in " + result_.plan.primary);
+        hooks_.tell("creating topic " + probes.topic + " in " + result_.plan.primary);
         client::Admin admin(primary_);
         client::NewTopic topic;
         topic.name = probes.topic;
         topic.partitions = probes.partitions;
         const Status made = co_await admin.create_topic(topic, world_.now() + kSetupLimit);
         if (!made && made.error().code() != ErrorCode::kTopicAlreadyExists) co_return made;
-        hooks_.tell("waiting until the link carries " + probes.topic);
+        hooks_.tell("waiting until the link replicates " + probes.topic);
         const Instant limit = world_.now() + kSetupLimit;
         client::Admin there(standby_);
         while (true) {
@@ -143,8 +143,8 @@ class DrillSession {
             if (world_.now() >= limit) {
                 co_return fail(
                     ErrorCode::kDeadlineExceeded,
-                    "link " + result_.plan.link + " does not carry topic " + probes.topic +
-                        "; does it run, and do its topics include it?"
+                    "link " + result_.plan.link + " does not replicate topic " + probes.topic +
+                        "; is it running, and do its topics include it?"
                 );
             }
             co_await world_.sleep(100ms);
@@ -165,7 +165,7 @@ class DrillSession {
         if (clients_.writer().acknowledged() == 0 || clients_.reader().delivered() == 0) {
             co_return fail(
                 ErrorCode::kDeadlineExceeded,
-                "no probe came through before the fault; nothing was killed"
+                "no probe was delivered before the fault; the primary was not stopped"
             );
         }
         result_.log.times.killed = world_.now();  // as far as anybody knows who goes on
@@ -177,7 +177,7 @@ class DrillSession {
         DrillTimes& times = result_.log.times;
         if (!is_begun_) times.killed = world_.now();
         if (plan.move == DrillMove::kSwitchover) {
-            mark(plan.primary + " hands over");
+            mark(plan.primary + " begins the switchover");
             co_return Status{};
         }
         if (result_.log.is_played) {
@@ -194,7 +194,7 @@ class DrillSession {
             if (!loss)
                 co_return fail(
                     ErrorCode::kDeadlineExceeded,
-                    plan.primary + " still answers: it was not lost, and nothing was moved"
+                    plan.primary + " still answers, so no failover was started"
                 );
             times.killed = last_sign_of_life(loss->last_answer.value_or(times.killed));
             pool_.set_silent(plan.primary, {ErrorCode::kDeadlineExceeded, "it does not answer"});
@@ -285,16 +285,16 @@ class DrillSession {
         while (!times.first_write || !times.first_read) {
             if (!times.first_write && clients_.writer().first_ack_by_standby()) {
                 times.first_write = clients_.writer().first_ack_by_standby();
-                mark("writers go on at " + result_.plan.standby);
+                mark("producers resume at " + result_.plan.standby);
             }
             if (!times.first_read && clients_.reader().first_new()) {
                 times.first_read = clients_.reader().first_new();
-                mark("readers go on at " + result_.plan.standby);
+                mark("consumers resume at " + result_.plan.standby);
             }
             if (world_.now() >= limit) {
                 co_return fail(
                     ErrorCode::kDeadlineExceeded,
-                    "clients did not go on at " + result_.plan.standby + " within a minute"
+                    "clients did not resume at " + result_.plan.standby + " within a minute"
                 );
             }
             co_await world_.sleep(2ms);

@@ -16,14 +16,15 @@ std::vector<std::string> missed_objectives(const DrillResult& result) {
         );
     if (result.refused == false)
         missed.push_back(
-            result.plan.primary + " took a record after " + result.plan.standby + " had taken over"
+            result.plan.primary + " accepted a record after " + result.plan.standby +
+            " had taken over"
         );
     if (findings.acked < findings.sent)
         missed.push_back(
             std::to_string(findings.sent - findings.acked) + " records were never acknowledged"
         );
     if (findings.reordered != 0)
-        missed.push_back(std::to_string(findings.reordered) + " records changed their order");
+        missed.push_back(std::to_string(findings.reordered) + " records were reordered");
     if (findings.skipped_by_consumer != 0) {
         missed.push_back(
             std::to_string(findings.skipped_by_consumer) +

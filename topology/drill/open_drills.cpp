@@ -65,7 +65,7 @@ runtime::Task<Result<std::string>> settle_link(
     if (state.switching_over) SEALANE_CO_CHECK(co_await abort_switchover(pool, link, {}, deadline));
     const bool may_be_down =
         drill.plan.move == DrillMove::kFailover && drill.phase >= DrillPhase::kFault;
-    co_return stays + (may_be_down ? "; start it again if the drill has ended it" : "");
+    co_return stays + (may_be_down ? "; start it again if the drill has stopped it" : "");
 }
 
 }  // namespace
@@ -79,7 +79,7 @@ runtime::Task<Result<std::optional<std::string>>> abort_drill(
     if (!open) co_return std::nullopt;
     SEALANE_CO_TRY(const std::string end, co_await settle_link(pool, link, *open, deadline));
     SEALANE_CO_CHECK(co_await close_drill(*primary, *standby, *open, end, deadline));
-    co_return open->plan.probes.topic + " is given up: " + end;
+    co_return open->plan.probes.topic + " is aborted: " + end;
 }
 
 }  // namespace sealane::topology

@@ -162,7 +162,7 @@ ReadinessCheck judge_groups(const std::string& standby, const GroupsSeen& groups
     check.what += "; missing: " + groups.missing.front();
     if (groups.missing.size() > 1)
         check.what += fmt::format(" and {} more", groups.missing.size() - 1);
-    check.mend = "their readers begin anew: let the link's groups name them";
+    check.mend = "their consumers would lose their positions: add them to the link's groups";
     return check;
 }
 

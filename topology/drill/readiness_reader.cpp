@@ -48,7 +48,7 @@ std::string mend_for(const Error& error, const std::string& cluster) {
         case ErrorCode::kPermissionDenied:
             return "add the operator to super.users of " + cluster;
         default:
-            return "start " + cluster + ", or mend the address in the topology";
+            return "start " + cluster + ", or correct the address in the topology";
     }
 }
 
@@ -83,7 +83,7 @@ Task<void> check_rights(ClusterPool& pool, std::string name, Checks& checks, Ins
         checks.push_back(
             {"rights",
              Verdict::kWarning,
-             name + " is Apache Kafka: after a failover it goes on taking writers when it is back",
+             name + " is Apache Kafka: after a failover it accepts writes again when it is back",
              "keep it off, or its clients away"}
         );
         co_return;
@@ -198,9 +198,9 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
         );
     }
     if (const std::string topic = uncarried(status); !topic.empty())
-        checks.push_back(
-            failed("topics", topic + " is not carried: its clients have nothing to move to")
-        );
+        checks.push_back(failed(
+            "topics", topic + " is not replicated: its clients would find nothing at the standby"
+        ));
     std::optional<Duration> behind;
     if (status.lag() == 0) behind = Duration(0);
     const auto word = co_await ask_last_word(pool, link, deadline);
@@ -238,7 +238,7 @@ void check_way_back(const Topology& topology, const Link& link, Checks& checks) 
         {"way back",
          Verdict::kWarning,
          "no replica link leads from " + link.to.value + " back to " + link.from.value,
-         "add one: without it, coming home copies everything anew"}
+         "add one: without it, a failback has to copy everything again"}
     );
 }
 

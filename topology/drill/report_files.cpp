@@ -11,7 +11,8 @@ namespace sealane::topology {
 Status write_report(const std::string& directory, const DrillResult& result) {
     std::error_code failure;
     std::filesystem::create_directories(directory, failure);
-    if (failure) return fail(ErrorCode::kIo, "cannot make " + directory + ": " + failure.message());
+    if (failure)
+        return fail(ErrorCode::kIo, "cannot create " + directory + ": " + failure.message());
     for (const auto& [name, text] :
          {std::pair{"report.json", report_json(result)},
           std::pair{"report.html", report_html(result)}}) {

@@ -100,19 +100,17 @@ std::string record_rows(const DrillFindings& f) {
     auto kind = [](std::int64_t count) { return count == 0 ? "good" : "bad"; };
     const auto lost = static_cast<std::int64_t>(f.lost.size());
     return row("sent", std::to_string(f.sent), "probe records handed to the producer") +
-           row("acknowledged",
-               std::to_string(f.acked),
-               "by the primary or, after the move, by the standby") +
+           row("acknowledged", std::to_string(f.acked), "by the primary, or later by the standby") +
            row("lost",
                std::to_string(lost),
                "acknowledged by the primary, not on the standby",
                kind(lost)) +
            row("duplicated",
                std::to_string(f.duplicates),
-               "surplus copies; unanswered records were sent again") +
+               "extra copies; unacknowledged records were sent again") +
            row("reordered",
                std::to_string(f.reordered),
-               "behind a later record of their partition",
+               "stored after a later record of their partition",
                kind(f.reordered)) +
            row("never delivered",
                std::to_string(f.skipped_by_consumer),
@@ -131,21 +129,25 @@ std::string time_rows(const DrillResult& result) {
                "age of the oldest lost record when the primary was lost; objective " + ms(o.rpo)) +
            row("RTO, writing",
                ms(f.rto_write),
-               "from the loss or the order to the first acknowledgement by the standby; "
+               "from the loss or the switchover request to the standby's first acknowledgement; "
                "objective " +
                    ms(o.rto)) +
            row("RTO, reading",
                ms(f.rto_read),
-               "from there to the first new record at the consumer; objective " + ms(o.rto)) +
+               "from the same start to the consumer's first new record; objective " + ms(o.rto)) +
            row("detect",
                ms(f.detect),
-               "loss to detection; the silence waited for is " + ms(result.plan.detection.silence)
+               "from the loss to its detection; the detection time is " +
+                   ms(result.plan.detection.silence)) +
+           row("promote", ms(f.promote), "from the detection or the request to a writable standby"
            ) +
-           row("promote", ms(f.promote), "detection or order to a writable standby") +
-           row("move writers", ms(f.move_writers), "writable standby to first acknowledgement") +
+           row("move producers",
+               ms(f.move_writers),
+               "from a writable standby to its first acknowledgement") +
            row("mirror latency p50",
                ms(f.mirror_latency(0.5)),
-               "acknowledged by the primary to readable at the standby, before the move") +
+               "from the primary's acknowledgement until readable at the standby, during the "
+               "baseline") +
            row("mirror latency p99", ms(f.mirror_latency(0.99)), "the same");
 }
 
@@ -162,21 +164,21 @@ std::string check_rows(const std::vector<ReadinessCheck>& checks) {
 
 std::string title(const DrillPlan& plan) {
     const bool planned = plan.move == DrillMove::kSwitchover;
-    return plan.primary + (planned ? " hands over, " : " is lost, ") + plan.standby +
+    return plan.primary + (planned ? " switches over, " : " is lost, ") + plan.standby +
            " takes over" + (plan.scope == DrillScope::kProbes ? " (probes only)" : "");
 }
 
 std::string begun_text(const DrillResult& result) {
     if (result.plan.by.empty()) return "";
     const auto seconds = static_cast<std::time_t>(result.started_at_ms / 1000);
-    return fmt::format(", begun {:%F %T} UTC by {}", fmt::gmtime(seconds), result.plan.by);
+    return fmt::format(", started {:%F %T} UTC by {}", fmt::gmtime(seconds), result.plan.by);
 }
 
 // Whether the old primary still takes records, as far as it answers.
 std::string refusal_text(const DrillResult& result) {
     const std::string& primary = result.plan.primary;
-    if (!result.refused) return primary + " does not answer writers";
-    return primary + (*result.refused ? " refuses writers" : " still takes records");
+    if (!result.refused) return primary + " does not answer producers";
+    return primary + (*result.refused ? " refuses producers" : " still accepts records");
 }
 
 }  // namespace
@@ -232,7 +234,7 @@ std::string checks_text(const std::vector<ReadinessCheck>& checks) {
             "warnings: {}, unknown: {}; applications may be affected by these\n", warnings, unknown
         );
     return text + (is_ready(checks) ? "ready: a failover would work\n\n"
-                                    : "NOT READY: what FAILED is to be mended first\n\n");
+                                    : "NOT READY: fix the FAILED checks first\n\n");
 }
 
 std::string report_text(const DrillResult& result) {

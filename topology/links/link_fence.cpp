@@ -54,9 +54,10 @@ Task<Result<bool>> is_fenced(
 
 std::string unfenced_text(const ClusterPool& pool, const std::string& from) {
     if (const Error* refusal = pool.refusal(from))
-        return from + " runs and cannot be fenced, its clients may go on writing until this is " +
-               "mended: " + refusal->to_string();
-    return from + " does not answer; it is fenced when it is back";
+        return from +
+               " runs and cannot be fenced; its clients may still be writing until this is " +
+               "fixed: " + refusal->to_string();
+    return from + " does not answer; it will be fenced when it is back";
 }
 
 bool follows_again(
@@ -107,8 +108,8 @@ Task<void> look_at_fence(
     if (!fenced) {
         status.cause = from + " cannot be fenced: " + fenced.error().to_string();
     } else {
-        status.cause =
-            from + (*fenced ? " is fenced" : " is not fenced yet: its clients may go on writing");
+        status.cause = from + (*fenced ? " is fenced"
+                                       : " is not fenced yet: its clients may still be writing");
     }
     status.cause += "; " + count_text(records) + " records that " + link.to.value + " never got";
 }

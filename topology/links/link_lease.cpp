@@ -60,10 +60,10 @@ Task<LeaseStatus> lease_status(ClusterPool& pool, const Link& link, Instant dead
     if (!held) co_return LeaseStatus{"unknown", unknown + ": " + held.error().to_string()};
     if (held->terms.lease_ms == 0)
         co_return LeaseStatus{
-            "waived", from + " writes without a lease until its mirror brings one from " + to
+            "waived", from + " accepts writes without a lease until its mirror gets one from " + to
         };
     if (held->alone) {
-        std::string words = from + " writes without a lease until " + to + " has rejoined";
+        std::string words = from + " accepts writes without a lease until " + to + " has rejoined";
         if (const Link* moved = reverse_link(pool.topology(), link))
             words += ": sealane link rejoin '" + moved->name.value + "'";
         co_return LeaseStatus{"alone", std::move(words)};

@@ -31,9 +31,9 @@ std::string mirrors_text(const std::vector<LinkMirror>& mirrors) {
     if (mirrors.empty()) return "no mirror runs";
     std::string text;
     for (const LinkMirror& mirror : mirrors)
-        text +=
-            (text.empty() ? "" : ", ") + mirror.host + (mirror.carries ? " carries" : " stands by");
-    return text + (mirrors.size() == 1 ? ", no other mirror stands by" : "");
+        text += (text.empty() ? "" : ", ") + mirror.host +
+                (mirror.carries ? " is active" : " is on standby");
+    return text + (mirrors.size() == 1 ? ", and there is no standby mirror" : "");
 }
 
 }  // namespace sealane::topology

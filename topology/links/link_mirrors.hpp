@@ -19,7 +19,7 @@ struct LinkMirror {
     client::ClusterClient& target, std::string link, Instant deadline
 );
 
-// "10.0.0.1 carries, 10.0.0.2 stands by"
+// "10.0.0.1 is active, 10.0.0.2 is on standby"
 [[nodiscard]] std::string mirrors_text(const std::vector<LinkMirror>& mirrors);
 
 }  // namespace sealane::topology

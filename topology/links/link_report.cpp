@@ -54,8 +54,8 @@ std::string notes_on(const LinkStatus& link) {
             text += link.link + ": " + stranded_text(group, link.from) + "\n";
     if (!link.rights) return text;
     text += link.link + ": " + count_text(static_cast<std::int64_t>(*link.rights)) +
-            " access rights follow";
-    if (!link.rights_trouble.empty()) text += ", not now: " + link.rights_trouble;
+            " ACLs are replicated";
+    if (!link.rights_trouble.empty()) text += ", but not at the moment: " + link.rights_trouble;
     return text + "\n";
 }
 

@@ -123,9 +123,9 @@ Task<Result<Answer>> note_order(
         co_return fail(
             ErrorCode::kInvalidRequest,
             link.to.value +
-                " keeps no links for us: there they can be paused and resumed, their topics are "
-                "open for writing, and one that was made again at the source is carried once its "
-                "old copy is deleted"
+                " does not serve the mirror API to this principal. Links into it can only be "
+                "paused and resumed. Their topics are always writable, and a topic that was "
+                "recreated at the source is replicated once its old copy is deleted"
         );
     client::LinkNotebook notebook(target, link.name.value);
     SEALANE_CO_CHECK(co_await notebook.read(deadline));
@@ -164,7 +164,7 @@ Task<Status> read_link_state(
     if (keeps_links || link.kind == LinkKind::kAggregate) co_return Status{};
     co_return fail(
         ErrorCode::kUnsupported,
-        "it does not serve the mirror API to us: Apache Kafka cannot hold a replica"
+        "it does not serve the mirror API to this principal; Apache Kafka cannot hold a replica"
     );
 }
 

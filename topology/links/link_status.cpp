@@ -31,12 +31,12 @@ std::string stopped_by_topics(
         const auto now = std::ranges::find(topics, bound.source_topic, &client::TopicInfo::name);
         if (now == topics.end())
             return bound.source_topic +
-                   ": deleted at the source; the copy too: sealane topic delete " +
+                   ": deleted at the source; to delete the copy too: sealane topic delete " +
                    bound.target_topic + " --cluster=" + link.to.value;
         if (now->id != bound.source_topic_id)
-            return bound.source_topic +
-                   ": recreated at the source, its topic id is another one; to " +
-                   "carry it: sealane link renew '" + link.name.value + "' " + bound.source_topic;
+            return bound.source_topic + ": recreated at the source with a new topic id; to " +
+                   "replicate it: sealane link renew '" + link.name.value + "' " +
+                   bound.source_topic;
     }
     return "";
 }
@@ -49,7 +49,7 @@ std::string stopped_by_target(
     for (const auto& partition : status.partitions) {
         const std::string& topic = partition.source.topic;
         if (!status.binds(topic) && target.topic(topic) != nullptr)
-            return topic + ": not carried, the target has a topic of that name already";
+            return topic + ": not replicated, because the target already has a topic of that name";
     }
     return "";
 }
@@ -132,7 +132,7 @@ Task<void> judge_way_back(
     status.verdict = left ? LinkHealth::kPaused : LinkHealth::kOk;
     status.cause = left ? link.to.value + " does not follow yet: sealane link rejoin '" +
                               there->name.value + "'"
-                        : "rests while clients write to " + link.to.value;
+                        : "idle: the primary is " + link.to.value;
 }
 
 }  // namespace
@@ -171,17 +171,17 @@ Task<void> explain_authority(
     ClusterPool& pool, const Link& link, bool source_answers, LinkStatus& status, Instant deadline
 ) {
     if (status.switching_over)
-        status.cause = "switching over: writers of " + link.from.value + " wait until " +
-                       link.to.value + " has everything";
+        status.cause = "switching over: producers at " + link.from.value + " are refused until " +
+                       link.to.value + " has every record";
     else if (!status.closed.empty())
-        status.cause = "clients write to " + link.from.value + " again, which went on without " +
+        status.cause = "clients write to " + link.from.value + " again, which has abandoned " +
                        link.to.value + "; to let " + link.to.value +
                        " follow: sealane link rejoin '" + link.name.value + "'";
     else if (!status.taken_back_by.empty())
         status.cause = "clients write to " + link.from.value + " again, since link " +
-                       status.taken_back_by + " has moved them back";
+                       status.taken_back_by + " has failed back";
     else if (status.state == LinkState::kPromoting && status.is_taken() && link.lease)
-        status.cause = "failing over: " + link.to.value + " waits for the end of the lease" +
+        status.cause = "failing over: " + link.to.value + " waits for the lease to expire" +
                        (status.awaits_witness ? ", and for the consent of the witness" : "");
     else if (status.is_taken())
         co_await look_at_fence(pool, link, source_answers, status, deadline);
@@ -245,7 +245,7 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& link, Instant dea
     }
     if (status.cause.empty() && status.expired > 0)
         status.cause = count_text(status.expired) + " records expired in " + link.from.value +
-                       " before they were carried";
+                       " before they were replicated";
     co_await explain_authority(pool, link, lag.has_value(), status, deadline);
     co_return status;
 }

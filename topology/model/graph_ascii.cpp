@@ -40,7 +40,7 @@ std::string line_of(const Link& link, const LinkNotes& notes) {
                        link.to.value + (link.or_to ? " or " + link.or_to->value : "") + "   " +
                        describe(link.topics, kPatternsShown);
     if (link.target_topic != "{topic}") line += " as " + link.target_topic;
-    if (link.acls) line += " with access rights";
+    if (link.acls) line += " with ACLs";
     if (const std::string objectives = describe(link.objectives); !objectives.empty())
         line += "   " + objectives;
     if (const auto note = notes.find(link.name.value); note != notes.end())

@@ -154,8 +154,8 @@ void read_host(ObjectReader& r, std::optional<Text>& host) {
     if (legal) return;
     r.wrong(
         "host",
-        "'" + host->value + "' is no host's name or address",
-        "who logs in there is said by `reach`"
+        "'" + host->value + "' is not a host name or address",
+        "set the login user in `reach`"
     );
 }
 
@@ -163,7 +163,8 @@ void read_reach(ObjectReader& r, std::vector<std::string>& reach) {
     if (!r.optional("reach", reach, config::not_empty())) return;
     const bool named =
         std::ranges::any_of(reach, [](const std::string& word) { return word.contains("{host}"); });
-    if (!named) r.wrong("reach", "no word has {host}", "write for example [ssh, \"root@{host}\"]");
+    if (!named)
+        r.wrong("reach", "no argument contains {host}", "write for example [ssh, \"root@{host}\"]");
 }
 
 Listener read_listener(ObjectReader& r) {
@@ -233,7 +234,7 @@ void read_options(ObjectReader& r, std::vector<BrokerOption>& options) {
             }
             if (is_rendered(entry.key)) {
                 inner.problems().add(
-                    entry.key_mark, path, "this option follows from the topology", "leave it out"
+                    entry.key_mark, path, "this option is derived from the topology", "leave it out"
                 );
                 return;
             }
@@ -333,13 +334,14 @@ void read_begin(ObjectReader& r, Link& link, bool replica) {
     if (!known)
         r.wrong(
             "begin",
-            "'" + link.begin + "' is no place to begin",
+            "'" + link.begin + "' is not a valid starting position",
             "write earliest, latest, mirrormaker, or a time such as 2026-12-01T08:00:00Z"
         );
     if (link.begin == "mirrormaker" && replica)
         r.wrong(
             "begin",
-            "MirrorMaker gives records other offsets: only an aggregate goes on where it was",
+            "MirrorMaker assigns other offsets, so only an aggregate link can resume from its "
+            "positions",
             "write earliest, latest or a time"
         );
 }
@@ -350,7 +352,7 @@ void read_acls(ObjectReader& r, Link& link) {
     if (link.acls && !link.target_topic.contains("{topic}"))
         r.wrong(
             "acls",
-            "who may read one topic may not read what others put beside it",
+            "a principal that may read one source topic would also read the other sources' records",
             "leave it out, or let target_topic contain {topic}"
         );
     if (!r.optional("acl_principals", link.acl_principals, config::not_empty())) return;
@@ -361,7 +363,7 @@ void read_acls(ObjectReader& r, Link& link) {
             rules.error().detail(),
             "write rules such as RULE:^CN=(.*),O=a$/CN=$1,O=b/, and DEFAULT for the others"
         );
-    if (!link.acls) r.wrong("acl_principals", "only of use with acls: true", "leave it out");
+    if (!link.acls) r.wrong("acl_principals", "this key needs acls: true", "leave it out");
 }
 
 // One end of a link: a cluster, or an active/passive pair.
@@ -392,7 +394,7 @@ void read_isolation(ObjectReader& r, Link& link) {
         if (link.witness || link.lease)
             r.wrong(
                 link.witness ? "witness" : "lease",
-                "only of use with on_isolation: stop",
+                "this key needs on_isolation: stop",
                 "add that, or leave it out"
             );
         return;

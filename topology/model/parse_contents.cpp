@@ -33,7 +33,7 @@ void read_values(
         inner.rest([&](const config::NodeEntry& entry, const std::string& path) {
             const Status taken = entry.value.kind == Node::Kind::kScalar
                                      ? take(entry.key, entry.value.scalar)
-                                     : fail(ErrorCode::kBadConfig, "it has one plain value");
+                                     : fail(ErrorCode::kBadConfig, "a setting has one plain value");
             if (!taken) inner.problems().add(entry.value.mark, path, taken.error().detail());
         });
     });
@@ -45,12 +45,14 @@ void check_topic(
     const std::string& name = topic.name.value;
     if (r.peek("name") == nullptr) return;
     if (!is_topic_name(name))
-        r.wrong("name", "'" + name + "' is no topic's name", "use letters, digits, '.', '_', '-'");
+        r.wrong(
+            "name", "'" + name + "' is not a valid topic name", "use letters, digits, '.', '_', '-'"
+        );
     if (name.starts_with("__"))
-        r.wrong("name", "brokers make '" + name + "' themselves", "leave it out");
+        r.wrong("name", "the brokers create '" + name + "' themselves", "leave it out");
     const auto is_it = [&name](const WantedTopic& other) { return other.name == name; };
     if (std::ranges::any_of(others, is_it))
-        r.wrong("name", "topic '" + name + "' is there twice", "put both into one");
+        r.wrong("name", "topic '" + name + "' is listed twice", "merge the two entries");
 }
 
 void read_entity(ObjectReader& r, WantedQuota& quota) {
@@ -63,7 +65,11 @@ void read_entity(ObjectReader& r, WantedQuota& quota) {
         quota.entity[type] = name == "*" ? std::nullopt : std::optional(name);
     }
     if (quota.entity.empty())
-        r.wrong("limits", "whose limits?", "name a user, a client_id or a host; * is all others");
+        r.wrong(
+            "limits",
+            "whose limits?",
+            "name a user, a client_id or a host; * is the default for all others"
+        );
 }
 
 }  // namespace
@@ -104,7 +110,7 @@ std::vector<WantedQuota> read_quotas(ObjectReader& cluster) {
             return other.entity == quota.entity;
         };
         if (std::ranges::any_of(quotas, is_it))
-            r.wrong("limits", "the same clients are there twice", "put both into one");
+            r.wrong("limits", "the same clients are listed twice", "merge the two entries");
         quotas.push_back(std::move(quota));
     });
     return quotas;

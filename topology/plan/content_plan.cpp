@@ -37,7 +37,7 @@ void plan_topic(
     } else if (wanted.partitions > 0 && wanted.partitions < held.partitions) {
         plan.impossible.push_back(
             "topic " + name + " has " + counted(held.partitions, "partition") + ", the file says " +
-            std::to_string(wanted.partitions) + ": none can be taken away"
+            std::to_string(wanted.partitions) + ": partitions cannot be removed"
         );
     }
     if (wanted.replication_factor > 0 && wanted.replication_factor != held.replicas)

@@ -48,8 +48,8 @@ Status check_meetings(const Topology& topology) {
             ErrorCode::kBadConfig,
             "link " + link.name.value + ": the mirror of " + to +
                 " runs on another host than that of " + from +
-                "; say where it finds it: mirrors: [{domain: " + from + ", host: " + one +
-                ", address: \"0.0.0.0:9790\"}]"
+                "; give the address at which it is reached: mirrors: [{domain: " + from +
+                ", host: " + one + ", address: \"0.0.0.0:9790\"}]"
         );
     }
     return {};
@@ -70,7 +70,7 @@ Result<std::vector<HostProcess>> host_processes(const Topology& topology) {
                 return fail(
                     ErrorCode::kBadConfig,
                     "brokers " + other->second + " and " + name + " are both on " + host +
-                        ": a host has one"
+                        ": a host can run only one"
                 );
             }
             processes.push_back({host, "sealane-broker", cluster.name.value});

@@ -132,7 +132,7 @@ class SideBySide {
                 verdict_.differs(
                     "target offset " + std::to_string(ours.offset.value) +
                     " maps to source offset " + std::to_string(wanted.value) +
-                    ", which is not there or was there already"
+                    ", which does not exist or was mapped before"
                 );
                 co_return Status{};
             }

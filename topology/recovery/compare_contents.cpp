@@ -58,7 +58,7 @@ class Comparison {
         if (outcome.found == ContentMatch::Found::kElse) ++verdict_.only_at_target;
         if (outcome.found == ContentMatch::Found::kTwice)
             verdict_.differs(
-                "target offset " + std::to_string(ours.offset.value) + " is there twice"
+                "target offset " + std::to_string(ours.offset.value) + " is a duplicate"
             );
     }
     // Behind the target's end.
@@ -77,7 +77,7 @@ class Comparison {
         } else {
             verdict_.differs(
                 "source offset " + std::to_string(offset.value) +
-                " is not at the target, or not in its place"
+                " is missing at the target, or out of order"
             );
         }
     }

@@ -66,7 +66,7 @@ Task<Result<Stage>> find_stage(const RejoinClusters& at, RejoinPlan& plan, Insta
         co_return fail(
             ErrorCode::kInvalidRequest,
             "link " + plan.link.name.value + " is " + std::string(name_of(plan.moved.state)) +
-                ", but " + old + " has not been left by a switchover or failover"
+                ", but " + old + " has not been replaced as the primary by a switchover or failover"
         );
     SEALANE_CO_TRY(const LinkStatus back, co_await link_state(at.pool, plan.back, deadline));
     if (back.state == LinkState::kPromoting) co_return Stage::kTruncating;
@@ -378,7 +378,7 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
         const std::int64_t count = part.to - part.from - part.refetched.size();
         offsets += part.to - part.from;
         text += "  " + part.partition.to_string() + ": " + count_text(count) +
-                " records, kept in " + kept_topic(plan, part.partition.topic) + "\n";
+                " records, to be saved in " + kept_topic(plan, part.partition.topic) + "\n";
     }
     if (offsets == 0) text = old + " has nothing that " + now + " never got.\n";
     for (const RejoinTopic& topic : plan.topics)

@@ -58,7 +58,7 @@ Task<Result<Offset>> check_partition(
             end.topic + "-" + std::to_string(end.partition_index.value) +
                 ": the clusters hold different records below offset " +
                 std::to_string(end.end_offset.value) +
-                ", where the new writer began; nothing was changed"
+                ", where the new primary took over; nothing was changed"
         );
     }
     co_return end.end_offset;

@@ -50,7 +50,7 @@ Task<Status> check_made_again(
     co_return fail(
         ErrorCode::kInvalidRequest,
         bound.source_topic + " of " + link.from.value + " is the topic that link " +
-            link.name.value + " carries: there is nothing to renew"
+            link.name.value + " replicates: there is nothing to renew"
     );
 }
 
@@ -63,7 +63,7 @@ Task<Result<OldCopy>> plan_renewal(
     const auto bound = std::ranges::find(state.bound, topic, &kafka::MirrorLinkTopic::source_topic);
     if (bound == state.bound.end())
         co_return fail(
-            ErrorCode::kNotFound, "link " + link.name.value + " holds on to no topic " + topic
+            ErrorCode::kNotFound, "link " + link.name.value + " does not replicate topic " + topic
         );
     if (state.state == LinkState::kPromoted || state.state == LinkState::kPromoting)
         co_return fail(
@@ -125,7 +125,7 @@ std::string given_up(const Link& link, const OldCopy& copy) {
     if (link.kind == LinkKind::kAggregate)
         return "nothing: " + where + " keeps its records, and those of the new topic follow";
     return where + " is deleted with its " + count_text(copy.records) +
-           " records and the offsets that groups have there";
+           " records and its group offsets";
 }
 
 }  // namespace sealane::topology

@@ -51,9 +51,9 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
             for (const std::string& what : one.differences)
                 differences += "  " + one.target.to_string() + ": " + what + "\n";
             if (one.not_compared > 0)
-                unknown += one.target.to_string() + ": " + count_text(one.not_compared) +
-                           " records were not compared: the link does not know any more where "
-                           "they lie\n";
+                unknown +=
+                    one.target.to_string() + ": " + count_text(one.not_compared) +
+                    " records were not compared: the link no longer knows their target offsets\n";
         }
     }
     return table.text() + unknown + (differences.empty() ? "" : "differences\n" + differences);

@@ -60,7 +60,7 @@ void judge_permissions(Judgement& judgement) {
             judgement.find(
                 link.topics.mark,
                 "link " + link.name.value,
-                "it would carry topics such as '" + *slipping + "', which no crossing allows " +
+                "it would replicate topics such as '" + *slipping + "', which no crossing allows " +
                     between(*passage),
                 "narrow its topics, or widen the crossing"
             );
@@ -128,9 +128,9 @@ void judge_rights_between_domains(Judgement& judgement) {
         judgement.find(
             link.acls_mark,
             "link " + link.name.value,
-            "access rights of topics such as '" + *slipping + "' would follow " +
-                between(*passage) + ", which no crossing allows",
-            "add acls: true to the crossing, or take it out here"
+            "ACLs of topics such as '" + *slipping + "' would be replicated " + between(*passage) +
+                ", which no crossing allows",
+            "add acls: true to the crossing, or remove it from the link"
         );
     }
 }

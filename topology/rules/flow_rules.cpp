@@ -134,9 +134,9 @@ std::string advice_on_two_owners(const Topology& topology, const Link& one, cons
     const bool is_reverse =
         one.kind != other.kind && !aggregate.or_to &&
         std::ranges::any_of(topology.replicas_between(replica.from, replica.to), leads_there);
-    if (!is_reverse) return "let one link carry them";
+    if (!is_reverse) return "let one link replicate them";
     return "let link " + aggregate.name.value + " follow the failover with to: [" +
-           replica.to.value + ", " + replica.from.value + "], or let one link carry them";
+           replica.to.value + ", " + replica.from.value + "], or let one link replicate them";
 }
 
 }  // namespace
@@ -186,7 +186,7 @@ void judge_two_owners(Judgement& judgement) {
             "link " + later.name.value,
             "topics such as '" + *name + "' are " +
                 (replica ? "also written at " + later.to.value + " by link "
-                         : "also carried to " + later.to.value + " by link ") +
+                         : "also replicated to " + later.to.value + " by link ") +
                 earlier.name.value,
             advice_on_two_owners(judgement.topology(), earlier, later)
         );
@@ -236,9 +236,9 @@ void judge_rights_to_others(Judgement& judgement) {
         judgement.find(
             link.acls_mark,
             "link " + link.name.value,
-            "whoever may read topics such as '" + *name + "' at " + link.from.value +
-                " would read what link " + other.name.value + " brings, too",
-            "keep them apart with target_topic, or take acls out"
+            "a principal that may read topics such as '" + *name + "' at " + link.from.value +
+                " would also read what link " + other.name.value + " replicates",
+            "separate them with target_topic, or remove acls"
         );
     });
 }

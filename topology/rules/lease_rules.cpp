@@ -14,7 +14,7 @@ void judge_leases(Judgement& judgement) {
             judgement.find(
                 link.from.mark,
                 "link " + link.name.value,
-                "cluster " + link.from.value + " is Apache Kafka, whose writers no lease stops",
+                "cluster " + link.from.value + " is Apache Kafka, which does not honour a lease",
                 "leave on_isolation out"
             );
         for (const Link& back : topology.links) {
@@ -26,8 +26,8 @@ void judge_leases(Judgement& judgement) {
             judgement.find(
                 back.mark,
                 "link " + back.name.value,
-                "it is the way back of " + link.name.value +
-                    ", and lets a cluster write that is cut off",
+                "it is the reverse link of " + link.name.value +
+                    ", and lets an isolated primary accept writes",
                 "add on_isolation: stop"
             );
         }

@@ -19,7 +19,8 @@ void judge_impossible_objectives(Judgement& judgement) {
                 link.objectives.mark,
                 "link " + link.name.value,
                 "an rto of " + config::format_duration(*rto) +
-                    " is over before the source's lease of " + config::format_duration(*link.lease),
+                    " is shorter than the source's lease of " +
+                    config::format_duration(*link.lease),
                 "allow a longer rto, or a shorter lease"
             );
         if (!rto || link.kind != LinkKind::kReplica || *rto > link.detection) continue;
@@ -47,7 +48,7 @@ void judge_empty_objectives(Judgement& judgement) {
             judgement.find(
                 mark,
                 where,
-                "an rpo of " + config::format_duration(*rpo) + " holds for planned moves only",
+                "an rpo of " + config::format_duration(*rpo) + " can be met only by a switchover",
                 "allow " + config::format_duration(kRpoLeast) + " or more"
             );
         }

@@ -87,7 +87,7 @@ void judge_split_pairs(Judgement& judgement) {
                 "link " + links[later].name.value,
                 "topics such as '" + *name + "' reach " + links[later].to.value + " twice: " + one +
                     " and " + other + " hold the same records, and link " +
-                    links[earlier].name.value + " carries them too",
+                    links[earlier].name.value + " replicates them too",
                 "keep one of the two links, with from: [" + one + ", " + other + "]"
             );
         }
@@ -139,7 +139,8 @@ void judge_pairs(Judgement& judgement) {
             judgement.find(
                 link.from.mark,
                 "link " + link.name.value,
-                "cluster " + cluster + " is Apache Kafka: nothing tells there where to go on",
+                "cluster " + cluster +
+                    " is Apache Kafka, which cannot report where the link should resume",
                 "name one cluster under from"
             );
         }
@@ -149,7 +150,7 @@ void judge_pairs(Judgement& judgement) {
             link.or_from->mark,
             "link " + link.name.value,
             "no replica link between " + link.from.value + " and " + link.or_from->value +
-                " carries topics such as '" + *missing + "'",
+                " replicates topics such as '" + *missing + "'",
             "add one, or narrow the link's topics"
         );
     }

@@ -111,7 +111,7 @@ void judge_data_dirs(Judgement& judgement) {
             judgement.find(
                 here.mark,
                 here.who,
-                "its data folder " + here.what + " is not apart from " + there.what + " of " +
+                "its data folder " + here.what + " overlaps with that of " + there.what + " of " +
                     there.who,
                 "give each a folder of its own"
             );
@@ -148,7 +148,7 @@ void judge_standby_places(Judgement& judgement) {
         judgement.find(
             link.to.mark,
             "link " + link.name.value,
-            "source and standby both stand in datacenter " + place,
+            "source and standby are both in datacenter " + place,
             "put the standby into another datacenter"
         );
     }

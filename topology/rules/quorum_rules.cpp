@@ -36,7 +36,7 @@ void judge_voters(Judgement& judgement) {
                 cluster.voters_mark,
                 "cluster " + cluster.name.value,
                 known ? "voter " + std::to_string(id) + " is named twice"
-                      : "voter " + std::to_string(id) + " is no broker of it",
+                      : "voter " + std::to_string(id) + " is not one of its brokers",
                 known ? "name each once" : "add the broker, or correct the voters"
             );
         }
@@ -87,7 +87,8 @@ void judge_nameless_brokers(Judgement& judgement) {
         judgement.find(
             cluster->name.mark,
             "cluster " + cluster->name.value,
-            "whoever reaches its listener '" + listener->name.value + "' may act as a broker",
+            "any client that reaches its listener '" + listener->name.value +
+                "' may act as a broker",
             "give every broker a listener with tls: domain"
         );
     }

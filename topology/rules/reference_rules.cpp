@@ -47,7 +47,7 @@ class Unique {
         judgement_.find(
             mark,
             kind_ + " " + name,
-            "is here a second time, first in line " + std::to_string(first->second.line),
+            "is defined a second time, first in line " + std::to_string(first->second.line),
             "give each a name of its own"
         );
     }
@@ -171,7 +171,7 @@ void judge_drills(Judgement& judgement) {
         judgement.find(
             drill.link.mark,
             "drill " + drill.name.value,
-            "link " + link->name.value + " is an aggregate, which nobody fails over to",
+            "link " + link->name.value + " is an aggregate link, which cannot be failed over",
             "name a replica link"
         );
     }

@@ -18,17 +18,17 @@ constexpr std::array kRules{
         "T001",
         kError,
         "a name refers to nothing",
-        "Links, crossings, clusters, mirrors and drills refer to others by name. A name that does "
-        "not resolve is usually a typing mistake, and what it would have protected is not there.",
-        "Correct the name, or add what it means.",
+        "Links, crossings, clusters, mirrors and drills refer to each other by name. A name that "
+        "does not resolve is usually a typo.",
+        "Correct the name, or define what it refers to.",
         judge_unknown_names
     },
     Rule{
         "T002",
         kError,
         "a name is used twice",
-        "Domains, datacenters, clusters, links, drills, brokers of a cluster and listeners of a "
-        "broker are known by name or id; files, metrics and certificates are called after them.",
+        "Domains, datacenters, clusters, links, drills, brokers and listeners are identified by "
+        "name or id. Files, metrics and certificates are named after them.",
         "Give each a name of its own. Links between the same two clusters need a `name`.",
         judge_repeated_names
     },
@@ -36,7 +36,7 @@ constexpr std::array kRules{
         "T003",
         kError,
         "a link leads from a cluster to itself",
-        "It would copy every record behind itself without end.",
+        "The link would replicate its own output forever.",
         "Name another cluster under `from` or `to`.",
         judge_links_to_self
     },
@@ -44,10 +44,9 @@ constexpr std::array kRules{
         "T004",
         kError,
         "a link crosses domains without permission",
-        "Nothing flows from one security domain to another unless a crossing says that these "
-        "topics "
-        "may. Every topic that the link could ever carry has to be allowed, also those that do not "
-        "exist yet; the finding shows a name that would slip through.",
+        "Records flow from one security domain to another only if a crossing permits their topics. "
+        "The crossing must cover every topic that the link could ever replicate, including topics "
+        "that do not exist yet. The finding shows a name that is not covered.",
         "Add a crossing with a reason, or narrow the link's topics.",
         judge_permissions
     },
@@ -55,8 +54,7 @@ constexpr std::array kRules{
         "T005",
         kWarning,
         "a crossing that no link uses",
-        "A permission without use is a door left open: the next link may walk through it "
-        "unnoticed.",
+        "An unused crossing would let a future link cross the boundary without review.",
         "Remove the crossing.",
         judge_unused_crossings
     },
@@ -72,9 +70,8 @@ constexpr std::array kRules{
         "T007",
         kError,
         "topics flow in a circle",
-        "A record would come back to a cluster that it left and be carried again and again. "
-        "Replica "
-        "links may only lead there and back, between a cluster and its standby.",
+        "A record would return to a cluster that it had left, and be replicated forever. The only "
+        "cycle allowed is a replica link and its reverse link, between a primary and its standby.",
         "Remove one of the links, exclude the topics on one of them, or rename them on the way.",
         judge_loops
     },
@@ -82,21 +79,21 @@ constexpr std::array kRules{
         "T008",
         kError,
         "a topic has two owners",
-        "A replica is a function of its source: same offsets, same records. A second writer would "
-        "break that, so the target refuses it. Two links that carry the same topic between the "
-        "same "
-        "clusters would deliver every record twice.",
-        "Let one link carry the topic, or make both aggregate links into a topic of another name.",
+        "A replica has the same records at the same offsets as its source, so the target refuses a "
+        "second writer. Two links that replicate one topic between the same clusters would deliver "
+        "every record twice.",
+        "Let one link replicate the topic, or make both aggregate links into a topic of another "
+        "name.",
         judge_two_owners
     },
     Rule{
         "T009",
         kError,
         "group offsets overwrite each other",
-        "Two links carry groups of the same name into one cluster. Each would put its own position "
-        "over the other's.",
-        "Give the aggregate links different `group_prefix` values, or carry the groups on one "
-        "only.",
+        "Two links replicate groups of the same name into one cluster. Each would overwrite the "
+        "other's offsets.",
+        "Give the aggregate links different `group_prefix` values, or replicate the groups on only "
+        "one of them.",
         judge_overwritten_groups
     },
     Rule{
@@ -122,8 +119,8 @@ constexpr std::array kRules{
         "T012",
         kError,
         "domains share keys",
-        "Key files of one domain lie where another domain's processes look for theirs. No process "
-        "may hold the credentials of two domains.",
+        "One domain's key files are stored where another domain's processes look for theirs. No "
+        "process may hold the credentials of two domains.",
         "Give each domain a secrets folder of its own, none inside another.",
         judge_shared_keys
     },
@@ -139,9 +136,8 @@ constexpr std::array kRules{
         "T014",
         kError,
         "data folders collide",
-        "Two processes would write into one folder; the second refuses to start, or worse, one "
-        "lies "
-        "inside the other's.",
+        "Two processes would write into one folder, and the second would refuse to start; or one "
+        "folder is inside the other.",
         "Give each its own folder.",
         judge_data_dirs
     },
@@ -149,9 +145,8 @@ constexpr std::array kRules{
         "T015",
         kError,
         "a link between domains without TLS",
-        "Between domains nobody is trusted without a certificate, and both ends of the link have "
-        "to "
-        "offer a TLS listener.",
+        "Every connection between domains is authenticated by a certificate, so both clusters of "
+        "the link need a TLS listener.",
         "Add a listener with `tls: domain` to the cluster.",
         judge_plain_between_domains
     },
@@ -159,7 +154,8 @@ constexpr std::array kRules{
         "T016",
         kWarning,
         "a plain listener that other machines reach",
-        "Whoever reaches it is anybody, and everything on it can be read on the way.",
+        "Any client that reaches the listener gets in without authentication, and its traffic is "
+        "not encrypted.",
         "Bind it to 127.0.0.1, or use `tls: domain`.",
         judge_plain_listeners
     },
@@ -175,18 +171,16 @@ constexpr std::array kRules{
         "T018",
         kWarning,
         "an objective that promises too much",
-        "Links carry records after they were written: what was written in the last moments is not "
-        "there yet, so an rpo of zero holds for planned moves only. A recovery time can be "
-        "promised "
-        "for replica links only, since nobody fails over to an aggregate.",
+        "Replication is asynchronous, so only a switchover meets an RPO of zero. An RTO applies "
+        "only to replica links, because an aggregate link cannot be failed over.",
         "Allow an rpo of a second or more; put the rto on the replica link.",
         judge_empty_objectives
     },
     Rule{
         "T019",
         kError,
-        "a link that carries nothing",
-        "Its exclude patterns take away everything that its include patterns name.",
+        "a link that replicates nothing",
+        "Its exclude patterns remove everything that its include patterns match.",
         "Correct the patterns, or remove the link.",
         judge_empty_links
     },
@@ -194,8 +188,8 @@ constexpr std::array kRules{
         "T020",
         kWarning,
         "something that nothing uses",
-        "Domains and datacenters without a cluster and mirrors without a link are left over, or "
-        "something was forgotten.",
+        "A domain or datacenter without a cluster, or a mirror without a link, is either left over "
+        "or incomplete.",
         "Remove it, or add what was meant to use it.",
         judge_unused_parts
     },
@@ -203,7 +197,8 @@ constexpr std::array kRules{
         "T021",
         kWarning,
         "a standby beside its primary",
-        "Source and target of the replica link stand in one datacenter; losing it loses both.",
+        "The source and the target of the replica link are in one datacenter, so losing it loses "
+        "both.",
         "Put the standby into another datacenter.",
         judge_standby_places
     },
@@ -211,8 +206,7 @@ constexpr std::array kRules{
         "T022",
         kError,
         "a drill that cannot be run",
-        "A drill loses the source of a link and promotes the target, which only a replica link "
-        "has.",
+        "A drill fails a link over to its target, which is possible only for a replica link.",
         "Name a replica link.",
         judge_drills
     },
@@ -220,8 +214,8 @@ constexpr std::array kRules{
         "T023",
         kError,
         "a broker with another role's identity",
-        "Roles are told apart by their certificates: a broker with the mirror's key could do what "
-        "only the mirror may.",
+        "Roles are identified by their certificates. A broker with the mirror's key would have the "
+        "mirror's permissions.",
         "Use `broker` or a name of its own.",
         judge_reused_roles
     },
@@ -229,18 +223,17 @@ constexpr std::array kRules{
         "T024",
         kError,
         "a quorum that cannot be formed",
-        "The voters of a cluster are brokers of it, each once. A voter that is not there counts as "
-        "lost from the first day.",
+        "Every voter must be a broker of the cluster, listed once. A voter that does not exist "
+        "counts as down from the start.",
         "Correct the voters, or leave them out: the first one, three or five brokers vote.",
         judge_voters
     },
     Rule{
         "T025",
         kWarning,
-        "a quorum of an unlucky size",
-        "A majority of the voters must be alive. Four survive the loss of one, as three do, and "
-        "more "
-        "than five make every change of the metadata wait for more answers.",
+        "a quorum of an inefficient size",
+        "A majority of the voters must be up. Four voters survive the loss of one, just as three "
+        "do. With more than five, every metadata change waits for more acknowledgements.",
         "Name one, three or five voters.",
         judge_quorum_sizes
     },
@@ -248,8 +241,8 @@ constexpr std::array kRules{
         "T026",
         kError,
         "brokers that cannot find each other",
-        "The brokers of a cluster talk over one listener, the first with TLS, and look for it at "
-        "the others by its name.",
+        "The brokers of a cluster replicate over their first TLS listener, which must have the "
+        "same name on all of them.",
         "Give every broker of the cluster a listener of that name and kind.",
         judge_meeting_points
     },
@@ -257,8 +250,8 @@ constexpr std::array kRules{
         "T027",
         kWarning,
         "brokers without certificates",
-        "Brokers know each other by their certificates. Without TLS whoever reaches the listener "
-        "may replicate, vote and register as a broker.",
+        "Brokers authenticate each other by certificate. Without TLS, any client that reaches the "
+        "listener may replicate, vote and register as a broker.",
         "Give every broker a listener with `tls: domain`.",
         judge_nameless_brokers
     },
@@ -275,29 +268,29 @@ constexpr std::array kRules{
     Rule{
         "T029",
         kError,
-        "access rights that no crossing allows",
-        "Who may read what is a domain's own business, and names of one domain mean others in the "
-        "next. Rights follow a link between domains only if a crossing for its topics says so.",
-        "Add `acls: true` to the crossing, or take it out of the link.",
+        "ACLs that no crossing allows",
+        "Each domain controls its own permissions, and a principal's name may mean someone else in "
+        "another domain. ACLs are replicated between domains only if a crossing for the link's "
+        "topics permits it.",
+        "Add `acls: true` to the crossing, or remove it from the link.",
         judge_rights_between_domains
     },
     Rule{
         "T030",
         kError,
-        "access rights to what others bring",
-        "Where several links fill one topic, whoever may read it at one source would read what "
-        "comes from the others too.",
-        "Give each source topics of its own with `target_topic`, or take `acls` out of the links.",
+        "ACLs on a topic that several links fill",
+        "If several links fill one topic, a principal that may read it at one source could also "
+        "read the records of the other sources.",
+        "Give each source its own topics with `target_topic`, or remove `acls` from the links.",
         judge_rights_to_others
     },
     Rule{
         "T031",
         kError,
         "an aggregate fed from both sides of a pair",
-        "A cluster and its standby hold the same records. Two links would deliver each of them "
-        "twice, "
-        "and one of them would end whenever the two change places.",
-        "Let one link read from whoever is written to: `from: [one, other]`.",
+        "A primary and its standby hold the same records. Two links would deliver every record "
+        "twice, and one of them would stop at each failover.",
+        "Let one link read from the current primary: `from: [one, other]`.",
         judge_split_pairs
     },
     Rule{
@@ -315,17 +308,17 @@ constexpr std::array kRules{
         "T033",
         kError,
         "a lease that cannot keep two clusters from writing",
-        "`on_isolation: stop` needs a Sealane cluster as the source. After a move the way back "
-        "decides what an isolated writer does, so it has to say the same.",
+        "`on_isolation: stop` needs a Sealane cluster as the source. After a failover the reverse "
+        "link decides what an isolated primary does, so it needs the same setting.",
         "Write `on_isolation: stop` in both directions between Sealane clusters, or in neither.",
         judge_leases
     },
     Rule{
         "T034",
         kError,
-        "a witness that is no third party",
-        "A witness that is lost together with one end leaves the other with one vote of three: it "
-        "can neither go on writing nor take over.",
+        "a witness that is not independent",
+        "If the witness is lost together with one cluster, the other cluster has one vote of "
+        "three. It can then neither accept writes nor take over.",
         "Name a Sealane cluster in a third domain and datacenter; one small broker will do.",
         judge_witnesses
     },

@@ -37,7 +37,7 @@ void judge_shared_keys(Judgement& judgement) {
                 domains[later].secrets.mark,
                 "domain " + domains[later].name.value,
                 "its secrets in " + here + " and those of domain " + domains[earlier].name.value +
-                    " in " + there + " are not apart",
+                    " in " + there + " overlap",
                 "give each domain a folder of its own"
             );
         }
@@ -52,7 +52,7 @@ void judge_reused_roles(Judgement& judgement) {
             judgement.find(
                 broker.mark,
                 "broker " + cluster.name.value + "-" + std::to_string(broker.id),
-                "shows the certificate of the role '" + broker.identity + "'",
+                "presents the certificate of the role '" + broker.identity + "'",
                 "use broker or a name of its own"
             );
         }

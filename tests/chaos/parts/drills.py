@@ -86,8 +86,8 @@ def given_up(report, pair):
         line_with(out, "a failover drill of link copy has not ended")
         code, out = pair.drill(verb="abort")
         check(code == 0, f"exit {code}: {out}")
-        saw(line_with(out, "is given up: clients write to source as before"))
-        line_with(pair.drill(verb="abort")[1], "no drill of link copy is under way")
+        saw(line_with(out, "is aborted: clients write to source as before"))
+        line_with(pair.drill(verb="abort")[1], "no drill of link copy is in progress")
         pair.untouched()
 
 

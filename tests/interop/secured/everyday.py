@@ -26,7 +26,7 @@ def everyday(checks):
     checks.expect("and one with a password of its own", sealane("user set dave -q"), r"^[\w-]{43}$")
     checks.expect("lists them", sealane("user list"), "carol +SCRAM-SHA-256, SCRAM-SHA-512", "dave")
     rule = "--allow-principal=User:carol --operation=read,write --topic=inv --prefixed"
-    checks.expect("gives rights", sealane(f"acl add {rule}"), r"2 rule\(s\) hold")
+    checks.expect("gives rights", sealane(f"acl add {rule}"), r"2 ACL\(s\) in effect")
     sealane("acl add --allow-principal=User:carol --operation=read --group=billing")
     checks.expect("lists them", sealane("acl list"), r"User:carol +allow +WRITE +TOPIC +inv\.\.\.")
     checks.kcat("carol", "SCRAM-SHA-256", "-P", "-t", "invoices", stdin="".join(f"{i}\n" for i in range(10)))
@@ -55,8 +55,8 @@ def everyday(checks):
     checks.expect("and goes", sealane("quota set --user=carol --unset=producer_byte_rate") + sealane("quota list"),
                   r"changed(?!.*carol +prod)")  # fmt: skip
 
-    checks.expect("rights are taken back", sealane(f"acl remove {rule}"), r"2 rule\(s\) removed")
-    checks.expect("once", sealane(f"acl remove {rule}"), "no such rule")
+    checks.expect("rights are taken back", sealane(f"acl remove {rule}"), r"2 ACL\(s\) removed")
+    checks.expect("once", sealane(f"acl remove {rule}"), "no such ACL")
     checks.expect("who has none is refused", checks.kcat("carol", "SCRAM-SHA-256", "-P", "-t", "invoices", stdin="x\n"),
                   "(?i)authoriz")  # fmt: skip
     checks.expect("a user is deleted", sealane("user delete carol"), "deleted")

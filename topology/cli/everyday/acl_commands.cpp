@@ -41,7 +41,7 @@ Result<AclOperation> operation_named(const std::string& name) {
         if (plain(one) == plain(name)) return AclOperation{number};
         known.append(known.empty() ? "" : ", ").append(one);
     }
-    return fail(ErrorCode::kBadConfig, "--operation is none of " + known + ": '" + name + "'");
+    return fail(ErrorCode::kBadConfig, "--operation must be one of " + known + ": '" + name + "'");
 }
 
 struct Resource {
@@ -86,8 +86,8 @@ Result<std::vector<AclEntry>> entries_of(const Invocation& invocation) {
     if (principals.empty() || resources.empty() || operations.empty())
         return fail(
             ErrorCode::kBadConfig,
-            "who, what and where? as in: --allow-principal=User:reports --operation=read "
-            "--topic=orders"
+            "an ACL needs a principal, an operation and a resource, as in: "
+            "--allow-principal=User:reports --operation=read --topic=orders"
         );
     const bool prefixed = invocation.enabled("prefixed");
     const std::string host = invocation.has("host") ? invocation.text("host") : "*";
@@ -155,11 +155,13 @@ Task<Result<ExitCode>> add_rules(ClusterSession& session) {
     if (identity::is_host_name(entries.front().host)) {
         note(
             "warning: '" + entries.front().host +
-            "' is no address: hosts are compared with the addresses of clients, so nobody is meant"
+            "' is not an IP address; ACL hosts are compared with client addresses, so it would "
+            "match no client"
         );
     }
     note(
-        count_text(static_cast<std::int64_t>(entries.size())) + " rule(s) hold in " + session.name
+        count_text(static_cast<std::int64_t>(entries.size())) + " ACL(s) in effect in " +
+        session.name
     );
     co_return ExitCode::kOk;
 }
@@ -175,10 +177,10 @@ Task<Result<ExitCode>> remove_rules(ClusterSession& session) {
     });
     if (there == 0)
         co_return fail(
-            ErrorCode::kResourceNotFound, "no such rule; see: sealane acl list " + session.access
+            ErrorCode::kResourceNotFound, "no such ACL; see: sealane acl list " + session.access
         );
     SEALANE_CO_CHECK(co_await client::remove_acls(session.cluster, entries, session.deadline));
-    note(count_text(there) + " rule(s) removed in " + session.name);
+    note(count_text(there) + " ACL(s) removed in " + session.name);
     co_return ExitCode::kOk;
 }
 
@@ -190,9 +192,9 @@ CommandSpec change_command(std::string words, std::string summary, ClusterBody b
         .details =
             "sealane acl add --allow-principal=User:reports --operation=read,describe "
             "--topic=orders\n"
-            "Several principals, operations and resources make a rule each. --prefixed: "
-            "for every name that\n"
-            "begins so; * is every name.",
+            "Each combination of principal, operation and resource becomes one ACL. With "
+            "--prefixed a name\n"
+            "matches every resource that begins with it. The name * matches every resource.",
         .flags = with_access(
             {"allow-principal",
              "deny-principal",
@@ -215,12 +217,12 @@ std::vector<CommandSpec> acl_commands() {
     return {
         {.words = "acl list",
          .arguments = "",
-         .summary = "List who may do what",
+         .summary = "List ACLs",
          .details = "",
          .flags = with_access(),
          .body = [](CommandContext context) { return with_cluster(context, list_rules); }},
-        change_command("acl add", "Let a principal do something, or forbid it", add_rules),
-        change_command("acl remove", "Remove rules, named as they were added", remove_rules),
+        change_command("acl add", "Add ACLs that allow or deny operations", add_rules),
+        change_command("acl remove", "Remove ACLs, using the flags that added them", remove_rules),
     };
 }
 

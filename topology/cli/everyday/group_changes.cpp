@@ -26,7 +26,7 @@ Task<Status> check_empty(ClusterSession& session, const std::string& group) {
         co_return fail(
             ErrorCode::kNonEmptyGroup,
             "group " + group + " has " + std::to_string(found->members.size()) +
-                " member(s), who would go on where they are: stop them first"
+                " member(s), which would keep their current positions: stop them first"
         );
     co_return Status{};
 }
@@ -51,7 +51,7 @@ Task<Result<std::vector<TopicPartition>>> chosen_partitions(
     if (chosen.empty())
         co_return fail(
             ErrorCode::kInvalidRequest,
-            "group " + group + " has read nothing there; name its topics: --topic=TOPIC"
+            "group " + group + " has no committed offsets there; name its topics: --topic=TOPIC"
         );
     co_return chosen;
 }
@@ -112,7 +112,7 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     const std::string command =
         "sealane group reset '" + group + "' --offset=" + invocation.text("offset");
     if (!invocation.has("offset"))
-        co_return fail(ErrorCode::kBadConfig, "where to? as in: " + command);
+        co_return fail(ErrorCode::kBadConfig, "name the new offset, as in: " + command);
     SEALANE_CO_TRY(const StartAt wanted, parse_start(invocation.text("offset")));
     SEALANE_CO_CHECK(co_await check_empty(session, group));
     SEALANE_CO_TRY(
@@ -125,7 +125,9 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     SEALANE_CO_TRY(const Places then, co_await places(session, partitions, wanted));
     print(plan_of(now, then));
     const auto no = co_await confirm(
-        session.context, "Group " + printable(group) + " reads on there.", command + " --yes"
+        session.context,
+        "Group " + printable(group) + " will resume from these offsets.",
+        command + " --yes"
     );
     if (no) co_return *no;
     std::map<TopicPartition, client::CommittedOffset> offsets;
@@ -155,9 +157,10 @@ std::vector<CommandSpec> group_changes() {
     return {
         {.words = "group reset",
          .arguments = "GROUP",
-         .summary = "Let a group read on from another place",
-         .details = "Shows where the group stands and where it would go on, and asks. It must have "
-                    "no members.\n"
+         .summary = "Reset a consumer group's offsets",
+         .details = "Shows the group's current and new offsets, and asks for confirmation. The "
+                    "group must have no\n"
+                    "members.\n"
                     "sealane group reset billing --offset=2026-12-01T08:00Z --topic=orders",
          .flags = with_access({"offset", "topic", "partition", "yes"}),
          .arguments_min = 1,
@@ -165,7 +168,7 @@ std::vector<CommandSpec> group_changes() {
          .body = [](CommandContext context) { return with_cluster(context, reset); }},
         {.words = "group delete",
          .arguments = "GROUP",
-         .summary = "Delete a group that has no members, with its offsets",
+         .summary = "Delete an empty consumer group and its offsets",
          .details = "",
          .flags = with_access(),
          .arguments_min = 1,

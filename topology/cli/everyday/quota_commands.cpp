@@ -58,7 +58,10 @@ Result<client::QuotaEntity> entity_of(const Invocation& invocation) {
         entity[type] = name == kEverybody ? std::nullopt : std::optional(name);
     }
     if (entity.empty())
-        return fail(ErrorCode::kBadConfig, "whose? --user, --client-id or --host; * is all others");
+        return fail(
+            ErrorCode::kBadConfig,
+            "name --user, --client-id or --host; * sets the default for all others"
+        );
     return entity;
 }
 
@@ -76,7 +79,7 @@ Task<Result<ExitCode>> set(ClusterSession& session) {
     for (const std::string& name : invocation.list("unset")) limits[name] = std::nullopt;
     if (limits.empty())
         co_return fail(
-            ErrorCode::kBadConfig, "which limit? as in: sealane quota set producer_byte_rate=10MB"
+            ErrorCode::kBadConfig, "name a limit, as in: sealane quota set producer_byte_rate=10MB"
         );
     SEALANE_CO_CHECK(
         co_await client::change_quota(session.cluster, entity, limits, session.deadline)
@@ -91,17 +94,17 @@ std::vector<CommandSpec> quota_commands() {
     return {
         {.words = "quota list",
          .arguments = "",
-         .summary = "List what clients may use up",
+         .summary = "List client quotas",
          .details = "",
          .flags = with_access(),
          .body = [](CommandContext context) { return with_cluster(context, list_quotas); }},
         {.words = "quota set",
          .arguments = "[LIMIT=VALUE ...]",
-         .summary = "Limit what a user, a client id or a host may use up",
-         .details = "Limits: producer_byte_rate, consumer_byte_rate, request_percentage; for "
-                    "--host\n"
-                    "connection_creation_rate.\n"
-                    "sealane quota set --user=reports consumer_byte_rate=10MB",
+         .summary = "Set the quota of a user, a client id or a host",
+         .details =
+             "The limits are producer_byte_rate, consumer_byte_rate and request_percentage, and\n"
+             "connection_creation_rate for --host.\n"
+             "sealane quota set --user=reports consumer_byte_rate=10MB",
          .flags = with_access({"user", "client-id", "host", "unset"}),
          .arguments_max = kLimitsMax,
          .body = [](CommandContext context) { return with_cluster(context, set); }},

@@ -31,7 +31,7 @@ Result<std::vector<client::ConfigChange>> changes_of(const Invocation& invocatio
     if (changes.empty())
         return fail(
             ErrorCode::kBadConfig,
-            "set what? as in: sealane topic set " + invocation.arguments.front() +
+            "name a setting, as in: sealane topic set " + invocation.arguments.front() +
                 " retention.ms=86400000"
         );
     return changes;
@@ -62,13 +62,13 @@ Task<Result<ExitCode>> grow(ClusterSession& session) {
     const auto read = std::from_chars(words[1].data(), end, count);
     if (read.ec != std::errc{} || read.ptr != end || count < 1)
         co_return fail(
-            ErrorCode::kBadConfig, "'" + words[1] + "' is no number of partitions to have in all"
+            ErrorCode::kBadConfig, "'" + words[1] + "' is not a valid total number of partitions"
         );
     client::Admin admin(session.cluster);
     SEALANE_CO_CHECK(co_await admin.create_partitions(topic, count, session.deadline));
     note(
         "topic " + topic + " in " + session.name + " has " + count_text(count) +
-        " partitions; records with keys may go to other ones from now on"
+        " partitions; from now on a key may map to a different partition"
     );
     co_return ExitCode::kOk;
 }
@@ -79,7 +79,7 @@ std::vector<CommandSpec> topic_changes() {
     return {
         {.words = "topic set",
          .arguments = "TOPIC [NAME=VALUE ...]",
-         .summary = "Change settings of a topic",
+         .summary = "Change a topic's settings",
          .details = "sealane topic set orders retention.ms=86400000 --unset=cleanup.policy",
          .flags = with_access({"unset"}),
          .arguments_min = 1,
@@ -87,7 +87,7 @@ std::vector<CommandSpec> topic_changes() {
          .body = [](CommandContext context) { return with_cluster(context, set); }},
         {.words = "topic grow",
          .arguments = "TOPIC COUNT",
-         .summary = "Give a topic more partitions, COUNT in all",
+         .summary = "Add partitions to a topic, up to a total of COUNT",
          .details = "",
          .flags = with_access(),
          .arguments_min = 2,

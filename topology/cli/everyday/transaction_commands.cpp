@@ -71,7 +71,7 @@ Task<Result<ExitCode>> abort(ClusterSession& session) {
         co_return fail(ErrorCode::kResourceNotFound, "no producer has the transactional id " + id);
     const auto no = co_await confirm(
         session.context,
-        "The producer " + id + " is fenced and what it has not committed is given up.",
+        "The producer " + id + " will be fenced, and its open transaction aborted.",
         "sealane transaction abort '" + id + "' --yes"
     );
     if (no) co_return *no;
@@ -88,8 +88,8 @@ std::vector<CommandSpec> transaction_commands() {
     return {
         {.words = "transaction list",
          .arguments = "",
-         .summary = "List transactional ids and what they have open",
-         .details = "A transaction that stays open holds up readers of committed records.",
+         .summary = "List transactional ids and their open transactions",
+         .details = "An open transaction blocks read_committed consumers.",
          .flags = with_access(),
          .body = [](CommandContext context) { return with_cluster(context, show_transactions); }},
         {.words = "transaction abort",

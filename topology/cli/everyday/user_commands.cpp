@@ -59,7 +59,7 @@ Result<std::string> password_in(const std::string& file) {
         std::string password, identity::read_small_file(file, identity::FileSecrecy::kSecret)
     );
     while (password.ends_with('\n') || password.ends_with('\r')) password.pop_back();
-    if (password.empty()) return fail(ErrorCode::kBadConfig, file + " holds no password");
+    if (password.empty()) return fail(ErrorCode::kBadConfig, file + " contains no password");
     return password;
 }
 
@@ -90,7 +90,7 @@ Task<Result<ExitCode>> remove_user(ClusterSession& session) {
     if (found == users.end())
         co_return fail(ErrorCode::kResourceNotFound, "there is no user " + name);
     SEALANE_CO_CHECK(co_await client::remove_scram_user(session.cluster, *found, session.deadline));
-    note("user " + name + " deleted in " + session.name + "; access rights that name it stay");
+    note("user " + name + " deleted in " + session.name + "; ACLs that name it are kept");
     co_return ExitCode::kOk;
 }
 
@@ -100,22 +100,23 @@ std::vector<CommandSpec> user_commands() {
     return {
         {.words = "user list",
          .arguments = "",
-         .summary = "List who logs in with a password (SCRAM)",
+         .summary = "List SCRAM users",
          .details = "",
          .flags = with_access(),
          .body = [](CommandContext context) { return with_cluster(context, list_users); }},
         {.words = "user set",
          .arguments = "USER",
-         .summary = "Give a user a password; makes the user when there is none of that name",
-         .details = "Without --password-file it makes one and prints it, this once. Rights are "
-                    "given by sealane acl add.",
+         .summary = "Create a SCRAM user, or change its password",
+         .details = "Without --password-file, the command generates a password and prints it once. "
+                    "Grant permissions\n"
+                    "with `sealane acl add`.",
          .flags = with_access({"password-file"}),
          .arguments_min = 1,
          .arguments_max = 1,
          .body = [](CommandContext context) { return with_cluster(context, set); }},
         {.words = "user delete",
          .arguments = "USER",
-         .summary = "Delete a user's password",
+         .summary = "Delete a SCRAM user",
          .details = "",
          .flags = with_access(),
          .arguments_min = 1,

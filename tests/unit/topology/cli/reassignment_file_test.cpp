@@ -40,12 +40,12 @@ TEST(ReassignmentFile, ReadsWhatKafkasToolWrites) {
 }
 
 TEST(ReassignmentFile, SaysWhatIsWrongAndWhere) {
-    EXPECT_NE(refusal("{").find("does not read as JSON"), std::string::npos);
+    EXPECT_NE(refusal("{").find("is not valid JSON"), std::string::npos);
     EXPECT_NE(refusal("[]").find("no list 'partitions'"), std::string::npos);
     EXPECT_NE(refusal(R"({"version":2,"partitions":[]})").find("version 1"), std::string::npos);
     EXPECT_EQ(
         refusal(R"({"partitions":[{"topic":"t","partition":0,"replicas":[1]},{"topic":"t"}]})"),
-        "plan.json, partition entry 1: 'partition' is missing or no number"
+        "plan.json, partition entry 1: 'partition' is missing or not a number"
     );
     for (const char* replicas : {"[-1]", "[4294967296]", "[\"1\"]", "7"}) {
         const std::string text = std::string(R"({"partitions":[{"topic":"t","partition":0,)") +

@@ -52,7 +52,7 @@ TEST(ClusterHealth, IsDegradedWhileOneBrokerIsAway) {
     EXPECT_NE(
         health.findings[2].next.find("sealane cluster drain 3 --cluster=c"), std::string::npos
     );
-    EXPECT_NE(health.findings[0].what.find("the loss of one more"), std::string::npos);
+    EXPECT_NE(health.findings[0].what.find("losing one more"), std::string::npos);
 }
 
 TEST(ClusterHealth, IsUnavailableWhereAcksAllIsRefused) {

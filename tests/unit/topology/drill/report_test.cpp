@@ -51,8 +51,8 @@ DrillResult drill_that_lost(std::int64_t lost) {
         {at_ms(5000), "killed korea (SIGKILL)"},
         {at_ms(8200), "detected the loss of korea"},
         {at_ms(8250), "promoted tokyo"},
-        {at_ms(8310), "writers go on at tokyo"},
-        {at_ms(8312), "readers go on at tokyo"},
+        {at_ms(8310), "producers resume at tokyo"},
+        {at_ms(8312), "consumers resume at tokyo"},
         {at_ms(13'990), "verified"}
     };
     return result;

@@ -21,10 +21,12 @@ TEST(LinkReport, NamesTheMirrorsOfALinkThatSeveralHostsRun) {
     EXPECT_THAT(link_status_text({link}), Not(HasSubstr("a->b: ")));
     link.mirrors = {{"10.0.0.1", true}, {"10.0.0.2", false}};
     EXPECT_THAT(
-        link_status_text({link}), HasSubstr("\na->b: 10.0.0.1 carries, 10.0.0.2 stands by\n")
+        link_status_text({link}),
+        HasSubstr("\n"
+                  "a->b: 10.0.0.1 is active, 10.0.0.2 is on standby\n")
     );
     link.mirrors = {{"10.0.0.1", true}};
-    EXPECT_THAT(link_status_text({link}), HasSubstr("no other mirror stands by"));
+    EXPECT_THAT(link_status_text({link}), HasSubstr("there is no standby mirror"));
     link.mirrors->clear();
     EXPECT_THAT(link_status_text({link}), HasSubstr("a->b: no mirror runs"));
 }

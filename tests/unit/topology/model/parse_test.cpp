@@ -154,8 +154,8 @@ TEST(TopologyFile, SaysWhatIsWrongWithTopicsAndQuotas) {
         return t ? std::string("nothing") : t.error().detail();
     };
     const std::vector<std::pair<std::string, std::string>> cases{
-        {"topics: [{name: \"a b\"}]", "no topic's name"},
-        {"topics: [{name: __consumer_offsets}]", "brokers make"},
+        {"topics: [{name: \"a b\"}]", "not a valid topic name"},
+        {"topics: [{name: __consumer_offsets}]", "brokers create"},
         {"topics: [{name: a}, {name: a}]", "there twice"},
         {"topics: [{name: a, config: {x: [1]}}]", "one plain value"},
         {"topics: [{name: a, partitions: 0}]", "partitions"},
@@ -246,8 +246,8 @@ const std::vector<Case> kCases{
      "kind: replica",
      "t.yaml:33:19: links[0].group_prefix: a replica keeps the group's name; leave it out\n"
      "t.yaml:34:19: links[0].target_topic: a replica keeps the topic's name; leave it out\n"
-     "t.yaml:39:12: links[0].begin: MirrorMaker gives records other offsets: only an aggregate "
-     "goes on where it was; write earliest, latest or a time"},
+     "t.yaml:39:12: links[0].begin: MirrorMaker assigns other offsets, so only an aggregate link "
+     "can resume from its positions; write earliest, latest or a time"},
     {"TwoPlaces",
      "old.{topic}",
      "{topic}{topic}",
@@ -256,8 +256,8 @@ const std::vector<Case> kCases{
     {"RenderedOption",
      "sealane.flush: os",
      "node.id: 7",
-     "t.yaml:22:44: clusters[0].options.node.id: this option follows from the topology; leave it "
-     "out"},
+     "t.yaml:22:44: clusters[0].options.node.id: this option is derived from the topology; leave "
+     "it out"},
     {"NoBrokers",
      "bootstrap: [\"k1:9092\", \"k2:9092\"]",
      "bootstrap: []",
@@ -270,8 +270,8 @@ const std::vector<Case> kCases{
     {"NowhereToBegin",
      "begin: mirrormaker",
      "begin: 2026-12-01T08:00",
-     "t.yaml:39:12: links[0].begin: '2026-12-01T08:00' is no place to begin; write earliest, "
-     "latest, mirrormaker, or a time such as 2026-12-01T08:00:00Z"},
+     "t.yaml:39:12: links[0].begin: '2026-12-01T08:00' is not a valid starting position; write "
+     "earliest, latest, mirrormaker, or a time such as 2026-12-01T08:00:00Z"},
     {"QueueTooSmall",
      "64MiB",
      "1KiB",

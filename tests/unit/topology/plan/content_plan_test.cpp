@@ -52,7 +52,7 @@ TEST(ContentPlan, SaysWhatNoCommandMayDoUnasked) {
     EXPECT_EQ(
         plan.impossible,
         Lines(
-            {"topic a has 12 partitions, the file says 6: none can be taken away",
+            {"topic a has 12 partitions, the file says 6: partitions cannot be removed",
              "topic a has 1 replica, the file says 3: sealane cluster reassign plan --topic=a "
              "--replication-factor=3 --cluster=korea"}
         )

@@ -59,15 +59,16 @@ TEST(HostProcesses, WhatTheFileDoesNotSayIsAskedFor) {
     );
     EXPECT_NE(
         why(processes_of(mirrors + "n}]", "host: k, "))
-            .find("say where it finds it: mirrors: [{domain: seoul, host: m, address"),
+            .find("give the address at which it is reached: mirrors: [{domain: seoul, host: m, "
+                  "address"),
         std::string::npos
     );
     EXPECT_NE(
-        why(processes_of(mirrors + "m}]", "host: s.example, ")).find("a host has one"),
+        why(processes_of(mirrors + "m}]", "host: s.example, ")).find("a host can run only one"),
         std::string::npos
     );
     EXPECT_NE(
-        why(processes_of("", "host: \"-oProxyCommand=x\", ")).find("no host's name"),
+        why(processes_of("", "host: \"-oProxyCommand=x\", ")).find("not a host name"),
         std::string::npos
     );
 }

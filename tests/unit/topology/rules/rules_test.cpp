@@ -92,9 +92,8 @@ std::vector<Case> reference_cases() {
          "dc2\n"},
         {"RepeatedCluster",
          healthy_with("name: w1", "name: e1"),
-         "t.yaml:11:12: error[T002]: cluster e1: is here a second time, first in line 10; give "
-         "each "
-         "a name of its own\n"
+         "t.yaml:11:12: error[T002]: cluster e1: is defined a second time, first in line 10; give "
+         "each a name of its own\n"
          "t.yaml:13:5: warning[T005]: crossing east->west: no link uses it; remove it\n"
          "t.yaml:15:20: error[T001]: link e1->w1: there is no cluster 'w1'; did you mean 'e1'?\n"},
         {"RepeatedBrokerAndListener",
@@ -102,16 +101,16 @@ std::vector<Case> reference_cases() {
              "brokers: [{id: 1}]",
              "brokers: [{id: 1, listeners: [{name: a}, {name: a}]}, {id: 1, data_dir: x}]"
          ),
-         "t.yaml:10:95: error[T002]: broker e1-1, listener a: is here a second time, first in line "
-         "10; give each a name of its own\n"
-         "t.yaml:10:101: error[T002]: cluster e1, broker 1: is here a second time, first in line "
-         "10; give each a name of its own\n"},
+         "t.yaml:10:95: error[T002]: broker e1-1, listener a: is defined a second time, first in "
+         "line 10; give each a name of its own\n"
+         "t.yaml:10:101: error[T002]: cluster e1, broker 1: is defined a second time, first in "
+         "line 10; give each a name of its own\n"},
         {"DrillOfAnAggregate",
          healthy_with("kind: replica", "kind: aggregate"),
          "t.yaml:15:73: warning[T018]: link e1->w1: an rto on an aggregate link measures nothing; "
          "leave it out\n"
-         "t.yaml:17:21: error[T022]: drill d: link e1->w1 is an aggregate, which nobody fails over "
-         "to; name a replica link\n"},
+         "t.yaml:17:21: error[T022]: drill d: link e1->w1 is an aggregate link, which cannot be "
+         "failed over; name a replica link\n"},
         {"UnusedParts",
          healthy_with("  - {name: dc2}", "  - {name: dc2}\n  - {name: dc3}"),
          "t.yaml:9:12: warning[T020]: datacenter dc3: has no cluster; remove it\n"},
@@ -128,16 +127,16 @@ std::vector<Case> crossing_cases() {
          "west; add a crossing for its topics, with the reason\n"},
         {"CrossingTooNarrow",
          healthy_with("replica, topics: [\"logs.*\"]", "replica, topics: [\"logs.*\", audit]"),
-         "t.yaml:15:47: error[T004]: link e1->w1: it would carry topics such as 'audit', which no "
-         "crossing allows from domain east to west; narrow its topics, or widen the crossing\n"},
+         "t.yaml:15:47: error[T004]: link e1->w1: it would replicate topics such as 'audit', which "
+         "no crossing allows from domain east to west; narrow its topics, or widen the crossing\n"},
         {"CrossingExcludes",
          healthy_with(
              "topics: [\"logs.*\"], why",
              "topics: {include: [\"logs.*\"], exclude: [logs.pii]}, why"
          ),
-         "t.yaml:15:47: error[T004]: link e1->w1: it would carry topics such as 'logs.pii', which "
-         "no "
-         "crossing allows from domain east to west; narrow its topics, or widen the crossing\n"},
+         "t.yaml:15:47: error[T004]: link e1->w1: it would replicate topics such as 'logs.pii', "
+         "which no crossing allows from domain east to west; narrow its topics, or widen the "
+         "crossing\n"},
         {"CrossingTheOtherWay",
          healthy_with("from: east, to: west", "from: west, to: east"),
          "t.yaml:13:5: warning[T005]: crossing west->east: no link uses it; remove it\n"
@@ -145,9 +144,9 @@ std::vector<Case> crossing_cases() {
          "west; add a crossing for its topics, with the reason\n"},
         {"RightsWithoutPermission",
          healthy_with("kind: replica,", "kind: replica, acls: true,"),
-         "t.yaml:15:45: error[T029]: link e1->w1: access rights of topics such as 'logs.' would "
-         "follow from domain east to west, which no crossing allows; add acls: true to the "
-         "crossing, or take it out here\n"},
+         "t.yaml:15:45: error[T029]: link e1->w1: ACLs of topics such as 'logs.' would be "
+         "replicated from domain east to west, which no crossing allows; add acls: true to the "
+         "crossing, or remove it from the link\n"},
         {"RightsWithPermission",
          with(
              healthy_with("kind: replica,", "kind: replica, acls: true,"),
@@ -196,11 +195,10 @@ std::vector<Case> flow_cases() {
              "}\n  - {from: w1"
          ),
          "t.yaml:16:5: error[T007]: link e1->w1: topics such as 'logs.a' flow in a circle: e1 -> "
-         "w1 "
-         "-> e1; remove one of the links, exclude the topics on one, or rename them with "
+         "w1 -> e1; remove one of the links, exclude the topics on one, or rename them with "
          "target_topic\n"
-         "t.yaml:19:21: error[T022]: drill d: link e1->w1 is an aggregate, which nobody fails over "
-         "to; name a replica link\n"},
+         "t.yaml:19:21: error[T022]: drill d: link e1->w1 is an aggregate link, which cannot be "
+         "failed over; name a replica link\n"},
         {"ReplicaAndAggregateIntoOneTopic",
          with(
              with(second, "@", "{from: x1, to: w1, kind: aggregate, topics: [\"*.web\"]}"),
@@ -208,7 +206,7 @@ std::vector<Case> flow_cases() {
              "  - {name: x1, domain: west, datacenter: dc2, brokers: [{id: 1}]}\ncrossings:"
          ),
          "t.yaml:17:49: error[T008]: link x1->w1: topics such as 'logs.web' are also written at w1 "
-         "by link e1->w1; let one link carry them\n"},
+         "by link e1->w1; let one link replicate them\n"},
         {"TwoAggregatesBetweenTheSameClusters",
          with(
              with(
@@ -219,11 +217,10 @@ std::vector<Case> flow_cases() {
              ", objectives: {rpo: 5s, rto: 60s}}\n  - {name: b",
              "}\n  - {name: b"
          ),
-         "t.yaml:16:58: error[T008]: link b: topics such as 'logs.x' are also carried to w1 by "
-         "link "
-         "e1->w1; let one link carry them\n"
-         "t.yaml:18:21: error[T022]: drill d: link e1->w1 is an aggregate, which nobody fails over "
-         "to; name a replica link\n"},
+         "t.yaml:16:58: error[T008]: link b: topics such as 'logs.x' are also replicated to w1 by "
+         "link e1->w1; let one link replicate them\n"
+         "t.yaml:18:21: error[T022]: drill d: link e1->w1 is an aggregate link, which cannot be "
+         "failed over; name a replica link\n"},
         {"GroupsOverwritten",
          std::string(R"(version: 1
 name: t
@@ -250,8 +247,9 @@ links:
   - {from: a, to: c, kind: aggregate, topics: ["log*"], acls: true}
   - {from: b, to: c, kind: aggregate, topics: ["*"]}
 )"),
-         "t.yaml:9:63: error[T030]: link a->c: whoever may read topics such as 'log' at a would "
-         "read what link b->c brings, too; keep them apart with target_topic, or take acls out\n"},
+         "t.yaml:9:63: error[T030]: link a->c: a principal that may read topics such as 'log' at a "
+         "would also read what link b->c replicates; separate them with target_topic, or remove "
+         "acls\n"},
         {"ReplicaIntoKafka",
          healthy_with(
              "datacenter: dc2, brokers: [{id: 1}]",
@@ -282,8 +280,8 @@ std::vector<Case> quorum_cases() {
     return {
         {"VoterThatIsNotThere",
          voters("[1, 2, 9]"),
-         at + "93: error[T024]: cluster e1: voter 9 is no broker of it; add the broker, or correct "
-              "the voters\n"},
+         at + "93: error[T024]: cluster e1: voter 9 is not one of its brokers; add the broker, or "
+              "correct the voters\n"},
         {"VoterTwice",
          voters("[1, 2, 2]"),
          at + "93: error[T024]: cluster e1: voter 2 is named twice; name each once\n"},
@@ -312,8 +310,8 @@ std::vector<Case> quorum_cases() {
          "    brokers:\n"
          "      - {id: 1, listeners: [{name: p, tls: none}]}\n"
          "      - {id: 2, listeners: [{name: p, tls: none}]}\n",
-         "t.yaml:5:11: warning[T027]: cluster c: whoever reaches its listener 'p' may act as a "
-         "broker; give every broker a listener with tls: domain\n"},
+         "t.yaml:5:11: warning[T027]: cluster c: any client that reaches its listener 'p' may act "
+         "as a broker; give every broker a listener with tls: domain\n"},
     };
 }
 
@@ -335,8 +333,8 @@ std::vector<Case> pair_cases() {
         {"AWayBackWithoutALease",
          pair_with("  - {from: b, to: a, kind: replica, topics: [\"logs.*\"], on_isolation: stop}\n"
          ),
-         "t.yaml:9:5: error[T033]: link a->b: it is the way back of b->a, and lets a cluster write "
-         "that is cut off; add on_isolation: stop\n"},
+         "t.yaml:9:5: error[T033]: link a->b: it is the reverse link of b->a, and lets an isolated "
+         "primary accept writes; add on_isolation: stop\n"},
         {"AWitnessThatIsLostWithAnEnd",
          pair_with(
              "  - {witness: r, from: b, to: a, kind: replica, topics: [x], on_isolation: stop}\n"
@@ -347,11 +345,11 @@ std::vector<Case> pair_cases() {
          pair_with("  - {from: a, to: r, kind: aggregate, topics: [\"logs.*\"]}\n"
                    "  - {from: b, to: r, kind: aggregate, topics: [\"logs.app\"]}\n"),
          "t.yaml:11:12: error[T031]: link b->r: topics such as 'logs.app' reach r twice: a and b "
-         "hold the same records, and link a->r carries them too; keep one of the two links, with "
-         "from: [a, b]\n"},
+         "hold the same records, and link a->r replicates them too; keep one of the two links, "
+         "with from: [a, b]\n"},
         {"TopicsThatOnlyOneOfAPairHolds",
          pair_with("  - {from: [a, b], to: r, kind: aggregate, topics: [\"*\"]}\n"),
-         "t.yaml:10:16: error[T032]: link a->r: no replica link between a and b carries topics "
+         "t.yaml:10:16: error[T032]: link a->r: no replica link between a and b replicates topics "
          "such as 'g'; add one, or narrow the link's topics\n"},
         {"AnAggregateIntoAPairWithItsReverseLink",
          pair_with("  - {from: b, to: a, kind: replica, topics: [\"logs.*\"]}\n"
@@ -361,7 +359,7 @@ std::vector<Case> pair_cases() {
          pair_with("  - {from: b, to: a, kind: replica, topics: [\"logs.*\"]}\n"
                    "  - {from: r, to: a, kind: aggregate, topics: [logs.app]}\n"),
          "t.yaml:11:47: error[T008]: link r->a: topics such as 'logs.app' are also written at a by "
-         "link b->a; let link r->a follow the failover with to: [a, b], or let one link carry "
+         "link b->a; let link r->a follow the failover with to: [a, b], or let one link replicate "
          "them\n"},
         {"TheStandbyNamedFirst",
          pair_with("  - {from: r, to: [b, a], kind: aggregate, topics: [logs.app]}\n"),
@@ -384,7 +382,7 @@ std::vector<Case> place_cases() {
         {"SharedKeys",
          healthy_with("{name: west}", "{name: west, secrets: pki/east/sub}"),
          "t.yaml:5:27: error[T012]: domain west: its secrets in pki/east/sub and those of domain "
-         "east in pki/east are not apart; give each domain a folder of its own\n"},
+         "east in pki/east overlap; give each domain a folder of its own\n"},
         {"AddressTaken",
          with(
              healthy_with(
@@ -402,7 +400,7 @@ std::vector<Case> place_cases() {
              "dc2, brokers: [{id: 1}]",
              "dc2, brokers: [{id: 1, data_dir: /d/w}]"
          ),
-         "t.yaml:11:75: error[T014]: broker w1-1: its data folder /d/w is not apart from /d of "
+         "t.yaml:11:75: error[T014]: broker w1-1: its data folder /d/w overlaps with that of /d of "
          "broker e1-1; give each a folder of its own\n"},
         {"PlainReachable",
          healthy_with(
@@ -414,21 +412,20 @@ std::vector<Case> place_cases() {
          "0.0.0.0:1; bind it to 127.0.0.1, or use tls: domain\n"},
         {"StandbyBesidePrimary",
          with(healthy_with("datacenter: dc2", "datacenter: dc1"), "  - {name: dc2}\n", ""),
-         "t.yaml:14:20: warning[T021]: link e1->w1: source and standby both stand in datacenter "
-         "dc1; put the standby into another datacenter\n"},
+         "t.yaml:14:20: warning[T021]: link e1->w1: source and standby are both in datacenter dc1; "
+         "put the standby into another datacenter\n"},
         {"BrokerAsMirror",
          healthy_with("dc1, brokers: [{id: 1}]", "dc1, brokers: [{id: 1, identity: mirror}]"),
-         "t.yaml:10:57: error[T023]: broker e1-1: shows the certificate of the role 'mirror'; use "
-         "broker or a name of its own\n"},
+         "t.yaml:10:57: error[T023]: broker e1-1: presents the certificate of the role 'mirror'; "
+         "use broker or a name of its own\n"},
         {"ImpossibleObjective",
          healthy_with("rto: 60s}", "rto: 10s}"),
          "t.yaml:15:71: error[T017]: link e1->w1: an rto of 10s leaves no time after the loss is "
          "noticed, which takes 10s; allow a longer rto, or a shorter detection\n"},
         {"NoLossPromised",
          healthy_with("rpo: 5s", "rpo: 0"),
-         "t.yaml:15:71: warning[T018]: link e1->w1: an rpo of 0 holds for planned moves only; "
-         "allow "
-         "1s or more\n"},
+         "t.yaml:15:71: warning[T018]: link e1->w1: an rpo of 0 can be met only by a switchover; "
+         "allow 1s or more\n"},
     };
 }
 

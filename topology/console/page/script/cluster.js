@@ -35,14 +35,14 @@ function searchBox(changed) {
 export function cluster(visit, name) {
   const head = node("div", "");
   const brokers = table("Brokers", "#Broker", "State", "Address", "#Leads", "#Holds", "#Out of sync", "Disk", "#Memory", "#Processor");
-  const care = table("Partitions that need care", "Topic", "#Partition", "What is wrong", "Leader", "Replicas", "In sync");
+  const care = table("Partitions that need attention", "Topic", "#Partition", "What is wrong", "Leader", "Replicas", "In sync");
   const well = node("p", "soft");
-  const apis = table("Requests", "Request", "#A second", "#Half within", "#99 % within", "");
+  const apis = table("Requests", "Request", "#Per second", "#p50", "#p99", "");
   const measured = node("p", "soft");
   const find = searchBox(() => look());
-  const topics = table("The busiest first", "Topic", "#Written a second", "#Read a second", "#Size", "#Partitions");
+  const topics = table("The busiest first", "Topic", "#Produced per second", "#Consumed per second", "#Size", "#Partitions");
   const shown = node("p", "soft");
-  visit.main.append(head, section("Brokers", brokers), section("Partitions that need care", well, care),
+  visit.main.append(head, section("Brokers", brokers), section("Partitions that need attention", well, care),
     section("Topics", find, topics, shown), section("Groups", groupTable(visit, name)), section("How long requests take", measured, apis));
   let drawn = "";
 
@@ -69,7 +69,7 @@ export function cluster(visit, name) {
     care.hidden = told.care_total === 0;
     care.update(told.care, (one) => `${one.topic}/${one.partition}`, (one) => [
       linkTo(one.topic, "topic", name, one.topic), String(one.partition), one.why, one.leader === null ? "none" : String(one.leader), one.replicas.join(", "), one.in_sync.join(", ")]);
-    measured.textContent = !told.apis.length ? "Not known: the brokers' metrics cannot be read from here." : told.measured_ms ? `During the last ${span(told.measured_ms)}.` : "Since the brokers' start.";
+    measured.textContent = !told.apis.length ? "Not known: the brokers' metrics cannot be read from here." : told.measured_ms ? `During the last ${span(told.measured_ms)}.` : "Since the brokers started.";
     apis.hidden = !told.apis.length;
     apis.update(told.apis, (one) => one.api, (one) => [one.api, rate(one.per_second), milliseconds(one.p50_ms), milliseconds(one.p99_ms), WAITING[one.api] ?? ""]);
     topics.update(told.topics, (one) => one.name, (one) => [

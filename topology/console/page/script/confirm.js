@@ -38,7 +38,7 @@ function open({ title, explanation, path, link, done }) {
   const heading = node("h2", "", title);
   heading.id = "question-title";
   dialog.replaceChildren(heading, node("p", "", explanation), node("p", "", "Type ", node("code", "", link), " to confirm."),
-    input, answer, node("div", "buttons", button("Leave it", "", () => dialog.close()), act));
+    input, answer, node("div", "buttons", button("Cancel", "", () => dialog.close()), act));
   dialog.showModal();
   input.focus();
 }

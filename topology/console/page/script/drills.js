@@ -33,7 +33,7 @@ function bar(visit, drill) {
   return made;
 }
 
-const verdictColour = (drill) => (drill.over || drill.verdict === "broke off" ? colourOf(drill.verdict) : "care");
+const verdictColour = (drill) => (drill.over || drill.verdict === "interrupted" ? colourOf(drill.verdict) : "care");
 const kindOf = (drill) => `${drill.move}${drill.probes_only ? " of probes" : ""}`;
 const within = (ms, allowed) => node("span", ms !== null && allowed !== null && ms > allowed ? "bad" : "", ms === null ? "" : span(ms));
 
@@ -57,7 +57,7 @@ function figures(place, over) {
     const allowed = measured.at(-1)[objective];
     return [node("h3", "", title), chart({ ...frame, title, points: measured.map((drill) => ({ at: drill.started_at_ms, value: drill[field] })), objective: allowed === null ? null : { value: allowed, text: `allowed: ${span(allowed)}` } })];
   };
-  place.replaceChildren(...one("Until clients wrote again (RTO)", "rto_ms", "rto_objective_ms"), ...one("What was lost (RPO)", "rpo_ms", "rpo_objective_ms"));
+  place.replaceChildren(...one("Recovery time (RTO)", "rto_ms", "rto_objective_ms"), ...one("Data loss (RPO)", "rpo_ms", "rpo_objective_ms"));
 }
 
 export function drills(visit) {
@@ -85,11 +85,11 @@ export function drills(visit) {
 function reportOf(report) {
   const { records, rto_parts_ms: parts } = report;
   const rows = [
-    ["Records", `${count(records.acknowledged)} acknowledged, ${count(records.lost)} lost, ${count(records.duplicated)} doubled, ${count(records.reordered)} out of order`],
+    ["Records", `${count(records.acknowledged)} acknowledged, ${count(records.lost)} lost, ${count(records.duplicated)} duplicated, ${count(records.reordered)} out of order`],
     ["Lost (RPO)", `${span(report.rpo_ms)}, allowed ${span(report.objectives_ms.rpo)}`],
-    ["Writing again after (RTO)", `${span(report.rto_write_ms)}, allowed ${span(report.objectives_ms.rto)}`],
-    ["Reading again after", span(report.rto_read_ms)],
-    ["Of that", `${span(parts.detect)} to notice, ${span(parts.promote)} to promote, ${span(parts.move_writers)} to move writers`],
+    ["Producers resumed after (RTO)", `${span(report.rto_write_ms)}, allowed ${span(report.objectives_ms.rto)}`],
+    ["Consumers resumed after", span(report.rto_read_ms)],
+    ["Of that", `${span(parts.detect)} to detect, ${span(parts.promote)} to promote, ${span(parts.move_writers)} to move producers`],
     ["A late write to the old primary", report.late_write_to_primary],
     ...report.missed.map((missed) => ["Missed", missed]),
   ];
@@ -99,8 +99,8 @@ function reportOf(report) {
 export function drill(visit, name) {
   const head = node("div", "summary", node("h1", "", name));
   const report = node("div", "");
-  const events = table("From the drill's beginning on", "#After", "What happened");
-  const checks = table("What a rehearsal looked at", "What", "Verdict", "Seen", "How to mend it");
+  const events = table("From the start of the drill", "#After", "What happened");
+  const checks = table("Rehearsal checks", "What", "Verdict", "Seen", "How to fix it");
   const looked = section("Checks", checks);
   visit.main.append(head, report, section("What happened", events), looked);
   looked.hidden = true;

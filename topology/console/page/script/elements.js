@@ -43,7 +43,7 @@ setInterval(() => {
   }
 }, 1000);
 
-// What to type, ready to be copied.
+// Next step, ready to be copied.
 export function command(text) {
   if (!text) return null;
   const copy = node("button", "copy", "Copy");

@@ -14,7 +14,7 @@ export function groupTable(visit, cluster) {
   visit.every(LOOK_MS, async () => {
     const told = await ask("/v1/groups", { cluster }).catch((failure) => ({ groups: [], failure }));
     if (visit.isOver) return;
-    words.textContent = told.failure ? `Not known now: ${told.failure.message}`
+    words.textContent = told.failure ? `Currently unknown: ${told.failure.message}`
       : told.groups_total > told.groups.length ? `${told.groups.length} of ${count(told.groups_total)}` : told.groups.length ? "" : "None.";
     groups.hidden = !told.groups.length;
     groups.update(told.groups, (one) => one.name, (one) => [linkTo(one.name, "group", cluster, one.name), stateOf(one), count(one.lag), count(one.partitions)]);
@@ -25,14 +25,14 @@ export function groupTable(visit, cluster) {
 export function group(visit, cluster, name) {
   const head = node("div", "summary", node("h1", "", name), node("p", "soft", "group in ", linkTo(cluster, "cluster", cluster)));
   const words = node("p", "");
-  const offsets = table("The furthest behind first", "Topic", "#Partition", "#Has read to", "#Records behind");
+  const offsets = table("The furthest behind first", "Topic", "#Partition", "#Committed offset", "#Records behind");
   const members = table("Members", "Client", "Address");
   head.append(words);
   visit.main.append(head, section("Partitions", offsets), section("Members", members));
   visit.every(LOOK_MS, async () => {
     const told = await ask("/v1/group", { cluster, name }).catch((failure) => ({ failure }));
     if (visit.isOver) return;
-    words.replaceChildren(told.failure ? `Not known now: ${told.failure.message}` : stateOf(told));
+    words.replaceChildren(told.failure ? `Currently unknown: ${told.failure.message}` : stateOf(told));
     if (told.failure) return;
     offsets.update(told.offsets, (one) => `${one.topic}/${one.partition}`, (one) => [
       linkTo(one.topic, "topic", cluster, one.topic), String(one.partition), count(one.committed), count(one.lag)]);

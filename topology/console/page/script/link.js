@@ -14,12 +14,12 @@ const SOON_DAYS = 30;
 function actionsOf(link) {
   const isPaused = link.verdict === "PAUSED";
   const buttons = [isPaused
-    ? action("Resume", { title: "Resume the link", path: "/v1/resume", link: link.name, explanation: "It goes on where it stood; nothing was lost meanwhile as long as the source kept it." })
-    : action("Pause", { title: "Pause the link", path: "/v1/pause", link: link.name, explanation: `${link.writes ?? link.to} falls behind until somebody resumes it. Records stay at ${link.reads}.` })];
+    ? action("Resume", { title: "Resume the link", path: "/v1/resume", link: link.name, explanation: "The link resumes from its last position. Nothing is lost unless records have expired at the source." })
+    : action("Pause", { title: "Pause the link", path: "/v1/pause", link: link.name, explanation: `${link.writes ?? link.to} falls behind until the link is resumed. Records stay at ${link.reads}.` })];
   if (link.kind === "replica") {
     buttons.push(action("Rehearse a failover", {
       title: "Rehearse with probes", path: "/v1/rehearse", link: link.name, done: () => { location.hash = "#/drills"; },
-      explanation: `Looks whether ${link.to} could take over, and moves a topic of its own there. Clients and their topics notice nothing.`,
+      explanation: `Checks whether ${link.to} could take over, and moves a probe topic there. Clients and their topics are not affected.`,
     }));
   }
   return node("div", "buttons", ...buttons);
@@ -44,17 +44,17 @@ function charts(place, history, link, rto) {
   place.replaceChildren(
     node("h3", "", "Seconds behind"), chart({ ...frame, title: `${behind(link)}; the last 15 minutes`, points: pick(2), words: span, objective }),
     node("h3", "", "Records behind"), chart({ ...frame, height: 120, title: `${count(link.lag)} records behind`, points: pick(1), words: count }),
-    node("p", "soft", [objective ? `Objective: lose at most ${span(link.rpo_ms)}` : "No objective for what may be lost", rto ? `back within ${span(rto)}` : ""].filter(Boolean).join(", ") + ". Grey: not known."));
+    node("p", "soft", [objective ? `Objective: lose at most ${span(link.rpo_ms)}` : "No RPO objective", rto ? `back within ${span(rto)}` : ""].filter(Boolean).join(", ") + ". Grey: not known."));
 }
 
 export function link(visit, name) {
   const head = node("div", "");
   const lags = node("div", "card");
   const trouble = node("p", "soft");
-  const partitions = table("Those that stand still first, then the furthest behind", "Topic", "#Partition", "#Behind", "#Records", "#Source ends at", "#Goes on at", "Why it stands still");
-  const groups = table("Where consumers would go on if they moved now", "Group", "There", "#Partitions", "#Not there yet", "#Records read again");
-  const certificates = table("The soonest to end first", "Certificate", "Domain", "Ends", "#Days left");
-  const events = table("As this console has seen them", "When", "Before", "Since then", "Why", "What to type");
+  const partitions = table("Stopped partitions first, then by replication lag", "Topic", "#Partition", "#Behind", "#Records", "#Source end offset", "#Position", "Why it is stopped");
+  const groups = table("Where consumers would resume if they moved now", "Group", "There", "#Partitions", "#Not replicated", "#Records read again");
+  const certificates = table("The soonest to expire first", "Certificate", "Domain", "Ends", "#Days left");
+  const events = table("As this console has seen them", "When", "Before", "Since then", "Why", "Next step");
   const topics = node("p", "soft");
   visit.main.append(head, section("Lag", lags), section("Partitions", topics, partitions), section("Groups", trouble, groups),
     section("Last events", events), section("Certificates", certificates));
@@ -85,7 +85,7 @@ export function link(visit, name) {
   visit.every(GROUPS_MS, async () => {
     const told = await ask("/v1/link/groups", { name }).catch((failure) => ({ groups: [], failure }));
     if (visit.isOver) return;
-    trouble.textContent = told.failure ? `Not known now: ${told.failure.message}` : told.groups.length ? "" : "No group reads what this link carries.";
+    trouble.textContent = told.failure ? `Currently unknown: ${told.failure.message}` : told.groups.length ? "" : "No consumer group reads this link's topics.";
     groups.update(told.groups, (one) => one.name, (one) => [
       linkTo(one.name, "group", state.links.get(name)?.reads ?? "", one.name), one.at_target, count(one.partitions), count(one.missing), one.again === null ? "" : count(one.again)]);
   });

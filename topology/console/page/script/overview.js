@@ -34,11 +34,11 @@ function summary(found) {
   const unknown = [...state.clusters.values(), ...state.links.values()].some((one) => !one.verdict);
   if (found.length) {
     return node("div", "summary",
-      node("h1", found[0].colour, `${found.length} of ${count(all)} need a look`),
+      node("h1", found[0].colour, `${found.length} of ${count(all)} need attention`),
       node("ul", "troubles", ...found.slice(0, TROUBLES_SHOWN).map(troubleCard)),
       found.length > TROUBLES_SHOWN ? node("p", "soft", `and ${count(found.length - TROUBLES_SHOWN)} more, below`) : null);
   }
-  return node("div", "summary", node("h1", unknown ? "none" : "good", unknown ? "Asking the clusters …" : "Everything is well"),
+  return node("div", "summary", node("h1", unknown ? "none" : "good", unknown ? "Asking the clusters …" : "No problems"),
     node("p", "soft", `${count(state.clusters.size)} clusters, ${count(state.links.size)} links`));
 }
 
@@ -67,10 +67,10 @@ function select(rows, colour, finding) {
 export function overview(visit) {
   const top = node("div", "");
   const map = new ClusterMap();
-  const links = table("Worst first", "Link", "Verdict", "#Behind", "Last 15 minutes", "What it says");
-  const clusters = table("Worst first", "Cluster", "Verdict", "#Brokers up", "#Partitions", "What to care for");
+  const links = table("Worst first", "Link", "Verdict", "#Behind", "Last 15 minutes", "Details");
+  const clusters = table("Worst first", "Cluster", "Verdict", "#Brokers up", "#Partitions", "Needs attention");
   const events = table("As this console has seen them", "When", "What", "Before", "Since then", "Why");
-  const calm = node("p", "soft", "Nothing since this console began.");
+  const calm = node("p", "soft", "No events since this console started.");
   const findLink = finder(() => update());
   const findCluster = finder(() => update());
   visit.main.append(top, section("Map", map.element), section("Links", findLink, links), section("Clusters", findCluster, clusters),

@@ -31,7 +31,7 @@ let visit = null;
 let update = null;
 let shown = "Map";
 
-// Tells from another tab how many need a look, and which page this is.
+// Tells from another tab how many need attention, and which page this is.
 function showTitle() {
   const wrong = troubles().length;
   const title = `${wrong ? `(${wrong}) ` : ""}${shown} · ${state.name || "Sealane"}`;
@@ -60,7 +60,7 @@ function showConnection() {
     starting: "Asking the clusters …",
     live: "Live",
     asking: "Asked every second",
-    silent: `The console does not answer since ${moment(connection.heardAt)}: what is below is old. Start it again: sealane console`,
+    silent: `The console has not answered since ${moment(connection.heardAt)}: the data below is out of date. Start it again: sealane console`,
   }[connection.how];
   const place = byId("connection");
   place.className = connection.how;
@@ -70,7 +70,7 @@ function showConnection() {
 // What the file says and what runs.
 function showNotices() {
   const notices = [...(state.differences ?? [])];
-  if (state.mistake) notices.unshift({ what: `The topology file has changed and has a mistake; this is as it was before: ${state.mistake}`, next: "sealane topology check" });
+  if (state.mistake) notices.unshift({ what: `The topology file has changed and has an error, so the previous version is shown: ${state.mistake}`, next: "sealane topology validate" });
   keep(byId("notices"), notices, (one) => one.what, (one) => node("p", "notice", node("span", "", one.what), command(one.next)));
 }
 

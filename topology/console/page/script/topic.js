@@ -23,7 +23,7 @@ function hex(data) {
 
 function shown(record, field, as) {
   const data = bytesOf(record, field);
-  if (data === null) return node("span", "soft", field === "value" ? "nothing: the key is deleted" : "none");
+  if (data === null) return node("span", "soft", field === "value" ? "tombstone: the key is deleted" : "none");
   let text = as === "hex" ? hex(data) : new TextDecoder().decode(data);
   if (as === "json") {
     try {
