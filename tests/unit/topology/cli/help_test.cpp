@@ -3,9 +3,11 @@
 #include "topology/cli/command.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/rules/rules.hpp"
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 #include <sstream>
 
@@ -60,6 +62,15 @@ TEST(Reference, TheShippedPageIsWhatTheTableSays) {
     ASSERT_TRUE(page) << page.error().to_string();
     EXPECT_EQ(*page, reference_markdown())
         << "renew it: sealane reference > ops/docs/reference/commands.md";
+}
+
+TEST(Reference, TheRulesPageHasTheTextsOfEveryRule) {
+    auto page = read_text_file(SEALANE_SOURCE_DIR "/ops/docs/reference/rules.md");
+    ASSERT_TRUE(page) << page.error().to_string();
+    std::ranges::replace(*page, '\n', ' ');
+    for (const Rule& rule : all_rules())
+        for (const std::string_view text : {rule.title, rule.explanation, rule.mend})
+            EXPECT_TRUE(page->contains(text)) << rule.id << ": " << text;
 }
 
 }  // namespace
