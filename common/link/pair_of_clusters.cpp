@@ -41,7 +41,7 @@ PairOfClusters::PairOfClusters(kafka::MirrorLinksResponse told, std::vector<std:
     std::erase_if(told_.fences, [&](const Fence& fence) { return is_other(fence.link); });
 }
 
-void PairOfClusters::narrow_to(const std::function<bool(const std::string&)>& takes) {
+void PairOfClusters::narrow_to(const NameTest& takes, const NameTest& overlaps) {
     const auto is_taken = [&takes](const kafka::MirrorLinkTopic& topic) {
         return takes(topic.source_topic);
     };
@@ -49,6 +49,13 @@ void PairOfClusters::narrow_to(const std::function<bool(const std::string&)>& ta
         if (std::ranges::any_of(link.topics, is_taken)) deciding_.insert(link.name);
     for (const Fence& fence : told_.fences)
         if (std::ranges::any_of(fence.topics, is_taken)) deciding_.insert(fence.link);
+    if (!deciding_.empty()) return;
+    const auto may_select = [&overlaps](const kafka::TopicPatterns& patterns) {
+        return std::ranges::any_of(patterns.include, overlaps);
+    };
+    for (const Link& link : told_.links)
+        if (!link.scope.empty() && std::ranges::all_of(link.scope.patterns, may_select))
+            deciding_.insert(link.name);
 }
 
 bool PairOfClusters::writes_here() const {

@@ -25,9 +25,12 @@ class PairOfClusters {
     // `links`: the names of the replica links between the two, in one or both directions.
     PairOfClusters(kafka::MirrorLinksResponse told, std::vector<std::string> links);
 
-    // Links for other topics may have the other primary. From now on writes_here() ignores them,
-    // unless no link has a topic that `takes` selects. reign() keeps counting all links.
-    void narrow_to(const std::function<bool(const std::string&)>& takes);
+    // Links for other topics may have the other primary. From now on writes_here() considers only
+    // the links with a topic that `takes` selects. The first primary has no such link; there it
+    // considers the idle links with a pattern that `overlaps` accepts, and failing that all links.
+    // reign() keeps counting all links.
+    using NameTest = std::function<bool(const std::string&)>;
+    void narrow_to(const NameTest& takes, const NameTest& overlaps);
     // Whether clients may write the topics at the cluster that told.
     [[nodiscard]] bool writes_here() const;
     // Like writes_here(), but also right before the first topic is replicated, when nothing in the

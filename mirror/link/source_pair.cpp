@@ -1,5 +1,7 @@
 #include "mirror/link/source_pair.hpp"
 
+#include "common/config/scalar.hpp"
+
 #include <algorithm>
 
 namespace sealane::mirror {
@@ -9,13 +11,19 @@ SourcePair::SourcePair(client::ClusterClient& cluster, const Hello& hello)
       links_(hello.pair_links),
       source_cluster_id_(hello.source_cluster_id),
       known_(hello.known_topics),
-      topics_(hello.topics_include, hello.topics_exclude) {}
+      topics_(hello.topics_include, hello.topics_exclude),
+      patterns_(hello.topics_include) {}
 
 runtime::Task<Status> SourcePair::look(Instant deadline) {
     SEALANE_CO_TRY(auto told, co_await cluster_.send_any(kafka::MirrorLinksRequest{}, deadline));
     if (told.error_code != ErrorCode::kNone) co_return fail(told.error_code, "its links");
     pair_.emplace(std::move(told), links_);
-    pair_->narrow_to([this](const std::string& topic) { return topics_.takes(topic); });
+    const auto overlaps = [this](const std::string& glob) {
+        return std::ranges::any_of(patterns_, [&glob](const std::string& own) {
+            return config::globs_overlap(own, glob);
+        });
+    };
+    pair_->narrow_to([this](const std::string& topic) { return topics_.takes(topic); }, overlaps);
     co_return Status{};
 }
 

@@ -43,6 +43,7 @@ class SourcePair {
     std::string source_cluster_id_;
     std::vector<kafka::MirrorLinkTopic> known_;
     NameFilter topics_;
+    std::vector<std::string> patterns_;  // that `topics_` includes
     std::optional<client::PairOfClusters> pair_;
 };
 

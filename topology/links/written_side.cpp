@@ -33,8 +33,13 @@ Task<PairMember> ask_pair_member(
 }
 
 std::int32_t rank_as_source(PairMember member, const Link& link) {
-    if (member)
-        member->narrow_to([&link](const std::string& topic) { return link.topics.selects(topic); });
+    const auto selects = [&link](const std::string& topic) { return link.topics.selects(topic); };
+    const auto overlaps = [&link](const std::string& glob) {
+        return std::ranges::any_of(link.topics.include, [&glob](const Text& own) {
+            return config::globs_overlap(own.value, glob);
+        });
+    };
+    if (member) member->narrow_to(selects, overlaps);
     return member && member->writes_here() ? member->reign() : kNotPrimary;
 }
 

@@ -50,7 +50,8 @@ TEST(PairOfClusters, LinksForOtherTopicsDoNotDecideWhoIsThePrimary) {
     told.links.back().topics = {{"bills", id_of(3), "bills"}};
     for (const std::string topic : {"log", "bills"}) {
         PairOfClusters both(told, {kThere, "bills"});
-        both.narrow_to([&topic](const std::string& name) { return name == topic; });
+        const auto is_it = [&topic](const std::string& name) { return name == topic; };
+        both.narrow_to(is_it, is_it);
         EXPECT_EQ(both.writes_here(), topic == "log");
         EXPECT_EQ(both.reign(), 1);
     }
@@ -68,6 +69,18 @@ TEST(PairOfClusters, OnlyOneIsThePrimaryBeforeAnyTopicIsReplicated) {
     alpha.fences[0].writer_cluster_id = "beta-id";
     EXPECT_FALSE(pair(alpha).is_primary(true));
     EXPECT_TRUE(pair(beta).is_primary(false));
+}
+
+TEST(PairOfClusters, TheFirstPrimaryStaysItWhenAnotherTeamSwitchesOver) {
+    kafka::MirrorLinksResponse told = target("bills", kafka::kLinkRunning, 0);
+    told.links.push_back(told.links.front());
+    told.links.back().name = kBack;
+    told.links.back().topics.clear();
+    told.links.back().scope.patterns.push_back({{"orders"}, {}});
+    PairOfClusters both(told, {kBack, "bills"});
+    const auto is_orders = [](const std::string& name) { return name == "orders"; };
+    both.narrow_to(is_orders, is_orders);
+    EXPECT_TRUE(both.writes_here());
 }
 
 TEST(PairOfClusters, TheFirstWriterWritesUntilItIsFenced) {
