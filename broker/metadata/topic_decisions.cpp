@@ -1,5 +1,6 @@
 #include "broker/metadata/topic_decisions.hpp"
 
+#include "broker/log/epoch_turns.hpp"
 #include "broker/metadata/partition_change.hpp"
 #include "broker/metadata/replica_growth.hpp"
 #include "broker/metadata/replica_sets.hpp"
@@ -237,11 +238,12 @@ Result<Records> grow_topic(const Image& image, Rng& rng, const MorePartitions& a
     SEALANE_TRY(const Assignments assignments, assign_more(image, rng, *topic, asked));
     Records records;
     const std::size_t now = topic->partitions.size();
-    for (std::size_t i = 0; i < assignments.size(); ++i) {
-        records.emplace_back(
-            new_partition(image, topic->id, now + i, assignments[i], LeaderEpoch(0))
-        );
-    }
+    // Around a failover both clusters may add the same partition. Beginning in the range of epochs
+    // that the topic is in keeps the two logs apart. Without a failover that range begins at 0.
+    const std::int32_t range = topic->partitions[0].leader_epoch.value / kEpochsOfOneTurn;
+    const LeaderEpoch first(range * kEpochsOfOneTurn);
+    for (std::size_t i = 0; i < assignments.size(); ++i)
+        records.emplace_back(new_partition(image, topic->id, now + i, assignments[i], first));
     return records;
 }
 

@@ -163,6 +163,15 @@ TEST(TopicDecisions, PartitionsOnlyGrow) {
     EXPECT_EQ(grow_topic(cluster.image, cluster.rng, {"t", 5, {}})->size(), 2U);
 }
 
+TEST(TopicDecisions, NewPartitionsBeginInTheEpochRangeOfTheLastFailover) {
+    ClusterImage cluster = cluster_with("t", 1);
+    cluster.apply(grow_topic(cluster.image, cluster.rng, {"t", 2, {}}));
+    EXPECT_EQ(cluster.at("t", 1).leader_epoch, LeaderEpoch(0));
+    cluster.apply(raise_leader_epoch(cluster.image, {"t", PartitionId(0)}, LeaderEpoch(131'075)));
+    cluster.apply(grow_topic(cluster.image, cluster.rng, {"t", 3, {}}));
+    EXPECT_EQ(cluster.at("t", 2).leader_epoch, LeaderEpoch(131'072));
+}
+
 TEST(TopicDecisions, NewPartitionsHaveAsManyReplicasAsTheOld) {
     ClusterImage cluster;
     cluster.add_brokers(1, 4);
