@@ -97,6 +97,8 @@ Task<Status> RightsKeeper::carry_out(RightsPlan plan, Instant deadline) {
          {"removed", plan.remove_deny.size() + plan.remove_allow.size()}}
     );
     SEALANE_CO_CHECK(co_await note(std::move(plan.own), true, deadline));
+    // Reading and writing the notes can take seconds, in which the target may have taken over.
+    if (!board_.running()) co_return Status{};
     SEALANE_CO_CHECK(co_await client::add_acls(cluster, std::move(plan.add_deny), deadline));
     SEALANE_CO_CHECK(co_await client::remove_acls(cluster, std::move(plan.remove_allow), deadline));
     SEALANE_CO_CHECK(co_await client::add_acls(cluster, std::move(plan.add_allow), deadline));

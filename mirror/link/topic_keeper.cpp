@@ -159,10 +159,25 @@ void TopicKeeper::note_remade() {
     }
 }
 
-bool TopicKeeper::is_in_doubt(const Topics::Topic& topic) const {
+bool TopicKeeper::is_in_doubt(const Topics::Topic& topic) {
     const auto carried = board_.topics.find(topic.name);
-    return carried != board_.topics.end() && carried->second.ready &&
-           carried->second.missing_since.has_value();
+    if (carried != board_.topics.end() && (carried->second.ready || carried->second.missing_since))
+        return carried->second.ready && carried->second.missing_since.has_value();
+    const auto is_it = [&topic](const kafka::MirrorLinkTopic& pinned) {
+        return pinned.source_topic == topic.name && pinned.source_topic_id == topic.id;
+    };
+    const bool is_missing =
+        board_.context.cluster.metadata().topic(target_of(topic.name)) == nullptr &&
+        std::ranges::any_of(board_.registered.topics, is_it);
+    if (!is_missing) {
+        unseen_copies_.erase(topic.name);
+        return false;
+    }
+    const Instant since =
+        unseen_copies_.try_emplace(topic.name, board_.world().now()).first->second;
+    if (told_at_ >= since + board_.context.config.topic_interval / 2) return false;
+    unfinished_ = true;
+    return true;
 }
 
 bool TopicKeeper::is_still_wanted(CarriedTopic& topic) const {
@@ -174,6 +189,14 @@ bool TopicKeeper::is_still_wanted(CarriedTopic& topic) const {
 void TopicKeeper::add_copies(const Topics::Topic& topic) {
     CarriedTopic& carried = board_.topics[topic.name];
     if (carried.cause) return;
+    // A recreated topic may have fewer partitions than its predecessor.
+    for (std::int32_t i = carried.partition_count - 1; i >= topic.partition_count; --i) {
+        const auto old = board_.copies.find({topic.name, PartitionId(i)});
+        if (old == board_.copies.end() || old->second.origin.topic_id == topic.id) continue;
+        if (forget_copy(old)) continue;
+        unfinished_ = true;
+        return;
+    }
     for (std::int32_t i = 0; i < topic.partition_count; ++i) {
         const std::pair key{topic.name, PartitionId(i)};
         const auto known = board_.copies.find(key);
@@ -214,6 +237,7 @@ void TopicKeeper::add_copies(const Topics::Topic& topic) {
     }
     carried.partition_count = topic.partition_count;
     carried.ready = true;
+    unseen_copies_.erase(topic.name);
 }
 
 // Of a topic that was made again at the source. False while appends of the old one are under way:

@@ -59,8 +59,9 @@ class TopicKeeper {
     // Whoever deletes a topic on both sides does not want its copy back: a missing one is made
     // again only when the source has told of the topic since.
     [[nodiscard]] bool is_still_wanted(CarriedTopic& topic) const;
-    // Until then nothing is done for it.
-    [[nodiscard]] bool is_in_doubt(const Topics::Topic& topic) const;
+    // Until then nothing is done for it. That also holds for a pinned topic that this mirror has
+    // not seen at the target, as after a restart or a rejoin.
+    [[nodiscard]] bool is_in_doubt(const Topics::Topic& topic);
     [[nodiscard]] runtime::Task<Status> bind(const Topics& told);
     [[nodiscard]] runtime::Task<Status> pin(std::vector<Topics::Topic> wanted);
     // The same where the target keeps no links: what was carried tells the ids.
@@ -127,6 +128,7 @@ class TopicKeeper {
     NameFilter filter_;
     std::optional<Topics> told_;
     Instant told_at_;
+    std::map<std::string, Instant> unseen_copies_;  // by source topic: since when each is missing
     bool fresh_ = false;
     bool following_ = false;
     bool unfinished_ = false;
