@@ -1,5 +1,5 @@
 sealane_client_library(sealane_topology_recovery
-    SOURCES abandon_target.cpp failover.cpp failover_report.cpp fence.cpp lease.cpp promotion.cpp rejoin.cpp renewal.cpp
+    SOURCES abandon_target.cpp failover.cpp failover_report.cpp fence.cpp lease.cpp left_behind.cpp promotion.cpp rejoin.cpp renewal.cpp
             rejoin_acls.cpp rejoin_topics.cpp switchover.cpp
             compare_aggregate.cpp compare_contents.cpp compare_replica.cpp content_match.cpp failover_cost.cpp
             last_word.cpp latest_values.cpp link_verifier.cpp record_stream.cpp rejoin_steps.cpp salvage.cpp

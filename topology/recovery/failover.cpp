@@ -4,6 +4,7 @@
 #include "topology/links/refetched_records.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
+#include "topology/recovery/left_behind.hpp"
 
 #include <algorithm>
 
@@ -121,10 +122,13 @@ Task<Result<FailoverPlan>> plan_failover(
     plan.link = link;
     plan.options = options;
     plan.has_begun = state.is_taken() && !state.switching_over && state.taken_back_by.empty();
-    plan.promotes = plan.has_begun || !state.bound.empty();
+    // The link is still promoted from an earlier failback. Promoting it again would lose the
+    // offsets at which the two clusters diverged, which the reverse link knows.
+    const bool is_left_over = reverse != nullptr && state.taken_back_by == reverse->name.value;
+    plan.promotes = plan.has_begun || (!state.bound.empty() && !is_left_over);
     if (plan.has_begun) co_return plan;
     // Topics that the source has created since it took over are replicated, and promoted as usual.
-    if ((state.bound.empty() || state.awaits_rejoin) && reverse != nullptr) {
+    if ((!plan.promotes || state.awaits_rejoin) && reverse != nullptr) {
         SEALANE_CO_TRY(
             plan.abandon, co_await plan_abandon_target(pool, *reverse, options, deadline)
         );
@@ -191,8 +195,7 @@ Task<Result<FailoverOutcome>> run_failover(
     // After both steps the source is fenced only if both have fenced it.
     if (!plan.abandon || !fence.fenced) outcome.source = std::move(fence);
     if (!outcome.source.fenced || plan.abandon) co_return outcome;
-    const LinkStatus status = co_await link_status(pool, link, limit);
-    if (status.fence && status.fence->holds) outcome.left_behind = status.fence->records;
+    outcome.left_behind = co_await count_left_behind(pool, link, outcome.source, limit);
     co_return outcome;
 }
 

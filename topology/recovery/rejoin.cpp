@@ -208,6 +208,15 @@ Task<Status> drop_empty_tails(const RejoinClusters& at, RejoinPlan& plan, Instan
     co_return Status{};
 }
 
+// The topic may be from an earlier rejoin, when the salvaged topic had fewer partitions.
+Task<Status> ensure_salvage_topic(client::Admin& admin, client::NewTopic topic, Instant deadline) {
+    const Status created = co_await admin.create_topic(topic, deadline);
+    if (created || created.error().code() != ErrorCode::kTopicAlreadyExists) co_return created;
+    const Status grown = co_await admin.create_partitions(topic.name, topic.partitions, deadline);
+    const bool has_them = !grown && grown.error().code() == ErrorCode::kInvalidPartitions;
+    co_return has_them ? Status{} : grown;
+}
+
 // Into topics of their own at the old writer, each record once.
 Task<Result<std::int64_t>> keep(
     const RejoinClusters& at, const RejoinPlan& plan, Instant deadline
@@ -231,9 +240,8 @@ Task<Result<std::int64_t>> keep(
             {"max.message.bytes", std::to_string(kLargestRecord)},
             {"segment.bytes", std::to_string(2 * kLargestRecord)}
         };
-        const Status made = co_await admin.create_topic(kept, deadline);
-        if (!made && made.error().code() != ErrorCode::kTopicAlreadyExists)
-            co_return fail(made.error().in(kept.name));
+        const Status made = co_await ensure_salvage_topic(admin, kept, deadline);
+        if (!made) co_return fail(made.error().in(kept.name));
         SEALANE_CO_TRY(
             const std::int64_t some,
             co_await writer.write(part, kept.name, deadline - at.pool.world().now())
@@ -315,6 +323,13 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
     plan.link = link;
     plan.back = link;
     SEALANE_CO_TRY(plan.moved, co_await link_state(pool, link, deadline));
+    // After a failover and one back, both links of the pair name the same rejoin. Only the link
+    // whose target was abandoned knows where the clusters diverge.
+    const Link* const reverse = reverse_link(pool.topology(), link);
+    if (reverse != nullptr && plan.moved.writes_at_target()) {
+        SEALANE_CO_TRY(const LinkStatus other, co_await link_state(pool, *reverse, deadline));
+        if (!other.closed.empty()) co_return co_await plan_rejoin(pool, *reverse, deadline);
+    }
     LinkStatus& moved = plan.moved;
     const bool target_follows =
         !moved.is_taken() && moved.authority_epoch > 0 &&
@@ -329,8 +344,8 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
         std::swap(plan.link.from, plan.link.to);
         plan.stage = Stage::kFollows;
         co_return plan;
-    } else if (const Link* back = reverse_link(pool.topology(), link)) {
-        plan.back = *back;
+    } else if (reverse != nullptr) {
+        plan.back = *reverse;
     } else {
         co_return fail(
             ErrorCode::kInvalidRequest,
@@ -365,7 +380,16 @@ Task<Result<RejoinOutcome>> run_rejoin(
             );
         SEALANE_CO_CHECK(co_await resume_lease(pool, plan.back, deadline));
     }
-    SEALANE_CO_CHECK(co_await follow(at, plan, deadline));
+    // Since the plan was made, compaction may have dropped common records in favour of newer ones
+    // that are truncated now. Such a partition is copied whole.
+    RejoinPlan current = plan;
+    if (plan.stage == Stage::kNotBegun && !plan.cuts_nothing) {
+        SEALANE_CO_TRY(
+            current.cuts,
+            co_await check_common_history(at.old_primary, at.new_primary, plan.cuts, deadline)
+        );
+    }
+    SEALANE_CO_CHECK(co_await follow(at, current, deadline));
     co_return outcome;
 }
 

@@ -1,5 +1,7 @@
 // Failover, rejoin and failback on two simulated clusters while topics and ACLs change.
 #include "common/client/access_rights.hpp"
+#include "common/client/transactional_producer.hpp"
+#include "common/kafka/records/record_batch_builder.hpp"
 #include "tests/unit/mirror/app/pair_steps.hpp"
 #include "topology/drill/drill_moves.hpp"
 #include "topology/model/identity_files.hpp"
@@ -218,6 +220,55 @@ TEST(Rejoin, OfAnAbandonedTargetSalvagesTheTopicsThatItCreated) {
     });
 }
 
+TEST(Rejoin, WorksByEitherLinkWhenATargetIsAbandonedAfterAFailback) {
+    for (const std::string name : {"link", "back"}) {
+        with_pair([&name](PairOperator& at) -> Task<void> {
+            co_await at.switch_over("link");
+            co_await at.switch_over("back");
+            co_await at.interrupt_replication();
+            EXPECT_TRUE(co_await at.b.produce("source", kLog0, "tail", 2));
+            (void)co_await at.fail_over("link");
+            EXPECT_TRUE(co_await at.b.produce("target", kLog0, "abandoned", 3));
+            (void)co_await at.fail_over("back");
+            (void)co_await at.rejoin(name);
+            co_await at.expect_everywhere(kLog0, {"a0", "a1", "tail0", "tail1"});
+            EXPECT_THAT(
+                co_await at.b.read("target", first_of("salvage.log")),
+                ElementsAre("abandoned0", "abandoned1", "abandoned2")
+            );
+        });
+    }
+}
+
+TEST(Rejoin, SalvagesAgainAfterTheTopicHasGrown) {
+    with_pair([](PairOperator& at) -> Task<void> {
+        for (const TopicPartition& partition : {kLog0, kLog1}) {
+            if (partition == kLog1) co_await at.grow_log("source", 2);
+            co_await at.interrupt_replication();
+            EXPECT_TRUE(co_await at.b.produce("source", partition, "tail", 1));
+            (void)co_await at.fail_over("link");
+            (void)co_await at.rejoin("link");
+            co_await at.switch_over("back");
+        }
+        EXPECT_TRUE(co_await at.b.cluster("source").refresh_all(at.b.soon()));
+        EXPECT_THAT(
+            co_await at.b.read("source", {"salvage.log", PartitionId(1)}), ElementsAre("tail0")
+        );
+    });
+}
+
+TEST(Rejoin, DoesNotRestoreACopyThatWasDeletedRightAfterIt) {
+    with_pair([](PairOperator& at) -> Task<void> {
+        (void)co_await at.fail_over("link");
+        co_await at.b.sleep(5s);
+        const auto plan = co_await plan_rejoin(at.pool, PairOperator::link("link"), at.b.soon());
+        EXPECT_TRUE(plan && co_await run_rejoin(at.pool, *plan, at.b.soon()));
+        for (const char* cluster : {"target", "source"}) co_await at.delete_topic(cluster, "log");
+        co_await at.b.sleep(30s);
+        EXPECT_FALSE(co_await at.has_topic("source", "log"));
+    });
+}
+
 TEST(Rejoin, LeavesTheOldPrimaryWithTheAclsOfTheNewOne) {
     with_pair([](PairOperator& at) -> Task<void> {
         const auto may_read = [](std::string principal) -> identity::AclEntry {
@@ -273,6 +324,36 @@ TEST(Switchover, DeletesStaleCopiesOnlyWhenAsked) {
         co_await at.expect_everywhere(kLog0, {"new0", "new1"});
         for (const char* cluster : {"source", "target"})
             EXPECT_FALSE(co_await at.has_topic(cluster, "gone")) << cluster;
+    });
+}
+
+TEST(Switchover, IsPossibleAfterATopicWasRecreatedWithFewerPartitions) {
+    with_pair([](PairOperator& at) -> Task<void> {
+        co_await at.grow_log("source", 2);
+        co_await at.b.sleep(5s);
+        co_await at.delete_topic("source", "log");
+        co_await at.add_topic("source", "log", "b");
+        co_await at.delete_topic("target", "log");
+        co_await at.b.sleep(30s);
+        EXPECT_EQ(at.b.status().partitions.size(), 1U);
+        co_await at.switch_over("link");
+        co_await at.expect_everywhere(kLog0, {"b0", "b1"});
+    });
+}
+
+TEST(Failover, CountsATransactionWhoseCommitWasNotReplicated) {
+    with_pair([](PairOperator& at) -> Task<void> {
+        client::TransactionalProducer producer(at.b.cluster("source"), "me", 60s);
+        EXPECT_TRUE(co_await producer.begin_anew(at.b.soon()));
+        kafka::RecordBatchBuilder builder({});
+        for (int i = 0; i < 3; ++i)
+            (void)builder.add(kafka::text_record(std::nullopt, "t", at.pool.world().wall()));
+        std::vector<client::TransactionalProducer::Batches> parts;
+        parts.push_back({kLog0, {std::move(builder).build()->bytes()}});
+        EXPECT_TRUE(co_await producer.write(std::move(parts), at.b.soon()));
+        co_await at.interrupt_replication();
+        EXPECT_TRUE(co_await producer.commit(at.b.soon()));
+        EXPECT_EQ(co_await at.fail_over("link"), 4) << "three records and their marker";
     });
 }
 
