@@ -50,9 +50,9 @@ class Setup final : public Program {
     client::Admin admin_;
 };
 
-class Administrator final : public Program {
+class ClusterAdministrator final : public Program {
  public:
-    Administrator(
+    ClusterAdministrator(
         SimWorld& world,
         const ReplicatedPlan& plan,
         std::vector<ActionPlan> actions,
@@ -265,7 +265,7 @@ SimProcess::Factory admin_program(
     AdminControl& control
 ) {
     return [&plan, &recording, &control, actions](SimWorld& world) {
-        return std::make_unique<Administrator>(world, plan, actions, recording, control);
+        return std::make_unique<ClusterAdministrator>(world, plan, actions, recording, control);
     };
 }
 
