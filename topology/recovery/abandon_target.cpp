@@ -106,8 +106,13 @@ Task<Result<FenceOutcome>> run_abandon_target(
     const Link& link = plan.link;
     const std::string& target = link.to.value;
     if (plan.is_done) {
-        if (pool.silent(target) != nullptr)
-            co_return FenceOutcome{false, unfenced_text(pool, target)};
+        if (pool.silent(target) != nullptr) {
+            FenceOutcome unknown;
+            unknown.text = target + " does not answer. If it has taken over and " + link.from.value +
+                           " has not heard of that, it will fence " + link.from.value +
+                           " when it is back; see `sealane link status` then";
+            co_return unknown;
+        }
         const auto state = co_await link_state(pool, link, deadline);
         const bool fenced = state && !state->writes_at_target();
         co_return FenceOutcome{fenced, target + (fenced ? " is fenced" : " is not fenced yet")};
