@@ -130,8 +130,17 @@ Task<Result<ExitCode>> apply(ClusterSession& session) {
     );
     SEALANE_CO_TRY(const ReassignmentPlan moves, check_assignment(state, assignment));
     Progress progress(invocation.enabled("quiet"));
-    if (moves.empty()) {
+    const std::set<TopicPartition> moving = being_reassigned(state, assignment);
+    if (moves.empty() && moving.empty()) {
         progress.done(session.name + " already matches the plan: nothing to move");
+        co_return ExitCode::kOk;
+    }
+    if (moves.empty()) {
+        SEALANE_CO_CHECK(co_await await_moves(session, moving, progress, patient_deadline(session))
+        );
+        progress.done(
+            "moved " + std::to_string(moving.size()) + " partition(s) of " + session.name
+        );
         co_return ExitCode::kOk;
     }
     // The way back, written before the first step.

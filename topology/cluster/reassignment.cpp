@@ -66,6 +66,16 @@ Result<ReassignmentPlan> check_assignment(const ClusterState& state, const Assig
     return plan;
 }
 
+std::set<TopicPartition> being_reassigned(const ClusterState& state, const Assignment& assignment) {
+    std::set<TopicPartition> moving;
+    for (const auto& [id, replicas] : assignment) {
+        const ClusterPartition* partition = state.partition(id);
+        if (partition != nullptr && (!partition->adding.empty() || !partition->removing.empty()))
+            moving.insert(id);
+    }
+    return moving;
+}
+
 UncleanElection foresee_unclean_election(
     const ClusterState& state, const ClusterPartition& partition
 ) {

@@ -46,6 +46,10 @@ using Assignment = std::vector<std::pair<TopicPartition, std::vector<BrokerId>>>
 [[nodiscard]] Result<ReassignmentPlan> check_assignment(
     const ClusterState& state, const Assignment& assignment
 );
+// The partitions of the assignment that are being reassigned now.
+[[nodiscard]] std::set<TopicPartition> being_reassigned(
+    const ClusterState& state, const Assignment& assignment
+);
 
 // What an unclean election of one partition would do.
 struct UncleanElection {

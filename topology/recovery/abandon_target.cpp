@@ -108,9 +108,9 @@ Task<Result<FenceOutcome>> run_abandon_target(
     if (plan.is_done) {
         if (pool.silent(target) != nullptr) {
             FenceOutcome unknown;
-            unknown.text = target + " does not answer. If it has taken over and " + link.from.value +
-                           " has not heard of that, it will fence " + link.from.value +
-                           " when it is back; see `sealane link status` then";
+            unknown.text = target + " does not answer. If it has taken over and " +
+                           link.from.value + " has not heard of that, it will fence " +
+                           link.from.value + " when it is back; see `sealane link status` then";
             co_return unknown;
         }
         const auto state = co_await link_state(pool, link, deadline);

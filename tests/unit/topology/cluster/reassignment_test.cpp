@@ -20,6 +20,17 @@ TEST(CheckAssignment, AsksOnlyForWhatIsNotSoAlready) {
     EXPECT_EQ(plan->front().removed(), ids({2}));
 }
 
+TEST(CheckAssignment, APlanThatIsBeingRunIsNotDone) {
+    StateBuilder cluster;
+    cluster.brokers(2);
+    cluster.partition("t", 0, ids({1, 2})).partition("t", 1, ids({1}));
+    ClusterState state = cluster.state();
+    state.partitions.front().adding = ids({2});
+    const Assignment assignment{{named("t", 0), ids({1, 2})}, {named("t", 1), ids({1})}};
+    EXPECT_EQ(check_assignment(state, assignment), ReassignmentPlan{});
+    EXPECT_EQ(being_reassigned(state, assignment), std::set{named("t", 0)});
+}
+
 TEST(CheckAssignment, ListsEverythingThatIsWrong) {
     StateBuilder cluster;
     cluster.brokers(2).broker(3, "", true);
