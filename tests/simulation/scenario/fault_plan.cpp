@@ -10,7 +10,7 @@ struct Named {
     FaultKind kind;
     std::string_view name;
 };
-constexpr Named kNames[] = {
+constexpr Named kFaultKindNames[] = {
     {FaultKind::kCrash, "crash"},
     {FaultKind::kCutBoth, "cut"},
     {FaultKind::kCutOneWay, "cut-one-way"},
@@ -58,12 +58,12 @@ std::int64_t draw_jump(Rng& rng) {
 }  // namespace
 
 std::string_view name_of(FaultKind kind) {
-    return std::ranges::find(kNames, kind, &Named::kind)->name;
+    return std::ranges::find(kFaultKindNames, kind, &Named::kind)->name;
 }
 
 std::optional<FaultKind> fault_kind(std::string_view name) {
-    const auto* const found = std::ranges::find(kNames, name, &Named::name);
-    if (found == std::end(kNames)) return std::nullopt;
+    const auto* const found = std::ranges::find(kFaultKindNames, name, &Named::name);
+    if (found == std::end(kFaultKindNames)) return std::nullopt;
     return found->kind;
 }
 
