@@ -118,8 +118,8 @@ void TopicKeeper::note_gone(const Topics& told) {
             stop_topic(
                 carried,
                 Cause::kTopicDeleted,
-                "the source has no topic of this name now; to delete the copy too: sealane topic "
-                "delete " +
+                "the source has no topic of this name now, or its ACLs hide it from the mirror; if "
+                "it was deleted, to delete the copy too: sealane topic delete " +
                     carried.target + " --cluster=" + board_.context.half.cluster
             );
         } else if (now->second != carried.id) {

@@ -38,16 +38,25 @@ Task<std::int64_t> records_left_behind(
     co_return records;
 }
 
-Task<Result<bool>> is_fenced(
+enum class SourceRole : std::uint8_t {
+    kNotFenced,
+    kFenced,
+    kPrimaryAgain,  // it has abandoned the target, which has not heard of that yet
+};
+
+Task<Result<SourceRole>> source_role(
     ClusterPool& pool, const Link& link, std::int32_t authority_epoch, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
     kafka::MirrorLinksRequest request;
     request.link_name = link.name.value;
     SEALANE_CO_TRY(const auto answer, co_await source->send_any(request, deadline));
-    co_return std::ranges::any_of(answer.fences, [authority_epoch](const auto& fence) {
-        return fence.authority_epoch >= authority_epoch && !fence.topics.empty();
-    });
+    for (const auto& fence : answer.fences) {
+        if (fence.authority_epoch < authority_epoch) continue;
+        if (!fence.topics.empty()) co_return SourceRole::kFenced;
+        if (fence.writer_cluster_id == answer.cluster_id) co_return SourceRole::kPrimaryAgain;
+    }
+    co_return SourceRole::kNotFenced;
 }
 
 }  // namespace
@@ -102,14 +111,22 @@ Task<void> look_at_fence(
         status.followed_over = reverse_link(pool.topology(), link)->name.value;
         co_return;
     }
-    const auto fenced = co_await is_fenced(pool, link, status.authority_epoch, deadline);
+    const auto role = co_await source_role(pool, link, status.authority_epoch, deadline);
+    if (role && *role == SourceRole::kPrimaryAgain) {
+        status.taken_back_by = status.link;
+        status.cause = "clients write to " + from + " again, which has abandoned " + link.to.value +
+                       "; " + link.to.value +
+                       " is not fenced yet: its clients may still be writing";
+        co_return;
+    }
+    const bool fenced = role && *role == SourceRole::kFenced;
     const std::int64_t records = co_await records_left_behind(pool, link, status, deadline);
-    status.fence = SourceFenceStatus{fenced && *fenced, records};
-    if (!fenced) {
-        status.cause = from + " cannot be fenced: " + fenced.error().to_string();
+    status.fence = SourceFenceStatus{fenced, records};
+    if (!role) {
+        status.cause = from + " cannot be fenced: " + role.error().to_string();
     } else {
-        status.cause = from + (*fenced ? " is fenced"
-                                       : " is not fenced yet: its clients may still be writing");
+        status.cause =
+            from + (fenced ? " is fenced" : " is not fenced yet: its clients may still be writing");
     }
     status.cause += "; " + count_text(records) + " records that " + link.to.value + " never got";
 }

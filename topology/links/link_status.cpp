@@ -97,6 +97,15 @@ Task<Status> read_lag(
     co_return Status{};
 }
 
+// A topic with records that the link has not begun to replicate; empty if there is none.
+std::string unbound_with_records(const LinkStatus& status) {
+    std::set<std::string_view> bound;
+    for (const kafka::MirrorLinkTopic& topic : status.bound) bound.insert(topic.source_topic);
+    for (const LinkPartitionStatus& one : status.partitions)
+        if (one.lag() > 0 && !bound.contains(one.source.topic)) return one.source.topic;
+    return "";
+}
+
 void judge_state(LinkStatus& status) {
     if (status.state == LinkState::kPaused) {
         status.verdict = LinkHealth::kPaused;
@@ -237,8 +246,15 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& link, Instant dea
         co_await judge_way_back(pool, link, status, deadline);
     const bool mirror_is_known =
         pool.mirrors().contains(std::string(pool.topology().domain_of(link.to.value)));
-    if (lag && status.verdict == LinkHealth::kOk && !mirror_is_known)
-        co_await measure_rpo(pool, link, status, deadline);
+    if (lag && status.verdict == LinkHealth::kOk) {
+        // A mirror knows nothing of the lag of a topic that it does not see.
+        const std::string unseen = unbound_with_records(status);
+        if (!mirror_is_known || !unseen.empty()) co_await measure_rpo(pool, link, status, deadline);
+        if (!unseen.empty() && status.lag_ms)
+            status.cause = unseen +
+                           " is not replicated; check that the mirror has ACLs for it at " +
+                           link.from.value;
+    }
     if (!lag) {
         status.cause = lag.error().in(link.from.value).to_string();
         if (status.verdict == LinkHealth::kOk) status.verdict = LinkHealth::kUnreachable;

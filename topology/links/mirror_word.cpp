@@ -33,7 +33,8 @@ void take_lag(const json::object& entry, LinkStatus& status) {
     const auto now = number_of(entry, "lag_ms");
     const auto last = number_of(entry, "last_lag_ms");
     const std::int64_t age = number_of(entry, "last_lag_age_ms").value_or(0);
-    if (now || last) status.lag_ms = now ? *now : std::max(*last, age);
+    if (now || last)
+        status.lag_ms = std::max(status.lag_ms.value_or(0), now ? *now : std::max(*last, age));
     // The mirror does not know of records that the source has got since it was last heard.
     const auto unheard = number_of(entry, "source_heard_ms_ago");
     if (unheard && *unheard > to_ms(kSourceReportsWithin) && status.lag() > 0)

@@ -251,6 +251,12 @@ Task<Result<std::int64_t>> keep(
     co_return records;
 }
 
+std::int64_t offsets_to_salvage(const std::vector<SalvagePart>& parts) {
+    std::int64_t offsets = 0;
+    for (const SalvagePart& part : parts) offsets += part.to - part.from - part.refetched.size();
+    return offsets;
+}
+
 Task<Status> look(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
     SEALANE_CO_TRY(const LinkEnds there, co_await match_topics(at, plan, deadline));
     plan.common.clear();
@@ -292,7 +298,9 @@ Task<Status> look(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) 
             at.old_primary, takeover, plan.parts, deadline - at.pool.world().now()
         ));
     }
+    plan.refetched = offsets_to_salvage(plan.parts);
     SEALANE_CO_CHECK(co_await exclude_refetched(at.pool, plan.link, plan.parts, deadline));
+    plan.refetched -= offsets_to_salvage(plan.parts);
     co_return co_await drop_empty_tails(at, plan, deadline);
 }
 
@@ -404,7 +412,13 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
         text += "  " + part.partition.to_string() + ": " + count_text(count) +
                 " records, to be saved in " + kept_topic(plan, part.partition.topic) + "\n";
     }
-    if (offsets == 0) text = old + " has nothing that " + now + " never got.\n";
+    if (offsets == 0 && plan.refetched == 0)
+        text = old + " has nothing that " + now + " never got.\n";
+    if (plan.refetched > 0)
+        text +=
+            count_text(plan.refetched) +
+            " offsets came from aggregate links and are not saved, because those links fetch them "
+            "again. Do not delete their topics at the sources before the links' lag is 0.\n";
     for (const RejoinTopic& topic : plan.topics)
         if (const std::string line = rejoin_topic_text(topic, plan.back); !line.empty())
             text += "  " + line + "\n";

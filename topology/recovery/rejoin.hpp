@@ -24,7 +24,8 @@ struct RejoinPlan {
     LinkEnds common;  // where the logs diverge
     LinkEnds cuts;    // where the old primary is truncated
     std::vector<SalvagePart> parts;
-    bool cuts_nothing = false;  // so no group offset can be above a truncation
+    std::int64_t refetched = 0;  // offsets that are left to aggregate links instead
+    bool cuts_nothing = false;   // so no group offset can be above a truncation
 };
 
 struct RejoinOutcome {
