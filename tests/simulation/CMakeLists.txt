@@ -25,7 +25,7 @@ sealane_test(simulation_plan_test
     DEPS sealane_simulation_scenario)
 sealane_program(sealane-simulation
     SOURCES main.cpp driver/isolated_run.cpp driver/mutant_table.cpp driver/shrink.cpp
-    DEPS sealane_simulation_scenario gflags)
+    DEPS sealane_simulation_scenario sealane_topology_cli gflags)
 # Twice: the same each time. Sanitizers, which make it ten times as slow, get the first seeds once: transactions are among them.
 if(NOT SEALANE_SANITIZE)
     set(twice --twice)

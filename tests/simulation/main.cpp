@@ -28,8 +28,10 @@ DEFINE_string(
     "moves and operations (failover between two clusters), or all in turn"
 );
 DEFINE_int32(jobs, 1, "so many runs at a time");
-DEFINE_bool(verbose, false, "print every line of the trace");
-DEFINE_int64(brokers, 1, "of a replicated cluster");
+// topology/cli defines these two, and shares translation units with the operations that are linked
+// here. --verbose prints every line of the trace; --brokers is the size of a replicated cluster.
+DECLARE_bool(verbose);
+DECLARE_int64(brokers);
 DEFINE_uint32(shards, 0, "of every process; 0: three for every fifth seed, else one");
 DEFINE_bool(no_faults, false, "nothing breaks: a run that fails so is no matter of faults");
 DEFINE_bool(lying_disks, false, "disks lose what they said was synced: such runs must fail");
