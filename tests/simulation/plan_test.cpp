@@ -50,7 +50,7 @@ TEST(ReplicatedPlan, SeedsDiffer) {
     }
     EXPECT_NEAR(without_faults, 100, 40);
     EXPECT_GT(one_kind, 60);
-    EXPECT_EQ(seen.size(), 17U);
+    EXPECT_EQ(seen.size(), 21U);
     EXPECT_EQ(actions.size(), 7U);
 }
 

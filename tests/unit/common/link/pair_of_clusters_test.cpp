@@ -47,6 +47,7 @@ TEST(PairOfClusters, LinksForOtherTopicsDoNotDecideWhoIsThePrimary) {
     told.links.push_back(told.links.front());
     told.links.back().name = "bills";
     told.links.back().state = kafka::kLinkRunning;
+    told.links.back().authority_epoch = 0;
     told.links.back().topics = {{"bills", id_of(3), "bills"}};
     for (const std::string topic : {"log", "bills"}) {
         PairOfClusters both(told, {kThere, "bills"});

@@ -141,7 +141,7 @@ TEST(ClusterHealth, MissesBrokersThatHoldReplicasAndAreNotRegistered) {
     cluster.at("t", 0).in_sync = cluster.at("t", 1).in_sync = ids({1, 2});
     const auto health = judge_health(cluster.state());
     EXPECT_EQ(kinds(health), "under-replicated broker");
-    EXPECT_NE(health.findings[1].what.find("is not there"), std::string::npos);
+    EXPECT_NE(health.findings[1].what.find("is not registered"), std::string::npos);
 }
 
 TEST(ClusterHealth, AVoterOfUnknownTimesIsNotCalledSilent) {

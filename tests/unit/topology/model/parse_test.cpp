@@ -156,7 +156,7 @@ TEST(TopologyFile, SaysWhatIsWrongWithTopicsAndQuotas) {
     const std::vector<std::pair<std::string, std::string>> cases{
         {"topics: [{name: \"a b\"}]", "not a valid topic name"},
         {"topics: [{name: __consumer_offsets}]", "brokers create"},
-        {"topics: [{name: a}, {name: a}]", "there twice"},
+        {"topics: [{name: a}, {name: a}]", "listed twice"},
         {"topics: [{name: a, config: {x: [1]}}]", "one plain value"},
         {"topics: [{name: a, partitions: 0}]", "partitions"},
         {"quotas: [{limits: {x: 1}}]", "whose limits"},

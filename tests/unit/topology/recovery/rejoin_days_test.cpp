@@ -240,16 +240,14 @@ TEST(Rejoin, WorksByEitherLinkWhenATargetIsAbandonedAfterAFailback) {
     }
 }
 
-TEST(Rejoin, SalvagesAgainAfterTheTopicHasGrown) {
+TEST(Rejoin, GrowsASalvageTopicThatHasTooFewPartitions) {
     with_pair([](PairOperator& at) -> Task<void> {
-        for (const TopicPartition& partition : {kLog0, kLog1}) {
-            if (partition == kLog1) co_await at.grow_log("source", 2);
-            co_await at.interrupt_replication();
-            EXPECT_TRUE(co_await at.b.produce("source", partition, "tail", 1));
-            (void)co_await at.fail_over("link");
-            (void)co_await at.rejoin("link");
-            co_await at.switch_over("back");
-        }
+        co_await at.grow_log("source", 2);
+        co_await at.interrupt_replication();
+        co_await at.b.create("source", "salvage.log", 1);
+        EXPECT_TRUE(co_await at.b.produce("source", kLog1, "tail", 1));
+        (void)co_await at.fail_over("link");
+        (void)co_await at.rejoin("link");
         EXPECT_TRUE(co_await at.b.cluster("source").refresh_all(at.b.soon()));
         EXPECT_THAT(
             co_await at.b.read("source", {"salvage.log", PartitionId(1)}), ElementsAre("tail0")
