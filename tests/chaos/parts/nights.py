@@ -97,13 +97,10 @@ def tool_dies(night, report):
         night.wait_equal()
         kept = night.read("korea", "salvage.orders")
         check(sorted(kept) == sorted(set(kept)) and len(kept) == DIVERGED, f"{len(kept)} records are kept")
-    with report.case("nights", "the topic's copy is left", "link status, topic delete") as saw:
-        night.wait(BACK, "spare")
-        told = line_with(night.bench.must("link", "status"), f"^{BACK}", "BROKEN")
-        saw(told)
-        command = re.search(r"sealane (topic delete spare --cluster=korea)", told)
-        check(command, f"nobody says what to type: {told}")
-        night.bench.must(*command[1].split())
+    with report.case("nights", "the rejoin has deleted the topic's copy", "topic list, link switchover") as saw:
+        topics = night.bench.must("topic", "list", "--cluster=korea")
+        saw(line_with(topics, "^orders "))
+        check(not re.search("^spare ", topics, re.M), f"korea still has it: {topics}")
         night.wait(BACK, " OK ")
         night.must("switchover", BACK)
         night.must("rejoin", BACK)

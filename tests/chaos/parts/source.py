@@ -20,6 +20,8 @@ def others_go_on(pair, link, topic="calm"):
 
 
 def told(pair, found, link):
+    # A source that has just been restarted counts as lost until its next report arrives.
+    wait_for("the source is heard", lambda: pair.writer.links()[link]["verdict"] != "SOURCE_LOST")
     status = pair.writer.links()[link]
     check(status["verdict"] == "BROKEN", f"the link says {status['verdict']}")
     check(status["cause"], "the link tells no cause")
@@ -144,7 +146,7 @@ def expired(report, pair):
         for topic in ("l.kept", "l.old"):
             fill(pair.source, topic, 200, first=60)
         cluster = f"--bootstrap={pair.source.address()}"
-        expired = "expired before link ledger carried them: l.old-0"
+        expired = "expired before link ledger replicated them: l.old-0"
         wait_for("retention at the source", lambda: expired in pair.bench.sealane("cluster", "health", cluster)[1])
         time.sleep(1)
         with pair.source.wire() as wire:
