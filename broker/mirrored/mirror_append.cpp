@@ -96,6 +96,11 @@ Task<Status> append_aggregate(const Target& target, const Request::Partition& as
     SEALANE_CO_CHECK(check_primary(target));
     auto outcome = co_await target.partition->append(std::move(bytes), AppendOrigin::kCoordinator);
     if (!outcome) co_return fail(outcome.error());
+    // After a failover of the source, equal source offsets need not be the same records: a crash
+    // here may have lost the run that moved the position back. The mirror asks for the position
+    // again, and finds the divergence again.
+    if (outcome->kind == AppendOutcome::Kind::kDuplicate && target.link.source_reign > 0)
+        co_return fail(ErrorCode::kOutOfOrderSequenceNumber, "the origin is past these offsets");
     co_return Status{};
 }
 
