@@ -99,7 +99,7 @@ class ListenerSecurity {
             return std::nullopt;
         }
         auto options = jaas(*mechanism);
-        const NodeLogin login{*mechanism, options["username"], options["password"]};
+        NodeLogin login{*mechanism, options["username"], options["password"]};
         if (!login.user.empty() && !login.password.empty()) return login;
         keys_->wrong(
             mechanism_key_for(*mechanism, kJaasKey),

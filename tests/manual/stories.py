@@ -326,7 +326,6 @@ def drills(reader):
     start_standby(reader)
     reader.follow(DRILLS, "Rehearse a failover", "Drill a switchover")
     check_primary(reader, "tokyo", "korea")
-    reader.follow(FAILBACK, "1. Rejoin the old primary")
     switch_back(reader)
     reader.follow(DRILLS, "Drill a failover", "Reports")
     reader.do("sealane demo down --purge")

@@ -63,7 +63,9 @@ Task<void> DifferenceWatch::compare_hosts(Differences& found) const {
     auto wanted = wanted_processes(topology);
     if (!wanted) co_return;
     ProgressSink unseen;
-    co_await look_at_hosts(state_.context(), topology, *wanted, unseen);
+    co_await look_at_hosts(
+        {state_.context().world, state_.context().interrupted}, topology, *wanted, unseen
+    );
     for (const PlannedProcess& one : *wanted)
         if (!one.trouble && one.has_work()) found.push_back(difference_of(one));
 }

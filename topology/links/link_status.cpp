@@ -114,12 +114,10 @@ void judge_state(LinkStatus& status) {
                 "by " + status.changed_by + ", " + identity::to_utc_text(status.changed_at);
     } else if (status.state == LinkState::kPromoted || status.state == LinkState::kPromoting) {
         status.verdict = LinkHealth::kPromoted;
-    } else if (status.state == LinkState::kBroken) {
-        status.verdict = LinkHealth::kBroken;
     } else if (status.state == LinkState::kAbsent) {
         status.verdict = LinkHealth::kStalled;
         status.cause = "the mirror has not registered it at the target";
-    } else if (!status.cause.empty()) {
+    } else if (status.state == LinkState::kBroken || !status.cause.empty()) {
         status.verdict = LinkHealth::kBroken;
     } else {
         status.verdict = status.lag() > kLaggingRecords ? LinkHealth::kLagging : LinkHealth::kOk;

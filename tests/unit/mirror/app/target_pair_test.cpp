@@ -105,7 +105,7 @@ TEST(TargetPair, SwitchoversWhileRecordsFlowAndMirrorsCrash) {
             for (const std::string site : {"tokyo", "korea", "tokyo", "korea"}) {
                 co_await b.switch_over_to(site);
                 co_await b.sleep(std::chrono::milliseconds(b.rng().below(1500)));
-                const std::string victim = mirrors.at(b.rng().below(mirrors.size()));
+                const std::string& victim = mirrors.at(b.rng().below(mirrors.size()));
                 co_await b.kill(victim);
                 co_await b.start(victim);
                 co_await b.sleep(3s);
