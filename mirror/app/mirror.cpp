@@ -2,10 +2,10 @@
 
 #include "common/link/leases.hpp"
 #include "mirror/control/mirror_metrics.hpp"
-#include "mirror/link/consumer_half.hpp"
-#include "mirror/link/link_door.hpp"
-#include "mirror/link/link_witness.hpp"
-#include "mirror/link/producer_half.hpp"
+#include "mirror/source/consumer_half.hpp"
+#include "mirror/target/producer_half.hpp"
+#include "mirror/transport/link_door.hpp"
+#include "mirror/witness/link_witness.hpp"
 
 #include <algorithm>
 #include <map>
@@ -256,11 +256,11 @@ class Mirror::Impl final : public runtime::MetricSource {
         co_return begun;
     }
     Task<Status> begin(const HalfConfig& half) {
-        const HalfContext context{
-            world_, config(), half, *clusters_.at(half.cluster), near_, targets_
-        };
+        const HalfContext context{world_, config(), half, *clusters_.at(half.cluster), near_};
         if (half.role == HalfRole::kConsumer) {
-            consumers_.push_back({half, std::make_unique<ConsumerHalf>(context)});
+            consumers_.push_back(
+                {half, std::make_unique<ConsumerHalf>(SourceContext{context, targets_})}
+            );
             co_return co_await consumers_.back().side->start();
         }
         if (half.role == HalfRole::kWitness) {

@@ -4,7 +4,7 @@
 
 #include "common/client/cluster_client.hpp"
 #include "common/runtime/task_group.hpp"
-#include "mirror/link/frames.hpp"
+#include "mirror/transport/frames.hpp"
 
 #include <optional>
 

@@ -3,7 +3,7 @@
 
 #include "common/link/link_health.hpp"
 #include "mirror/config/link_kind.hpp"
-#include "mirror/link/frames.hpp"
+#include "mirror/transport/frames.hpp"
 
 #include <string>
 

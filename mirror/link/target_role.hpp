@@ -3,7 +3,7 @@
 // halves appends, and which source topics a new primary continues. A core.
 
 #include "common/base/time.hpp"
-#include "mirror/link/authority_words.hpp"
+#include "mirror/transport/authority_words.hpp"
 
 #include <map>
 #include <string>

@@ -5,8 +5,8 @@
 #include "broker/mirrored/origin_index.hpp"
 #include "common/base/assert.hpp"
 #include "mirror/ledger/gap_ledger.hpp"
-#include "mirror/link/frames.hpp"
 #include "mirror/link/run_splitter.hpp"
+#include "mirror/transport/frames.hpp"
 
 #include <cstdint>
 

@@ -1,4 +1,4 @@
-#include "mirror/link/foreign_batches.hpp"
+#include "mirror/target/kafka/foreign_batches.hpp"
 
 #include "common/kafka/records/record_reader.hpp"
 #include "tests/unit/mirror/link/source_batches.hpp"

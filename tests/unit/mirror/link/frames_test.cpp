@@ -1,4 +1,4 @@
-#include "mirror/link/frames.hpp"
+#include "mirror/transport/frames.hpp"
 
 #include "common/base/rng.hpp"
 

@@ -1,0 +1,79 @@
+#pragma once
+// ConsumerHalf: the side of a link that reads the source cluster. It listens on the link's socket,
+// or waits for what the LinkDoor brings, and serves one producer half at a time (a new one replaces
+// the old). It holds no position of its own: every connection is told where to read from.
+
+#include "common/client/admin.hpp"
+#include "common/client/cluster_client.hpp"
+#include "common/runtime/task_group.hpp"
+#include "mirror/config/mirror_config.hpp"
+#include "mirror/link/cluster_watch.hpp"
+#include "mirror/link/half_context.hpp"
+#include "mirror/link/name_filter.hpp"
+#include "mirror/link/target_role.hpp"
+#include "mirror/transport/frame_stream.hpp"
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace sealane::mirror {
+
+class SourceLease;
+class SourceSession;
+
+// What the source sides of one process share is out of the reach of its target sides.
+struct SourceContext : HalfContext {
+    TargetReports& targets;
+};
+
+struct ConsumerHalfStatus {
+    std::string link;
+    std::string socket;
+    bool listening = false;
+    bool connected = false;              // to the producer half
+    std::string trouble;                 // newest, empty when all is well
+    std::optional<Instant> apart_since;  // from the producer half
+    Duration source_silence{0};          // since the source answered anything
+    std::optional<Error> source_trouble;
+    std::size_t assignments = 0;
+    std::int64_t credit = 0;  // bytes that may be sent
+    std::int64_t sent_bytes = 0;
+};
+
+class ConsumerHalf {
+ public:
+    explicit ConsumerHalf(SourceContext context);
+    ~ConsumerHalf();
+    ConsumerHalf(const ConsumerHalf&) = delete;
+    ConsumerHalf& operator=(const ConsumerHalf&) = delete;
+
+    // kAddressInUse and the like name the socket.
+    [[nodiscard]] runtime::Task<Status> start();
+    [[nodiscard]] runtime::Task<void> stop();
+    // As connecting to the socket, for a producer half of the same process.
+    [[nodiscard]] NearEnd join();
+    // The same for one that has come over the network and is who it should be.
+    void take(std::unique_ptr<runtime::Stream> stream) { begin(std::move(stream)); }
+    [[nodiscard]] ConsumerHalfStatus status() const;
+    [[nodiscard]] runtime::Endpoint local() const;
+
+ private:
+    [[nodiscard]] runtime::Task<Status> listen();
+    void begin(Meeting meeting);
+    [[nodiscard]] runtime::Task<void> serve(Meeting meeting);
+
+    SourceContext context_;
+    runtime::Log log_;
+    ClusterWatch source_;
+    std::unique_ptr<runtime::Listener> listener_;
+    std::shared_ptr<SourceSession> session_;
+    std::string trouble_;
+    Instant apart_since_;
+    std::int64_t sent_before_ = 0;  // by sessions that ended
+    runtime::TaskGroup tasks_;
+    std::unique_ptr<SourceLease> lease_;
+};
+
+}  // namespace sealane::mirror

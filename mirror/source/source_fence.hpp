@@ -1,0 +1,45 @@
+#pragma once
+// SourceFence: carries the word who may write the link's topics to the source, which keeps it; and
+// when the target waits for it, the word that the source has ended back. Part of one source
+// session.
+
+#include "common/runtime/task_group.hpp"
+#include "mirror/source/consumer_half.hpp"
+
+#include <functional>
+
+namespace sealane::mirror {
+
+class SourceFence {
+ public:
+    using Say = std::function<runtime::Task<void>(Farewell)>;
+    // `topics`: those that may leave the source over this link; a peer can close no others.
+    // The fence also covers `scope`, for topics that the target has not heard of.
+    SourceFence(
+        HalfContext& context, const NameFilter& topics, const kafka::TopicScope& scope, Say say
+    );
+    void hear(const AuthorityWord& word, runtime::TaskGroup& tasks);
+    // The authority epoch in which the source writes, once it has taken the right back; 0: it never
+    // lost it, or does not tell.
+    [[nodiscard]] runtime::Task<std::int32_t> own_epoch(Instant deadline);
+
+ private:
+    // Until the source has kept the newest word.
+    [[nodiscard]] runtime::Task<void> follow(runtime::TaskGroup& tasks);
+    [[nodiscard]] runtime::Task<Status> settle(AuthorityWord word);
+    [[nodiscard]] runtime::Task<Result<std::vector<kafka::MirrorLinkEnd>>> final_ends(
+        std::int32_t epoch, std::vector<kafka::MirrorLinkTopic> topics
+    );
+
+    HalfContext& context_;
+    const NameFilter& topics_;
+    const kafka::TopicScope& scope_;
+    Say say_;
+    runtime::Log log_;
+    AuthorityWord newest_;
+    std::int32_t settled_ = 0;  // authority epoch
+    std::int32_t logged_ = 0;   // the same
+    bool following_ = false;
+};
+
+}  // namespace sealane::mirror

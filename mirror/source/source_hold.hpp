@@ -1,0 +1,53 @@
+#pragma once
+// SourceHold: tells a Sealane source how far the link has carried its topics, so that retention
+// there waits for the rest. Part of one source session. Other sources delete when they like.
+// A link with two targets has a hold for each, so retention waits for the one that is behind.
+
+#include "common/runtime/task_group.hpp"
+#include "mirror/source/consumer_half.hpp"
+
+#include <functional>
+#include <map>
+#include <string>
+
+namespace sealane::mirror {
+
+class SourceHold {
+ public:
+    // Whether the link takes a topic.
+    using Takes = std::function<bool(const std::string&)>;
+    SourceHold(HalfContext& context, Takes takes);
+
+    void carried(const TopicPartition& partition, const Uuid& topic, Offset offset);
+    // The link reads the partition from `offset` on. If the other target has no hold there yet,
+    // because it lacks the partition or its mirror is down, it gets one at that offset.
+    void began(const TopicPartition& partition, const Uuid& topic, Offset offset);
+    void hear(const AuthorityWord& word);
+    // Until the group stops, or the source has said that it keeps nothing for links.
+    [[nodiscard]] runtime::Task<void> loop(runtime::TaskGroup& tasks);
+
+ private:
+    [[nodiscard]] runtime::Task<Status> find_known();
+    // Topics that were held and are not the link's any more.
+    [[nodiscard]] std::vector<kafka::MirrorHold> released();
+    [[nodiscard]] runtime::Task<Status> tell();
+    [[nodiscard]] runtime::Task<Status> hold_for_other_target();
+    [[nodiscard]] runtime::Task<Status> release_former();
+    [[nodiscard]] runtime::Task<Status> send(
+        std::string name, std::vector<kafka::MirrorHold> holds
+    );
+
+    HalfContext& context_;
+    Takes takes_;
+    runtime::Log log_;
+    std::string name_;
+    std::string other_name_;  // the same as name_ for a link with one target
+    bool target_writes_ = false;
+    bool asked_ = false;
+    std::map<Uuid, std::string> held_;           // at the source
+    std::map<Uuid, kafka::MirrorHold> changed_;  // not told yet
+    std::map<Uuid, kafka::MirrorHold> begun_;    // for the other target, not told yet
+    std::vector<kafka::MirrorHold> former_;      // for targets that the link no longer has
+};
+
+}  // namespace sealane::mirror

@@ -1,0 +1,128 @@
+#include "mirror/source/source_lease.hpp"
+
+#include "common/link/leases.hpp"
+#include "mirror/witness/witness_call.hpp"
+
+#include <utility>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kLookAtLeases = 250ms;
+constexpr Duration kHolderPatience = 3s;
+constexpr Duration kWaiveAgain = 2s;
+
+// When a fifth is used up.
+bool is_due(std::int32_t left_ms, const kafka::LeaseTerms& terms) {
+    return terms.lease_ms == 0 || left_ms < terms.lease_ms / 5 * 4;
+}
+
+}  // namespace
+
+SourceLease::SourceLease(HalfContext& context, runtime::TaskGroup& tasks, AskTarget ask_target)
+    : context_(context),
+      tasks_(tasks),
+      ask_target_(std::move(ask_target)),
+      log_(context.world.log("mirror.source")) {}
+
+void SourceLease::start() {
+    if (context_.half.kind != LinkKind::kReplica) return;
+    tasks_.spawn([this] { return context_.half.lease > Duration(0) ? target_loop() : waive(); });
+    if (context_.half.witness_socket) tasks_.spawn([this] { return witness_loop(); });
+}
+
+Task<void> SourceLease::waive() {
+    do {
+        const Instant deadline = context_.world.now() + kHolderPatience;
+        if (co_await client::waive_lease(context_.cluster, context_.half.link, deadline)) co_return;
+    } while (co_await tasks_.sleep(kWaiveAgain));
+}
+
+Task<void> SourceLease::target_loop() {
+    // On a slow line a question waits behind records; its answer is of use for as long as a lease
+    // is.
+    const std::int64_t most_rounds = context_.half.lease / kLookAtLeases;
+    while (co_await tasks_.sleep(kLookAtLeases)) {
+        if (std::exchange(target_due_, false)) {
+            rounds_[++round_] = tokens_;
+            rounds_.erase(round_ - most_rounds);
+            ask_target_({round_});
+        }
+        for (const BrokerId broker : context_.cluster.metadata().broker_ids())
+            if (looked_at_.insert(broker).second)
+                tasks_.spawn([this, broker] { return look_at(broker); });
+    }
+}
+
+void SourceLease::hear_target(const LeaseWord& word) {
+    const auto asked = rounds_.find(word.round);
+    if (asked == rounds_.end()) return;
+    bring(word.promise, false, asked->second);
+    rounds_.erase(rounds_.begin(), std::next(asked));
+}
+
+Task<void> SourceLease::witness_loop() {
+    WitnessCall witness(context_);
+    while (co_await tasks_.sleep(kLookAtLeases)) {
+        if (witness_due_ms_ == 0) continue;
+        const Tokens tokens = tokens_;
+        const auto answer = co_await witness.ask({witness_due_ms_});
+        witness_due_ms_ = 0;
+        if (answer) bring(answer->promise, true, tokens);
+    }
+}
+
+Task<void> SourceLease::look_at(BrokerId broker) {
+    kafka::MirrorLeaseRequest question;
+    question.link_name = context_.half.link;
+    const auto held = co_await context_.cluster.send_to(
+        broker, client::Lane::kControl, std::move(question), context_.world.now() + kHolderPatience
+    );
+    looked_at_.erase(broker);
+    tokens_.erase(broker);
+    if (!held) co_return;
+    tokens_[broker] = held->token;
+    target_due_ = target_due_ || is_due(held->target_left_ms, held->terms);
+    if (held->terms.witnessed && is_due(held->witness_left_ms, held->terms))
+        witness_due_ms_ = held->terms.lease_ms;
+}
+
+void SourceLease::bring(const kafka::LeasePromise& promise, bool of_witness, const Tokens& tokens) {
+    for (const auto& [broker, token] : tokens) {
+        const kafka::MirrorLeaseRequest request{context_.half.link, promise, of_witness, token};
+        tasks_.spawn([this, broker, request] { return bring_to(broker, request); });
+    }
+}
+
+Task<void> SourceLease::bring_to(BrokerId broker, kafka::MirrorLeaseRequest request) {
+    const Instant deadline = context_.world.now() + kHolderPatience;
+    const auto held =
+        co_await context_.cluster.send_to(broker, client::Lane::kControl, request, deadline);
+    if (!held || request.of_witness) co_return;
+    const HalfConfig& half = context_.half;
+    const kafka::LeasePromise& promise = request.promise;
+    auto order = client::lease_order(half.link, kafka::kLeaseRequire);
+    if (promise.lease_ms > 0) {
+        // The source is bound to a lease only once it has one, so that its writers do not notice.
+        if (held->target_left_ms == 0) co_return;
+        order.terms = {
+            promise.lease_ms,
+            promise.witnessed,
+            promise.cluster_id,
+            half.topics_include,
+            half.topics_exclude
+        };
+    }
+    if (order.terms == held->terms || std::exchange(requiring_, true)) co_return;
+    if (co_await client::alter_lease(context_.cluster, std::move(order), deadline))
+        log_.info(
+            "the source accepted the target's lease terms",
+            {{"link", half.link}, {"lease_ms", promise.lease_ms}, {"witnessed", promise.witnessed}}
+        );
+    requiring_ = false;
+}
+
+}  // namespace sealane::mirror

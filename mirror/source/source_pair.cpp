@@ -1,0 +1,65 @@
+#include "mirror/source/source_pair.hpp"
+
+#include "common/config/scalar.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+SourcePair::SourcePair(client::ClusterClient& cluster, const Hello& hello)
+    : cluster_(cluster),
+      links_(hello.pair_links),
+      source_cluster_id_(hello.source_cluster_id),
+      known_(hello.known_topics),
+      topics_(hello.topics_include, hello.topics_exclude),
+      patterns_(hello.topics_include) {}
+
+runtime::Task<Status> SourcePair::look(Instant deadline) {
+    SEALANE_CO_TRY(auto told, co_await cluster_.send_any(kafka::MirrorLinksRequest{}, deadline));
+    if (told.error_code != ErrorCode::kNone) co_return fail(told.error_code, "its links");
+    pair_.emplace(std::move(told), links_);
+    const auto overlaps = [this](const std::string& glob) {
+        return std::ranges::any_of(patterns_, [&glob](const std::string& own) {
+            return config::globs_overlap(own, glob);
+        });
+    };
+    pair_->narrow_to([this](const std::string& topic) { return topics_.takes(topic); }, overlaps);
+    co_return Status{};
+}
+
+PairWord SourcePair::word() const {
+    if (!pair_) return {};
+    return {pair_->reign() + 1, pair_->writes_here()};
+}
+
+std::string SourcePair::told_cluster_id() const {
+    const bool known = !source_cluster_id_.empty() && pair_ && pair_->has(source_cluster_id_);
+    return known ? source_cluster_id_ : cluster_.metadata().cluster_id();
+}
+
+bool SourcePair::is_known(const std::string& topic, const Uuid& id) const {
+    const Uuid told = told_id(topic, id);
+    return std::ranges::any_of(known_, [&](const kafka::MirrorLinkTopic& known) {
+        return known.source_topic == topic && known.source_topic_id == told;
+    });
+}
+
+client::EpochEnd SourcePair::common_end(
+    const TopicPartition& partition, LeaderEpoch last, client::EpochEnd here
+) const {
+    if (here.epoch == last || !pair_) return here;
+    const auto parted = pair_->parted_at(partition, here.epoch);
+    if (parted && (here.end == kNoOffset || *parted < here.end)) here.end = *parted;
+    const auto cut = pair_->cut_at(partition, last);
+    if (cut && (here.end == kNoOffset || *cut < here.end)) here.end = *cut;
+    return here;
+}
+
+Uuid SourcePair::told_id(const std::string& topic, const Uuid& id) const {
+    const auto known = std::ranges::find(known_, topic, &kafka::MirrorLinkTopic::source_topic);
+    const bool same =
+        known != known_.end() && pair_ && pair_->continues(topic, id, known->source_topic_id);
+    return same ? known->source_topic_id : id;
+}
+
+}  // namespace sealane::mirror

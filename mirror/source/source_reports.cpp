@@ -1,0 +1,251 @@
+// SourceSession: what the consumer half tells beside the data: topics with their configs, ends of
+// assigned partitions, committed group offsets.
+
+#include "common/client/topic_settings.hpp"
+#include "mirror/link/link_direction.hpp"
+#include "mirror/link/topic_settings.hpp"
+#include "mirror/source/source_session.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+constexpr Duration kReportEvery = 1s;
+constexpr Duration kLookAtWriter = 500ms;
+constexpr int kConfigsEvery = 5;  // rounds of topics
+// The end of a partition that is read was told so long ago at most: a quiet leader answers each
+// second.
+constexpr Duration kEndsHold = 2s;
+}  // namespace
+
+Task<void> SourceSession::ping_loop() {
+    // Says that this half lives even when the source does not, however long its work takes.
+    while (co_await tasks_.sleep(std::min(kReportEvery, context_.config.stalled_after / 4))) ping();
+}
+
+void SourceSession::ping(Farewell farewell, LeaseWord lease) {
+    Ping ping;
+    ping.source = source_contact(source_, context_.half.cluster, context_.world.now());
+    ping.farewell = std::move(farewell);
+    ping.lease = std::move(lease);
+    if (pair_) ping.pair = pair_->word();
+    ping.other_target = other_target();
+    stream_->send(ping);
+}
+
+Task<void> SourceSession::pair_loop() {
+    while (co_await tasks_.sleep(kLookAtWriter)) {
+        const PairWord before = pair_->word();
+        (void)co_await pair_->look(context_.world.now() + kPatience);
+        if (pair_->word() != before) ping();
+    }
+}
+
+Task<void> SourceSession::topic_loop() {
+    for (int round = 0; !tasks_.stopping(); ++round) {
+        const Status told = co_await tell_topics(round % kConfigsEvery == 0);
+        if (!told && !tasks_.stopping())
+            log_.warning(
+                "topics of the source cannot be listed",
+                {{"link", context_.half.link}, {"error", told.error()}}
+            );
+        co_await tasks_.sleep(context_.config.topic_interval);
+    }
+}
+
+Task<void> SourceSession::ends_loop() {
+    // Often enough that the other half never takes a lag for unknown only because nobody asked.
+    const Duration pace =
+        std::min(context_.config.topic_interval, context_.config.stalled_after / 3);
+    while (co_await tasks_.sleep(pace)) tell_ends();
+}
+
+// Of new topics, or of all. What cannot be read now stays as it was known.
+Task<void> SourceSession::read_settings(const Topics& topics, bool all) {
+    std::vector<std::string> names;
+    for (const Topics::Topic& topic : topics.topics)
+        if (all || !configs_.contains(topic.name)) names.push_back(topic.name);
+    if (names.empty()) co_return;
+    const auto read = co_await client::read_topic_settings(
+        context_.cluster,
+        std::move(names),
+        carried_setting_names(),
+        context_.world.now() + kPatience
+    );
+    if (!read) co_return;
+    for (const auto& [name, settings] : *read) {
+        auto& set = configs_[name];
+        set.clear();
+        for (const auto& [key, setting] : settings)
+            if (!setting.is_default) set.push_back({key, setting.value});
+    }
+}
+
+// Called after the topics were listed: a link pins a topic before it creates the copy.
+Task<Status> SourceSession::find_reverse_links(Topics& topics) {
+    if (target_cluster_id_.empty()) co_return Status{};
+    kafka::MirrorLinksRequest request;
+    request.source_cluster_id = target_cluster_id_;
+    const auto links =
+        co_await context_.cluster.send_any(std::move(request), context_.world.now() + kPatience);
+    // Apache Kafka is never the target of a replica link.
+    if (!links && links.error().code() == ErrorCode::kUnsupportedVersion) co_return Status{};
+    if (!links) co_return fail(links.error());
+    add_reverse_links(*links, target_cluster_id_, scope_, topics);
+    co_return Status{};
+}
+
+Task<Status> SourceSession::tell_topics(bool with_configs) {
+    SEALANE_CO_TRY(
+        const auto listed, co_await admin_.list_topics(context_.world.now() + kPatience)
+    );
+    // A link binds a topic before it makes the copy. So who looks after it was listed, and once
+    // more in the next round, because brokers learn of it at different times, takes no copy for
+    // written.
+    if (pair_) (void)co_await pair_->look(context_.world.now() + kPatience);
+    const std::set<Uuid> before = std::exchange(listed_, {});
+    Topics topics;
+    for (const client::TopicInfo& info : listed) {
+        if (info.internal) continue;
+        listed_.insert(info.id);
+        if (pair_ && !pair_->is_known(info.name, info.id) && !before.contains(info.id)) continue;
+        if (!topics_.takes(info.name) || !asked_topics_.takes(info.name)) {
+            topics.has_others = topics.has_others || !info.name.starts_with("__");
+            continue;
+        }
+        Topics::Topic topic;
+        topic.name = info.name;
+        topic.id = pair_ ? pair_->told_id(info.name, info.id) : info.id;
+        topic.partition_count = static_cast<std::int32_t>(info.partitions.size());
+        topics.topics.push_back(std::move(topic));
+    }
+    SEALANE_CO_CHECK(co_await find_reverse_links(topics));
+    co_await read_settings(topics, with_configs);
+    for (Topics::Topic& topic : topics.topics) {
+        const auto known = configs_.find(topic.name);
+        topic.settings_unknown = known == configs_.end();
+        if (!topic.settings_unknown) topic.configs = known->second;
+    }
+    if (pair_ && !pair_->word().writes) co_return Status{};
+    std::ranges::sort(topics.topics, {}, &Topics::Topic::name);
+    told_topics_.clear();
+    for (const Topics::Topic& topic : topics.topics)
+        told_topics_[topic.name] = topic.partition_count;
+    stream_->send(topics);
+    co_return Status{};
+}
+
+// Also of partitions that are not read: a link that is paused or stopped falls behind as well. A
+// leader that does not answer leaves only its own partitions unknown. Of those that are read it has
+// told the ends already.
+void SourceSession::tell_ends() {
+    const Instant lately = context_.world.now() + -kEndsHold;
+    std::map<BrokerId, std::map<TopicPartition, LeaderEpoch>> by_leader;
+    for (const auto& [topic, partitions] : told_topics_) {
+        for (std::int32_t i = 0; i < partitions; ++i) {
+            const TopicPartition partition{topic, PartitionId(i)};
+            if (const auto end = consumer_.end(partition, lately)) {
+                tell_end(partition, *end);
+                continue;
+            }
+            const auto leader = context_.cluster.metadata().leader(partition);
+            if (leader) by_leader[leader->broker].emplace(partition, kNoLeaderEpoch);
+        }
+    }
+    for (auto& [leader, partitions] : by_leader) {
+        if (!telling_.insert(leader).second) continue;
+        tasks_.spawn([this, leader, led = std::move(partitions)] {
+            return tell_ends_at(leader, led);
+        });
+    }
+}
+
+Task<void> SourceSession::tell_ends_at(BrokerId leader, std::map<TopicPartition, LeaderEpoch> led) {
+    const auto logs = co_await client::log_extents(
+        context_.cluster,
+        leader,
+        std::move(led),
+        reads_committed(),
+        context_.world.now() + kPatience
+    );
+    telling_.erase(leader);
+    for (const auto& [partition, log] : logs)
+        if (log) tell_end(partition, log->end);
+}
+
+void SourceSession::tell_end(const TopicPartition& partition, Offset end) {
+    const auto assigned = assigned_.find(partition);
+    Ends told;
+    told.high_watermark = end;
+    if (assigned != assigned_.end() && assigned->second.started)
+        told.assignment = assigned->second.what.assignment;
+    told.topic = partition.topic;
+    told.partition = partition.partition;
+    stream_->send(told);
+}
+
+Task<void> SourceSession::group_loop() {
+    while (!tasks_.stopping()) {
+        const Status told = co_await tell_groups();
+        if (!told && !tasks_.stopping())
+            log_.warning(
+                "group offsets of the source cannot be read",
+                {{"link", context_.half.link}, {"error", told.error()}}
+            );
+        co_await tasks_.sleep(context_.config.group_interval);
+    }
+}
+
+Task<Status> SourceSession::tell_groups() {
+    SEALANE_CO_TRY(
+        const auto listed, co_await admin_.list_groups(context_.world.now() + kPatience)
+    );
+    std::vector<std::string> names;
+    for (const auto& group : listed)
+        if (groups_.takes(group.group_id) && asked_groups_.takes(group.group_id))
+            names.push_back(group.group_id);
+    // Those without an answer have a coordinator that moves; the next round has them.
+    const auto committed = co_await client::fetch_all_committed(
+        context_.cluster, std::move(names), context_.world.now() + kPatience
+    );
+    Groups changed;
+    for (const auto& [name, offsets] : committed)
+        if (offsets) take_group(name, *offsets, changed);
+    for (const auto& [name, told] : told_groups_)
+        if (!committed.contains(name)) take_group(name, {}, changed);
+    if (!changed.groups.empty()) stream_->send(changed);
+    co_return Status{};
+}
+
+void SourceSession::take_group(
+    const std::string& name, const client::GroupOffsets& committed, Groups& changed
+) {
+    Groups::Group now;
+    now.name = name;
+    for (const auto& [partition, offset] : committed) {
+        if (!topics_.takes(partition.topic) || !asked_topics_.takes(partition.topic)) continue;
+        now.offsets.push_back({partition.topic, partition.partition, offset.offset, offset.metadata}
+        );
+    }
+    auto& told = told_groups_[name];
+    if (told.offsets == now.offsets) return;
+    told = now;
+    changed.groups.push_back(std::move(now));
+}
+
+Task<void> SourceSession::say_farewell(Farewell farewell) {
+    // What the target lacks of these at the switchover would be undone by the reverse link.
+    if (!farewell.called_off && flushed_epoch_ != farewell.epoch) {
+        if (co_await tell_topics(true)) flushed_epoch_ = farewell.epoch;
+        const LeavingNames names{topics_, asked_topics_, groups_, asked_groups_};
+        if (tells_rights_) co_await rights_.tell(names, *stream_);
+    }
+    if (!groups_.takes_nothing()) (void)co_await tell_groups();
+    ping(std::move(farewell));
+}
+
+}  // namespace sealane::mirror

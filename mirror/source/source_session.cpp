@@ -1,0 +1,416 @@
+// SourceSession: greeting and the data path. How assignments begin is in source_assignments.cpp,
+// what it tells beside (topics, ends, groups) in source_reports.cpp.
+
+#include "mirror/source/source_session.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+using client::FetchedPartition;
+using runtime::Task;
+
+namespace {
+
+// Of a greeting, so that the other half hears in time that the source is lost.
+constexpr Duration kFirstPatience = 1s;
+// What a frame holds is appended whole, also over a slow line.
+constexpr std::size_t kDataFrameBytes = 512U << 10U;
+constexpr int kFailuresInARow = 10;
+constexpr Duration kFailurePause = 100ms;
+
+// A replica is the source's log, open transactions included; an aggregate has no place for those.
+client::ConsumerOptions consumer_options(const HalfConfig& half) {
+    client::ConsumerOptions options;
+    if (half.kind == LinkKind::kAggregate) options.isolation = client::Isolation::kReadCommitted;
+    options.max_wait = 250ms;
+    options.quiet_wait = 1s;
+    options.gather = half.linger;
+    options.buffer_bytes = 16U << 20U;
+    return options;
+}
+
+// All batches in one slice. Those of one fetch lie side by side in its block and are not copied:
+// the slice keeps them alive.
+BufferSlice one_slice(BufferChain batches) {
+    const auto& parts = batches.slices();
+    for (std::size_t i = 1; i < parts.size(); ++i) {
+        if (parts[i - 1].data() + parts[i - 1].size() != parts[i].data()) return batches.joined();
+    }
+    const ByteView all(parts.front().data(), batches.size());
+    auto owner = std::make_shared<BufferChain>(std::move(batches));
+    return {std::shared_ptr<const std::byte[]>(std::move(owner), all.data()), all};
+}
+
+}  // namespace
+
+SourceSession::SourceSession(
+    SourceContext& context, const ClusterWatch& source, SourceLease& lease, Meeting meeting
+)
+    : context_(context),
+      source_(source),
+      log_(context.world.log("mirror.source")),
+      tasks_(context.world),
+      stream_(frames_over(context.world, tasks_, std::move(meeting))),
+      consumer_(context.cluster, consumer_options(context.half)),
+      admin_(context.cluster),
+      topics_(context.half.topics_include, context.half.topics_exclude),
+      groups_(context.half.groups_include, context.half.groups_exclude),
+      fence_(
+          context, topics_, scope_, [this](Farewell last) { return say_farewell(std::move(last)); }
+      ),
+      rights_(context),
+      hold_(
+          context,
+          [this](const std::string& topic) {
+              return topics_.takes(topic) && asked_topics_.takes(topic);
+          }
+      ),
+      lease_(lease),
+      changed_(context.world.waits()),
+      credited_(context.world.waits()) {
+    tasks_.on_stop([this] {
+        changed_.notify_all();
+        credited_.notify_all();
+    });
+}
+
+Task<Status> SourceSession::run() {
+    Status status = co_await greet();
+    if (status) {
+        greeted_ = true;
+        tasks_.spawn([this] { return ping_loop(); });
+        if (pair_) tasks_.spawn([this] { return pair_loop(); });
+        const bool serves_standby = target_state_.reign > 0 && !target_state_.writes;
+        if (!only_looks_ && !serves_standby) {
+            tasks_.spawn([this] { return begin_loop(); });
+            tasks_.spawn([this] { return poll_loop(); });
+            tasks_.spawn([this] { return topic_loop(); });
+            tasks_.spawn([this] { return ends_loop(); });
+            if (!groups_.takes_nothing()) tasks_.spawn([this] { return group_loop(); });
+        }
+        if (!only_looks_) {
+            tasks_.spawn([this] { return hold_.loop(tasks_); });
+            const LeavingNames names{topics_, asked_topics_, groups_, asked_groups_};
+            if (tells_rights_)
+                tasks_.spawn([this, names] { return rights_.loop(names, *stream_, tasks_); });
+        }
+        status = co_await read_loop();
+    }
+    co_await stream_->flush(context_.world.now() + 1s);
+    tasks_.stop();
+    co_await consumer_.stop();
+    co_await tasks_.join();
+    greeted_ = false;
+    co_return status;
+}
+
+Task<Status> SourceSession::greet() {
+    SEALANE_CO_TRY(Frame frame, co_await stream_->read(context_.world.now() + kPatience));
+    const auto* hello = std::get_if<Hello>(&frame);
+    if (hello == nullptr) co_return fail(ErrorCode::kMalformed, "the first frame is no Hello");
+    Welcome welcome;
+    welcome.domain = context_.config.domain;
+    if (hello->protocol_version != kFrameProtocolVersion) {
+        welcome.refusal =
+            "this half speaks protocol version " + std::to_string(kFrameProtocolVersion);
+    } else if (hello->link != context_.half.link) {
+        welcome.refusal = "this socket belongs to link " + context_.half.link;
+    } else if (hello->kind != static_cast<std::int8_t>(context_.half.kind)) {
+        welcome.refusal = "the consumer half has the other kind of link";
+    }
+    welcome.begins_anywhere = true;
+    welcome.tells_rights = context_.half.acls;
+    tells_rights_ = context_.half.acls && hello->wants_rights;
+    if (!welcome.refusal) co_await welcome_link(*hello, welcome);
+    if (!welcome.refusal) co_await welcome_pair(*hello, welcome);
+    if (!welcome.refusal) welcome_target(*hello, welcome);
+    stream_->send(welcome);
+    if (welcome.refusal) co_return fail(ErrorCode::kInvalidRequest, *welcome.refusal);
+    co_return Status{};
+}
+
+Task<void> SourceSession::welcome_link(const Hello& hello, Welcome& welcome) {
+    const Duration patience =
+        std::clamp(context_.config.stalled_after / 2, kFirstPatience, kPatience);
+    const Status known = co_await context_.cluster.refresh_all(context_.world.now() + patience);
+    if (known) {
+        welcome.cluster_id = context_.cluster.metadata().cluster_id();
+        welcome.authority_epoch = co_await fence_.own_epoch(context_.world.now() + patience);
+    } else {
+        welcome.refusal = "source cluster " + context_.half.cluster +
+                          " cannot be reached: " + known.error().to_string();
+        welcome.source = source_contact(source_, context_.half.cluster, context_.world.now());
+        welcome.source.error = known.error().code();
+    }
+    if (groups_.takes_nothing() != hello.groups_include.empty())
+        welcome.notice =
+            std::string("group offsets are not replicated: groups.include is missing at the ") +
+            (groups_.takes_nothing() ? "consumer" : "producer") + " half";
+    asked_topics_ = NameFilter(hello.topics_include, hello.topics_exclude);
+    asked_groups_ = NameFilter(hello.groups_include, hello.groups_exclude);
+    if (context_.half.kind != LinkKind::kReplica) co_return;
+    target_cluster_id_ = hello.target_cluster_id;
+    scope_.patterns = {{context_.half.topics_include, context_.half.topics_exclude}};
+    kafka::TopicPatterns asked{hello.topics_include, hello.topics_exclude};
+    if (asked != scope_.patterns.front()) scope_.patterns.push_back(std::move(asked));
+    welcome.scope = scope_;
+}
+
+Task<void> SourceSession::welcome_pair(const Hello& hello, Welcome& welcome) {
+    if (hello.pair_links.empty()) co_return;
+    only_looks_ = hello.only_looks;
+    pair_.emplace(context_.cluster, hello);
+    const Status told = co_await pair_->look(context_.world.now() + kPatience);
+    welcome.pair = pair_->word();
+    welcome.cluster_id = pair_->told_cluster_id();
+    if (!told) {
+        welcome.refusal = "source cluster " + context_.half.cluster +
+                          " does not tell whether clients write to it: " + told.error().to_string();
+    } else if (!only_looks_ && !welcome.pair.writes) {
+        welcome.refusal = "clients do not write to " + context_.half.cluster + " now";
+    }
+}
+
+void SourceSession::welcome_target(const Hello& hello, Welcome& welcome) {
+    welcome.serves = context_.half.target_cluster;
+    if (welcome.serves.empty() || welcome.serves != hello.target) return;
+    target_state_ = hello.target_state;
+    report_target();
+    welcome.other_target = other_target();
+    welcome.source_cluster_ids = pair_ ? pair_->cluster_ids() : std::vector{welcome.cluster_id};
+}
+
+void SourceSession::report_target() {
+    if (target_state_.reign == 0) return;
+    const HalfConfig& half = context_.half;
+    context_.targets.note(half.link, half.target_cluster, target_state_, context_.world.now());
+}
+
+PairWord SourceSession::other_target() const {
+    const HalfConfig& half = context_.half;
+    return context_.targets.of(half.link, half.other_target(), context_.world.now());
+}
+
+void SourceSession::note_stored(const std::vector<StoredTo>& stored) {
+    for (const auto& [origin, offset] : stored) {
+        const std::string& name = origin.topic_name;
+        const client::TopicInfo* topic = context_.cluster.metadata().topic(name);
+        if (topic == nullptr || !topics_.takes(name) || !asked_topics_.takes(name)) continue;
+        const bool is_same = topic->id == origin.topic_id ||
+                             (pair_ && pair_->continues(name, topic->id, origin.topic_id));
+        const PartitionId index = origin.partition_index;
+        if (is_same && index.value >= 0 && index.value < std::ssize(topic->partitions))
+            hold_.carried({name, index}, topic->id, offset);
+    }
+}
+
+Task<Status> SourceSession::read_loop() {
+    while (!tasks_.stopping()) {
+        SEALANE_CO_TRY(const Frame frame, co_await stream_->read(context_.world.now() + kSilence));
+        SEALANE_CO_CHECK(take(frame));
+    }
+    co_return fail(Error::stopped());
+}
+
+Status SourceSession::take(const Frame& frame) {
+    if (const auto* credit = std::get_if<Credit>(&frame)) {
+        if (credit->bytes < 0 || credit->bytes > INT64_MAX - std::max<std::int64_t>(credit_, 0))
+            return fail(ErrorCode::kMalformed, "credit out of range");
+        credit_ += credit->bytes;
+        if (first_credit_ == 0) first_credit_ = credit->bytes;
+        credited_.notify_all();
+    } else if (const auto* what = std::get_if<Assign>(&frame)) {
+        if (!topics_.takes(what->topic) || !asked_topics_.takes(what->topic))
+            return fail(ErrorCode::kMalformed, "assignment of a topic that may not leave");
+        const TopicPartition partition{what->topic, what->partition};
+        consumer_.unassign(partition);
+        assigned_.insert_or_assign(partition, Assigned{*what});
+        changed_.notify_all();
+        credited_.notify_all();
+    } else if (const auto* gone = std::get_if<Unassign>(&frame)) {
+        const auto found = std::ranges::find_if(assigned_, [gone](const auto& entry) {
+            return entry.second.what.assignment == gone->assignment;
+        });
+        if (found != assigned_.end()) drop(TopicPartition(found->first));
+    } else if (const auto* ping = std::get_if<Ping>(&frame)) {
+        fence_.hear(ping->authority, tasks_);
+        hold_.hear(ping->authority);
+        note_carried(ping->carried);
+        note_stored(ping->stored);
+        report_target();
+        lease_.hear_target(ping->lease);
+    } else {
+        return fail(ErrorCode::kMalformed, "a frame that only the consumer half sends");
+    }
+    return {};
+}
+
+void SourceSession::note_carried(const std::vector<CarriedTo>& carried) {
+    if (carried.empty()) return;
+    std::map<std::int64_t, const Assign*> by_id;
+    for (const auto& [partition, assigned] : assigned_)
+        by_id.emplace(assigned.what.assignment, &assigned.what);
+    for (const CarriedTo& one : carried) {
+        const auto found = by_id.find(one.assignment);
+        if (found == by_id.end()) continue;
+        const Assign& what = *found->second;
+        hold_.carried({what.topic, what.partition}, what.topic_id, one.offset);
+    }
+}
+
+Task<void> SourceSession::poll_loop() {
+    while (!tasks_.stopping()) {
+        auto fetched = co_await consumer_.poll_batches(context_.world.now() + 1s);
+        if (!fetched) {
+            if (fetched.error().is_stopped()) co_return;
+            log_.warning("fetching failed", {{"error", fetched.error()}});
+            co_await tasks_.sleep(1s);
+            continue;
+        }
+        if (*fetched) co_await forward(**std::move(fetched));
+    }
+}
+
+Task<void> SourceSession::forward(FetchedPartition fetched) {
+    const auto found = assigned_.find(fetched.partition);
+    if (found == assigned_.end() || !found->second.started) co_return;
+    const Assign what = found->second.what;
+    if (fetched.error) {
+        const ErrorCode code = fetched.error->code();
+        if (code == ErrorCode::kFencedLeaderEpoch && fetched.cut_at && pair_) {
+            begin_anew(fetched.partition);
+        } else if (code == ErrorCode::kFencedLeaderEpoch && fetched.cut_at) {
+            stop_assignment(
+                what.assignment,
+                stopped(Cause::kTruncated, fetched.error->to_string(), *fetched.cut_at)
+            );
+        } else if (code == ErrorCode::kCorruptMessage) {
+            stop_assignment(
+                what.assignment, stopped(Cause::kCorrupt, fetched.error->to_string(), fetched.from)
+            );
+        } else {
+            look_afresh(found->second, *fetched.error, fetched.from);
+        }
+        co_return;
+    }
+    found->second.failures = 0;
+    if (!fetched.topic_id.is_zero() && fetched.topic_id != what.topic_id) {
+        stop_assignment(
+            what.assignment,
+            stopped(Cause::kTopicRecreated, "the source's topic id changed", fetched.from)
+        );
+        co_return;
+    }
+    const auto aborted = client::aborted_batches(fetched);
+    if (!aborted) {
+        stop_assignment(
+            what.assignment, stopped(Cause::kCorrupt, aborted.error().to_string(), fetched.from)
+        );
+        co_return;
+    }
+    std::size_t next = 0;
+    while (next < fetched.batches.size()) {
+        BufferChain records;
+        while (next < fetched.batches.size() &&
+               (records.empty() || records.size() + fetched.batches[next].size() <= kDataFrameBytes)
+        )
+            records.append(fetched.batches[next++].bytes());
+        const auto bytes = static_cast<std::int64_t>(records.size());
+        const bool wanted = co_await wait_for_credit(what.assignment, bytes);
+        if (!wanted || current(fetched.partition, what.assignment) == nullptr) co_return;
+        credit_ -= bytes;
+        sent_bytes_ += bytes;
+        Data data;
+        data.assignment = what.assignment;
+        data.log_start = fetched.log_start_offset;
+        data.high_watermark =
+            reads_committed() ? fetched.last_stable_offset : fetched.high_watermark;
+        data.records = one_slice(std::move(records));
+        data.decided = reads_committed();
+        data.aborted = *aborted;
+        const auto& last = fetched.batches[next - 1];
+        if (what.topic_id.is_zero()) data.mark = {last->base_offset(), last->crc()};
+        stream_->send(std::move(data));
+    }
+    if (Assigned* assigned = current(fetched.partition, what.assignment)) {
+        assigned->what.offset = fetched.next;
+        assigned->what.last_epoch = fetched.batches.back()->leader_epoch();
+    }
+}
+
+// The cluster was cut to follow the other one of the pair: whoever writes now is looked for.
+void SourceSession::begin_anew(const TopicPartition& partition) {
+    log_.info(
+        "the log was truncated, reconnecting",
+        {{"link", context_.half.link}, {"partition", partition.to_string()}}
+    );
+    stream_->close();
+}
+
+// Log start, end and topic id tell what happened. An error that they do not explain and that stays
+// is a refusal: the topic may be described but not read, or holds a format that is no longer
+// stored.
+void SourceSession::look_afresh(Assigned& assigned, const Error& error, Offset from) {
+    ++assigned.failures;
+    const bool stays = assigned.failures >= kFailuresInARow && !is_retriable(error.code());
+    if (refuses_for_good(error.code()) || stays) {
+        stop_assignment(
+            assigned.what.assignment, stopped(Cause::kRefused, error.to_string(), from)
+        );
+        return;
+    }
+    assigned.started = false;
+    assigned.what.offset = from;
+    assigned.not_before =
+        context_.world.now() + kFailurePause * std::min(assigned.failures, kFailuresInARow);
+    changed_.notify_all();
+}
+
+// True when `bytes` may go out. What is larger than the whole queue goes out when everything else
+// has come back as credit; the credit is negative then until it is through.
+Task<bool> SourceSession::wait_for_credit(std::int64_t assignment, std::int64_t bytes) {
+    while (!tasks_.stopping() && !stream_->broken()) {
+        const bool nothing_out = first_credit_ > 0 && credit_ >= first_credit_;
+        if (credit_ >= bytes || nothing_out) co_return true;
+        co_await credited_.wait_until(context_.world.now() + 1s);
+        const bool assigned = std::ranges::any_of(assigned_, [assignment](const auto& entry) {
+            return entry.second.what.assignment == assignment;
+        });
+        if (!assigned) co_return false;
+    }
+    co_return false;
+}
+
+void SourceSession::stop_assignment(std::int64_t assignment, Stopped why) {
+    for (const auto& [partition, assigned] : assigned_) {
+        if (assigned.what.assignment != assignment) continue;
+        log_.warning(
+            "partition stopped",
+            {{"link", context_.half.link},
+             {"partition", partition.to_string()},
+             {"cause", name_of(static_cast<Cause>(why.cause))},
+             {"detail", why.detail}}
+        );
+        why.assignment = assignment;
+        stream_->send(why);
+        drop(TopicPartition(partition));
+        return;
+    }
+}
+
+void SourceSession::drop(const TopicPartition& partition) {
+    consumer_.unassign(partition);
+    assigned_.erase(partition);
+    credited_.notify_all();
+}
+
+SourceSession::Assigned* SourceSession::current(
+    const TopicPartition& partition, std::int64_t assignment
+) {
+    const auto found = assigned_.find(partition);
+    if (found == assigned_.end() || found->second.what.assignment != assignment) return nullptr;
+    return &found->second;
+}
+
+}  // namespace sealane::mirror

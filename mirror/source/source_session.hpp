@@ -1,0 +1,159 @@
+#pragma once
+// SourceSession: one producer half's connection to a consumer half. Reads what it is assigned and
+// sends it as far as credit goes; tells which topics, ends and group offsets there are.
+
+#include "common/client/backoff.hpp"
+#include "common/client/consumer.hpp"
+#include "common/client/groups_committed.hpp"
+#include "common/client/log_extents.hpp"
+#include "mirror/link/cluster_watch.hpp"
+#include "mirror/source/consumer_half.hpp"
+#include "mirror/source/source_fence.hpp"
+#include "mirror/source/source_hold.hpp"
+#include "mirror/source/source_lease.hpp"
+#include "mirror/source/source_pair.hpp"
+#include "mirror/source/source_rights.hpp"
+#include "mirror/transport/frame_stream.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+
+namespace sealane::mirror {
+
+[[nodiscard]] Stopped stopped(
+    Cause cause, std::string detail, Offset position, Offset resume = kNoOffset
+);
+// A refusal that no other question changes: rights, a format that is no longer stored.
+[[nodiscard]] bool refuses_for_good(ErrorCode code);
+
+class SourceSession {
+ public:
+    SourceSession(
+        SourceContext& context, const ClusterWatch& source, SourceLease& lease, Meeting meeting
+    );
+    SourceSession(const SourceSession&) = delete;
+    SourceSession& operator=(const SourceSession&) = delete;
+
+    // Serves until the connection or stop() ends it; the error says why.
+    [[nodiscard]] runtime::Task<Status> run();
+    void stop() { tasks_.stop(); }
+
+    [[nodiscard]] bool greeted() const { return greeted_; }
+    [[nodiscard]] std::size_t assignments() const { return assigned_.size(); }
+    [[nodiscard]] std::int64_t credit() const { return credit_; }
+    [[nodiscard]] std::int64_t sent_bytes() const { return sent_bytes_; }
+    void ping(Farewell farewell = {}, LeaseWord lease = {});
+
+ private:
+    struct Assigned {
+        explicit Assigned(Assign assign) : what(std::move(assign)) {}
+        Assign what;  // with the position that it has reached
+        bool started = false;
+        bool told = false;    // the peer knows where it started
+        bool forked = false;  // and that this is before the offset that was asked for
+        int failures = 0;     // of fetches, since there was data
+        // Until it has started.
+        bool asked = false;  // where its log begins and ends
+        Instant not_before;
+        client::Backoff backoff{std::chrono::milliseconds(100), std::chrono::seconds(5)};
+        std::optional<Instant> unknown_since;  // the topic
+        std::string trouble;                   // as it was logged last
+    };
+    // An aggregate has no place for open transactions: what it may carry ends before them.
+    [[nodiscard]] bool reads_committed() const {
+        return context_.half.kind == LinkKind::kAggregate;
+    }
+    [[nodiscard]] runtime::Task<Status> greet();
+    [[nodiscard]] runtime::Task<void> welcome_link(const Hello& hello, Welcome& welcome);
+    [[nodiscard]] runtime::Task<void> welcome_pair(const Hello& hello, Welcome& welcome);
+    void welcome_target(const Hello& hello, Welcome& welcome);
+    // Passes the state of this session's target on to the session of the other target.
+    void report_target();
+    [[nodiscard]] PairWord other_target() const;
+    void note_stored(const std::vector<StoredTo>& stored);
+    [[nodiscard]] runtime::Task<Status> read_loop();
+    [[nodiscard]] Status take(const Frame& frame);
+    void note_carried(const std::vector<CarriedTo>& carried);
+    // Starts reading when log start, end and topic id are known and right (source_assignments.cpp).
+    [[nodiscard]] runtime::Task<void> begin_loop();
+    [[nodiscard]] runtime::Task<void> find_logs(std::vector<Assign> due);
+    [[nodiscard]] bool is_same_topic(Assigned& assigned);
+    [[nodiscard]] runtime::Task<void> begin_at(BrokerId leader, std::vector<Assign> led);
+    [[nodiscard]] std::optional<client::StartAt> unknown_place(
+        const Assign& what, const client::LogExtent& log
+    ) const;
+    // Partitions that do not hold what was carried of them: their topic has no id and was made
+    // again.
+    [[nodiscard]] runtime::Task<Result<std::set<TopicPartition>>> find_made_again(
+        const std::vector<Assign>& led
+    );
+    void begin_reading(Assigned& assigned, const client::LogExtent& log, Offset place);
+    [[nodiscard]] bool begins_in_common(Assigned& assigned, const client::LogExtent& log);
+    void begin_later(Assigned& assigned, const Error& why);
+    [[nodiscard]] runtime::Task<void> poll_loop();
+    [[nodiscard]] runtime::Task<void> forward(client::FetchedPartition fetched);
+    [[nodiscard]] runtime::Task<bool> wait_for_credit(std::int64_t assignment, std::int64_t bytes);
+    [[nodiscard]] runtime::Task<void> ping_loop();
+    // Says at once when clients begin or cease to write at this cluster of a pair.
+    [[nodiscard]] runtime::Task<void> pair_loop();
+    [[nodiscard]] runtime::Task<void> topic_loop();
+    [[nodiscard]] runtime::Task<void> ends_loop();
+    [[nodiscard]] runtime::Task<Status> tell_topics(bool with_configs);
+    [[nodiscard]] runtime::Task<Status> find_reverse_links(Topics& topics);
+    [[nodiscard]] runtime::Task<void> read_settings(const Topics& topics, bool all);
+    void tell_ends();
+    void tell_end(const TopicPartition& partition, Offset end);
+    [[nodiscard]] runtime::Task<void> tell_ends_at(
+        BrokerId leader, std::map<TopicPartition, LeaderEpoch> led
+    );
+    [[nodiscard]] runtime::Task<void> group_loop();
+    [[nodiscard]] runtime::Task<Status> tell_groups();
+    void take_group(
+        const std::string& name, const client::GroupOffsets& committed, Groups& changed
+    );
+    // Sends it after the final topic settings, ACLs and group offsets.
+    [[nodiscard]] runtime::Task<void> say_farewell(Farewell farewell);
+    void begin_anew(const TopicPartition& partition);
+    void look_afresh(Assigned& assigned, const Error& error, Offset from);
+    void stop_assignment(std::int64_t assignment, Stopped why);
+    void drop(const TopicPartition& partition);
+    [[nodiscard]] Assigned* current(const TopicPartition& partition, std::int64_t assignment);
+
+    SourceContext& context_;
+    const ClusterWatch& source_;
+    runtime::Log log_;
+    runtime::TaskGroup tasks_;
+    std::unique_ptr<FrameStream> stream_;
+    client::Consumer consumer_;
+    client::Admin admin_;
+    NameFilter topics_;
+    NameFilter groups_;
+    kafka::TopicScope scope_;  // of a replica link, from the greeting on
+    SourceFence fence_;
+    SourceRights rights_;
+    bool tells_rights_ = false;
+    SourceHold hold_;
+    SourceLease& lease_;
+    NameFilter asked_topics_{{}, {}};
+    NameFilter asked_groups_{{}, {}};
+    std::optional<SourcePair> pair_;  // when the source is one
+    std::string target_cluster_id_;   // older producer halves do not report it
+    std::int32_t flushed_epoch_ = 0;  // the switchover for which settings and ACLs were sent
+    bool greeted_ = false;
+    bool only_looks_ = false;
+    PairWord target_state_;  // reign 0: the link has one target
+    std::map<TopicPartition, Assigned> assigned_;
+    std::int64_t credit_ = 0;
+    std::int64_t first_credit_ = 0;  // the size of the peer's queue
+    std::int64_t sent_bytes_ = 0;
+    std::map<std::string, std::vector<Topics::Config>> configs_;  // as last described
+    std::map<std::string, std::int32_t> told_topics_;             // and their partitions
+    std::set<Uuid> listed_;                                       // in the last round
+    std::set<BrokerId> telling_;                                  // ends are asked of them
+    std::map<std::string, Groups::Group> told_groups_;
+    runtime::Event changed_;   // for assignments that have not started
+    runtime::Event credited_;  // for data that waits for credit
+};
+
+}  // namespace sealane::mirror

@@ -1,0 +1,246 @@
+#include "mirror/target/appender.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kRequestsInFlight = 4;
+constexpr std::size_t kPartBytes = 4U << 20U;
+constexpr std::size_t kPartsInFlight = 3;  // of one partition
+constexpr Duration kAppendPatience = 30s;
+// Of an answer, before the request counts as too large for the line.
+constexpr Duration kLate = 20s;
+constexpr std::int32_t kAppendTimeoutMs = 20'000;
+// An append costs the same whatever it holds: after a small one the next waits so long for more.
+constexpr Duration kGather = 1ms;
+constexpr std::size_t kSmallRequest = 256U << 10U;
+// Runs that follow each other become one, as long as that is cheaper than what each costs.
+constexpr std::size_t kSmallRun = 32U << 10U;
+
+using Run = kafka::MirrorAppendRequest::Run;
+
+Run request_of(SourceRun run) {
+    Run sent;
+    sent.expected_source_offset = run.expected;
+    sent.source_base_offset = run.base;
+    sent.hole_reason = run.hole_reason;
+    sent.origin_chain = std::move(run.origin_chain);
+    if (run.records.empty()) sent.source_epoch = run.last_epoch;
+    sent.records = std::move(run.records);
+    return sent;
+}
+
+bool joins(const SourceRun& before, const SourceRun& next, std::size_t joined_bytes) {
+    const bool follows = next.expected == before.end && next.base == before.end;
+    const bool small = joined_bytes + next.records.size() <= kSmallRun;
+    return follows && small && !before.records.empty() && !next.records.empty() &&
+           next.hole_reason == kafka::kNoHole && next.origin_chain == before.origin_chain;
+}
+
+std::vector<Run> requests_of(std::vector<SourceRun> runs) {
+    std::vector<Run> sent;
+    for (std::size_t i = 0; i < runs.size();) {
+        BufferChain records(runs[i].records);
+        std::size_t next = i + 1;
+        for (; next < runs.size() && joins(runs[next - 1], runs[next], records.size()); ++next)
+            records.append(runs[next].records);
+        if (next > i + 1) runs[i].records = records.joined();
+        sent.push_back(request_of(std::move(runs[i])));
+        i = next;
+    }
+    return sent;
+}
+
+}  // namespace
+
+std::size_t Appender::part_bytes() const {
+    return pace_.is_slow() ? pace_.bytes() : kPartBytes;
+}
+
+// Several at once keep a long line busy; on a slow one they would only wait for each other.
+bool Appender::has_room() const {
+    return sent_.size() < (pace_.is_slow() ? 1 : kRequestsInFlight);
+}
+
+bool Appender::has_work() const {
+    const Instant now = board_.world().now();
+    return board_.any_busy([now, bytes = part_bytes()](const PartitionCopy& copy) {
+        return copy.parts_in_flight() < kPartsInFlight && copy.is_ready(now, bytes);
+    });
+}
+
+Task<void> Appender::send_loop() {
+    while (!tasks_.stopping()) {
+        if (!board_.running() || !has_room() || !has_work()) {
+            co_await board_.flow.wait_until(board_.world().now() + 1s);
+            continue;
+        }
+        if (const Instant now = board_.world().now(); now < next_) {
+            co_await tasks_.sleep(next_ - now);
+            continue;
+        }
+        Batch batch = collect();
+        if (batch.parts.empty()) continue;
+        if (batch.bytes < kSmallRequest) next_ = board_.world().now() + kGather;
+        co_await send(std::move(batch));
+    }
+}
+
+// Partitions in turn, beginning behind the one served last; those with another leader wait.
+Appender::Batch Appender::collect() {
+    Batch batch;
+    batch.request.link_name = board_.context.half.link;
+    batch.request.link_epoch = board_.link_epoch;
+    batch.request.timeout_ms = kAppendTimeoutMs;
+    const Instant now = board_.world().now();
+    board_.in_turn(last_, [&](const Key& key, CarriedPartition& carried) {
+        const bool ready = carried.copy.parts_in_flight() < kPartsInFlight &&
+                           carried.copy.is_ready(now, part_bytes());
+        if (!ready) return true;
+        const TopicPartition target{carried.target_topic, key.second};
+        const auto leader = board_.context.cluster.metadata().leader(target);
+        const BrokerId broker = leader ? leader->broker : kNoBroker;
+        // Without a known leader it goes alone: the leader found for it is not the others'.
+        const bool together = broker == batch.leader && broker != kNoBroker;
+        if (!batch.parts.empty() && !together) return true;
+        batch.leader = broker;
+        kafka::MirrorAppendRequest::Partition part;
+        part.partition_index = key.second;
+        part.origin = carried.origin;
+        part.runs = requests_of(carried.copy.take(part_bytes()));
+        for (const Run& run : part.runs) batch.bytes += run.records.size();
+        auto& topics = batch.request.topics;
+        if (topics.empty() || topics.back().name != carried.target_topic) {
+            topics.emplace_back();
+            topics.back().name = carried.target_topic;
+        }
+        topics.back().partitions.push_back(std::move(part));
+        batch.parts.push_back(key);
+        last_ = key;
+        return batch.bytes < pace_.bytes();
+    });
+    return batch;
+}
+
+Task<void> Appender::send(Batch batch) {
+    Sent sent;
+    sent.parts = std::move(batch.parts);
+    sent.bytes = batch.bytes;
+    sent.began = board_.world().now();
+    const Instant deadline = board_.world().now() + kAppendPatience;
+    // Asking for the position finds the leader, and holds up nobody else.
+    if (batch.leader == kNoBroker)
+        sent.failure = Error(ErrorCode::kLeaderNotAvailable, "the partition has no leader");
+    while (batch.leader != kNoBroker && !tasks_.stopping()) {
+        const auto connection = co_await board_.context.cluster.connection(
+            batch.leader, client::Lane::kProduce, deadline
+        );
+        if (!connection) {
+            sent.failure = connection.error();
+            break;
+        }
+        auto reply = (*connection)->start(batch.request, deadline);
+        if (reply) {
+            sent.reply = *std::move(reply);
+            break;
+        }
+        sent.failure = reply.error();
+        if (reply.error().code() != ErrorCode::kBusy) break;
+        const Status room = co_await (*connection)->wait_for_room(deadline);
+        if (!room) {
+            sent.failure = room.error();
+            break;
+        }
+    }
+    sent_.push_back(std::move(sent));
+    board_.flow.notify_all();
+}
+
+Task<void> Appender::answer_loop() {
+    while (!tasks_.stopping()) {
+        if (sent_.empty()) {
+            co_await board_.flow.wait_until(board_.world().now() + 1s);
+            continue;
+        }
+        Result<kafka::MirrorAppendResponse> answer = fail(sent_.front().failure);
+        if (sent_.front().reply) {
+            Reply reply = *sent_.front().reply;
+            answer = co_await reply.wait();
+        }
+        if (sent_.empty()) co_return;
+        const Sent sent = std::move(sent_.front());
+        sent_.pop_front();
+        const Duration took = board_.world().now() - sent.began;
+        if (answer) pace_.on_done(sent.bytes, took);
+        if (!answer && took >= kLate) pace_.on_late();
+        take_answer(sent, answer);
+        board_.flow.notify_all();
+    }
+}
+
+void Appender::take_answer(const Sent& sent, const Result<kafka::MirrorAppendResponse>& answer) {
+    if (!answer) {
+        for (const Key& key : sent.parts) {
+            const auto carried = board_.copies.find(key);
+            if (carried == board_.copies.end()) continue;
+            board_.context.cluster.leader_changed({carried->second.target_topic, key.second});
+        }
+        const bool has_code = answer.error().code() != ErrorCode::kNone;
+        fail_parts(
+            sent,
+            {has_code ? ErrorCode::kNetworkException : ErrorCode::kLeaderNotAvailable,
+             answer.error().to_string(),
+             kNoOffset}
+        );
+        return;
+    }
+    if (answer->error_code != ErrorCode::kNone) {
+        board_.link_state_stale = true;
+        fail_parts(
+            sent, {ErrorCode::kFencedStateEpoch, answer->error_message.value_or(""), kNoOffset}
+        );
+        return;
+    }
+    std::size_t at = 0;
+    for (const auto& topic : answer->topics) {
+        for (const auto& partition : topic.partitions) {
+            if (at == sent.parts.size()) return;
+            const auto carried = board_.copies.find(sent.parts[at++]);
+            if (carried == board_.copies.end()) continue;
+            if (partition.error_code == ErrorCode::kNotLeaderOrFollower ||
+                partition.error_code == ErrorCode::kUnknownTopicOrPartition)
+                board_.context.cluster.leader_changed({topic.name, partition.partition_index});
+            carried->second.copy.on_answer(
+                board_.world().now(),
+                {partition.error_code,
+                 partition.error_message.value_or(""),
+                 partition.next_source_offset}
+            );
+            board_.stir(carried->second);
+        }
+    }
+    // An answer with fewer partitions than asked: the rest is in an unknown state.
+    Sent rest;
+    rest.parts.assign(sent.parts.begin() + static_cast<std::ptrdiff_t>(at), sent.parts.end());
+    fail_parts(rest, {ErrorCode::kNetworkException, "the response lacks the partition", kNoOffset});
+}
+
+void Appender::fail_parts(const Sent& sent, const PartitionCopy::Answer& why) {
+    for (const Key& key : sent.parts) {
+        const auto carried = board_.copies.find(key);
+        if (carried == board_.copies.end()) continue;
+        carried->second.copy.on_answer(board_.world().now(), why);
+        board_.stir(carried->second);
+    }
+}
+
+void Appender::abandon() {
+    sent_.clear();
+    for (auto& [key, carried] : board_.copies) carried.copy.abandon_in_flight();
+}
+
+}  // namespace sealane::mirror

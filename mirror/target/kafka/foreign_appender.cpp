@@ -1,0 +1,177 @@
+#include "mirror/target/kafka/foreign_appender.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kForeignPartBytes = 8U << 20U;
+// A transaction costs the target a marker in every partition, so what trickles in is gathered.
+constexpr Duration kGathered = 50ms;
+constexpr std::size_t kWorthOne = 1U << 20U;
+constexpr std::size_t kCombinedBytes = 128U << 10U;
+// Of a transaction, before it counts as too large for the line.
+constexpr Duration kLateTransaction = 20s;
+constexpr Duration kPauseAfterJoin = 500ms;  // after the target could not be joined
+
+// Batches are not joined beyond what the topic takes.
+std::size_t combined_bytes(const CarriedTopic& topic) {
+    std::size_t bytes = kCombinedBytes;
+    for (const Topics::Config& config : topic.configs) {
+        std::size_t limit = 0;
+        const char* const end = config.value.data() + config.value.size();
+        const bool number = std::from_chars(config.value.data(), end, limit).ec == std::errc{};
+        if (config.name == "max.message.bytes" && number) bytes = std::min(bytes, limit);
+    }
+    return bytes;
+}
+
+}  // namespace
+
+std::size_t ForeignAppender::part_bytes() const {
+    return pace_.is_slow() ? pace_.bytes() : kForeignPartBytes;
+}
+
+std::optional<std::size_t> ForeignAppender::ready_bytes() const {
+    std::optional<std::size_t> bytes;
+    const Instant now = board_.world().now();
+    board_.in_turn({}, [&](const Key&, const CarriedPartition& carried) {
+        if (carried.copy.is_ready(now, part_bytes()))
+            bytes = bytes.value_or(0) + carried.copy.queued_bytes();
+        return true;
+    });
+    return bytes;
+}
+
+Task<void> ForeignAppender::loop() {
+    Instant next;
+    while (!tasks_.stopping()) {
+        if (!board_.running()) {
+            co_await board_.flow.wait_until(board_.world().now() + 1s);
+            continue;
+        }
+        ForeignTarget& target = *board_.foreign;
+        if (!target.joined()) {
+            const Status joined = co_await target.join(board_.world().now() + kForeignPatience);
+            board_.tell();
+            if (!joined) co_await tasks_.sleep(kPauseAfterJoin);
+            continue;
+        }
+        const std::optional<std::size_t> ready = ready_bytes();
+        const Instant now = board_.world().now();
+        if (!ready || (now < next && *ready < kWorthOne)) {
+            co_await board_.flow.wait_until(ready ? next : now + 1s);
+            continue;
+        }
+        std::vector<Part> parts = collect();
+        std::size_t sent = 0;
+        for (const Part& part : parts)
+            for (const ForeignBatch& batch : part.batches) sent += batch.bytes.size();
+        const Status committed = co_await carry(target, parts);
+        if (!committed) target.lose(committed.error().code());
+        settle(parts, committed);
+        const Instant ended = board_.world().now();
+        const Instant rested = std::max(ended, target.producer().rests_until());
+        if (committed) pace_.on_done(sent, rested - now);
+        if (!committed && ended - now >= kLateTransaction) pace_.on_late();
+        next = ended + kGathered;
+        if (rested > ended) co_await tasks_.sleep(rested - ended);
+    }
+}
+
+// A partition that was refused goes on in a transaction of its own until it has succeeded: one that
+// is refused again and again keeps nobody else from going on.
+std::vector<ForeignAppender::Part> ForeignAppender::collect() {
+    std::vector<Part> parts;
+    std::set<TopicPartition> targets;
+    std::size_t bytes = 0;
+    const Instant now = board_.world().now();
+    board_.in_turn(last_, [&](const Key& key, CarriedPartition& carried) {
+        const std::size_t queued = carried.copy.queued_bytes();
+        const bool alone = refused_.contains(key);
+        if (!carried.copy.is_ready(now, part_bytes()) || (alone && !parts.empty())) return true;
+        if (!targets.insert({carried.target_topic, key.second}).second) return true;
+        parts.push_back(part_of(key, carried));
+        bytes += queued - carried.copy.queued_bytes();
+        last_ = key;
+        return !alone && bytes < pace_.bytes();
+    });
+    return parts;
+}
+
+ForeignAppender::Part ForeignAppender::part_of(const Key& key, CarriedPartition& carried) const {
+    Part part;
+    part.key = key;
+    const std::vector<SourceRun> runs = carried.copy.take(part_bytes());
+    part.moved.origin = carried.origin;
+    part.moved.target_topic = carried.target_topic;
+    part.moved.next = runs.back().end;
+    part.moved.last_epoch = runs.back().last_epoch;
+    for (const SourceRun& run : runs)
+        if (run.mark.offset != kNoOffset) part.moved.mark = run.mark;
+    const auto topic = board_.topics.find(key.first);
+    const std::size_t combined =
+        topic == board_.topics.end() ? kCombinedBytes : combined_bytes(topic->second);
+    auto batches = foreign_batches(runs, combined);
+    if (batches) {
+        part.batches = *std::move(batches);
+    } else {
+        part.error = batches.error();
+    }
+    return part;
+}
+
+Task<Status> ForeignAppender::carry(ForeignTarget& target, std::vector<Part>& parts) {
+    const Instant deadline = board_.world().now() + kForeignPatience;
+    std::vector<client::TransactionalProducer::Batches> sent;
+    std::vector<Part*> written;
+    for (Part& part : parts) {
+        if (part.error) co_return fail(*part.error);
+        if (part.batches.empty()) continue;
+        auto& one = sent.emplace_back();
+        one.partition = {part.moved.target_topic, part.key.second};
+        for (const ForeignBatch& batch : part.batches) one.batches.push_back(batch.bytes);
+        written.push_back(&part);
+    }
+    SEALANE_CO_TRY(const auto answers, co_await target.producer().write(std::move(sent), deadline));
+    std::optional<Error> refused;
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        Part& part = *written[i];
+        part.error = answers[i].error;
+        if (part.error) refused = part.error;
+        if (refused) continue;
+        for (std::size_t b = 0; b < part.batches.size(); ++b) {
+            const Offset first = answers[i].offsets[b];
+            for (const kafka::CarriedRange& range : part.batches[b].ranges)
+                part.moved.ranges.push_back({range.source, first + range.target.value, range.count}
+                );
+        }
+    }
+    if (refused) co_return fail(*refused);
+    std::vector<ForeignTarget::Moved> moved;
+    for (Part& part : parts) moved.push_back(std::move(part.moved));
+    co_return co_await target.end(std::move(moved), deadline);
+}
+
+void ForeignAppender::settle(const std::vector<Part>& parts, const Status& committed) {
+    for (const Part& part : parts) {
+        const auto carried = board_.copies.find(part.key);
+        if (carried == board_.copies.end()) continue;
+        if (part.error) refused_.insert(part.key);
+        if (committed) refused_.erase(part.key);
+        PartitionCopy::Answer answer;
+        if (!committed) {
+            answer.error = part.error ? part.error->code() : ErrorCode::kNetworkException;
+            answer.detail = part.error ? part.error->detail()
+                                       : "transaction aborted: " + committed.error().to_string();
+        }
+        carried->second.copy.on_answer(board_.world().now(), answer);
+        board_.stir(carried->second);
+    }
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,147 @@
+// ProducerHalf: which kind of target the link has, and registering and following it where that
+// serves no mirror API. What people have ordered is among the notes of the link there.
+
+#include "common/client/admin.hpp"
+#include "common/client/list_offsets.hpp"
+#include "mirror/target/producer_half.hpp"
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+// The mirror may lose its rights at a Sealane cluster, or get them later. What was carried one way
+// is unknown the other way and would be carried again, so a link goes on as it began.
+Task<Status> ProducerHalf::register_target() {
+    const HalfConfig& half = board_.context.half;
+    kafka::MirrorLinksRequest request;
+    request.link_name = half.link;
+    const auto answer =
+        co_await board_.context.cluster.send_any(request, board_.world().now() + kForeignPatience);
+    if (!answer && answer.error().code() == ErrorCode::kUnsupportedVersion)
+        co_return co_await register_foreign_target();
+    if (!answer) co_return fail(answer.error().in("target cluster " + half.cluster));
+    if (half.kind == LinkKind::kAggregate) {
+        SEALANE_CO_TRY(const bool foreign, co_await began_foreign());
+        if (foreign) co_return co_await register_foreign_target();
+    }
+    take_target(answer->cluster_id, false);
+    if (board_.topics.empty())
+        board_.had_topics =
+            began_elsewhere_ || (!answer->links.empty() && !answer->links.front().topics.empty());
+    board_.target_abilities = answer->abilities;
+    board_.known = answer->links.empty() ? decltype(board_.known)() : answer->links.front();
+    board_.registered = board_.known;
+    co_return Status{};
+}
+
+// Whether the link has carried anything into this cluster without the mirror API.
+Task<Result<bool>> ProducerHalf::began_foreign() {
+    const Instant deadline = board_.world().now() + kForeignPatience;
+    client::ClusterClient& cluster = board_.context.cluster;
+    client::LinkPositionsReader reader(cluster, board_.context.half.link);
+    SEALANE_CO_TRY(const bool exists, co_await reader.exists(deadline));
+    if (!exists) co_return false;
+    // The last session may have left a transaction whose commit is on its way.
+    const TopicPartition& topic = reader.partition();
+    SEALANE_CO_TRY(
+        const auto end,
+        co_await client::list_offset(cluster, topic, client::StartAt::latest(), deadline)
+    );
+    const auto stable = co_await client::list_offsets(
+        cluster, {{topic, client::StartAt::latest()}}, true, deadline
+    );
+    if (!stable.at(topic)) co_return fail(stable.at(topic).error());
+    if (stable.at(topic)->offset < end.offset)
+        co_return fail(ErrorCode::kBusy, "a transaction of this link is still open at its target");
+    SEALANE_CO_CHECK(co_await reader.read(deadline));
+    co_return !reader.positions().positions.empty();
+}
+
+Task<Status> ProducerHalf::register_foreign_target() {
+    const HalfConfig& half = board_.context.half;
+    refused_ = half.other_socket.has_value();
+    if (refused_)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "target cluster " + half.cluster +
+                " does not serve the mirror API to this principal, so the link cannot follow a "
+                "failover of its source; remove other.socket"
+        );
+    refused_ = targets_.has_value();
+    if (refused_)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "target cluster " + half.cluster +
+                " does not serve the mirror API to this principal, which a link with two targets "
+                "needs: name the principal in mirror.principals, or remove target.pair"
+        );
+    refused_ = half.kind == LinkKind::kReplica;
+    if (refused_)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "target cluster " + half.cluster +
+                " does not serve the mirror API to this principal: it is Apache Kafka, which "
+                "assigns offsets itself and so cannot hold a replica (an aggregate link works), or "
+                "mirror.principals lacks the principal, or it showed a password and no certificate"
+        );
+    client::Admin admin(board_.context.cluster);
+    SEALANE_CO_TRY(
+        const auto cluster, co_await admin.describe_cluster(board_.world().now() + kForeignPatience)
+    );
+    refused_ = board_.mapped_cluster_id == cluster.cluster_id;
+    if (refused_)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "links fill these topics of target cluster " + half.cluster +
+                " through the mirror API, which is closed to this principal: name it in "
+                "mirror.principals of the target, and show a certificate"
+        );
+    take_target(cluster.cluster_id, true);
+    co_return Status{};
+}
+
+// What is known of topics and positions came from the target as it was.
+void ProducerHalf::take_target(const std::string& cluster_id, bool foreign) {
+    const bool same_kind = (foreign_ != nullptr) == foreign;
+    if (same_kind && board_.target_cluster_id == cluster_id) return;
+    board_.target_cluster_id = cluster_id;
+    foreign_ = foreign ? std::make_unique<ForeignTarget>(board_) : nullptr;
+    board_.foreign = foreign_.get();
+    board_.topics.clear();
+    board_.copies.clear();
+    board_.beginning.reset();
+    topics_.look_again();
+}
+
+Task<Status> ProducerHalf::join_foreign_target() {
+    Status joined{};
+    if (!foreign_->joined())
+        joined = co_await foreign_->join(board_.world().now() + kForeignPatience);
+    refused_ = foreign_->replaced();
+    // A link that was paused stays so: nothing is carried before that is known.
+    if (joined) joined = co_await board_.notebook.read(board_.world().now() + kForeignPatience);
+    if (!joined) co_return fail(joined.error().in("target cluster " + board_.context.half.cluster));
+    take_order();
+    board_.link_state_stale = false;
+    co_return Status{};
+}
+
+void ProducerHalf::take_order() {
+    const kafka::LinkOrder& order = board_.notebook.notes().order;
+    board_.link_state = order.state;
+    board_.link_epoch = order.epoch;
+    changed_ = {order.by, order.at_ms};
+}
+
+Task<void> ProducerHalf::follow_foreign_target() {
+    // The next session says so and waits.
+    if (foreign_->replaced() && board_.stream != nullptr) board_.stream->close();
+    const Status read = co_await board_.notebook.read(board_.world().now() + kPatience);
+    if (!read || foreign_ == nullptr) co_return;  // appends tell that the target is lost
+    board_.link_state_stale = false;
+    if (board_.notebook.notes().order.epoch == board_.link_epoch) co_return;
+    take_order();
+    look_at_all_again();
+}
+
+}  // namespace sealane::mirror

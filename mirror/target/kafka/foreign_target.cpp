@@ -1,0 +1,261 @@
+#include "mirror/target/kafka/foreign_target.hpp"
+
+#include "common/client/consumer.hpp"
+#include "common/client/topic_settings.hpp"
+#include "common/kafka/records/record_batch_builder.hpp"
+#include "common/link/link_topic.hpp"
+#include "mirror/link/topic_settings.hpp"
+#include "mirror/offsets/carried_ranges.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+// A mirror that hangs for longer loses its transaction, and readers of committed records at the
+// target wait for no longer than this when it has died and nobody starts it again.
+constexpr Duration kTransactionTimeout = 60s;
+constexpr Duration kLookAgain = 10ms;
+constexpr Duration kWordPatience = 3s;  // of a mirror that takes over
+constexpr Duration kLookForWord = 100ms;
+constexpr Duration kReadBackPatience = 3s;
+constexpr std::size_t kPositionsBytes = 256U << 10U;  // in one batch, before compression
+
+}  // namespace
+
+ForeignTarget::ForeignTarget(LinkBoard& board)
+    : board_(board),
+      reader_(board.context.cluster, board.context.half.link),
+      producer_(
+          board.context.cluster, "sealane-link." + board.context.half.link, kTransactionTimeout
+      ) {
+    owner_.instance = board.world().random_uuid();
+}
+
+Task<Status> ForeignTarget::join(Instant deadline) {
+    SEALANE_CO_CHECK(co_await client::make_link_topic(
+        board_.context.cluster, reader_.partition().topic, deadline
+    ));
+    if (!owned_) co_await learn_limits(deadline);
+    if (owned_) {
+        SEALANE_CO_TRY(replaced_, co_await look_for_another(deadline));
+    }
+    if (replaced_)
+        co_return fail(
+            ErrorCode::kProducerFenced,
+            "another mirror runs this link now; stop one of the two, and restart this one if it "
+            "should continue"
+        );
+    SEALANE_CO_CHECK(co_await producer_.begin_anew(deadline));
+    ++owner_.turn;
+    SEALANE_CO_TRY(auto said, kafka::owner_record(owner_, board_.world().wall()));
+    std::vector<kafka::Record> records;
+    records.push_back(std::move(said));
+    SEALANE_CO_CHECK(co_await write_and_commit(std::move(records), deadline));
+    SEALANE_CO_CHECK(co_await reader_.read_to(owner_, deadline));
+    positions_ = reader_.positions().positions;
+    owned_ = true;
+    joined_ = true;
+    co_return Status{};
+}
+
+// A transaction that took too long is fenced as well.
+Task<Result<bool>> ForeignTarget::look_for_another(Instant deadline) {
+    const Instant said_by = board_.world().now() + (was_fenced_ ? kWordPatience : Duration(0));
+    while (true) {
+        SEALANE_CO_CHECK(co_await reader_.read(deadline));
+        if (reader_.positions().owner.instance != owner_.instance) co_return true;
+        if (board_.world().now() >= said_by) co_return false;
+        if (!co_await board_.context.cluster.pause(kLookForWord)) co_return fail(Error::stopped());
+    }
+}
+
+// Brokers tell only settings that they know.
+Task<void> ForeignTarget::learn_limits(Instant deadline) {
+    const std::string& name = reader_.partition().topic;
+    const std::string key(kTimesAhead);
+    const auto read =
+        co_await client::read_topic_settings(board_.context.cluster, {name}, {key}, deadline);
+    limits_times_ = read && read->contains(name) && read->at(name).contains(key);
+}
+
+Task<Status> ForeignTarget::write_and_commit(std::vector<kafka::Record> records, Instant deadline) {
+    const kafka::BatchOptions options{.codec = kafka::Codec::kLz4, .size_limit = kPositionsBytes};
+    std::vector<client::TransactionalProducer::Batches> parts(1);
+    parts.front().partition = reader_.partition();
+    for (std::size_t i = 0; i < records.size();) {
+        kafka::RecordBatchBuilder builder(options);
+        while (i < records.size() && builder.add(records[i])) ++i;
+        SEALANE_CO_TRY(const auto batch, std::move(builder).build());
+        parts.front().batches.push_back(batch.bytes());
+    }
+    SEALANE_CO_TRY(const auto written, co_await producer_.write(std::move(parts), deadline));
+    if (written.front().error) co_return fail(written.front().error->in("positions of the link"));
+    co_return co_await producer_.commit(deadline);
+}
+
+Task<TargetPositions> ForeignTarget::positions(std::set<TopicPartition> asked, Instant deadline) {
+    TargetPositions answer;
+    while (!joined_) {
+        if (replaced_ || board_.world().now() >= deadline || board_.stream == nullptr) {
+            answer.trouble = Error(ErrorCode::kBusy, "the link is not taken over yet");
+            co_return answer;
+        }
+        co_await board_.changed.wait_until(std::min(deadline, board_.world().now() + 1s));
+    }
+    answer.cluster_id = board_.target_cluster_id;
+    for (const TopicPartition& id : asked) {
+        kafka::MirrorPositionsResponse::Partition partition;
+        partition.partition_index = id.partition;
+        if (board_.context.cluster.metadata().topic(id.topic) == nullptr)
+            partition.error_code = ErrorCode::kUnknownTopicOrPartition;
+        answer.partitions.emplace(id, std::move(partition));
+    }
+    for (const auto& [origin, position] : positions_) {
+        const auto target = answer.partitions.find({position.target_topic, origin.partition_index});
+        if (target == answer.partitions.end()) continue;
+        if (position_in(position.target_topic, origin) == nullptr) continue;
+        auto& known = target->second.origins.emplace_back();
+        known.origin = origin;
+        known.next_source_offset = position.next;
+        known.last_source_epoch = position.last_epoch;
+    }
+    co_return answer;
+}
+
+// A topic that the metadata lacks for a moment is still the one that it was.
+Uuid ForeignTarget::id_of(const std::string& target_topic) {
+    const client::TopicInfo* topic = board_.context.cluster.metadata().topic(target_topic);
+    if (topic != nullptr) topic_ids_[target_topic] = topic->id;
+    return topic_ids_[target_topic];
+}
+
+const kafka::LinkPosition* ForeignTarget::position_in(
+    const std::string& target_topic, const kafka::MirrorOrigin& origin
+) {
+    const auto found = positions_.find(origin);
+    if (found == positions_.end() || found->second.target_topic != target_topic) return nullptr;
+    // Clusters older than Kafka 2.8 have no topic ids.
+    const Uuid written = found->second.target_topic_id;
+    const Uuid now = id_of(target_topic);
+    const bool same = written == now || written.is_zero() || now.is_zero();
+    return same ? &found->second : nullptr;
+}
+
+std::optional<Uuid> ForeignTarget::carried_id(
+    const std::string& source_topic, const std::string& target_topic
+) {
+    for (const auto& [origin, position] : positions_) {
+        const bool same =
+            origin.topic_name == source_topic && origin.cluster_id == board_.source_cluster_id;
+        if (same && position_in(target_topic, origin) != nullptr) return origin.topic_id;
+    }
+    return std::nullopt;
+}
+
+void ForeignTarget::forget(const std::string& target_topic) {
+    std::erase_if(positions_, [&target_topic](const auto& entry) {
+        return entry.second.target_topic == target_topic;
+    });
+    topic_ids_.erase(target_topic);
+}
+
+kafka::SourceMark ForeignTarget::mark_of(const CarriedPartition& carried) {
+    const kafka::LinkPosition* position = position_in(carried.target_topic, carried.origin);
+    return position == nullptr ? kafka::SourceMark{} : position->mark;
+}
+
+std::optional<Offset> ForeignTarget::translated(const CarriedPartition& carried, Offset source) {
+    const kafka::LinkPosition* position = position_in(carried.target_topic, carried.origin);
+    if (position == nullptr || source > position->next) return std::nullopt;
+    const auto there = mirror::translated(position->ranges, source);
+    if (!there || position->others == kNoOffset) return there;
+    return std::min(*there, position->others);
+}
+
+// What lies between two transactions of the link is given up, or somebody else's. Once something of
+// the latter kind is known, groups stop before it, and nothing behind it matters.
+Task<std::map<TopicPartition, Offset>> ForeignTarget::find_others(
+    std::map<TopicPartition, Between> places, Instant deadline
+) {
+    client::ConsumerOptions options;
+    options.isolation = client::Isolation::kReadCommitted;
+    options.max_wait = kLookAgain;
+    client::Consumer consumer(board_.context.cluster, options);
+    // Without an answer it is taken for somebody's: rather read again than missed.
+    std::map<TopicPartition, Offset> found;
+    for (const auto& [partition, place] : places) {
+        found[partition] = place.from;
+        consumer.assign(partition, client::StartAt::at(place.from));
+    }
+    const Instant limit = std::min(deadline, board_.world().now() + kReadBackPatience);
+    while (!places.empty() && board_.world().now() < limit) {
+        const auto records = co_await consumer.poll(board_.world().now() + kLookAgain);
+        if (!records) break;
+        if (!records->empty()) {
+            const client::ConsumerRecord& first = records->front();
+            found[first.partition] = std::min(first.record.offset, places.at(first.partition).to);
+            consumer.unassign(first.partition);
+            places.erase(first.partition);
+        }
+        std::erase_if(places, [&](const auto& entry) {
+            const auto& [partition, place] = entry;
+            const bool passed = consumer.position(partition).value_or(place.from) >= place.to;
+            if (passed) found[partition] = place.to;
+            if (passed) consumer.unassign(partition);
+            return passed;
+        });
+    }
+    co_await consumer.stop();
+    co_return found;
+}
+
+Task<std::map<TopicPartition, Offset>> ForeignTarget::look_between(
+    const std::vector<Moved>& moved, Instant deadline
+) {
+    std::map<TopicPartition, Between> places;
+    for (const Moved& one : moved) {
+        const kafka::LinkPosition* before = position_in(one.target_topic, one.origin);
+        if (before == nullptr || before->ranges.empty() || one.ranges.empty()) continue;
+        const kafka::CarriedRange& last = before->ranges.back();
+        const Between place{last.target + last.count + 1, one.ranges.front().target};  // a marker
+        if (before->others != kNoOffset || place.from >= place.to) continue;
+        // Other source topics may go into the same partition: theirs is what comes behind.
+        const TopicPartition partition{one.target_topic, one.origin.partition_index};
+        Between& whole = places.emplace(partition, place).first->second;
+        whole = {std::min(whole.from, place.from), std::min(whole.to, place.to)};
+    }
+    if (places.empty()) co_return std::map<TopicPartition, Offset>{};
+    co_return co_await find_others(std::move(places), deadline);
+}
+
+Task<Status> ForeignTarget::end(std::vector<Moved> moved, Instant deadline) {
+    const auto others = co_await look_between(moved, deadline);
+    std::vector<kafka::Record> records;
+    std::map<kafka::MirrorOrigin, kafka::LinkPosition> reached;
+    for (Moved& one : moved) {
+        const kafka::LinkPosition* before = position_in(one.target_topic, one.origin);
+        kafka::LinkPosition now = before == nullptr ? kafka::LinkPosition{} : *before;
+        now.target_topic = one.target_topic;
+        now.target_topic_id = id_of(one.target_topic);
+        now.next = one.next;
+        now.last_epoch = one.last_epoch;
+        if (one.mark.offset != kNoOffset) now.mark = one.mark;
+        const auto other = others.find({one.target_topic, one.origin.partition_index});
+        const bool is_between = other != others.end() && !now.ranges.empty() &&
+                                !one.ranges.empty() && other->second < one.ranges.front().target;
+        if (is_between && now.others == kNoOffset) now.others = other->second;
+        for (const kafka::CarriedRange& range : one.ranges) add_range(now.ranges, range);
+        SEALANE_CO_TRY(auto record, kafka::position_record(one.origin, now, board_.world().wall()));
+        records.push_back(std::move(record));
+        reached.emplace(one.origin, std::move(now));
+    }
+    SEALANE_CO_CHECK(co_await write_and_commit(std::move(records), deadline));
+    for (auto& [origin, position] : reached) positions_[origin] = std::move(position);
+    co_return Status{};
+}
+
+}  // namespace sealane::mirror

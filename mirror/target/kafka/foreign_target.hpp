@@ -1,0 +1,106 @@
+#pragma once
+// ForeignTarget: the target of an aggregate link when it serves no mirror API, as Apache Kafka:
+// what the link has carried lies in a topic of its own there, written in the transactions that
+// carry the records. One mirror at a time fills the link: whoever begins fences the one before.
+
+#include "common/client/transactional_producer.hpp"
+#include "common/link/link_positions.hpp"
+#include "mirror/target/link_board.hpp"
+#include "mirror/target/target_leaders.hpp"
+
+#include <map>
+#include <set>
+
+namespace sealane::mirror {
+
+// With one exchange with such a cluster.
+inline constexpr Duration kForeignPatience = std::chrono::seconds(30);
+
+class ForeignTarget {
+ public:
+    explicit ForeignTarget(LinkBoard& board);
+
+    // Takes the link over, and knows then what was committed. Again after lose(), by whoever
+    // writes.
+    [[nodiscard]] runtime::Task<Status> join(Instant deadline);
+    [[nodiscard]] bool joined() const { return joined_; }
+    // A transaction failed.
+    void lose(ErrorCode why) {
+        joined_ = false;
+        was_fenced_ = why == ErrorCode::kProducerFenced || why == ErrorCode::kInvalidProducerEpoch;
+    }
+    // Another mirror has taken over; this one may not go on until it is started anew.
+    [[nodiscard]] bool replaced() const { return replaced_; }
+
+    // As the leaders of a Sealane cluster would answer; waits until this is joined.
+    [[nodiscard]] runtime::Task<TargetPositions> positions(
+        std::set<TopicPartition> asked, Instant deadline
+    );
+    // Its topics can be told how far ahead records may be dated; from Kafka 4.0 on an hour by
+    // default.
+    [[nodiscard]] bool limits_times() const { return limits_times_; }
+    [[nodiscard]] bool has_carried() const { return !positions_.empty(); }
+    // The id under which a source topic of this name was carried into the target topic before;
+    // nothing if it never was.
+    [[nodiscard]] std::optional<Uuid> carried_id(
+        const std::string& source_topic, const std::string& target_topic
+    );
+    // The target topic is gone, and what was carried into it.
+    void forget(const std::string& target_topic);
+    // By which the source's topic is known again, where it has no id.
+    [[nodiscard]] kafka::SourceMark mark_of(const CarriedPartition& carried);
+    // Where a group that is at `source` goes on here; nothing while that has not arrived.
+    [[nodiscard]] std::optional<Offset> translated(const CarriedPartition& carried, Offset source);
+
+    // Records go into the open transaction, and end() commits them together with the positions.
+    [[nodiscard]] client::TransactionalProducer& producer() { return producer_; }
+    struct Moved {
+        kafka::MirrorOrigin origin;
+        std::string target_topic;
+        Offset next;
+        LeaderEpoch last_epoch = kNoLeaderEpoch;
+        std::vector<kafka::CarriedRange> ranges;  // new ones
+        kafka::SourceMark mark = {};
+    };
+    [[nodiscard]] runtime::Task<Status> end(std::vector<Moved> moved, Instant deadline);
+
+ private:
+    // Whether another mirror has taken the link over. Whoever fences this one says so a moment
+    // later.
+    [[nodiscard]] runtime::Task<Result<bool>> look_for_another(Instant deadline);
+    [[nodiscard]] runtime::Task<void> learn_limits(Instant deadline);
+    [[nodiscard]] runtime::Task<Status> write_and_commit(
+        std::vector<kafka::Record> records, Instant deadline
+    );
+    struct Between {
+        Offset from;
+        Offset to;
+    };
+    // The first record in each of the places that was not given up, or the end of the place.
+    [[nodiscard]] runtime::Task<std::map<TopicPartition, Offset>> find_others(
+        std::map<TopicPartition, Between> places, Instant deadline
+    );
+    // Of the places between what the link has written before and now.
+    [[nodiscard]] runtime::Task<std::map<TopicPartition, Offset>> look_between(
+        const std::vector<Moved>& moved, Instant deadline
+    );
+    [[nodiscard]] Uuid id_of(const std::string& target_topic);
+    // Null when the target topic is not the one that was written.
+    [[nodiscard]] const kafka::LinkPosition* position_in(
+        const std::string& target_topic, const kafka::MirrorOrigin& origin
+    );
+
+    LinkBoard& board_;
+    client::LinkPositionsReader reader_;
+    client::TransactionalProducer producer_;
+    std::map<kafka::MirrorOrigin, kafka::LinkPosition> positions_;
+    std::map<std::string, Uuid> topic_ids_;  // of target topics, as last seen
+    kafka::LinkOwner owner_;
+    bool owned_ = false;  // the link has been this mirror's
+    bool joined_ = false;
+    bool was_fenced_ = false;
+    bool replaced_ = false;
+    bool limits_times_ = false;
+};
+
+}  // namespace sealane::mirror

@@ -1,0 +1,172 @@
+#pragma once
+// LinkBoard: what the parts of one producer half share: the link as the target knows it, the topics
+// and partitions it carries, and the events that say that something changed. One part writes each
+// thing: LinkKeeper the state, TopicKeeper topics and copies, Appender and PositionKeeper the
+// progress inside the copies.
+
+#include "common/client/admin.hpp"
+#include "common/client/cluster_client.hpp"
+#include "common/link/link_notebook.hpp"
+#include "common/runtime/event.hpp"
+#include "mirror/link/half_context.hpp"
+#include "mirror/link/link_direction.hpp"
+#include "mirror/link/link_status.hpp"
+#include "mirror/link/partition_copy.hpp"
+#include "mirror/transport/frame_stream.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <ranges>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace sealane::mirror {
+
+class ForeignTarget;
+
+struct CarriedTopic {
+    std::string source;
+    Uuid id;
+    std::string target;
+    std::int32_t partition_count = 0;
+    bool ready = false;  // pinned, and the target has enough partitions
+    std::optional<StopCause> cause;
+    std::string trouble;
+    Uuid target_id;                        // zero: the target has no topic ids
+    std::vector<Topics::Config> configs;   // of the source as last applied at the target
+    bool compared = false;                 // they have been, by this process
+    std::optional<Instant> missing_since;  // at the target
+};
+
+struct CarriedPartition {
+    PartitionCopy copy;
+    kafka::MirrorOrigin origin;
+    std::string target_topic;
+    // Below this source offset another mirror has carried: where groups are there it has said.
+    Offset others_end = kNoOffset;
+    CarriedTo told = {};  // to the consumer half last
+};
+
+struct LinkBoard {
+    explicit LinkBoard(HalfContext half_context)
+        : context(std::move(half_context)),
+          notebook(context.cluster, context.half.link),
+          changed(context.world.waits()),
+          flow(context.world.waits()) {}
+
+    HalfContext context;
+    // The halves' connection; null while there is none.
+    FrameStream* stream = nullptr;
+    // To the other cluster of a pair, to learn when clients write there; null while there is none.
+    FrameStream* other_stream = nullptr;
+    // Set when the target serves no mirror API: Apache Kafka.
+    ForeignTarget* foreign = nullptr;
+    client::LinkNotebook notebook;  // at the target
+    std::string source_cluster_id;  // of the connected consumer half
+    // Of a source that is a pair: what the target knew of the link when the halves met.
+    kafka::MirrorLinksResponse::Link known;
+    kafka::MirrorLinksResponse::Link registered;  // as the target has it, read every second
+    LinkDirection direction;                      // of a replica link
+    // During a switchover: its authority epoch, and the topics that the source has fenced in it.
+    std::int32_t fenced_epoch = 0;
+    std::set<std::string> fenced_topics;
+    std::string target_cluster_id;
+    // The cluster that this link, or another one into the same topics, filled through the mirror
+    // API: nothing may be carried there without it.
+    std::string mapped_cluster_id;
+    std::int8_t link_state = kafka::kLinkAbsent;
+    std::int32_t link_epoch = -1;
+    bool link_state_stale = true;  // ask the target again now
+    std::int32_t target_abilities = 0;
+    bool target_changed = false;  // a target topic is missing: look again now
+    std::map<std::string, CarriedTopic> topics;
+    bool had_topics = false;  // the target had bound some to the link before this mirror did
+    // What was there when the link began, by name: only that begins at the latest record. Known
+    // before anything is carried, where it matters.
+    std::optional<std::map<std::string, kafka::LinkBeginning::Topic>> beginning;
+    std::map<TopicPartition, Offset> source_ends;  // gathered until then
+    using Key = std::pair<std::string, PartitionId>;
+    using Copies = std::map<Key, CarriedPartition>;
+    Copies copies;
+    // Those of them that are not at rest, so that a record costs no look at all the others. One
+    // that stirs by itself, as time passes, is here a second later at most.
+    std::set<Key> busy;
+    std::map<std::int64_t, Key> by_assignment;
+    std::int64_t next_assignment = 1;
+    std::int64_t gaps = 0;
+    std::int64_t freed_bytes = 0;  // of copies that were forgotten: credit to give back
+    runtime::Event changed;        // anything but what `flow` tells
+    // Also: records have arrived, were sent or answered. That happens hundreds of times a second,
+    // so only those wait for it who pass records on.
+    runtime::Event flow;
+
+    [[nodiscard]] runtime::World& world() const { return context.world; }
+    [[nodiscard]] bool running() const {
+        return stream != nullptr && link_state == kafka::kLinkRunning;
+    }
+    // Whether the target has rejoined: what it has from its time as the primary is out of date.
+    [[nodiscard]] bool target_was_primary() const { return registered.rejoined; }
+    [[nodiscard]] CarriedPartition* by_id(std::int64_t assignment) {
+        const auto key = by_assignment.find(assignment);
+        if (key == by_assignment.end()) return nullptr;
+        const auto found = copies.find(key->second);
+        if (found == copies.end() || found->second.copy.assignment() != assignment) return nullptr;
+        return &found->second;
+    }
+    // Of one source topic.
+    [[nodiscard]] auto copies_of(const std::string& topic) {
+        return std::ranges::subrange(
+            copies.lower_bound({topic, PartitionId(0)}),
+            copies.upper_bound({topic, PartitionId(INT32_MAX)})
+        );
+    }
+    // What was stopped is looked at again.
+    void forgive_all() {
+        for (auto& [name, topic] : topics) {
+            topic.ready = false;
+            topic.cause.reset();
+        }
+        for (auto& [key, carried] : copies) carried.copy.forgive();
+        look_at_all();
+    }
+    void tell() {
+        changed.notify_all();
+        flow.notify_all();
+    }
+    // Something has happened to the copy.
+    void stir(const CarriedPartition& carried) {
+        busy.insert({carried.origin.topic_name, carried.origin.partition_index});
+        flow.notify_all();
+        if (carried.copy.state() != PartitionCopy::State::kReading) changed.notify_all();
+    }
+    void look_at_all() {
+        for (const auto& [key, carried] : copies)
+            if (!carried.copy.at_rest()) busy.insert(key);
+    }
+    // Busy copies in turn, beginning behind `last`, as long as `take` wants more.
+    void in_turn(Key last, auto take) {
+        auto at = busy.upper_bound(last);
+        for (std::size_t left = busy.size(); left > 0; --left, ++at) {
+            if (at == busy.end()) at = busy.begin();
+            const auto found = copies.find(*at);
+            if (found != copies.end() && !take(found->first, found->second)) return;
+        }
+    }
+    [[nodiscard]] bool any_busy(auto test) const {
+        return std::ranges::any_of(busy, [&](const Key& key) {
+            const auto found = copies.find(key);
+            return found != copies.end() && test(found->second.copy);
+        });
+    }
+    // Every copy asks for its position again; what is on the way is dropped or awaited.
+    void restart_copies() {
+        for (auto& [key, carried] : copies) carried.copy.restart();
+        by_assignment.clear();
+        look_at_all();
+        tell();
+    }
+};
+
+}  // namespace sealane::mirror

@@ -1,0 +1,144 @@
+#include "mirror/target/link_seat.hpp"
+
+#include "common/client/group_request.hpp"
+#include "common/kafka/records/link_position.hpp"
+
+namespace sealane::mirror {
+
+using client::GroupCall;
+using client::send_to_coordinator;
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kProtocol = "sealane-link";
+constexpr Duration kSeatPatience = 10s;
+constexpr Duration kSession = 10s;  // Kafka takes no less than 6 s unless told to
+constexpr Duration kBeatEvery = 2s;
+constexpr Duration kFarewell = 1s;
+constexpr std::int16_t kLeaveOne = 2;  // later versions leave by lists of members
+
+constexpr auto error_of = [](const auto& answer) { return answer.error_code; };
+
+}  // namespace
+
+LinkSeat::LinkSeat(client::ClusterClient& cluster, std::string_view link, runtime::Event& changed)
+    : cluster_(cluster), group_(kafka::positions_topic_of(link)), changed_(changed) {}
+
+Task<void> LinkSeat::loop(runtime::TaskGroup& tasks) {
+    client::Backoff backoff(100ms, 5s);
+    while (!tasks.stopping() && !left_) {
+        const bool joined = membership_.state() == client::GroupMembership::State::kJoined;
+        const Status done = joined ? co_await beat() : co_await join();
+        if (!done && done.error().is_stopped()) co_return;
+        const bool passes = done || done.error().code() == ErrorCode::kRebalanceInProgress;
+        trouble_ = passes ? std::nullopt : std::optional(done.error());
+        if (done) backoff.reset();
+        if (!co_await tasks.sleep(done ? kBeatEvery : backoff.next(cluster_.world().rng())))
+            co_return;
+    }
+}
+
+Task<Status> LinkSeat::join() {
+    kafka::JoinGroupRequest request;
+    request.group_id = group_;
+    request.session_timeout_ms = static_cast<std::int32_t>(to_ms(kSession));
+    request.rebalance_timeout_ms = request.session_timeout_ms;
+    request.member_id = membership_.member_id();
+    request.protocol_type = kProtocol;
+    request.protocols.emplace_back().name = kProtocol;
+    const GroupCall call{
+        .group = group_,
+        .deadline = cluster_.world().now() + kSession + kSeatPatience,
+        .patience = kSession
+    };
+    SEALANE_CO_TRY(
+        auto joined, co_await send_to_coordinator(cluster_, call, std::move(request), error_of)
+    );
+    if (joined.error_code == ErrorCode::kMemberIdRequired)
+        membership_.assign_member_id(joined.member_id);
+    SEALANE_CO_CHECK(react(joined.error_code));
+    co_return co_await sync(std::move(joined));
+}
+
+// The leader tells everybody, and whoever asks the coordinator, who carries.
+Task<Status> LinkSeat::sync(kafka::JoinGroupResponse joined) {
+    kafka::SyncGroupRequest request;
+    request.group_id = group_;
+    request.generation_id = joined.generation_id;
+    request.member_id = joined.member_id;
+    request.protocol_type = std::string(kProtocol);
+    request.protocol_name = std::string(kProtocol);
+    const bool leads = joined.leader == joined.member_id;
+    if (leads) {
+        for (const auto& member : joined.members) {
+            auto& told = request.assignments.emplace_back();
+            told.member_id = member.member_id;
+            told.assignment = BufferSlice::copy_of(
+                member.member_id == joined.member_id ? kafka::kMirrorCarries
+                                                     : kafka::kMirrorStandsBy
+            );
+        }
+    }
+    const GroupCall call{
+        .group = group_, .deadline = cluster_.world().now() + kSeatPatience, .patience = kSession
+    };
+    SEALANE_CO_TRY(
+        const auto synced,
+        co_await send_to_coordinator(cluster_, call, std::move(request), error_of)
+    );
+    SEALANE_CO_CHECK(react(synced.error_code));
+    membership_.joined(joined.member_id, joined.generation_id);
+    take(leads);
+    co_return Status{};
+}
+
+Task<Status> LinkSeat::beat() {
+    kafka::HeartbeatRequest request;
+    request.group_id = group_;
+    request.member_id = membership_.member_id();
+    request.generation_id = membership_.generation();
+    const GroupCall call{.group = group_, .deadline = cluster_.world().now() + kSeatPatience};
+    SEALANE_CO_TRY(
+        const auto answer,
+        co_await send_to_coordinator(cluster_, call, std::move(request), error_of)
+    );
+    co_return react(answer.error_code);
+}
+
+Task<void> LinkSeat::leave() {
+    left_ = true;
+    if (membership_.member_id().empty()) co_return;
+    kafka::LeaveGroupRequest request;
+    request.group_id = group_;
+    request.member_id = membership_.member_id();
+    membership_.forget();
+    GroupCall call{.group = group_, .deadline = cluster_.world().now() + kFarewell};
+    call.max_version = kLeaveOne;
+    (void)co_await send_to_coordinator(cluster_, call, std::move(request), error_of);
+}
+
+Status LinkSeat::react(ErrorCode code) {
+    switch (client::GroupMembership::reaction_to(code)) {
+        case Reaction::kNone:
+            return {};
+        case Reaction::kRejoinAsNew:
+            membership_.forget();
+            break;
+        case Reaction::kRejoin:
+            membership_.must_rejoin();
+            break;
+        case Reaction::kFindCoordinator:
+        case Reaction::kRetry:
+            break;
+        case Reaction::kFatal:
+            return fail(code, "group " + group_);
+    }
+    return fail(ErrorCode::kRebalanceInProgress, "group " + group_);
+}
+
+void LinkSeat::take(bool taken) {
+    if (std::exchange(taken_, taken) != taken) changed_.notify_all();
+}
+
+}  // namespace sealane::mirror

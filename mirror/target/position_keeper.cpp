@@ -1,0 +1,252 @@
+#include "mirror/target/position_keeper.hpp"
+
+#include "mirror/target/kafka/foreign_target.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kReadPatience = 60s;
+constexpr std::size_t kMostAsked = 1000;  // partitions at once
+constexpr Duration kPause = 500ms;        // before those without an answer are asked for again
+
+// Where a target partition continues for one origin.
+PartitionCopy::TargetPosition position_in(
+    LinkKind kind,
+    const kafka::MirrorOrigin& origin,
+    const kafka::MirrorPositionsResponse::Partition& answer
+) {
+    if (kind == LinkKind::kReplica) {
+        if (answer.log_end_offset == Offset(0)) return {};
+        return {answer.log_end_offset, answer.last_leader_epoch};
+    }
+    for (const auto& known : answer.origins)
+        if (known.origin == origin) return {known.next_source_offset, known.last_source_epoch};
+    return {};
+}
+
+// MirrorMaker's positions: there are none, whoever is asked.
+bool is_gone(const Error& why) {
+    return why.code() == ErrorCode::kUnknownTopicOrPartition || why.code() == ErrorCode::kNotFound;
+}
+
+}  // namespace
+
+bool PositionKeeper::has_work() const {
+    const Instant now = board_.world().now();
+    return board_.any_busy([now](const PartitionCopy& copy) {
+        return copy.wants_position(now) || copy.gap_to_ledger();
+    });
+}
+
+Instant PositionKeeper::next_wake() const {
+    const Instant now = board_.world().now();
+    Instant wake = now + 1s;
+    (void)board_.any_busy([&](const PartitionCopy& copy) {
+        if (copy.state() == PartitionCopy::State::kAsking && copy.wake_at() > now)
+            wake = std::min(wake, copy.wake_at());
+        return false;
+    });
+    return wake;
+}
+
+Task<void> PositionKeeper::loop() {
+    while (!tasks_.stopping()) {
+        if (!board_.running() || !has_work()) {
+            co_await board_.changed.wait_until(next_wake());
+            continue;
+        }
+        co_await write_gaps();
+        if (board_.running()) co_await ask_positions();
+    }
+}
+
+Task<void> PositionKeeper::write_gaps() {
+    std::vector<std::pair<std::string, PartitionId>> keys;
+    for (const auto& [key, carried] : board_.copies)
+        if (carried.copy.gap_to_ledger()) keys.push_back(key);
+    for (const auto& key : keys) {
+        const auto found = board_.copies.find(key);
+        if (found == board_.copies.end() || !found->second.copy.gap_to_ledger()) continue;
+        const StopCause cause = *found->second.copy.cause();
+        GapEntry entry;
+        entry.link = board_.context.half.link;
+        entry.source_topic = key.first;
+        entry.source_topic_id = found->second.origin.topic_id;
+        entry.partition = key.second;
+        entry.from = cause.from;
+        entry.to = cause.resume;
+        entry.cause = name_of(cause.cause);
+        entry.detail = cause.detail;
+        entry.noted = board_.world().wall();
+        const Status written = co_await ledger_.add(std::move(entry));
+        const auto again = board_.copies.find(key);
+        if (!written) {
+            board_.world()
+                .log("mirror.ledger")
+                .error(
+                    "the gap cannot be recorded, so the partition waits",
+                    {{"link", board_.context.half.link}, {"error", written.error()}}
+                );
+            co_await tasks_.sleep(5s);
+        } else if (again != board_.copies.end() && again->second.copy.gap_to_ledger()) {
+            again->second.copy.resume_after_gap();
+            ++board_.gaps;
+        }
+    }
+}
+
+Task<void> PositionKeeper::ask_positions() {
+    std::set<TopicPartition> wanted;
+    std::map<std::pair<std::string, PartitionId>, TopicPartition> asked;
+    const Instant now = board_.world().now();
+    for (auto& [key, carried] : board_.copies) {
+        if (asked.size() == kMostAsked) break;
+        if (!carried.copy.wants_position(now)) continue;
+        carried.copy.position_asked();
+        const TopicPartition target{carried.target_topic, key.second};
+        asked.emplace(key, target);
+        wanted.insert(target);
+    }
+    if (asked.empty()) co_return;
+    co_await read_mirrormaker();
+    const TargetPositions positions =
+        co_await ask_target_positions(board_, std::move(wanted), board_.world().now() + kPatience);
+    if (!positions.cluster_id.empty()) board_.target_cluster_id = positions.cluster_id;
+    bool any_missing = false;
+    for (const auto& [key, target] : asked) {
+        const auto answer = positions.partitions.find(target);
+        if (answer != positions.partitions.end()) take_answer(key, answer->second);
+        // Whoever got no answer asks again.
+        const auto found = board_.copies.find(key);
+        if (found == board_.copies.end() ||
+            found->second.copy.state() != PartitionCopy::State::kAsking)
+            continue;
+        found->second.copy.restart();
+        any_missing = true;
+    }
+    if (positions.trouble) board_.link_state_stale = true;
+    if (!any_missing && !positions.trouble) co_return;
+    board_.tell();
+    co_await tasks_.sleep(kPause);
+}
+
+Task<void> PositionKeeper::read_mirrormaker() {
+    const auto& before = board_.context.half.begin.mirrormaker;
+    if (!before || mirrormaker_) co_return;
+    mirrormaker_ = co_await read_mirrormaker_positions(
+        board_.context.cluster, *before, board_.world().now() + kReadPatience
+    );
+    if (mirrormaker_) co_return;
+    const bool begun = board_.beginning && board_.beginning->empty();
+    if (is_gone(mirrormaker_.error()) && (begun || !before->is_certain)) {
+        mirrormaker_ = MirrorMakerPositions{};
+    } else {
+        const std::string mend =
+            is_gone(mirrormaker_.error())
+                ? "; set mirrormaker.alias to MirrorMaker's name for the source, or remove begin: "
+                  "mirrormaker to replicate everything"
+                : "";
+        mirrormaker_ = fail(
+            mirrormaker_.error().code(),
+            "the positions of MirrorMaker cannot be read from " + before->offsets_topic + ": " +
+                mirrormaker_.error().to_string() + mend
+        );
+    }
+}
+
+const kafka::LinkBeginning::Topic* PositionKeeper::first_topic(const kafka::MirrorOrigin& origin
+) const {
+    if (!board_.beginning) return nullptr;
+    const auto found = board_.beginning->find(origin.topic_name);
+    const bool same = found != board_.beginning->end() && found->second.id == origin.topic_id;
+    return same ? &found->second : nullptr;
+}
+
+Result<std::optional<Offset>> PositionKeeper::mirrormaker_end(
+    const TopicPartition& source, bool is_first
+) const {
+    const auto& before = board_.context.half.begin.mirrormaker;
+    if (!before) return std::nullopt;
+    if (mirrormaker_) {
+        const auto stopped = mirrormaker_->find(source);
+        return stopped == mirrormaker_->end() ? std::nullopt : std::optional(stopped->second);
+    }
+    // Once the link has begun, what MirrorMaker left may be removed.
+    if (is_gone(mirrormaker_.error()) && !is_first) return std::nullopt;
+    return fail(mirrormaker_.error());
+}
+
+Result<std::int64_t> PositionKeeper::choose_begin(
+    const kafka::MirrorOrigin& origin, PartitionCopy::TargetPosition& position
+) const {
+    const BeginAt& begin = board_.context.half.begin;
+    const kafka::LinkBeginning::Topic* first = first_topic(origin);
+    SEALANE_TRY(
+        position.begin,
+        mirrormaker_end({origin.topic_name, origin.partition_index}, first != nullptr)
+    );
+    // Nobody has seen the records of topics and partitions that came later.
+    const auto index = static_cast<std::size_t>(origin.partition_index.value);
+    const bool at_end =
+        begin.place == BeginAt::Place::kLatest && first != nullptr && index < first->ends.size();
+    if (!position.begin && at_end && first->ends[index] != kNoOffset)
+        position.begin = first->ends[index];
+    const bool at_time = begin.place == BeginAt::Place::kTime;
+    position.begins_later = position.begin || at_time || at_end;
+    if (position.begin || !position.begins_later) return kBeginEarliest;
+    return at_time ? begin.time.ms : kBeginLatest;
+}
+
+void PositionKeeper::take_answer(
+    const std::pair<std::string, PartitionId>& key,
+    const kafka::MirrorPositionsResponse::Partition& answer
+) {
+    const auto found = board_.copies.find(key);
+    if (found == board_.copies.end()) return;
+    if (answer.error_code == ErrorCode::kNone) {
+        begin(key, found->second, answer);
+        return;
+    }
+    if (answer.error_code != ErrorCode::kUnknownTopicOrPartition) return;
+    board_.target_changed = true;  // TopicKeeper makes it again
+}
+
+void PositionKeeper::begin(
+    const std::pair<std::string, PartitionId>& key,
+    CarriedPartition& carried,
+    const kafka::MirrorPositionsResponse::Partition& answer
+) {
+    PartitionCopy& copy = carried.copy;
+    if (board_.stream == nullptr || copy.state() != PartitionCopy::State::kAsking) return;
+    auto position = position_in(board_.context.half.kind, carried.origin, answer);
+    Result<std::int64_t> place = kBeginEarliest;
+    if (!position.next) place = choose_begin(carried.origin, position);
+    if (!place) return copy.stop({Cause::kTargetRefused, place.error().detail()});
+    if (mirrormaker_) {
+        const auto stopped = mirrormaker_->find({key.first, key.second});
+        if (stopped != mirrormaker_->end()) carried.others_end = stopped->second;
+    }
+    const std::int64_t assignment = board_.next_assignment++;
+    copy.on_position(assignment, position);
+    if (copy.assignment() != assignment) return;
+    board_.by_assignment[assignment] = key;
+    Assign assign;
+    assign.assignment = assignment;
+    assign.topic = key.first;
+    assign.topic_id = carried.origin.topic_id;
+    assign.partition = key.second;
+    assign.offset = copy.read_from();
+    assign.begin = *place;
+    // Behind a gap nothing is known about the epochs before it.
+    if (copy.read_from() == copy.target_position().next) assign.last_epoch = copy.last_epoch();
+    if (board_.foreign != nullptr) assign.mark = board_.foreign->mark_of(carried);
+    board_.stream->send(assign);
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,56 @@
+#pragma once
+// PositionKeeper: for partitions that want it, asks the target where they continue and has the
+// consumer half read from there; writes gaps into the ledger where the link's policy says so.
+
+#include "mirror/ledger/gap_ledger.hpp"
+#include "mirror/target/link_board.hpp"
+#include "mirror/target/mirrormaker_positions.hpp"
+#include "mirror/target/target_leaders.hpp"
+
+namespace sealane::mirror {
+
+class PositionKeeper {
+ public:
+    PositionKeeper(LinkBoard& board, GapLedger& ledger, runtime::TaskGroup& tasks)
+        : board_(board), ledger_(ledger), tasks_(tasks) {}
+
+    // Runs until the group stops.
+    [[nodiscard]] runtime::Task<void> loop();
+
+ private:
+    [[nodiscard]] bool has_work() const;
+    [[nodiscard]] Instant next_wake() const;
+    [[nodiscard]] runtime::Task<void> write_gaps();
+    [[nodiscard]] runtime::Task<void> ask_positions();
+    // Where MirrorMaker stopped, if the link is to go on there.
+    [[nodiscard]] runtime::Task<void> read_mirrormaker();
+    // Of what was there when the link began; null: it came later.
+    [[nodiscard]] const kafka::LinkBeginning::Topic* first_topic(const kafka::MirrorOrigin& origin
+    ) const;
+    // Behind the last record that MirrorMaker has carried; nothing if it has not carried any.
+    // `is_first`: the topic was there when the link began.
+    [[nodiscard]] Result<std::optional<Offset>> mirrormaker_end(
+        const TopicPartition& source, bool is_first
+    ) const;
+    // What to ask the consumer half for, of a partition that the target has nothing of; an error
+    // when that cannot be said.
+    [[nodiscard]] Result<std::int64_t> choose_begin(
+        const kafka::MirrorOrigin& origin, PartitionCopy::TargetPosition& position
+    ) const;
+    void take_answer(
+        const std::pair<std::string, PartitionId>& key,
+        const kafka::MirrorPositionsResponse::Partition& answer
+    );
+    void begin(
+        const std::pair<std::string, PartitionId>& key,
+        CarriedPartition& carried,
+        const kafka::MirrorPositionsResponse::Partition& answer
+    );
+
+    LinkBoard& board_;
+    GapLedger& ledger_;
+    runtime::TaskGroup& tasks_;
+    Result<MirrorMakerPositions> mirrormaker_ = fail(ErrorCode::kBusy, "not read yet");
+};
+
+}  // namespace sealane::mirror

@@ -1,0 +1,483 @@
+#include "mirror/target/producer_half.hpp"
+
+#include "common/base/mutants.hpp"
+#include "common/client/backoff.hpp"
+#include "mirror/target/kafka/foreign_appender.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kPingEvery = 5s;
+constexpr Duration kLinkStateEvery = 1s;
+constexpr Duration kTopicRetry = 1s;
+
+}  // namespace
+
+ProducerHalf::ProducerHalf(HalfContext context, GapLedger& ledger)
+    : ledger_(ledger),
+      log_(context.world.log("mirror.link")),
+      tasks_(context.world),
+      board_(std::move(context)),
+      target_(board_.context.cluster, board_.context.config.stalled_after),
+      topics_(board_),
+      groups_(board_),
+      rights_(board_),
+      sources_(board_.context.half) {
+    if (!board_.context.half.target_pair.empty()) targets_.emplace(board_);
+}
+
+void ProducerHalf::start() {
+    began_ = board_.world().now();
+    apart_since_ = began_;
+    tasks_.on_stop([this] {
+        if (board_.stream != nullptr) board_.stream->close();
+        board_.tell();
+    });
+    tasks_.spawn([this] { return target_.loop(tasks_); });
+    const HalfConfig& half = board_.context.half;
+    if (half.standby)
+        seat_ = std::make_unique<LinkSeat>(board_.context.cluster, half.link, board_.changed);
+    if (half.standby) tasks_.spawn([this] { return seat_->loop(tasks_); });
+    if (half.witness_socket) tasks_.spawn([this] { return consent_loop(); });
+    tasks_.spawn([this] { return run(); });
+}
+
+Task<void> ProducerHalf::stop() {
+    co_await tasks_.stop_and_join();
+}
+
+Task<void> ProducerHalf::leave() {
+    if (seat_ != nullptr) co_await seat_->leave();
+}
+
+Task<void> ProducerHalf::run() {
+    client::Backoff backoff(100ms, sources_.is_pair() || targets_ ? 1s : 5s);
+    while (!tasks_.stopping()) {
+        const Instant began = board_.world().now();
+        const Status ended = co_await run_session();
+        if (tasks_.stopping()) co_return;
+        if (!apart_since_) apart_since_ = board_.world().now();
+        const bool takes_over = std::exchange(takes_over_, false);
+        std::string why;
+        if (!takes_over) why = sources_.next(ended ? "ended" : ended.error().to_string());
+        if (!why.empty() && why != trouble_)
+            log_.info(
+                "not connected to the source side, retrying",
+                {{"link", board_.context.half.link}, {"why", why}}
+            );
+        trouble_ = why;
+        if (takes_over || board_.world().now() - began > 10s) backoff.reset();
+        co_await tasks_.sleep(backoff.next(board_.world().rng()));
+    }
+}
+
+Task<Status> ProducerHalf::run_session() {
+    SEALANE_CO_CHECK(co_await register_target());
+    if (targets_) SEALANE_CO_CHECK(co_await check_target_pair());
+    const Instant deadline = board_.world().now() + kPatience;
+    auto met = co_await meet(deadline);
+    if (!met) co_return fail(met.error().in("consumer half"));
+    runtime::TaskGroup session(board_.world());
+    const auto frames = frames_over(board_.world(), session, *std::move(met));
+    FrameStream& stream = *frames;
+    Appender appender(board_, session);
+    ForeignAppender foreign_appender(board_, session);
+    PositionKeeper positions(board_, ledger_, session);
+    board_.stream = &stream;
+    session.on_stop([this] {
+        if (board_.other_stream != nullptr) board_.other_stream->close();
+        board_.tell();
+    });
+    if (tasks_.stopping()) stream.close();
+    Status status = co_await greet(stream);
+    if (status && stands_by()) status = co_await stand_by(stream, session);
+    if (status) session.spawn([this, &session] { return ping_loop(session); });
+    if (status) status = co_await register_link();
+    if (status && targets_) status = co_await take_role(stream, session);
+    if (status) {
+        trouble_.clear();
+        apart_since_.reset();
+        log_.info(
+            "halves joined",
+            {{"link", board_.context.half.link},
+             {"source", board_.source_cluster_id},
+             {"target", board_.target_cluster_id}}
+        );
+        stream.send(Credit{static_cast<std::int64_t>(board_.context.half.queue_bytes)});
+        board_.restart_copies();
+        if (board_.foreign != nullptr) {
+            session.spawn([&foreign_appender] { return foreign_appender.loop(); });
+        } else {
+            session.spawn([&appender] { return appender.send_loop(); });
+            session.spawn([&appender] { return appender.answer_loop(); });
+        }
+        session.spawn([&positions] { return positions.loop(); });
+        session.spawn([this, &session] { return control_loop(session); });
+        session.spawn([this, &session] { return credit_loop(session); });
+        lease_round_ = 0;
+        groups_.forget_source();
+        if (board_.context.half.lease > Duration(0))
+            session.spawn([this, &session] { return promise_loop(session); });
+        session.spawn([this, &session] { return group_loop(session); });
+        const auto groups = [this] { return groups_.names(); };
+        if (board_.context.half.acls)
+            session.spawn([this, groups, &session] { return rights_.loop(groups, session); });
+        if (sources_.is_pair()) session.spawn([this, &session] { return pair_loop(session); });
+        status = co_await read_loop(stream);
+    }
+    session.stop();
+    co_await session.join();
+    appender.abandon();
+    board_.stream = nullptr;
+    board_.restart_copies();
+    give_credit();  // the next session begins with a whole queue
+    co_return status;
+}
+
+// The halves stay joined, so that it is known whether this mirror could carry.
+Task<Status> ProducerHalf::stand_by(FrameStream& stream, runtime::TaskGroup& session) {
+    trouble_.clear();
+    apart_since_.reset();
+    session.spawn([this, &stream, &session]() -> Task<void> {
+        while (stands_by() && !session.stopping()) {
+            stream.send(Ping{});
+            co_await board_.changed.wait_until(board_.world().now() + kPingEvery);
+        }
+        stream.close();
+    });
+    while (stands_by()) {
+        const auto frame = co_await stream.read(board_.world().now() + kSilence);
+        if (!frame && stands_by()) co_return fail(frame.error());
+        const auto* ping = frame ? std::get_if<Ping>(&*frame) : nullptr;
+        if (ping != nullptr) hear_of_source(ping->source);
+    }
+    // What is known of the target is of the time when this mirror carried last.
+    board_.target_cluster_id.clear();
+    log_.info("this mirror is now the active one", {{"link", board_.context.half.link}});
+    takes_over_ = true;
+    co_return fail(ErrorCode::kBusy, "reconnecting to the source side");
+}
+
+// The consumer half, in this process or behind the socket.
+Task<Result<Meeting>> ProducerHalf::meet(Instant deadline) {
+    co_return co_await meet_at(board_.context, sources_.socket(), deadline);
+}
+
+Task<Status> ProducerHalf::greet(FrameStream& stream) {
+    const HalfConfig& half = board_.context.half;
+    Hello hello = hello_of(board_, sources_.socket());
+    if (targets_) hello.target_state = targets_->state();
+    stream.send(std::move(hello));
+    SEALANE_CO_TRY(const Frame frame, co_await stream.read(board_.world().now() + 2 * kPatience));
+    const auto* welcome = std::get_if<Welcome>(&frame);
+    if (welcome == nullptr) co_return fail(ErrorCode::kMalformed, "the first frame is no Welcome");
+    hear_of_source(welcome->source);
+    // Halves that were configured for different links stay apart until somebody mends that.
+    refused_ = welcome->refusal && welcome->source.silence_ms < 0 && welcome->pair.reign == 0;
+    notice_ = welcome->notice;
+    if (half.acls && !welcome->tells_rights)
+        notice_ =
+            "ACLs are not replicated: the source side lacks the acls setting, or runs an older "
+            "version";
+    if (welcome->refusal)
+        co_return fail(
+            ErrorCode::kInvalidRequest, "the consumer half refuses: " + *welcome->refusal
+        );
+    if (welcome->protocol_version != kFrameProtocolVersion)
+        co_return fail(ErrorCode::kUnsupportedVersion, "the halves speak different versions");
+    if (welcome->cluster_id.empty())
+        co_return fail(ErrorCode::kUnsupported, "the source cluster has no cluster id");
+    if (welcome->cluster_id == board_.target_cluster_id)
+        co_return fail(ErrorCode::kInvalidRequest, "source and target are the same cluster");
+    refused_ = half.begin.place != BeginAt::Place::kEarliest && !welcome->begins_anywhere;
+    if (refused_)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "the consumer half is older and reads every topic from its start; update it, or leave "
+            "out begin"
+        );
+    refused_ = sources_.is_pair() && welcome->pair.reign == 0;
+    if (refused_)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "the consumer half is older and does not tell whether clients write to its cluster"
+        );
+    if (targets_ && welcome->serves != half.cluster)
+        co_return fail(
+            ErrorCode::kUnsupported,
+            "the consumer half does not serve " + half.cluster +
+                " as one of two targets: upgrade the source's mirror and update its configuration"
+        );
+    if (targets_) targets_->on_welcome(*welcome);
+    board_.source_cluster_id = welcome->cluster_id;
+    reign_ = welcome->pair.reign;
+    scope_ = welcome->scope;
+    authority_at_source_ = welcome->authority_epoch;
+    co_return Status{};
+}
+
+Task<Status> ProducerHalf::register_link() {
+    if (board_.foreign != nullptr) co_return co_await join_foreign_target();
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = board_.context.half.link;
+    request.operation = kafka::kLinkUpsert;
+    request.kind = static_cast<std::int8_t>(board_.context.half.kind);
+    request.source_cluster_id = board_.source_cluster_id;
+    request.source_reign = reign_;
+    request.target_authority = targets_ ? 1 : 0;
+    request.authority_epoch = authority_at_source_;
+    request.scope = scope_;
+    request.lease_ms = board_.context.half.lease_ms();
+    request.witnessed = board_.context.half.witness_socket.has_value();
+    SEALANE_CO_TRY(
+        const auto answer,
+        co_await board_.context.cluster.send_any(request, board_.world().now() + kPatience)
+    );
+    // Without an active controller, for instance, it is only for now.
+    refused_ = answer.error_code != ErrorCode::kNone && !is_retriable(answer.error_code);
+    if (answer.error_code != ErrorCode::kNone)
+        co_return fail(answer.error_code, answer.error_message.value_or(""));
+    board_.mapped_cluster_id = board_.target_cluster_id;
+    board_.link_state = answer.link_state;
+    board_.link_epoch = answer.link_epoch;
+    board_.link_state_stale = false;
+    link_was_missing_ = false;
+    link_was_older_ = false;
+    // Another cluster may have other topics, and none of what stopped this one.
+    if (sources_.is_pair()) board_.forgive_all();
+    co_return Status{};
+}
+
+Task<Status> ProducerHalf::read_loop(FrameStream& stream) {
+    while (!tasks_.stopping()) {
+        SEALANE_CO_TRY(const Frame frame, co_await stream.read(board_.world().now() + kSilence));
+        SEALANE_CO_CHECK(take(frame));
+    }
+    co_return fail(Error::stopped());
+}
+
+Status ProducerHalf::take(const Frame& frame) {
+    const Instant now = board_.world().now();
+    if (const auto* data = std::get_if<Data>(&frame)) {
+        take_data(*data);
+    } else if (const auto* topics = std::get_if<Topics>(&frame)) {
+        topics_.on_topics(*topics);
+    } else if (const auto* started = std::get_if<Started>(&frame)) {
+        if (auto* carried = board_.by_id(started->assignment)) {
+            carried->copy.on_started(now, *started);
+            board_.stir(*carried);
+        }
+    } else if (const auto* ends = std::get_if<Ends>(&frame)) {
+        take_ends(*ends);
+    } else if (const auto* stopped = std::get_if<Stopped>(&frame)) {
+        take_stopped(*stopped);
+    } else if (const auto* groups = std::get_if<Groups>(&frame)) {
+        groups_.on_groups(*groups);
+    } else if (const auto* rights = std::get_if<Rights>(&frame)) {
+        rights_.on_rights(*rights);
+    } else if (const auto* ping = std::get_if<Ping>(&frame)) {
+        hear_of_source(ping->source);
+        if (targets_) targets_->on_ping(*ping);
+        if (ping->lease.round > 0) hear_lease_question(ping->lease.round);
+        if (ping->farewell.epoch > 0) hear_farewell(ping->farewell);
+        if (ping->pair.reign > 0 && !ping->pair.writes)
+            return fail(ErrorCode::kNotLeaderOrFollower, "clients write to the other cluster now");
+    } else {
+        return fail(ErrorCode::kMalformed, "a frame that only the producer half sends");
+    }
+    return {};
+}
+
+void ProducerHalf::take_stopped(const Stopped& stopped) {
+    CarriedPartition* carried = board_.by_id(stopped.assignment);
+    if (carried != nullptr) {
+        carried->copy.on_stopped(stopped);
+        board_.stir(*carried);
+        if (static_cast<Cause>(stopped.cause) == Cause::kTopicRecreated)
+            topics_.on_made_again(carried->origin.topic_name, stopped.detail);
+    }
+    board_.tell();
+}
+
+void ProducerHalf::take_ends(const Ends& ends) {
+    if (board_.context.half.begin.heeds_beginning() && !board_.beginning)
+        board_.source_ends[{ends.topic, ends.partition}] = ends.high_watermark;
+    CarriedPartition* carried = board_.by_id(ends.assignment);
+    if (!ends.topic.empty()) {
+        const auto found = board_.copies.find({ends.topic, ends.partition});
+        carried = found == board_.copies.end() ? nullptr : &found->second;
+    }
+    if (carried == nullptr) return;
+    const auto& cause = carried->copy.cause();
+    // The offsets of another topic of that name say nothing about this copy.
+    if (cause && cause->cause == Cause::kTopicRecreated) return;
+    carried->copy.on_ends(board_.world().now(), ends.high_watermark);
+}
+
+void ProducerHalf::hear_of_source(const SourceContact& told) {
+    source_.reset();
+    if (told.silence_ms < 0) return;
+    source_ = Contact{std::chrono::milliseconds(told.silence_ms), told.error, told.trouble};
+    source_name_ = told.cluster;
+    source_told_ = board_.world().now();
+}
+
+void ProducerHalf::hear_farewell(const Farewell& told) {
+    farewell_ = told;
+    if (SEALANE_MUTANT("early-switchover")) farewell_.ends.clear();
+    farewell_told_ = board_.world().now();
+    // A topic that was created just before the fence is replicated before the target takes over.
+    if (!told.called_off && std::exchange(board_.fenced_epoch, told.epoch) != told.epoch) {
+        board_.fenced_topics.clear();
+        for (const kafka::MirrorLinkEnd& end : told.ends) board_.fenced_topics.insert(end.topic);
+        topics_.look_again();
+    }
+    board_.tell();
+}
+
+void ProducerHalf::take_data(const Data& data) {
+    if (auto* carried = board_.by_id(data.assignment)) {
+        carried->copy.on_data(board_.world().now(), data);
+        board_.stir(*carried);
+        if (carried->copy.assignment() != data.assignment)  // it stopped itself over this data
+            board_.stream->send(Unassign{data.assignment});
+    } else {
+        stray_bytes_ += static_cast<std::int64_t>(data.records.size());
+        board_.stream->send(Unassign{data.assignment});
+        board_.flow.notify_all();
+    }
+}
+
+Task<void> ProducerHalf::control_loop(runtime::TaskGroup& session) {
+    Instant next_state = board_.world().now();
+    Instant next_topics = next_state;
+    while (!session.stopping()) {
+        const Instant now = board_.world().now();
+        if (stands_by() && board_.stream != nullptr) board_.stream->close();
+        if (is_overruled() && now >= next_state) co_await close_target();
+        if (board_.link_state_stale || now >= next_state) {
+            co_await follow_link_state();
+            next_state = board_.world().now() + kLinkStateEvery;
+        }
+        if (topics_.has_work() && now >= next_topics) {
+            co_await topics_.follow();
+            next_topics = board_.world().now() + (topics_.has_work() ? kTopicRetry : Duration(0));
+        }
+        co_await board_.changed.wait_until(board_.world().now() + 500ms);
+    }
+}
+
+// However long anything else takes: silence means that this half is gone.
+Task<void> ProducerHalf::ping_loop(runtime::TaskGroup& session) {
+    while (!session.stopping()) {
+        ping();
+        co_await session.sleep(kPingEvery);
+    }
+}
+
+void ProducerHalf::ping(LeaseWord lease) {
+    if (board_.stream == nullptr) return;
+    Ping said;
+    said.authority = authority_;
+    said.lease = std::move(lease);
+    for (auto& [key, carried] : board_.copies) {
+        const LagGauge& lag = carried.copy.lag();
+        const CarriedTo now{carried.copy.assignment(), lag.position()};
+        if (now.assignment == 0 || !lag.told_at() || now == carried.told) continue;
+        carried.told = now;
+        said.carried.push_back(now);
+    }
+    board_.stream->send(said);
+}
+
+Task<void> ProducerHalf::credit_loop(runtime::TaskGroup& session) {
+    while (!session.stopping()) {
+        give_credit();
+        co_await board_.flow.wait_until(board_.world().now() + 1s);
+    }
+}
+
+Task<void> ProducerHalf::group_loop(runtime::TaskGroup& session) {
+    while (!session.stopping()) {
+        const Instant next = board_.world().now() + board_.context.config.group_interval;
+        const bool last_round = has_everything();
+        co_await groups_.follow();
+        if (last_round && has_everything() && !co_await end_switchover())
+            co_await session.sleep(kTopicRetry);
+        while (!session.stopping() && !has_everything() && board_.world().now() < next)
+            co_await board_.flow.wait_until(next);
+    }
+}
+
+Task<void> ProducerHalf::follow_link_state() {
+    if (board_.foreign != nullptr) co_return co_await follow_foreign_target();
+    kafka::MirrorLinksRequest request;
+    request.link_name = board_.context.half.link;
+    const auto answer =
+        co_await board_.context.cluster.send_any(request, board_.world().now() + kPatience);
+    if (!answer) {
+        // The mirror API was closed to us: the next session finds out what that means. Otherwise
+        // the target cannot be reached, and appends tell.
+        const bool closed = answer.error().code() == ErrorCode::kUnsupportedVersion;
+        if (closed && board_.stream != nullptr) board_.stream->close();
+        co_return;
+    }
+    board_.link_state_stale = false;
+    if (answer->links.empty()) {
+        // A broker may not know yet what was registered through another one. If it is deleted under
+        // us: a new session registers it again, if this half still runs then.
+        const bool again = std::exchange(link_was_missing_, true);
+        if (again && board_.stream != nullptr) board_.stream->close();
+        co_return;
+    }
+    link_was_missing_ = false;
+    const auto& link = answer->links.front();
+    board_.registered = link;
+    follow_authority(link);
+    changed_ = {link.changed_by, link.changed_at_ms};
+    // What another mirror has bound since, under the ids of the other cluster.
+    if (sources_.is_pair() && topics_.has_recreated() && link.topics != board_.known.topics &&
+        board_.stream != nullptr)
+        board_.stream->close();
+    if (link.epoch == board_.link_epoch && link.state == board_.link_state) co_return;
+    const bool older = link.epoch < board_.link_epoch;
+    const bool older_before = std::exchange(link_was_older_, older);
+    if (older && !older_before) co_return;
+    log_.info(
+        "link changed at the target",
+        {{"link", link.name}, {"state", static_cast<int>(link.state)}, {"epoch", link.epoch}}
+    );
+    board_.link_state = link.state;
+    board_.link_epoch = link.epoch;
+    look_at_all_again();
+}
+
+void ProducerHalf::look_at_all_again() {
+    board_.forgive_all();
+    topics_.look_again();
+    board_.restart_copies();
+}
+
+void ProducerHalf::give_credit() {
+    std::int64_t bytes = std::exchange(stray_bytes_, 0) + std::exchange(board_.freed_bytes, 0);
+    const Instant now = board_.world().now();
+    if (now >= next_look_) {
+        board_.look_at_all();
+        next_look_ = now + 1s;
+    }
+    std::erase_if(board_.busy, [this, &bytes](const LinkBoard::Key& key) {
+        const auto found = board_.copies.find(key);
+        if (found == board_.copies.end()) return true;
+        bytes += found->second.copy.release();
+        return found->second.copy.at_rest();
+    });
+    if (bytes > 0 && board_.stream != nullptr) board_.stream->send(Credit{bytes});
+}
+
+}  // namespace sealane::mirror

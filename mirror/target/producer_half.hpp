@@ -1,0 +1,134 @@
+#pragma once
+// ProducerHalf: the side of a link that writes the target cluster, and drives the link: it connects
+// to the consumer half, registers the link at the target, has topics followed, and tells the
+// consumer half what to read from where. Everything durable about the link lives at the target.
+
+#include "mirror/ledger/gap_ledger.hpp"
+#include "mirror/link/cluster_watch.hpp"
+#include "mirror/link/link_verdict.hpp"
+#include "mirror/target/appender.hpp"
+#include "mirror/target/group_keeper.hpp"
+#include "mirror/target/kafka/foreign_target.hpp"
+#include "mirror/target/link_board.hpp"
+#include "mirror/target/link_seat.hpp"
+#include "mirror/target/position_keeper.hpp"
+#include "mirror/target/rights_keeper.hpp"
+#include "mirror/target/source_choice.hpp"
+#include "mirror/target/target_pair.hpp"
+#include "mirror/target/topic_keeper.hpp"
+
+namespace sealane::mirror {
+
+class ProducerHalf {
+ public:
+    ProducerHalf(HalfContext context, GapLedger& ledger);
+    ProducerHalf(const ProducerHalf&) = delete;
+    ProducerHalf& operator=(const ProducerHalf&) = delete;
+
+    void start();
+    [[nodiscard]] runtime::Task<void> stop();
+    // Another mirror of the link may carry from now on.
+    [[nodiscard]] runtime::Task<void> leave();
+    [[nodiscard]] LinkStatus status() const;
+
+ private:
+    // Connects again and again, each time with a new session.
+    [[nodiscard]] runtime::Task<void> run();
+    [[nodiscard]] runtime::Task<Status> run_session();
+    [[nodiscard]] bool stands_by() const { return seat_ != nullptr && !seat_->taken(); }
+    // Until this mirror is to carry; then the halves meet anew.
+    [[nodiscard]] runtime::Task<Status> stand_by(FrameStream& stream, runtime::TaskGroup& session);
+    [[nodiscard]] runtime::Task<Result<Meeting>> meet(Instant deadline);
+    [[nodiscard]] runtime::Task<Status> greet(FrameStream& stream);
+    [[nodiscard]] runtime::Task<Status> register_target();
+    [[nodiscard]] runtime::Task<Status> register_link();
+    // In producer_targets.cpp. take_role() succeeds only when this session is to append.
+    [[nodiscard]] runtime::Task<Status> check_target_pair();
+    [[nodiscard]] runtime::Task<Status> take_role(FrameStream& stream, runtime::TaskGroup& session);
+    [[nodiscard]] runtime::Task<void> role_loop(
+        TargetRole role, PairWord state, runtime::TaskGroup& session
+    );
+    [[nodiscard]] runtime::Task<Status> idle(FrameStream& stream, runtime::TaskGroup& session);
+    // The same for a target that serves no mirror API.
+    [[nodiscard]] runtime::Task<Status> register_foreign_target();
+    [[nodiscard]] runtime::Task<Status> join_foreign_target();
+    [[nodiscard]] runtime::Task<void> follow_foreign_target();
+    void take_order();
+    [[nodiscard]] runtime::Task<Result<bool>> began_foreign();
+    void take_target(const std::string& cluster_id, bool foreign);
+    [[nodiscard]] runtime::Task<Status> read_loop(FrameStream& stream);
+    [[nodiscard]] Status take(const Frame& frame);
+    void take_data(const Data& data);
+    void take_ends(const Ends& ends);
+    void take_stopped(const Stopped& stopped);
+    void hear_farewell(const Farewell& told);
+    void hear_of_source(const SourceContact& told);
+    [[nodiscard]] runtime::Task<void> control_loop(runtime::TaskGroup& session);
+    [[nodiscard]] runtime::Task<void> ping_loop(runtime::TaskGroup& session);
+    [[nodiscard]] runtime::Task<void> credit_loop(runtime::TaskGroup& session);
+    [[nodiscard]] runtime::Task<void> pair_loop(runtime::TaskGroup& session);
+    [[nodiscard]] runtime::Task<void> group_loop(runtime::TaskGroup& session);
+    [[nodiscard]] runtime::Task<void> follow_link_state();
+    // Resumed or unpinned: what was stopped may go on.
+    void look_at_all_again();
+    void follow_authority(const kafka::MirrorLinksResponse::Link& link);
+    void ping(LeaseWord lease = {});
+    // In producer_leases.cpp.
+    void hear_lease_question(std::int64_t round);
+    [[nodiscard]] runtime::Task<void> promise_loop(runtime::TaskGroup& session);
+    [[nodiscard]] runtime::Task<void> consent_loop();
+    // Of a source that has ended for a planned move.
+    [[nodiscard]] bool has_everything() const;
+    [[nodiscard]] runtime::Task<bool> target_has_everything();
+    [[nodiscard]] runtime::Task<bool> answer_farewell(std::int8_t operation);
+    [[nodiscard]] runtime::Task<bool> end_switchover();
+    [[nodiscard]] bool is_overruled() const;
+    [[nodiscard]] runtime::Task<void> close_target();
+    void give_credit();
+    // For status(), in producer_status.cpp.
+    [[nodiscard]] LinkFacts facts(Instant now) const;
+    [[nodiscard]] std::string cause_of_clusters(const LinkFacts& facts) const;
+    void add_topics(LinkStatus& status) const;
+    void add_partitions(LinkStatus& status, Instant now) const;
+    [[nodiscard]] LagStatus lag_of(const LinkStatus& status, const LinkFacts& facts, Instant now)
+        const;
+
+    GapLedger& ledger_;
+    runtime::Log log_;
+    runtime::TaskGroup tasks_;
+    LinkBoard board_;
+    ClusterWatch target_;
+    std::unique_ptr<LinkSeat> seat_;  // null: this mirror is the only one
+    bool takes_over_ = false;         // the session ended for a change of role, not for an error
+    std::unique_ptr<ForeignTarget> foreign_;
+    TopicKeeper topics_;
+    GroupKeeper groups_;
+    RightsKeeper rights_;
+    SourceChoice sources_;
+    std::optional<TargetPair> targets_;  // when the link's target is a pair
+    std::int32_t period_ = 0;       // the pair's reign in which this half appends; 0: it does not
+    bool began_elsewhere_ = false;  // the link has run at the other cluster of that pair
+    std::int32_t reign_ = 0;        // of the cluster of a pair that is read; 0: it is none
+    std::int32_t authority_at_source_ = 0;  // as the source knew it when the halves met
+    kafka::TopicScope scope_;               // as the consumer half reported it
+    std::string trouble_;                   // why there is no session, empty when there is one
+    bool refused_ = false;                  // by the target or the other half, and not only for now
+    std::string notice_;  // what the other half does otherwise, although the link runs
+    LinkChange changed_;  // of the link's state, the last one
+    // What a broker says that is behind the others counts when the next answer says it too.
+    bool link_was_missing_ = false;
+    bool link_was_older_ = false;
+    Instant began_;
+    Instant next_look_;  // at all copies
+    std::optional<Instant> apart_since_;
+    std::optional<Contact> source_;  // as the consumer half told it last
+    std::string source_name_;
+    Instant source_told_;
+    AuthorityWord authority_;  // as the target has it
+    Farewell farewell_;        // of the source
+    Instant farewell_told_;
+    std::int64_t lease_round_ = 0;  // that the source has asked for last; 0: it is answered
+    std::int64_t stray_bytes_ = 0;  // data of assignments that are over: credit to give back
+};
+
+}  // namespace sealane::mirror

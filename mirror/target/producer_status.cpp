@@ -1,0 +1,190 @@
+// ProducerHalf: how the link stands, for people and scrapers.
+
+#include "mirror/target/producer_half.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+namespace {
+
+// What the consumer half told of the source holds on for no longer than until it tells again.
+constexpr Duration kToldAgain = 2s;
+
+LagStatus lag_of(const LagGauge& gauge, Instant began, Instant now, Duration known_for) {
+    LagStatus lag;
+    lag.age_ms = to_ms(now - gauge.told_at().value_or(began));
+    if (!gauge.told_at()) return lag;
+    lag.last = Lag{gauge.records(), gauge.bytes(), to_ms(gauge.age(now))};
+    if (now - *gauge.told_at() < known_for) lag.now = lag.last;
+    return lag;
+}
+
+void add(std::optional<Lag>& sum, const Lag& one) {
+    if (!sum) sum.emplace();
+    sum->records += one.records;
+    sum->bytes += one.bytes;
+    sum->ms = std::max(sum->ms, one.ms);
+}
+
+std::string name_of(const PartitionStatus& partition) {
+    return partition.source_topic + "-" + std::to_string(partition.partition.value);
+}
+
+}  // namespace
+
+LinkFacts ProducerHalf::facts(Instant now) const {
+    LinkFacts facts;
+    facts.state = board_.link_state;
+    facts.refused = refused_;
+    facts.apart_since = apart_since_;
+    facts.source = source_;
+    if (source_) facts.source->silence += std::min(now - source_told_, kToldAgain);
+    facts.target = Contact{target_.silence(now), ErrorCode::kNone, ""};
+    if (const auto& trouble = target_.trouble()) {
+        facts.target->error = trouble->code();
+        facts.target->trouble = trouble->to_string();
+    }
+    return facts;
+}
+
+// Which cluster is silent, when one is: nothing else that may be wrong matters then.
+std::string ProducerHalf::cause_of_clusters(const LinkFacts& facts) const {
+    const Duration limit = board_.context.config.stalled_after;
+    if (facts.target && facts.target->silence >= limit)
+        return cause_of_silence("target", board_.context.half.cluster, *facts.target);
+    if (facts.source && facts.source->silence >= limit)
+        return cause_of_silence("source", source_name_, *facts.source);
+    return {};
+}
+
+LinkStatus ProducerHalf::status() const {
+    const HalfConfig& half = board_.context.half;
+    const Instant now = board_.world().now();
+    const LinkFacts known = facts(now);
+    LinkStatus status;
+    status.link = half.link;
+    status.role = "producer";
+    status.cluster = half.cluster;
+    status.target = half.own_target();
+    status.is_second_target = half.is_for_second_target();
+    status.kind = mirror::name_of(half.kind);
+    status.socket = half.socket.to_string();
+    status.connected = !apart_since_;
+    status.source_cluster_id = board_.source_cluster_id;
+    status.target_cluster_id = board_.target_cluster_id;
+    status.link_state = board_.link_state;
+    status.link_epoch = board_.link_epoch;
+    status.changed = changed_;
+    if (source_) status.source_heard_ms_ago = to_ms(source_->silence + (now - source_told_));
+    status.gaps = board_.gaps;
+    status.groups = groups_.status();
+    status.rights = rights_.status();
+    status.verdict = verdict_of(known, now, board_.context.config.stalled_after);
+    status.cause = cause_of_clusters(known);
+    if (stands_by()) {
+        const auto& trouble = seat_->trouble();
+        status.verdict = worse(status.verdict, trouble ? Verdict::kStalled : Verdict::kStandby);
+        if (status.cause.empty()) status.cause = trouble_;
+        if (status.cause.empty())
+            status.cause = trouble ? "the active mirror is not known: " + trouble->to_string()
+                                   : "another mirror is active";
+        return status;
+    }
+    if (status.cause.empty()) status.cause = trouble_;
+    if (targets_ && targets_->state().reign > 0 && targets_->role() != TargetRole::kPrimary) {
+        const bool waits = targets_->role() == TargetRole::kUndecided;
+        status.verdict = worse(status.verdict, waits ? Verdict::kStarting : Verdict::kStandby);
+        if (status.cause.empty()) status.cause = targets_->why_idle();
+        return status;
+    }
+    std::string nothing = topics_.nothing_fits();
+    if (nothing.empty() && !topics_.trouble().empty())
+        nothing = "topics cannot be bound: " + topics_.trouble();
+    if (!nothing.empty() && status.verdict == Verdict::kOk) status.verdict = Verdict::kStalled;
+    if (status.cause.empty()) status.cause = nothing;
+    add_topics(status);
+    add_partitions(status, now);
+    if (board_.link_state == kafka::kLinkRunning) {
+        if (board_.direction.awaits_rejoin)
+            status.verdict = worse(status.verdict, Verdict::kStalled);
+        if (status.cause.empty()) status.cause = board_.direction.notice;
+    }
+    if (status.cause.empty()) status.cause = notice_;
+    status.lag = lag_of(status, known, now);
+    return status;
+}
+
+void ProducerHalf::add_topics(LinkStatus& status) const {
+    const bool settled = status.verdict == Verdict::kPromoted || status.verdict == Verdict::kPaused;
+    for (const auto& [name, topic] : board_.topics) {
+        status.topics.push_back(
+            {topic.source, topic.target, topic.cause.value_or(StopCause{}), topic.trouble}
+        );
+        if (topic.cause && !settled) status.verdict = worse(status.verdict, Verdict::kBroken);
+        if (topic.cause && status.cause.empty())
+            status.cause = topic.source + ": " + topic.cause->detail;
+    }
+}
+
+void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
+    const MirrorConfig& config = board_.context.config;
+    const PartitionCopy::Limits limits{
+        config.lagging_records, config.lagging_age, config.stalled_after
+    };
+    const bool settled = status.verdict == Verdict::kPromoted || status.verdict == Verdict::kPaused;
+    for (const auto& [key, carried] : board_.copies) {
+        const PartitionCopy& copy = carried.copy;
+        PartitionStatus one;
+        one.source_topic = key.first;
+        one.target_topic = carried.target_topic;
+        one.partition = key.second;
+        one.verdict = copy.verdict(now, limits);
+        one.cause = copy.cause().value_or(StopCause{});
+        one.trouble = copy.trouble();
+        one.position = copy.lag().position();
+        one.source_end = copy.lag().source_end();
+        one.source_rate = copy.lag().source_rate();
+        one.lag = mirror::lag_of(copy.lag(), began_, now, config.stalled_after);
+        one.copied_records = copy.lag().copied_records();
+        one.copied_bytes = copy.lag().copied_bytes();
+        status.copied_records += one.copied_records;
+        status.copied_bytes += one.copied_bytes;
+        status.queued_bytes += static_cast<std::int64_t>(copy.queued_bytes());
+        if (!settled) status.verdict = worse(status.verdict, one.verdict);
+        if (status.cause.empty() && one.cause.cause != Cause::kNone)
+            status.cause = name_of(one) + ": " + std::string(mirror::name_of(one.cause.cause)) +
+                           ": " + one.cause.detail;
+        if (status.cause.empty() && !one.trouble.empty())
+            status.cause = name_of(one) + ": " + one.trouble;
+        status.partitions.push_back(std::move(one));
+    }
+}
+
+// A stopped partition counts with what was known last: its cause is shown anyway. Everything else
+// that nobody can tell makes the sum unknown.
+LagStatus ProducerHalf::lag_of(const LinkStatus& status, const LinkFacts& facts, Instant now)
+    const {
+    const Duration limit = board_.context.config.stalled_after;
+    const bool apart = facts.apart_since && now - *facts.apart_since >= limit;
+    const bool silent = facts.source && facts.source->silence >= limit;
+    const bool uncarried = std::ranges::any_of(board_.topics, [](const auto& entry) {
+        return entry.second.cause && !entry.second.ready && entry.second.partition_count == 0;
+    });
+    bool known =
+        topics_.are_told() && topics_.nothing_fits().empty() && !apart && !silent && !uncarried;
+    LagStatus sum;
+    if (!topics_.are_told()) sum.age_ms = to_ms(now - began_);
+    if (apart) sum.age_ms = to_ms(now - *facts.apart_since);
+    if (silent) sum.age_ms = std::max(sum.age_ms, to_ms(facts.source->silence));
+    if (topics_.are_told()) sum.last.emplace();
+    for (const PartitionStatus& one : status.partitions) {
+        if (one.lag.last) add(sum.last, *one.lag.last);
+        if (one.lag.now || one.cause.cause != Cause::kNone) continue;
+        known = false;
+        sum.age_ms = std::max(sum.age_ms, one.lag.age_ms);
+    }
+    if (known) sum.now = sum.last;
+    return sum;
+}
+
+}  // namespace sealane::mirror

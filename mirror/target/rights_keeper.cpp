@@ -1,0 +1,129 @@
+#include "mirror/target/rights_keeper.hpp"
+
+#include "common/client/access_rights.hpp"
+
+namespace sealane::mirror {
+
+using identity::ResourceType;
+using runtime::Task;
+
+namespace {
+constexpr Duration kCompareRightsEvery = 10s;
+}  // namespace
+
+RightsKeeper::RightsKeeper(LinkBoard& board)
+    : board_(board),
+      log_(board.world().log("mirror.rights")),
+      notebook_(board.context.cluster, board.context.half.link),
+      topics_(board.context.half.topics_include, board.context.half.topics_exclude),
+      groups_(board.context.half.groups_include, board.context.half.groups_exclude) {}
+
+void RightsKeeper::on_rights(Rights told) {
+    told_ = std::move(told);
+    fresh_ = true;
+    board_.tell();
+}
+
+AclReach RightsKeeper::reach() const {
+    if (!board_.running()) return AclReach::kNone;
+    return board_.context.half.kind == LinkKind::kReplica ? board_.direction.acls : AclReach::kAll;
+}
+
+// A new topic may need the entries that a prefixed ACL stands for.
+bool RightsKeeper::has_news() const {
+    return fresh_ || reach() != reach_ || board_.topics.size() != topic_count_;
+}
+
+Task<void> RightsKeeper::loop(
+    std::function<std::vector<std::string>()> groups, runtime::TaskGroup& tasks
+) {
+    while (!tasks.stopping()) {
+        const Instant next = board_.world().now() + kCompareRightsEvery;
+        fresh_ = false;
+        reach_ = reach();
+        topic_count_ = board_.topics.size();
+        // What cannot be read at the source stays at the target as it was.
+        if (told_ && told_->trouble.empty() && reach_ != AclReach::kNone) {
+            following_ = true;
+            const Status done = co_await follow(groups());
+            following_ = false;
+            trouble_ = done ? "" : done.error().to_string();
+        }
+        board_.flow.notify_all();  // a switchover may wait for this round
+        while (!tasks.stopping() && !has_news() && board_.world().now() < next)
+            co_await board_.changed.wait_until(next);
+    }
+}
+
+Task<Status> RightsKeeper::follow(std::vector<std::string> groups) {
+    const HalfConfig& half = board_.context.half;
+    const RightsRules rules{half.kind, half.target_topic, half.group_prefix, half.acl_principals};
+    TakenNames names{topics_, groups_, {}, std::move(groups)};
+    for (const auto& [name, topic] : board_.topics) names.carried_topics.push_back(name);
+    const Instant deadline = board_.world().now() + kPatience;
+    client::ClusterClient& cluster = board_.context.cluster;
+    SEALANE_CO_TRY(auto there, co_await client::read_acls(cluster, ResourceType::kTopic, deadline));
+    SEALANE_CO_TRY(
+        auto of_groups, co_await client::read_acls(cluster, ResourceType::kGroup, deadline)
+    );
+    there.merge(of_groups);
+    SEALANE_CO_CHECK(co_await notebook_.read(deadline));
+    std::set<AclEntry> owned;
+    for (const kafka::LinkRight& right : notebook_.notes().rights) owned.insert(entry_of(right));
+    add_names_of(owned, rules, names);
+    std::set<AclEntry> wanted = rights_at_target(told_->entries, rules, names);
+    if (reach_ == AclReach::kPinnedTopics) {
+        const auto is_foreign = [this](const AclEntry& entry) {
+            return entry.resource_type != ResourceType::kTopic ||
+                   !board_.topics.contains(entry.resource_name);
+        };
+        std::erase_if(wanted, is_foreign);
+        std::erase_if(owned, is_foreign);
+    }
+    if (board_.target_was_primary()) drop_implied(there, wanted);
+    RightsPlan plan = plan_rights(wanted, there, owned);
+    if (!plan.empty()) SEALANE_CO_CHECK(co_await carry_out(std::move(plan), deadline));
+    carried_ = wanted.size();
+    co_return Status{};
+}
+
+// Noted first: what is set and not noted could never be taken back.
+Task<Status> RightsKeeper::carry_out(RightsPlan plan, Instant deadline) {
+    client::ClusterClient& cluster = board_.context.cluster;
+    log_.info(
+        "ACLs replicated",
+        {{"link", board_.context.half.link},
+         {"added", plan.add_deny.size() + plan.add_allow.size()},
+         {"removed", plan.remove_deny.size() + plan.remove_allow.size()}}
+    );
+    SEALANE_CO_CHECK(co_await note(std::move(plan.own), true, deadline));
+    // Reading and writing the notes can take seconds, in which the target may have taken over.
+    if (!board_.running()) co_return Status{};
+    SEALANE_CO_CHECK(co_await client::add_acls(cluster, std::move(plan.add_deny), deadline));
+    SEALANE_CO_CHECK(co_await client::remove_acls(cluster, std::move(plan.remove_allow), deadline));
+    SEALANE_CO_CHECK(co_await client::add_acls(cluster, std::move(plan.add_allow), deadline));
+    SEALANE_CO_CHECK(co_await client::remove_acls(cluster, std::move(plan.remove_deny), deadline));
+    co_return co_await note(std::move(plan.disown), false, deadline);
+}
+
+Task<Status> RightsKeeper::note(std::vector<AclEntry> entries, bool own, Instant deadline) {
+    if (entries.empty()) co_return Status{};
+    std::vector<kafka::Record> notes;
+    for (const AclEntry& entry : entries) {
+        SEALANE_CO_TRY(auto one, kafka::note_of(right_of(entry), own, board_.world().wall()));
+        notes.push_back(std::move(one));
+    }
+    co_return co_await notebook_.write(std::move(notes), deadline);
+}
+
+RightsStatus RightsKeeper::status() const {
+    RightsStatus status;
+    status.follow = board_.context.half.acls;
+    status.carried = carried_;
+    status.trouble = trouble_;
+    if (told_ && !told_->trouble.empty())
+        status.trouble = "the source's cannot be read: " + told_->trouble;
+    return status;
+}
+
+}  // namespace sealane::mirror

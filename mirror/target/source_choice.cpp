@@ -1,0 +1,85 @@
+#include "mirror/target/source_choice.hpp"
+
+#include <utility>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kPingEvery = 5s;
+
+}  // namespace
+
+SourceChoice::SourceChoice(const HalfConfig& half)
+    : is_pair_(half.other_socket.has_value()),
+      sockets_{half.socket, half.other_socket.value_or(half.socket)} {}
+
+std::string SourceChoice::next(std::string why) {
+    if (!is_pair_) return why;
+    why_.at(at_) = std::move(why);
+    at_ = 1 - at_;
+    if (why_[1].empty()) return why_[0];
+    return why_[0].empty() ? why_[1] : why_[0] + "; " + why_[1];
+}
+
+Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket) {
+    const HalfConfig& half = board.context.half;
+    Hello hello;
+    hello.link = half.link;
+    hello.kind = static_cast<std::int8_t>(half.kind);
+    hello.domain = board.context.config.domain;
+    hello.topics_include = half.topics_include;
+    hello.topics_exclude = half.topics_exclude;
+    hello.groups_include = half.groups_include;
+    hello.groups_exclude = half.groups_exclude;
+    hello.wants_rights = half.acls;
+    hello.target_cluster_id = board.target_cluster_id;
+    hello.source = socket == half.socket ? half.source : half.other_source;
+    hello.target = half.own_target();
+    if (!half.other_socket) return hello;
+    hello.pair_links = half.pair_links;
+    hello.source_cluster_id = board.known.source_cluster_id;
+    hello.known_topics = board.known.topics;
+    return hello;
+}
+
+Task<Result<Meeting>> meet_at(HalfContext& context, runtime::Endpoint socket, Instant deadline) {
+    const auto near = context.near.find(socket);
+    if (near != context.near.end()) co_return near->second();
+    const HalfConfig& half = context.half;
+    const std::string& peer = socket == half.socket ? half.peer : half.other_peer;
+    co_return co_await connect_to(context.world, context.config, socket, peer, deadline);
+}
+
+Task<bool> later_writer(
+    LinkBoard& board, runtime::Endpoint socket, std::int32_t reign, runtime::TaskGroup& session
+) {
+    runtime::World& world = board.world();
+    auto met = co_await meet_at(board.context, socket, world.now() + kPatience);
+    if (!met || session.stopping()) co_return false;
+    runtime::TaskGroup look(world);
+    const auto stream = frames_over(world, look, *std::move(met));
+    Hello hello = hello_of(board, socket);
+    hello.only_looks = true;
+    stream->send(std::move(hello));
+    look.spawn([&look, &stream]() -> Task<void> {
+        while (co_await look.sleep(kPingEvery)) stream->send(Ping{});
+    });
+    board.other_stream = stream.get();
+    bool is_later = false;
+    while (!session.stopping() && !is_later) {
+        const auto frame = co_await stream->read(world.now() + kSilence);
+        if (!frame) break;
+        PairWord told;
+        if (const auto* welcome = std::get_if<Welcome>(&*frame)) told = welcome->pair;
+        if (const auto* ping = std::get_if<Ping>(&*frame)) told = ping->pair;
+        is_later = told.writes && told.reign > reign;
+    }
+    board.other_stream = nullptr;
+    co_await look.stop_and_join();
+    co_return is_later;
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,177 @@
+#include "mirror/target/target_pair.hpp"
+
+#include "common/link/pair_of_clusters.hpp"
+#include "mirror/target/target_leaders.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+// The target ignores the part for an origin that has moved on since its position was read.
+kafka::MirrorAppendRequest restatement_of(const LinkBoard& board, const PartitionOrigins& log) {
+    kafka::MirrorAppendRequest request;
+    request.link_name = board.context.half.link;
+    request.link_epoch = board.link_epoch;
+    request.timeout_ms = static_cast<std::int32_t>(to_ms(kPatience / 2));
+    request.topics.push_back({log.target.topic, {}});
+    for (const auto& position : log.origins) {
+        kafka::MirrorAppendRequest::Run run;
+        run.expected_source_offset = position.next_source_offset;
+        run.source_base_offset = position.next_source_offset;
+        run.hole_reason = kafka::kRestated;
+        run.source_epoch = position.last_source_epoch;
+        request.topics.back().partitions.push_back({log.target.partition, position.origin, {run}});
+    }
+    return request;
+}
+
+}  // namespace
+
+Task<Status> TargetPair::look() {
+    const HalfConfig& half = board_.context.half;
+    SEALANE_CO_TRY(
+        auto links,
+        co_await board_.context.cluster.send_any(
+            kafka::MirrorLinksRequest{}, board_.world().now() + kPatience
+        )
+    );
+    if (links.error_code != ErrorCode::kNone) co_return fail(links.error_code, "listing its links");
+    const bool is_same_cluster = std::exchange(cluster_id_, links.cluster_id) == links.cluster_id;
+    const client::PairOfClusters pair(std::move(links), half.target_links);
+    here_ = {pair.reign() + 1, pair.is_primary(!half.is_for_second_target())};
+    if (!here_.writes) restated_.clear();  // the log may be truncated
+    if (!is_same_cluster) first_welcome_.reset();
+    co_return Status{};
+}
+
+void TargetPair::on_welcome(const Welcome& welcome) {
+    other_ = welcome.other_target;
+    source_cluster_ids_ = welcome.source_cluster_ids;
+    if (!first_welcome_) first_welcome_ = board_.world().now();
+}
+
+TargetRole TargetPair::role() const {
+    const Instant now = board_.world().now();
+    const bool has_topics = !board_.known.topics.empty() || !board_.topics.empty();
+    return role_of({here_, other_, has_topics, now - first_welcome_.value_or(now)});
+}
+
+std::string TargetPair::why_idle() const {
+    const HalfConfig& half = board_.context.half;
+    switch (role()) {
+        case TargetRole::kPrimary:
+            return {};
+        case TargetRole::kStandby:
+            return "idle: " + half.cluster + " is not the primary";
+        case TargetRole::kSuperseded:
+            return "idle: " + half.other_target() + " has taken over from " + half.cluster;
+        case TargetRole::kUndecided:
+            return "waiting to hear whether " + half.other_target() + " is the primary";
+    }
+    return {};
+}
+
+// Before the first failover no other cluster can have appended for the link.
+bool TargetPair::must_adopt() const {
+    return here_.reign > std::max(1, board_.known.target_authority);
+}
+
+Task<Result<TargetPair::Origins>> TargetPair::read_origins() {
+    const HalfConfig& half = board_.context.half;
+    const Instant deadline = board_.world().now() + kPatience;
+    std::vector<std::string> patterns;
+    patterns.reserve(half.topics_include.size());
+    for (const std::string& pattern : half.topics_include)
+        patterns.push_back(half.target_topic_of(pattern));
+    const NameFilter targets(std::move(patterns), {});
+    const NameFilter sources(half.topics_include, half.topics_exclude);
+    client::Admin admin(board_.context.cluster);
+    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
+    std::set<TopicPartition> asked;
+    for (const client::TopicInfo& topic : topics)
+        if (!topic.internal && targets.takes(topic.name))
+            for (const client::PartitionInfo& partition : topic.partitions)
+                asked.insert({topic.name, partition.id});
+    TargetPositions positions = co_await ask_target_positions(board_, asked, deadline);
+    Origins found;
+    for (const TopicPartition& partition : asked) {
+        const auto answer = positions.partitions.find(partition);
+        if (answer == positions.partitions.end() || answer->second.error_code != ErrorCode::kNone) {
+            found.incomplete = Error(
+                ErrorCode::kLeaderNotAvailable,
+                "the origins of " + partition.to_string() + " cannot be read yet"
+            );
+            continue;
+        }
+        std::erase_if(answer->second.origins, [&](const auto& position) {
+            const kafka::MirrorOrigin& origin = position.origin;
+            return std::ranges::count(source_cluster_ids_, origin.cluster_id) == 0 ||
+                   !sources.takes(origin.topic_name) ||
+                   half.target_topic_of(origin.topic_name) != partition.topic;
+        });
+        auto& log = answer->second;
+        found.partitions.push_back(
+            {partition, std::move(log.origins), log.log_start_offset, log.log_end_offset}
+        );
+    }
+    co_return found;
+}
+
+Task<Status> TargetPair::adopt() {
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = board_.context.half.link;
+    request.kind = kafka::kAggregateLink;
+    request.target_authority = here_.reign;
+    SEALANE_CO_TRY(const Origins origins, co_await read_origins());
+    if (origins.incomplete) co_return fail(*origins.incomplete);
+    OriginBindings bindings = bindings_in(origins.partitions);
+    request.source_cluster_id =
+        bindings.topics.empty() ? board_.source_cluster_id : bindings.source_cluster_id;
+    request.topics = std::move(bindings.topics);
+    SEALANE_CO_TRY(
+        const auto answer,
+        co_await board_.context.cluster.send_any(request, board_.world().now() + kPatience)
+    );
+    if (answer.error_code != ErrorCode::kNone)
+        co_return fail(answer.error_code, answer.error_message.value_or(""));
+    co_return Status{};
+}
+
+Task<Result<std::vector<StoredTo>>> TargetPair::stored() {
+    SEALANE_CO_TRY(const Origins origins, co_await read_origins());
+    std::vector<StoredTo> stored;
+    for (const PartitionOrigins& partition : origins.partitions)
+        for (const auto& position : partition.origins)
+            stored.push_back({position.origin, position.next_source_offset});
+    co_return stored;
+}
+
+Task<Status> TargetPair::restate_positions() {
+    SEALANE_CO_TRY(const Origins origins, co_await read_origins());
+    client::ClusterClient& cluster = board_.context.cluster;
+    for (const PartitionOrigins& log : origins.partitions) {
+        const auto leader = cluster.metadata().leader(log.target);
+        if (!leader || log.origins.empty() || log.log_start <= restated_[log.target]) continue;
+        SEALANE_CO_TRY(
+            const auto answer,
+            co_await cluster.send_to(
+                leader->broker,
+                client::Lane::kControl,
+                restatement_of(board_, log),
+                board_.world().now() + kPatience
+            )
+        );
+        if (answer.error_code != ErrorCode::kNone) co_return fail(answer.error_code);
+        // An origin that is not bound any more is refused, and is of no use to a standby.
+        const auto is_done = [](const auto& one) { return one.error_code == ErrorCode::kNone; };
+        if (!answer.topics.empty() && std::ranges::any_of(answer.topics[0].partitions, is_done))
+            restated_[log.target] = log.log_end;
+    }
+    co_return Status{};
+}
+
+}  // namespace sealane::mirror

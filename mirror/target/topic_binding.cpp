@@ -1,0 +1,240 @@
+// TopicKeeper: which source topic (by id) fills which target topic. A Sealane target keeps that in
+// the link; elsewhere what was carried tells.
+
+#include "mirror/target/kafka/foreign_target.hpp"
+#include "mirror/target/mapped_topic.hpp"
+#include "mirror/target/topic_keeper.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kMappedPatience = 30s;
+
+std::string made_again(const std::string& what_differs, const HalfConfig& half) {
+    const std::string rest = "; it is replicated once the old copy is deleted at " + half.cluster +
+                             ", or by: sealane link renew";
+    return what_differs + rest;
+}
+
+}  // namespace
+
+Task<Status> TopicKeeper::bind(const Topics& told) {
+    std::vector<Topics::Topic> wanted = told.topics;
+    if (board_.foreign == nullptr) co_return co_await pin(std::move(wanted));
+    if (!board_.foreign->has_carried()) SEALANE_CO_CHECK(co_await refuse_mapped(wanted));
+    pin_here(wanted);
+    co_return Status{};
+}
+
+Task<Status> TopicKeeper::pin(std::vector<Topics::Topic> wanted) {
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = board_.context.half.link;
+    request.operation = kafka::kLinkPinTopics;
+    const bool is_fenced = board_.registered.switching_over &&
+                           board_.fenced_epoch == board_.registered.authority_epoch;
+    if (is_fenced) request.authority_epoch = board_.fenced_epoch;
+    for (const Topics::Topic& topic : wanted) {
+        const auto carried = board_.topics.find(topic.name);
+        if (carried != board_.topics.end() && carried->second.ready) continue;
+        if (is_fenced && !board_.fenced_topics.contains(topic.name)) continue;
+        kafka::MirrorLinkTopic bound;
+        bound.source_topic = topic.name;
+        bound.source_topic_id = topic.id;
+        bound.target_topic = target_of(topic.name);
+        request.topics.push_back(std::move(bound));
+    }
+    if (request.topics.empty()) co_return Status{};
+    const auto answer =
+        co_await board_.context.cluster.send_any(request, board_.world().now() + kPatience);
+    if (!answer) co_return fail(answer.error());
+    if (answer->error_code != ErrorCode::kNone)
+        co_return fail(answer->error_code, answer->error_message.value_or(""));
+    for (const auto& result : answer->topics) {
+        const auto asked = std::ranges::find(
+            request.topics, result.source_topic, &kafka::MirrorLinkTopic::source_topic
+        );
+        if (asked == request.topics.end()) continue;
+        CarriedTopic& topic = board_.topics[result.source_topic];
+        topic.source = asked->source_topic;
+        topic.id = asked->source_topic_id;
+        topic.target = asked->target_topic;
+        if (result.error_code == ErrorCode::kNone) {
+            if (topic.cause && topic.cause->cause != Cause::kTopicDeleted) topic.cause.reset();
+            continue;
+        }
+        const bool other_id = result.error_code == ErrorCode::kInconsistentTopicId;
+        const std::string words =
+            result.error_message.value_or(std::string(name_of(result.error_code)));
+        stop_topic(
+            topic,
+            other_id ? Cause::kTopicRecreated : Cause::kTargetRefused,
+            other_id ? made_again(words, board_.context.half) : words
+        );
+    }
+    co_return Status{};
+}
+
+Task<Result<std::vector<client::TopicInfo>>> TopicKeeper::look_up(std::set<std::string> targets) {
+    client::ClusterClient& cluster = board_.context.cluster;
+    const Instant deadline = board_.world().now() + kPatience;
+    std::vector<client::TopicInfo> there;
+    for (const bool again : {false, true}) {
+        if (again && !co_await cluster.pause(cluster.options().unknown_topic_grace))
+            co_return fail(Error::stopped());
+        SEALANE_CO_CHECK(co_await cluster.refresh(targets, deadline));
+        for (const std::string& name : std::set<std::string>(targets)) {
+            const client::TopicInfo* topic = cluster.metadata().topic(name);
+            const ErrorCode why = cluster.metadata().topic_error(name);
+            if (topic == nullptr && why != ErrorCode::kUnknownTopicOrPartition)
+                co_return fail(why, "topic " + name);
+            if (topic == nullptr) continue;
+            there.push_back(*topic);
+            targets.erase(name);
+        }
+        if (targets.empty()) break;
+    }
+    co_return there;
+}
+
+// All are looked at before any begins: a link is filled one way or the other.
+Task<Status> TopicKeeper::refuse_mapped(std::vector<Topics::Topic> topics) {
+    std::set<std::string> targets;
+    for (const Topics::Topic& topic : topics) targets.insert(target_of(topic.name));
+    SEALANE_CO_TRY(auto existing, co_await look_up(std::move(targets)));
+    SEALANE_CO_TRY(
+        const auto mapped,
+        co_await find_mapped(
+            board_.context.cluster, std::move(existing), board_.world().now() + kMappedPatience
+        )
+    );
+    if (!mapped) co_return Status{};
+    board_.mapped_cluster_id = board_.target_cluster_id;
+    if (board_.stream != nullptr) board_.stream->close();
+    co_return fail(ErrorCode::kUnsupported, "links fill " + *mapped + " by the mirror API");
+}
+
+void TopicKeeper::pin_here(const std::vector<Topics::Topic>& wanted) {
+    for (const Topics::Topic& one : wanted) {
+        CarriedTopic& topic = board_.topics[one.name];
+        if (topic.ready) continue;
+        topic.source = one.name;
+        topic.id = one.id;
+        topic.target = target_of(one.name);
+        const auto before = board_.foreign->carried_id(one.name, topic.target);
+        // Without ids nothing here tells that the old copy is still in the way.
+        const bool made_again = topic.cause && topic.cause->cause == Cause::kTopicRecreated;
+        if (before && before->is_zero() && made_again) continue;
+        if (!before || *before == one.id) {
+            if (topic.cause && topic.cause->cause != Cause::kTopicDeleted) topic.cause.reset();
+            continue;
+        }
+        stop_topic(
+            topic,
+            Cause::kTopicRecreated,
+            "the source's topic id is " + one.id.to_string() + ", this link replicated " +
+                before->to_string() +
+                "; to replicate the new topic too, delete the old copy at the target, or exclude "
+                "the topic here and give it a link of its own"
+        );
+    }
+}
+
+Task<bool> TopicKeeper::release_gone() {
+    std::multimap<std::string, std::string> again;  // source topics by their targets
+    std::set<std::string> targets;
+    for (const auto& [name, topic] : board_.topics) {
+        if (!topic.cause || topic.cause->cause != Cause::kTopicRecreated) continue;
+        again.emplace(topic.target, name);
+        targets.insert(topic.target);
+    }
+    if (again.empty()) co_return false;
+    const auto there = co_await look_up(std::move(targets));
+    if (!there) co_return false;
+    for (const client::TopicInfo& copy : *there) again.erase(copy.name);
+    std::vector<std::string> gone;
+    for (const auto& [target, name] : again) {
+        // Without an id the new topic would be taken for the one that was stopped.
+        if (board_.topics.at(name).id.is_zero() && !forget_copies(name)) continue;
+        if (board_.foreign != nullptr) board_.foreign->forget(target);
+        gone.push_back(name);
+    }
+    if (gone.empty()) co_return false;
+    if (board_.foreign == nullptr) {
+        const Status unbound = co_await unpin(gone);
+        if (!unbound) co_return false;
+    }
+    log_.info(
+        "replicating recreated topics whose old copies are deleted",
+        {{"link", board_.context.half.link}, {"topics", gone.size()}}
+    );
+    co_return true;
+}
+
+bool TopicKeeper::forget_copies(const std::string& source) {
+    while (!board_.copies_of(source).empty())
+        if (!forget_copy(board_.copies_of(source).begin())) return false;
+    return true;
+}
+
+Task<void> TopicKeeper::forget_gone(const Topics& told) {
+    std::set<std::string_view> at_source;
+    for (const Topics::Topic& topic : told.topics) at_source.insert(topic.name);
+    std::map<std::string, std::string> known;  // target names by source name
+    for (const auto& [name, topic] : board_.topics) known[name] = topic.target;
+    // These may have been deleted while no mirror ran.
+    if (board_.context.half.kind == LinkKind::kReplica)
+        for (const kafka::MirrorLinkTopic& topic : board_.registered.topics)
+            known.emplace(topic.source_topic, topic.target_topic);
+    std::set<std::string> targets;
+    for (const auto& [name, target] : known) {
+        const bool here = board_.context.cluster.metadata().topic(target) != nullptr;
+        if (!here && !at_source.contains(name)) targets.insert(target);
+    }
+    if (targets.empty()) co_return;
+    const auto there = co_await look_up(targets);
+    if (!there) co_return;
+    for (const client::TopicInfo& copy : *there) targets.erase(copy.name);
+    std::vector<std::string> gone;
+    for (const auto& [name, target] : known)
+        if (!at_source.contains(name) && targets.contains(target)) gone.push_back(name);
+    if (gone.empty()) co_return;
+    if (board_.foreign == nullptr && !co_await unpin(gone)) co_return;
+    for (const std::string& name : gone) forget_topic(name);
+}
+
+void TopicKeeper::forget_topic(const std::string& source) {
+    if (!forget_copies(source)) {
+        unfinished_ = true;
+        return;
+    }
+    const CarriedTopic topic = board_.topics[source];
+    if (board_.foreign != nullptr) board_.foreign->forget(topic.target);
+    board_.topics.erase(source);
+    log_.info(
+        "topic deleted on both sides", {{"link", board_.context.half.link}, {"topic", source}}
+    );
+}
+
+Task<Status> TopicKeeper::unpin(std::vector<std::string> topics) {
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = board_.context.half.link;
+    request.operation = kafka::kLinkUnpinTopics;
+    for (std::string& name : topics) request.topics.emplace_back().source_topic = std::move(name);
+    const auto answer = co_await board_.context.cluster.send_any(
+        std::move(request), board_.world().now() + kPatience
+    );
+    if (!answer) co_return fail(answer.error());
+    if (answer->error_code != ErrorCode::kNone)
+        co_return fail(answer->error_code, answer->error_message.value_or(""));
+    // Our own doing: nothing else has to be looked at again for it.
+    board_.link_state = answer->link_state;
+    board_.link_epoch = answer->link_epoch;
+    co_return Status{};
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,281 @@
+// TopicKeeper: following, and what it means for the copies. Binding is in topic_binding.cpp, making
+// target topics fit in topic_fitting.cpp.
+
+#include "mirror/target/topic_keeper.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr int kLookEvery = 5;     // rounds of topics
+constexpr int kCompareEvery = 3;  // looks: settings are the larger part of it
+
+}  // namespace
+
+TopicKeeper::TopicKeeper(LinkBoard& board)
+    : board_(board),
+      log_(board.world().log("mirror.topics")),
+      admin_(board.context.cluster),
+      filter_(board.context.half.topics_include, board.context.half.topics_exclude) {}
+
+void TopicKeeper::on_topics(Topics topics) {
+    const std::size_t told = topics.topics.size();
+    std::erase_if(topics.topics, [this](const auto& topic) { return !filter_.takes(topic.name); });
+    topics.has_others = topics.has_others || topics.topics.size() < told;
+    told_at_ = board_.world().now();
+    if (told_ == topics) return;
+    told_ = std::move(topics);
+    fresh_ = true;
+    board_.tell();
+}
+
+bool TopicKeeper::has_work() const {
+    return fresh_ || unfinished_ || board_.target_changed ||
+           (told_ && board_.world().now() >= next_look_);
+}
+
+bool TopicKeeper::has_recreated() const {
+    return std::ranges::any_of(board_.topics, [](const auto& entry) {
+        const auto& cause = entry.second.cause;
+        return cause && cause->cause == Cause::kTopicRecreated;
+    });
+}
+
+std::string TopicKeeper::nothing_fits() const {
+    if (!told_ || !told_->topics.empty() || !told_->has_others) return {};
+    std::string patterns;
+    for (const std::string& pattern : board_.context.half.topics_include)
+        patterns += (patterns.empty() ? "" : ", ") + pattern;
+    return "no topic of the source fits the topics of both halves (here: " + patterns +
+           "); patterns know * and ?, they are no regular expressions";
+}
+
+std::string TopicKeeper::target_of(const std::string& source) const {
+    return board_.context.half.target_topic_of(source);
+}
+
+Task<void> TopicKeeper::follow() {
+    if (!told_ || !board_.running()) co_return;
+    following_ = true;
+    co_await follow_once();
+    following_ = false;
+    board_.tell();
+}
+
+Task<void> TopicKeeper::follow_once() {
+    const bool compare = fresh_ || unfinished_ || looks_++ % kCompareEvery == 0;
+    fresh_ = false;
+    unfinished_ = false;
+    board_.target_changed = false;
+    next_look_ = board_.world().now() + board_.context.config.topic_interval * kLookEvery;
+    Topics told = *told_;
+    const Status listed =
+        co_await board_.context.cluster.refresh_all(board_.world().now() + kPatience);
+    if (!listed) unfinished_ = true;
+    if (!listed) co_return;
+    co_await forget_gone(told);
+    hold_back(told);
+    note_gone(told);
+    note_remade();
+    std::erase_if(told.topics, [this](const Topics::Topic& topic) { return is_in_doubt(topic); });
+    const auto begun = co_await learn_beginning(told);
+    if (begun && !*begun) {
+        unfinished_ = true;
+        co_return;
+    }
+    Status bound{};
+    if (!begun) bound = fail(begun.error());
+    if (bound) bound = co_await bind(told);
+    if (bound && co_await release_gone()) bound = co_await bind(told);
+    trouble_ = bound || bound.error().is_stopped() ? "" : bound.error().to_string();
+    if (!bound) {
+        unfinished_ = true;
+        if (!bound.error().is_stopped())
+            log_.warning(
+                "topics cannot be bound",
+                {{"link", board_.context.half.link}, {"error", bound.error()}}
+            );
+        co_return;
+    }
+    find_direction(*told_);  // with the topics that were just pinned
+    co_await report_standby();
+    co_await fit_targets(told, compare);
+    for (auto& [key, carried] : board_.copies) carried.copy.try_again(board_.world().now());
+    board_.look_at_all();
+}
+
+// Topics and partitions that were there and are not any more, or are other ones.
+void TopicKeeper::note_gone(const Topics& told) {
+    std::map<std::string_view, Uuid> ids;
+    for (const Topics::Topic& topic : told.topics) ids.emplace(topic.name, topic.id);
+    for (auto& [name, carried] : board_.topics) {
+        const auto now = ids.find(name);
+        if (now == ids.end()) {
+            stop_topic(
+                carried,
+                Cause::kTopicDeleted,
+                "the source has no topic of this name now, or its ACLs hide it from the mirror; if "
+                "it was deleted, to delete the copy too: sealane topic delete " +
+                    carried.target + " --cluster=" + board_.context.half.cluster
+            );
+        } else if (now->second != carried.id) {
+            stop_topic(
+                carried,
+                Cause::kTopicRecreated,
+                "the source's topic id is " + now->second.to_string() + ", this link replicates " +
+                    carried.id.to_string()
+            );
+        } else if (carried.cause && carried.cause->cause == Cause::kTopicDeleted) {
+            carried.cause.reset();  // a listing without it was a passing one
+            for (auto& [key, copy] : board_.copies_of(name)) copy.copy.forgive();
+        }
+    }
+}
+
+void TopicKeeper::note_remade() {
+    const client::MetadataCache& metadata = board_.context.cluster.metadata();
+    for (auto& [name, carried] : board_.topics) {
+        if (!carried.ready) continue;
+        const client::TopicInfo* there = metadata.topic(carried.target);
+        const bool same = there != nullptr && there->id == carried.target_id;
+        if (same) {
+            carried.missing_since.reset();
+            continue;
+        }
+        if (there == nullptr && !is_still_wanted(carried)) {
+            unfinished_ = true;
+            continue;
+        }
+        log_.warning(
+            there == nullptr ? "the target topic is gone" : "the target topic was recreated",
+            {{"link", board_.context.half.link}, {"topic", carried.target}}
+        );
+        carried.ready = false;
+        for (auto& [key, copy] : board_.copies_of(name)) copy.copy.restart();
+    }
+}
+
+bool TopicKeeper::is_in_doubt(const Topics::Topic& topic) {
+    const auto carried = board_.topics.find(topic.name);
+    if (carried != board_.topics.end() && (carried->second.ready || carried->second.missing_since))
+        return carried->second.ready && carried->second.missing_since.has_value();
+    const auto is_it = [&topic](const kafka::MirrorLinkTopic& pinned) {
+        return pinned.source_topic == topic.name && pinned.source_topic_id == topic.id;
+    };
+    const bool is_missing =
+        board_.context.cluster.metadata().topic(target_of(topic.name)) == nullptr &&
+        std::ranges::any_of(board_.registered.topics, is_it);
+    if (!is_missing) {
+        unseen_copies_.erase(topic.name);
+        return false;
+    }
+    const Instant since =
+        unseen_copies_.try_emplace(topic.name, board_.world().now()).first->second;
+    if (told_at_ >= since + board_.context.config.topic_interval / 2) return false;
+    unfinished_ = true;
+    return true;
+}
+
+bool TopicKeeper::is_still_wanted(CarriedTopic& topic) const {
+    if (!topic.missing_since) topic.missing_since = board_.world().now();
+    // What the source tells was listed a moment before.
+    return told_at_ >= *topic.missing_since + board_.context.config.topic_interval / 2;
+}
+
+void TopicKeeper::add_copies(const Topics::Topic& topic) {
+    CarriedTopic& carried = board_.topics[topic.name];
+    if (carried.cause) return;
+    // A recreated topic may have fewer partitions than its predecessor.
+    for (std::int32_t i = carried.partition_count - 1; i >= topic.partition_count; --i) {
+        const auto old = board_.copies.find({topic.name, PartitionId(i)});
+        if (old == board_.copies.end() || old->second.origin.topic_id == topic.id) continue;
+        if (forget_copy(old)) continue;
+        unfinished_ = true;
+        return;
+    }
+    for (std::int32_t i = 0; i < topic.partition_count; ++i) {
+        const std::pair key{topic.name, PartitionId(i)};
+        const auto known = board_.copies.find(key);
+        if (known != board_.copies.end() && known->second.origin.topic_id == topic.id) {
+            if (compacts(topic.configs)) known->second.copy.source_compacts();
+            continue;
+        }
+        if (known != board_.copies.end() && !forget_copy(known)) {
+            unfinished_ = true;
+            return;
+        }
+        RunSplitter::Rules rules;
+        rules.kind = board_.context.half.kind;
+        rules.target_cluster_id = board_.target_cluster_id;
+        rules.source_compacts = compacts(topic.configs);
+        kafka::MirrorOrigin origin;
+        origin.cluster_id = board_.source_cluster_id;
+        origin.topic_id = topic.id;
+        origin.topic_name = topic.name;
+        origin.partition_index = PartitionId(i);
+        board_.copies.emplace(
+            key,
+            CarriedPartition{
+                PartitionCopy(rules, board_.context.half.on_gap), origin, carried.target
+            }
+        );
+    }
+    if (topic.partition_count < carried.partition_count)
+        for (auto& [key, copy] : board_.copies_of(topic.name))
+            if (key.second.value >= topic.partition_count)
+                copy.copy.stop({Cause::kPartitionGone, "the source has fewer partitions now"});
+    // Topics keep their partitions: a listing with fewer of them came from a broker that was
+    // behind.
+    for (auto& [key, copy] : board_.copies_of(topic.name)) {
+        const auto& cause = copy.copy.cause();
+        const bool is_back = key.second.value < topic.partition_count;
+        if (is_back && cause && cause->cause == Cause::kPartitionGone) copy.copy.forgive();
+    }
+    carried.partition_count = topic.partition_count;
+    carried.ready = true;
+    unseen_copies_.erase(topic.name);
+}
+
+// Of a topic that was made again at the source. False while appends of the old one are under way:
+// their answers would be taken for the new one's.
+bool TopicKeeper::forget_copy(LinkBoard::Copies::iterator copy) {
+    if (copy->second.copy.parts_in_flight() > 0) return false;
+    copy->second.copy.stop({Cause::kTopicRecreated, ""});
+    board_.freed_bytes += copy->second.copy.release();
+    board_.copies.erase(copy);
+    return true;
+}
+
+void TopicKeeper::on_made_again(const std::string& source, std::string detail) {
+    const auto topic = board_.topics.find(source);
+    if (topic == board_.topics.end() || !topic->second.id.is_zero()) return;
+    stop_topic(
+        topic->second,
+        Cause::kTopicRecreated,
+        std::move(detail) +
+            "; the new topic is replicated once the old copy is deleted at the target"
+    );
+}
+
+void TopicKeeper::stop_topic(CarriedTopic& topic, Cause cause, std::string detail) {
+    if (topic.cause && topic.cause->cause == cause) return;
+    log_.warning(
+        "topic stopped",
+        {{"link", board_.context.half.link},
+         {"topic", topic.source},
+         {"cause", name_of(cause)},
+         {"detail", detail}}
+    );
+    topic.cause = StopCause{cause, detail};
+    topic.ready = false;
+    // Its copy may be deleted as well, a moment later.
+    if (cause == Cause::kTopicDeleted)
+        next_look_ = board_.world().now() + board_.context.config.topic_interval;
+    for (auto& [key, copy] : board_.copies_of(topic.source)) copy.copy.stop(*topic.cause);
+}
+
+}  // namespace sealane::mirror

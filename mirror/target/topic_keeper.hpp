@@ -1,0 +1,142 @@
+#pragma once
+// TopicKeeper: makes the target's topics follow the source's: pins source topic ids in the link,
+// creates topics and partitions, carries settings, and notices what was deleted or made anew on
+// either side. Every few rounds it compares with what the target has, whoever changed that. Trouble
+// with one topic stops that topic only.
+
+#include "common/client/admin.hpp"
+#include "mirror/link/name_filter.hpp"
+#include "mirror/link/topic_settings.hpp"
+#include "mirror/target/link_board.hpp"
+
+#include <set>
+
+namespace sealane::mirror {
+
+class TopicKeeper {
+ public:
+    explicit TopicKeeper(LinkBoard& board);
+
+    // What the consumer half told last.
+    void on_topics(Topics topics);
+    // The source's topic has no id, and is not the one that was carried.
+    void on_made_again(const std::string& source, std::string detail);
+    // Brings the target in line with it; again at the next call where that failed.
+    [[nodiscard]] runtime::Task<void> follow();
+    // Something changed that the consumer half does not tell: the link, or the target.
+    void look_again() { fresh_ = told_.has_value(); }
+    // Nothing is followed until the consumer half reports its topics again.
+    void forget_report() { told_.reset(); }
+    [[nodiscard]] bool has_work() const;
+    // Whether the last report of the consumer half has been applied, as far as it can be.
+    [[nodiscard]] bool is_settled() const { return !fresh_ && !following_; }
+    [[nodiscard]] bool are_told() const { return told_.has_value(); }
+    // Whether a topic was stopped because its id is not the one that the target knows.
+    [[nodiscard]] bool has_recreated() const;
+    // Why there is nothing to carry although the source has topics; empty: there is.
+    [[nodiscard]] std::string nothing_fits() const;
+    // Why topics cannot be bound to the link; empty: they can.
+    [[nodiscard]] const std::string& trouble() const { return trouble_; }
+
+ private:
+    [[nodiscard]] runtime::Task<void> follow_once();
+    // These four are in topic_direction.cpp.
+    [[nodiscard]] std::set<std::string> pinned_topics() const;
+    void find_direction(const Topics& told);
+    // Removes from `told` the topics whose primary is the target.
+    void hold_back(Topics& told);
+    [[nodiscard]] runtime::Task<void> report_standby();
+    [[nodiscard]] std::string target_of(const std::string& source) const;
+    // What the source had when the link began, from its notes, or written there now. False: it is
+    // not known yet.
+    [[nodiscard]] runtime::Task<Result<bool>> learn_beginning(const Topics& told);
+    void note_gone(const Topics& told);
+    // Topics that neither side has any more are no trouble: the link lets go of them.
+    [[nodiscard]] runtime::Task<void> forget_gone(const Topics& told);
+    void forget_topic(const std::string& source);
+    // Target topics that were deleted, or deleted and made again, since the last look.
+    void note_remade();
+    // Whoever deletes a topic on both sides does not want its copy back: a missing one is made
+    // again only when the source has told of the topic since.
+    [[nodiscard]] bool is_still_wanted(CarriedTopic& topic) const;
+    // Until then nothing is done for it. That also holds for a pinned topic that this mirror has
+    // not seen at the target, as after a restart or a rejoin.
+    [[nodiscard]] bool is_in_doubt(const Topics::Topic& topic);
+    [[nodiscard]] runtime::Task<Status> bind(const Topics& told);
+    [[nodiscard]] runtime::Task<Status> pin(std::vector<Topics::Topic> wanted);
+    // The same where the target keeps no links: what was carried tells the ids.
+    void pin_here(const std::vector<Topics::Topic>& wanted);
+    // Fails, and ends the session, when links fill a target topic through the mirror API.
+    [[nodiscard]] runtime::Task<Status> refuse_mapped(std::vector<Topics::Topic> topics);
+    // Which of these the target has. Asked for by name, and again where one seems to be missing: a
+    // listing may come from a broker that is behind.
+    [[nodiscard]] runtime::Task<Result<std::vector<client::TopicInfo>>> look_up(
+        std::set<std::string> targets
+    );
+    // Unbinds topics that were made again at the source and have no copy left; whether there were
+    // any.
+    [[nodiscard]] runtime::Task<bool> release_gone();
+    [[nodiscard]] runtime::Task<Status> unpin(std::vector<std::string> topics);
+    // How the making of a target topic went, and whether it has no settings yet.
+    struct Made {
+        Status status;
+        bool bare = false;
+    };
+    // What is known of target topics in this round, by their names.
+    struct TargetsNow {
+        std::map<std::string, TargetSettings> settings;  // those that are to be compared
+        std::set<std::string> shared;                    // other links fill them too
+        std::map<std::string, Made> made;
+    };
+    [[nodiscard]] runtime::Task<void> fit_targets(const Topics& told, bool compare);
+    [[nodiscard]] runtime::Task<void> fit_slice(std::vector<Topics::Topic> slice, TargetsNow& now);
+    [[nodiscard]] runtime::Task<std::map<std::string, Made>> create_missing(
+        const std::vector<Topics::Topic>& topics
+    );
+    // These return what the target refuses to set, in words; it is no reason not to copy.
+    [[nodiscard]] runtime::Task<Result<std::string>> fit_target(
+        Topics::Topic topic, const TargetsNow& now
+    );
+    [[nodiscard]] runtime::Task<Result<std::string>> take_made(
+        const Topics::Topic& topic, const Made& made
+    );
+    [[nodiscard]] runtime::Task<Result<std::string>> carry_settings(
+        const Topics::Topic& topic, const TargetSettings& there, bool shared
+    );
+    // As they were passed on to an aggregate last, by this mirror or another one; nothing: never.
+    [[nodiscard]] std::optional<std::vector<Topics::Config>> passed_on(const CarriedTopic& topic
+    ) const;
+    // What was passed on in this round.
+    [[nodiscard]] runtime::Task<void> note_settings(const std::vector<Topics::Topic>& topics);
+    [[nodiscard]] runtime::Task<Result<std::string>> change_settings(
+        std::string target, std::vector<SettingChange> changes
+    );
+    [[nodiscard]] std::vector<Topics::Config> wanted_settings(const Topics::Topic& topic) const;
+    [[nodiscard]] runtime::Task<std::map<std::string, TargetSettings>> read_settings(
+        const Topics& told
+    );
+    // Aggregates that other links fill too.
+    [[nodiscard]] runtime::Task<std::set<std::string>> shared_targets();
+    [[nodiscard]] bool forget_copy(LinkBoard::Copies::iterator copy);
+    [[nodiscard]] bool forget_copies(const std::string& source);
+    void add_copies(const Topics::Topic& topic);
+    void stop_topic(CarriedTopic& topic, Cause cause, std::string detail);
+
+    LinkBoard& board_;
+    runtime::Log log_;
+    client::Admin admin_;
+    NameFilter filter_;
+    std::optional<Topics> told_;
+    Instant told_at_;
+    std::map<std::string, Instant> unseen_copies_;  // by source topic: since when each is missing
+    bool fresh_ = false;
+    bool following_ = false;
+    bool unfinished_ = false;
+    Instant next_look_;
+    int looks_ = 0;
+    std::string trouble_;
+    bool notes_read_ = false;             // what was passed on before this mirror ran
+    std::optional<Instant> awaits_ends_;  // since then
+};
+
+}  // namespace sealane::mirror

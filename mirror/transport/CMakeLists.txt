@@ -1,0 +1,7 @@
+sealane_core_library(sealane_mirror_frames
+    SOURCES frames.cpp
+    DEPS sealane_base sealane_kafka sealane_kafka_records)
+sealane_library(sealane_mirror_transport
+    SOURCES frame_stream.cpp
+    SELDOM accept_streams.cpp dial.cpp link_door.cpp
+    DEPS sealane_mirror_frames sealane_mirror_config sealane_runtime)

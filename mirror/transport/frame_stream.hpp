@@ -1,0 +1,60 @@
+#pragma once
+// FrameStream: frames between the halves. One reader, any number of senders. What is queued is
+// bounded by the callers: data by the peer's credit, everything else by kMaxQueuedBytes, beyond
+// which the connection breaks. Halves in different processes are joined by a socket; within one
+// process frames change hands as they are, without being written, read and copied.
+
+#include "common/runtime/event.hpp"
+#include "common/runtime/task_group.hpp"
+#include "common/runtime/world.hpp"
+#include "mirror/transport/frames.hpp"
+
+#include <deque>
+#include <memory>
+#include <utility>
+#include <variant>
+
+namespace sealane::mirror {
+
+// The timeout of one request to a cluster or another mirror.
+inline constexpr Duration kPatience = std::chrono::seconds(10);
+// Each half pings every few seconds, so a connection without a frame for this long is over.
+inline constexpr Duration kSilence = std::chrono::seconds(20);
+
+class FrameStream {
+ public:
+    virtual ~FrameStream() = default;
+    // The next frame. kMalformed and kOutOfBounds: the peer does not keep the protocol.
+    [[nodiscard]] virtual runtime::Task<Result<Frame>> read(Instant deadline) = 0;
+    // After a failure does nothing: read() then tells.
+    virtual void send(Frame frame) = 0;
+    // Waits until what is queued has been handed over, or the stream broke.
+    [[nodiscard]] virtual runtime::Task<void> flush(Instant deadline) = 0;
+    virtual void close() = 0;
+    [[nodiscard]] virtual bool broken() const = 0;
+
+    static constexpr std::size_t kMaxQueuedBytes = 256U << 20U;
+};
+
+// One direction between two halves of one process.
+struct FramePipe {
+    explicit FramePipe(runtime::WaitQueue& waits) : changed(waits) {}
+    std::deque<Frame> frames;
+    bool closed = false;  // by either end; what is there may still be read
+    runtime::Event changed;
+};
+struct NearEnd {
+    std::shared_ptr<FramePipe> in;
+    std::shared_ptr<FramePipe> out;
+};
+[[nodiscard]] std::pair<NearEnd, NearEnd> join_near(runtime::WaitQueue& waits);
+
+// How two halves have met.
+using Meeting = std::variant<std::unique_ptr<runtime::Stream>, NearEnd>;
+
+// `tasks` is stopped and joined before the stream is destroyed; its stop closes the stream.
+[[nodiscard]] std::unique_ptr<FrameStream> frames_over(
+    runtime::World& world, runtime::TaskGroup& tasks, Meeting meeting
+);
+
+}  // namespace sealane::mirror

@@ -1,0 +1,452 @@
+#pragma once
+// The protocol between the two halves of a link. A frame is a big-endian uint32 length of what
+// follows (at least 1, at most kMaxFrameBytes), one byte for the type, and the body, encoded like a
+// flexible Kafka message of version 0. Anything else breaks the connection: the peer lies in
+// another security domain and is believed nothing.
+//
+//   producer half -> consumer half          consumer half -> producer half
+//   Hello      once, first                  Welcome   once, first
+//   Assign     copy a partition from here   Topics    what there is to carry, repeated
+//   Unassign   no longer                    Started   an assignment is read from this offset
+//   Credit     send this many bytes more    Data      whole batches as the source stores them
+//   Ping       I live                       Ends      log start and high watermark moved
+//                                           Stopped   an assignment ended, with its cause
+//                                           Groups    committed offsets, repeated
+//                                           Rights    access rights, when asked for in Hello
+//                                           Ping      I live
+//
+// Flow control: Data frames cost their record bytes; the sum sent never exceeds the sum of credit,
+// except that one frame may always be on the way (a batch may be larger than the whole queue).
+
+#include "common/base/buffer.hpp"
+#include "common/base/ids.hpp"
+#include "common/base/result.hpp"
+#include "common/kafka/codec/codec.hpp"
+#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/records/link_note.hpp"
+#include "common/kafka/records/link_position.hpp"
+#include "mirror/transport/authority_words.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+namespace sealane::mirror {
+
+inline constexpr std::int16_t kFrameProtocolVersion = 1;
+inline constexpr std::size_t kFrameLengthBytes = 4;
+inline constexpr std::uint32_t kMaxFrameBytes = 128U << 20U;
+
+[[nodiscard]] constexpr kafka::MessageSchema frame_schema(
+    std::string_view name, std::int16_t type
+) {
+    return {name, kafka::MessageKind::kData, type, {0, 0}, 0};
+}
+
+// Why a partition is not copied any further. Numbers are on the wire.
+enum class Cause : std::int8_t {
+    kNone = 0,
+    kTopicDeleted = 1,    // the source topic is gone
+    kTopicRecreated = 2,  // the name exists with another topic id
+    kTruncated = 3,       // the source lost records that were copied already
+    kExpired = 4,         // retention at the source overtook the mirror
+    kCorrupt = 5,         // a batch of the source fails its checksum
+    kTooLarge = 6,        // the target refuses the size of a batch
+    kTransactional = 7,   // the consumer half is older and does not tell how transactions ended
+    kHole = 8,            // offsets are missing in the source without a known reason
+    kRefused = 9,         // the source refuses to let it be read (authorization, format)
+    kTargetRefused = 10,  // the target refuses the append
+    kDiverged = 11,       // the target holds something else at this position
+    kPartitionGone = 12,  // the source has fewer partitions than before
+};
+[[nodiscard]] std::string_view name_of(Cause cause);
+
+struct Hello {
+    static constexpr auto kSchema = frame_schema("Hello", 1);
+    std::int16_t protocol_version = kFrameProtocolVersion;
+    std::string link;
+    std::int8_t kind = 0;  // kafka::kReplicaLink, kafka::kAggregateLink
+    std::string domain;
+    std::vector<std::string> topics_include;
+    std::vector<std::string> topics_exclude;
+    std::vector<std::string> groups_include;
+    std::vector<std::string> groups_exclude;
+    bool wants_rights = false;
+    // The source is a pair of clusters, joined by these replica links. The halves then speak of its
+    // topics by the ids under which the target knows them, whichever cluster is read.
+    std::vector<std::string> pair_links = {};
+    std::string source_cluster_id = {};                     // as the target knows it, if it does
+    std::vector<kafka::MirrorLinkTopic> known_topics = {};  // to the target
+    bool only_looks = false;          // nothing is to be read: only who writes is of interest
+    std::string source = {};          // the cluster to be read, where a process has this link twice
+    WitnessQuestion of_witness = {};  // the connection ends with the answer
+    // If the link's target is a pair: the cluster of the two that calls, and whether it is the
+    // primary. A standby reads no records.
+    std::string target = {};
+    PairWord target_state = {};
+    std::string target_cluster_id = {};  // so that the source side can find the reverse links
+    static void fields(auto& io, auto& m) {
+        io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
+        io.field("Link", m.link, kafka::Since{0});
+        io.field("Kind", m.kind, kafka::Since{0});
+        io.field("Domain", m.domain, kafka::Since{0});
+        io.field("TopicsInclude", m.topics_include, kafka::Since{0});
+        io.field("TopicsExclude", m.topics_exclude, kafka::Since{0});
+        io.field("GroupsInclude", m.groups_include, kafka::Since{0});
+        io.field("GroupsExclude", m.groups_exclude, kafka::Since{0});
+        io.field("WantsRights", m.wants_rights, kafka::Since{0}, kafka::Tagged{0});
+        io.field("PairLinks", m.pair_links, kafka::Since{0}, kafka::Tagged{1});
+        io.field("SourceClusterId", m.source_cluster_id, kafka::Since{0}, kafka::Tagged{2});
+        io.field("KnownTopics", m.known_topics, kafka::Since{0}, kafka::Tagged{3});
+        io.field("OnlyLooks", m.only_looks, kafka::Since{0}, kafka::Tagged{4});
+        io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{5});
+        io.field("OfWitness", m.of_witness, kafka::Since{0}, kafka::Tagged{6});
+        io.field("TargetClusterId", m.target_cluster_id, kafka::Since{0}, kafka::Tagged{20});
+        io.field("Target", m.target, kafka::Since{0}, kafka::Tagged{30});
+        io.field("TargetState", m.target_state, kafka::Since{0}, kafka::Tagged{31});
+    }
+    friend bool operator==(const Hello&, const Hello&) = default;
+};
+
+// How the source cluster answers the consumer half. Halves that do not tell leave it as it is here.
+struct SourceContact {
+    std::int32_t silence_ms = -1;  // since it last answered anything; -1: not told
+    ErrorCode error = ErrorCode::kNone;
+    std::string trouble;  // why it does not answer, as far as known
+    std::string cluster;  // its name there
+    static void fields(auto& io, auto& m) {
+        io.field("SilenceMs", m.silence_ms, kafka::Since{0});
+        io.field("Error", m.error, kafka::Since{0});
+        io.field("Trouble", m.trouble, kafka::Since{0});
+        io.field("Cluster", m.cluster, kafka::Since{0});
+    }
+    friend bool operator==(const SourceContact&, const SourceContact&) = default;
+};
+
+struct Welcome {
+    static constexpr auto kSchema = frame_schema("Welcome", 2);
+    std::int16_t protocol_version = kFrameProtocolVersion;
+    std::optional<std::string> refusal;  // the connection ends after it
+    std::string domain;
+    std::string cluster_id;        // of the source
+    SourceContact source = {};     // with a refusal, when the source is why
+    std::string notice = {};       // what the halves do not agree on, in words
+    bool begins_anywhere = false;  // Assign::begin is heeded
+    bool tells_rights = false;     // as Hello wants it
+    PairWord pair = {};
+    std::int32_t authority_epoch = 0;  // of a replica link, as the source knows it
+    kafka::LeasePromise promise = {};  // of a witness
+    bool consents = false;             // likewise
+    PairWord other_target = {};        // what the other cluster of a target pair has reported
+    std::string serves = {};           // the cluster of a target pair that this half works for
+    // Sent to a target pair: every cluster id under which origins of this source may be stored.
+    std::vector<std::string> source_cluster_ids = {};
+    kafka::TopicScope scope = {};  // of a replica link: what the patterns of both sides select
+    static void fields(auto& io, auto& m) {
+        io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
+        io.field("Refusal", m.refusal, kafka::Since{0}, kafka::NullableSince{0});
+        io.field("Domain", m.domain, kafka::Since{0});
+        io.field("ClusterId", m.cluster_id, kafka::Since{0});
+        io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{0});
+        io.field("Notice", m.notice, kafka::Since{0}, kafka::Tagged{1});
+        io.field("BeginsAnywhere", m.begins_anywhere, kafka::Since{0}, kafka::Tagged{2});
+        io.field("TellsRights", m.tells_rights, kafka::Since{0}, kafka::Tagged{3});
+        io.field("Pair", m.pair, kafka::Since{0}, kafka::Tagged{4});
+        io.field("AuthorityEpoch", m.authority_epoch, kafka::Since{0}, kafka::Tagged{5});
+        io.field("Promise", m.promise, kafka::Since{0}, kafka::Tagged{6});
+        io.field("Consents", m.consents, kafka::Since{0}, kafka::Tagged{7});
+        io.field("Scope", m.scope, kafka::Since{0}, kafka::Tagged{20});
+        io.field("OtherTarget", m.other_target, kafka::Since{0}, kafka::Tagged{30});
+        io.field("Serves", m.serves, kafka::Since{0}, kafka::Tagged{31});
+        io.field("SourceClusterIds", m.source_cluster_ids, kafka::Since{0}, kafka::Tagged{32});
+    }
+    friend bool operator==(const Welcome&, const Welcome&) = default;
+};
+
+struct Credit {
+    static constexpr auto kSchema = frame_schema("Credit", 3);
+    std::int64_t bytes = 0;
+    static void fields(auto& io, auto& m) { io.field("Bytes", m.bytes, kafka::Since{0}); }
+    friend bool operator==(const Credit&, const Credit&) = default;
+};
+
+// Values of Begin beside times in milliseconds, as in ListOffsets.
+inline constexpr std::int64_t kBeginEarliest = -2;
+inline constexpr std::int64_t kBeginLatest = -1;
+
+struct Assign {
+    static constexpr auto kSchema = frame_schema("Assign", 4);
+    std::int64_t assignment = 0;  // never used twice on one connection
+    std::string topic;
+    Uuid topic_id;
+    PartitionId partition{};
+    Offset offset = kNoOffset;                // -1: from where `begin` says
+    LeaderEpoch last_epoch = kNoLeaderEpoch;  // of the record before offset, to find truncation
+    std::int64_t begin = kBeginEarliest;
+    kafka::SourceMark mark = {};  // carried before `offset`, of topics without an id
+    static void fields(auto& io, auto& m) {
+        io.field("Assignment", m.assignment, kafka::Since{0});
+        io.field("Topic", m.topic, kafka::Since{0});
+        io.field("TopicId", m.topic_id, kafka::Since{0});
+        io.field("Partition", m.partition, kafka::Since{0});
+        io.field("Offset", m.offset, kafka::Since{0});
+        io.field("LastEpoch", m.last_epoch, kafka::Since{0});
+        io.field("Begin", m.begin, kafka::Since{0}, kafka::Tagged{0});
+        io.field("Mark", m.mark, kafka::Since{0}, kafka::Tagged{1});
+    }
+    friend bool operator==(const Assign&, const Assign&) = default;
+};
+
+struct Unassign {
+    static constexpr auto kSchema = frame_schema("Unassign", 5);
+    std::int64_t assignment = 0;
+    static void fields(auto& io, auto& m) { io.field("Assignment", m.assignment, kafka::Since{0}); }
+    friend bool operator==(const Unassign&, const Unassign&) = default;
+};
+
+// A replica link from this link's target to its source, as the source has it.
+struct ReverseLink {
+    std::string name;
+    kafka::TopicScope scope;
+    bool follows = false;   // the source is its standby
+    bool promoted = false;  // the source has taken over
+    static void fields(auto& io, auto& m) {
+        io.field("Name", m.name, kafka::Since{0});
+        io.field("Scope", m.scope, kafka::Since{0});
+        io.field("Follows", m.follows, kafka::Since{0});
+        io.field("Promoted", m.promoted, kafka::Since{0});
+    }
+    friend bool operator==(const ReverseLink&, const ReverseLink&) = default;
+};
+
+struct Topics {
+    static constexpr auto kSchema = frame_schema("Topics", 6);
+    struct Config {
+        std::string name;
+        std::string value;
+        static void fields(auto& io, auto& m) {
+            io.field("Name", m.name, kafka::Since{0});
+            io.field("Value", m.value, kafka::Since{0});
+        }
+        friend bool operator==(const Config&, const Config&) = default;
+    };
+    struct Topic {
+        std::string name;
+        Uuid id;
+        std::int32_t partition_count = 0;
+        std::vector<Config> configs;    // those set on the topic, by name
+        bool settings_unknown = false;  // they cannot be read
+        bool is_copy = false;           // a replica link has copied it from this link's target
+        static void fields(auto& io, auto& m) {
+            io.field("Name", m.name, kafka::Since{0});
+            io.field("Id", m.id, kafka::Since{0});
+            io.field("PartitionCount", m.partition_count, kafka::Since{0});
+            io.field("Configs", m.configs, kafka::Since{0});
+            io.field("SettingsUnknown", m.settings_unknown, kafka::Since{0}, kafka::Tagged{0});
+            io.field("IsCopy", m.is_copy, kafka::Since{0}, kafka::Tagged{20});
+        }
+        friend bool operator==(const Topic&, const Topic&) = default;
+    };
+    std::vector<Topic> topics;  // all that match, by name
+    bool has_others = false;    // the source has topics that do not match
+    std::vector<ReverseLink> reverse_links = {};
+    static void fields(auto& io, auto& m) {
+        io.field("Topics", m.topics, kafka::Since{0});
+        io.field("HasOthers", m.has_others, kafka::Since{0}, kafka::Tagged{0});
+        io.field("ReverseLinks", m.reverse_links, kafka::Since{0}, kafka::Tagged{20});
+    }
+    friend bool operator==(const Topics&, const Topics&) = default;
+};
+
+struct Started {
+    static constexpr auto kSchema = frame_schema("Started", 7);
+    std::int64_t assignment = 0;
+    Offset offset{};
+    Offset log_start{};
+    Offset high_watermark{};
+    // The cluster that is read now never had what the other one had behind `offset`, which is
+    // before the place that was asked for; and the leader epoch of the record before it.
+    bool forked = false;
+    LeaderEpoch last_epoch = kNoLeaderEpoch;
+    static void fields(auto& io, auto& m) {
+        io.field("Assignment", m.assignment, kafka::Since{0});
+        io.field("Offset", m.offset, kafka::Since{0});
+        io.field("LogStart", m.log_start, kafka::Since{0});
+        io.field("HighWatermark", m.high_watermark, kafka::Since{0});
+        io.field("Forked", m.forked, kafka::Since{0}, kafka::Tagged{0});
+        io.field("LastEpoch", m.last_epoch, kafka::Since{0}, kafka::Tagged{1});
+    }
+    friend bool operator==(const Started&, const Started&) = default;
+};
+
+struct Data {
+    static constexpr auto kSchema = frame_schema("Data", 8);
+    std::int64_t assignment = 0;
+    Offset log_start{};
+    Offset high_watermark{};
+    BufferSlice records;
+    // Of every transaction with records here it is known how it ended (aggregate links), and these
+    // batches, by their base offsets, belong to aborted ones.
+    bool decided = false;
+    std::vector<Offset> aborted = {};
+    kafka::SourceMark mark = {};  // the last of the batches, of topics without an id
+    static void fields(auto& io, auto& m) {
+        io.field("Assignment", m.assignment, kafka::Since{0});
+        io.field("LogStart", m.log_start, kafka::Since{0});
+        io.field("HighWatermark", m.high_watermark, kafka::Since{0});
+        io.field("Records", m.records, kafka::Since{0}, kafka::Records{});
+        io.field("Decided", m.decided, kafka::Since{0}, kafka::Tagged{0});
+        io.field("Aborted", m.aborted, kafka::Since{0}, kafka::Tagged{1});
+        io.field("Mark", m.mark, kafka::Since{0}, kafka::Tagged{2});
+    }
+    friend bool operator==(const Data&, const Data&) = default;
+};
+
+struct Ends {
+    static constexpr auto kSchema = frame_schema("Ends", 9);
+    std::int64_t assignment = 0;  // 0: the partition is not read now
+    Offset log_start{};
+    Offset high_watermark{};
+    std::string topic = {};
+    PartitionId partition{};
+    static void fields(auto& io, auto& m) {
+        io.field("Assignment", m.assignment, kafka::Since{0});
+        io.field("LogStart", m.log_start, kafka::Since{0});
+        io.field("HighWatermark", m.high_watermark, kafka::Since{0});
+        io.field("Topic", m.topic, kafka::Since{0}, kafka::Tagged{0});
+        io.field("Partition", m.partition, kafka::Since{0}, kafka::Tagged{1});
+    }
+    friend bool operator==(const Ends&, const Ends&) = default;
+};
+
+struct Stopped {
+    static constexpr auto kSchema = frame_schema("Stopped", 10);
+    std::int64_t assignment = 0;
+    std::int8_t cause = 0;  // a Cause
+    std::string detail;
+    Offset position{};                 // what could not be had begins here
+    Offset resume_offset = kNoOffset;  // what can be had again begins here; -1: unknown
+    static void fields(auto& io, auto& m) {
+        io.field("Assignment", m.assignment, kafka::Since{0});
+        io.field("Cause", m.cause, kafka::Since{0});
+        io.field("Detail", m.detail, kafka::Since{0});
+        io.field("Position", m.position, kafka::Since{0});
+        io.field("ResumeOffset", m.resume_offset, kafka::Since{0});
+    }
+    friend bool operator==(const Stopped&, const Stopped&) = default;
+};
+
+struct Groups {
+    static constexpr auto kSchema = frame_schema("Groups", 11);
+    struct Offsets {
+        std::string topic;
+        PartitionId partition{};
+        Offset offset{};
+        std::string metadata;
+        static void fields(auto& io, auto& m) {
+            io.field("Topic", m.topic, kafka::Since{0});
+            io.field("Partition", m.partition, kafka::Since{0});
+            io.field("Offset", m.offset, kafka::Since{0});
+            io.field("Metadata", m.metadata, kafka::Since{0});
+        }
+        friend bool operator==(const Offsets&, const Offsets&) = default;
+    };
+    struct Group {
+        std::string name;
+        std::vector<Offsets> offsets;  // by topic and partition; carried topics only
+        static void fields(auto& io, auto& m) {
+            io.field("Name", m.name, kafka::Since{0});
+            io.field("Offsets", m.offsets, kafka::Since{0});
+        }
+        friend bool operator==(const Group&, const Group&) = default;
+    };
+    std::vector<Group> groups;  // all that changed, each with all its offsets (none: it is gone)
+    static void fields(auto& io, auto& m) { io.field("Groups", m.groups, kafka::Since{0}); }
+    friend bool operator==(const Groups&, const Groups&) = default;
+};
+
+// Access control entries of the source that concern what may leave it, as they are there.
+struct Rights {
+    static constexpr auto kSchema = frame_schema("Rights", 13);
+    std::vector<kafka::LinkRight> entries;  // all
+    std::string trouble;                    // why they cannot be read; what was told holds on
+    static void fields(auto& io, auto& m) {
+        io.field("Entries", m.entries, kafka::Since{0});
+        io.field("Trouble", m.trouble, kafka::Since{0});
+    }
+    friend bool operator==(const Rights&, const Rights&) = default;
+};
+
+// How far an assignment's records are durable at the target.
+struct CarriedTo {
+    std::int64_t assignment = 0;
+    Offset offset{};
+    static void fields(auto& io, auto& m) {
+        io.field("Assignment", m.assignment, kafka::Since{0});
+        io.field("Offset", m.offset, kafka::Since{0});
+    }
+    friend bool operator==(const CarriedTo&, const CarriedTo&) = default;
+};
+
+// How far the standby of a target pair has the records of one source partition.
+struct StoredTo {
+    kafka::MirrorOrigin origin;
+    Offset offset{};
+    static void fields(auto& io, auto& m) {
+        io.field("Origin", m.origin, kafka::Since{0});
+        io.field("Offset", m.offset, kafka::Since{0});
+    }
+    friend bool operator==(const StoredTo&, const StoredTo&) = default;
+};
+
+struct Ping {
+    static constexpr auto kSchema = frame_schema("Ping", 12);
+    std::int64_t sequence = 0;
+    SourceContact source = {};            // from the consumer half
+    AuthorityWord authority = {};         // from the producer half
+    Farewell farewell = {};               // from the consumer half
+    std::vector<CarriedTo> carried = {};  // from the producer half: what has moved since
+    PairWord pair = {};                   // from the consumer half
+    LeaseWord lease = {};
+    PairWord other_target = {};         // from the consumer half, as in Welcome
+    std::vector<StoredTo> stored = {};  // from the producer half at a standby
+    static void fields(auto& io, auto& m) {
+        io.field("Sequence", m.sequence, kafka::Since{0});
+        io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{0});
+        io.field("Authority", m.authority, kafka::Since{0}, kafka::Tagged{1});
+        io.field("Farewell", m.farewell, kafka::Since{0}, kafka::Tagged{2});
+        io.field("Carried", m.carried, kafka::Since{0}, kafka::Tagged{3});
+        io.field("Pair", m.pair, kafka::Since{0}, kafka::Tagged{4});
+        io.field("Lease", m.lease, kafka::Since{0}, kafka::Tagged{5});
+        io.field("OtherTarget", m.other_target, kafka::Since{0}, kafka::Tagged{30});
+        io.field("Stored", m.stored, kafka::Since{0}, kafka::Tagged{31});
+    }
+    friend bool operator==(const Ping&, const Ping&) = default;
+};
+
+using Frame = std::variant<
+    Hello,
+    Welcome,
+    Credit,
+    Assign,
+    Unassign,
+    Topics,
+    Started,
+    Data,
+    Ends,
+    Stopped,
+    Groups,
+    Ping,
+    Rights>;
+
+// Length, type and body. kOutOfBounds: larger than kMaxFrameBytes.
+[[nodiscard]] Result<BufferChain> encode_frame(const Frame& frame);
+
+// The length that the first kFrameLengthBytes announce; kMalformed when it is out of range.
+[[nodiscard]] Result<std::uint32_t> announced_frame_size(ByteView head);
+// What follows the length: type and body. kMalformed names type and field.
+[[nodiscard]] Result<Frame> decode_frame(BufferSlice type_and_body);
+
+}  // namespace sealane::mirror
