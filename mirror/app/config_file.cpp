@@ -6,6 +6,7 @@
 #include "common/config/yaml.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "mirror/app/mirrormaker_file.hpp"
+#include "mirror/link/name_filter.hpp"
 
 #include <array>
 
@@ -116,6 +117,40 @@ void read_begin(ObjectReader& reader, HalfConfig& half) {
         );
 }
 
+void read_existing_records(ObjectReader& reader, HalfConfig& half) {
+    std::string choice = "append";
+    reader.optional("on.existing.records", choice, config::not_empty());
+    half.begin.stops_at_existing_records = choice == "stop";
+    if (choice != "stop" && choice != "append")
+        reader.wrong(
+            "on.existing.records", "'" + choice + "' is not valid", "write stop or append"
+        );
+    if (choice == "stop" && half.kind == LinkKind::kReplica)
+        reader.wrong("on.existing.records", "this key is for aggregate links", "leave it out");
+}
+
+// Brokers evaluate the patterns of links that can fail over, and they know only globs.
+void check_regexes(ObjectReader& reader, const HalfConfig& half) {
+    const bool can_fail_over =
+        half.kind == LinkKind::kReplica || !half.pair_links.empty() || !half.target_pair.empty();
+    const auto check = [&](std::string_view key, const std::vector<std::string>& patterns) {
+        for (const std::string& pattern : patterns) {
+            if (const Status valid = check_pattern(pattern); !valid)
+                reader.wrong(key, "'" + pattern + "' is not valid: " + valid.error().detail());
+            if (can_fail_over && is_regex_pattern(pattern))
+                reader.wrong(
+                    key,
+                    "a replica link or a link of a pair cannot use '" + pattern + "'",
+                    "write globs with * and ?"
+                );
+        }
+    };
+    check("topics", half.topics_include);
+    check("topics", half.topics_exclude);
+    check("groups", half.groups_include);
+    check("groups", half.groups_exclude);
+}
+
 void read_acls(ObjectReader& reader, HalfConfig& half) {
     reader.optional("acls", half.acls);
     std::string text;
@@ -172,6 +207,8 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("witness.socket", half.witness_socket);
     reader.optional("witness.peer", half.witness_peer, config::not_empty());
     read_begin(reader, half);
+    read_existing_records(reader, half);
+    check_regexes(reader, half);
     read_acls(reader, half);
     out.halves.push_back(std::move(half));
 }

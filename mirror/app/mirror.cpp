@@ -18,7 +18,8 @@ namespace {
 
 client::ClientOptions client_options(const MirrorConfig& config, const ClusterAccess& access) {
     client::ClientOptions options;
-    options.client_id = "sealane-mirror-" + config.domain;
+    options.client_id =
+        access.client_id.empty() ? "sealane-mirror-" + config.domain : access.client_id;
     options.bootstrap = access.bootstrap;
     options.tls = access.tls;
     options.sasl = access.sasl;

@@ -28,6 +28,7 @@ struct ClusterAccess {
     std::vector<runtime::Endpoint> bootstrap;
     std::optional<runtime::TlsIdentity> tls;       // none: plain
     std::optional<client::SaslOptions> sasl = {};  // none: certificates, or nobody asks
+    std::string client_id = {};                    // empty: sealane-mirror-DOMAIN
     friend bool operator==(const ClusterAccess&, const ClusterAccess&) = default;
 };
 
@@ -46,6 +47,8 @@ struct BeginAt {
     WallTime time{};  // kTime
     // What it has carried is not carried again; `place` is for the rest.
     std::optional<MirrorMakerBefore> mirrormaker = std::nullopt;
+    // Aggregate links: a partition stops if the target has records in it that no position explains.
+    bool stops_at_existing_records = false;
     // Whether it matters which topics there were when the link began.
     [[nodiscard]] bool heeds_beginning() const {
         return place == Place::kLatest || mirrormaker.has_value();
@@ -61,9 +64,9 @@ struct LinkAccess {
     friend bool operator==(const LinkAccess&, const LinkAccess&) = default;
 };
 
-// One half of one link. Names match the globs `*` and `?`; a name is carried when an include
-// pattern matches and no exclude pattern does. Both halves filter: the consumer half's patterns say
-// what may leave its domain, the producer half's what it takes in.
+// One half of one link. The patterns are those of NameFilter (mirror/link/name_filter.hpp). Both
+// halves filter: the consumer half's patterns say what may leave its domain, the producer half's
+// what it takes in.
 struct HalfConfig {
     std::string link;  // the same on both halves
     HalfRole role = HalfRole::kConsumer;
@@ -94,6 +97,8 @@ struct HalfConfig {
     // ends in, cost nearly the same whatever they hold.
     Duration linger = std::chrono::milliseconds(2);
     BeginAt begin = {};  // producer half
+    // Producer half. False: topics and partitions that are created later wait for a restart.
+    bool discovers_topics = true;
     // Access control entries of carried topics and groups follow, if both halves say so.
     bool acls = false;
     identity::PrincipalRules acl_principals = {};  // producer half: who is who at the target

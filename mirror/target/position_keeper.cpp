@@ -1,5 +1,6 @@
 #include "mirror/target/position_keeper.hpp"
 
+#include "mirror/target/existing_records.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
 
 #include <algorithm>
@@ -33,6 +34,22 @@ PartitionCopy::TargetPosition position_in(
 // MirrorMaker's positions: there are none, whoever is asked.
 bool is_gone(const Error& why) {
     return why.code() == ErrorCode::kUnknownTopicOrPartition || why.code() == ErrorCode::kNotFound;
+}
+
+std::string choices_for_existing_records(const BeginAt& begin, const TopicPartition& target) {
+    const std::string problem = target.to_string() + " has records at the target, but ";
+    const std::string risk = ", so they could be replicated a second time. Nothing was written. ";
+    if (!begin.mirrormaker)
+        return problem + "the link has no position for it" + risk +
+               "Delete the target topic, set begin to latest or to a time, or set "
+               "on.existing.records to append";
+    return problem + "neither the link nor MirrorMaker (source alias '" + begin.mirrormaker->alias +
+           "' in " + begin.mirrormaker->offsets_topic + ") has a position for it" + risk +
+           "Choose one: name the topic that holds MirrorMaker's offsets (offsets.storage.topic; in "
+           "YAML, mirrormaker.offsets); skip the source's present records "
+           "(consumer.auto.offset.reset=latest); delete the target topic; or replicate everything "
+           "after the existing records (sealane.on.existing.records=append; in YAML, "
+           "on.existing.records)";
 }
 
 }  // namespace
@@ -118,6 +135,13 @@ Task<void> PositionKeeper::ask_positions() {
     const TargetPositions positions =
         co_await ask_target_positions(board_, std::move(wanted), board_.world().now() + kPatience);
     if (!positions.cluster_id.empty()) board_.target_cluster_id = positions.cluster_id;
+    std::map<std::pair<std::string, PartitionId>, TopicPartition> doubtful;
+    for (const auto& [key, target] : asked) {
+        const auto answer = positions.partitions.find(target);
+        if (answer != positions.partitions.end() && may_duplicate(key, answer->second))
+            doubtful.emplace(key, target);
+    }
+    if (!doubtful.empty()) co_await stop_at_existing_records(std::move(doubtful));
     bool any_missing = false;
     for (const auto& [key, target] : asked) {
         const auto answer = positions.partitions.find(target);
@@ -201,6 +225,55 @@ Result<std::int64_t> PositionKeeper::choose_begin(
     position.begins_later = position.begin || at_time || at_end;
     if (position.begin || !position.begins_later) return kBeginEarliest;
     return at_time ? begin.time.ms : kBeginLatest;
+}
+
+bool PositionKeeper::may_duplicate(
+    const std::pair<std::string, PartitionId>& key,
+    const kafka::MirrorPositionsResponse::Partition& answer
+) const {
+    const auto found = board_.copies.find(key);
+    if (!board_.context.half.begin.stops_at_existing_records || found == board_.copies.end() ||
+        answer.error_code != ErrorCode::kNone || !answer.origins.empty())
+        return false;
+    const kafka::MirrorOrigin& origin = found->second.origin;
+    // Nothing can have been copied from a partition that was empty when the link began.
+    const kafka::LinkBeginning::Topic* first = first_topic(origin);
+    const auto index = static_cast<std::size_t>(origin.partition_index.value);
+    if (first != nullptr && index < first->ends.size() && first->ends[index] == Offset(0))
+        return false;
+    PartitionCopy::TargetPosition position;
+    return choose_begin(origin, position).has_value() && !position.begins_later;
+}
+
+Task<void> PositionKeeper::stop_at_existing_records(
+    std::map<std::pair<std::string, PartitionId>, TopicPartition> partitions
+) {
+    std::set<TopicPartition> targets;
+    for (const auto& [key, target] : partitions) targets.insert(target);
+    const auto filled = co_await find_existing_records(
+        board_.context, std::move(targets), board_.world().now() + kPatience
+    );
+    for (const auto& [key, target] : partitions) {
+        const auto found = board_.copies.find(key);
+        if (found == board_.copies.end() || (filled && !filled->contains(target))) continue;
+        PartitionCopy& copy = found->second.copy;
+        if (copy.state() != PartitionCopy::State::kAsking) continue;
+        const StopCause cause{
+            Cause::kTargetRefused,
+            filled ? choices_for_existing_records(board_.context.half.begin, target)
+                   : "cannot tell whether the target has records: " + filled.error().to_string()
+        };
+        // A stopped partition is tried again every few seconds. One line is enough.
+        if (copy.cause() != cause)
+            board_.world()
+                .log("mirror.topics")
+                .warning(
+                    "partition stopped",
+                    {{"link", board_.context.half.link}, {"detail", cause.detail}}
+                );
+        copy.stop(cause);
+    }
+    board_.tell();
 }
 
 void PositionKeeper::take_answer(

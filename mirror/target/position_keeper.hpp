@@ -37,6 +37,16 @@ class PositionKeeper {
     [[nodiscard]] Result<std::int64_t> choose_begin(
         const kafka::MirrorOrigin& origin, PartitionCopy::TargetPosition& position
     ) const;
+    // Whether the link would begin at the source's first record without knowing of anything that
+    // has filled the target partition, and is to stop if something has.
+    [[nodiscard]] bool may_duplicate(
+        const std::pair<std::string, PartitionId>& key,
+        const kafka::MirrorPositionsResponse::Partition& answer
+    ) const;
+    // Stops those of the partitions whose target has records.
+    [[nodiscard]] runtime::Task<void> stop_at_existing_records(
+        std::map<std::pair<std::string, PartitionId>, TopicPartition> partitions
+    );
     void take_answer(
         const std::pair<std::string, PartitionId>& key,
         const kafka::MirrorPositionsResponse::Partition& answer

@@ -125,6 +125,16 @@ void TopicKeeper::pin_here(const std::vector<Topics::Topic>& wanted) {
         topic.source = one.name;
         topic.id = one.id;
         topic.target = target_of(one.name);
+        // Such a target does not record origins, so nothing else would end the loop.
+        if (const auto loop = links_.loop_of(board_.context.half.link, one.name)) {
+            stop_topic(
+                topic,
+                Cause::kTargetRefused,
+                loop->to_string() +
+                    "; exclude it from one of these links, or give it a prefix at the target"
+            );
+            continue;
+        }
         const auto before = board_.foreign->carried_id(one.name, topic.target);
         // Without ids nothing here tells that the old copy is still in the way.
         const bool made_again = topic.cause && topic.cause->cause == Cause::kTopicRecreated;

@@ -20,12 +20,27 @@ TopicKeeper::TopicKeeper(LinkBoard& board)
     : board_(board),
       log_(board.world().log("mirror.topics")),
       admin_(board.context.cluster),
-      filter_(board.context.half.topics_include, board.context.half.topics_exclude) {}
+      filter_(board.context.half.topics_include, board.context.half.topics_exclude),
+      links_(board.context.config) {}
+
+void TopicKeeper::keep_to_first_topics(Topics& topics) {
+    if (!first_topics_) {
+        first_topics_.emplace();
+        for (const Topics::Topic& topic : topics.topics)
+            first_topics_->emplace(topic.name, topic.partition_count);
+    }
+    std::erase_if(topics.topics, [this](const Topics::Topic& topic) {
+        return !first_topics_->contains(topic.name);
+    });
+    for (Topics::Topic& topic : topics.topics)
+        topic.partition_count = std::min(topic.partition_count, first_topics_->at(topic.name));
+}
 
 void TopicKeeper::on_topics(Topics topics) {
     const std::size_t told = topics.topics.size();
     std::erase_if(topics.topics, [this](const auto& topic) { return !filter_.takes(topic.name); });
     topics.has_others = topics.has_others || topics.topics.size() < told;
+    if (!board_.context.half.discovers_topics) keep_to_first_topics(topics);
     told_at_ = board_.world().now();
     if (told_ == topics) return;
     told_ = std::move(topics);
@@ -51,7 +66,8 @@ std::string TopicKeeper::nothing_fits() const {
     for (const std::string& pattern : board_.context.half.topics_include)
         patterns += (patterns.empty() ? "" : ", ") + pattern;
     return "no topic of the source fits the topics of both halves (here: " + patterns +
-           "); patterns know * and ?, they are no regular expressions";
+           "); patterns know * and ?, they are no regular expressions unless they begin with "
+           "regex:";
 }
 
 std::string TopicKeeper::target_of(const std::string& source) const {

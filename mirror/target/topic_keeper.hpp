@@ -5,6 +5,7 @@
 // with one topic stops that topic only.
 
 #include "common/client/admin.hpp"
+#include "mirror/link/link_graph.hpp"
 #include "mirror/link/name_filter.hpp"
 #include "mirror/link/topic_settings.hpp"
 #include "mirror/target/link_board.hpp"
@@ -40,6 +41,7 @@ class TopicKeeper {
 
  private:
     [[nodiscard]] runtime::Task<void> follow_once();
+    void keep_to_first_topics(Topics& topics);
     // These four are in topic_direction.cpp.
     [[nodiscard]] std::set<std::string> pinned_topics() const;
     void find_direction(const Topics& told);
@@ -126,6 +128,9 @@ class TopicKeeper {
     runtime::Log log_;
     client::Admin admin_;
     NameFilter filter_;
+    LinkGraph links_;
+    // The partition counts in the source's first report, if the link discovers no topics.
+    std::optional<std::map<std::string, std::int32_t>> first_topics_;
     std::optional<Topics> told_;
     Instant told_at_;
     std::map<std::string, Instant> unseen_copies_;  // by source topic: since when each is missing

@@ -1,6 +1,6 @@
 // Where a link begins when the target has nothing: told once, and kept however often the mirror
 // restarts before the first record arrives.
-#include "tests/unit/mirror/app/link_bench.hpp"
+#include "tests/unit/mirror/app/transactional_writer.hpp"
 
 namespace sealane::mirror {
 namespace {
@@ -206,6 +206,114 @@ TEST(Begin, WhereMirrorMakerStopped) {
             co_await consumer.stop();
         });
     }
+}
+
+BeginAt as_in_mirrormakers_file() {
+    BeginAt begin;
+    begin.mirrormaker = MirrorMakerBefore{"east", "mm2-offsets.east.internal", false};
+    begin.stops_at_existing_records = true;
+    return begin;
+}
+
+TEST(Begin, NotInAPartitionThatHasRecordsButNoPosition) {
+    for (const Kind& kind : {kKinds[0], kKinds[2]}) {
+        begin_at(kind, as_in_mirrormakers_file(), [](LinkBench& b) -> Task<void> {
+            for (const char* cluster : {"source", "target"}) co_await b.create(cluster, "log", 2);
+            EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 3));
+            EXPECT_TRUE(co_await b.produce("source", kLog1, "b", 1));
+            EXPECT_TRUE(co_await b.produce("target", kLog0, "a", 2));
+            co_await restart(b);
+            co_await expect_texts(b, kLog1, {"b0"});
+            co_await b.sleep(30s);
+            co_await expect_texts(b, kLog0, {"a0", "a1"});
+            EXPECT_EQ(b.status().verdict, Verdict::kBroken);
+            EXPECT_TRUE(b.status().cause.contains("on.existing.records=append"))
+                << b.status().cause;
+            for (HalfConfig& half : b.mirror_config().halves)
+                half.begin.stops_at_existing_records = false;
+            co_await restart(b);
+            co_await expect_texts(b, kLog0, {"a0", "a1", "a0", "a1", "a2"});
+        });
+    }
+}
+
+// A mirror that dies in its first transaction leaves aborted records and no position.
+TEST(Begin, AfterAbortedRecords) {
+    begin_at(kKinds[2], as_in_mirrormakers_file(), [](LinkBench& b) -> Task<void> {
+        for (const char* cluster : {"source", "target"}) co_await b.create(cluster, "log", 1);
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 2));
+        testing::TransactionalWriter writer(b, kLog0, "earlier", 0, "target");
+        co_await writer.transact("a", 2, testing::End::kAbort);
+        co_await restart(b);
+        co_await expect_texts(b, kLog0, {"a0", "a1"});
+    });
+}
+
+// Adds a copy of the bench's link under another name.
+void add_link(MirrorConfig& config, const std::string& name, bool reverse) {
+    for (HalfConfig half : std::vector(config.halves)) {
+        half.link = name;
+        half.socket.unix_path += name;
+        if (reverse) half.cluster = half.cluster == "source" ? "target" : "source";
+        config.halves.push_back(std::move(half));
+    }
+}
+
+TEST(Begin, AfterTheRecordsOfAnotherLinkOfTheSameFile) {
+    begin_at(kKinds[2], as_in_mirrormakers_file(), [](LinkBench& b) -> Task<void> {
+        for (const char* topic : {"log", "new"}) co_await b.create("source", topic, 1);
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 1));
+        EXPECT_TRUE(co_await b.produce("source", kNew0, "b", 1));
+        for (HalfConfig& half : b.mirror_config().halves) half.topics_include = {"regex:l[o]+g"};
+        co_await restart(b);
+        co_await expect_texts(b, kLog0, {"a0"});
+        add_link(b.mirror_config(), "second", false);
+        for (HalfConfig& half : b.mirror_config().halves) {
+            if (half.link != "second") continue;
+            half.topics_include = {"new"};
+            half.target_topic = "log";
+        }
+        co_await restart(b);
+        co_await expect_texts(b, kLog0, {"a0", "b0"});
+    });
+}
+
+TEST(Begin, NotInALoopThroughATargetThatRecordsNoOrigins) {
+    begin_at(kKinds[2], {}, [](LinkBench& b) -> Task<void> {
+        for (const char* topic : {"log", "new"}) co_await b.create("source", topic, 1);
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 2));
+        EXPECT_TRUE(co_await b.produce("source", kNew0, "b", 1));
+        add_link(b.mirror_config(), "back", true);
+        for (HalfConfig& half : b.mirror_config().halves)
+            if (half.link == "back") half.topics_include = {"regex:l[o]+g"};
+        co_await restart(b);
+        co_await expect_texts(b, kNew0, {"b0"});
+        co_await b.sleep(30s);
+        EXPECT_EQ(co_await b.read("source", kLog0), (Texts{"a0", "a1"}));
+        EXPECT_EQ(b.status().verdict, Verdict::kBroken);
+        EXPECT_TRUE(b.status().cause.contains("topic log is replicated in a loop (link, back)"))
+            << b.status().cause;
+    });
+}
+
+TEST(Begin, WithLaterTopicsOnlyAfterARestartIfItDiscoversNone) {
+    begin_at(kKinds[2], {}, [](LinkBench& b) -> Task<void> {
+        for (HalfConfig& half : b.mirror_config().halves) half.discovers_topics = false;
+        co_await b.create("source", "log", 1);
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 1));
+        co_await restart(b);
+        co_await expect_texts(b, kLog0, {"a0"});
+        co_await b.create("source", "new", 1);
+        client::Admin admin(b.cluster("source"));
+        EXPECT_TRUE(co_await admin.create_partitions("log", 2, b.soon()));
+        EXPECT_TRUE(co_await b.produce("source", kNew0, "c", 1));
+        co_await b.sleep(30s);
+        EXPECT_EQ(b.status().partitions.size(), 1U);
+        EXPECT_EQ(b.status().verdict, Verdict::kOk) << b.status().cause;
+        co_await restart(b);
+        co_await expect_texts(b, kNew0, {"c0"});
+        EXPECT_TRUE(co_await b.eventually([&b] { return b.status().partitions.size() == 3; }));
+    });
 }
 
 }  // namespace

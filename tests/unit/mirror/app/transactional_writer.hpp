@@ -1,5 +1,5 @@
 #pragma once
-// A program that writes transactions into the source of a LinkBench, a batch a record.
+// A program that writes transactions into a cluster of a LinkBench, a batch a record.
 
 #include "common/client/transactional_producer.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
@@ -12,12 +12,16 @@ enum class End { kCommit, kAbort, kStayOpen };
 class TransactionalWriter {
  public:
     TransactionalWriter(
-        LinkBench& bench, TopicPartition partition, const std::string& id, std::size_t padding = 0
+        LinkBench& bench,
+        TopicPartition partition,
+        const std::string& id,
+        std::size_t padding = 0,
+        const std::string& host = "source"
     )
         : bench_(bench),
           partition_(std::move(partition)),
           padding_(padding),
-          producer_(bench.cluster("source"), id, 60s) {}
+          producer_(bench.cluster(host), id, 60s) {}
 
     // Texts "<tag>0", "<tag>1", ... What stays open is aborted by the next one.
     Task<void> transact(std::string tag, int count, End end) {
