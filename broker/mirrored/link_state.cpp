@@ -215,6 +215,22 @@ LinkDecision unpin(const Image& image, const LinkState& link, const Request& req
     return accept(&link, changed);
 }
 
+// A target that is promoted again without a rejoin still diverges from the source where it first
+// took over.
+void keep_divergence(const LinkState& link, std::vector<kafka::MirrorLinkEnd>& ends) {
+    std::map<TopicPartition, const kafka::MirrorLinkEnd*> first;
+    for (const kafka::MirrorLinkEnd& end : link.ends)
+        first[{end.topic, end.partition_index}] = &end;
+    for (kafka::MirrorLinkEnd& end : ends) {
+        const auto found = first.find({end.topic, end.partition_index});
+        if (found == first.end()) {
+            end.end_offset = Offset(0);
+        } else {
+            end = *found->second;
+        }
+    }
+}
+
 LinkDecision remove_link(const LinkState& link) {
     if (link.state != kafka::kLinkPaused && link.state != kafka::kLinkPromoted)
         return refuse(ErrorCode::kInvalidRequest, "pause or promote the link first", &link);
@@ -341,6 +357,8 @@ std::optional<MetadataRecord> finish_promotion(
     if (link == nullptr || link->state != kafka::kLinkPromoting) return std::nullopt;
     LinkState changed = *link;
     changed.state = link->rejoining ? kafka::kLinkRunning : kafka::kLinkPromoted;
+    const bool was_abandoned = link->reopened && FenceTable::of(image).fences().contains(name);
+    if (was_abandoned) keep_divergence(*link, ends);
     changed.ends = link->rejoining ? std::vector<kafka::MirrorLinkEnd>{} : std::move(ends);
     changed.rejoining = false;
     changed.awaits_lease = false;
