@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/admin_request.hpp"
+#include "common/client/group_membership.hpp"
 #include "common/client/group_request.hpp"
 #include "common/kafka/messages/consumer_groups.hpp"
 #include "common/kafka/messages/offsets.hpp"
@@ -49,6 +50,11 @@ DescribeGroupsResponse::DescribedGroup as_classic(
         to.group_instance_id = member.instance_id;
         to.client_id = member.client_id;
         to.client_host = member.client_host;
+        std::vector<TopicPartition> assigned;
+        for (const auto& topic : member.assignment.topic_partitions)
+            for (const PartitionId partition : topic.partitions)
+                assigned.push_back({topic.topic_name, partition});
+        to.member_assignment = encode_assignment(assigned).value_or(BufferSlice());
     }
     return shown;
 }

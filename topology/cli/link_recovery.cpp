@@ -210,10 +210,11 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
 
 Task<Result<ExitCode>> rejoin(const LinkSession& session) {
     SEALANE_CO_TRY(
-        const RejoinPlan plan, co_await plan_rejoin(session.pool, session.link, session.deadline())
+        RejoinPlan plan, co_await plan_rejoin(session.pool, session.link, session.deadline())
     );
     const std::string& old = plan.link.from.value;
     if (plan.stage == RejoinPlan::Stage::kNotBegun) {
+        co_await add_differences(session.pool, plan, session.deadline());
         note(rejoin_plan_text(plan));
         const auto end = co_await confirm(
             session.context,

@@ -1,12 +1,18 @@
 #include "topology/links/stranded_groups.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/client/group_membership.hpp"
 #include "common/client/groups_committed.hpp"
+#include "common/runtime/at_once.hpp"
 
 #include <algorithm>
 
 namespace sealane::topology {
 namespace {
+
+using runtime::Task;
+
+constexpr std::size_t kGroupsDescribedAtOnce = 32;
 
 bool has_members(const kafka::ListGroupsResponse::ListedGroup& group) {
     return !group.group_state.empty() && group.group_state != "Empty" &&
@@ -20,38 +26,74 @@ bool is_further(const client::GroupOffsets& offsets, const client::GroupOffsets&
     });
 }
 
+bool is_assigned(
+    const kafka::DescribeGroupsResponse::DescribedGroup& group, const std::set<std::string>& topics
+) {
+    if (group.protocol_type != "consumer") return false;
+    for (const auto& member : group.members) {
+        const auto assigned = client::decode_assignment(member.member_assignment);
+        for (const TopicPartition& partition : assigned.value_or(std::vector<TopicPartition>()))
+            if (topics.contains(partition.topic)) return true;
+    }
+    return false;
+}
+
 }  // namespace
 
-runtime::Task<Result<std::vector<StrandedGroup>>> find_stranded_groups(
+Task<Result<GroupsOfTopics>> groups_of_topics(
+    client::ClusterClient& cluster, std::set<std::string> topics, Instant deadline
+) {
+    client::Admin admin(cluster);
+    SEALANE_CO_TRY(const auto listed, co_await admin.list_groups(deadline));
+    std::vector<std::string> names;
+    names.reserve(listed.size());
+    for (const auto& group : listed) names.push_back(group.group_id);
+    auto committed = co_await client::fetch_all_committed(cluster, std::move(names), deadline);
+    GroupsOfTopics groups;
+    std::vector<std::string> without_offsets;
+    for (const auto& group : listed) {
+        auto& offsets = committed.at(group.group_id);
+        if (!offsets) co_return fail(offsets.error().in("group " + group.group_id));
+        std::erase_if(*offsets, [&topics](const auto& one) {
+            return !topics.contains(one.first.topic);
+        });
+        if (!offsets->empty()) {
+            groups[group.group_id] = {has_members(group), *offsets};
+        } else if (has_members(group)) {
+            without_offsets.push_back(group.group_id);
+        }
+    }
+    Status described{};
+    const auto add_if_assigned = [&](std::string name) -> Task<void> {
+        const auto group = co_await admin.describe_group(name, deadline);
+        if (group && is_assigned(*group, topics)) groups[name].has_members = true;
+        if (!group && group.error().code() != ErrorCode::kGroupIdNotFound)
+            described = fail(group.error());
+    };
+    co_await runtime::for_each_at_once<std::string>(
+        cluster.world(), std::move(without_offsets), add_if_assigned, kGroupsDescribedAtOnce
+    );
+    if (!described) co_return fail(described.error());
+    co_return groups;
+}
+
+Task<Result<std::vector<StrandedGroup>>> find_stranded_groups(
     client::ClusterClient& old_primary,
     client::ClusterClient& new_primary,
     std::set<std::string> topics,
     Instant deadline
 ) {
-    client::Admin admin(old_primary);
-    SEALANE_CO_TRY(const auto groups, co_await admin.list_groups(deadline));
-    std::vector<std::string> names;
-    std::set<std::string> with_members;
-    for (const auto& group : groups) {
-        names.push_back(group.group_id);
-        if (has_members(group)) with_members.insert(group.group_id);
-    }
-    auto at_old = co_await client::fetch_all_committed(old_primary, names, deadline);
-    const auto at_new = co_await client::fetch_all_committed(new_primary, names, deadline);
+    SEALANE_CO_TRY(
+        const auto groups, co_await groups_of_topics(old_primary, std::move(topics), deadline)
+    );
+    std::vector<std::string> empty;
+    for (const auto& [name, group] : groups)
+        if (!group.has_members) empty.push_back(name);
+    const auto at_new = co_await client::fetch_all_committed(new_primary, empty, deadline);
     std::vector<StrandedGroup> stranded;
-    for (auto& [name, offsets] : at_old) {
-        if (!offsets) co_return fail(offsets.error().in("group " + name));
-        std::erase_if(*offsets, [&topics](const auto& one) {
-            return !topics.contains(one.first.topic);
-        });
-        if (offsets->empty()) continue;
-        const auto& there = at_new.at(name);
-        if (with_members.contains(name)) {
-            stranded.push_back({name, true});
-        } else if (there && is_further(*offsets, *there)) {
-            stranded.push_back({name, false});
-        }
-    }
+    for (const auto& [name, group] : groups)
+        if (group.has_members || (at_new.at(name) && is_further(group.offsets, *at_new.at(name))))
+            stranded.push_back({name, group.has_members});
     co_return stranded;
 }
 

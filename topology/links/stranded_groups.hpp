@@ -2,13 +2,25 @@
 // Consumer groups that stay at a cluster after it has stopped being the primary. A fenced cluster
 // returns no error to consumers, so only the operator can notice them.
 
-#include "common/client/cluster_client.hpp"
+#include "common/client/groups_committed.hpp"
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 namespace sealane::topology {
+
+struct GroupOfTopics {
+    bool has_members = false;
+    client::GroupOffsets offsets;
+};
+using GroupsOfTopics = std::map<std::string, GroupOfTopics>;
+
+// The groups that have committed offsets in `topics`, or a member that is assigned one of them.
+[[nodiscard]] runtime::Task<Result<GroupsOfTopics>> groups_of_topics(
+    client::ClusterClient& cluster, std::set<std::string> topics, Instant deadline
+);
 
 struct StrandedGroup {
     std::string name;
@@ -18,7 +30,7 @@ struct StrandedGroup {
     friend bool operator==(const StrandedGroup&, const StrandedGroup&) = default;
 };
 
-// The groups that have committed offsets in `topics` and are stranded, sorted by name.
+// The stranded groups of `topics`, sorted by name.
 [[nodiscard]] runtime::Task<Result<std::vector<StrandedGroup>>> find_stranded_groups(
     client::ClusterClient& old_primary,
     client::ClusterClient& new_primary,

@@ -1,6 +1,6 @@
 sealane_client_library(sealane_topology_recovery
     SOURCES abandon_target.cpp failover.cpp failover_report.cpp fence.cpp lease.cpp left_behind.cpp promotion.cpp rejoin.cpp renewal.cpp
-            rejoin_acls.cpp rejoin_topics.cpp switchover.cpp
+            rejoin_acls.cpp rejoin_differences.cpp rejoin_topics.cpp switchover.cpp
             compare_aggregate.cpp compare_contents.cpp compare_replica.cpp content_match.cpp failover_cost.cpp
             last_word.cpp latest_values.cpp link_verifier.cpp record_stream.cpp rejoin_steps.cpp salvage.cpp
             newer_values.cpp salvage_catalog.cpp salvage_journal.cpp salvage_replay.cpp salvage_selection.cpp

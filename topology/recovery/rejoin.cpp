@@ -11,6 +11,7 @@
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/record_stream.hpp"
 #include "topology/recovery/rejoin_acls.hpp"
+#include "topology/recovery/rejoin_differences.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -39,9 +40,7 @@ Result<RejoinClusters> clusters_of(ClusterPool& pool, const RejoinPlan& plan) {
 
 Task<Status> lower_groups(const RejoinClusters& at, const RejoinPlan& plan, Instant deadline) {
     if (plan.cuts_nothing || SEALANE_MUTANT("groups-above-cut")) co_return Status{};
-    SEALANE_CO_CHECK(co_await set_groups_back(at.old_primary, at.new_primary, plan.common, deadline)
-    );
-    co_return Status{};
+    co_return co_await set_groups_back(at.old_primary, plan.common, deadline);
 }
 
 // A topic that the link has carried before holds what an earlier return has kept, and is closed
@@ -59,7 +58,7 @@ Task<Result<Stage>> find_stage(const RejoinClusters& at, RejoinPlan& plan, Insta
         co_return fail(
             ErrorCode::kInvalidRequest,
             "clients write to " + old + " again; to let " + plan.link.to.value +
-                " follow: sealane link rejoin '" + plan.moved.taken_back_by + "'"
+                " follow: " + link_command("rejoin", plan.moved.taken_back_by)
         );
     if (plan.moved.state != LinkState::kPromoted || !plan.moved.is_taken() ||
         plan.moved.ends.empty())
@@ -285,9 +284,7 @@ Task<Status> look(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) 
         return ends[{cut.topic, cut.partition_index}] == cut.end_offset;
     });
     if (!plan.cuts_nothing)
-        SEALANE_CO_CHECK(
-            co_await check_no_readers(at.old_primary, at.new_primary, plan.common, deadline)
-        );
+        SEALANE_CO_CHECK(co_await idle_groups(at.old_primary, plan.common, deadline));
     SEALANE_CO_TRY(
         plan.parts, co_await find_salvage(at.old_primary, at.new_primary, tails, salvaged, deadline)
     );
@@ -368,6 +365,16 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
     co_return plan;
 }
 
+Task<void> add_differences(ClusterPool& pool, RejoinPlan& plan, Instant deadline) {
+    std::set<std::string> shared;
+    for (const RejoinTopic& topic : plan.topics)
+        if (topic.action == Action::kTruncate) shared.insert(topic.name);
+    auto found = co_await rejoin_differences(pool, plan.back, std::move(shared), deadline);
+    if (found) plan.differences = *std::move(found);
+    if (!found)
+        plan.differences = {"settings and groups were not compared: " + found.error().to_string()};
+}
+
 Task<Result<RejoinOutcome>> run_rejoin(
     ClusterPool& pool, const RejoinPlan& plan, Instant deadline
 ) {
@@ -422,6 +429,7 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
     for (const RejoinTopic& topic : plan.topics)
         if (const std::string line = rejoin_topic_text(topic, plan.back); !line.empty())
             text += "  " + line + "\n";
+    for (const std::string& line : plan.differences) text += "  " + line + "\n";
     if (plan.back.acls)
         text += "The ACLs of these topics and groups become those of " + now + ".\n";
     return text + old + " is truncated to where " + now + " took over, and follows it over link " +

@@ -24,8 +24,9 @@ struct RejoinPlan {
     LinkEnds common;  // where the logs diverge
     LinkEnds cuts;    // where the old primary is truncated
     std::vector<SalvagePart> parts;
-    std::int64_t refetched = 0;  // offsets that are left to aggregate links instead
-    bool cuts_nothing = false;   // so no group offset can be above a truncation
+    std::int64_t refetched = 0;            // offsets that are left to aggregate links instead
+    std::vector<std::string> differences;  // see rejoin_differences()
+    bool cuts_nothing = false;             // so no group offset can be above a truncation
 };
 
 struct RejoinOutcome {
@@ -38,6 +39,10 @@ struct RejoinOutcome {
 );
 [[nodiscard]] runtime::Task<Result<RejoinOutcome>> run_rejoin(
     ClusterPool& pool, const RejoinPlan& plan, Instant deadline
+);
+// Fills `plan.differences`, which only an operator's confirmation needs.
+[[nodiscard]] runtime::Task<void> add_differences(
+    ClusterPool& pool, RejoinPlan& plan, Instant deadline
 );
 // What an operator reads before confirming a plan that has not begun.
 [[nodiscard]] std::string rejoin_plan_text(const RejoinPlan& plan);

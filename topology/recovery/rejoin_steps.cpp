@@ -1,8 +1,5 @@
 #include "topology/recovery/rejoin_steps.hpp"
 
-#include "common/client/admin.hpp"
-#include "topology/links/stranded_groups.hpp"
-
 #include <algorithm>
 #include <map>
 
@@ -88,22 +85,18 @@ Task<Result<Offset>> compacted_to(
     co_return answer.rewritten_to;
 }
 
-Task<Status> check_no_readers(
-    client::ClusterClient& old_writer,
-    client::ClusterClient& new_writer,
-    LinkEnds ends,
-    Instant deadline
+Task<Result<GroupsOfTopics>> idle_groups(
+    client::ClusterClient& old_primary, LinkEnds ends, Instant deadline
 ) {
     std::set<std::string> topics;
     for (const kafka::MirrorLinkEnd& end : ends) topics.insert(end.topic);
     SEALANE_CO_TRY(
-        const auto groups,
-        co_await find_stranded_groups(old_writer, new_writer, std::move(topics), deadline)
+        auto groups, co_await groups_of_topics(old_primary, std::move(topics), deadline)
     );
     std::string names;
-    for (const StrandedGroup& group : groups)
-        if (group.has_members) names += (names.empty() ? "" : ", ") + group.name;
-    if (names.empty()) co_return Status{};
+    for (const auto& [name, group] : groups)
+        if (group.has_members) names += (names.empty() ? "" : ", ") + name;
+    if (names.empty()) co_return groups;
     co_return fail(
         ErrorCode::kNonEmptyGroup,
         "these groups still read at the old primary, and would skip records after its logs are "
@@ -112,38 +105,24 @@ Task<Status> check_no_readers(
     );
 }
 
-Task<Result<std::int64_t>> set_groups_back(
-    client::ClusterClient& old_writer,
-    client::ClusterClient& new_writer,
-    LinkEnds ends,
-    Instant deadline
-) {
-    SEALANE_CO_CHECK(co_await check_no_readers(old_writer, new_writer, ends, deadline));
-    client::Admin admin(old_writer);
-    SEALANE_CO_TRY(const auto groups, co_await admin.list_groups(deadline));
-    std::int64_t count = 0;
-    for (const auto& group : groups) {
-        SEALANE_CO_TRY(
-            const auto committed,
-            co_await client::fetch_committed(old_writer, group.group_id, std::nullopt, deadline)
-        );
-        std::map<TopicPartition, client::CommittedOffset> back;
-        for (const kafka::MirrorLinkEnd& end : ends) {
-            const auto at = committed.find({end.topic, end.partition_index});
-            if (at == committed.end()) continue;
-            if (at->second.offset <= end.end_offset) continue;
-            client::CommittedOffset lowered;
-            lowered.offset = end.end_offset;
-            back.emplace(at->first, lowered);
+Task<Status> set_groups_back(client::ClusterClient& old_primary, LinkEnds ends, Instant deadline) {
+    SEALANE_CO_TRY(const auto groups, co_await idle_groups(old_primary, ends, deadline));
+    std::map<TopicPartition, Offset> limits;
+    for (const kafka::MirrorLinkEnd& end : ends)
+        limits[{end.topic, end.partition_index}] = end.end_offset;
+    for (const auto& [name, group] : groups) {
+        client::GroupOffsets lowered;
+        for (const auto& [partition, committed] : group.offsets) {
+            const auto limit = limits.find(partition);
+            if (limit != limits.end() && committed.offset > limit->second)
+                lowered[partition].offset = limit->second;
         }
-        if (back.empty()) continue;
-        const Status done = co_await client::commit_offsets(
-            old_writer, group.group_id, std::move(back), {}, deadline
-        );
-        if (!done) co_return fail(done.error().in("group " + group.group_id));
-        ++count;
+        if (lowered.empty()) continue;
+        const Status done =
+            co_await client::commit_offsets(old_primary, name, std::move(lowered), {}, deadline);
+        if (!done) co_return fail(done.error().in("group " + name));
     }
-    co_return count;
+    co_return Status{};
 }
 
 }  // namespace sealane::topology

@@ -4,6 +4,7 @@
 
 #include "common/client/cluster_client.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "topology/links/stranded_groups.hpp"
 
 #include <vector>
 
@@ -27,22 +28,14 @@ using LinkEnds = std::vector<kafka::MirrorLinkEnd>;
     client::ClusterClient& cluster, TopicPartition partition, Offset log_start, Instant deadline
 );
 
-// Fails, naming all of them, while groups that have read the topics have members at the old
-// primary.
-[[nodiscard]] runtime::Task<Status> check_no_readers(
-    client::ClusterClient& old_writer,
-    client::ClusterClient& new_writer,
-    LinkEnds ends,
-    Instant deadline
+// The groups of these topics. Fails while any of them have members, and names all of those.
+[[nodiscard]] runtime::Task<Result<GroupsOfTopics>> idle_groups(
+    client::ClusterClient& old_primary, LinkEnds ends, Instant deadline
 );
 
-// Lowers group offsets that are above the ends, and returns the number of such groups. Begins with
-// check_no_readers().
-[[nodiscard]] runtime::Task<Result<std::int64_t>> set_groups_back(
-    client::ClusterClient& old_writer,
-    client::ClusterClient& new_writer,
-    LinkEnds ends,
-    Instant deadline
+// Lowers group offsets that are above the ends. Fails as idle_groups() does.
+[[nodiscard]] runtime::Task<Status> set_groups_back(
+    client::ClusterClient& old_primary, LinkEnds ends, Instant deadline
 );
 
 }  // namespace sealane::topology

@@ -87,6 +87,18 @@ TEST(LinkStatus, IsNotOkWhileRecordsWaitLongerThanTheRpo) {
     });
 }
 
+TEST(LinkStatus, NamesATopicThatTheMirrorDoesNotSee) {
+    with_replica([](LinkBench& b, ClusterPool& pool) -> Task<void> {
+        co_await take_down(b, b.mirror());
+        co_await b.create("source", "hidden", 1);
+        EXPECT_TRUE(co_await b.produce("source", {"hidden", PartitionId(0)}, "a", 1));
+        co_await b.sleep(6s);
+        const LinkStatus status = co_await status_now(b, pool);
+        EXPECT_EQ(status.verdict, LinkHealth::kLagging);
+        EXPECT_THAT(status.cause, HasSubstr("hidden is not replicated"));
+    });
+}
+
 TEST(LinkStatus, NamesEveryGroupThatStaysAtTheOldPrimary) {
     with_replica([](LinkBench& b, ClusterPool& pool) -> Task<void> {
         client::ClusterClient& source = b.cluster("source");
@@ -98,8 +110,9 @@ TEST(LinkStatus, NamesEveryGroupThatStaysAtTheOldPrimary) {
         client::GroupConsumer audit(source, options);
         for (client::GroupConsumer* group : {&billing, &audit}) {
             const auto records = co_await group->poll(b.soon());
-            EXPECT_TRUE(records && !records->empty() && co_await group->commit(b.soon()));
+            EXPECT_TRUE(records && !records->empty());
         }
+        EXPECT_TRUE(co_await billing.commit(b.soon())) << "audit never commits";
         EXPECT_FALSE((co_await status_now(b, pool)).stranded) << "the source is the primary";
         const auto plan = co_await plan_failover(pool, the_link(), {.force = true}, b.soon());
         EXPECT_TRUE(plan && co_await run_failover(pool, *plan, b.soon()));
@@ -108,12 +121,11 @@ TEST(LinkStatus, NamesEveryGroupThatStaysAtTheOldPrimary) {
             status.stranded.value_or(std::vector<StrandedGroup>()),
             ElementsAre(StrandedGroup{"audit", true}, StrandedGroup{"billing", true})
         );
-        const Status ready =
-            co_await check_no_readers(source, b.cluster("target"), status.ends, b.soon());
+        const auto ready = co_await idle_groups(source, status.ends, b.soon());
         EXPECT_THAT(ready ? "" : ready.error().detail(), HasSubstr("audit, billing"));
         co_await billing.stop();
         co_await audit.stop();
-        EXPECT_TRUE(co_await check_no_readers(source, b.cluster("target"), status.ends, b.soon()));
+        EXPECT_TRUE(co_await idle_groups(source, status.ends, b.soon()));
     });
 }
 

@@ -31,8 +31,8 @@ clusters:
   - {name: source, domain: test, brokers: [{id: 1, listeners: [{name: plain, address: 'source:9092'}]}]}
   - {name: target, domain: test, brokers: [{id: 1, listeners: [{name: plain, address: 'target:9092'}]}]}
 links:
-  - {name: link, from: source, to: target, kind: replica, topics: ['*'], acls: true, detection: 1s}
-  - {name: back, from: target, to: source, kind: replica, topics: ['*'], acls: true, detection: 1s}
+  - {name: link, from: source, to: target, kind: replica, topics: ['*'], groups: ['*'], acls: true, detection: 1s}
+  - {name: back, from: target, to: source, kind: replica, topics: ['*'], groups: ['*'], acls: true, detection: 1s}
 )",
         "pair.yaml"
     );
@@ -81,9 +81,10 @@ class PairOperator {
     }
     // Returns what the operator was asked to confirm.
     Task<std::string> rejoin(std::string name) {
-        const auto plan = co_await plan_rejoin(pool, link(name), b.soon());
+        auto plan = co_await plan_rejoin(pool, link(name), b.soon());
         EXPECT_TRUE(plan) << plan.error().to_string();
         if (!plan) co_return "";
+        co_await add_differences(pool, *plan, b.soon());
         const auto outcome = co_await run_rejoin(pool, *plan, b.soon());
         EXPECT_TRUE(outcome) << outcome.error().to_string();
         co_await b.sleep(30s);
@@ -238,6 +239,48 @@ TEST(Rejoin, WorksByEitherLinkWhenATargetIsAbandonedAfterAFailback) {
             );
         });
     }
+}
+
+TEST(Rejoin, FindsTheDivergenceAfterThreeFailoversWithoutOne) {
+    with_pair([](PairOperator& at) -> Task<void> {
+        (void)co_await at.fail_over("link");
+        EXPECT_TRUE(co_await at.b.produce("target", kLog0, "first", 3));
+        (void)co_await at.fail_over("back");
+        EXPECT_TRUE(co_await at.b.produce("source", kLog0, "second", 4));
+        (void)co_await at.fail_over("link");
+        EXPECT_TRUE(co_await at.b.produce("target", kLog0, "third", 1));
+        (void)co_await at.rejoin("link");
+        co_await at.expect_everywhere(kLog0, {"a0", "a1", "first0", "first1", "first2", "third0"});
+        EXPECT_THAT(
+            co_await at.b.read("source", first_of("salvage.log")),
+            ElementsAre("second0", "second1", "second2", "second3")
+        );
+    });
+}
+
+TEST(Rejoin, NamesSettingsThatItRevertsAndGroupsThatItLeaves) {
+    with_pair([](PairOperator& at) -> Task<void> {
+        LinkBench& b = at.b;
+        for (const char* group : {"deleted", "kept"}) {
+            const client::GroupOffsets offsets{{kLog0, {Offset(1), kNoLeaderEpoch, ""}}};
+            EXPECT_TRUE(
+                co_await client::commit_offsets(b.cluster("source"), group, offsets, {}, b.soon())
+            );
+        }
+        co_await b.sleep(15s);
+        co_await at.interrupt_replication();
+        client::Admin source(b.cluster("source"));
+        const std::vector<client::ConfigChange> changes{{.key = "retention.ms", .value = "9000000"}
+        };
+        EXPECT_TRUE(co_await source.alter_configs({.name = "log"}, changes, b.soon()));
+        (void)co_await at.fail_over("link");
+        client::Admin target(b.cluster("target"));
+        EXPECT_TRUE(co_await target.delete_group("deleted", b.soon()));
+        const std::string plan = co_await at.rejoin("link");
+        EXPECT_THAT(plan, HasSubstr("log has retention.ms=9000000 at source and 604800000"));
+        EXPECT_THAT(plan, HasSubstr("group deleted exists only at source"));
+        EXPECT_THAT(plan, ::testing::Not(HasSubstr("group kept")));
+    });
 }
 
 TEST(Rejoin, GrowsASalvageTopicThatHasTooFewPartitions) {
