@@ -50,7 +50,15 @@ Task<std::int32_t> SourceFence::own_epoch(Instant deadline) {
     request.link_name = context_.half.link;
     const auto told = co_await context_.cluster.send_any(std::move(request), deadline);
     if (!told || told->fences.empty() || !told->fences.front().topics.empty()) co_return 0;
-    co_return told->fences.front().authority_epoch;
+    own_ = told->fences.front().authority_epoch;
+    co_return own_;
+}
+
+Task<bool> SourceFence::has_moved_on(Instant deadline) {
+    const std::int32_t before = own_;
+    const std::int32_t now = co_await own_epoch(deadline);
+    co_return now > std::max(before, newest_.epoch) &&
+        AuthorityEpoch{newest_.epoch}.source_writes();
 }
 
 Task<void> SourceFence::follow(runtime::TaskGroup& tasks) {

@@ -22,6 +22,9 @@ class SourceFence {
     // The authority epoch in which the source writes, once it has taken the right back; 0: it never
     // lost it, or does not tell.
     [[nodiscard]] runtime::Task<std::int32_t> own_epoch(Instant deadline);
+    // Whether the source has passed an authority epoch that the target never took. The target must
+    // learn that in a new session, or its next failover would take that epoch and lose.
+    [[nodiscard]] runtime::Task<bool> has_moved_on(Instant deadline);
 
  private:
     // Until the source has kept the newest word.
@@ -39,6 +42,7 @@ class SourceFence {
     AuthorityWord newest_;
     std::int32_t settled_ = 0;  // authority epoch
     std::int32_t logged_ = 0;   // the same
+    std::int32_t own_ = 0;      // what own_epoch() returned last
     bool following_ = false;
 };
 

@@ -53,6 +53,8 @@ Task<void> SourceSession::topic_loop() {
                 "topics of the source cannot be listed",
                 {{"link", context_.half.link}, {"error", told.error()}}
             );
+        if (told && co_await fence_.has_moved_on(context_.world.now() + kPatience))
+            stream_->close();
         co_await tasks_.sleep(context_.config.topic_interval);
     }
 }

@@ -107,20 +107,20 @@ json::object cluster_row(
 }
 
 std::string next_command(const Link& link, const LinkStatus& status, const std::string& start) {
-    const std::string name = in_quotes(link.name.value);
+    const std::string& name = link.name.value;
     const LinkHealth verdict = status.verdict;
     // Many causes end with what to type.
     constexpr std::string_view kCommand = ": sealane ";
     const auto command = status.cause.rfind(kCommand);
     if (command != std::string::npos) return status.cause.substr(command + 2);
-    if (verdict == LinkHealth::kPaused) return "sealane link resume " + name;
+    if (verdict == LinkHealth::kPaused) return link_command("resume", name);
     if (!status.followed_over.empty()) return link_command("switchover", status.followed_over);
     if (verdict == LinkHealth::kPromoted && link.kind == LinkKind::kReplica &&
         status.writes_at_target())
-        return status.lag_is_known ? "sealane link rejoin " + name : start;
+        return status.lag_is_known ? link_command("rejoin", name) : start;
     if (verdict == LinkHealth::kBroken && status.cause.contains(": recreated at the source"))
-        return "sealane link renew " + name + " " + in_quotes(topic_of(status.cause));
-    if (verdict == LinkHealth::kBroken) return "sealane link verify " + name;
+        return link_command("renew", name) + " " + in_quotes(topic_of(status.cause));
+    if (verdict == LinkHealth::kBroken) return link_command("verify", name);
     if (verdict == LinkHealth::kStalled && status.cause.starts_with("the mirror process"))
         return start;
     // Whoever does not answer is named in front of the reason.

@@ -6,6 +6,7 @@
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/authority_epoch.hpp"
 #include "common/link/fenced_ends.hpp"
+#include "topology/links/link_status.hpp"
 #include "topology/links/link_topics.hpp"
 
 #include <algorithm>
@@ -17,7 +18,6 @@ using runtime::Task;
 using LinkNow = kafka::MirrorLinksResponse::Link;
 
 constexpr Duration kLook = 20ms;
-constexpr Duration kTryAgain = 200ms;
 constexpr Duration kWriterPatience = 1s;
 
 Task<Result<kafka::MirrorLinksResponse>> ask_links(
@@ -34,24 +34,6 @@ Task<Result<LinkNow>> link_now(client::ClusterClient& standby, std::string link,
     co_return answer.links.empty() ? LinkNow{} : answer.links.front();
 }
 
-Task<Result<kafka::AlterMirrorLinkResponse>> alter(
-    client::ClusterClient& cluster, kafka::AlterMirrorLinkRequest request, Instant deadline
-) {
-    while (true) {
-        auto answer = co_await cluster.send_any(request, deadline);
-        if (answer && answer->error_code == ErrorCode::kNone) co_return answer;
-        const Error why = answer ? Error(
-                                       answer->error_code,
-                                       answer->error_message.value_or("link " + request.link_name)
-                                   )
-                                 : answer.error();
-        // The controller may change meanwhile: the next one goes on.
-        const bool passes = is_retriable(why.code()) || why.code() == ErrorCode::kConnectionReset;
-        if (!passes || cluster.world().now() + kTryAgain >= deadline) co_return fail(why);
-        if (!co_await cluster.pause(kTryAgain)) co_return fail(Error::stopped());
-    }
-}
-
 Task<Result<Opened>> promote_standby(
     client::ClusterClient& standby, std::string link, Instant deadline
 ) {
@@ -59,7 +41,9 @@ Task<Result<Opened>> promote_standby(
     request.link_name = std::move(link);
     request.operation = kafka::kLinkPromote;
     request.takes_authority = true;
-    SEALANE_CO_TRY(const auto answer, co_await alter(standby, std::move(request), deadline));
+    SEALANE_CO_TRY(
+        const auto answer, co_await send_link_order(standby, std::move(request), deadline)
+    );
     co_return opened_partitions(answer);
 }
 
@@ -113,7 +97,7 @@ Task<Status> fence(
     request.writer_cluster_id = clusters.standby.metadata().cluster_id();
     request.topics = {part.topic};
     request.planned = planned;
-    const auto answer = co_await alter(clusters.primary, std::move(request), deadline);
+    const auto answer = co_await send_link_order(clusters.primary, std::move(request), deadline);
     if (!answer) co_return fail(answer.error());
     co_return Status{};
 }
@@ -192,7 +176,7 @@ Task<Result<Opened>> move_probes(
     split.operation = kafka::kLinkSplit;
     split.topics = {part.topic};
     split.into = part.name;
-    const auto done = co_await alter(clusters.standby, std::move(split), deadline);
+    const auto done = co_await send_link_order(clusters.standby, std::move(split), deadline);
     if (!done) co_return fail(done.error());
     auto opened = co_await promote_standby(clusters.standby, part.name, deadline);
     if (opened && part.can_fence) SEALANE_CO_CHECK(co_await fence(clusters, part, false, deadline));

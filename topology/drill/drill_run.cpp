@@ -39,6 +39,7 @@ class DrillSession {
           result_(std::move(state)),
           notes_(standby, result_),
           background_(world_),
+          has_opened_(world_.waits()),
           switching_(world_),
           clients_(world_, result_.plan.probes, result_.log, [this] { return note_probes(); }) {}
 
@@ -236,7 +237,7 @@ class DrillSession {
             switchover_, co_await plan_switchover(pool_, link_, world_.now() + kMoveLimit)
         );
         switching_.spawn([this] { return finish_switchover(); });
-        while (!opened_) co_await world_.sleep(2ms);
+        while (!opened_) co_await has_opened_.wait_until(Instant::never());
         co_return *opened_;
     }
 
@@ -251,10 +252,12 @@ class DrillSession {
                     std::to_string(end.end_offset.value)
                 );
             opened_ = std::move(opened);
+            has_opened_.notify_all();
         };
         const auto outcome =
             co_await run_switchover(pool_, *switchover_, kMoveLimit, std::move(hooks));
         if (!outcome) opened_ = fail(outcome.error());
+        has_opened_.notify_all();
         result_.primary_follows = outcome && outcome->source_follows;
     }
 
@@ -362,6 +365,7 @@ class DrillSession {
     std::optional<FailoverPlan> failover_;
     std::optional<SwitchoverPlan> switchover_;
     std::optional<Result<Opened>> opened_;  // by the switchover
+    runtime::Event has_opened_;
     runtime::TaskGroup switching_;
     DrillClients clients_;
     bool is_begun_ = false;  // the phase, by an earlier run of the tool

@@ -65,7 +65,7 @@ Task<LeaseStatus> lease_status(ClusterPool& pool, const Link& link, Instant dead
     if (held->alone) {
         std::string words = from + " accepts writes without a lease until " + to + " has rejoined";
         if (const Link* moved = reverse_link(pool.topology(), link))
-            words += ": sealane link rejoin '" + moved->name.value + "'";
+            words += ": " + link_command("rejoin", moved->name.value);
         co_return LeaseStatus{"alone", std::move(words)};
     }
     if (held->target_left_ms == 0 && held->witness_left_ms == 0)

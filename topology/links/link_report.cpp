@@ -8,6 +8,8 @@
 namespace sealane::topology {
 
 std::string lag_text(const LinkStatus& link) {
+    // After a failover the two logs grow independently, so their difference is no lag.
+    if (link.state == LinkState::kPromoted && link.authority_epoch > 0) return "-";
     if (link.lag_is_known) return count_text(link.lag());
     if (!link.last_lag) return "unknown";
     if (link.last_lag_age_ms == 0) return count_text(*link.last_lag) + " (says the mirror)";

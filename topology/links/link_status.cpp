@@ -35,7 +35,7 @@ std::string stopped_by_topics(
                    bound.target_topic + " --cluster=" + link.to.value;
         if (now->id != bound.source_topic_id)
             return bound.source_topic + ": recreated at the source with a new topic id; to " +
-                   "replicate it: sealane link renew '" + link.name.value + "' " +
+                   "replicate it: " + link_command("renew", link.name.value) + " " +
                    bound.source_topic;
     }
     return "";
@@ -137,9 +137,9 @@ Task<void> judge_way_back(
     status.rests = true;
     status.partitions.clear();
     status.verdict = left ? LinkHealth::kPaused : LinkHealth::kOk;
-    status.cause = left ? link.to.value + " does not follow yet: sealane link rejoin '" +
-                              there->name.value + "'"
-                        : "idle: the primary is " + link.to.value;
+    status.cause =
+        left ? link.to.value + " does not follow yet: " + link_command("rejoin", there->name.value)
+             : "idle: the primary is " + link.to.value;
 }
 
 }  // namespace
@@ -183,7 +183,7 @@ Task<void> explain_authority(
     else if (!status.closed.empty())
         status.cause = "clients write to " + link.from.value + " again, which has abandoned " +
                        link.to.value + "; to let " + link.to.value +
-                       " follow: sealane link rejoin '" + link.name.value + "'";
+                       " follow: " + link_command("rejoin", link.name.value);
     else if (!status.taken_back_by.empty())
         status.cause = "clients write to " + link.from.value + " again, since link " +
                        status.taken_back_by + " has failed back";

@@ -120,6 +120,12 @@ struct LinkStatus {
     std::string_view verb, const std::string& link, std::string_view flags = ""
 );
 
+// Sends an AlterMirrorLink request, again if the controller changes meanwhile. A refusal is an
+// error.
+[[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> send_link_order(
+    client::ClusterClient& cluster, kafka::AlterMirrorLinkRequest request, Instant deadline
+);
+
 // One AlterMirrorLink at the link's target; a refusal is an error. A pause or resume goes to both
 // targets of a link that has two, so that it outlasts a failover.
 [[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> alter_link(

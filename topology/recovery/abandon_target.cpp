@@ -2,6 +2,7 @@
 
 #include "common/client/list_offsets.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/model/quorum.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/lease.hpp"
 
@@ -65,14 +66,58 @@ Task<std::optional<std::int64_t>> records_kept(
     co_return records;
 }
 
+// The name under which an operator fails over from the link's target to its source.
+std::string failover_back_name(const Topology& topology, const Link& link) {
+    const Link* const reverse = reverse_link(topology, link);
+    return reverse != nullptr ? reverse->name.value : link.to.value + "->" + link.from.value;
+}
+
+// Fences the source as a switchover in the unheard epoch would have. That lets open transactions
+// end, and lifting the fence then gives the source a higher epoch than the target can have.
+Task<Status> assume_takeover(ClusterPool& pool, const AbandonPlan& plan, Instant deadline) {
+    const Link& link = plan.link;
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = link.name.value;
+    request.operation = kafka::kLinkFence;
+    request.authority_epoch = plan.unheard_epoch;
+    request.planned = true;
+    request.scope = scope_of(link);
+    request.writer_cluster_id =
+        cluster_id_of(pool.topology(), *pool.topology().find_cluster(link.to.value));
+    // The id of a cluster that was not set up from the topology file is known only to its links.
+    SEALANE_CO_TRY(
+        const auto known, co_await source->send_any(kafka::MirrorLinksRequest{}, deadline)
+    );
+    for (const auto& one : known.links)
+        if (one.name == failover_back_name(pool.topology(), link))
+            request.writer_cluster_id = one.source_cluster_id;
+    SEALANE_CO_CHECK(co_await send_link_order(*source, std::move(request), deadline));
+    co_return Status{};
+}
+
+std::string not_abandoned_text(const Topology& topology, const AbandonPlan& plan) {
+    const std::string& source = plan.link.from.value;
+    const std::string command =
+        link_command("failover", failover_back_name(topology, plan.link), " --force");
+    return plan.link.to.value + " does not answer. If it has taken over and " + source +
+           " has not heard of that, it will fence " + source + " when it is back. To keep " +
+           source + " as the primary, run " + (plan.unheard_epoch > 0 ? "now: " : "then: ") +
+           command;
+}
+
 }  // namespace
+
+Task<bool> target_has_followed(ClusterPool& pool, const Link& link, Instant deadline) {
+    const auto fence = co_await fence_of(pool, link, deadline);
+    co_return fence && *fence && (*fence)->topics.empty() &&
+        AuthorityEpoch{(*fence)->authority_epoch}.source_writes();
+}
 
 Task<Result<AbandonPlan>> plan_abandon_target(
     ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
 ) {
-    const Link* const reverse = reverse_link(pool.topology(), link);
-    const std::string name =
-        reverse != nullptr ? reverse->name.value : link.to.value + "->" + link.from.value;
+    const std::string name = failover_back_name(pool.topology(), link);
     SEALANE_CO_TRY(auto fence, co_await fence_of(pool, link, deadline));
     if (!fence || fence->topics.empty()) {
         co_await tell_of_move(pool, link, deadline);
@@ -83,8 +128,17 @@ Task<Result<AbandonPlan>> plan_abandon_target(
             ErrorCode::kInvalidRequest,
             "link " + name + " has replicated no topic: there is nothing to fail over to"
         );
-    AbandonPlan plan{link, fence->topics.empty(), false, std::nullopt};
-    if (plan.is_done) co_return plan;
+    AbandonPlan plan;
+    plan.link = link;
+    if (fence->topics.empty()) {
+        plan.target_is_lost = pool.silent(link.to.value) != nullptr;
+        // A source that has lifted a fence may have done so in an earlier run of this operation.
+        if (plan.target_is_lost && fence->since == kNoLeaderEpoch)
+            plan.unheard_epoch = AuthorityEpoch{fence->authority_epoch}.next_of_target().value;
+        plan.is_done = plan.unheard_epoch == 0 || !options.force;
+        if (!plan.is_done) SEALANE_CO_CHECK(check_target_is_off(link, options.other_side_is_off));
+        co_return plan;
+    }
     plan.target_is_lost = co_await is_lost(pool, link, deadline);
     if (!plan.target_is_lost && !options.force)
         co_return fail(
@@ -106,18 +160,14 @@ Task<Result<FenceOutcome>> run_abandon_target(
     const Link& link = plan.link;
     const std::string& target = link.to.value;
     if (plan.is_done) {
-        if (pool.silent(target) != nullptr) {
-            FenceOutcome unknown;
-            unknown.text = target + " does not answer. If it has taken over and " +
-                           link.from.value + " has not heard of that, it will fence " +
-                           link.from.value + " when it is back; see `sealane link status` then";
-            co_return unknown;
-        }
+        if (plan.target_is_lost)
+            co_return FenceOutcome{false, not_abandoned_text(pool.topology(), plan)};
         const auto state = co_await link_state(pool, link, deadline);
         const bool fenced = state && !state->writes_at_target();
         co_return FenceOutcome{fenced, target + (fenced ? " is fenced" : " is not fenced yet")};
     }
     SEALANE_CO_CHECK(co_await waive_lease(pool, link, deadline));
+    if (plan.unheard_epoch > 0) SEALANE_CO_CHECK(co_await assume_takeover(pool, plan, deadline));
     SEALANE_CO_CHECK(co_await take_back(pool, link, true, deadline));
     if (plan.target_is_lost) co_return FenceOutcome{false, unfenced_text(pool, target)};
     const auto fence = co_await fence_of(pool, link, deadline);

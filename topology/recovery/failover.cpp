@@ -14,7 +14,6 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kLookAtSource = 100ms;
-constexpr Duration kTryAgain = 500ms;
 constexpr Duration kLastLook = 2s;
 constexpr Duration kCountPatience = 10s;
 
@@ -64,24 +63,6 @@ Task<void> count_loss(ClusterPool& pool, const Link& link, FailoverLoss& loss, I
     }
 }
 
-// The target's controller may change meanwhile: the next one goes on with the promotion.
-Task<Result<kafka::AlterMirrorLinkResponse>> promote_target(
-    ClusterPool& pool, const Link& link, bool source_is_off, Instant deadline
-) {
-    while (true) {
-        kafka::AlterMirrorLinkRequest request;
-        request.link_name = link.name.value;
-        request.operation = kafka::kLinkPromote;
-        request.takes_authority = true;
-        request.source_is_off = source_is_off;
-        auto answer = co_await alter_link(pool, link, std::move(request), deadline);
-        const bool passes = !answer && (is_retriable(answer.error().code()) ||
-                                        answer.error().code() == ErrorCode::kConnectionReset);
-        if (!passes || pool.world().now() + kTryAgain >= deadline) co_return answer;
-        co_await pool.world().sleep(kTryAgain);
-    }
-}
-
 Task<Error> explain_failure(ClusterPool& pool, const Link& link, Error why) {
     if (why.code() == ErrorCode::kPolicyViolation || !link.witness) co_return why;
     const auto state = co_await link_state(pool, link, pool.world().now() + kLastLook);
@@ -126,7 +107,16 @@ Task<Result<FailoverPlan>> plan_failover(
     // offsets at which the two clusters diverged, which the reverse link knows.
     const bool is_left_over = reverse != nullptr && state.taken_back_by == reverse->name.value;
     plan.promotes = plan.has_begun || (!state.bound.empty() && !is_left_over);
-    if (plan.has_begun) co_return plan;
+    if (plan.has_begun) {
+        // The source has rejoined since, so it may have taken over while the target was away.
+        const bool may_be_unheard = reverse != nullptr && pool.silent(link.from.value) != nullptr;
+        if (may_be_unheard && co_await target_has_followed(pool, *reverse, deadline)) {
+            SEALANE_CO_TRY(
+                plan.abandon, co_await plan_abandon_target(pool, *reverse, options, deadline)
+            );
+        }
+        co_return plan;
+    }
     // Topics that the source has created since it took over are replicated, and promoted as usual.
     if ((!plan.promotes || state.awaits_rejoin) && reverse != nullptr) {
         SEALANE_CO_TRY(
@@ -187,7 +177,12 @@ Task<Result<FailoverOutcome>> run_failover(
     }
     if (!plan.promotes) co_return outcome;
     const Instant limit = deadline + link.lease.value_or(Duration(0));
-    auto answer = co_await promote_target(pool, link, plan.options.other_side_is_off, limit);
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = link.name.value;
+    request.operation = kafka::kLinkPromote;
+    request.takes_authority = true;
+    request.source_is_off = plan.options.other_side_is_off;
+    auto answer = co_await alter_link(pool, link, std::move(request), limit);
     if (!answer) co_return fail(co_await explain_failure(pool, link, answer.error()));
     outcome.promoted = *std::move(answer);
     if (plan.abandon && plan.abandon->target_is_lost) co_return outcome;

@@ -58,6 +58,11 @@ std::string abandon_text(const AbandonPlan& plan) {
     const std::string& source = plan.link.from.value;
     const std::string& target = plan.link.to.value;
     std::string text = target + (plan.target_is_lost ? " does not answer.\n" : " answers.\n");
+    if (plan.unheard_epoch > 0)
+        return text + source + " is not fenced, and stays the primary. If " + target +
+               " has taken over, everything that clients wrote to it since then is lost.\n"
+               "Lost records stay on the disks of " +
+               target + ", and can be salvaged when it is back.\n";
     text += "Lost: everything that clients wrote to " + target + " since it took over, because " +
             source + " has not rejoined.\n" + source + " continues from where it was fenced";
     if (plan.records_kept)

@@ -9,6 +9,13 @@ namespace sealane::topology {
 
 using runtime::Task;
 
+kafka::TopicScope scope_of(const Link& link) {
+    NameSet topics = NameSet::of(link.topics);
+    kafka::TopicScope scope;
+    scope.patterns.push_back({std::move(topics.include), std::move(topics.exclude)});
+    return scope;
+}
+
 Task<FenceOutcome> fence_source(ClusterPool& pool, const Link& link, Instant deadline) {
     const std::string& from = link.from.value;
     if (pool.silent(from) == nullptr) co_await pool.call({from}, deadline);
@@ -25,11 +32,7 @@ Task<FenceOutcome> fence_source(ClusterPool& pool, const Link& link, Instant dea
     request.writer_cluster_id = (*target)->metadata().cluster_id();
     request.topics = state->bound;
     request.ends = state->ends;
-    request.scope = state->scope;
-    if (request.scope.empty()) {
-        NameSet topics = NameSet::of(link.topics);
-        request.scope.patterns.push_back({std::move(topics.include), std::move(topics.exclude)});
-    }
+    request.scope = state->scope.empty() ? scope_of(link) : state->scope;
     const auto answer = co_await (*source)->send_any(std::move(request), deadline);
     if (answer && answer->error_code == ErrorCode::kNone)
         co_return FenceOutcome{true, from + " is fenced", answer->fenced};
@@ -65,9 +68,8 @@ Task<Status> take_back(ClusterPool& pool, const Link& link, bool also_taken, Ins
     request.operation = kafka::kLinkFence;
     request.authority_epoch = fence->authority_epoch + 1;
     request.writer_cluster_id = known.cluster_id;
-    SEALANE_CO_TRY(const auto answer, co_await source->send_any(std::move(request), deadline));
-    if (answer.error_code == ErrorCode::kNone) co_return Status{};
-    co_return fail(answer.error_code, answer.error_message.value_or(link.from.value));
+    SEALANE_CO_CHECK(co_await send_link_order(*source, std::move(request), deadline));
+    co_return Status{};
 }
 
 }  // namespace sealane::topology

@@ -13,6 +13,9 @@ struct FenceOutcome {
     std::vector<kafka::MirrorLinkTopic> topics = {};
 };
 
+// The link's patterns, as a fence stores them.
+[[nodiscard]] kafka::TopicScope scope_of(const Link& link);
+
 // Sends the target's authority epoch to the source, which persists it.
 [[nodiscard]] runtime::Task<FenceOutcome> fence_source(
     ClusterPool& pool, const Link& link, Instant deadline

@@ -1,6 +1,7 @@
 #include "topology/recovery/promotion.hpp"
 
-#include "common/client/admin.hpp"
+#include "common/client/list_offsets.hpp"
+#include "topology/links/link_lag.hpp"
 #include "topology/links/mirror_word.hpp"
 
 #include <algorithm>
@@ -16,13 +17,10 @@ constexpr Duration kSourcePatience = 10s;
 Task<Result<MissingAtTarget>> ask_source(
     client::ClusterClient& source, const Link& link, const Answer& answer, Instant deadline
 ) {
-    client::Admin admin(source);
-    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
+    SEALANE_CO_TRY(const auto topics, co_await carried_topics(source, link, deadline));
     MissingAtTarget missing;
     std::map<TopicPartition, client::StartAt> asked;
     for (const client::TopicInfo& topic : topics) {
-        if (topic.internal || topic.name.starts_with("__") || !link.topics.selects(topic.name))
-            continue;
         const bool opened = std::ranges::any_of(answer.promoted, [&topic](const auto& one) {
             return one.topic == topic.name;
         });
