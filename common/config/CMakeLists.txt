@@ -7,3 +7,10 @@ sealane_library(sealane_config
     SOURCES codec.cpp object_reader.cpp yaml.cpp yaml_text.cpp
     DEPS sealane_base sealane_config_values)
 target_link_libraries(sealane_config PRIVATE yaml-cpp)
+# What the mirror and the command line know about a link's topics. Brokers link neither library.
+sealane_core_library(sealane_link_settings
+    SOURCES topic_naming.cpp topic_policy.cpp
+    DEPS sealane_config_values)
+sealane_library(sealane_link_keys
+    SOURCES link_keys.cpp
+    DEPS sealane_config sealane_link_settings)

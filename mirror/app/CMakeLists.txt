@@ -5,7 +5,7 @@ sealane_client_library(sealane_mirror
 sealane_library(sealane_mirror_config_file
     SOURCES config_file.cpp mirrormaker_file.cpp mirrormaker_keys.cpp name_patterns.cpp
             topology_text.cpp
-    DEPS sealane_mirror sealane_config)
+    DEPS sealane_mirror sealane_config sealane_link_keys)
 # What --check_config looks into.
 sealane_library(sealane_mirror_named_files
     SOURCES named_files.cpp

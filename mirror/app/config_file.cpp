@@ -1,6 +1,7 @@
 #include "mirror/app/config_file.hpp"
 
 #include "common/config/endpoint.hpp"
+#include "common/config/link_keys.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/properties.hpp"
 #include "common/config/yaml.hpp"
@@ -193,6 +194,9 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("on.gap", half.on_gap);
     reader.optional("group.prefix", half.group_prefix);
     reader.optional("target.topic", half.target_topic);
+    half.renames = config::read_renames(reader);
+    half.topic_policy = config::read_topic_policy(reader, '.');
+    half.bandwidth = config::read_bandwidth(reader);
     reader.optional("standby", half.standby);
     reader.optional("other.socket", half.other_socket);
     reader.optional("other.peer", half.other_peer, config::not_empty());

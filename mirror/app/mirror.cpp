@@ -104,6 +104,8 @@ class Mirror::Impl final : public runtime::MetricSource {
     Task<Status> change(MirrorConfig next) {
         SEALANE_CO_CHECK(validate(next));
         SEALANE_CO_CHECK(check_same_process(config(), next));
+        change_bandwidths(producers_, next);
+        change_bandwidths(consumers_, next);
         const auto stays = [this, &next](const HalfConfig& half) {
             return std::ranges::find(next.halves, half) != next.halves.end() &&
                    find_access(config(), half.cluster) == find_access(next, half.cluster);
@@ -271,6 +273,23 @@ class Mirror::Impl final : public runtime::MetricSource {
         producers_.push_back({half, std::make_unique<ProducerHalf>(context, ledger_)});
         producers_.back().side->start();
         co_return Status{};
+    }
+    // A half in which only the limit has changed keeps running.
+    template <class Side>
+    static void change_bandwidths(
+        std::vector<RunningHalf<Side>>& halves, const MirrorConfig& next
+    ) {
+        for (RunningHalf<Side>& half : halves) {
+            for (const HalfConfig& wanted : next.halves) {
+                if (wanted.link != half.config.link || wanted.bandwidth == half.config.bandwidth)
+                    continue;
+                HalfConfig changed = half.config;
+                changed.bandwidth = wanted.bandwidth;
+                if (changed != wanted) continue;
+                half.config = std::move(changed);
+                half.side->set_bandwidth(wanted.bandwidth);
+            }
+        }
     }
     // Who asks for the status meanwhile finds those that stay.
     template <class Side, class Stays>

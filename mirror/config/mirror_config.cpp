@@ -90,6 +90,27 @@ Status validate_target_pair(const HalfConfig& half) {
     return {};
 }
 
+Status validate_topic_keys(const HalfConfig& half) {
+    const bool shapes_topics = half.topic_policy != config::TopicPolicy{} || !half.renames.empty();
+    if (shapes_topics && half.role != HalfRole::kProducer)
+        return bad(
+            half,
+            "topic.config, replication.factor, alter.shared.topics and rename apply at the target; "
+            "move them to the producer half"
+        );
+    if (half.kind == LinkKind::kReplica && !half.renames.empty())
+        return bad(half, "a replica keeps the topic's name; remove rename");
+    if (half.kind == LinkKind::kReplica && half.topic_policy.alter_shared)
+        return bad(half, "a replica has no local producers; remove alter.shared.topics");
+    if (half.acls && half.target_topic.contains("{topic}") && half.naming().merges())
+        return bad(
+            half,
+            "rename merges topics, so a principal that may read one of them would read all: remove "
+            "acls, or give each topic its own name"
+        );
+    return {};
+}
+
 Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
     if (half.link.empty()) return fail(ErrorCode::kBadConfig, "a half without a link's name");
     const bool known = std::ranges::any_of(config.clusters, [&half](const ClusterAccess& cluster) {
@@ -101,6 +122,7 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
     SEALANE_CHECK(validate_meeting(half, config));
     SEALANE_CHECK(validate_lease(half, config));
     SEALANE_CHECK(validate_target_pair(half));
+    SEALANE_CHECK(validate_topic_keys(half));
     if (half.topics_include.empty())
         return bad(half, "no topics are included; write topics: {include: [\"*\"]}");
     if (half.queue_bytes < kQueueBytesMin)
@@ -132,11 +154,7 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
 }  // namespace
 
 std::string HalfConfig::target_topic_of(const std::string& source_topic) const {
-    constexpr std::string_view kPlaceholder = "{topic}";
-    std::string name = target_topic;
-    if (const auto at = name.find(kPlaceholder); at != std::string::npos)
-        name.replace(at, kPlaceholder.size(), source_topic);
-    return name;
+    return naming().target_of(source_topic);
 }
 
 std::string HalfConfig::own_target() const {

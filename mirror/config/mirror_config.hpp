@@ -8,6 +8,8 @@
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
 #include "common/client/sasl.hpp"
+#include "common/config/topic_naming.hpp"
+#include "common/config/topic_policy.hpp"
 #include "common/identity/principal_rules.hpp"
 #include "common/runtime/network.hpp"
 #include "mirror/config/link_kind.hpp"
@@ -93,6 +95,11 @@ struct HalfConfig {
     // Producer half: name of the source topic's target, "{topic}" stands for the source's name.
     // Aggregate links only; a replica keeps the name.
     std::string target_topic = "{topic}";
+    std::vector<config::RenameRule> renames = {};  // they take precedence over `target_topic`
+    config::TopicPolicy topic_policy = {};         // producer half
+    // Record bytes per second; 0: no limit. If both halves set one, the lower applies. It can
+    // change while the half runs.
+    std::int64_t bandwidth = 0;
     // Consumer half: after a small fetch the next waits so long. A fetch, and the append that it
     // ends in, cost nearly the same whatever they hold.
     Duration linger = std::chrono::milliseconds(2);
@@ -121,7 +128,8 @@ struct HalfConfig {
     std::optional<runtime::Endpoint> witness_socket = std::nullopt;
     std::string witness_peer = {};
     [[nodiscard]] std::int32_t lease_ms() const { return static_cast<std::int32_t>(to_ms(lease)); }
-    // The name at the target of a source topic, or of a pattern for source topics.
+    [[nodiscard]] config::TopicNaming naming() const { return {renames, target_topic}; }
+    // The name at the target of a source topic.
     [[nodiscard]] std::string target_topic_of(const std::string& source_topic) const;
     // The cluster of `target_pair` that this half works for, and the other one. Both are empty for
     // a link with one target.

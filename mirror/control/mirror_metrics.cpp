@@ -100,6 +100,24 @@ void collect_link(const LinkStatus& link, runtime::MetricSink& sink) {
         number(link.gaps),
         {{"link", name}}
     );
+    sink.gauge(
+        "sealane_mirror_bandwidth_limit_bytes",
+        "The link's bandwidth limit in bytes per second; 0: it has none.",
+        number(link.bandwidth_limit),
+        {{"link", name}}
+    );
+    sink.gauge(
+        "sealane_mirror_link_throttled",
+        "1 while records wait because of the bandwidth limit.",
+        link.throttled ? 1 : 0,
+        {{"link", name}}
+    );
+    sink.gauge(
+        "sealane_mirror_link_warnings",
+        "Warnings in the link's status, such as different partition counts.",
+        number(std::ssize(link.warnings)),
+        {{"link", name}}
+    );
     const auto stopped =
         std::ranges::count(link.partitions, Verdict::kBroken, &PartitionStatus::verdict);
     sink.gauge(

@@ -9,6 +9,9 @@ namespace {
 
 namespace json = boost::json;
 
+// The page /links has the warnings of all topics.
+constexpr std::size_t kMostWarnings = 10;
+
 // A lag that is not known is null; what was known last stands beside it, with its age.
 void put_lag(json::object& out, const LagStatus& lag) {
     const auto put = [&out](std::string_view name, const std::optional<Lag>& from) {
@@ -55,6 +58,17 @@ json::object head_of(const LinkStatus& link) {
     out["copied_bytes"] = link.copied_bytes;
     out["queued_bytes"] = link.queued_bytes;
     out["gaps"] = link.gaps;
+    out["bandwidth_limit"] =
+        link.bandwidth_limit > 0 ? json::value(link.bandwidth_limit) : json::value(nullptr);
+    out["throttled"] = link.throttled;
+    json::array warnings;
+    for (const std::string& warning : link.warnings)
+        if (warnings.size() < kMostWarnings) warnings.emplace_back(warning);
+    if (const std::size_t more = link.warnings.size() - warnings.size(); more > 0)
+        warnings.emplace_back(
+            std::to_string(more) + " more warnings are on the mirror's page /links"
+        );
+    out["warnings"] = std::move(warnings);
     return out;
 }
 

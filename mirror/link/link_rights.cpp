@@ -1,6 +1,7 @@
 #include "mirror/link/link_rights.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 namespace sealane::mirror {
@@ -12,7 +13,6 @@ using identity::PatternType;
 using identity::ResourceType;
 
 constexpr std::string_view kUser = "User:";
-constexpr std::string_view kTopic = "{topic}";
 
 // A literal "*" stands for every name, as a prefix without letters does.
 std::optional<std::string> prefix_of(const AclEntry& entry) {
@@ -50,7 +50,11 @@ std::optional<AclOperation> operation_at_target(const AclEntry& entry, LinkKind 
 
 class Renamer {
  public:
-    Renamer(const RightsRules& rules, const TakenNames& names) : rules_(rules), names_(names) {}
+    Renamer(const RightsRules& rules, const TakenNames& names)
+        : rules_(rules), names_(names), naming_(rules.renames, rules.target_topic) {
+        for (const std::string& topic : names.carried_topics)
+            sources_[naming_.target_of(topic)].insert(topic);
+    }
 
     // One entry of the source as the entries of the target that say the same of what is carried.
     void add(const AclEntry& entry, std::set<AclEntry>& wanted) const {
@@ -67,14 +71,16 @@ class Renamer {
         const NameFilter& filter = is_topic ? names_.topics : names_.groups;
         const auto prefix = prefix_of(entry);
         if (!prefix) {
-            if (!filter.takes(entry.resource_name)) return;
+            if (!filter.takes(entry.resource_name) || reveals_others(entry, entry.resource_name))
+                return;
             one.resource_name = renamed(entry.resource_name, is_topic);
             wanted.insert(std::move(one));
             return;
         }
         one.pattern_type = PatternType::kLiteral;
         for (const std::string& name : is_topic ? names_.carried_topics : names_.carried_groups) {
-            if (!name.starts_with(*prefix) || !filter.takes(name)) continue;
+            if (!name.starts_with(*prefix) || !filter.takes(name) || reveals_others(entry, name))
+                continue;
             one.resource_name = renamed(name, is_topic);
             wanted.insert(one);
         }
@@ -82,15 +88,20 @@ class Renamer {
 
  private:
     [[nodiscard]] std::string renamed(const std::string& name, bool is_topic) const {
-        if (!is_topic) return rules_.group_prefix + name;
-        std::string made = rules_.target_topic;
-        if (const auto at = made.find(kTopic); at != std::string::npos)
-            made.replace(at, kTopic.size(), name);
-        return made;
+        return is_topic ? naming_.target_of(name) : rules_.group_prefix + name;
+    }
+    // Whether the target name of this topic is also that of another one.
+    [[nodiscard]] bool reveals_others(const AclEntry& entry, const std::string& name) const {
+        if (entry.resource_type != ResourceType::kTopic || entry.permission == AclPermission::kDeny)
+            return false;
+        const auto found = sources_.find(naming_.target_of(name));
+        return found != sources_.end() && found->second.size() > found->second.count(name);
     }
 
     const RightsRules& rules_;
     const TakenNames& names_;
+    config::TopicNaming naming_;
+    std::map<std::string, std::set<std::string>> sources_;  // replicated topics by target name
 };
 
 }  // namespace
@@ -138,20 +149,17 @@ std::vector<kafka::LinkRight> rights_that_leave(
 }
 
 void add_names_of(const std::set<AclEntry>& owned, const RightsRules& rules, TakenNames& names) {
-    const std::size_t at = rules.target_topic.find(kTopic);
-    const std::string before = rules.target_topic.substr(0, at);
-    const std::string behind =
-        at == std::string::npos ? "" : rules.target_topic.substr(at + kTopic.size());
+    const config::TopicNaming naming(rules.renames, rules.target_topic);
     for (const AclEntry& entry : owned) {
-        const bool is_topic = entry.resource_type == ResourceType::kTopic;
-        const std::string& front = is_topic ? before : rules.group_prefix;
-        const std::string end = is_topic ? behind : "";
         const std::string& name = entry.resource_name;
-        const bool fits = name.size() > front.size() + end.size() && name.starts_with(front) &&
-                          name.ends_with(end);
-        if (!fits) continue;
-        (is_topic ? names.carried_topics : names.carried_groups)
-            .push_back(name.substr(front.size(), name.size() - front.size() - end.size()));
+        if (entry.resource_type == ResourceType::kTopic) {
+            std::vector<std::string> sources = naming.sources_of(name);
+            std::erase_if(sources, [&names](const auto& one) { return !names.topics.takes(one); });
+            if (sources.size() == 1) names.carried_topics.push_back(std::move(sources.front()));
+        } else if (name.size() > rules.group_prefix.size() &&
+                   name.starts_with(rules.group_prefix)) {
+            names.carried_groups.push_back(name.substr(rules.group_prefix.size()));
+        }
     }
 }
 

@@ -4,6 +4,7 @@
 // many names become one for each that is carried (the target has others that begin so), and whoever
 // may write at one source of an aggregate may not write there. A core.
 
+#include "common/config/topic_naming.hpp"
 #include "common/identity/acl.hpp"
 #include "common/identity/principal_rules.hpp"
 #include "common/kafka/records/link_note.hpp"
@@ -39,6 +40,7 @@ struct RightsRules {
     std::string target_topic;  // with {topic} for the source's name
     std::string group_prefix;
     identity::PrincipalRules principals;  // who is who at the target
+    std::vector<config::RenameRule> renames = {};
 };
 struct TakenNames {
     const NameFilter& topics;

@@ -90,7 +90,12 @@ struct LinkStatus {
     std::int64_t copied_records = 0;
     std::int64_t copied_bytes = 0;
     std::int64_t queued_bytes = 0;
-    std::int64_t gaps = 0;  // entries written to the ledger
+    std::int64_t gaps = 0;             // entries written to the ledger
+    std::int64_t bandwidth_limit = 0;  // bytes per second; 0: none
+    bool throttled = false;            // records are waiting because of the limit
+    // What an operator should know although the link replicates, such as different partition
+    // counts.
+    std::vector<std::string> warnings;
     std::vector<TopicStatus> topics;
     std::vector<PartitionStatus> partitions;
     std::vector<GroupStatus> groups;

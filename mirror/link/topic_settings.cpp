@@ -1,36 +1,14 @@
 #include "mirror/link/topic_settings.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace sealane::mirror {
 namespace {
 
-struct Carried {
-    std::string_view name;
-    bool form = false;  // how records are kept, not how much of them
-};
-
-constexpr std::array<Carried, 14> kCarried = {{
-    {"cleanup.policy", true},
-    {"compression.type", true},
-    {"delete.retention.ms", true},
-    {"max.compaction.lag.ms", true},
-    {"max.message.bytes"},
-    {kTimesAhead, true},
-    {"message.timestamp.type", true},
-    {"min.cleanable.dirty.ratio", true},
-    {"min.compaction.lag.ms", true},
-    {"retention.bytes"},
-    {"retention.ms"},
-    {"sealane.flush"},
-    {"segment.bytes"},
-    {"segment.ms"},
-}};
-
-const Carried* find(std::string_view name) {
-    const auto found = std::ranges::find(kCarried, name, &Carried::name);
-    return found == kCarried.end() ? nullptr : &*found;
+const config::ReplicatedSetting* replicated_setting(std::string_view name) {
+    const auto& all = config::kReplicatedSettings;
+    const auto found = std::ranges::find(all, name, &config::ReplicatedSetting::name);
+    return found == all.end() ? nullptr : &*found;
 }
 
 const std::string* value_in(const std::vector<Topics::Config>& configs, std::string_view name) {
@@ -43,11 +21,21 @@ bool differs(const Topics::Config& wanted, const TargetSettings& there) {
     return found == there.end() || found->second.value != wanted.value;
 }
 
+// The source's settings without what another link has overridden there.
+std::vector<Topics::Config> original_settings(const Topics::Topic& source) {
+    std::vector<Topics::Config> settings;
+    for (const Topics::Config& setting : source.configs)
+        if (value_in(source.local_configs, setting.name) == nullptr) settings.push_back(setting);
+    for (const Topics::Config& setting : source.local_configs)
+        if (!setting.value.empty()) settings.push_back(setting);
+    return settings;
+}
+
 }  // namespace
 
 std::vector<std::string> carried_setting_names() {
     std::vector<std::string> names;
-    for (const Carried& one : kCarried) names.emplace_back(one.name);
+    for (const auto& one : config::kReplicatedSettings) names.emplace_back(one.name);
     return names;
 }
 
@@ -57,10 +45,41 @@ std::vector<Topics::Config> carried_settings(
     std::vector<Topics::Config> carried;
     std::ranges::copy_if(source, std::back_inserter(carried), [target](const auto& config) {
         const bool known = target == TargetKind::kSealane || !config.name.starts_with("sealane.");
-        return known && find(config.name) != nullptr;
+        return known && replicated_setting(config.name) != nullptr;
     });
     std::ranges::sort(carried, {}, &Topics::Config::name);
     return carried;
+}
+
+std::vector<Topics::Config> wanted_settings(
+    const Topics::Topic& source, const config::TopicPolicy& policy, const TargetTraits& target
+) {
+    std::map<std::string, std::string> values;
+    for (Topics::Config& setting : carried_settings(original_settings(source), target.kind))
+        values[setting.name] = std::move(setting.value);
+    if (target.limits_times) values[std::string(kTimesAhead)] = std::to_string(INT64_MAX);
+    // With LogAppendTime such a target would replace the source's timestamps. In Apache Kafka that
+    // may also be the cluster's default.
+    if (!target.keeps_timestamps) values.erase(std::string(kTimestampType));
+    if (target.kind == TargetKind::kForeign) values[std::string(kTimestampType)] = "CreateTime";
+    std::erase_if(values, [&policy](const auto& entry) { return policy.excludes(entry.first); });
+    for (const auto& [name, value] : policy.overrides) values[name] = value;
+    std::vector<Topics::Config> wanted;
+    for (auto& [name, value] : values) wanted.push_back({name, std::move(value)});
+    return wanted;
+}
+
+std::vector<Topics::Config> local_settings(
+    const Topics::Topic& source, const config::TopicPolicy& policy
+) {
+    const std::vector<Topics::Config> original = original_settings(source);
+    std::vector<Topics::Config> local;
+    for (const config::ReplicatedSetting& setting : config::kReplicatedSettings) {
+        if (policy.follows(setting.name)) continue;
+        const std::string* value = value_in(original, setting.name);
+        local.push_back({std::string(setting.name), value == nullptr ? "" : *value});
+    }
+    return local;
 }
 
 bool compacts(const std::vector<Topics::Config>& settings) {
@@ -75,7 +94,7 @@ std::vector<SettingChange> to_be_equal(
     for (const Topics::Config& config : wanted)
         if (differs(config, there)) changes.push_back({config.name, config.value});
     for (const auto& [name, setting] : there)
-        if (setting.own && find(name) != nullptr && value_in(wanted, name) == nullptr)
+        if (setting.own && replicated_setting(name) != nullptr && value_in(wanted, name) == nullptr)
             changes.push_back({name, std::nullopt});
     return changes;
 }
@@ -98,7 +117,37 @@ std::vector<SettingChange> to_fit(
     const std::vector<Topics::Config>& wanted, const TargetSettings& there
 ) {
     std::vector<SettingChange> changes = to_be_equal(wanted, there);
-    std::erase_if(changes, [](const SettingChange& change) { return !find(change.name)->form; });
+    std::erase_if(changes, [](const SettingChange& change) {
+        const config::ReplicatedSetting* setting = replicated_setting(change.name);
+        return setting == nullptr || !setting->is_format;
+    });
+    return changes;
+}
+
+void keep_following(
+    std::vector<SettingChange>& changes,
+    const Topics::Topic& source,
+    const config::TopicPolicy& policy,
+    const TargetSettings& there
+) {
+    std::erase_if(changes, [&](const SettingChange& change) {
+        if (!policy.follows(change.name)) return true;
+        if (value_in(source.local_configs, change.name) != nullptr) return true;
+        const auto found = there.find(change.name);
+        if (found == there.end()) return false;
+        return change.value ? *change.value == found->second.value : !found->second.own;
+    });
+}
+
+std::vector<SettingChange> to_override(
+    const config::TopicPolicy& policy, const TargetSettings& there
+) {
+    std::vector<SettingChange> changes;
+    for (const auto& [name, value] : policy.overrides) {
+        const auto found = there.find(name);
+        if (found == there.end() || !found->second.own || found->second.value != value)
+            changes.push_back({name, value});
+    }
     return changes;
 }
 

@@ -3,6 +3,7 @@
 // Carried is what a reader can see: what is kept, for how long, in which form. Who replicates where
 // is each cluster's own. A core.
 
+#include "common/config/topic_policy.hpp"
 #include "mirror/link/link_types.hpp"
 
 #include <map>
@@ -18,11 +19,27 @@ enum class TargetKind { kSealane, kForeign };
 // How far ahead of a broker's clock records may be dated; in the copy as far as they like, since
 // the source has taken them.
 inline constexpr std::string_view kTimesAhead = "message.timestamp.after.max.ms";
+inline constexpr std::string_view kTimestampType = "message.timestamp.type";
 
 [[nodiscard]] std::vector<std::string> carried_setting_names();
 // Of those set at the source, by name.
 [[nodiscard]] std::vector<Topics::Config> carried_settings(
     const std::vector<Topics::Config>& source, TargetKind target
+);
+
+struct TargetTraits {
+    TargetKind kind = TargetKind::kSealane;
+    bool limits_times = false;     // it has the setting kTimesAhead, and applies it to the link
+    bool keeps_timestamps = true;  // it never stamps the link's records again
+};
+// The settings of a new copy of the topic, by name.
+[[nodiscard]] std::vector<Topics::Config> wanted_settings(
+    const Topics::Topic& source, const config::TopicPolicy& policy, const TargetTraits& target
+);
+// The settings in which a replica may differ from its source under `policy`, with the source's
+// values, as Topics::Topic::local_configs has them.
+[[nodiscard]] std::vector<Topics::Config> local_settings(
+    const Topics::Topic& source, const config::TopicPolicy& policy
 );
 
 // Whether a topic with these settings is compacted.
@@ -54,6 +71,17 @@ struct SettingChange {
 // for how long is left as it is.
 [[nodiscard]] std::vector<SettingChange> to_fit(
     const std::vector<Topics::Config>& wanted, const TargetSettings& there
+);
+// Removes the changes that the link must not take from the source, and those without effect.
+void keep_following(
+    std::vector<SettingChange>& changes,
+    const Topics::Topic& source,
+    const config::TopicPolicy& policy,
+    const TargetSettings& there
+);
+// Sets the overrides that the target lacks, whoever changed them.
+[[nodiscard]] std::vector<SettingChange> to_override(
+    const config::TopicPolicy& policy, const TargetSettings& there
 );
 
 }  // namespace sealane::mirror

@@ -56,6 +56,7 @@ class ConsumerHalf {
     [[nodiscard]] NearEnd join();
     // The same for one that has come over the network and is who it should be.
     void take(std::unique_ptr<runtime::Stream> stream) { begin(std::move(stream)); }
+    void set_bandwidth(std::int64_t limit) { context_.half.bandwidth = limit; }
     [[nodiscard]] ConsumerHalfStatus status() const;
     [[nodiscard]] runtime::Endpoint local() const;
 

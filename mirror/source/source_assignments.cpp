@@ -245,7 +245,8 @@ void SourceSession::begin_reading(Assigned& assigned, const LogExtent& log, Offs
     assigned.asked = false;
     assigned.trouble.clear();
     assigned.backoff.reset();
-    consumer_.assign({what.topic, what.partition}, StartAt::at(from, what.last_epoch));
+    assigned.unsent = StartAt::at(from, what.last_epoch);
+    consumer_->assign({what.topic, what.partition}, assigned.unsent);
 }
 
 // The target may have records that only the other cluster of the pair had when this one took over:

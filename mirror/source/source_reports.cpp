@@ -34,6 +34,7 @@ void SourceSession::ping(Farewell farewell, LeaseWord lease) {
     ping.lease = std::move(lease);
     if (pair_) ping.pair = pair_->word();
     ping.other_target = other_target();
+    ping.bandwidth = {bandwidth_limit(), limiter_.is_throttled(context_.world.now())};
     stream_->send(ping);
 }
 
@@ -126,7 +127,11 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
         topics.topics.push_back(std::move(topic));
     }
     SEALANE_CO_CHECK(co_await find_reverse_links(topics));
-    co_await read_settings(topics, with_configs);
+    SEALANE_CO_CHECK(co_await local_settings_.add_to(topics, context_.world.now() + kPatience));
+    // Settings that were read at a standby may hold an override that has been removed since.
+    const bool role_changed =
+        std::exchange(reverse_links_, topics.reverse_links) != topics.reverse_links;
+    co_await read_settings(topics, with_configs || role_changed);
     for (Topics::Topic& topic : topics.topics) {
         const auto known = configs_.find(topic.name);
         topic.settings_unknown = known == configs_.end();
@@ -150,7 +155,7 @@ void SourceSession::tell_ends() {
     for (const auto& [topic, partitions] : told_topics_) {
         for (std::int32_t i = 0; i < partitions; ++i) {
             const TopicPartition partition{topic, PartitionId(i)};
-            if (const auto end = consumer_.end(partition, lately)) {
+            if (const auto end = consumer_->end(partition, lately)) {
                 tell_end(partition, *end);
                 continue;
             }

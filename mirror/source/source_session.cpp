@@ -1,5 +1,6 @@
-// SourceSession: greeting and the data path. How assignments begin is in source_assignments.cpp,
-// what it tells beside (topics, ends, groups) in source_reports.cpp.
+// SourceSession: the greeting, and frames from the target side. How assignments begin is in
+// source_assignments.cpp, the data path in source_records.cpp, and reports of topics, log ends and
+// groups in source_reports.cpp.
 
 #include "mirror/source/source_session.hpp"
 
@@ -7,40 +8,14 @@
 
 namespace sealane::mirror {
 
-using client::FetchedPartition;
 using runtime::Task;
 
 namespace {
 
 // Of a greeting, so that the other half hears in time that the source is lost.
 constexpr Duration kFirstPatience = 1s;
-// What a frame holds is appended whole, also over a slow line.
-constexpr std::size_t kDataFrameBytes = 512U << 10U;
 constexpr int kFailuresInARow = 10;
 constexpr Duration kFailurePause = 100ms;
-
-// A replica is the source's log, open transactions included; an aggregate has no place for those.
-client::ConsumerOptions consumer_options(const HalfConfig& half) {
-    client::ConsumerOptions options;
-    if (half.kind == LinkKind::kAggregate) options.isolation = client::Isolation::kReadCommitted;
-    options.max_wait = 250ms;
-    options.quiet_wait = 1s;
-    options.gather = half.linger;
-    options.buffer_bytes = 16U << 20U;
-    return options;
-}
-
-// All batches in one slice. Those of one fetch lie side by side in its block and are not copied:
-// the slice keeps them alive.
-BufferSlice one_slice(BufferChain batches) {
-    const auto& parts = batches.slices();
-    for (std::size_t i = 1; i < parts.size(); ++i) {
-        if (parts[i - 1].data() + parts[i - 1].size() != parts[i].data()) return batches.joined();
-    }
-    const ByteView all(parts.front().data(), batches.size());
-    auto owner = std::make_shared<BufferChain>(std::move(batches));
-    return {std::shared_ptr<const std::byte[]>(std::move(owner), all.data()), all};
-}
 
 }  // namespace
 
@@ -52,7 +27,8 @@ SourceSession::SourceSession(
       log_(context.world.log("mirror.source")),
       tasks_(context.world),
       stream_(frames_over(context.world, tasks_, std::move(meeting))),
-      consumer_(context.cluster, consumer_options(context.half)),
+      consumer_(make_consumer()),
+      local_settings_(context.cluster),
       admin_(context.cluster),
       topics_(context.half.topics_include, context.half.topics_exclude),
       groups_(context.half.groups_include, context.half.groups_exclude),
@@ -99,7 +75,7 @@ Task<Status> SourceSession::run() {
     }
     co_await stream_->flush(context_.world.now() + 1s);
     tasks_.stop();
-    co_await consumer_.stop();
+    co_await consumer_->stop();
     co_await tasks_.join();
     greeted_ = false;
     co_return status;
@@ -224,7 +200,7 @@ Status SourceSession::take(const Frame& frame) {
         if (!topics_.takes(what->topic) || !asked_topics_.takes(what->topic))
             return fail(ErrorCode::kMalformed, "assignment of a topic that may not leave");
         const TopicPartition partition{what->topic, what->partition};
-        consumer_.unassign(partition);
+        consumer_->unassign(partition);
         assigned_.insert_or_assign(partition, Assigned{*what});
         changed_.notify_all();
         credited_.notify_all();
@@ -240,6 +216,7 @@ Status SourceSession::take(const Frame& frame) {
         note_stored(ping->stored);
         report_target();
         lease_.hear_target(ping->lease);
+        if (ping->bandwidth.limit >= 0) target_limit_ = ping->bandwidth.limit;
     } else {
         return fail(ErrorCode::kMalformed, "a frame that only the consumer half sends");
     }
@@ -256,86 +233,6 @@ void SourceSession::note_carried(const std::vector<CarriedTo>& carried) {
         if (found == by_id.end()) continue;
         const Assign& what = *found->second;
         hold_.carried({what.topic, what.partition}, what.topic_id, one.offset);
-    }
-}
-
-Task<void> SourceSession::poll_loop() {
-    while (!tasks_.stopping()) {
-        auto fetched = co_await consumer_.poll_batches(context_.world.now() + 1s);
-        if (!fetched) {
-            if (fetched.error().is_stopped()) co_return;
-            log_.warning("fetching failed", {{"error", fetched.error()}});
-            co_await tasks_.sleep(1s);
-            continue;
-        }
-        if (*fetched) co_await forward(**std::move(fetched));
-    }
-}
-
-Task<void> SourceSession::forward(FetchedPartition fetched) {
-    const auto found = assigned_.find(fetched.partition);
-    if (found == assigned_.end() || !found->second.started) co_return;
-    const Assign what = found->second.what;
-    if (fetched.error) {
-        const ErrorCode code = fetched.error->code();
-        if (code == ErrorCode::kFencedLeaderEpoch && fetched.cut_at && pair_) {
-            begin_anew(fetched.partition);
-        } else if (code == ErrorCode::kFencedLeaderEpoch && fetched.cut_at) {
-            stop_assignment(
-                what.assignment,
-                stopped(Cause::kTruncated, fetched.error->to_string(), *fetched.cut_at)
-            );
-        } else if (code == ErrorCode::kCorruptMessage) {
-            stop_assignment(
-                what.assignment, stopped(Cause::kCorrupt, fetched.error->to_string(), fetched.from)
-            );
-        } else {
-            look_afresh(found->second, *fetched.error, fetched.from);
-        }
-        co_return;
-    }
-    found->second.failures = 0;
-    if (!fetched.topic_id.is_zero() && fetched.topic_id != what.topic_id) {
-        stop_assignment(
-            what.assignment,
-            stopped(Cause::kTopicRecreated, "the source's topic id changed", fetched.from)
-        );
-        co_return;
-    }
-    const auto aborted = client::aborted_batches(fetched);
-    if (!aborted) {
-        stop_assignment(
-            what.assignment, stopped(Cause::kCorrupt, aborted.error().to_string(), fetched.from)
-        );
-        co_return;
-    }
-    std::size_t next = 0;
-    while (next < fetched.batches.size()) {
-        BufferChain records;
-        while (next < fetched.batches.size() &&
-               (records.empty() || records.size() + fetched.batches[next].size() <= kDataFrameBytes)
-        )
-            records.append(fetched.batches[next++].bytes());
-        const auto bytes = static_cast<std::int64_t>(records.size());
-        const bool wanted = co_await wait_for_credit(what.assignment, bytes);
-        if (!wanted || current(fetched.partition, what.assignment) == nullptr) co_return;
-        credit_ -= bytes;
-        sent_bytes_ += bytes;
-        Data data;
-        data.assignment = what.assignment;
-        data.log_start = fetched.log_start_offset;
-        data.high_watermark =
-            reads_committed() ? fetched.last_stable_offset : fetched.high_watermark;
-        data.records = one_slice(std::move(records));
-        data.decided = reads_committed();
-        data.aborted = *aborted;
-        const auto& last = fetched.batches[next - 1];
-        if (what.topic_id.is_zero()) data.mark = {last->base_offset(), last->crc()};
-        stream_->send(std::move(data));
-    }
-    if (Assigned* assigned = current(fetched.partition, what.assignment)) {
-        assigned->what.offset = fetched.next;
-        assigned->what.last_epoch = fetched.batches.back()->leader_epoch();
     }
 }
 
@@ -367,21 +264,6 @@ void SourceSession::look_afresh(Assigned& assigned, const Error& error, Offset f
     changed_.notify_all();
 }
 
-// True when `bytes` may go out. What is larger than the whole queue goes out when everything else
-// has come back as credit; the credit is negative then until it is through.
-Task<bool> SourceSession::wait_for_credit(std::int64_t assignment, std::int64_t bytes) {
-    while (!tasks_.stopping() && !stream_->broken()) {
-        const bool nothing_out = first_credit_ > 0 && credit_ >= first_credit_;
-        if (credit_ >= bytes || nothing_out) co_return true;
-        co_await credited_.wait_until(context_.world.now() + 1s);
-        const bool assigned = std::ranges::any_of(assigned_, [assignment](const auto& entry) {
-            return entry.second.what.assignment == assignment;
-        });
-        if (!assigned) co_return false;
-    }
-    co_return false;
-}
-
 void SourceSession::stop_assignment(std::int64_t assignment, Stopped why) {
     for (const auto& [partition, assigned] : assigned_) {
         if (assigned.what.assignment != assignment) continue;
@@ -400,7 +282,7 @@ void SourceSession::stop_assignment(std::int64_t assignment, Stopped why) {
 }
 
 void SourceSession::drop(const TopicPartition& partition) {
-    consumer_.unassign(partition);
+    consumer_->unassign(partition);
     assigned_.erase(partition);
     credited_.notify_all();
 }

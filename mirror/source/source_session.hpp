@@ -7,7 +7,10 @@
 #include "common/client/groups_committed.hpp"
 #include "common/client/log_extents.hpp"
 #include "mirror/link/cluster_watch.hpp"
+#include "mirror/link/fair_queue.hpp"
+#include "mirror/link/rate_limiter.hpp"
 #include "mirror/source/consumer_half.hpp"
+#include "mirror/source/local_settings.hpp"
 #include "mirror/source/source_fence.hpp"
 #include "mirror/source/source_hold.hpp"
 #include "mirror/source/source_lease.hpp"
@@ -50,9 +53,12 @@ class SourceSession {
         explicit Assigned(Assign assign) : what(std::move(assign)) {}
         Assign what;  // with the position that it has reached
         bool started = false;
-        bool told = false;    // the peer knows where it started
-        bool forked = false;  // and that this is before the offset that was asked for
-        int failures = 0;     // of fetches, since there was data
+        bool told = false;       // the peer knows where it started
+        bool forked = false;     // and that this is before the offset that was asked for
+        int failures = 0;        // of fetches, since there was data
+        client::StartAt unsent;  // once it has started: the first record that has not been sent
+        bool paused = false;     // it is not fetched, for the sake of other partitions
+        bool had_turn = false;   // it was fetched in this round of its topic's partitions
         // Until it has started.
         bool asked = false;  // where its log begins and ends
         Instant not_before;
@@ -91,8 +97,23 @@ class SourceSession {
     void begin_reading(Assigned& assigned, const client::LogExtent& log, Offset place);
     [[nodiscard]] bool begins_in_common(Assigned& assigned, const client::LogExtent& log);
     void begin_later(Assigned& assigned, const Error& why);
+    // The data path (source_records.cpp).
+    struct Fetched {
+        client::FetchedPartition data;
+        std::int64_t assignment = 0;
+        Result<std::vector<Offset>> aborted;
+        std::size_t sent_batches = 0;
+    };
+    [[nodiscard]] std::int64_t bandwidth_limit() const;
+    [[nodiscard]] std::unique_ptr<client::Consumer> make_consumer() const;
     [[nodiscard]] runtime::Task<void> poll_loop();
-    [[nodiscard]] runtime::Task<void> forward(client::FetchedPartition fetched);
+    [[nodiscard]] runtime::Task<void> change_limit();
+    [[nodiscard]] runtime::Task<void> fetch_until(Instant deadline);
+    void steer_fetches(const std::string& topic);
+    // Returns the bytes sent; 0: nothing of `fetched` is to be sent any more.
+    [[nodiscard]] runtime::Task<std::int64_t> send_frame(Fetched& fetched);
+    // False: the fetch has stopped or restarted the assignment instead of bringing records.
+    [[nodiscard]] bool accept_fetch(const Fetched& fetched, Assigned& assigned);
     [[nodiscard]] runtime::Task<bool> wait_for_credit(std::int64_t assignment, std::int64_t bytes);
     [[nodiscard]] runtime::Task<void> ping_loop();
     // Says at once when clients begin or cease to write at this cluster of a pair.
@@ -125,7 +146,13 @@ class SourceSession {
     runtime::Log log_;
     runtime::TaskGroup tasks_;
     std::unique_ptr<FrameStream> stream_;
-    client::Consumer consumer_;
+    RateLimiter limiter_;
+    std::int64_t target_limit_ = 0;               // the bandwidth that the target side asks for
+    std::unique_ptr<client::Consumer> consumer_;  // replaced when the limit changes
+    FairQueue<Fetched> backlog_;                  // only poll_loop() changes it
+    std::set<std::string> steered_topics_;        // they have exceeded their share of the backlog
+    LocalSettings local_settings_;
+    std::vector<ReverseLink> reverse_links_;  // as last reported
     client::Admin admin_;
     NameFilter topics_;
     NameFilter groups_;

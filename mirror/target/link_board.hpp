@@ -38,6 +38,9 @@ struct CarriedTopic {
     std::vector<Topics::Config> configs;   // of the source as last applied at the target
     bool compared = false;                 // they have been, by this process
     std::optional<Instant> missing_since;  // at the target
+    std::string blocker;                   // why the target lacks the topic or some partitions
+    std::string mismatch;                  // how its partitions or replicas differ from the wanted
+    bool has_local_producers = false;      // records that no link wrote were found at the target
 };
 
 struct CarriedPartition {

@@ -12,8 +12,6 @@ using runtime::Task;
 
 namespace {
 
-using Starts = std::map<TopicPartition, Offset>;
-
 // Enough for the first batches of a partition.
 constexpr std::int32_t kGlance = 64 << 10;
 
@@ -24,8 +22,9 @@ bool announces_runs(const client::FetchedPartition& fetched) {
     });
 }
 
-// Partitions that hold something, and where they begin.
-Task<Result<Starts>> starts_of(
+}  // namespace
+
+Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
     client::ClusterClient& cluster, std::vector<client::TopicInfo> topics, Instant deadline
 ) {
     std::map<TopicPartition, client::StartAt> first;
@@ -36,27 +35,26 @@ Task<Result<Starts>> starts_of(
     for (auto& [partition, place] : last) place = client::StartAt::latest();
     const auto starts = co_await client::list_offsets(cluster, std::move(first), false, deadline);
     const auto ends = co_await client::list_offsets(cluster, std::move(last), false, deadline);
-    Starts filled;
+    std::map<TopicPartition, OffsetSpan> filled;
     for (const auto& [partition, end] : ends) {
         const auto& start = starts.at(partition);
         if (!start || !end) co_return fail(!start ? start.error() : end.error());
-        if (start->offset < end->offset) filled.emplace(partition, start->offset);
+        if (start->offset < end->offset)
+            filled.emplace(partition, OffsetSpan{start->offset, end->offset});
     }
     co_return filled;
 }
 
-}  // namespace
-
 Task<Result<std::optional<std::string>>> find_mapped(
     client::ClusterClient& cluster, std::vector<client::TopicInfo> topics, Instant deadline
 ) {
-    SEALANE_CO_TRY(Starts left, co_await starts_of(cluster, std::move(topics), deadline));
+    SEALANE_CO_TRY(auto left, co_await filled_partitions(cluster, std::move(topics), deadline));
     client::ConsumerOptions options;
     options.partition_fetch_bytes = kGlance;
     options.ranges = 1;
     client::Consumer consumer(cluster, options);
-    for (const auto& [partition, start] : left)
-        consumer.assign(partition, client::StartAt::at(start));
+    for (const auto& [partition, span] : left)
+        consumer.assign(partition, client::StartAt::at(span.start));
     Result<std::optional<std::string>> found;
     while (found && !*found && !left.empty()) {
         const auto fetched = co_await consumer.poll_batches(deadline);

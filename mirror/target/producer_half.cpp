@@ -56,6 +56,11 @@ Task<void> ProducerHalf::leave() {
     if (seat_ != nullptr) co_await seat_->leave();
 }
 
+void ProducerHalf::set_bandwidth(std::int64_t limit) {
+    board_.context.half.bandwidth = limit;
+    if (!apart_since_) ping();
+}
+
 Task<void> ProducerHalf::run() {
     client::Backoff backoff(100ms, sources_.is_pair() || targets_ ? 1s : 5s);
     while (!tasks_.stopping()) {
@@ -134,6 +139,7 @@ Task<Status> ProducerHalf::run_session() {
     session.stop();
     co_await session.join();
     appender.abandon();
+    bandwidth_.reset();
     board_.stream = nullptr;
     board_.restart_copies();
     give_credit();  // the next session begins with a whole queue
@@ -283,6 +289,7 @@ Status ProducerHalf::take(const Frame& frame) {
         rights_.on_rights(*rights);
     } else if (const auto* ping = std::get_if<Ping>(&frame)) {
         hear_of_source(ping->source);
+        bandwidth_ = ping->bandwidth;
         if (targets_) targets_->on_ping(*ping);
         if (ping->lease.round > 0) hear_lease_question(ping->lease.round);
         if (ping->farewell.epoch > 0) hear_farewell(ping->farewell);
@@ -386,6 +393,7 @@ void ProducerHalf::ping(LeaseWord lease) {
     Ping said;
     said.authority = authority_;
     said.lease = std::move(lease);
+    said.bandwidth.limit = board_.context.half.bandwidth;
     for (auto& [key, carried] : board_.copies) {
         const LagGauge& lag = carried.copy.lag();
         const CarriedTo now{carried.copy.assignment(), lag.position()};

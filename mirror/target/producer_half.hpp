@@ -29,6 +29,7 @@ class ProducerHalf {
     [[nodiscard]] runtime::Task<void> stop();
     // Another mirror of the link may carry from now on.
     [[nodiscard]] runtime::Task<void> leave();
+    void set_bandwidth(std::int64_t limit);
     [[nodiscard]] LinkStatus status() const;
 
  private:
@@ -88,6 +89,7 @@ class ProducerHalf {
     // For status(), in producer_status.cpp.
     [[nodiscard]] LinkFacts facts(Instant now) const;
     [[nodiscard]] std::string cause_of_clusters(const LinkFacts& facts) const;
+    void add_bandwidth(LinkStatus& status) const;
     void add_topics(LinkStatus& status) const;
     void add_partitions(LinkStatus& status, Instant now) const;
     [[nodiscard]] LagStatus lag_of(const LinkStatus& status, const LinkFacts& facts, Instant now)
@@ -124,8 +126,9 @@ class ProducerHalf {
     std::optional<Contact> source_;  // as the consumer half told it last
     std::string source_name_;
     Instant source_told_;
-    AuthorityWord authority_;  // as the target has it
-    Farewell farewell_;        // of the source
+    std::optional<Bandwidth> bandwidth_;  // as the source side reported it in this session
+    AuthorityWord authority_;             // as the target has it
+    Farewell farewell_;                   // of the source
     Instant farewell_told_;
     std::int64_t lease_round_ = 0;  // that the source has asked for last; 0: it is answered
     std::int64_t stray_bytes_ = 0;  // data of assignments that are over: credit to give back

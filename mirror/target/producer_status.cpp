@@ -1,5 +1,6 @@
 // ProducerHalf: how the link stands, for people and scrapers.
 
+#include "common/config/scalar.hpp"
 #include "mirror/target/producer_half.hpp"
 
 #include <algorithm>
@@ -102,6 +103,7 @@ LinkStatus ProducerHalf::status() const {
         nothing = "topics cannot be bound: " + topics_.trouble();
     if (!nothing.empty() && status.verdict == Verdict::kOk) status.verdict = Verdict::kStalled;
     if (status.cause.empty()) status.cause = nothing;
+    add_bandwidth(status);
     add_topics(status);
     add_partitions(status, now);
     if (board_.link_state == kafka::kLinkRunning) {
@@ -110,19 +112,43 @@ LinkStatus ProducerHalf::status() const {
         if (status.cause.empty()) status.cause = board_.direction.notice;
     }
     if (status.cause.empty()) status.cause = notice_;
+    if (status.cause.empty() && status.throttled)
+        status.cause = "throttled to " + config::format_bytes(status.bandwidth_limit) + "/s";
     status.lag = lag_of(status, known, now);
     return status;
+}
+
+void ProducerHalf::add_bandwidth(LinkStatus& status) const {
+    status.bandwidth_limit = board_.context.half.bandwidth;
+    if (!bandwidth_) return;
+    if (bandwidth_->limit < 0 && status.bandwidth_limit > 0)
+        status.warnings.emplace_back(
+            "the bandwidth limit is not applied: upgrade the mirror of the source"
+        );
+    status.bandwidth_limit = std::max<std::int64_t>(0, bandwidth_->limit);
+    status.throttled = bandwidth_->throttled;
 }
 
 void ProducerHalf::add_topics(LinkStatus& status) const {
     const bool settled = status.verdict == Verdict::kPromoted || status.verdict == Verdict::kPaused;
     for (const auto& [name, topic] : board_.topics) {
+        std::string trouble = topic.blocker;
+        for (const std::string* warning : {&topic.trouble, &topic.mismatch}) {
+            if (warning->empty() || topic.cause || topic.blocker.ends_with(*warning)) continue;
+            status.warnings.push_back(topic.source + ": " + *warning);
+            trouble += (trouble.empty() ? "" : "; ") + *warning;
+        }
         status.topics.push_back(
-            {topic.source, topic.target, topic.cause.value_or(StopCause{}), topic.trouble}
+            {topic.source, topic.target, topic.cause.value_or(StopCause{}), std::move(trouble)}
         );
         if (topic.cause && !settled) status.verdict = worse(status.verdict, Verdict::kBroken);
         if (topic.cause && status.cause.empty())
             status.cause = topic.source + ": " + topic.cause->detail;
+    }
+    for (const auto& [name, topic] : board_.topics) {
+        if (topic.blocker.empty() || settled) continue;
+        status.verdict = worse(status.verdict, Verdict::kStalled);
+        if (status.cause.empty()) status.cause = topic.source + ": " + topic.blocker;
     }
 }
 
@@ -145,6 +171,10 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         one.source_end = copy.lag().source_end();
         one.source_rate = copy.lag().source_rate();
         one.lag = mirror::lag_of(copy.lag(), began_, now, config.stalled_after);
+        // Under a low limit a partition may wait long for its turn, although nothing is wrong.
+        const bool awaits_turn =
+            status.throttled && one.lag.now && copy.is_placed() && one.trouble.empty();
+        if (awaits_turn && one.verdict == Verdict::kStalled) one.verdict = Verdict::kLagging;
         one.copied_records = copy.lag().copied_records();
         one.copied_bytes = copy.lag().copied_bytes();
         status.copied_records += one.copied_records;
@@ -168,7 +198,9 @@ LagStatus ProducerHalf::lag_of(const LinkStatus& status, const LinkFacts& facts,
     const bool apart = facts.apart_since && now - *facts.apart_since >= limit;
     const bool silent = facts.source && facts.source->silence >= limit;
     const bool uncarried = std::ranges::any_of(board_.topics, [](const auto& entry) {
-        return entry.second.cause && !entry.second.ready && entry.second.partition_count == 0;
+        const CarriedTopic& topic = entry.second;
+        return !topic.blocker.empty() ||
+               (topic.cause && !topic.ready && topic.partition_count == 0);
     });
     bool known =
         topics_.are_told() && topics_.nothing_fits().empty() && !apart && !silent && !uncarried;

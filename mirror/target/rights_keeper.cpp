@@ -57,7 +57,9 @@ Task<void> RightsKeeper::loop(
 
 Task<Status> RightsKeeper::follow(std::vector<std::string> groups) {
     const HalfConfig& half = board_.context.half;
-    const RightsRules rules{half.kind, half.target_topic, half.group_prefix, half.acl_principals};
+    const RightsRules rules{
+        half.kind, half.target_topic, half.group_prefix, half.acl_principals, half.renames
+    };
     TakenNames names{topics_, groups_, {}, std::move(groups)};
     for (const auto& [name, topic] : board_.topics) names.carried_topics.push_back(name);
     const Instant deadline = board_.world().now() + kPatience;

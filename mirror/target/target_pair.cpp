@@ -86,7 +86,8 @@ Task<Result<TargetPair::Origins>> TargetPair::read_origins() {
     std::vector<std::string> patterns;
     patterns.reserve(half.topics_include.size());
     for (const std::string& pattern : half.topics_include)
-        patterns.push_back(half.target_topic_of(pattern));
+        patterns.push_back(config::TopicNaming({}, half.target_topic).target_of(pattern));
+    for (const config::RenameRule& rule : half.renames) patterns.push_back(rule.to);
     const NameFilter targets(std::move(patterns), {});
     const NameFilter sources(half.topics_include, half.topics_exclude);
     client::Admin admin(board_.context.cluster);

@@ -23,6 +23,54 @@ std::string made_again(const std::string& what_differs, const HalfConfig& half) 
 
 }  // namespace
 
+bool TopicKeeper::is_bound(const std::string& source) const {
+    const std::string target = target_of(source);
+    if (!board_.copies_of(source).empty()) return true;
+    if (board_.foreign != nullptr) return board_.foreign->carried_id(source, target).has_value();
+    return std::ranges::any_of(board_.registered.topics, [&](const kafka::MirrorLinkTopic& pinned) {
+        return pinned.source_topic == source && pinned.target_topic == target;
+    });
+}
+
+// Records that were merged by accident cannot be separated again. The topic that the link already
+// replicates keeps the name.
+void TopicKeeper::refuse_names(Topics& told) {
+    if (board_.context.half.renames.empty()) return;
+    misnamed_.clear();
+    std::map<std::string, std::vector<std::string>> sources;  // by target
+    for (const Topics::Topic& topic : told.topics)
+        sources[target_of(topic.name)].push_back(topic.name);
+    const auto why_refused = [&](const std::string& source, const std::string& target) {
+        if (target != source && !config::is_client_topic_name(target))
+            return "its name at the target would be '" + target + "', which is invalid or internal";
+        const bool merges = naming_.rule_for(source).has_fixed_target();
+        for (const std::string& other : sources.at(target))
+            if (other != source && !(merges && naming_.rule_for(other).has_fixed_target()))
+                return is_bound(source) ? "" : "topic " + other + " is also renamed to " + target;
+        return std::string();
+    };
+    std::erase_if(told.topics, [&](const Topics::Topic& topic) {
+        const std::string target = target_of(topic.name);
+        const std::string why = why_refused(topic.name, target);
+        if (why.empty()) return false;
+        misnamed_.insert(topic.name);
+        CarriedTopic& refused = board_.topics[topic.name];
+        refused.source = topic.name;
+        refused.id = topic.id;
+        refused.target = target;
+        stop_topic(
+            refused, Cause::kTargetRefused, why + "; add a rename rule for it, or exclude it"
+        );
+        return true;
+    });
+}
+
+void TopicKeeper::forget_misnamed(const Topics& told) {
+    for (const std::string& name : misnamed_)
+        if (std::ranges::find(told.topics, name, &Topics::Topic::name) == told.topics.end())
+            board_.topics.erase(name);
+}
+
 Task<Status> TopicKeeper::bind(const Topics& told) {
     std::vector<Topics::Topic> wanted = told.topics;
     if (board_.foreign == nullptr) co_return co_await pin(std::move(wanted));

@@ -26,31 +26,47 @@ std::vector<client::ConfigChange> changes_for(const std::vector<SettingChange>& 
     return all;
 }
 
+std::string setting_names(const std::vector<SettingChange>& changes) {
+    std::string names;
+    for (const SettingChange& change : changes) names += (names.empty() ? "" : ", ") + change.name;
+    return names;
+}
+
+std::string placement_mismatch(
+    const Topics::Topic& source, const client::TopicInfo& target, std::int16_t replication_factor
+) {
+    if (std::ssize(target.partitions) > source.partition_count)
+        return target.name + " has " + std::to_string(target.partitions.size()) +
+               " partitions at the target and " + std::to_string(source.partition_count) +
+               " at the source: records keep their partition, so a producer at the target writes a "
+               "key to another partition than the link; give both topics the same count";
+    if (replication_factor < 0 || target.partitions.empty()) return {};
+    const std::ptrdiff_t replicas = std::ssize(target.partitions.front().replicas);
+    if (replicas == replication_factor) return {};
+    return target.name + " has replication factor " + std::to_string(replicas) + ", not " +
+           std::to_string(replication_factor) +
+           ": the link sets it only for new topics; reassign the topic's partitions";
+}
+
 }  // namespace
 
-std::vector<Topics::Config> TopicKeeper::wanted_settings(const Topics::Topic& topic) const {
-    const bool foreign = board_.foreign != nullptr;
-    auto wanted =
-        carried_settings(topic.configs, foreign ? TargetKind::kForeign : TargetKind::kSealane);
-    if (foreign && board_.foreign->limits_times()) {
-        std::erase_if(wanted, [](const auto& config) { return config.name == kTimesAhead; });
-        wanted.push_back({std::string(kTimesAhead), std::to_string(INT64_MAX)});
-    }
-    // There a stamp would change the batches of an aggregate, which then count as not carried.
-    const bool restamps = !foreign && board_.context.half.kind == LinkKind::kAggregate &&
-                          (board_.target_abilities & kafka::kKeepsTimestamps) == 0;
-    if (restamps)
-        std::erase_if(wanted, [](const auto& c) { return c.name == "message.timestamp.type"; });
-    return wanted;
+std::vector<Topics::Config> TopicKeeper::settings_for(const Topics::Topic& topic) const {
+    const HalfConfig& half = board_.context.half;
+    // An older Sealane broker would stamp the batches of an aggregate too.
+    const bool keeps_timestamps =
+        half.kind == LinkKind::kReplica || (board_.target_abilities & kafka::kKeepsTimestamps) != 0;
+    const TargetTraits target =
+        board_.foreign == nullptr
+            ? TargetTraits{TargetKind::kSealane, false, keeps_timestamps}
+            : TargetTraits{TargetKind::kForeign, board_.foreign->limits_times(), false};
+    return wanted_settings(topic, half.topic_policy, target);
 }
 
 Task<void> TopicKeeper::fit_targets(const Topics& told, bool compare) {
     TargetsNow now;
     // All topics have just been listed. Where the notes may not be read, the target is taken as it
     // is.
-    const bool has_notes =
-        board_.context.half.kind == LinkKind::kAggregate && board_.notebook.is_listed();
-    if (has_notes && !notes_read_) {
+    if (board_.notebook.is_listed() && !notes_read_) {
         const Status read = co_await board_.notebook.read(board_.world().now() + kPatience);
         if (!read && is_retriable(read.error().code())) {
             unfinished_ = true;
@@ -81,6 +97,14 @@ Task<void> TopicKeeper::fit_targets(const Topics& told, bool compare) {
 
 // What is ready is carried while the next ones are made.
 Task<void> TopicKeeper::fit_slice(std::vector<Topics::Topic> slice, TargetsNow& now) {
+    const Status noted = co_await note_local_settings(slice);
+    if (!noted) {
+        unfinished_ = true;
+        const std::string why =
+            "the link cannot record which settings are local: " + noted.error().to_string();
+        for (const Topics::Topic& topic : slice) warn(topic.name, &CarriedTopic::blocker, why);
+        co_return;
+    }
     now.made = co_await create_missing(slice);
     const std::vector<Topics::Topic> topics = slice;
     co_await runtime::for_each_at_once<Topics::Topic>(
@@ -90,57 +114,18 @@ Task<void> TopicKeeper::fit_slice(std::vector<Topics::Topic> slice, TargetsNow& 
             const std::string name = topic.name;
             const bool told = now.made.contains(target_of(name)) || !now.settings.empty();
             const auto fitted = co_await fit_target(std::move(topic), now);
-            const auto carried = board_.topics.find(name);
-            if (carried == board_.topics.end()) co_return;
             if (!fitted) unfinished_ = true;
-            if (!fitted || told)
-                carried->second.trouble = fitted ? *fitted : fitted.error().to_string();
+            if (fitted && told) warn(name, &CarriedTopic::trouble, *fitted);
+            const auto carried = board_.topics.find(name);
+            if (!fitted && carried != board_.topics.end())
+                carried->second.trouble = fitted.error().to_string();
         }
     );
     board_.tell();
     co_await note_settings(topics);
 }
 
-std::optional<std::vector<Topics::Config>> TopicKeeper::passed_on(const CarriedTopic& topic) const {
-    if (topic.compared) return topic.configs;
-    const auto& noted = board_.notebook.notes().settings;
-    const auto found = noted.find(topic.source);
-    if (found == noted.end()) return std::nullopt;
-    std::vector<Topics::Config> configs;
-    for (const auto& setting : found->second.settings)
-        configs.push_back({setting.name, setting.value});
-    return configs;
-}
-
-// Without it nothing is lost but what is taken back at the source while no mirror runs.
-Task<void> TopicKeeper::note_settings(const std::vector<Topics::Topic>& topics) {
-    if (board_.context.half.kind == LinkKind::kReplica) co_return;
-    std::vector<kafka::Record> notes;
-    for (const Topics::Topic& topic : topics) {
-        const auto carried = board_.topics.find(topic.name);
-        if (carried == board_.topics.end() || !carried->second.compared) continue;
-        kafka::LinkSettings now;
-        for (const Topics::Config& config : carried->second.configs)
-            now.settings.push_back({config.name, config.value});
-        const auto& noted = board_.notebook.notes().settings;
-        const auto before = noted.find(topic.name);
-        const bool same = before == noted.end() ? now.settings.empty() : before->second == now;
-        if (same) continue;
-        auto note = kafka::note_of(topic.name, now, board_.world().wall());
-        if (note) notes.push_back(*std::move(note));
-    }
-    if (notes.empty()) co_return;
-    const Status written =
-        co_await board_.notebook.write(std::move(notes), board_.world().now() + kPatience);
-    if (!written)
-        log_.warning(
-            "settings that were passed on cannot be noted",
-            {{"link", board_.context.half.link}, {"error", written.error()}}
-        );
-}
-
 Task<Result<std::string>> TopicKeeper::fit_target(Topics::Topic topic, const TargetsNow& now) {
-    const Instant deadline = board_.world().now() + kPatience;
     client::ClusterClient& cluster = board_.context.cluster;
     const std::string target = target_of(topic.name);
     std::string trouble;
@@ -150,10 +135,7 @@ Task<Result<std::string>> TopicKeeper::fit_target(Topics::Topic topic, const Tar
     const client::TopicInfo* existing = cluster.metadata().topic(target);
     if (existing == nullptr)
         co_return fail(ErrorCode::kLeaderNotAvailable, "topic " + target + " is not visible yet");
-    if (std::ssize(existing->partitions) < topic.partition_count) {
-        SEALANE_CO_CHECK(co_await admin_.create_partitions(target, topic.partition_count, deadline)
-        );
-    }
+    SEALANE_CO_TRY(topic.partition_count, co_await fit_partitions(topic, *existing));
     const auto there = now.settings.find(target);
     if (there != now.settings.end() && !topic.settings_unknown) {
         SEALANE_CO_TRY(
@@ -167,6 +149,65 @@ Task<Result<std::string>> TopicKeeper::fit_target(Topics::Topic topic, const Tar
     co_return trouble;
 }
 
+Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
+    const Topics::Topic& topic, client::TopicInfo existing
+) {
+    const std::int16_t replicas = board_.context.half.topic_policy.replication_factor;
+    warn(topic.name, &CarriedTopic::mismatch, placement_mismatch(topic, existing, replicas));
+    const auto count = static_cast<std::int32_t>(existing.partitions.size());
+    if (count < topic.partition_count) {
+        SEALANE_CO_TRY(const bool spared, co_await spares_local_producers(topic.name));
+        if (spared) {
+            warn(
+                topic.name,
+                &CarriedTopic::blocker,
+                "partitions " + std::to_string(count) + " and above are not replicated: " +
+                    existing.name + " has " + std::to_string(count) +
+                    " partitions at the target and " + std::to_string(topic.partition_count) +
+                    " at the source, and more would move the keys of its local producers; add the "
+                    "partitions yourself, or set alter.shared.topics on the link"
+            );
+            co_return count;
+        }
+        SEALANE_CO_CHECK(co_await admin_.create_partitions(
+            existing.name, topic.partition_count, board_.world().now() + kPatience
+        ));
+    }
+    warn(topic.name, &CarriedTopic::blocker, "");
+    co_return topic.partition_count;
+}
+
+LinkRecords TopicKeeper::link_records_in(const std::string& target) const {
+    if (board_.foreign == nullptr) return LinkRecords::kInRuns;
+    for (const auto& [name, topic] : board_.topics)
+        if (topic.target == target && board_.foreign->carried_id(name, target))
+            return LinkRecords::kInTransactions;
+    const std::string own = kafka::positions_topic_of(board_.context.half.link);
+    const std::string prefix = kafka::positions_topic_of("");
+    for (const std::string& name : board_.context.cluster.metadata().topic_names())
+        if (name.starts_with(prefix) && name != own) return LinkRecords::kInTransactions;
+    return LinkRecords::kNone;
+}
+
+// MirrorMaker's records look like those of a local producer, and MirrorMaker altered its topics
+// too.
+Task<Result<bool>> TopicKeeper::spares_local_producers(std::string source) {
+    const HalfConfig& half = board_.context.half;
+    if (half.kind == LinkKind::kReplica || half.topic_policy.alter_shared || half.begin.mirrormaker)
+        co_return false;
+    if (board_.topics[source].has_local_producers) co_return true;
+    client::ClusterClient& cluster = board_.context.cluster;
+    const Instant deadline = board_.world().now() + kPatience;
+    const std::string target = target_of(source);
+    SEALANE_CO_TRY(client::TopicInfo topic, co_await cluster.topic(target, deadline));
+    const auto found =
+        co_await has_local_records(cluster, std::move(topic), link_records_in(target), deadline);
+    // A topic that the mirror may not read may have any producer.
+    if (!found && found.error().code() == ErrorCode::kTopicAuthorizationFailed) co_return true;
+    if (found) board_.topics[source].has_local_producers = *found;
+    co_return found;
+}
+
 // By target. Settings that the target does not take must not keep the others from being set, nor
 // the topic from being carried: it is made without any, and gets them one by one.
 Task<std::map<std::string, TopicKeeper::Made>> TopicKeeper::create_missing(
@@ -178,8 +219,9 @@ Task<std::map<std::string, TopicKeeper::Made>> TopicKeeper::create_missing(
         if (board_.context.cluster.metadata().topic(target) != nullptr) continue;
         client::NewTopic& one = missing[target];
         one.name = target;
+        one.replication = board_.context.half.topic_policy.replication_factor;
         one.partitions = std::max(one.partitions, topic.partition_count);
-        for (const auto& config : wanted_settings(topic)) one.configs[config.name] = config.value;
+        for (const auto& config : settings_for(topic)) one.configs[config.name] = config.value;
     }
     std::map<std::string, Made> made;
     for (const bool bare : {false, true}) {
@@ -203,11 +245,10 @@ Task<std::map<std::string, TopicKeeper::Made>> TopicKeeper::create_missing(
     for (const auto& [name, one] : made)
         if (!one.status && one.status.error().code() == ErrorCode::kTopicAlreadyExists)
             hidden.insert(name);
-    if (hidden.size() < made.size())
-        log_.info(
-            "topics created",
-            {{"link", board_.context.half.link}, {"topics", made.size() - hidden.size()}}
-        );
+    const auto created =
+        std::ranges::count_if(made, [](const auto& one) { return one.second.status.has_value(); });
+    if (created > 0)
+        log_.info("topics created", {{"link", board_.context.half.link}, {"topics", created}});
     if (!hidden.empty())
         (void)co_await board_.context.cluster.refresh(
             std::move(hidden), board_.world().now() + kPatience
@@ -219,8 +260,16 @@ Task<Result<std::string>> TopicKeeper::take_made(const Topics::Topic& topic, con
     std::string refused;
     if (!made.status && made.status.error().code() == ErrorCode::kTopicAlreadyExists)
         co_return refused;
+    if (!made.status && !is_retriable(made.status.error().code()) &&
+        !made.status.error().is_stopped())
+        warn(
+            topic.name,
+            &CarriedTopic::blocker,
+            "the target does not create " + target_of(topic.name) + ": " +
+                made.status.error().to_string()
+        );
     if (!made.status) co_return fail(made.status.error());
-    const std::vector<Topics::Config> wanted = wanted_settings(topic);
+    const std::vector<Topics::Config> wanted = settings_for(topic);
     if (made.bare) {
         SEALANE_CO_TRY(
             refused, co_await change_settings(target_of(topic.name), to_pass_on({}, wanted))
@@ -235,13 +284,15 @@ Task<Result<std::string>> TopicKeeper::take_made(const Topics::Topic& topic, con
 Task<Result<std::string>> TopicKeeper::carry_settings(
     const Topics::Topic& topic, const TargetSettings& there, bool shared
 ) {
-    const std::vector<Topics::Config> wanted = wanted_settings(topic);
+    const std::vector<Topics::Config> wanted = settings_for(topic);
+    const config::TopicPolicy& policy = board_.context.half.topic_policy;
     const CarriedTopic& carried = board_.topics[topic.name];
+    const bool is_replica = board_.context.half.kind == LinkKind::kReplica;
+    const auto before = is_replica ? std::nullopt : passed_on(carried);
     std::vector<SettingChange> changes;
-    std::string trouble;
-    if (board_.context.half.kind == LinkKind::kReplica) {
+    if (is_replica) {
         changes = to_be_equal(wanted, there);
-    } else if (const auto before = passed_on(carried)) {
+    } else if (before) {
         changes = to_pass_on(*before, wanted);
         // Whoever changed how records are kept while no mirror ran.
         if (!carried.compared && !shared)
@@ -250,16 +301,38 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
                     changes.push_back(std::move(change));
     } else {
         changes = to_fit(wanted, there);
-        // Whose links want what is not known here.
-        if (shared && !changes.empty())
-            trouble = changes.front().name +
-                      " differs from the source's; other links fill the topic too, so it is left "
-                      "as it is";
-        if (shared) changes.clear();
     }
+    keep_following(changes, topic, policy, there);
+    std::string trouble;
+    // What the other links want is not known here.
+    if (shared && !before && !changes.empty()) {
+        trouble =
+            changes.front().name +
+            " differs from the source's; other links fill the topic too, so it is left as it is";
+        changes.clear();
+    }
+    bool spared = false;
     if (!changes.empty()) {
-        SEALANE_CO_TRY(trouble, co_await change_settings(carried.target, std::move(changes)));
+        SEALANE_CO_TRY(spared, co_await spares_local_producers(topic.name));
     }
+    if (spared) {
+        // This one matters only once a record is refused, and then the partition reports it.
+        std::erase_if(changes, [](const SettingChange& one) { return one.name == kTimesAhead; });
+        if (!changes.empty())
+            trouble = "the link does not change " + setting_names(changes) + " of " +
+                      target_of(topic.name) +
+                      ", which has local producers; override or exclude these settings, or set "
+                      "alter.shared.topics on the link";
+        changes.clear();
+    }
+    std::ranges::move(to_override(policy, there), std::back_inserter(changes));
+    if (!changes.empty()) {
+        SEALANE_CO_TRY(
+            std::string refused, co_await change_settings(target_of(topic.name), std::move(changes))
+        );
+        if (!refused.empty()) trouble = std::move(refused);
+    }
+    if (spared) co_return trouble;  // the changes stay pending
     CarriedTopic& now = board_.topics[topic.name];
     now.configs = wanted;
     now.compared = true;
@@ -295,11 +368,11 @@ Task<std::map<std::string, TargetSettings>> TopicKeeper::read_settings(const Top
             names.push_back(carried->second.target);
     }
     if (names.empty()) co_return all;
+    std::vector<std::string> keys = carried_setting_names();
+    for (const auto& [key, value] : board_.context.half.topic_policy.overrides)
+        if (std::ranges::find(keys, key) == keys.end()) keys.push_back(key);
     const auto read = co_await client::read_topic_settings(
-        board_.context.cluster,
-        std::move(names),
-        carried_setting_names(),
-        board_.world().now() + kPatience
+        board_.context.cluster, std::move(names), std::move(keys), board_.world().now() + kPatience
     );
     if (!read) unfinished_ = true;
     if (!read) co_return all;

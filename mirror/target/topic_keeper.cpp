@@ -21,6 +21,7 @@ TopicKeeper::TopicKeeper(LinkBoard& board)
       log_(board.world().log("mirror.topics")),
       admin_(board.context.cluster),
       filter_(board.context.half.topics_include, board.context.half.topics_exclude),
+      naming_(board.context.half.naming()),
       links_(board.context.config) {}
 
 void TopicKeeper::keep_to_first_topics(Topics& topics) {
@@ -71,7 +72,7 @@ std::string TopicKeeper::nothing_fits() const {
 }
 
 std::string TopicKeeper::target_of(const std::string& source) const {
-    return board_.context.half.target_topic_of(source);
+    return naming_.target_of(source);
 }
 
 Task<void> TopicKeeper::follow() {
@@ -95,8 +96,10 @@ Task<void> TopicKeeper::follow_once() {
     if (!listed) co_return;
     co_await forget_gone(told);
     hold_back(told);
+    forget_misnamed(told);
     note_gone(told);
     note_remade();
+    refuse_names(told);
     std::erase_if(told.topics, [this](const Topics::Topic& topic) { return is_in_doubt(topic); });
     const auto begun = co_await learn_beginning(told);
     if (begun && !*begun) {
@@ -171,6 +174,7 @@ void TopicKeeper::note_remade() {
             {{"link", board_.context.half.link}, {"topic", carried.target}}
         );
         carried.ready = false;
+        carried.has_local_producers = false;
         for (auto& [key, copy] : board_.copies_of(name)) copy.copy.restart();
     }
 }
@@ -275,6 +279,19 @@ void TopicKeeper::on_made_again(const std::string& source, std::string detail) {
         std::move(detail) +
             "; the new topic is replicated once the old copy is deleted at the target"
     );
+}
+
+void TopicKeeper::warn(
+    const std::string& source, std::string CarriedTopic::* field, std::string text
+) {
+    const auto carried = board_.topics.find(source);
+    if (carried == board_.topics.end() || carried->second.*field == text) return;
+    if (!text.empty())
+        log_.warning(
+            "the target topic differs",
+            {{"link", board_.context.half.link}, {"topic", source}, {"detail", text}}
+        );
+    carried->second.*field = std::move(text);
 }
 
 void TopicKeeper::stop_topic(CarriedTopic& topic, Cause cause, std::string detail) {

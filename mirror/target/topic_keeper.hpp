@@ -9,6 +9,7 @@
 #include "mirror/link/name_filter.hpp"
 #include "mirror/link/topic_settings.hpp"
 #include "mirror/target/link_board.hpp"
+#include "mirror/target/local_records.hpp"
 
 #include <set>
 
@@ -105,15 +106,37 @@ class TopicKeeper {
     [[nodiscard]] runtime::Task<Result<std::string>> carry_settings(
         const Topics::Topic& topic, const TargetSettings& there, bool shared
     );
+    // Adds partitions if it may. Returns how many of the source's the target then has.
+    [[nodiscard]] runtime::Task<Result<std::int32_t>> fit_partitions(
+        const Topics::Topic& topic, client::TopicInfo existing
+    );
+    // Whether the link must leave the target topic as it is, for the sake of local producers.
+    [[nodiscard]] runtime::Task<Result<bool>> spares_local_producers(std::string source);
+    [[nodiscard]] LinkRecords link_records_in(const std::string& target) const;
+    // Stores the text in a field of the topic's status, and logs it when it is new.
+    void warn(const std::string& source, std::string CarriedTopic::* field, std::string text);
+    // Stops topics whose target name is invalid or belongs to another topic, and removes them from
+    // `told`.
+    void refuse_names(Topics& told);
+    // Such a topic has no copy, so nothing is left of it once the source has deleted it.
+    void forget_misnamed(const Topics& told);
+    [[nodiscard]] bool is_bound(const std::string& source) const;
+    // The next four are in topic_notes.cpp.
     // As they were passed on to an aggregate last, by this mirror or another one; nothing: never.
     [[nodiscard]] std::optional<std::vector<Topics::Config>> passed_on(const CarriedTopic& topic
     ) const;
-    // What was passed on in this round.
+    // Records which settings of a replica are local, before the link lets them differ.
+    [[nodiscard]] runtime::Task<Status> note_local_settings(const std::vector<Topics::Topic>& topics
+    );
+    [[nodiscard]] runtime::Task<Status> write_notes(
+        std::map<std::string, std::vector<Topics::Config>> settings
+    );
+    // What was passed on in this round; for a replica, which settings are still local.
     [[nodiscard]] runtime::Task<void> note_settings(const std::vector<Topics::Topic>& topics);
     [[nodiscard]] runtime::Task<Result<std::string>> change_settings(
         std::string target, std::vector<SettingChange> changes
     );
-    [[nodiscard]] std::vector<Topics::Config> wanted_settings(const Topics::Topic& topic) const;
+    [[nodiscard]] std::vector<Topics::Config> settings_for(const Topics::Topic& topic) const;
     [[nodiscard]] runtime::Task<std::map<std::string, TargetSettings>> read_settings(
         const Topics& told
     );
@@ -128,12 +151,14 @@ class TopicKeeper {
     runtime::Log log_;
     client::Admin admin_;
     NameFilter filter_;
+    config::TopicNaming naming_;
     LinkGraph links_;
     // The partition counts in the source's first report, if the link discovers no topics.
     std::optional<std::map<std::string, std::int32_t>> first_topics_;
     std::optional<Topics> told_;
     Instant told_at_;
     std::map<std::string, Instant> unseen_copies_;  // by source topic: since when each is missing
+    std::set<std::string> misnamed_;                // stopped by refuse_names()
     bool fresh_ = false;
     bool following_ = false;
     bool unfinished_ = false;

@@ -239,6 +239,9 @@ struct Topics {
         std::vector<Config> configs;    // those set on the topic, by name
         bool settings_unknown = false;  // they cannot be read
         bool is_copy = false;           // a replica link has copied it from this link's target
+        // Settings that such a link overrides or does not copy, and which therefore must not flow
+        // back. The values are those that this link's target had; an empty one is the default.
+        std::vector<Config> local_configs = {};
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, kafka::Since{0});
             io.field("Id", m.id, kafka::Since{0});
@@ -246,6 +249,7 @@ struct Topics {
             io.field("Configs", m.configs, kafka::Since{0});
             io.field("SettingsUnknown", m.settings_unknown, kafka::Since{0}, kafka::Tagged{0});
             io.field("IsCopy", m.is_copy, kafka::Since{0}, kafka::Tagged{20});
+            io.field("LocalConfigs", m.local_configs, kafka::Since{0}, kafka::Tagged{60});
         }
         friend bool operator==(const Topic&, const Topic&) = default;
     };
@@ -401,6 +405,18 @@ struct StoredTo {
     friend bool operator==(const StoredTo&, const StoredTo&) = default;
 };
 
+// The target side sends its own limit. The source side enforces the lower of the two limits, and
+// reports that one.
+struct Bandwidth {
+    std::int64_t limit = -1;  // bytes per second; 0: none; -1: not stated
+    bool throttled = false;   // records are waiting because of the limit
+    static void fields(auto& io, auto& m) {
+        io.field("Limit", m.limit, kafka::Since{0});
+        io.field("Throttled", m.throttled, kafka::Since{0});
+    }
+    friend bool operator==(const Bandwidth&, const Bandwidth&) = default;
+};
+
 struct Ping {
     static constexpr auto kSchema = frame_schema("Ping", 12);
     std::int64_t sequence = 0;
@@ -412,6 +428,7 @@ struct Ping {
     LeaseWord lease = {};
     PairWord other_target = {};         // from the consumer half, as in Welcome
     std::vector<StoredTo> stored = {};  // from the producer half at a standby
+    Bandwidth bandwidth = {};
     static void fields(auto& io, auto& m) {
         io.field("Sequence", m.sequence, kafka::Since{0});
         io.field("Source", m.source, kafka::Since{0}, kafka::Tagged{0});
@@ -422,6 +439,7 @@ struct Ping {
         io.field("Lease", m.lease, kafka::Since{0}, kafka::Tagged{5});
         io.field("OtherTarget", m.other_target, kafka::Since{0}, kafka::Tagged{30});
         io.field("Stored", m.stored, kafka::Since{0}, kafka::Tagged{31});
+        io.field("Bandwidth", m.bandwidth, kafka::Since{0}, kafka::Tagged{60});
     }
     friend bool operator==(const Ping&, const Ping&) = default;
 };

@@ -13,3 +13,7 @@ sealane_test(mirror_target_pair_test
     SOURCES target_pair_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world
     TIMEOUT 300)
+sealane_test(mirror_shaping_test
+    SOURCES bandwidth_test.cpp target_topics_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
+    DEPS sealane_broker sealane_mirror sealane_simulation_world
+    TIMEOUT 300)

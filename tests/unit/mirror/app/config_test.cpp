@@ -104,6 +104,43 @@ TEST(MirrorConfigFile, SaysWhereALinkBegins) {
     );
 }
 
+TEST(MirrorConfigFile, ReadsHowALinkShapesItsTopics) {
+    const std::string text = std::string(kGood) + R"(    bandwidth: 10MiB/s
+    rename: [{from: "prod.*", to: "seoul.*"}]
+    replication.factor: 2
+    alter.shared.topics: true
+    topic.config: {sync: false, exclude: ["segment.*"], override: {retention.ms: -1}}
+)";
+    const auto config = parse_config(text, "m.yaml");
+    ASSERT_TRUE(config) << config.error().to_string();
+    const HalfConfig& half = config->halves[0];
+    EXPECT_EQ(half.bandwidth, 10 << 20);
+    EXPECT_EQ(half.target_topic_of("prod.orders"), "seoul.orders");
+    const config::TopicPolicy policy{false, {"segment.*"}, {{"retention.ms", "-1"}}, 2, true};
+    EXPECT_EQ(half.topic_policy, policy);
+}
+
+TEST(MirrorConfigFile, RefusesShapesThatCannotWork) {
+    for (const auto& [lines, words] : std::vector<std::pair<std::string, std::string>>{
+             {"bandwidth: 100Mbit/s", "such as 10MiB/s"},
+             {"bandwidth: 0", "remove the key"},
+             {"replication.factor: 0", "replication.factor"},
+             {"topic.config: {exclude: [retention]}", "matches no setting"},
+             {"topic.config: {override: {cleanup.policy: [compact]}}", "one plain value"},
+             {"rename: [{from: 'a*b*', to: c}]", "at most one *"},
+             {"rename: [{from: 'a*', to: '__*'}]", "do not begin with __"},
+             {"rename: [{from: a, to: 'b*'}]", "add one to from"},
+             {"rename: [{from: 'a*', to: 'b*'}, {from: ab, to: c}]", "never applies"},
+             {"rename: [{from: 'a*', to: b}]\n    acls: true", "rename merges topics"},
+         }) {
+        const std::string found = trouble(with("on.gap: ledger", lines));
+        EXPECT_TRUE(found.contains(words)) << lines << ": " << found;
+    }
+    const std::string misplaced =
+        with("role: producer", "role: consumer\n    replication.factor: 2");
+    EXPECT_TRUE(trouble(misplaced).contains("move them to the producer half"));
+}
+
 TEST(MirrorConfigFile, NamesThePlaceAndTheWayToMend) {
     EXPECT_NE(trouble(with("on.gap", "on.gpa")).find("m.yaml:18"), std::string::npos);
     EXPECT_NE(trouble(with("on.gap", "on.gpa")).find("did you mean 'on.gap'"), std::string::npos);

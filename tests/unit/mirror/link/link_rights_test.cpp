@@ -152,6 +152,17 @@ TEST(LinkRights, ATopicThatTheSourceDoesNotListNowKeepsItsRights) {
     );
 }
 
+TEST(LinkRights, FollowRenamedTopicsAndNeverOpenAnotherOne) {
+    const RightsRules rules{LinkKind::kAggregate, "{topic}", "", {}, {{"logs.old.*", "logs.*"}}};
+    const TakenNames names{kTopics, kGroups, {"logs.old.a"}, {}};
+    const auto at_target = [&](const AclEntry& entry) {
+        return rights_at_target({right_of(entry)}, rules, names);
+    };
+    EXPECT_THAT(at_target(topic("logs.old.a")), ElementsAre(topic("logs.a")));
+    EXPECT_THAT(at_target(topic("logs.old.^")), ElementsAre(topic("logs.a")));
+    EXPECT_TRUE(at_target(topic("logs.a")).empty()) << "that name holds the records of logs.old.a";
+}
+
 TEST(LinkRights, AnOldPrimaryGetsNoCopiesOfItsOwnPrefixedEntries) {
     const std::set<AclEntry> there{topic("logs.^"), topic("logs.b")};
     const AclEntry write = topic("logs.a", AclOperation::kWrite);

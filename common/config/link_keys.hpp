@@ -1,0 +1,16 @@
+#pragma once
+// The keys of a link that the mirror's configuration and the topology file have in common.
+
+#include "common/config/object_reader.hpp"
+#include "common/config/topic_naming.hpp"
+#include "common/config/topic_policy.hpp"
+
+namespace sealane::config {
+
+// `separator` joins the words of a key: '.' in the mirror's file, '_' in a topology.
+[[nodiscard]] TopicPolicy read_topic_policy(ObjectReader& link, char separator);
+[[nodiscard]] std::vector<RenameRule> read_renames(ObjectReader& link);
+// In bytes per second; 0: the link has no limit.
+[[nodiscard]] std::int64_t read_bandwidth(ObjectReader& link);
+
+}  // namespace sealane::config

@@ -1,0 +1,238 @@
+// SourceSession: the data path. Fetched records wait in a fair queue until the bandwidth limit and
+// the target side's credit let them go. They wait outside the frame stream, so pings, lease votes
+// and reports never queue behind them.
+
+#include "mirror/source/source_session.hpp"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+// What a frame holds is appended whole, also over a slow line.
+constexpr std::int64_t kDataFrameBytes = 512 << 10;
+constexpr std::int64_t kLimitedFramesPerSecond = 10;
+// Under a limit the backlog outlasts a fetch that waits at a quiet leader.
+constexpr std::int64_t kBacklogSeconds = 2;
+constexpr std::int64_t kMostBacklogBytes = 32 << 20;
+constexpr std::int64_t kSmallestFetchBytes = 16 << 10;
+constexpr Duration kLookAtLimit = 1s;
+
+// All batches in one slice. Those of one fetch lie side by side in its block and are not copied:
+// the slice keeps them alive.
+BufferSlice one_slice(BufferChain batches) {
+    const auto& parts = batches.slices();
+    for (std::size_t i = 1; i < parts.size(); ++i) {
+        if (parts[i - 1].data() + parts[i - 1].size() != parts[i].data()) return batches.joined();
+    }
+    const ByteView all(parts.front().data(), batches.size());
+    auto owner = std::make_shared<BufferChain>(std::move(batches));
+    return {std::shared_ptr<const std::byte[]>(std::move(owner), all.data()), all};
+}
+
+}  // namespace
+
+std::int64_t SourceSession::bandwidth_limit() const {
+    const std::int64_t own = context_.half.bandwidth;
+    return own == 0 || target_limit_ == 0 ? std::max(own, target_limit_)
+                                          : std::min(own, target_limit_);
+}
+
+// A replica is the source's log, open transactions included; an aggregate has no place for those.
+std::unique_ptr<client::Consumer> SourceSession::make_consumer() const {
+    client::ConsumerOptions options;
+    if (reads_committed()) options.isolation = client::Isolation::kReadCommitted;
+    options.max_wait = 250ms;
+    options.quiet_wait = 1s;
+    options.gather = context_.half.linger;
+    options.buffer_bytes = 16U << 20U;
+    // The slow line may also lie between the source and this mirror, so fetches are small too.
+    // Pausing a topic would discard the ranges that are in flight.
+    if (limiter_.limit() > 0) {
+        const std::int64_t bytes =
+            std::clamp(limiter_.limit() / 2, kSmallestFetchBytes, kMostBacklogBytes / 2);
+        options.fetch_bytes = static_cast<std::int32_t>(bytes);
+        options.partition_fetch_bytes = options.fetch_bytes;
+        options.buffer_bytes = static_cast<std::size_t>(bytes);
+        options.ranges = 1;
+    }
+    return std::make_unique<client::Consumer>(context_.cluster, options);
+}
+
+Task<void> SourceSession::poll_loop() {
+    while (!tasks_.stopping()) {
+        if (limiter_.limit() != bandwidth_limit()) {
+            co_await change_limit();
+            continue;
+        }
+        const Instant now = context_.world.now();
+        const Instant due = backlog_.empty() ? Instant::never() : limiter_.ask(now);
+        const Instant wake = std::min(due, now + kLookAtLimit);
+        const bool has_room = limiter_.limit() > 0 && backlog_.bytes() < kMostBacklogBytes;
+        if (backlog_.empty() || has_room) {
+            co_await fetch_until(wake);
+        } else if (wake > now) {
+            co_await tasks_.sleep(wake - now);
+        }
+        if (backlog_.empty() || due > now) continue;
+        Fetched& fetched = backlog_.front();
+        const std::string topic = fetched.data.partition.topic;
+        const std::int64_t sent = co_await send_frame(fetched);
+        backlog_.serve(sent, sent == 0 || fetched.sent_batches == fetched.data.batches.size());
+        if (steered_topics_.contains(topic)) steer_fetches(topic);
+    }
+}
+
+// What was fetched under the old limit is dropped: sending it first could take a long time.
+Task<void> SourceSession::change_limit() {
+    limiter_.set_limit(context_.world.now(), bandwidth_limit());
+    log_.info(
+        "bandwidth limit applied",
+        {{"link", context_.half.link}, {"bytes_per_second", limiter_.limit()}}
+    );
+    backlog_ = {};
+    steered_topics_.clear();
+    const auto old = std::exchange(consumer_, make_consumer());
+    for (auto& [partition, assigned] : assigned_) {
+        assigned.paused = false;
+        if (assigned.started) consumer_->assign(partition, assigned.unsent);
+    }
+    co_await old->stop();
+}
+
+Task<void> SourceSession::fetch_until(Instant deadline) {
+    auto polled = co_await consumer_->poll_batches(deadline);
+    if (!polled) {
+        if (!polled.error().is_stopped())
+            log_.warning("fetching failed", {{"error", polled.error()}});
+        co_await tasks_.sleep(1s);
+        co_return;
+    }
+    if (!*polled) co_return;
+    const auto found = assigned_.find((*polled)->partition);
+    if (found == assigned_.end() || !found->second.started) co_return;
+    Fetched fetched{**std::move(polled), found->second.what.assignment, {}, 0};
+    if (!fetched.data.error) fetched.aborted = client::aborted_batches(fetched.data);
+    const auto bytes = static_cast<std::int64_t>(fetched.data.bytes);
+    backlog_.push(found->first.topic, std::move(fetched), bytes);
+    found->second.had_turn = true;
+    if (limiter_.limit() > 0) steer_fetches(found->first.topic);
+}
+
+// A topic that has its share of the backlog is not fetched, so that the others get their turn.
+// Its partitions take turns too: a broker fills a small fetch from the first partition with
+// records, and forgets its own rotation when they are paused. A topic without a backlog is always
+// fetched.
+void SourceSession::steer_fetches(const std::string& topic) {
+    const std::int64_t whole =
+        std::min(limiter_.limit(), kMostBacklogBytes / kBacklogSeconds) * kBacklogSeconds;
+    const auto topics =
+        std::max<std::int64_t>(1, static_cast<std::int64_t>(backlog_.waiting_topics()));
+    const std::int64_t queued = backlog_.bytes_of(topic);
+    const bool has_share = queued > whole / topics;
+    if (has_share) steered_topics_.insert(topic);
+    if (!steered_topics_.contains(topic)) return;
+    if (queued == 0) steered_topics_.erase(topic);
+    const std::ranges::subrange partitions(
+        assigned_.lower_bound({topic, PartitionId(0)}),
+        assigned_.upper_bound({topic, PartitionId(INT32_MAX)})
+    );
+    const bool round_is_over = std::ranges::none_of(partitions, [this](const auto& entry) {
+        return !entry.second.had_turn && consumer_->lag(entry.first).value_or(0) > 0;
+    });
+    for (auto& [partition, assigned] : partitions) {
+        if (round_is_over) assigned.had_turn = false;
+        const bool pauses = has_share || (queued > 0 && assigned.had_turn);
+        if (std::exchange(assigned.paused, pauses) == pauses) continue;
+        if (pauses) {
+            consumer_->pause(partition);
+        } else {
+            consumer_->resume(partition);
+        }
+    }
+}
+
+bool SourceSession::accept_fetch(const Fetched& fetched, Assigned& assigned) {
+    const client::FetchedPartition& data = fetched.data;
+    const auto stop = [this, &fetched](Cause cause, std::string detail, Offset position) {
+        stop_assignment(fetched.assignment, stopped(cause, std::move(detail), position));
+    };
+    if (data.error) {
+        const ErrorCode code = data.error->code();
+        if (code == ErrorCode::kFencedLeaderEpoch && data.cut_at && pair_) {
+            begin_anew(data.partition);
+        } else if (code == ErrorCode::kFencedLeaderEpoch && data.cut_at) {
+            stop(Cause::kTruncated, data.error->to_string(), *data.cut_at);
+        } else if (code == ErrorCode::kCorruptMessage) {
+            stop(Cause::kCorrupt, data.error->to_string(), data.from);
+        } else {
+            look_afresh(assigned, *data.error, data.from);
+        }
+        return false;
+    }
+    assigned.failures = 0;
+    if (!data.topic_id.is_zero() && data.topic_id != assigned.what.topic_id) {
+        stop(Cause::kTopicRecreated, "the source's topic id changed", data.from);
+        return false;
+    }
+    if (!fetched.aborted) stop(Cause::kCorrupt, fetched.aborted.error().to_string(), data.from);
+    return fetched.aborted.has_value();
+}
+
+Task<std::int64_t> SourceSession::send_frame(Fetched& fetched) {
+    const client::FetchedPartition& source = fetched.data;
+    Assigned* assigned = current(source.partition, fetched.assignment);
+    if (assigned == nullptr || !assigned->started || !accept_fetch(fetched, *assigned)) co_return 0;
+    const std::int64_t limit = limiter_.limit();
+    const auto most = static_cast<std::size_t>(
+        limit == 0 ? kDataFrameBytes : std::min(kDataFrameBytes, limit / kLimitedFramesPerSecond)
+    );
+    std::size_t& next = fetched.sent_batches;
+    BufferChain records;
+    while (next < source.batches.size() &&
+           (records.empty() || records.size() + source.batches[next].size() <= most))
+        records.append(source.batches[next++].bytes());
+    const auto bytes = static_cast<std::int64_t>(records.size());
+    if (bytes == 0 || !co_await wait_for_credit(fetched.assignment, bytes)) co_return 0;
+    assigned = current(source.partition, fetched.assignment);
+    if (assigned == nullptr) co_return 0;
+    credit_ -= bytes;
+    sent_bytes_ += bytes;
+    limiter_.on_sent(context_.world.now(), bytes);
+    Data data;
+    data.assignment = fetched.assignment;
+    data.log_start = source.log_start_offset;
+    data.high_watermark = reads_committed() ? source.last_stable_offset : source.high_watermark;
+    data.records = one_slice(std::move(records));
+    data.decided = reads_committed();
+    data.aborted = *fetched.aborted;
+    const kafka::RecordBatch& last = source.batches[next - 1];
+    if (assigned->what.topic_id.is_zero()) data.mark = {last->base_offset(), last->crc()};
+    stream_->send(std::move(data));
+    assigned->what.offset = next == source.batches.size() ? source.next : last->last_offset() + 1;
+    assigned->what.last_epoch = last->leader_epoch();
+    assigned->unsent = client::StartAt::at(assigned->what.offset, assigned->what.last_epoch);
+    co_return bytes;
+}
+
+// True when `bytes` may go out. What is larger than the whole queue goes out when everything else
+// has come back as credit; the credit is negative then until it is through.
+Task<bool> SourceSession::wait_for_credit(std::int64_t assignment, std::int64_t bytes) {
+    while (!tasks_.stopping() && !stream_->broken()) {
+        const bool nothing_out = first_credit_ > 0 && credit_ >= first_credit_;
+        if (credit_ >= bytes || nothing_out) co_return true;
+        co_await credited_.wait_until(context_.world.now() + 1s);
+        const bool assigned = std::ranges::any_of(assigned_, [assignment](const auto& entry) {
+            return entry.second.what.assignment == assignment;
+        });
+        if (!assigned) co_return false;
+    }
+    co_return false;
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,114 @@
+#include "mirror/target/local_records.hpp"
+
+#include "common/client/consumer.hpp"
+#include "common/kafka/messages/mirror.hpp"
+#include "mirror/target/mapped_topic.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+// Each run takes at least two offsets, so one page of the offset map covers the sample.
+constexpr std::int64_t kSampledOffsets = 1000;
+constexpr std::size_t kSampledBytes = 4U << 20U;
+constexpr std::int32_t kSampleFetchBytes = 256 << 10;
+
+// Of the batches that clients can have written, those that no link can have written.
+std::vector<Offset> unexplained_batches(
+    const client::FetchedPartition& fetched, LinkRecords links, OffsetSpan sample
+) {
+    std::vector<Offset> offsets;
+    for (const kafka::RecordBatch& batch : fetched.batches) {
+        const bool is_of_link = links == LinkRecords::kInTransactions && batch->is_transactional();
+        if (!batch->is_control() && !is_of_link && batch->base_offset() < sample.end)
+            offsets.push_back(std::max(batch->base_offset(), sample.start));
+    }
+    return offsets;
+}
+
+Task<Result<bool>> are_all_in_runs(
+    client::ClusterClient& cluster,
+    TopicPartition partition,
+    std::vector<Offset> offsets,
+    Instant deadline
+) {
+    using Run = kafka::MirrorRunsResponse::Run;
+    SEALANE_CO_TRY(const auto leader, co_await cluster.leader(partition, deadline));
+    kafka::MirrorRunsRequest request;
+    request.topic_name = partition.topic;
+    request.partition_index = partition.partition;
+    request.from_offset = offsets.front();
+    SEALANE_CO_TRY(
+        const auto answer,
+        co_await cluster.send_to(leader.broker, client::Lane::kControl, request, deadline)
+    );
+    if (answer.error_code != ErrorCode::kNone)
+        co_return fail(answer.error_code, "reading the offset map of " + partition.to_string());
+    co_return std::ranges::all_of(offsets, [&answer](Offset offset) {
+        return std::ranges::any_of(answer.runs, [offset](const Run& run) {
+            const std::int64_t count = run.source_end_offset - run.source_base_offset;
+            return run.target_base_offset <= offset && offset < run.target_base_offset + count;
+        });
+    });
+}
+
+Task<Result<bool>> find_local_record(
+    client::ClusterClient& cluster,
+    client::Consumer& consumer,
+    std::map<TopicPartition, OffsetSpan> samples,
+    LinkRecords links,
+    Instant deadline
+) {
+    std::map<TopicPartition, std::size_t> bytes;
+    while (!samples.empty()) {
+        SEALANE_CO_TRY(const auto fetched, co_await consumer.poll_batches(deadline));
+        if (!fetched)
+            co_return fail(
+                ErrorCode::kDeadlineExceeded, "reading " + samples.begin()->first.to_string()
+            );
+        if (fetched->error) co_return fail(*fetched->error);
+        const TopicPartition& partition = fetched->partition;
+        const OffsetSpan sample = samples.at(partition);
+        std::vector<Offset> offsets = unexplained_batches(*fetched, links, sample);
+        if (!offsets.empty()) {
+            if (links != LinkRecords::kInRuns) co_return true;
+            SEALANE_CO_TRY(
+                const bool mapped,
+                co_await are_all_in_runs(cluster, partition, std::move(offsets), deadline)
+            );
+            if (!mapped) co_return true;
+        }
+        bytes[partition] += fetched->bytes;
+        if (fetched->next < sample.end && bytes[partition] < kSampledBytes) continue;
+        consumer.unassign(partition);
+        samples.erase(partition);
+    }
+    co_return false;
+}
+
+}  // namespace
+
+Task<Result<bool>> has_local_records(
+    client::ClusterClient& cluster, client::TopicInfo topic, LinkRecords links, Instant deadline
+) {
+    std::vector<client::TopicInfo> topics{std::move(topic)};
+    SEALANE_CO_TRY(auto samples, co_await filled_partitions(cluster, std::move(topics), deadline));
+    client::ConsumerOptions options;
+    options.partition_fetch_bytes = kSampleFetchBytes;
+    options.buffer_bytes = kSampledBytes;
+    options.ranges = 1;
+    client::Consumer consumer(cluster, options);
+    for (auto& [partition, sample] : samples) {
+        sample.start = std::max(sample.start, Offset(sample.end.value - kSampledOffsets));
+        consumer.assign(partition, client::StartAt::at(sample.start));
+    }
+    auto found = co_await find_local_record(cluster, consumer, std::move(samples), links, deadline);
+    co_await consumer.stop();
+    co_return found;
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,21 @@
+#pragma once
+// Whether local producers write to a topic that an aggregate link fills. They depend on its
+// partition count and settings, so the link must not change these unasked.
+
+#include "common/client/cluster_client.hpp"
+
+namespace sealane::mirror {
+
+// How the records of links can be told from others in a topic.
+enum class LinkRecords {
+    kInRuns,          // a Sealane target lists them in its offset map
+    kInTransactions,  // in Apache Kafka, links write only in transactions
+    kNone,            // no link has written to the topic
+};
+
+// Looks at the last 1,000 offsets of each partition, and reads at most about 4 MiB of each.
+[[nodiscard]] runtime::Task<Result<bool>> has_local_records(
+    client::ClusterClient& cluster, client::TopicInfo topic, LinkRecords links, Instant deadline
+);
+
+}  // namespace sealane::mirror

@@ -1,0 +1,89 @@
+// TopicKeeper: what the link metadata topic records about each topic's settings. An aggregate link
+// records what it has passed on. A replica link records the source's values of the settings that it
+// overrides or does not copy, and the reverse link reads them (mirror/source/local_settings.hpp).
+
+#include "mirror/target/topic_keeper.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+std::optional<std::vector<Topics::Config>> noted_settings(
+    const kafka::LinkNotes& notes, const std::string& topic
+) {
+    const auto found = notes.settings.find(topic);
+    if (found == notes.settings.end()) return std::nullopt;
+    std::vector<Topics::Config> configs;
+    for (const auto& setting : found->second.settings)
+        configs.push_back({setting.name, setting.value});
+    return configs;
+}
+
+}  // namespace
+
+std::optional<std::vector<Topics::Config>> TopicKeeper::passed_on(const CarriedTopic& topic) const {
+    if (topic.compared) return topic.configs;
+    return noted_settings(board_.notebook.notes(), topic.source);
+}
+
+// A setting that is no longer local stays in the note until the target has the source's value.
+Task<Status> TopicKeeper::note_local_settings(const std::vector<Topics::Topic>& topics) {
+    if (board_.context.half.kind != LinkKind::kReplica) co_return Status{};
+    std::map<std::string, std::vector<Topics::Config>> settings;
+    for (const Topics::Topic& topic : topics) {
+        auto noted = noted_settings(board_.notebook.notes(), topic.name);
+        if (noted && topic.settings_unknown) continue;
+        auto local = local_settings(topic, board_.context.half.topic_policy);
+        for (Topics::Config& old : std::move(noted).value_or(std::vector<Topics::Config>{}))
+            if (std::ranges::find(local, old.name, &Topics::Config::name) == local.end())
+                local.push_back(std::move(old));
+        std::ranges::sort(local, {}, &Topics::Config::name);
+        settings[topic.name] = std::move(local);
+    }
+    co_return co_await write_notes(std::move(settings));
+}
+
+// Without it an aggregate only misses what is reset at the source while no mirror runs.
+Task<void> TopicKeeper::note_settings(const std::vector<Topics::Topic>& topics) {
+    const HalfConfig& half = board_.context.half;
+    std::map<std::string, std::vector<Topics::Config>> settings;
+    for (const Topics::Topic& topic : topics) {
+        const auto carried = board_.topics.find(topic.name);
+        if (carried == board_.topics.end() || !carried->second.compared) continue;
+        if (half.kind == LinkKind::kAggregate) {
+            settings[topic.name] = carried->second.configs;
+        } else if (!topic.settings_unknown) {
+            settings[topic.name] = local_settings(topic, half.topic_policy);
+        }
+    }
+    const Status written = co_await write_notes(std::move(settings));
+    if (!written)
+        log_.warning(
+            "settings that were passed on cannot be noted",
+            {{"link", half.link}, {"error", written.error()}}
+        );
+}
+
+Task<Status> TopicKeeper::write_notes(std::map<std::string, std::vector<Topics::Config>> settings) {
+    std::vector<kafka::Record> notes;
+    for (const auto& [topic, configs] : settings) {
+        const auto before = noted_settings(board_.notebook.notes(), topic);
+        // Changes that wait because of local producers must outlast a restart.
+        const auto carried = board_.topics.find(topic);
+        const bool may_wait = carried != board_.topics.end() && carried->second.has_local_producers;
+        if (before ? *before == configs : configs.empty() && !may_wait) continue;
+        kafka::LinkSettings now;
+        for (const Topics::Config& config : configs)
+            now.settings.push_back({config.name, config.value});
+        SEALANE_CO_TRY(auto note, kafka::note_of(topic, now, board_.world().wall()));
+        notes.push_back(std::move(note));
+    }
+    if (notes.empty()) co_return Status{};
+    co_return co_await board_.notebook.write(std::move(notes), board_.world().now() + kPatience);
+}
+
+}  // namespace sealane::mirror
