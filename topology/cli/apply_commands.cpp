@@ -59,10 +59,7 @@ Task<ExitCode> apply(CommandContext context) {
     }
     const ExitCode success = any_unknown(*planned) ? ExitCode::kUnreachable : ExitCode::kOk;
     if (!any_work(*planned)) co_return success;
-    if (const auto ends = co_await confirm(
-            context, "Do it?", "sealane topology apply --yes " + planned->topology.file
-        ))
-        co_return *ends;
+    if (const auto ends = co_await confirm(context, "Do it?")) co_return *ends;
     PrintedSteps steps;
     const Status done = co_await run_deployment(context.operation(), *planned, patience, steps);
     if (done && success != ExitCode::kOk)

@@ -18,6 +18,7 @@ namespace sealane::topology {
 // The parsed command line of one command.
 class Invocation {
  public:
+    std::string words;                                      // of the command: "group reset"
     std::vector<std::string> arguments;                     // after the command's words
     std::map<std::string, std::vector<std::string>> flags;  // only those given
 
@@ -31,6 +32,9 @@ class Invocation {
     // All values of a repeated flag; a value may itself hold several, separated by commas.
     [[nodiscard]] std::vector<std::string> list(std::string_view flag) const;
     [[nodiscard]] bool json() const { return text("output") == "json"; }
+    // This command for pasting into a shell, with `extra_flag` ("--yes") after its own flags.
+    // Flags that came from the environment are spelled out.
+    [[nodiscard]] std::string command_line(std::string_view extra_flag = "") const;
 };
 
 // What a running command may use.

@@ -1,5 +1,6 @@
 // sealane drill run, abort, list, show.
 
+#include "common/base/shell_word.hpp"
 #include "topology/base/child_process.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
@@ -37,15 +38,10 @@ struct Order {
     const Link& link;
     DrillPlan plan;
     LosePrimary lose;
-    std::string again;    // the command that goes on with it
     std::string reports;  // the folder
     bool in_demo = false;
     std::vector<ReadinessCheck> checks = {};
 };
-
-std::string in_quotes(const std::string& text) {
-    return "'" + text + "'";
-}
 
 // Nothing: go on with the state.
 Task<std::optional<ExitCode>> check_alone(const Order& order, const DrillResult& state) {
@@ -61,9 +57,7 @@ Task<std::optional<ExitCode>> check_alone(const Order& order, const DrillResult&
         );
     }
     note(drill + " was run on " + state.host + " by " + state.plan.by + ".");
-    co_return co_await confirm(
-        order.context, "Has it stopped there, and should it resume here?", order.again + " --yes"
-    );
+    co_return co_await confirm(order.context, "Has it stopped there, and should it resume here?");
 }
 
 // An open drill of the link goes on, if it is of the kind that was asked for.
@@ -78,7 +72,7 @@ Task<Result<DrillResult>> begin_or_go_on(const Order& order) {
         ErrorCode::kInvalidRequest,
         "a " + std::string(name_of(open->plan.move)) + " drill of link " + order.plan.link +
             " has not ended: rerun it, or abort it: sealane drill abort --link=" +
-            in_quotes(order.plan.link)
+            shell_word(order.plan.link)
     );
 }
 
@@ -115,7 +109,7 @@ void print_result(const Order& order, const DrillResult& result, const std::stri
     note(
         "clients write to " + result.plan.standby + " now. To let " + result.plan.primary +
         " follow" + (result.plan.move == DrillMove::kFailover ? " when it is back" : "") +
-        ": sealane link rejoin " + in_quotes(link)
+        ": sealane link rejoin " + shell_word(link)
     );
 }
 
@@ -138,8 +132,8 @@ Task<ExitCode> run_order(Order order) {
         const bool interrupted = result.error().is_stopped();
         const ExitCode code = interrupted ? ExitCode::kInterrupted : refused(result.error());
         note(
-            "To resume, rerun: " + order.again +
-            "\nTo abort it: sealane drill abort --link=" + in_quotes(order.plan.link)
+            "To resume, rerun: " + order.context.invocation.command_line() +
+            "\nTo abort it: sealane drill abort --link=" + shell_word(order.plan.link)
         );
         co_return code;
     }
@@ -171,7 +165,6 @@ Task<ExitCode> drill_demo(CommandContext context) {
         **link,
         *plan,
         [home, primary = plan->primary] { return kill_cluster(home, primary); },
-        "sealane drill run",
         home.directory() + "/drills",
         true
     };
@@ -207,9 +200,7 @@ Task<std::optional<ExitCode>> confirm_move(const Order& order) {
                   " is back. Then clients write to " + plan.standby + "."
     );
     co_return co_await confirm(
-        order.context,
-        "This changes the primary for every topic of link " + plan.link + ". Begin?",
-        order.again + " --yes"
+        order.context, "This changes the primary for every topic of link " + plan.link + ". Begin?"
     );
 }
 
@@ -265,9 +256,7 @@ Task<ExitCode> drill_topology(CommandContext context, const Topology& topology) 
     auto plan = plan_drill(context, topology, **link);
     const bool moves = asked.enabled("switchover") || asked.enabled("failover");
     if (moves && !plan) co_return refused(plan.error());
-    Order order{
-        context, pool, **link, plan.value_or(DrillPlan{}), {}, "sealane drill run", drills_home()
-    };
+    Order order{context, pool, **link, plan.value_or(DrillPlan{}), {}, drills_home()};
     const bool foreign = topology.find_cluster((*link)->from.value)->kind == ClusterKind::kKafka;
     if (foreign && asked.enabled("switchover"))
         co_return refused(
@@ -281,11 +270,6 @@ Task<ExitCode> drill_topology(CommandContext context, const Topology& topology) 
     if (!moves || asked.enabled("probes-only")) order.plan.scope = DrillScope::kProbes;
     if (!moves) order.plan.baseline = order.plan.after = 2s;
     order.lose = lose_by(context.operation(), pool, order.plan.primary, asked.text("lose"), note);
-    if (asked.has("topology")) order.again += " --topology=" + asked.text("topology");
-    order.again += " --link=" + in_quotes((*link)->name.value);
-    order.again += !moves ? " --rehearse" : planned ? " --switchover" : " --failover";
-    if (moves && asked.enabled("probes-only")) order.again += " --probes-only";
-    if (asked.has("lose")) order.again += " --lose=" + in_quotes(asked.text("lose"));
     const ExitCode code = moves ? co_await move_clusters(std::move(order))
                                 : co_await rehearse(std::move(order), std::move(plan));
     co_await pool.stop();

@@ -108,22 +108,18 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
         const FailoverPlan plan,
         co_await plan_named_failover(session.pool, session.name, options, session.deadline())
     );
-    const std::string flags = std::string(options.force ? " --force" : "") +
-                              (options.other_side_is_off ? " --other-side-is-off" : "");
-    const std::string command = link_command("failover", session.name, flags);
     if (plan.loses_records()) {
         const std::string text = failover_plan_text(plan);
         note(std::string_view(text).substr(0, text.size() - 1));
-        const auto end = co_await confirm(
-            session.context, "Fail over to " + plan.link.to.value + "?", command + " --yes"
-        );
+        const auto end =
+            co_await confirm(session.context, "Fail over to " + plan.link.to.value + "?");
         if (end) co_return *end;
     }
     const auto outcome = co_await run_failover(session.pool, plan, session.deadline());
     if (!outcome) {
         const ExitCode code = refuse_operation(outcome.error());
         if (outcome.error().code() != ErrorCode::kPolicyViolation)
-            note("To resume, rerun: " + command);
+            note("To resume, rerun: " + session.context.invocation.command_line());
         co_return code;
     }
     print_failover(session, plan, *outcome);
@@ -151,7 +147,7 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
     if (session.context.invocation.enabled("abort")) co_return co_await abort_switch(session);
     const std::string& from = session.link.from.value;
     const std::string& to = session.link.to.value;
-    const std::string command = link_command("switchover", session.name);
+    const std::string command = session.context.invocation.command_line();
     const bool deletes = session.context.invocation.enabled("delete-stale-copies");
     const StaleCopies stale = deletes ? StaleCopies::kDelete : StaleCopies::kRefuse;
     SEALANE_CO_TRY(
@@ -161,13 +157,11 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
     if (!plan.has_begun) {
         for (const OldCopy& copy : plan.stale_copies)
             if (copy.exists) note(given_up(session.link, copy));
-        const std::string flags = deletes ? " --delete-stale-copies --yes" : " --yes";
         note(
             "Producers at " + from + " are refused until " + to +
             " has every record; nothing is lost. Then " + to + " is the primary."
         );
-        const auto end =
-            co_await confirm(session.context, "Switch over to " + to + "?", command + flags);
+        const auto end = co_await confirm(session.context, "Switch over to " + to + "?");
         if (end) co_return *end;
     }
     const bool json = session.context.invocation.json();
@@ -187,7 +181,7 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
         note(
             "The switchover continues, and producers at " + from +
             " are refused until it ends. The link's mirrors must run.\nTo wait for it: " + command +
-            "\nTo abort it: " + command + " --abort"
+            "\nTo abort it: " + session.context.invocation.command_line("--abort")
         );
         co_return ExitCode::kUnreachable;
     }
@@ -216,11 +210,7 @@ Task<Result<ExitCode>> rejoin(const LinkSession& session) {
     if (plan.stage == RejoinPlan::Stage::kNotBegun) {
         co_await add_differences(session.pool, plan, session.deadline());
         note(rejoin_plan_text(plan));
-        const auto end = co_await confirm(
-            session.context,
-            "Let " + old + " follow?",
-            link_command("rejoin", session.name, " --yes")
-        );
+        const auto end = co_await confirm(session.context, "Let " + old + " follow?");
         if (end) co_return *end;
     }
     SEALANE_CO_TRY(
@@ -295,9 +285,7 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
         from + " will accept writes without a lease until it hears from " + to + " again.\nIf " +
         to + " is only isolated and an operator fails over to it, both clusters will accept writes."
     );
-    const auto end = co_await confirm(
-        session.context, "Is " + to + " off?", link_command("waive", session.name, " --yes")
-    );
+    const auto end = co_await confirm(session.context, "Is " + to + " off?");
     if (end) co_return *end;
     SEALANE_CO_CHECK(co_await waive_lease(session.pool, session.link, session.deadline()));
     if (session.context.invocation.json()) {

@@ -1,5 +1,6 @@
 #include "topology/cli/parse.hpp"
 
+#include "common/base/shell_word.hpp"
 #include "common/config/problems.hpp"
 #include "topology/cli/environment.hpp"
 #include "topology/cli/flags.hpp"
@@ -206,6 +207,7 @@ Result<ParsedLine> parse_line(std::span<const std::string> words) {
     }
     line.command = found;
     if (line.command == nullptr) return fail(unknown_command(plain));
+    line.invocation.words = found->words;
     line.invocation.arguments.assign(
         plain.begin() + static_cast<std::ptrdiff_t>(used), plain.end()
     );
@@ -225,6 +227,23 @@ std::string Invocation::text(std::string_view flag) const {
     const FlagSpec* spec = find_flag(flag);
     SEALANE_ASSERT(spec != nullptr);
     return spec->default_value;
+}
+
+std::string Invocation::command_line(std::string_view extra_flag) const {
+    std::string options;
+    for (const auto& [name, values] : flags) {
+        for (const std::string& value : values) {
+            const bool is_switch = find_flag(name)->value_name.empty() && value == "true";
+            options += " --" + name + (is_switch ? "" : "=" + shell_argument(value));
+        }
+    }
+    if (!extra_flag.empty()) options += " " + std::string(extra_flag);
+    std::string operands;
+    for (const std::string& argument : arguments) operands += " " + shell_argument(argument);
+    const bool looks_like_flag = std::ranges::any_of(arguments, [](const std::string& argument) {
+        return argument.starts_with('-');
+    });
+    return "sealane " + words + (looks_like_flag ? options + " --" + operands : operands + options);
 }
 
 std::int64_t Invocation::number(std::string_view flag) const {

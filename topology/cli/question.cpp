@@ -39,12 +39,10 @@ Task<bool> ask_yes(CommandContext context, std::string question) {
 
 }  // namespace
 
-Task<std::optional<ExitCode>> confirm(
-    CommandContext context, std::string question, std::string command
-) {
+Task<std::optional<ExitCode>> confirm(CommandContext context, std::string question) {
     if (context.invocation.enabled("yes")) co_return std::nullopt;
     if (!can_ask()) {
-        note("to do it: " + command);
+        note("to do it: " + context.invocation.command_line("--yes"));
         co_return ExitCode::kUsage;
     }
     if (co_await ask_yes(context, std::move(question))) co_return std::nullopt;

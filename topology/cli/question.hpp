@@ -9,9 +9,9 @@
 namespace sealane::topology {
 
 // Nothing: go on, because --yes says so or "yes" was typed. Else how the command ends: Ctrl-C and
-// the end of the input are a no, and where nobody sits who can be asked, `command` is named.
+// the end of the input are a no, and without a terminal the command is printed with --yes.
 [[nodiscard]] runtime::Task<std::optional<ExitCode>> confirm(
-    CommandContext context, std::string question, std::string command
+    CommandContext context, std::string question
 );
 
 }  // namespace sealane::topology

@@ -230,17 +230,6 @@ boost::json::object replay_json(const Replay& replay) {
 }
 
 // The command as it was typed, so that a script gets the same selection.
-std::string produce_command(const SalvageCall& call) {
-    std::string command = "sealane salvage produce '" + call.catalog.link.name.value + "'";
-    const Invocation& invocation = call.context.invocation;
-    for (const std::string flag : {"topic", "partition", "offset", "until"})
-        for (const std::string& value : invocation.list(flag))
-            command += " --" + flag + "='" + value + "'";
-    for (const std::string flag : {"overwrite", "force"})
-        if (invocation.enabled(flag)) command += " --" + flag;
-    return command + " --yes";
-}
-
 Task<Result<ExitCode>> produce_salvage(SalvageCall& call) {
     const CommandContext& context = call.context;
     const ReplayOptions options{
@@ -261,9 +250,7 @@ Task<Result<ExitCode>> produce_salvage(SalvageCall& call) {
                 ", after the records written since the failover." +
                 (options.overwrite ? " In compacted topics they replace newer values." : "")
             );
-            const auto end = co_await confirm(
-                context, "Write them to " + plan.primary + "?", produce_command(call)
-            );
+            const auto end = co_await confirm(context, "Write them to " + plan.primary + "?");
             if (end) co_return *end;
         }
     }

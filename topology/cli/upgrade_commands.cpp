@@ -163,8 +163,7 @@ Task<Result<ExitCode>> finish(ClusterSession& session) {
     if (const auto ends = co_await confirm(
             session.context,
             changes + ". Afterwards, brokers of the previous version can no longer join " +
-                session.name + ".",
-            "sealane cluster upgrade finish --yes " + session.access
+                session.name + "."
         )) {
         co_return *ends;
     }

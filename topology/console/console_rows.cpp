@@ -1,5 +1,6 @@
 #include "topology/console/console_rows.hpp"
 
+#include "common/base/shell_word.hpp"
 #include "topology/model/graph.hpp"
 
 #include <boost/json/array.hpp>
@@ -40,10 +41,6 @@ json::object finding(const HealthFinding& one, const std::string& start) {
     const std::string what = advice.empty() ? one.what : one.what + "; " + advice;
     if (begin == std::string::npos) return finding(what, "");
     return finding(what, one.next.substr(begin, one.next.find(", then ", begin) - begin));
-}
-
-std::string in_quotes(const std::string& name) {
-    return "'" + name + "'";
 }
 
 std::string look_at(const std::string& cluster) {
@@ -119,7 +116,7 @@ std::string next_command(const Link& link, const LinkStatus& status, const std::
         status.writes_at_target())
         return status.lag_is_known ? link_command("rejoin", name) : start;
     if (verdict == LinkHealth::kBroken && status.cause.contains(": recreated at the source"))
-        return link_command("renew", name) + " " + in_quotes(topic_of(status.cause));
+        return link_command("renew", name) + " " + shell_word(topic_of(status.cause));
     if (verdict == LinkHealth::kBroken) return link_command("verify", name);
     if (verdict == LinkHealth::kStalled && status.cause.starts_with("the mirror process"))
         return start;

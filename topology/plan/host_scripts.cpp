@@ -1,5 +1,7 @@
 #include "topology/plan/host_scripts.hpp"
 
+#include "common/base/shell_word.hpp"
+
 #include <algorithm>
 #include <charconv>
 
@@ -65,18 +67,6 @@ std::string_view take_word(std::string_view& line) {
 }
 
 }  // namespace
-
-std::string shell_word(std::string_view text) {
-    std::string word = "'";
-    for (const char letter : text) {
-        if (letter == '\'') {
-            word += "'\\''";
-        } else {
-            word += letter;
-        }
-    }
-    return word + "'";
-}
 
 std::string look_script(std::string_view unit, const std::vector<WantedFile>& files) {
     const std::string program(unit.substr(0, unit.find('@')));

@@ -35,9 +35,6 @@ struct ServiceState {
 // kReload: a running mirror takes other links by itself; a version that can't is restarted.
 enum class ServiceAction : std::uint8_t { kNone, kStart, kReload, kRestart };
 
-// 'text' as one word of a shell.
-[[nodiscard]] std::string shell_word(std::string_view text);
-
 [[nodiscard]] std::string look_script(std::string_view unit, const std::vector<WantedFile>& files);
 // What the host greets with before the answer is skipped. kMalformed: that was no answer.
 [[nodiscard]] Result<ServiceState> parse_look(std::string_view answer);

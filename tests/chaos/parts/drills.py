@@ -99,7 +99,7 @@ def bad_input(report, pair):
     with report.case("drills", "nobody is asked", "drill run --switchover") as saw:
         code, out = pair.drill("--switchover")
         check(code == 64, f"exit {code}: {out}")
-        saw(line_with(out, "to do it: sealane drill run .*--switchover --yes"))
+        saw(line_with(out, "to do it: sealane drill run .*--switchover.* --yes"))
 
 
 def lost(report, pair):

@@ -109,10 +109,12 @@ std::string plan_of(const Places& now, const Places& then) {
 Task<Result<ExitCode>> reset(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     const std::string& group = invocation.arguments.front();
-    const std::string command =
-        "sealane group reset '" + group + "' --offset=" + invocation.text("offset");
     if (!invocation.has("offset"))
-        co_return fail(ErrorCode::kBadConfig, "name the new offset, as in: " + command);
+        co_return fail(
+            ErrorCode::kBadConfig,
+            "name the new offset, as in: " +
+                invocation.command_line("--offset=" + invocation.text("offset"))
+        );
     SEALANE_CO_TRY(const StartAt wanted, parse_start(invocation.text("offset")));
     SEALANE_CO_CHECK(co_await check_empty(session, group));
     SEALANE_CO_TRY(
@@ -125,9 +127,7 @@ Task<Result<ExitCode>> reset(ClusterSession& session) {
     SEALANE_CO_TRY(const Places then, co_await places(session, partitions, wanted));
     print(plan_of(now, then));
     const auto no = co_await confirm(
-        session.context,
-        "Group " + printable(group) + " will resume from these offsets.",
-        command + " --yes"
+        session.context, "Group " + printable(group) + " will resume from these offsets."
     );
     if (no) co_return *no;
     std::map<TopicPartition, client::CommittedOffset> offsets;

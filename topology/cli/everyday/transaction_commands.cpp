@@ -70,9 +70,7 @@ Task<Result<ExitCode>> abort(ClusterSession& session) {
     if (std::ranges::find(all, id, &TransactionDescription::transactional_id) == all.end())
         co_return fail(ErrorCode::kResourceNotFound, "no producer has the transactional id " + id);
     const auto no = co_await confirm(
-        session.context,
-        "The producer " + id + " will be fenced, and its open transaction aborted.",
-        "sealane transaction abort '" + id + "' --yes"
+        session.context, "The producer " + id + " will be fenced, and its open transaction aborted."
     );
     if (no) co_return *no;
     SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));

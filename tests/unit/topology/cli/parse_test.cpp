@@ -31,6 +31,24 @@ TEST(CommandLine, FindsTheCommandItsArgumentsAndFlagsInAnyOrder) {
     EXPECT_EQ(line->invocation.text("timeout"), "30s");
 }
 
+TEST(CommandLine, IsPrintedAsItWasMeant) {
+    const auto printed = [](std::vector<std::string> words) {
+        return parse_line(words).value().invocation.command_line("--yes");
+    };
+    EXPECT_EQ(
+        printed({"group", "reset", "-b", "k:9092", "a'$(id)'", "--topic=x", "--topic", "y z"}),
+        R"(sealane group reset 'a'\''$(id)'\''' --bootstrap=k:9092 --topic=x --topic='y z' --yes)"
+    );
+    EXPECT_EQ(
+        printed({"link", "failover", "korea->tokyo", "--force", "--topology=t.yaml"}),
+        "sealane link failover 'korea->tokyo' --force --topology=t.yaml --yes"
+    );
+    EXPECT_EQ(
+        printed({"group", "reset", "-b", "k:1", "--", "-a\n'"}),
+        R"(sealane group reset --bootstrap=k:1 --yes -- $'-a\x0a\x27')"
+    );
+}
+
 TEST(CommandLine, TakesUnderscoresForDashesAndWordsAfterTwoDashesAsTheyAre) {
     const auto line = parse({"topic", "create", "--replication_factor=1", "--", "--odd-name"});
     ASSERT_TRUE(line);

@@ -1,3 +1,4 @@
+#include "common/base/shell_word.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/plan/host_processes.hpp"
 #include "topology/plan/host_scripts.hpp"
