@@ -61,14 +61,14 @@ folders:
   topology/model: {allow: [common/base, common/config, common/identity]}
   topology/rules: {core: true, allow: [common/base, topology/model]}
   topology/plan: {allow: [common/base, common/config, topology/model, topology/rules]}
-  topology/base: {allow: [common/base, common/runtime], external: [spdlog, posix]}
+  topology/base: {allow: [common/base, common/runtime], external: [spdlog, posix, codecs]}
   # Operations. They return typed results, so that commands, drills, the console and the simulation share them.
   topology/cluster: {allow: [common, topology/base], external: [boost]}
   topology/links: {allow: [common, topology/base, topology/model], external: [boost, posix]}
   topology/recovery: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
   topology/deploy: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/cluster, topology/links], external: [boost, posix]}
   topology/drill: {allow: [common, topology/base, topology/model, topology/plan, topology/cluster, topology/links, topology/recovery], external: [boost, spdlog, posix]}
-  topology/demo: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/links, topology/deploy], external: [boost, posix, codecs]}
+  topology/demo: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/links, topology/deploy], external: [boost, posix]}
   topology/console: {allow: [common, topology/base, topology/model, topology/rules, topology/cluster, topology/links, topology/deploy, topology/drill, topology/demo], external: [boost, posix]}
   # Only the command line prints, prompts, reads flags and returns exit codes. No other folder includes it.
   topology/cli: {allow: [common, topology], external: [boost, gflags, posix, spdlog, codecs]}

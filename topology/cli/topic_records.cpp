@@ -4,11 +4,11 @@
 #include "common/client/list_offsets.hpp"
 #include "common/client/producer.hpp"
 #include "common/kafka/records/compression.hpp"
+#include "topology/base/line_reader.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cluster/record_json.hpp"
 #include "topology/cluster/start_place.hpp"
-#include "topology/demo/log_files.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -16,6 +16,11 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
+
+constexpr std::size_t kLongestProducedLine = 32U << 20U;
+// Standard input is not the World's, so it is polled: often while lines arrive, then less often.
+constexpr Duration kPollBusyInput = 1ms;
+constexpr Duration kPollIdleInput = 20ms;
 
 Result<client::ProducerOptions> producer_options(const Invocation& invocation) {
     client::ProducerOptions options;
@@ -39,32 +44,55 @@ kafka::Record record_of(const std::string& line, const std::string& separator, W
     return kafka::text_record(line.substr(0, at), line.substr(at + separator.size()), now);
 }
 
-Task<Result<std::int64_t>> send_lines(
-    ClusterSession& session, client::Producer& producer, LineReader& lines
+// Queues lines until the input has no more for now.
+Task<Status> queue_lines(
+    ClusterSession& session, client::Producer& producer, LineReader& lines, std::int64_t& queued
 ) {
     const Invocation& invocation = session.context.invocation;
     const std::string separator = invocation.text("key-separator");
     std::optional<PartitionId> partition;
     if (invocation.has("partition"))
         partition = PartitionId(static_cast<std::int32_t>(invocation.number("partition")));
-    std::int64_t sent = 0;
-    while (!session.context.interrupted()) {
+    while (true) {
+        if (session.context.interrupted()) lines.stop_reading();
         SEALANE_CO_TRY(const auto line, lines.next());
-        if (!line) break;
-        runtime::World& world = session.context.world;
+        if (!line) co_return Status{};
         SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
-        const auto queued = co_await producer.enqueue(
+        SEALANE_CO_CHECK(co_await producer.enqueue(
             invocation.arguments.front(),
             partition,
-            record_of(*line, separator, world.wall()),
+            record_of(*line, separator, session.context.world.wall()),
             limit
-        );
-        if (!queued) co_return fail(queued.error());
-        ++sent;
+        ));
+        ++queued;
     }
-    SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
-    SEALANE_CO_CHECK(co_await producer.flush(limit));
-    co_return sent;
+}
+
+// Every line that was read is written, also after Ctrl-C or an error further on in the input.
+Task<Result<std::int64_t>> send_lines(
+    ClusterSession& session, client::Producer& producer, LineReader& lines
+) {
+    runtime::World& world = session.context.world;
+    std::int64_t queued = 0;
+    Instant last_line = world.now();
+    while (true) {
+        const std::int64_t before = queued;
+        const bool is_interrupted = session.context.interrupted();
+        const Status read = co_await queue_lines(session, producer, lines, queued);
+        if (queued > before) last_line = world.now();
+        const bool is_over = !read || is_interrupted || lines.has_ended();
+        const bool is_idle = world.now() - last_line >= kPollIdleInput;
+        if (is_over || is_idle) {
+            SEALANE_CO_TRY(const Instant limit, command_deadline(session.context));
+            SEALANE_CO_CHECK(co_await producer.flush(limit));
+        }
+        if (!read && queued == 0) co_return fail(read.error());
+        if (!read)
+            co_return fail(read.error().in("after " + count_text(queued) + " records were written")
+            );
+        if (is_over) co_return queued;
+        co_await world.sleep(is_idle ? kPollIdleInput : kPollBusyInput);
+    }
 }
 
 // Which partitions to read, from where, and where to stop with --exit.
@@ -178,8 +206,10 @@ Task<Status> print_records(ClusterSession& session, client::Consumer& consumer, 
 Task<Result<ExitCode>> produce_records(ClusterSession& session) {
     const Invocation& invocation = session.context.invocation;
     SEALANE_CO_TRY(const auto options, producer_options(invocation));
-    const std::string file = invocation.has("file") ? invocation.text("file") : "/dev/stdin";
-    SEALANE_CO_TRY(auto lines, LineReader::open(file));
+    const std::string file = invocation.has("file") ? invocation.text("file") : "-";
+    SEALANE_CO_TRY(
+        auto lines, LineReader::open(file, kLongestProducedLine, LineReader::LongLines::kRefuse)
+    );
     client::Producer producer(session.cluster, options);
     const auto sent = co_await send_lines(session, producer, lines);
     co_await producer.stop();

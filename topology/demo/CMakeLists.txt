@@ -6,5 +6,5 @@ configure_file(shipped_topology.hpp.in ${CMAKE_BINARY_DIR}/generated/topology/de
 sealane_client_library(sealane_topology_demo
     SOURCES admin_addresses.cpp demo_console.cpp demo_daemons.cpp demo_domains.cpp demo_env.cpp demo_feed.cpp
             demo_home.cpp demo_topology.cpp demo_up.cpp log_files.cpp
-    DEPS sealane_topology_deploy sealane_topology_rules ZLIB::ZLIB)
+    DEPS sealane_topology_deploy sealane_topology_rules)
 target_include_directories(sealane_topology_demo PUBLIC ${CMAKE_BINARY_DIR}/generated)

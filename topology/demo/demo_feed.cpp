@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/client/producer.hpp"
+#include "topology/base/line_reader.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/cluster_access.hpp"
 
@@ -13,10 +14,15 @@ namespace {
 
 using runtime::Task;
 
+constexpr std::size_t kLongestFedLine = 256U << 10U;
+
 Task<Result<FedTopic>> feed_file(
     runtime::World& world, client::Producer& producer, const LogFile& file, Instant deadline
 ) {
-    SEALANE_CO_TRY(LineReader lines, LineReader::open(file.path));
+    SEALANE_CO_TRY(
+        LineReader lines,
+        LineReader::open(file.path, kLongestFedLine, LineReader::LongLines::kSplit)
+    );
     FedTopic fed;
     while (true) {
         SEALANE_CO_TRY(const auto line, lines.next());

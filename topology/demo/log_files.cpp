@@ -4,7 +4,6 @@
 #include <cstring>
 #include <filesystem>
 #include <unistd.h>
-#include <zlib.h>
 
 namespace sealane::topology {
 namespace {
@@ -63,50 +62,6 @@ Result<std::vector<LogFile>> named_logs(const std::vector<std::string>& paths) {
         files.push_back({path, "logs.files"});
     }
     return files;
-}
-
-void LineReader::Close::operator()(void* file) const {
-    gzclose(static_cast<gzFile>(file));
-}
-
-Result<LineReader> LineReader::open(const std::string& path) {
-    gzFile file = gzopen(path.c_str(), "rb");
-    if (file == nullptr) return fail(ErrorCode::kIo, path + ": " + std::strerror(errno));
-    gzbuffer(file, 128U << 10U);
-    return LineReader(path, file);
-}
-
-Result<std::optional<std::string>> LineReader::next() {
-    std::string line;
-    while (true) {
-        const auto newline = buffer_.find('\n', at_);
-        const std::size_t end = newline == std::string::npos ? buffer_.size() : newline;
-        const std::size_t room = kLongestLine - line.size();
-        const std::size_t taken = std::min(end - at_, room);
-        line.append(buffer_, at_, taken);
-        at_ += taken;
-        if (taken == room) return line;  // cut: the rest is the next record
-        if (newline != std::string::npos) {
-            ++at_;
-            return line;
-        }
-        SEALANE_TRY(const bool more, fill());
-        if (!more) return line.empty() ? std::optional<std::string>() : line;
-    }
-}
-
-Result<bool> LineReader::fill() {
-    auto* file = static_cast<gzFile>(file_.get());
-    buffer_.resize(64U << 10U);
-    at_ = 0;
-    const int count = gzread(file, buffer_.data(), static_cast<unsigned>(buffer_.size()));
-    if (count < 0) {
-        int code = Z_OK;
-        const char* message = gzerror(file, &code);
-        return fail(ErrorCode::kIo, path_ + ": " + message);
-    }
-    buffer_.resize(static_cast<std::size_t>(count));
-    return count > 0;
 }
 
 }  // namespace sealane::topology

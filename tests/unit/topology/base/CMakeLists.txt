@@ -1,0 +1,3 @@
+sealane_test(topology_base_test
+    SOURCES line_reader_test.cpp
+    DEPS sealane_topology_base)
