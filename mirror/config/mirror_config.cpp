@@ -1,5 +1,7 @@
 #include "mirror/config/mirror_config.hpp"
 
+#include "common/base/loopback.hpp"
+
 #include <algorithm>
 #include <set>
 #include <tuple>
@@ -12,10 +14,6 @@ std::unexpected<Error> bad(const HalfConfig& half, const std::string& what) {
     return fail(ErrorCode::kBadConfig, "link " + half.link + ": " + what);
 }
 
-bool is_loopback(const runtime::Endpoint& socket) {
-    return socket.host == "localhost" || socket.host == "::1" || socket.host.starts_with("127.");
-}
-
 Status validate_place(
     const HalfConfig& half,
     const MirrorConfig& config,
@@ -24,7 +22,7 @@ Status validate_place(
 ) {
     if (socket.is_unix() && !peer.empty())
         return bad(half, "a peer has a certificate over the network only; remove peer");
-    if (socket.is_unix() || (peer.empty() && is_loopback(socket))) return {};
+    if (socket.is_unix() || (peer.empty() && is_loopback(socket.host))) return {};
     if (peer.empty())
         return bad(
             half,

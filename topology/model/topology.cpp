@@ -33,10 +33,6 @@ bool Cluster::has_tls_listener() const {
     });
 }
 
-bool is_loopback(std::string_view host) {
-    return host.starts_with("127.") || host == "localhost" || host == "::1";
-}
-
 const Domain* Topology::find_domain(std::string_view domain) const {
     return find_named(domains, domain);
 }

@@ -4,6 +4,7 @@
 // rendered into program configurations by topology/plan. Names of things are kept with their places
 // in the file, so that findings point there. Words: domain, crossing, link, objective (see README).
 
+#include "common/base/loopback.hpp"
 #include "common/base/time.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/sasl_mechanism.hpp"
@@ -39,9 +40,6 @@ struct Datacenter {
     Text name;
     std::string region;
 };
-
-// Whether a host's name or address is only its own.
-[[nodiscard]] bool is_loopback(std::string_view host);
 
 enum class ClusterKind : std::uint8_t { kSealane, kKafka };
 enum class ListenerSecurity : std::uint8_t { kPlain, kTls };

@@ -42,6 +42,9 @@ TEST(ConsoleGuard, OtherPagesOfTheSameBrowserGetNothing) {
     EXPECT_TRUE(lets_through(
         asked("GET", "/", {{"Sec-Fetch-Site", "cross-site"}, {"Sec-Fetch-Mode", "navigate"}})
     )) << "a link may lead here";
+    HttpRequest lookalike = asked("GET", "/v1/state");
+    lookalike.host = "127.0.0.1.evil.example:9600";
+    EXPECT_FALSE(lets_through(lookalike));
     HttpRequest renamed = asked("GET", "/v1/state");
     renamed.host = "evil.example:9600";
     EXPECT_FALSE(lets_through(renamed)) << "a name that was made to lead here";
