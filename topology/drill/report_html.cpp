@@ -1,5 +1,6 @@
 // One HTML file: verdict, figures, time line. Colours follow the reader's light or dark setting.
 
+#include "common/base/xml_text.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/drill/report.hpp"
 #include "topology/drill/timeline_svg.hpp"
@@ -44,29 +45,6 @@ svg text {
 code { overflow-wrap: anywhere; }
 )";
 
-std::string escaped(const std::string& text) {
-    std::string safe;
-    for (const char c : text) {
-        switch (c) {
-            case '<':
-                safe += "&lt;";
-                break;
-            case '>':
-                safe += "&gt;";
-                break;
-            case '&':
-                safe += "&amp;";
-                break;
-            case '"':
-                safe += "&quot;";
-                break;
-            default:
-                safe += c;
-        }
-    }
-    return safe;
-}
-
 std::string ms(const std::optional<Duration>& span) {
     return span ? fmt::format("{:.1f} ms", static_cast<double>(span->count()) / 1e6) : "-";
 }
@@ -79,10 +57,10 @@ std::string row(
 ) {
     return fmt::format(
         "<tr><td>{}</td><td class=\"number {}\">{}</td><td class=\"soft\">{}</td></tr>\n",
-        escaped(name),
+        xml_escaped(name),
         kind,
-        escaped(value),
-        escaped(meaning)
+        xml_escaped(value),
+        xml_escaped(meaning)
     );
 }
 
@@ -188,11 +166,11 @@ std::string report_html(const DrillResult& result) {
     std::string verdict = missed.empty()
                               ? "<p class=\"good\"><strong>Objectives met.</strong></p>"
                               : "<p class=\"bad\"><strong>Objectives missed.</strong></p><ul>";
-    for (const std::string& what : missed) verdict += "<li>" + escaped(what) + "</li>";
+    for (const std::string& what : missed) verdict += "<li>" + xml_escaped(what) + "</li>";
     if (!missed.empty()) verdict += "</ul>";
     std::string promoted;
     for (const std::string& partition : result.promoted)
-        promoted += "<li>" + escaped(partition) + "</li>";
+        promoted += "<li>" + xml_escaped(partition) + "</li>";
     return fmt::format(
         "<!doctype html>\n<html lang=\"en\"><meta charset=\"utf-8\"><title>Drill of "
         "{0}</title><style>{1}</style>\n"
@@ -201,11 +179,11 @@ std::string report_html(const DrillResult& result) {
         "<code>{8}</code><br>Duplicated: <code>{9}</code></p>\n"
         "<h2>Times</h2>\n<table>{10}</table>\n<h2>Promoted</h2>\n<p>{13}</p>\n<ul>{11}</ul>\n"
         "</html>\n",
-        escaped(result.plan.link),
+        xml_escaped(result.plan.link),
         kStyle,
-        escaped(title(result.plan)),
-        escaped(begun_text(result)),
-        escaped(result.plan.probes.topic),
+        xml_escaped(title(result.plan)),
+        xml_escaped(begun_text(result)),
+        xml_escaped(result.plan.probes.topic),
         verdict,
         timeline_svg(result),
         record_rows(result.findings),
@@ -214,7 +192,7 @@ std::string report_html(const DrillResult& result) {
         time_rows(result),
         promoted,
         check_rows(result.checks),
-        escaped(refusal_text(result))
+        xml_escaped(refusal_text(result))
     );
 }
 

@@ -1,5 +1,6 @@
 #include "topology/drill/timeline_svg.hpp"
 
+#include "common/base/xml_text.hpp"
 #include "topology/drill/label_rows.hpp"
 
 #include <fmt/format.h>
@@ -38,7 +39,7 @@ double seconds(Duration span) {
 }
 
 std::string text_at(double x, double y, std::string_view text) {
-    return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\">{}</text>\n", x, y, text);
+    return fmt::format("<text x=\"{:.1f}\" y=\"{:.1f}\">{}</text>\n", x, y, xml_escaped(text));
 }
 
 std::string note(Chart& chart, double x, const std::string& text) {

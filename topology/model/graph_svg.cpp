@@ -2,6 +2,7 @@
 // them, links curves from the right edge of their source to the left edge of their target. Nothing
 // is loaded from elsewhere; colours follow the reader's light or dark preference.
 
+#include "common/base/xml_text.hpp"
 #include "topology/model/graph.hpp"
 #include "topology/model/graph_layout.hpp"
 
@@ -44,30 +45,6 @@ text { fill: var(--ink); font-size: 13px; } .title { font-size: 18px; font-weigh
 </style>
 )";
 
-std::string escaped(std::string_view text) {
-    std::string out;
-    for (const char c : text) {
-        switch (c) {
-            case '&':
-                out += "&amp;";
-                break;
-            case '<':
-                out += "&lt;";
-                break;
-            case '>':
-                out += "&gt;";
-                break;
-            case '"':
-                out += "&quot;";
-                break;
-            default:
-                // Other control characters are not allowed in XML at all.
-                out += static_cast<unsigned char>(c) < 0x20 ? ' ' : c;
-        }
-    }
-    return out;
-}
-
 std::string number(int value) {
     return std::to_string(value);
 }
@@ -87,7 +64,7 @@ std::string rect(const Box& box, int radius, std::string_view kind) {
 
 std::string text_at(int x, int y, std::string_view kind, std::string_view text) {
     return "<text class=\"" + std::string(kind) + "\" x=\"" + number(x) + "\" y=\"" + number(y) +
-           "\">" + escaped(text) + "</text>\n";
+           "\">" + xml_escaped(text) + "</text>\n";
 }
 
 // Where everything is.
@@ -246,7 +223,7 @@ void draw_links(
             const bool to_standby = flow.to.value != link->to.value;
             out += "<path class=\"link " + kind + (to_standby ? " standby" : "") + "\" d=\"" +
                    curve.path() + "\" marker-end=\"url(#" + kind + ")\"><title>" +
-                   escaped(link->name.value) + (to_standby ? " after a failover" : "") +
+                   xml_escaped(link->name.value) + (to_standby ? " after a failover" : "") +
                    "</title></path>\n";
             if (!to_standby) labels.add(curve, lines_of(*link, notes));
         }
@@ -295,7 +272,7 @@ std::string draw_svg(const Topology& topology, const LinkNotes& notes) {
     std::string out = "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 " + size +
                       "\" width=\"" + number(drawing.width) + "\" height=\"" +
                       number(drawing.height) + "\" role=\"img\">\n";
-    out += "<title>Topology " + escaped(topology.name.value) + "</title>\n";
+    out += "<title>Topology " + xml_escaped(topology.name.value) + "</title>\n";
     out += kStyle;
     out += "<defs>" + marker("replica") + marker("aggregate") + "</defs>\n";
     out += rect({0, 0, drawing.width, drawing.height}, 0, "page");

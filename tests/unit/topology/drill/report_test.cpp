@@ -91,6 +91,13 @@ std::vector<Box> texts_of(const std::string& svg) {
     return boxes;
 }
 
+TEST(DrillReport, TheTextOfAnEventStaysText) {
+    DrillResult result = drill_that_lost(3);
+    result.events.front().what = "ssh k <script>";
+    EXPECT_FALSE(report_html(result).contains("<script>"));
+    EXPECT_TRUE(report_html(result).contains("ssh k &lt;script&gt;"));
+}
+
 TEST(DrillReport, NoTextOfTheTimelineLiesOnAnother) {
     constexpr double kLetterHeight = 12;
     DrillResult result = drill_that_lost(3);
