@@ -2,6 +2,7 @@
 
 #include "common/identity/openssl_owner.hpp"
 
+#include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
 
@@ -113,15 +114,21 @@ Result<Credential> make(const Form& form, X509* issuer, EVP_PKEY* issuer_key) {
 }
 
 Result<Credential> sign_leaf(const Credential& authority, const Form& form) {
-    const X509Ptr issuer(
-        PEM_read_bio_X509(bio_over(authority.certificate_pem).get(), nullptr, nullptr, nullptr)
-    );
-    if (!issuer) return refused("certificate of the authority");
     const KeyPtr key(
         PEM_read_bio_PrivateKey(bio_over(authority.key_pem).get(), nullptr, nullptr, nullptr)
     );
     if (!key) return refused("key of the authority");
-    return make(form, issuer.get(), key.get());
+    // During a CA rotation the file holds the old and the new certificate, in either order.
+    const auto certificates = bio_over(authority.certificate_pem);
+    while (const X509Ptr issuer{PEM_read_bio_X509(certificates.get(), nullptr, nullptr, nullptr)})
+        if (X509_check_private_key(issuer.get(), key.get()) == 1)
+            return make(form, issuer.get(), key.get());
+    ERR_clear_error();
+    return fail(
+        ErrorCode::kBadConfig,
+        "the key of the certificate authority belongs to none of its certificates; restore the "
+        "matching ca.key"
+    );
 }
 
 std::vector<Extension> leaf_extensions(const std::string& usage) {

@@ -8,6 +8,7 @@
 #include "topology/model/text_codec.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 namespace sealane::topology {
 
@@ -145,6 +146,19 @@ Domain read_domain(ObjectReader& r, const Paths& paths) {
 }
 
 // It becomes a word of a command, where it must not be taken for an option.
+// It names files in the domain's folder, which `domain issue` writes and `apply` copies to a host.
+void read_identity(ObjectReader& r, auto& identity) {
+    if (!r.optional("identity", identity, config::not_empty())) return;
+    const std::filesystem::path path =
+        std::filesystem::path(r.peek("identity")->scalar).lexically_normal();
+    if (path.is_absolute() || *path.begin() == ".." || path.filename() == "ca")
+        r.wrong(
+            "identity",
+            "'" + path.string() + "' names the files of another domain or of a CA",
+            "use a name such as broker-1"
+        );
+}
+
 void read_host(ObjectReader& r, std::optional<Text>& host) {
     if (!r.optional("host", host)) return;
     const bool legal = !host->value.empty() && host->value.front() != '-' &&
@@ -186,7 +200,7 @@ Broker read_broker(ObjectReader& r) {
     broker.mark = r.mark();
     r.required("id", broker.id, config::at_least(0));
     r.optional("data_dir", broker.data_dir, config::not_empty());
-    r.optional("identity", broker.identity, config::not_empty());
+    read_identity(r, broker.identity);
     r.optional("rack", broker.rack, config::not_empty());
     broker.admin_mark = r.mark_of("admin");
     r.optional("admin", broker.admin);

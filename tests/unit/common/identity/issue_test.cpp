@@ -46,6 +46,19 @@ int verify(const Credential& leaf, const Credential& root, const char* purpose, 
     return verdict;
 }
 
+TEST(Issue, SignsAsTheAuthorityThatOwnsTheKey) {
+    const Credential old_ca = authority("old");
+    const Credential new_ca = authority("new");
+    const Validity validity = Validity::days_from(kNow, 30);
+    Credential both = new_ca;
+    both.certificate_pem = old_ca.certificate_pem + new_ca.certificate_pem;
+    const auto leaf = make_client_certificate(both, {"anna", "new"}, validity);
+    ASSERT_TRUE(leaf);
+    EXPECT_EQ(verify(*leaf, new_ca, "ssl_client", kNow), X509_V_OK);
+    both.certificate_pem = old_ca.certificate_pem;
+    EXPECT_FALSE(make_client_certificate(both, {"anna", "new"}, validity));
+}
+
 TEST(Issue, AuthoritySignsServersAndClients) {
     const Credential ca = authority("seoul");
     const auto server = *make_server_certificate(

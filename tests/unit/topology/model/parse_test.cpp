@@ -299,6 +299,16 @@ TEST(TopologyFile, SaysWhoVotesAndWhereBrokersStand) {
     EXPECT_NE(refused.error().detail().find("22 characters"), std::string::npos);
 }
 
+TEST(TopologyFile, AnIdentityStaysAwayFromOtherKeys) {
+    for (const std::string identity : {"../edge/broker", "x/../../edge/ca", "/etc/key", "ca"}) {
+        std::string text(kFull);
+        text.replace(text.find("broker-1"), 8, identity);
+        const auto topology = parse_topology(text, "t.yaml");
+        ASSERT_FALSE(topology) << identity;
+        EXPECT_TRUE(topology.error().detail().contains("of another domain or of a CA"));
+    }
+}
+
 TEST(TopologyFile, AnEmptyFileIsNoTopology) {
     const auto t = parse_topology("", "t.yaml");
     ASSERT_FALSE(t);
