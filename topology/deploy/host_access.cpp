@@ -127,6 +127,11 @@ Task<Result<std::string>> run_on_host(
     std::string script,
     Instant deadline
 ) {
+    if (host.starts_with('-'))
+        co_return fail(
+            ErrorCode::kBadConfig,
+            "'" + host + "' is not a host name; ssh would take it for an option"
+        );
     constexpr std::string_view kHost = "{host}";
     for (std::string& word : reach) {
         const std::size_t at = word.find(kHost);

@@ -32,6 +32,7 @@ unread() {
 )sh";
 
 constexpr std::string_view kChange = R"sh(set -e
+umask 022
 d=/etc/sealane
 seen() {
     now=none
@@ -47,7 +48,9 @@ put() {
     (umask 077 && printf '%s' "$4" >"$d/$1.new")
     chown "$3" "$d/$1.new"
     chmod "$2" "$d/$1.new"
+    sync "$d/$1.new"
     mv -f "$d/$1.new" "$d/$1"
+    sync "$(dirname "$d/$1")"
 }
 )sh";
 
@@ -95,6 +98,8 @@ Result<ServiceState> parse_look(std::string_view answer) {
     for (;;) {
         std::string_view line = take_line(answer);
         const std::string_view what = take_word(line);
+        // The line that ends the text of an empty file.
+        if (what.empty() && !answer.empty()) continue;
         if (what == "end") return state;
         if (what == "unread") {
             state.unread = state.active;

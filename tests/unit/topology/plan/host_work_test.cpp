@@ -118,6 +118,12 @@ TEST(HostScripts, AnAnswerIsFoundBehindAGreeting) {
         EXPECT_FALSE(parse_look(bad)) << bad;
 }
 
+TEST(HostScripts, AnEmptyFileIsAFile) {
+    const auto state = parse_look("sealane-host 1 yes active\nfile e3b0 0 broker.yaml\n\nend\n");
+    ASSERT_TRUE(state) << state.error().to_string();
+    EXPECT_EQ(state->files.at("broker.yaml").digest, "e3b0");
+}
+
 TEST(HostScripts, AFileWrittenAfterTheStartIsUnread) {
     const auto state = parse_look("sealane-host 1 yes active\nunread\nend\n");
     ASSERT_TRUE(state) << state.error().to_string();
