@@ -3,6 +3,11 @@
 #include "topology/model/name_sets.hpp"
 #include "topology/rules/rule_functions.hpp"
 
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
 namespace sealane::topology {
 
 namespace {
@@ -22,6 +27,15 @@ class CircleSearch {
             if (links_[i].from.value == links_[i].to.value) continue;  // another rule's
             path_ = {i};
             follow(carried_over(links_[i], {}));
+            if (steps_ <= kStepsMax) continue;
+            judgement_.give_up(
+                links_[i].mark,
+                "link " + links_[i].name.value,
+                "the search for circles gave up here after " + std::to_string(kStepsMax) +
+                    " steps, so there may be one",
+                "narrow the topic patterns, so that fewer links pass on the same topics"
+            );
+            return;
         }
     }
 
@@ -36,10 +50,22 @@ class CircleSearch {
         return flow;
     }
 
+    // The clusters from which links lead to `cluster`, and that cluster itself.
+    const std::set<std::string>& leading_to(const std::string& cluster) {
+        const auto [found, is_new] = leading_to_.try_emplace(cluster, std::set{cluster});
+        std::set<std::string>& clusters = found->second;
+        for (bool has_grown = is_new; std::exchange(has_grown, false);)
+            for (const Link& link : links_)
+                if (clusters.contains(link.to.value) && clusters.insert(link.from.value).second)
+                    has_grown = true;
+        return clusters;
+    }
+
     void follow(const Flow& flow) {
-        if (flow.empty() || ++steps_ > kStepsMax) return;
         const Link& first = links_[path_.front()];
         const Link& last = links_[path_.back()];
+        if (flow.empty() || !leading_to(first.from.value).contains(last.to.value)) return;
+        if (++steps_ > kStepsMax) return;
         if (last.to.value == first.from.value) {
             Flow again = flow;
             again.push_back(source_topics(first));
@@ -86,6 +112,7 @@ class CircleSearch {
     Judgement& judgement_;
     std::vector<Link> links_;
     std::vector<std::size_t> path_;
+    std::map<std::string, std::set<std::string>> leading_to_;
     std::size_t steps_ = 0;
 };
 

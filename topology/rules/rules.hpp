@@ -21,6 +21,11 @@ class Judgement {
             }
         );
     }
+    // The rule could not decide. That is a warning, whatever the rule's own severity.
+    void give_up(config::Mark mark, std::string where, std::string what, std::string mend) {
+        find(mark, std::move(where), std::move(what), std::move(mend));
+        out_.back().severity = Severity::kWarning;
+    }
 
  private:
     const Topology& topology_;
