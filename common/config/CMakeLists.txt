@@ -4,7 +4,7 @@ sealane_core_library(sealane_config_values
             time_text.cpp yaml_quote.cpp
     DEPS sealane_base)
 sealane_library(sealane_config
-    SOURCES codec.cpp object_reader.cpp yaml.cpp yaml_text.cpp
+    SOURCES codec.cpp object_reader.cpp text_file.cpp yaml.cpp yaml_text.cpp
     DEPS sealane_base sealane_config_values)
 target_link_libraries(sealane_config PRIVATE yaml-cpp)
 # What the mirror and the command line know about a link's topics. Brokers link neither library.

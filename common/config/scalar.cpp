@@ -106,8 +106,8 @@ std::string HostPort::to_string() const {
 }
 
 Result<bool> parse_bool(std::string_view text) {
-    if (text == "true") return true;
-    if (text == "false") return false;
+    if (text == "true" || text == "True" || text == "TRUE") return true;
+    if (text == "false" || text == "False" || text == "FALSE") return false;
     return fail(ErrorCode::kBadConfig, "expected true or false");
 }
 

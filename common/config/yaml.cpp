@@ -6,12 +6,15 @@
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
+#include <ranges>
 #include <set>
 #include <sstream>
 
 namespace sealane::config {
 
 namespace {
+
+constexpr std::string_view kNoBreakSpace = "\xC2\xA0";
 
 Mark mark_of(const YAML::Mark& mark) {
     return {mark.line + 1, mark.column + 1};
@@ -131,7 +134,11 @@ class TreeBuilder final : public YAML::EventHandler {
         parent.key_mark = node.mark;
         parent.key = node.scalar;
         parent.keep_value = false;
-        if (node.kind != Node::Kind::kScalar) {
+        if (node.scalar.contains(kNoBreakSpace) && !node.quoted) {
+            problems_.add(
+                node.mark, {}, "this key has a no-break space (U+00A0)", "use ordinary spaces"
+            );
+        } else if (node.kind != Node::Kind::kScalar) {
             problems_.add(
                 node.mark, {}, std::string("a key must be text, this is ") + describe(node.kind)
             );
@@ -175,6 +182,42 @@ bool is_utf8_text(std::string_view text) {
     return true;
 }
 
+// The library reads ahead to the end of a bracket before it reports the first one, so the builder
+// would see the depth too late. Brackets in quotes count too, hence the generous bound.
+bool has_runaway_brackets(std::string_view text) {
+    constexpr int kMostOpenBrackets = 4096;
+    int open = 0;
+    for (const char letter : text) {
+        if ((letter == '[' || letter == '{') && ++open > kMostOpenBrackets) return true;
+        if ((letter == ']' || letter == '}') && open > 0) --open;
+    }
+    return false;
+}
+
+// Editors and web pages leave characters that look like spaces, but that YAML does not take for
+// them. They are named where they indent a line or follow a colon or dash.
+void check_spaces(std::string_view text, Problems& problems) {
+    int number = 0;
+    for (const auto part : std::views::split(text, '\n')) {
+        const std::string_view line(part);
+        ++number;
+        const std::size_t indent = line.find_first_not_of(' ');
+        const std::size_t content = line.find_first_not_of(" \t\r");
+        if (content == std::string_view::npos || line[content] == '#') continue;
+        const std::size_t at = line.find(kNoBreakSpace);
+        const bool separates = at != std::string_view::npos &&
+                               (at == content || line[at - 1] == ':' || line[at - 1] == '-');
+        if (line[indent] != '\t' && !separates) continue;
+        problems.add(
+            {number, static_cast<int>(separates ? at : indent) + 1},
+            {},
+            separates ? "this is a no-break space (U+00A0)" : "this line is indented with a tab",
+            "use ordinary spaces"
+        );
+        return;
+    }
+}
+
 }  // namespace
 
 Node parse_yaml(std::string_view text, Problems& problems) {
@@ -184,6 +227,10 @@ Node parse_yaml(std::string_view text, Problems& problems) {
     }
     if (!is_utf8_text(text)) {
         problems.add({}, {}, "the file is not UTF-8 text");
+        return {};
+    }
+    if (has_runaway_brackets(text)) {
+        problems.add({}, {}, "nested deeper than " + std::to_string(kYamlDepthMax) + " levels");
         return {};
     }
     // Blank lines at the end would let the library take an unclosed quotation for a closed one.
@@ -203,6 +250,7 @@ Node parse_yaml(std::string_view text, Problems& problems) {
     } catch (const Abandoned&) {
         return {};
     } catch (const YAML::Exception& error) {
+        check_spaces(text, problems);
         problems.add(error.mark.is_null() ? Mark{} : mark_of(error.mark), {}, error.msg);
     } catch (const std::exception& error) {
         problems.add({}, {}, std::string("not YAML: ") + error.what());

@@ -1,19 +1,18 @@
 #include "common/telemetry/configuration_file.hpp"
 
+#include "common/config/text_file.hpp"
+#include "common/config/yaml.hpp"
+
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 
 namespace sealane::telemetry {
 
 Result<std::string> ConfigurationFile::read() const {
     if (path_.empty())
         return fail(ErrorCode::kBadConfig, "--config=FILE is needed; --help shows all flags");
-    std::ifstream file(path_, std::ios::binary);
-    if (!file) return fail(ErrorCode::kBadConfig, "cannot read " + path_);
-    std::ostringstream text;
-    text << file.rdbuf();
-    return text.str();
+    auto text = config::read_text_file(path_, config::kYamlBytesMax);
+    if (!text) return fail(ErrorCode::kBadConfig, "cannot read " + text.error().detail());
+    return text;
 }
 
 bool ConfigurationFile::is_outdated() const {

@@ -1,25 +1,14 @@
 #include "topology/model/load.hpp"
 
+#include "common/config/yaml.hpp"
 #include "topology/model/parse.hpp"
 
-#include <cerrno>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 
 namespace sealane::topology {
 
-Result<std::string> read_text_file(const std::string& file) {
-    std::ifstream stream(file);
-    if (!stream) return fail(ErrorCode::kBadConfig, file + ": " + std::strerror(errno));
-    std::stringstream text;
-    text << stream.rdbuf();
-    return text.str();
-}
-
 Result<Topology> load_topology(const std::string& file) {
-    SEALANE_TRY(const std::string text, read_text_file(file));
+    SEALANE_TRY(const std::string text, read_text_file(file, config::kYamlBytesMax));
     SEALANE_TRY(Topology topology, parse_topology(text, file));
     const std::filesystem::path base = std::filesystem::absolute(file).parent_path();
     const auto resolve = [&base](Text& path) {

@@ -79,6 +79,7 @@ TEST(Scalar, RefusesNumbersThatOtherReadersTakeDifferently) {
     EXPECT_FALSE(parse_double("inf"));
     EXPECT_FALSE(parse_double("nan"));
     EXPECT_FALSE(parse_bool("yes"));
+    EXPECT_EQ(parse_bool("TRUE"), true);
 }
 
 TEST(Scalar, ReadsAddresses) {

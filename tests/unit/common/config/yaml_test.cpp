@@ -1,5 +1,7 @@
 #include "common/config/yaml.hpp"
 
+#include "common/config/text_file.hpp"
+
 #include <gtest/gtest.h>
 
 namespace sealane::config {
@@ -55,7 +57,25 @@ TEST(Yaml, PlacesSyntaxErrors) {
     EXPECT_FALSE(problems_of("\t- a\n").empty());
 }
 
+TEST(Yaml, NamesWhatOnlyLooksLikeSpaces) {
+    EXPECT_TRUE(
+        problems_of("a:\n\tb: 1\n\tc: 2\n").contains("f:2:1: this line is indented with a tab")
+    );
+    EXPECT_TRUE(problems_of("a:\n\u00a0\u00a0b: 1\n").contains("no-break space"));
+    EXPECT_TRUE(problems_of("a:\u00a01\nb: 2\n").contains("f:1:3: this is a no-break space"));
+    EXPECT_EQ(problems_of("why: 5\u00a0km\n"), "");
+}
+
+TEST(Yaml, AFileIsReadNoFurtherThanItsLimit) {
+    EXPECT_EQ(
+        read_text_file("/dev/zero", 1024).error().detail(),
+        "/dev/zero: the file is larger than 1KiB"
+    );
+    EXPECT_EQ(read_text_file("/").error().detail(), "/: Is a directory");
+}
+
 TEST(Yaml, IsBounded) {
+    EXPECT_TRUE(problems_of("a: " + std::string(4'000'000, '[')).contains("nested deeper"));
     EXPECT_NE(problems_of(std::string(200, '[')).find("nested deeper"), std::string::npos);
     EXPECT_NE(
         problems_of(std::string(kYamlBytesMax + 1, ' ')).find("larger than 4MiB"), std::string::npos
