@@ -82,7 +82,6 @@ Result<NewTopic> new_topic(
 }
 
 void describe(TopicResult& result, const Services& services, const NewTopic& topic) {
-    result.topic_id = topic.id;
     TopicConfig config = effective_config(services.config.topic_defaults, topic.configs);
     const auto replicas =
         static_cast<std::size_t>(std::max<std::int16_t>(result.replication_factor, 1));
@@ -115,13 +114,16 @@ Task<Status> create_one(
     Services& services, NewTopic topic, bool validate_only, TopicResult* result
 ) {
     const auto decide = [&services, topic, result](const Image& image) -> Result<Records> {
+        NewTopic created = topic;
+        created.id = services.id_of_copy(image, topic.name).value_or(topic.id);
         SEALANE_TRY(
             Records records,
             create_topic(
-                image, services.controller_duties.policy(image), services.world.rng(), topic
+                image, services.controller_duties.policy(image), services.world.rng(), created
             )
         );
         SEALANE_CHECK(services.may_create(image, topic.name));
+        result->topic_id = created.id;
         count(*result, records);
         return records;
     };
@@ -141,6 +143,7 @@ Task<void> answer_one(
     Status done = topic ? Status{} : Status(fail(topic.error()));
     if (done) done = co_await create_one(services, *topic, validate_only, &result);
     if (done) co_return describe(result, services, *topic);
+    result.topic_id = {};
     result.error_code = wire_code(done.error());
     result.error_message = wire_message(done.error());
 }

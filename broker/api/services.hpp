@@ -60,6 +60,12 @@ struct Services {
     // primary. The image may be one that is not published yet.
     std::function<Status(const Image& image, std::string_view topic)> may_create =
         [](const Image&, std::string_view) { return Status{}; };
+    // The id that a new topic must take because it becomes a replica link's copy; none: any id.
+    std::function<std::optional<Uuid>(const Image& image, std::string_view topic)> id_of_copy =
+        [](const Image&, std::string_view) { return std::nullopt; };
+    // Set if clients can arrive here from another cluster: when this cluster last became a primary.
+    // The time is negative if it never did, or if an older version promoted it.
+    std::function<std::optional<WallTime>()> last_takeover = [] { return std::nullopt; };
     // Whether what was appended is acknowledged still. Not where another cluster has taken the
     // topic over without waiting for the rest: kNotLeaderOrFollower.
     std::function<Status(const Image& image, std::string_view topic)> may_acknowledge =

@@ -59,6 +59,11 @@ std::int64_t lowest_own_producer_id(const Image& image) {
     return lowest;
 }
 
+bool is_own_producer_id(const Image& image, ProducerId id) {
+    const std::int64_t lowest = lowest_own_producer_id(image);
+    return id.value >= lowest && id.value >> kRangeBits == lowest >> kRangeBits;
+}
+
 Records keep_producer_ids_apart(
     const Image& image, std::string_view own_cluster_id, std::int64_t used_below
 ) {

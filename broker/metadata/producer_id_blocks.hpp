@@ -26,5 +26,7 @@ struct ProducerIdsDecision {
 );
 // Those below may be another cluster's.
 [[nodiscard]] std::int64_t lowest_own_producer_id(const Image& image);
+// False if another cluster may have issued the id.
+[[nodiscard]] bool is_own_producer_id(const Image& image, ProducerId id);
 
 }  // namespace sealane::broker

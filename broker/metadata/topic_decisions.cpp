@@ -4,6 +4,7 @@
 #include "broker/metadata/partition_change.hpp"
 #include "broker/metadata/replica_growth.hpp"
 #include "broker/metadata/replica_sets.hpp"
+#include "broker/metadata/retired_topic_ids.hpp"
 #include "common/placement/placement.hpp"
 
 #include <algorithm>
@@ -253,6 +254,7 @@ Result<Records> delete_topic(const Image& image, const Uuid& id) {
     record.topic_id = id;
     Records records{record};
     forget_growth(records, image, id);
+    retire_topic_id(records, image, id);
     return records;
 }
 

@@ -1,5 +1,6 @@
 #include "broker/mirrored/fence.hpp"
 
+#include "broker/mirrored/hold.hpp"
 #include "broker/mirrored/promotion_plan.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/kafka/codec/instantiate.hpp"
@@ -101,6 +102,28 @@ bool is_from_before_failback(const Image& image, const kafka::AlterMirrorLinkReq
     });
 }
 
+// The same where the new copies have the old ids. The failover is the earlier event if it ended
+// before offsets that this cluster has copied from the new primary since. A link that has read
+// from this cluster's present disks has a hold here. In case of doubt the cluster is fenced.
+bool ends_before_failback(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
+    const HoldTable holds = HoldTable::of(image);
+    for (const auto& [topic, of_links] : holds.holds())
+        if (std::ranges::count(of_links, request.link_name, &kafka::MirrorHold::link) > 0)
+            return false;
+    std::map<TopicPartition, Offset> failback;
+    const LinkTable links = LinkTable::of(image);
+    for (const auto& [name, link] : links.links()) {
+        if (link.state != kafka::kLinkPromoted) continue;
+        if (link.source_cluster_id != request.writer_cluster_id) continue;
+        for (const kafka::MirrorLinkEnd& end : link.ends)
+            failback[{end.topic, end.partition_index}] = end.end_offset;
+    }
+    return std::ranges::any_of(request.ends, [&failback](const kafka::MirrorLinkEnd& end) {
+        const auto later = failback.find({end.topic, end.partition_index});
+        return later != failback.end() && end.end_offset < later->second;
+    });
+}
+
 std::vector<kafka::MirrorLinkTopic> existing_topics(const Image& image, const Fence& fence) {
     std::vector<kafka::MirrorLinkTopic> topics = fence.topics;
     std::erase_if(topics, [&image](const kafka::MirrorLinkTopic& topic) {
@@ -191,6 +214,17 @@ std::int32_t reign_over(const Image& image, const std::vector<kafka::MirrorLinkT
     return sum;
 }
 
+std::optional<WallTime> last_takeover(const LinkTable& links, const FenceTable& fences) {
+    std::optional<WallTime> last;
+    const auto note = [&last](std::int64_t ms) {
+        if (!last || last->ms < ms) last = WallTime{ms};
+    };
+    for (const auto& [name, link] : links.links())
+        if (link.kind == kafka::kReplicaLink) note(link.promoted_at_ms);
+    for (const auto& [name, fence] : fences.fences()) note(fence.resumed_at_ms);
+    return last;
+}
+
 LinkDecision decide_fence(
     const Image& image, const kafka::AlterMirrorLinkRequest& request, std::string_view own_id
 ) {
@@ -234,13 +268,19 @@ LinkDecision decide_fence(
         if (tells_ends) fence.ends = request.ends;
     } else {
         takes_scope = takes_scope && !is_from_before_failback(image, request);
-        if (known != table.fences().end()) keep_cuts(image, known->second, fence);
+        if (known != table.fences().end()) {
+            keep_cuts(image, known->second, fence);
+        } else if (ends_before_failback(image, request)) {
+            fence.topics.clear();
+            takes_scope = false;
+        }
     }
     if (takes_scope) fence_scope(image, request.scope, fence);
     decision.answer.fenced = existing_topics(image, fence);
     if (comes_back && known != table.fences().end()) {
         auto raised = begin_new_reign(image, known->second, own_id, fence);
         if (!raised) return refuse(raised.error().code(), raised.error().detail());
+        if (!raised->empty()) fence.resumed_at_ms = request.asked_at_ms;
         decision.records = *std::move(raised);
     }
     auto record = record_of(fence);

@@ -10,6 +10,7 @@
 
 #include "broker/mirrored/cuts.hpp"
 #include "broker/mirrored/link_state.hpp"
+#include "common/base/time.hpp"
 
 #include <map>
 #include <string>
@@ -37,6 +38,7 @@ struct Fence {
     // The same of earlier turns of the other cluster.
     MirrorCuts cuts;
     kafka::TopicScope scope;  // empty once the fence is lifted, or where an older program set it
+    std::int64_t resumed_at_ms = -1;  // when this cluster last continued without the link's target
 
     static void fields(auto& io, auto& m) {
         using kafka::Since;
@@ -50,6 +52,7 @@ struct Fence {
         io.field("SinceEpoch", m.since, Since{0}, kafka::Tagged{3});
         io.field("Cuts", m.cuts, Since{0}, kafka::Tagged{4});
         io.field("Scope", m.scope, Since{0}, kafka::Tagged{5});
+        io.field("ResumedAtMs", m.resumed_at_ms, Since{0}, kafka::Tagged{40});
     }
     friend bool operator==(const Fence&, const Fence&) = default;
 };
@@ -78,6 +81,11 @@ using FenceView = ImageView<FenceTable>;
 // authority epochs of the replica links that lead here and back. By target names.
 [[nodiscard]] std::int32_t reign_over(
     const Image& image, const std::vector<kafka::MirrorLinkTopic>& topics
+);
+
+// As Services::last_takeover.
+[[nodiscard]] std::optional<WallTime> last_takeover(
+    const LinkTable& links, const FenceTable& fences
 );
 
 // Extends the fence to `scope` and to the topics in it. Replicas are read-only already, and topics

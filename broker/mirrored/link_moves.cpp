@@ -104,6 +104,7 @@ LinkDecision promote(
     if (request.takes_authority || by_force) take_authority(changed, lost);
     if (open || (lost && request.takes_authority)) {
         changed.state = kafka::kLinkPromoting;
+        changed.promoted_at_ms = request.asked_at_ms;
         changed.reopened = !open;
         if (changed.reopened) bind_later_topics(image, changed);
         changed.awaits_lease = link.lease_ms > 0 && is_taken(changed) && !ends_switchover;

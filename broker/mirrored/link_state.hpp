@@ -66,6 +66,7 @@ struct LinkState {
     std::vector<kafka::TopicScope> reverse_scopes;
     std::string split_from;  // set in a link that link_split.hpp created
     bool rejoined = false;   // at least once; in records of older versions only `cuts` shows it
+    std::int64_t promoted_at_ms = -1;  // when the last promotion began
 
     static void fields(auto& io, auto& m) {
         using kafka::Since;
@@ -94,6 +95,7 @@ struct LinkState {
         io.field("SplitFrom", m.split_from, Since{0}, kafka::Tagged{22});
         io.field("Rejoined", m.rejoined, Since{0}, kafka::Tagged{23});
         io.field("TargetAuthority", m.target_authority, Since{0}, kafka::Tagged{30});
+        io.field("PromotedAtMs", m.promoted_at_ms, Since{0}, kafka::Tagged{40});
     }
     friend bool operator==(const LinkState&, const LinkState&) = default;
 };

@@ -188,9 +188,16 @@ void register_write_checks(Services& services, const std::shared_ptr<MirrorServi
         return mirror->table().owner_of(topic) != nullptr;
     };
     services.is_fenced = [mirror](std::string_view topic) { return !check_fences(*mirror, topic); };
-    services.may_create = [guard = std::make_shared<CreationGuard>()](
-                              const Image& image, std::string_view topic
-                          ) { return guard->check(image, topic); };
+    const auto guard = std::make_shared<CreationGuard>();
+    services.may_create = [guard](const Image& image, std::string_view topic) {
+        return guard->check(image, topic);
+    };
+    services.id_of_copy = [guard](const Image& image, std::string_view topic) {
+        return guard->id_of_copy(image, topic);
+    };
+    services.last_takeover = [mirror] {
+        return last_takeover(mirror->table(), mirror->fences.at(mirror->broker.metadata.image()));
+    };
     services.may_acknowledge = [mirror](const Image&, std::string_view topic) -> Status {
         SEALANE_CHECK(check_fences(*mirror, topic, true));
         return mirror->leases.check(topic);

@@ -1,5 +1,6 @@
 #include "broker/mirrored/standby.hpp"
 
+#include "broker/metadata/retired_topic_ids.hpp"
 #include "common/config/name_scope.hpp"
 
 #include <algorithm>
@@ -27,7 +28,7 @@ LinkDecision stand_by(const LinkState& link, const kafka::AlterMirrorLinkRequest
     return accept(&link, changed);
 }
 
-Status CreationGuard::check(const Image& image, std::string_view topic) {
+void CreationGuard::decode(const Image& image) {
     if (link_records_ != image.extensions(kLinkFamily)) {
         link_records_ = image.extensions(kLinkFamily);
         links_ = LinkTable::of(image);
@@ -36,6 +37,19 @@ Status CreationGuard::check(const Image& image, std::string_view topic) {
         fence_records_ = image.extensions(kFenceFamily);
         fences_ = FenceTable::of(image);
     }
+}
+
+std::optional<Uuid> CreationGuard::id_of_copy(const Image& image, std::string_view topic) {
+    decode(image);
+    const LinkState* link = links_.owner_of(topic);
+    if (link == nullptr) return std::nullopt;
+    const Uuid& id = std::ranges::find(link->topics, topic, &kafka::MirrorLinkTopic::target_topic)
+                         ->source_topic_id;
+    return is_unused_topic_id(image, id) ? std::optional(id) : std::nullopt;
+}
+
+Status CreationGuard::check(const Image& image, std::string_view topic) {
+    decode(image);
     if (links_.owner_of(topic) != nullptr) return {};
     const std::string advice =
         ", whose patterns cover " + std::string(topic) +

@@ -18,8 +18,13 @@ class CreationGuard {
     // Fails with kPolicyViolation where this cluster is fenced from the name or is its standby. A
     // name that a replica link has pinned may be created: it becomes that link's read-only copy.
     [[nodiscard]] Status check(const Image& image, std::string_view topic);
+    // The source topic's id, if the topic becomes a replica link's copy and this cluster has never
+    // used that id. Clients then see the same topic on both clusters.
+    [[nodiscard]] std::optional<Uuid> id_of_copy(const Image& image, std::string_view topic);
 
  private:
+    void decode(const Image& image);
+
     Image::Extensions link_records_;
     Image::Extensions fence_records_;
     LinkTable links_;

@@ -25,10 +25,12 @@ BrokerInfo to_info(const kafka::MetadataResponse::MetadataResponseBroker& answer
     return info;
 }
 
-// An older answer about the same topic does not replace a newer one.
-void keep_newer(PartitionInfo& fresh, const PartitionInfo& known) {
-    if (fresh.leader_epoch.value < 0 || fresh.leader_epoch >= known.leader_epoch) return;
-    fresh = known;
+// A standby that has lost its disks copies a topic again under the same id, and its leader epochs
+// begin at 0. So a partition that has had no usable leader for this long accepts a lower epoch.
+constexpr Duration kLowerEpochTimeout = 30s;
+
+bool has_lower_epoch(const PartitionInfo& fresh, const PartitionInfo& known) {
+    return fresh.leader_epoch.value >= 0 && fresh.leader_epoch < known.leader_epoch;
 }
 
 }  // namespace
@@ -76,7 +78,15 @@ void MetadataCache::apply_topic(
         PartitionInfo info = to_info(partition);
         const PartitionInfo* before =
             same_topic ? this->partition({name, partition.partition_index}) : nullptr;
-        if (before != nullptr) keep_newer(info, *before);
+        // An older response about the same topic does not replace a newer one.
+        if (before != nullptr && has_lower_epoch(info, *before)) {
+            const Instant since = *refreshed_at(name);
+            const bool is_stuck = before->leader == kNoBroker;
+            if (!is_stuck || now - since < kLowerEpochTimeout) {
+                info = *before;
+                if (is_stuck) fresh.refreshed = since;
+            }
+        }
         fresh.info.partitions.push_back(std::move(info));
     }
     std::ranges::sort(fresh.info.partitions, {}, &PartitionInfo::id);

@@ -1,6 +1,9 @@
 // One primary for each name: fences by scope, and which topics a standby lets clients create.
 #include "broker/mirrored/standby.hpp"
 
+#include "broker/metadata/producer_id_blocks.hpp"
+#include "broker/metadata/retired_topic_ids.hpp"
+#include "broker/mirrored/hold.hpp"
 #include "broker/mirrored/rejoin.hpp"
 #include "tests/unit/broker/metadata/cluster_image.hpp"
 
@@ -34,6 +37,7 @@ class OnePrimary : public ::testing::Test {
         request.writer_cluster_id = epoch % 2 != 0 ? "b" : "a";
         request.topics = {{"orders", orders, "orders"}};
         request.scope = scope;
+        request.ends = {{"orders", PartitionId(0), failover_at}};
         const LinkDecision decision = decide_fence(cluster.image, request, "a");
         cluster.apply(decision.records);
         Names names;
@@ -49,7 +53,7 @@ class OnePrimary : public ::testing::Test {
         for (const std::string& name : pinned) {
             link.topics.push_back({name, uuid_of(2, 2), name});
             if (const auto topic = cluster.image.topic(name))
-                link.ends.push_back({name, PartitionId(0), Offset(0), topic->id});
+                link.ends.push_back({name, PartitionId(0), failback_at, topic->id});
         }
         cluster.apply(Records{*record_of(link)});
         return link;
@@ -62,6 +66,8 @@ class OnePrimary : public ::testing::Test {
     ClusterImage cluster;
     CreationGuard guard;
     Uuid orders;
+    Offset failover_at{0};  // where b's own records begin
+    Offset failback_at{0};
 };
 
 TEST_F(OnePrimary, AFenceCoversTopicsThatTheTargetNeverHeardOf) {
@@ -105,6 +111,64 @@ TEST_F(OnePrimary, AClusterWithNewDisksIsNotFencedByTheFailoverBeforeItsFailback
     fence(scope_of("*"));
     EXPECT_FALSE(is_fenced("orders"));
     EXPECT_TRUE(may_create("later"));
+}
+
+TEST_F(OnePrimary, NorIsItFencedWhenItsNewCopiesHaveTheOldIds) {
+    failover_at = Offset(10);
+    failback_at = Offset(20);
+    store_link_from_b(kafka::kLinkPromoted, {"orders"});
+    fence(scope_of("*"));
+    fence(scope_of("*"));
+    EXPECT_FALSE(is_fenced("orders"));
+    EXPECT_TRUE(may_create("later"));
+    fence(scope_of("*"), 3);
+    EXPECT_TRUE(is_fenced("orders")) << "the next failover";
+}
+
+TEST_F(OnePrimary, AFailoverToAnIncompleteCopyFencesItsSource) {
+    failback_at = Offset(20);
+    failover_at = Offset(10);
+    store_link_from_b(kafka::kLinkPromoted, {"orders"});
+    kafka::AlterMirrorLinkRequest hold;
+    hold.link_name = "a->b";
+    hold.operation = kafka::kLinkHold;
+    hold.holds = {{"a->b", "orders", orders, {{PartitionId(0), Offset(10)}}}};
+    cluster.apply(decide_hold(cluster.image, hold).records);
+    fence(scope_of("*"));
+    EXPECT_TRUE(is_fenced("orders"));
+}
+
+TEST_F(OnePrimary, ACopyTakesTheIdOfItsSourceTopicOnce) {
+    cluster.apply(keep_producer_ids_apart(cluster.image, "a"));
+    store_link_from_b(kafka::kLinkRunning, {"bills"});
+    EXPECT_EQ(guard.id_of_copy(cluster.image, "other"), std::nullopt);
+    NewTopic copy;
+    copy.name = "bills";
+    copy.id = guard.id_of_copy(cluster.image, "bills").value();
+    EXPECT_EQ(copy.id, uuid_of(2, 2));
+    cluster.apply(create_topic(cluster.image, cluster.policy, cluster.rng, copy));
+    cluster.apply(delete_topic(cluster.image, copy.id));
+    EXPECT_EQ(guard.id_of_copy(cluster.image, "bills"), std::nullopt);
+}
+
+TEST_F(OnePrimary, OnlyTheNewestRetiredTopicIdsAreKept) {
+    const auto id_of = [](std::size_t number) {
+        Uuid id = uuid_of(5, static_cast<std::uint8_t>(number));
+        id.bytes[7] = static_cast<std::uint8_t>(number >> 8U);
+        return id;
+    };
+    const auto retire = [this](const Uuid& id) {
+        Records records;
+        retire_topic_id(records, cluster.image, id);
+        cluster.apply(records);
+    };
+    retire(id_of(0));
+    EXPECT_TRUE(is_unused_topic_id(cluster.image, id_of(0))) << "a cluster without links";
+    fence(scope_of("*"));
+    for (std::size_t i = 0; i <= kMaxRetiredTopicIds; ++i) retire(id_of(kMaxRetiredTopicIds - i));
+    EXPECT_TRUE(is_unused_topic_id(cluster.image, id_of(kMaxRetiredTopicIds)));
+    EXPECT_FALSE(is_unused_topic_id(cluster.image, id_of(kMaxRetiredTopicIds - 1)));
+    EXPECT_FALSE(is_unused_topic_id(cluster.image, id_of(0)));
 }
 
 TEST_F(OnePrimary, AbandoningTheTargetOrReleasingTheLinkLiftsTheScope) {

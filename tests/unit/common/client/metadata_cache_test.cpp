@@ -65,6 +65,16 @@ TEST(MetadataCache, DistrustedLeaderComesBackWhenConfirmed) {
     EXPECT_EQ(cache.leader(kPartition)->broker, BrokerId(1));
 }
 
+TEST(MetadataCache, ACopyThatBeganAgainUnderItsIdIsAcceptedInTheEnd) {
+    MetadataCache cache;
+    cache.apply(answer(kFirstId, 1, 5), Instant{0}, false);
+    cache.distrust_leader(kPartition);
+    cache.apply(answer(kFirstId, 2, 0), Instant{0} + 20s, false);
+    EXPECT_FALSE(cache.leader(kPartition));
+    cache.apply(answer(kFirstId, 2, 0), Instant{0} + 30s, false);
+    EXPECT_EQ(cache.leader(kPartition), (Leader{BrokerId(2), LeaderEpoch(0), kFirstId}));
+}
+
 TEST(MetadataCache, OldAnswerDoesNotConfirmADistrustedLeader) {
     MetadataCache cache;
     cache.apply(answer(kFirstId, 1, 5), Instant{1}, false);
