@@ -146,6 +146,13 @@ class ProduceCall {
         if (hint.leader != kNoBroker) leaders_.insert(hint.leader);
     }
 
+    // Java producers retry UNKNOWN_PRODUCER_ID until it comes with the log start offset.
+    Status refuse_producer(const Partition& partition, const Error& error) {
+        if (error.code() == ErrorCode::kUnknownProducerId)
+            current().log_start_offset = partition.log_start();
+        return fail(error);
+    }
+
     // A disk that is full or fails is the operator's business, other refusals the client's.
     void report(const Error& error, const TopicName& name, PartitionId partition) const {
         if (wire_code(error) != ErrorCode::kKafkaStorageError) return;
@@ -205,18 +212,16 @@ class ProduceCall {
             const kafka::RecordBatch batch,
             accept(co_await inspector_.inspect(*data.records, rules))
         );
-        SEALANE_CO_CHECK(gate_.check(*partition, batch.view()));
+        if (const Status verified = gate_.check(*partition, batch.view()); !verified)
+            co_return refuse_producer(*partition, verified.error());
         const std::uint64_t reign = partition->reign();
         // Again, and nothing waits from here until the log has taken the call: who asks for the end
         // of a topic that was closed meanwhile hears of this append.
         SEALANE_CO_CHECK(may_produce(*partition));
         const auto outcome = co_await partition->append(batch.bytes(), AppendOrigin::kClient);
-        PartitionAnswer& answer = current();
-        // Java producers ask again until they hear it with this error.
-        if (!outcome && outcome.error().code() == ErrorCode::kUnknownProducerId)
-            answer.log_start_offset = partition->log_start();
-        if (!outcome) co_return fail(outcome.error());
+        if (!outcome) co_return refuse_producer(*partition, outcome.error());
         SEALANE_CO_CHECK(may_acknowledge(*partition));
+        PartitionAnswer& answer = current();
         answer.base_offset = outcome->base_offset;
         answer.log_append_time_ms = outcome->append_time.ms;
         answer.log_start_offset = outcome->log_start_offset;

@@ -129,6 +129,12 @@ ErrorCode verification_code(ErrorCode answer, ApiKey api, std::int16_t version) 
             return kInvalidProducerEpoch;
         case kConcurrentTransactions:
             return adds_partitions(api, version) ? answer : again;
+        // The producer comes from another cluster. Each code makes its client abort and continue:
+        // Kafka Streams would stop if its records got TRANSACTION_ABORTABLE, and a plain Java
+        // producer if its offsets got INVALID_PRODUCER_EPOCH.
+        case kUnknownProducerId:
+            if (api != ApiKey::kProduce) return kTransactionAbortable;
+            return adds_partitions(api, version) ? kInvalidProducerEpoch : answer;
         default:
             return answer;
     }

@@ -13,6 +13,10 @@
 //    certain whose the transactional id is.
 // C  Whoever initializes a transactional id gets a higher epoch (or a new producer id) than
 //    everybody before.
+// D  A newcomer is a producer that arrives from another cluster after a switchover or failover. It
+//    can write and commit nothing, because its transaction began elsewhere. It may abort, and then
+//    continues under a producer id of this cluster, so no id ever has two coordinators. It is a
+//    zombie instead if its transactional id has been used here since the takeover.
 
 #include "broker/transactions/transaction_types.hpp"
 
@@ -59,6 +63,7 @@ class TransactionCore {
     [[nodiscard]] InitReply init_again(Step step, const InitRequest& request, Transaction next);
     [[nodiscard]] AddReply add(Step step, const AddRequest& request);
     [[nodiscard]] EndReply end(Step step, const EndRequest& request);
+    [[nodiscard]] EndReply end_of_newcomer(Step step, const EndRequest& request);
     [[nodiscard]] EndReply end_again(Step step, const EndRequest& request, Transaction next);
     [[nodiscard]] EndReply prepare(Step step, const EndRequest& request, Transaction next);
     void fence(Step step, const std::string& id, Transaction next);

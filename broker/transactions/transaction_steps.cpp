@@ -8,6 +8,9 @@ namespace sealane::broker::transactions {
 
 namespace {
 
+// transaction.timeout.ms of the Java client and of librdkafka.
+constexpr std::int32_t kClientsDefaultTimeoutMs = 60'000;
+
 bool is_used_up(ProducerEpoch epoch) {
     return epoch.value >= TransactionCore::kLastEpoch;
 }
@@ -21,6 +24,21 @@ void renew(Transaction& transaction, ProducerId fresh) {
     transaction.previous = transaction.producer;
     transaction.producer = fresh;
     transaction.epoch = ProducerEpoch(0);
+}
+
+bool is_newcomer(const Transaction* known, ProducerId producer, const Takeover& takeover) {
+    if (!takeover) return false;
+    return known == nullptr || (known->updated < *takeover && producer != known->producer &&
+                                producer != known->previous);
+}
+
+// The abort by which a newcomer got its producer id here, sent again because the response was lost.
+bool repeats_first_abort(const Transaction& known, const EndRequest& request) {
+    const bool was_replaced =
+        request.producer.id == known.previous || request.producer == known.last_owner;
+    return request.takeover && !request.commit && was_replaced &&
+           request.producer.id != known.producer &&
+           known.status == TransactionStatus::kCompleteAbort && known.epoch == ProducerEpoch(0);
 }
 
 InitReply refused(ErrorCode error) {
@@ -51,7 +69,8 @@ InitReply TransactionCore::init(Step step, const InitRequest& request) {
     if (found->is_ending()) return refused(ErrorCode::kConcurrentTransactions);
     if (found->status != TransactionStatus::kOngoing) return init_again(step, request, *found);
     // A zombie must not end what its successor has begun.
-    if (request.expected && *request.expected != found->owner())
+    if (request.expected && *request.expected != found->owner() &&
+        !is_newcomer(found, request.expected->id, request.takeover))
         return refused(ErrorCode::kProducerFenced);
     fence(step, request.id, *found);
     // The one who asked may come again and go on.
@@ -61,7 +80,8 @@ InitReply TransactionCore::init(Step step, const InitRequest& request) {
 
 // `next`: the transaction as it is, with none open.
 InitReply TransactionCore::init_again(Step step, const InitRequest& request, Transaction next) {
-    if (request.expected && *request.expected != next.owner()) {
+    if (request.expected && *request.expected != next.owner() &&
+        !is_newcomer(&next, request.expected->id, request.takeover)) {
         if (request.expected != next.last_owner) return refused(ErrorCode::kProducerFenced);
         // An answer that got lost. After a transaction was ended in its name it needs another
         // epoch: the current one has been given to markers.
@@ -90,6 +110,8 @@ void TransactionCore::on_request(Step step, Ticket ticket, AddRequest request) {
 
 AddReply TransactionCore::add(Step step, const AddRequest& request) {
     const Transaction* found = find(request.id);
+    if (is_newcomer(found, request.producer.id, request.takeover))
+        return {ErrorCode::kUnknownProducerId, {}};
     if (found == nullptr) return {ErrorCode::kInvalidProducerIdMapping, {}};
     if (found->is_ending()) return {ErrorCode::kConcurrentTransactions, {}};
     if (request.producer.id != found->producer) return {ErrorCode::kInvalidProducerIdMapping, {}};
@@ -128,9 +150,13 @@ EndReply TransactionCore::end(Step step, const EndRequest& request) {
         return reply;
     };
     const Transaction* found = find(request.id);
+    if (found != nullptr && found->is_ending()) return refuse(ErrorCode::kConcurrentTransactions);
+    if (is_newcomer(found, request.producer.id, request.takeover))
+        return end_of_newcomer(step, request);
     if (found == nullptr) return refuse(ErrorCode::kInvalidProducerIdMapping);
-    if (found->is_ending()) return refuse(ErrorCode::kConcurrentTransactions);
     const bool per_transaction = request.client_version >= kEpochPerTransaction;
+    if (per_transaction && repeats_first_abort(*found, request))
+        return {.producer = found->owner()};
     const auto [id, epoch] = request.producer;
     const bool current = request.producer == found->owner();
     // KIP-890: the request of the transaction before, whose answer got lost.
@@ -148,6 +174,33 @@ EndReply TransactionCore::end(Step step, const EndRequest& request) {
     // An abort of nothing: something may have been sent without the coordinator's knowing.
     if (request.commit) return refuse(ErrorCode::kInvalidTxnState);
     return prepare(step, request, *found);
+}
+
+// Only a response of transaction.version 2 can give the client another producer id. An older client
+// stays a newcomer until UNKNOWN_PRODUCER_ID makes it send InitProducerId.
+EndReply TransactionCore::end_of_newcomer(Step step, const EndRequest& request) {
+    const bool per_transaction = request.client_version >= kEpochPerTransaction;
+    if (request.commit)
+        return {per_transaction ? ErrorCode::kTransactionAbortable : ErrorCode::kUnknownProducerId};
+    if (!per_transaction) return {.producer = request.producer};
+    if (!request.fresh) return {.needs_id = true};
+    const Transaction* found = find(request.id);
+    Transaction next;
+    // The client's own timeout is not in the request.
+    next.timeout_ms = std::min(kClientsDefaultTimeoutMs, config_.max_timeout_ms);
+    if (found != nullptr) next = *found;
+    if (next.status == TransactionStatus::kOngoing) {
+        next.next = *request.fresh;
+        fence(step, request.id, std::move(next));
+        step.out.records.back().value->last_owner = request.producer;
+    } else {
+        next.status = TransactionStatus::kCompleteAbort;
+        next.producer = request.producer.id;
+        next.last_owner.reset();
+        renew(next, *request.fresh);
+        put(step, request.id, std::move(next));
+    }
+    return {.producer = {*request.fresh, ProducerEpoch(0)}};
 }
 
 // `next`: the transaction as it is. It has ended, and perhaps as asked.

@@ -61,12 +61,17 @@ struct TransactionRecord {
     friend bool operator==(const TransactionRecord&, const TransactionRecord&) = default;
 };
 
+// Set in a request if another cluster may have issued its producer id: when this cluster last
+// became a primary. See rule D in transaction_core.hpp.
+using Takeover = std::optional<WallTime>;
+
 struct InitRequest {
     std::string id;
     std::int32_t timeout_ms = 0;
     std::optional<TransactionalProducer> expected;  // KIP-360: who the client thinks it is
     std::optional<ProducerId> fresh;                // a new id, in case one is needed
     ProducerId lowest{0};                           // those below belong to others by now
+    Takeover takeover = {};
 };
 struct InitReply {
     ErrorCode error = ErrorCode::kNone;
@@ -80,6 +85,7 @@ struct AddRequest {
     std::vector<TopicPartition> partitions;
     bool verify_only = false;         // KIP-890: are they in the transaction
     std::int16_t client_version = 0;  // kEpochPerTransaction: the partition's leader adds it
+    Takeover takeover = {};
 };
 struct AddReply {
     ErrorCode error = ErrorCode::kNone;
@@ -92,6 +98,7 @@ struct EndRequest {
     bool commit = false;
     std::int16_t client_version = 0;
     std::optional<ProducerId> fresh;
+    Takeover takeover = {};
 };
 struct EndReply {
     ErrorCode error = ErrorCode::kNone;

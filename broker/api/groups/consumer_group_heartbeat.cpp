@@ -68,6 +68,9 @@ Task<Reply<ConsumerGroupHeartbeatResponse>> heartbeat(
         response.error_message = wire_message(reply.error());
         co_return response;
     }
+    // A member that joins is refused only by a group of the other protocol.
+    if (wire.member_epoch != groups::kJoiningEpoch)
+        reply->error = error_for_member(services->broker, reply->error);
     response.error_code = wire_code(reply->error);
     if (reply->error != ErrorCode::kNone) {
         if (!reply->message.empty()) response.error_message = std::move(reply->message);

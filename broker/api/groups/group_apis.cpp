@@ -52,6 +52,11 @@ GroupServices::GroupServices(Services& all, std::unique_ptr<CoordinatorTopic> of
       topic(std::move(offsets_topic)),
       coordinator(all.world, group_config(all.config), *topic) {}
 
+ErrorCode error_for_member(const Services& broker, ErrorCode error) {
+    const bool may_have_moved = error == ErrorCode::kGroupIdNotFound && broker.last_takeover();
+    return may_have_moved ? ErrorCode::kUnknownMemberId : error;
+}
+
 std::string client_host(const RequestContext& context) {
     return "/" + std::string(host_of(context.client_address));
 }

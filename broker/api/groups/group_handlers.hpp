@@ -39,6 +39,10 @@ void add_describe_groups(ApiRegistry& registry, GroupServicesPtr services);
 void add_list_groups(ApiRegistry& registry, GroupServicesPtr services);
 void add_delete_groups(ApiRegistry& registry, GroupServicesPtr services);
 
+// The error for a request of a group's member. A member that arrives from another cluster is
+// unknown here, and clients rejoin on UNKNOWN_MEMBER_ID but stop on GROUP_ID_NOT_FOUND.
+[[nodiscard]] ErrorCode error_for_member(const Services& broker, ErrorCode error);
+
 // "/127.0.0.1" for "127.0.0.1:51234": how Kafka shows a client's host.
 [[nodiscard]] std::string client_host(const RequestContext& context);
 

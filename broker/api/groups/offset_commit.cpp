@@ -65,7 +65,9 @@ Task<Reply<OffsetCommitResponse>> offset_commit(
         topic_answer.name = topic.name;
         topic_answer.topic_id = topic.topic_id;
         for (const auto& partition : topic.partitions) {
-            const ErrorCode error = reply ? reply->errors.at(at++) : reply.error().code();
+            const ErrorCode error = reply
+                                        ? error_for_member(services->broker, reply->errors.at(at++))
+                                        : reply.error().code();
             topic_answer.partitions.push_back(
                 {partition.partition_index, wire_code(error, kafka::ApiKey::kOffsetCommit, version)}
             );

@@ -19,6 +19,7 @@ Task<ErrorCode> add(TransactionServicesPtr services, AddOffsetsToTxnRequest wire
     transactions::AddRequest request;
     request.id = wire.transactional_id;
     request.producer = {wire.producer_id, wire.producer_epoch};
+    request.takeover = takeover_for(services->broker, wire.producer_id);
     request.partitions = {{std::string(kOffsetsTopic), groups.partition_of(wire.group_id)}};
     const auto reply = co_await services->coordinator.add(std::move(request));
     co_return reply ? reply->error : wire_code(reply.error());

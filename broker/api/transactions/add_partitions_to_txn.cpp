@@ -74,6 +74,7 @@ Task<std::vector<ErrorCode>> add(
             co_return errors;
         }
     }
+    request.takeover = takeover_for(services->broker, request.producer.id);
     auto reply = co_await services->coordinator.add(std::move(request));
     const ErrorCode error = reply ? reply->error : wire_code(reply.error());
     if (error != ErrorCode::kNone) co_return std::vector<ErrorCode>(count, error);

@@ -94,6 +94,9 @@ Task<TransactionAnswer> ask_coordinator(
     TransactionServicesPtr services, TransactionQuestion question
 ) {
     runtime::World& world = services->broker.world;
+    // A producer that comes from another cluster writes without having looked for its coordinator.
+    if (takeover_for(services->broker, question.producer.id))
+        (void)co_await services->coordinator.ensure_ready();
     const Instant patience = world.now() + kBackoffMax;
     for (;;) {
         const auto to = coordinator_of(services->broker, question.transactional_id);

@@ -36,6 +36,7 @@ Task<Reply<EndTxnResponse>> end_txn(
     request.id = wire.transactional_id;
     request.producer = {wire.producer_id, wire.producer_epoch};
     request.commit = wire.committed;
+    request.takeover = takeover_for(services->broker, wire.producer_id);
     if (version >= kEpochPerTransactionSince)
         request.client_version = transactions::kEpochPerTransaction;
     if (request.commit && !co_await may_commit(services, request.id)) {

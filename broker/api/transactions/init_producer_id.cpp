@@ -49,6 +49,7 @@ Task<InitProducerIdResponse> init(
     request.timeout_ms = wire.transaction_timeout_ms;
     request.lowest = ProducerId(lowest_own_producer_id(*services->broker.metadata.image()));
     if (has_id) request.expected = TransactionalProducer{wire.producer_id, wire.producer_epoch};
+    if (has_id) request.takeover = takeover_for(services->broker, wire.producer_id);
     const auto reply = co_await services->coordinator.init(std::move(request));
     if (!reply) co_return refused(wire_code(reply.error()), version);
     if (reply->error != ErrorCode::kNone) co_return refused(reply->error, version);

@@ -79,6 +79,11 @@ transactions::CoordinatorPorts ports_of(Services& services, ProducerIds& ids) {
 
 }  // namespace
 
+transactions::Takeover takeover_for(const Services& broker, ProducerId producer) {
+    if (is_own_producer_id(*broker.metadata.image(), producer)) return std::nullopt;
+    return broker.last_takeover();
+}
+
 TransactionServices::TransactionServices(
     Services& all, std::unique_ptr<CoordinatorTopic> state_topic, ProducerIds::Allocate allocate_ids
 )

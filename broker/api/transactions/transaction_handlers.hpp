@@ -34,6 +34,9 @@ void add_describe_transactions(ApiRegistry& registry, TransactionServicesPtr ser
 void add_list_transactions(ApiRegistry& registry, TransactionServicesPtr services);
 void add_describe_producers(ApiRegistry& registry, TransactionServicesPtr services);
 
+// What a request of this producer tells the coordinator about where its id may come from.
+[[nodiscard]] transactions::Takeover takeover_for(const Services& broker, ProducerId producer);
+
 // Runs until the broker stops.
 [[nodiscard]] runtime::Task<void> end_fenced_transactions(TransactionServicesPtr services);
 

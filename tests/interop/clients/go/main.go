@@ -168,6 +168,9 @@ func main() {
 		printVersion()
 		return
 	}
+	if feature == "steady" {
+		runSteadily(os.Args[1], os.Args[3:])
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
 	count = must(strconv.Atoi(os.Getenv("COUNT")))

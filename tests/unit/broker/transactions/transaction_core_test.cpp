@@ -27,19 +27,23 @@ class Script {
     }
     InitReply init(std::optional<TransactionalProducer> expected = {}) {
         InitRequest request{"id", 60'000, expected, std::nullopt, lowest};
+        if (expected) request.takeover = takeover_for(*expected);
         InitReply reply = ask<InitReply>(request);
         if (!reply.needs_id) return reply;
         request.fresh = ProducerId(next_id_++);
         return ask<InitReply>(request);
     }
     ErrorCode add(TransactionalProducer producer, TopicPartition partition = kFirst) {
-        return ask<AddReply>(AddRequest{"id", producer, {partition}, false, version}).error;
+        const AddRequest request{
+            "id", producer, {partition}, false, version, takeover_for(producer)
+        };
+        return ask<AddReply>(request).error;
     }
     AddReply verify(TransactionalProducer producer, TopicPartition partition = kFirst) {
         return ask<AddReply>(AddRequest{"id", producer, {partition}, true, version});
     }
     EndReply end(TransactionalProducer producer, bool commit = true) {
-        EndRequest request{"id", producer, commit, version, std::nullopt};
+        EndRequest request{"id", producer, commit, version, std::nullopt, takeover_for(producer)};
         EndReply reply = ask<EndReply>(request);
         if (!reply.needs_id) return reply;
         request.fresh = ProducerId(next_id_++);
@@ -76,6 +80,15 @@ class Script {
         }
         core.begin({now, wall});
     }
+    void take_over() {
+        wait(1s);
+        takeover = wall;
+        wait(1s);
+    }
+    // This cluster's producer ids begin at 100.
+    [[nodiscard]] Takeover takeover_for(TransactionalProducer producer) const {
+        return producer.id.value < 100 ? takeover : std::nullopt;
+    }
     [[nodiscard]] const Transaction& state() const { return core.all().at("id"); }
 
     TransactionCore core{TransactionConfig{}};
@@ -83,6 +96,7 @@ class Script {
     std::optional<ErrorCode> fail_append;
     std::int16_t version = 0;
     ProducerId lowest{0};
+    Takeover takeover;
     Instant now{1'000'000'000};
     WallTime wall{1'700'000'000'000};
     std::int64_t next_id_ = 100;
@@ -90,6 +104,65 @@ class Script {
  private:
     Ticket ticket_ = 0;
 };
+
+const TransactionalProducer kNewcomer{ProducerId(7), ProducerEpoch(12)};
+
+TEST(TransactionCore, ANewcomerAbortsAndContinuesUnderAnIdOfThisCluster) {
+    Script script;
+    script.version = kEpochPerTransaction;
+    EXPECT_EQ(script.add(kNewcomer), ErrorCode::kInvalidProducerIdMapping) << "without a link";
+    script.take_over();
+    EXPECT_EQ(script.add(kNewcomer), ErrorCode::kUnknownProducerId);
+    EXPECT_EQ(script.end(kNewcomer).error, ErrorCode::kTransactionAbortable);
+    const EndReply aborted = script.end(kNewcomer, false);
+    EXPECT_EQ(aborted.error, ErrorCode::kNone);
+    EXPECT_EQ(aborted.producer, (TransactionalProducer{ProducerId(100), ProducerEpoch(0)}));
+    script.restart();
+    EXPECT_EQ(script.end(kNewcomer, false).producer, aborted.producer) << "a lost response";
+    EXPECT_EQ(script.end(kNewcomer).error, ErrorCode::kInvalidProducerIdMapping);
+    EXPECT_EQ(script.add(aborted.producer), ErrorCode::kNone);
+    EXPECT_EQ(script.end(aborted.producer).error, ErrorCode::kNone);
+    EXPECT_TRUE(script.complete().commit);
+}
+
+TEST(TransactionCore, ANewcomerOfTheOlderProtocolGetsItsIdFromInitProducerId) {
+    Script script;
+    const auto before = script.init().producer;
+    script.take_over();
+    EXPECT_EQ(script.end(kNewcomer).error, ErrorCode::kUnknownProducerId);
+    EXPECT_EQ(script.end(kNewcomer, false).error, ErrorCode::kNone);
+    EXPECT_EQ(script.add(kNewcomer), ErrorCode::kUnknownProducerId);
+    const auto now = script.init(kNewcomer).producer;
+    EXPECT_EQ(script.init(kNewcomer).producer, now) << "a lost response";
+    EXPECT_EQ(script.add(before), ErrorCode::kProducerFenced);
+    EXPECT_EQ(script.add(now), ErrorCode::kNone);
+}
+
+TEST(TransactionCore, ANewcomerEndsWhatItsIdLeftOpenBeforeTheTakeover) {
+    Script script;
+    script.version = kEpochPerTransaction;
+    const auto before = script.init().producer;
+    EXPECT_EQ(script.add(before), ErrorCode::kNone);
+    script.take_over();
+    const auto now = script.end(kNewcomer, false).producer;
+    const Completion markers = script.complete();
+    EXPECT_FALSE(markers.commit);
+    EXPECT_EQ(markers.producer.id, before.id);
+    EXPECT_EQ(script.end(kNewcomer, false).producer, now) << "a lost response";
+    EXPECT_EQ(script.add(before), ErrorCode::kInvalidProducerIdMapping);
+    EXPECT_EQ(script.add(now), ErrorCode::kNone);
+}
+
+TEST(TransactionCore, AZombieFromTheOldPrimaryDoesNotFenceItsSuccessor) {
+    Script script;
+    script.version = kEpochPerTransaction;
+    script.take_over();
+    const auto successor = script.init().producer;
+    EXPECT_EQ(script.end(kNewcomer, false).error, ErrorCode::kInvalidProducerIdMapping);
+    EXPECT_EQ(script.init(kNewcomer).error, ErrorCode::kProducerFenced);
+    EXPECT_EQ(script.add(kNewcomer), ErrorCode::kInvalidProducerIdMapping);
+    EXPECT_EQ(script.add(successor), ErrorCode::kNone);
+}
 
 TEST(TransactionCore, CommitsAcrossACoordinatorChange) {
     Script script;

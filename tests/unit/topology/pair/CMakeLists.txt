@@ -3,3 +3,8 @@ sealane_test(topology_pair_test
     SOURCES abandon_test.cpp apply_test.cpp rehearsal_test.cpp salvage_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_deploy sealane_topology_drill
     TIMEOUT 300)
+# What running clients see of those operations.
+sealane_test(topology_pair_clients_test
+    SOURCES moved_clients_test.cpp ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
+    DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_parse sealane_topology_recovery
+    TIMEOUT 300)
