@@ -3,9 +3,8 @@ sealane_client_library(sealane_mirror
     SOURCES mirror.cpp
     DEPS sealane_mirror_config sealane_mirror_source sealane_mirror_target sealane_mirror_control sealane_mirror_ledger sealane_client)
 sealane_library(sealane_mirror_config_file
-    SOURCES config_file.cpp mirrormaker_file.cpp mirrormaker_keys.cpp name_patterns.cpp
-            topology_text.cpp
-    DEPS sealane_mirror sealane_config sealane_link_keys)
+    SOURCES config_file.cpp topology_text.cpp
+    DEPS sealane_mirror sealane_mirror_mirrormaker sealane_config sealane_link_keys)
 # What --check_config looks into.
 sealane_library(sealane_mirror_named_files
     SOURCES named_files.cpp

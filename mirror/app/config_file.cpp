@@ -6,8 +6,8 @@
 #include "common/config/properties.hpp"
 #include "common/config/yaml.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
-#include "mirror/app/mirrormaker_file.hpp"
 #include "mirror/link/name_filter.hpp"
+#include "mirror/mirrormaker/mirrormaker_file.hpp"
 
 #include <array>
 
@@ -217,13 +217,7 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     out.halves.push_back(std::move(half));
 }
 
-}  // namespace
-
-Result<MirrorConfig> parse_config(std::string_view text, std::string file) {
-    if (file.ends_with(".properties") || config::looks_like_properties(text))
-        return parse_mirrormaker(text, std::move(file));
-    config::Problems problems(std::move(file));
-    const config::Node root = config::parse_yaml(text, problems);
+MirrorConfig read_own_format(const config::Node& root, config::Problems& problems) {
     MirrorConfig config;
     ObjectReader reader(root, problems);
     reader.required("domain", config.domain, config::not_empty());
@@ -239,6 +233,21 @@ Result<MirrorConfig> parse_config(std::string_view text, std::string file) {
     read_links(reader, config);
     reader.each("halves", [&config](ObjectReader& item) { read_half(item, config); });
     reader.finish();
+    return config;
+}
+
+}  // namespace
+
+Result<MirrorConfig> parse_config(
+    std::string_view text, std::string file, const config::ProviderSources& sources
+) {
+    const bool is_properties = file.ends_with(".properties") || config::looks_like_properties(text);
+    config::Problems problems(std::move(file));
+    const config::Node root = is_properties ? config::parse_properties(text, problems)
+                                            : config::parse_yaml(text, problems);
+    MirrorConfig config = is_properties || is_mirrormaker_document(root)
+                              ? read_mirrormaker(root, sources, problems)
+                              : read_own_format(root, problems);
     SEALANE_CHECK(problems.status());
     if (const Status valid = validate(config); !valid)
         return fail(valid.error().in(problems.file()));

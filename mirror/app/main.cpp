@@ -3,6 +3,7 @@
 // wrong flags or configuration.
 
 #include "common/identity/file_stamp.hpp"
+#include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
 #include "common/runtime_asio/asio_world.hpp"
 #include "common/telemetry/admin_server.hpp"
@@ -19,11 +20,12 @@
 
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <malloc.h>
 
-DEFINE_string(config, "", "the mirror's file: YAML, or MirrorMaker's mm2.properties");
+DEFINE_string(config, "", "the mirror's YAML file, or a file of MirrorMaker 2");
 DEFINE_bool(check_config, false, "check the file and exit");
-DEFINE_bool(print_topology, false, "print mm2.properties as a topology for `sealane`, and exit");
+DEFINE_bool(print_topology, false, "print a MirrorMaker file as a topology, and exit");
 DEFINE_string(log_level, "info", "level, also by module: info,mirror.link=debug");
 DEFINE_bool(log_json, false, "log lines as JSON");
 DECLARE_bool(help);
@@ -46,7 +48,15 @@ int complain(const Error& error, int code) {
 }
 
 Result<mirror::MirrorConfig> parse_config(std::string_view text) {
-    auto config = mirror::parse_config(text, FLAGS_config);
+    config::ProviderSources sources;
+    sources.environment = [](const std::string& name) {
+        const char* const value = std::getenv(name.c_str());
+        return value == nullptr ? std::nullopt : std::optional<std::string>(value);
+    };
+    sources.read_file = [](const std::string& path) {
+        return identity::read_small_file(path, identity::FileSecrecy::kPublic);
+    };
+    auto config = mirror::parse_config(text, FLAGS_config, sources);
     if (!config) return config;
     for (const std::string& note : config->notes)
         std::fprintf(stderr, "sealane-mirror: %s\n", note.c_str());

@@ -2,6 +2,7 @@
 
 #include "common/config/scalar.hpp"
 #include "common/config/yaml.hpp"
+#include "mirror/link/link_graph.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -55,15 +56,75 @@ Result<std::string> begin_of(const HalfConfig& half) {
     );
 }
 
+Status refuse_regexes(const HalfConfig& half) {
+    for (const auto* patterns :
+         {&half.topics_include, &half.topics_exclude, &half.groups_include, &half.groups_exclude}) {
+        const auto found = std::ranges::find_if(*patterns, is_regex_pattern);
+        if (found == patterns->end()) continue;
+        return fail(
+            ErrorCode::kUnsupported,
+            "link " + half.link +
+                ": a topology knows only the globs * and ?, which cannot express " +
+                found->substr(kRegexPrefix.size()) + "; write simpler expressions"
+        );
+    }
+    return {};
+}
+
+std::string target_topics_text(const HalfConfig& half) {
+    std::string out = "    target_topic: " + yaml_quote(half.target_topic) + "\n";
+    if (!half.renames.empty()) out += "    rename:\n";
+    for (const config::RenameRule& rule : half.renames)
+        out += "      - {from: " + yaml_quote(rule.from) + ", to: " + yaml_quote(rule.to) + "}\n";
+    const config::TopicPolicy& policy = half.topic_policy;
+    std::vector<std::string> excluded;
+    for (const config::ReplicatedSetting& setting : config::kReplicatedSettings)
+        if (policy.excludes(setting.name)) excluded.emplace_back(setting.name);
+    if (!policy.sync || !excluded.empty()) out += "    topic_config:\n";
+    if (!policy.sync) out += "      sync: false\n";
+    if (!excluded.empty()) out += "      exclude: " + list_of(excluded) + "\n";
+    if (policy.replication_factor > 0)
+        out += "    replication_factor: " + std::to_string(policy.replication_factor) + "\n";
+    return out;
+}
+
+// A topology has one entry for a cluster, where a mirror may have one for each of its clients.
+Result<MirrorConfig> with_each_cluster_once(MirrorConfig config) {
+    std::vector<ClusterAccess> kept;
+    for (const ClusterAccess& cluster : config.clusters) {
+        const auto first = std::ranges::find_if(kept, [&](const ClusterAccess& other) {
+            return cluster.name.starts_with(other.name + "-") &&
+                   is_same_cluster(config, other.name, cluster.name);
+        });
+        if (first == kept.end()) {
+            kept.push_back(cluster);
+            continue;
+        }
+        if (first->tls != cluster.tls || first->sasl != cluster.sasl)
+            return fail(
+                ErrorCode::kUnsupported,
+                "the links reach cluster " + first->name +
+                    " with different credentials, but a topology has one set for each cluster"
+            );
+        for (HalfConfig& half : config.halves)
+            if (half.cluster == cluster.name) half.cluster = first->name;
+    }
+    config.clusters = std::move(kept);
+    return config;
+}
+
 Result<std::string> link_text(const HalfConfig& half, const std::string& source) {
+    SEALANE_CHECK(refuse_regexes(half));
     SEALANE_TRY(const std::string begin, begin_of(half));
     std::string out = "  - from: " + yaml_quote(source) + "\n";
     out += "    to: " + yaml_quote(half.cluster) + "\n";
+    if (half.link != source + "->" + half.cluster)
+        out += "    name: " + yaml_quote(half.link) + "\n";
     out += "    kind: " + std::string(name_of(half.kind)) + "\n";
     out += "    topics: " + selection(half.topics_include, half.topics_exclude) + "\n";
     if (!half.groups_include.empty())
         out += "    groups: " + selection(half.groups_include, half.groups_exclude) + "\n";
-    out += "    target_topic: " + yaml_quote(half.target_topic) + "\n";
+    out += target_topics_text(half);
     out += "    begin: " + begin + "\n";
     if (half.acls) out += "    acls: true\n";
     return out;
@@ -73,6 +134,8 @@ std::string domain_text(const std::string& domain, const ClusterAccess& cluster)
     std::string text = "  - name: " + yaml_quote(domain) + "\n";
     if (!cluster.tls) return text;
     text += "    ca: " + yaml_quote(cluster.tls->ca_file) + "\n";
+    if (!cluster.tls->trust_store_password.empty())
+        text += "    # If that is a JKS or PKCS#12 store, export its certificates to a PEM file.\n";
     if (cluster.sasl) return text;
     // The mirror's own files have fixed names.
     const std::string& own = cluster.tls->certificate_file;
@@ -106,7 +169,8 @@ std::string cluster_text(
 
 }  // namespace
 
-Result<TopologyText> topology_text(const MirrorConfig& config, const std::string& source) {
+Result<TopologyText> topology_text(const MirrorConfig& mirror, const std::string& source) {
+    SEALANE_TRY(const MirrorConfig config, with_each_cluster_once(mirror));
     const std::map<std::string, std::string> domain_of = domains_of(config);
     std::map<std::string, std::string> domains;
     std::string clusters;

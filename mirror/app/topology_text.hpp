@@ -19,7 +19,7 @@ struct TopologyText {
 // `source`: where the configuration comes from, for the first line. kUnsupported names what a
 // topology cannot say.
 [[nodiscard]] Result<TopologyText> topology_text(
-    const MirrorConfig& config, const std::string& source
+    const MirrorConfig& mirror, const std::string& source
 );
 
 // Writes a password into a new file that nobody else can read. One that holds the same already is

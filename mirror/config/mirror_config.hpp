@@ -106,6 +106,9 @@ struct HalfConfig {
     BeginAt begin = {};  // producer half
     // Producer half. False: topics and partitions that are created later wait for a restart.
     bool discovers_topics = true;
+    // Both halves of an aggregate link. As in MirrorMaker, the link copies every setting that the
+    // source topic itself has, and none of the source cluster's defaults.
+    bool copies_all_topic_settings = false;
     // Access control entries of carried topics and groups follow, if both halves say so.
     bool acls = false;
     identity::PrincipalRules acl_principals = {};  // producer half: who is who at the target

@@ -33,9 +33,11 @@ std::vector<Topics::Config> original_settings(const Topics::Topic& source) {
 
 }  // namespace
 
-std::vector<std::string> carried_setting_names() {
+std::vector<std::string> carried_setting_names(bool with_other_settings) {
     std::vector<std::string> names;
     for (const auto& one : config::kReplicatedSettings) names.emplace_back(one.name);
+    if (with_other_settings)
+        names.insert(names.end(), kOtherTopicSettings.begin(), kOtherTopicSettings.end());
     return names;
 }
 
@@ -57,6 +59,10 @@ std::vector<Topics::Config> wanted_settings(
     std::map<std::string, std::string> values;
     for (Topics::Config& setting : carried_settings(original_settings(source), target.kind))
         values[setting.name] = std::move(setting.value);
+    if (target.takes_other_settings)
+        for (Topics::Config& setting : original_settings(source))
+            if (std::ranges::find(kOtherTopicSettings, setting.name) != kOtherTopicSettings.end())
+                values[setting.name] = std::move(setting.value);
     if (target.limits_times) values[std::string(kTimesAhead)] = std::to_string(INT64_MAX);
     // With LogAppendTime such a target would replace the source's timestamps. In Apache Kafka that
     // may also be the cluster's default.

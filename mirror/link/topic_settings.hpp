@@ -6,6 +6,7 @@
 #include "common/config/topic_policy.hpp"
 #include "mirror/link/link_types.hpp"
 
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -21,7 +22,7 @@ enum class TargetKind { kSealane, kForeign };
 inline constexpr std::string_view kTimesAhead = "message.timestamp.after.max.ms";
 inline constexpr std::string_view kTimestampType = "message.timestamp.type";
 
-[[nodiscard]] std::vector<std::string> carried_setting_names();
+[[nodiscard]] std::vector<std::string> carried_setting_names(bool with_other_settings);
 // Of those set at the source, by name.
 [[nodiscard]] std::vector<Topics::Config> carried_settings(
     const std::vector<Topics::Config>& source, TargetKind target
@@ -31,6 +32,7 @@ struct TargetTraits {
     TargetKind kind = TargetKind::kSealane;
     bool limits_times = false;     // it has the setting kTimesAhead, and applies it to the link
     bool keeps_timestamps = true;  // it never stamps the link's records again
+    bool takes_other_settings = false;  // those of kOtherTopicSettings
 };
 // The settings of a new copy of the topic, by name.
 [[nodiscard]] std::vector<Topics::Config> wanted_settings(
@@ -41,6 +43,30 @@ struct TargetTraits {
 [[nodiscard]] std::vector<Topics::Config> local_settings(
     const Topics::Topic& source, const config::TopicPolicy& policy
 );
+
+// The settings of Apache Kafka's topics that only a link with copies_all_topic_settings copies.
+inline constexpr auto kOtherTopicSettings = std::to_array<std::string_view>({
+    "compression.gzip.level",
+    "compression.lz4.level",
+    "compression.zstd.level",
+    "file.delete.delay.ms",
+    "flush.messages",
+    "flush.ms",
+    "follower.replication.throttled.replicas",
+    "index.interval.bytes",
+    "leader.replication.throttled.replicas",
+    "local.retention.bytes",
+    "local.retention.ms",
+    "message.timestamp.before.max.ms",
+    "min.insync.replicas",
+    "preallocate",
+    "remote.log.copy.disable",
+    "remote.log.delete.on.disable",
+    "remote.storage.enable",
+    "segment.index.bytes",
+    "segment.jitter.ms",
+    "unclean.leader.election.enable",
+});
 
 // Whether a topic with these settings is compacted.
 [[nodiscard]] bool compacts(const std::vector<Topics::Config>& settings);

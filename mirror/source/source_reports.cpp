@@ -76,15 +76,20 @@ Task<void> SourceSession::read_settings(const Topics& topics, bool all) {
     const auto read = co_await client::read_topic_settings(
         context_.cluster,
         std::move(names),
-        carried_setting_names(),
+        carried_setting_names(context_.half.copies_all_topic_settings),
         context_.world.now() + kPatience
     );
     if (!read) co_return;
     for (const auto& [name, settings] : *read) {
         auto& set = configs_[name];
         set.clear();
-        for (const auto& [key, setting] : settings)
-            if (!setting.is_default) set.push_back({key, setting.value});
+        cluster_defaults_.erase(name);
+        for (const auto& [key, setting] : settings) {
+            if (setting.is_default) continue;
+            set.push_back({key, setting.value});
+            if (!setting.own && context_.half.copies_all_topic_settings)
+                cluster_defaults_[name].push_back({key, ""});
+        }
     }
 }
 
@@ -136,6 +141,8 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
         const auto known = configs_.find(topic.name);
         topic.settings_unknown = known == configs_.end();
         if (!topic.settings_unknown) topic.configs = known->second;
+        const auto defaults = cluster_defaults_.find(topic.name);
+        if (defaults != cluster_defaults_.end()) topic.local_configs = defaults->second;
     }
     if (pair_ && !pair_->word().writes) co_return Status{};
     std::ranges::sort(topics.topics, {}, &Topics::Topic::name);

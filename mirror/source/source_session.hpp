@@ -175,9 +175,12 @@ class SourceSession {
     std::int64_t first_credit_ = 0;  // the size of the peer's queue
     std::int64_t sent_bytes_ = 0;
     std::map<std::string, std::vector<Topics::Config>> configs_;  // as last described
-    std::map<std::string, std::int32_t> told_topics_;             // and their partitions
-    std::set<Uuid> listed_;                                       // in the last round
-    std::set<BrokerId> telling_;                                  // ends are asked of them
+    // Those of them that a link with copies_all_topic_settings neither sets nor resets at the
+    // target.
+    std::map<std::string, std::vector<Topics::Config>> cluster_defaults_;
+    std::map<std::string, std::int32_t> told_topics_;  // and their partitions
+    std::set<Uuid> listed_;                            // in the last round
+    std::set<BrokerId> telling_;                       // ends are asked of them
     std::map<std::string, Groups::Group> told_groups_;
     runtime::Event changed_;   // for assignments that have not started
     runtime::Event credited_;  // for data that waits for credit

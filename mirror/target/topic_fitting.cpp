@@ -55,10 +55,11 @@ std::vector<Topics::Config> TopicKeeper::settings_for(const Topics::Topic& topic
     // An older Sealane broker would stamp the batches of an aggregate too.
     const bool keeps_timestamps =
         half.kind == LinkKind::kReplica || (board_.target_abilities & kafka::kKeepsTimestamps) != 0;
-    const TargetTraits target =
+    TargetTraits target =
         board_.foreign == nullptr
             ? TargetTraits{TargetKind::kSealane, false, keeps_timestamps}
             : TargetTraits{TargetKind::kForeign, board_.foreign->limits_times(), false};
+    target.takes_other_settings = half.copies_all_topic_settings;
     return wanted_settings(topic, half.topic_policy, target);
 }
 
@@ -368,7 +369,8 @@ Task<std::map<std::string, TargetSettings>> TopicKeeper::read_settings(const Top
             names.push_back(carried->second.target);
     }
     if (names.empty()) co_return all;
-    std::vector<std::string> keys = carried_setting_names();
+    std::vector<std::string> keys =
+        carried_setting_names(board_.context.half.copies_all_topic_settings);
     for (const auto& [key, value] : board_.context.half.topic_policy.overrides)
         if (std::ranges::find(keys, key) == keys.end()) keys.push_back(key);
     const auto read = co_await client::read_topic_settings(

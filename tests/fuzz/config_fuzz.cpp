@@ -1,4 +1,4 @@
-// Any text as a configuration: the readers of YAML and of properties, MirrorMaker's file, the
+// Any text as a configuration: the readers of YAML and of properties, MirrorMaker's files, the
 // topology reader, the rules and the pictures. They must neither crash nor hang nor grow beyond
 // their bounds, and what was read without a problem must survive being drawn.
 
@@ -6,7 +6,8 @@
 #include "common/config/properties.hpp"
 #include "common/config/providers.hpp"
 #include "common/config/yaml.hpp"
-#include "mirror/app/mirrormaker_file.hpp"
+#include "mirror/app/config_file.hpp"
+#include "mirror/mirrormaker/java_patterns.hpp"
 #include "topology/model/graph.hpp"
 #include "topology/model/parse.hpp"
 #include "topology/rules/rules.hpp"
@@ -23,7 +24,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
     config::Node properties = config::parse_properties(text, problems);
     config::resolve_providers(properties, {}, problems);
     (void)config::jaas_options(text);
-    (void)mirror::parse_mirrormaker(text, "fuzz");
+    (void)mirror::parse_config(text, "fuzz.properties");
+    (void)mirror::parse_config(text, "fuzz.yaml");
+    (void)mirror::mirrormaker::patterns_of_java_list(text);
 
     config::Problems found("fuzz");
     const topology::Topology topology = topology::parse_topology(text, found);

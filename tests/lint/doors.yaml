@@ -54,6 +54,7 @@ folders:
   # The two sides run with the credentials of different security domains. Neither includes the other: they meet in frames only.
   mirror/source: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness], external: [boost]}
   mirror/target: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets, mirror/ledger], external: [boost]}
+  mirror/mirrormaker: {allow: [common/base, common/config, mirror/config, mirror/link]}
   mirror/offsets: {allow: [common/base, common/kafka]}
   mirror/ledger: {allow: [common/base, common/kafka, common/runtime], external: [boost]}
   mirror/control: {allow: [common/base, common/kafka, common/runtime, common/client, common/link, common/telemetry, mirror/config, mirror/link, mirror/offsets, mirror/ledger], external: [boost]}

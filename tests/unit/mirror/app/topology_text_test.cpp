@@ -58,6 +58,16 @@ TEST(TopologyText, ClustersWithOtherAuthoritiesAreOtherDomains) {
     EXPECT_TRUE(made.crossings[0].topics.selects("orders"));
 }
 
+TEST(TopologyText, HasEachClusterOnceAndNoRegularExpressions) {
+    const topology::Topology made =
+        read("west->east.enabled=true\neast.consumer.client.id=reader\n");
+    EXPECT_EQ(made.clusters.size(), 2U);
+    EXPECT_EQ(made.links.at(1).to.value, "east");
+    const auto refused = written("east->west.topics=orders-[0-9]+\n");
+    ASSERT_FALSE(refused);
+    EXPECT_THAT(refused.error().detail(), testing::HasSubstr("cannot express orders-[0-9]+"));
+}
+
 constexpr const char* kPassword =
     "east.security.protocol=SASL_PLAINTEXT\neast.sasl.mechanism=PLAIN\n"
     "east.sasl.jaas.config=m required username=\"a\" password=\"b\";\n";

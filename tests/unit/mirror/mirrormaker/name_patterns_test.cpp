@@ -1,5 +1,5 @@
 // The globs match exactly the names that the expression does, as std::regex reads it.
-#include "mirror/app/name_patterns.hpp"
+#include "mirror/mirrormaker/name_patterns.hpp"
 
 #include "common/config/scalar.hpp"
 
@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <regex>
 
-namespace sealane::mirror {
+namespace sealane::mirror::mirrormaker {
 namespace {
 
 using testing::ElementsAre;
@@ -86,4 +86,4 @@ TEST(NamePatterns, RefuseWhatGlobsCannotSay) {
 }
 
 }  // namespace
-}  // namespace sealane::mirror
+}  // namespace sealane::mirror::mirrormaker

@@ -1,8 +1,8 @@
-#include "mirror/app/name_patterns.hpp"
+#include "mirror/mirrormaker/name_patterns.hpp"
 
 #include <utility>
 
-namespace sealane::mirror {
+namespace sealane::mirror::mirrormaker {
 namespace {
 
 using Globs = std::vector<std::string>;
@@ -135,4 +135,4 @@ Result<Globs> globs_of(std::string_view expression) {
     return Expression(expression).read();
 }
 
-}  // namespace sealane::mirror
+}  // namespace sealane::mirror::mirrormaker

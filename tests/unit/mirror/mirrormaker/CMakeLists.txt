@@ -1,0 +1,3 @@
+sealane_test(mirror_mirrormaker_test
+    SOURCES mirrormaker_file_test.cpp name_patterns_test.cpp
+    DEPS sealane_mirror_config_file)
