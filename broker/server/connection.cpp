@@ -1,6 +1,7 @@
 #include "broker/server/connection_answering.hpp"
 #include "common/base/endian.hpp"
 #include "common/kafka/messages/headers.hpp"
+#include "common/runtime/peer_checks.hpp"
 
 #include <algorithm>
 
@@ -19,6 +20,17 @@ constexpr std::size_t kHeaderPeek = 4;  // key and version
 bool flexible_header(std::int16_t key, std::int16_t version) {
     const auto api = kafka::find_api(key);
     return api && version >= api->flexible_since;
+}
+
+// The domain's CA also signs the certificate that its mirror shows to other domains. That one opens
+// no cluster, unless the configuration grants it a role by name.
+runtime::ClientRules client_rules_at(const BrokerConfig& config, std::string_view listener) {
+    const auto found = std::ranges::find(config.listeners, listener, &ListenerConfig::name);
+    if (found == config.listeners.end() || !found->tls) return {};
+    std::string links = "User:CN=links,O=" + found->tls->domain;
+    const std::string mapped = config.principal_rules.principal(links).value_or(links);
+    if (config.may_use_private_apis(mapped) || config.may_act_as_broker(mapped)) return {};
+    return {.refused_principal = std::move(links)};
 }
 
 // Length, correlation id and (flexible versions, but never ApiVersions) an empty tag section.
@@ -135,7 +147,9 @@ bool Connection::take_identity() {
 
 Task<bool> Connection::handshake() {
     const Instant deadline = shared_.world.now() + shared_.limits.handshake;
-    auto done = co_await shared_.world.network().handshake(*stream_, deadline);
+    auto done =
+        co_await runtime::peer_checks_of(shared_.world)
+            .handshake_under(*stream_, client_rules_at(shared_.config, listener_), deadline);
     if (!done && !done.error().is_stopped()) {
         ++shared_.figures.failed_handshakes;
         log_.info(

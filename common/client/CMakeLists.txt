@@ -1,6 +1,7 @@
 # The deciders, without I/O.
 sealane_library(sealane_client_core
-    SOURCES api_ranges.cpp batch_accumulator.cpp fetch_positions.cpp fetch_session.cpp fetched_records.cpp
+    SOURCES api_ranges.cpp batch_accumulator.cpp cluster_id_check.cpp connect_failures.cpp
+            fetch_positions.cpp fetch_session.cpp fetched_records.cpp
             group_membership.cpp metadata_cache.cpp partitioner.cpp read_ahead.cpp
     DEPS sealane_kafka sealane_kafka_records sealane_runtime)
 # What records pass: connections, producers, consumers.
@@ -9,7 +10,7 @@ sealane_client_library(sealane_client
     DEPS sealane_client_core sealane_sasl)
 sealane_client_library(sealane_client_admin
     SOURCES access_rights.cpp admin.cpp admin_cluster.cpp admin_groups.cpp admin_reassignments.cpp admin_request.cpp client_quotas.cpp
-            committed_offsets.cpp coordinators.cpp create_topics.cpp group_consumer.cpp group_request.cpp groups_committed.cpp
+            cluster_connect.cpp committed_offsets.cpp coordinators.cpp create_topics.cpp group_consumer.cpp group_request.cpp groups_committed.cpp
             list_offsets.cpp log_extents.cpp sasl.cpp scram_users.cpp
             topic_settings.cpp transaction_list.cpp
     DEPS sealane_client)

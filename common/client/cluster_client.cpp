@@ -24,6 +24,7 @@ ClusterClient::ClusterClient(runtime::World& world, ClientOptions options)
       options_(std::move(options)),
       log_(world.log("client")),
       tasks_(world),
+      failures_(options_.connect_timeout + 2 * options_.reconnect_backoff_longest),
       refreshed_(world.waits()) {}
 
 Task<void> ClusterClient::stop() {
@@ -155,18 +156,13 @@ Task<void> ClusterClient::attempt(runtime::Endpoint to, Lane lane) {
     Link& entry = link(to, lane);
     const bool wait = entry.not_before > world_.now();
     if (wait && !co_await tasks_.sleep(entry.not_before - world_.now())) co_return;
-    ConnectionOptions options;
-    options.client_id = options_.client_id;
-    options.in_flight_bytes = options_.in_flight_bytes;
-    options.sasl = options_.sasl;
-    auto opened = co_await Connection::open(
-        ConnectionSetup{world_, tasks_, to, options_.tls, std::move(options)},
-        world_.now() + options_.connect_timeout
-    );
+    const Instant began = world_.now();
+    auto opened = co_await open_checked(to);
     entry.connecting = false;
     if (opened) {
         entry.connection = *std::move(opened);
         entry.last_error.reset();
+        failures_.forget(to);
         entry.not_before = world_.now() + options_.reconnect_backoff_first;
         entry.backoff.reset();
         if (tasks_.stopping() || entry.closed) entry.connection->close();
@@ -174,8 +170,7 @@ Task<void> ClusterClient::attempt(runtime::Endpoint to, Lane lane) {
         entry.last_error = std::move(opened).error();
         entry.not_before = world_.now() + entry.backoff.next(world_.rng());
         ++entry.failures;
-        if (!entry.last_error->is_stopped())
-            log_.info("cannot connect", {{"broker", to.to_string()}, {"error", *entry.last_error}});
+        if (!entry.last_error->is_stopped()) note_failure(to, began, *entry.last_error);
     }
     entry.changed.notify_all();
 }
@@ -226,6 +221,8 @@ Task<Status> ClusterClient::ask_metadata(
     auto answer = co_await send_any(std::move(request), limit);
     refreshing_ = false;
     if (answer) learn(*answer, !topics.has_value());
+    // While the whole cluster is silent, a failed attempt says nothing about one address.
+    if (!answer) failures_.forget_all();
     Status outcome;
     if (!answer) outcome = fail(std::move(answer).error());
     if (topics) {
@@ -241,6 +238,7 @@ void ClusterClient::learn(const kafka::MetadataResponse& answer, bool full) {
     for (const BrokerId id : metadata_.broker_ids()) gone.insert(metadata_.broker(id)->endpoint);
     metadata_.apply(answer, world_.now(), full);
     for (const BrokerId id : metadata_.broker_ids()) gone.erase(metadata_.broker(id)->endpoint);
+    for (const runtime::Endpoint& address : gone) failures_.forget(address);
     for (const auto& [key, entry] : links_) {
         if (!gone.contains(key.first)) continue;
         const std::string why = concat(key.first.to_string(), " is no broker of the cluster now");

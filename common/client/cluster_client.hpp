@@ -3,6 +3,8 @@
 // lane, leaders and coordinators. Producer, consumers and admin share one and do not outlive it.
 
 #include "common/client/backoff.hpp"
+#include "common/client/cluster_id_check.hpp"
+#include "common/client/connect_failures.hpp"
 #include "common/client/connection.hpp"
 #include "common/client/metadata_cache.hpp"
 
@@ -19,6 +21,11 @@ struct ClientOptions {
     std::vector<runtime::Endpoint> bootstrap;
     std::optional<runtime::TlsIdentity> tls;
     std::optional<SaslOptions> sasl;
+    // For tunnels and bastions: where to connect instead of a bootstrap or advertised address.
+    std::map<runtime::Endpoint, runtime::Endpoint> address_map;
+    // The name that every broker's certificate must have. Empty: the host of its bootstrap or
+    // advertised address, before `address_map` is applied.
+    std::string server_name;
     Duration connect_timeout = 10s;
     Duration request_timeout = 30s;
     // Between attempts to reach one broker.
@@ -54,7 +61,8 @@ class ClusterClient {
     [[nodiscard]] runtime::Task<void> stop();
 
     // An open connection, made if needed; attempts to a broker that failed are spaced by the
-    // reconnect backoff. kNotFound: no such broker in the metadata.
+    // reconnect backoff. kNotFound: no such broker in the metadata. kInconsistentClusterId: its
+    // address leads to another cluster than the bootstrap address.
     [[nodiscard]] runtime::Task<Result<std::shared_ptr<Connection>>> connection(
         BrokerId broker, Lane lane, Instant deadline
     );
@@ -98,6 +106,11 @@ class ClusterClient {
         std::int16_t max_version = INT16_MAX
     );
 
+    // An advertised address that connections have lately failed to reach although the cluster
+    // answers. Empty if there is none.
+    [[nodiscard]] std::optional<FailingAddress> failing_address() const {
+        return failures_.worst(world_.now());
+    }
     [[nodiscard]] const MetadataCache& metadata() const { return metadata_; }
     // Asks for the given topics (and the broker list). Concurrent calls share one request.
     [[nodiscard]] runtime::Task<Status> refresh(std::set<std::string> topics, Instant deadline);
@@ -152,6 +165,15 @@ class ClusterClient {
         runtime::Endpoint to, Lane lane, Instant deadline
     );
     [[nodiscard]] runtime::Task<void> attempt(runtime::Endpoint to, Lane lane);
+    // These four are in cluster_connect.cpp.
+    [[nodiscard]] runtime::Task<Result<std::shared_ptr<Connection>>> open_checked(
+        runtime::Endpoint to
+    );
+    [[nodiscard]] Status check_cluster_id(
+        const runtime::Endpoint& to, const kafka::MetadataResponse& answer
+    );
+    void forget_replaced_cluster();
+    void note_failure(const runtime::Endpoint& to, Instant began, const Error& error);
     // Takes over what the cluster says. A broker that it counts no more is dead or cut off: who
     // waits for it hears so at once, and goes on with the next leader.
     void learn(const kafka::MetadataResponse& answer, bool full);
@@ -170,6 +192,8 @@ class ClusterClient {
     runtime::Log log_;
     runtime::TaskGroup tasks_;
     MetadataCache metadata_;
+    ClusterIdCheck id_check_;
+    ConnectFailures failures_;
     std::map<LinkKey, std::unique_ptr<Link>> links_;
     std::map<std::string, BrokerId> coordinators_;
     std::size_t next_bootstrap_ = 0;

@@ -3,6 +3,7 @@
 #include "common/base/endian.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/messages/frame.hpp"
+#include "common/runtime/peer_checks.hpp"
 
 #include <algorithm>
 #include <array>
@@ -23,6 +24,15 @@ bool proves_identity(std::int16_t api) {
            kafka::ApiKey{api} == kafka::ApiKey::kSaslAuthenticate;
 }
 
+Task<Result<std::unique_ptr<runtime::Stream>>> open_stream_to_broker(
+    const ConnectionSetup& setup, Instant deadline
+) {
+    if (!setup.tls || setup.options.server_name.empty())
+        return setup.world.network().connect(setup.broker, setup.tls, deadline);
+    return runtime::peer_checks_of(setup.world)
+        .connect_expecting(setup.broker, *setup.tls, setup.options.server_name, deadline);
+}
+
 }  // namespace
 
 Connection::Connection(ConnectionSetup setup, std::unique_ptr<runtime::Stream> stream)
@@ -38,7 +48,7 @@ Connection::Connection(ConnectionSetup setup, std::unique_ptr<runtime::Stream> s
 Task<Result<std::shared_ptr<Connection>>> Connection::open(
     ConnectionSetup setup, Instant deadline
 ) {
-    auto stream = co_await setup.world.network().connect(setup.broker, setup.tls, deadline);
+    auto stream = co_await open_stream_to_broker(setup, deadline);
     if (!stream) co_return fail(std::move(stream).error());
     runtime::TaskGroup& tasks = setup.tasks;
     auto self = std::make_shared<Connection>(std::move(setup), *std::move(stream));

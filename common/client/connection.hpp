@@ -27,6 +27,8 @@ struct ConnectionOptions {
     std::size_t answer_bytes = 256U << 20U;
     // How to prove who we are; none: with a certificate, or not at all.
     std::optional<SaslOptions> sasl = std::nullopt;
+    // The name that the broker's certificate must have. Empty: the host that is connected to.
+    std::string server_name = {};
 };
 
 // Whom to connect to, and what the connection lives in. World and group must outlive it; its two

@@ -176,7 +176,8 @@ Result<Credential> make_server_certificate(
     const Credential& authority,
     const Subject& subject,
     const std::vector<std::string>& names,
-    const Validity& validity
+    const Validity& validity,
+    bool is_client_too
 ) {
     std::string alternatives;
     for (const std::string& name : names) {
@@ -187,7 +188,9 @@ Result<Credential> make_server_certificate(
     }
     if (alternatives.empty())
         return fail(ErrorCode::kBadConfig, "a server certificate needs a DNS name or IP address");
-    Form form{subject, validity, leaf_extensions("serverAuth,clientAuth")};
+    Form form{
+        subject, validity, leaf_extensions(is_client_too ? "serverAuth,clientAuth" : "serverAuth")
+    };
     form.extensions.push_back({NID_subject_alt_name, alternatives});
     return sign_leaf(authority, form);
 }

@@ -33,13 +33,14 @@ struct Subject {
 // A self-signed authority that may sign leaf certificates only (path length 0).
 [[nodiscard]] Result<Credential> make_authority(const Subject& subject, const Validity& validity);
 
-// For listeners: usable as server and, between brokers, as client. `names`: DNS names and IP
-// addresses that clients connect to; at least one.
+// For listeners: usable as server and, with `is_client_too`, as client, as brokers need it.
+// `names`: DNS names and IP addresses that clients connect to; at least one.
 [[nodiscard]] Result<Credential> make_server_certificate(
     const Credential& authority,
     const Subject& subject,
     const std::vector<std::string>& names,
-    const Validity& validity
+    const Validity& validity,
+    bool is_client_too = true
 );
 
 // For programs that connect: usable as client only.

@@ -47,4 +47,36 @@ Status RoamingNetwork::still_trusts(const Stream& accepted) {
     return network_.still_trusts(dynamic_cast<const RoamingStream&>(accepted).inner());
 }
 
+Task<Result<std::unique_ptr<Stream>>> RoamingNetwork::connect_expecting(
+    Endpoint to, TlsIdentity tls, std::string server_name, Instant deadline
+) {
+    SEALANE_CO_TRY(
+        auto stream,
+        co_await checks_.connect_expecting(
+            std::move(to), std::move(tls), std::move(server_name), deadline
+        )
+    );
+    co_return std::make_unique<RoamingStream>(shards_, std::move(stream));
+}
+
+Task<Status> RoamingNetwork::handshake_under(
+    Stream& accepted, ClientRules rules, Instant deadline
+) {
+    return checks_.handshake_under(
+        dynamic_cast<RoamingStream&>(accepted).inner(), std::move(rules), deadline
+    );
+}
+
+bool RoamingNetwork::has_spoken(const Stream& accepted) {
+    return checks_.has_spoken(dynamic_cast<const RoamingStream&>(accepted).inner());
+}
+
+std::vector<Authority> RoamingNetwork::authorities_of(const Stream& stream) {
+    return checks_.authorities_of(dynamic_cast<const RoamingStream&>(stream).inner());
+}
+
+Result<std::vector<Authority>> RoamingNetwork::authorities_in(const TlsIdentity& tls) {
+    return checks_.authorities_in(tls);
+}
+
 }  // namespace sealane::runtime

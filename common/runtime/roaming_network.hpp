@@ -1,15 +1,16 @@
 #pragma once
 // RoamingNetwork: the Network of a World with several shards. Its streams are RoamingStreams.
 
+#include "common/runtime/peer_checks.hpp"
 #include "common/runtime/resolver.hpp"
 #include "common/runtime/shards.hpp"
 
 namespace sealane::runtime {
 
-class RoamingNetwork final : public Network, public Resolver {
+class RoamingNetwork final : public Network, public Resolver, public PeerChecks {
  public:
-    RoamingNetwork(Shards& shards, Network& network, Resolver& resolver)
-        : shards_(shards), network_(network), resolver_(resolver) {}
+    RoamingNetwork(Shards& shards, Network& network, Resolver& resolver, PeerChecks& checks)
+        : shards_(shards), network_(network), resolver_(resolver), checks_(checks) {}
 
     [[nodiscard]] Task<Result<std::unique_ptr<Stream>>> connect(
         Endpoint to, std::optional<TlsIdentity> tls, Instant deadline
@@ -27,11 +28,21 @@ class RoamingNetwork final : public Network, public Resolver {
     ) override {
         return resolver_.addresses(std::move(host), deadline);
     }
+    [[nodiscard]] Task<Result<std::unique_ptr<Stream>>> connect_expecting(
+        Endpoint to, TlsIdentity tls, std::string server_name, Instant deadline
+    ) override;
+    [[nodiscard]] Task<Status> handshake_under(
+        Stream& accepted, ClientRules rules, Instant deadline
+    ) override;
+    [[nodiscard]] bool has_spoken(const Stream& accepted) override;
+    [[nodiscard]] std::vector<Authority> authorities_of(const Stream& stream) override;
+    [[nodiscard]] Result<std::vector<Authority>> authorities_in(const TlsIdentity& tls) override;
 
  private:
     Shards& shards_;
     Network& network_;
     Resolver& resolver_;
+    PeerChecks& checks_;
 };
 
 }  // namespace sealane::runtime

@@ -1,5 +1,6 @@
 #include "common/runtime/world.hpp"
 
+#include "common/runtime/peer_checks.hpp"
 #include "common/runtime/resolver.hpp"
 
 namespace sealane::runtime {
@@ -10,6 +11,10 @@ Task<void> World::sleep_until(Instant at) {
 
 Task<void> World::sleep(Duration delay) {
     co_await sleep_until(now() + delay);
+}
+
+PeerChecks& peer_checks_of(World& world) {
+    return dynamic_cast<PeerChecks&>(world.network());
 }
 
 Resolver& resolver_of(World& world) {

@@ -140,17 +140,21 @@ Task<Result<std::unique_ptr<SocketStream>>> AsioNetwork::connect_plain(
 Task<Result<std::unique_ptr<runtime::Stream>>> AsioNetwork::connect(
     runtime::Endpoint to, std::optional<runtime::TlsIdentity> tls, Instant deadline
 ) {
-    TlsContext context;
-    if (tls) {
-        SEALANE_CO_TRY(context, contexts_.get(*tls, TlsRole::kClient));
-    }
+    if (!tls) co_return co_await connect_plain(std::move(to), deadline);
+    std::string name = to.host;
+    co_return co_await connect_expecting(std::move(to), *std::move(tls), std::move(name), deadline);
+}
+
+Task<Result<std::unique_ptr<runtime::Stream>>> AsioNetwork::connect_expecting(
+    runtime::Endpoint to, runtime::TlsIdentity tls, std::string server_name, Instant deadline
+) {
+    SEALANE_CO_TRY(TlsContext context, contexts_.get(tls, TlsRole::kClient));
     SEALANE_CO_TRY(auto plain, co_await connect_plain(to, deadline));
-    if (!tls) co_return std::move(plain);
+    if (!tls.verifies_host_name) server_name.clear();
     auto stream = std::make_unique<TlsStream>(
-        pool_, std::move(plain), std::make_shared<const runtime::TlsIdentity>(*std::move(tls))
+        pool_, std::move(plain), std::make_shared<const runtime::TlsIdentity>(std::move(tls))
     );
-    const std::string name = stream->identity().verifies_host_name ? to.host : std::string();
-    TlsStream::Handshake how{std::move(context), TlsRole::kClient, name};
+    TlsStream::Handshake how{std::move(context), TlsRole::kClient, std::move(server_name)};
     SEALANE_CO_CHECK(co_await stream->handshake(std::move(how), deadline));
     co_return std::move(stream);
 }
@@ -183,10 +187,16 @@ Task<Result<std::unique_ptr<runtime::Listener>>> AsioNetwork::listen(
 }
 
 Task<Status> AsioNetwork::handshake(runtime::Stream& accepted, Instant deadline) {
+    return handshake_under(accepted, {}, deadline);
+}
+
+Task<Status> AsioNetwork::handshake_under(
+    runtime::Stream& accepted, runtime::ClientRules rules, Instant deadline
+) {
     auto* stream = dynamic_cast<TlsStream*>(&accepted);
     if (stream == nullptr) co_return Status{};
     SEALANE_CO_TRY(TlsContext context, contexts_.get(stream->identity(), TlsRole::kServer));
-    TlsStream::Handshake how{std::move(context), TlsRole::kServer, {}};
+    TlsStream::Handshake how{std::move(context), TlsRole::kServer, {}, std::move(rules)};
     co_return co_await stream->handshake(std::move(how), deadline);
 }
 
@@ -217,6 +227,23 @@ Status AsioNetwork::still_trusts(const runtime::Stream& accepted) {
     if (stream == nullptr || !stream->is_established()) return {};
     SEALANE_TRY(const TlsContext now, contexts_.get(stream->identity(), TlsRole::kServer));
     return stream->still_trusted(*now);
+}
+
+bool AsioNetwork::has_spoken(const runtime::Stream& accepted) {
+    const auto* stream = dynamic_cast<const TlsStream*>(&accepted);
+    return stream != nullptr && stream->peer_has_spoken();
+}
+
+std::vector<runtime::Authority> AsioNetwork::authorities_of(const runtime::Stream& stream) {
+    const auto* secured = dynamic_cast<const TlsStream*>(&stream);
+    if (secured == nullptr || !secured->is_established()) return {};
+    return secured->peer_authorities();
+}
+
+Result<std::vector<runtime::Authority>> AsioNetwork::authorities_in(const runtime::TlsIdentity& tls
+) {
+    SEALANE_TRY(const TlsContext context, contexts_.get(tls, TlsRole::kClient));
+    return trusted_authorities(*context);
 }
 
 }  // namespace sealane::asio_runtime

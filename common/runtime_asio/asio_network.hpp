@@ -2,6 +2,7 @@
 // AsioNetwork: runtime::Network over Linux sockets and OpenSSL.
 
 #include "common/runtime/network.hpp"
+#include "common/runtime/peer_checks.hpp"
 #include "common/runtime/resolver.hpp"
 #include "common/runtime/wait_queue.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
@@ -15,7 +16,9 @@
 
 namespace sealane::asio_runtime {
 
-class AsioNetwork final : public runtime::Network, public runtime::Resolver {
+class AsioNetwork final : public runtime::Network,
+                          public runtime::Resolver,
+                          public runtime::PeerChecks {
  public:
     // `resolver`: threads for name look-ups only, which may hang for long. `pool`: for the
     // arithmetic of TLS handshakes, a millisecond each.
@@ -40,6 +43,18 @@ class AsioNetwork final : public runtime::Network, public runtime::Resolver {
     ) override;
     [[nodiscard]] std::uint64_t trust_version(const runtime::TlsIdentity& tls) override;
     [[nodiscard]] Status still_trusts(const runtime::Stream& accepted) override;
+    [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::Stream>>> connect_expecting(
+        runtime::Endpoint to, runtime::TlsIdentity tls, std::string server_name, Instant deadline
+    ) override;
+    [[nodiscard]] runtime::Task<Status> handshake_under(
+        runtime::Stream& accepted, runtime::ClientRules rules, Instant deadline
+    ) override;
+    [[nodiscard]] bool has_spoken(const runtime::Stream& accepted) override;
+    [[nodiscard]] std::vector<runtime::Authority> authorities_of(const runtime::Stream& stream
+    ) override;
+    [[nodiscard]] Result<std::vector<runtime::Authority>> authorities_in(
+        const runtime::TlsIdentity& tls
+    ) override;
 
  private:
     [[nodiscard]] runtime::Task<Result<std::vector<SocketAddress>>> addresses_of(

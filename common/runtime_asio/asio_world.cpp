@@ -60,7 +60,7 @@ struct AsioWorld::Parts {
           pool(owner.waits(), options.pool_threads),
           resolver(owner.waits(), kResolverThreads),
           network(owner.waits(), pool, resolver, log_sink, options.tls),
-          roaming(shards, network, network),
+          roaming(shards, network, network, network),
           files(pool, shards) {
         if (::secure_getenv("SEALANE_HAND_OVER_ALL") != nullptr) shards.hand_over_all();
     }

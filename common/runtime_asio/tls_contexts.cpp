@@ -240,6 +240,21 @@ bool is_excused(int error, int depth) {
     return error == X509_V_ERR_UNABLE_TO_GET_CRL && depth > 0;
 }
 
+runtime::Authority authority_from(const X509& certificate) {
+    identity::CertificateFacts facts = identity::facts_of(certificate);
+    return {std::move(facts.subject), std::move(facts.key_fingerprint)};
+}
+
+// Handshakes on the pool use the store meanwhile, so this takes a copy under its lock.
+std::vector<runtime::Authority> trusted_authorities(const SSL_CTX& context) {
+    STACK_OF(X509)* const all = X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(&context));
+    std::vector<runtime::Authority> authorities;
+    for (int i = 0; i < sk_X509_num(all); ++i)
+        authorities.push_back(authority_from(*sk_X509_value(all, i)));
+    sk_X509_pop_free(all, &X509_free);
+    return authorities;
+}
+
 Result<TlsContext> load_tls_context(
     const TlsIdentity& identity, TlsRole role, TlsVersions versions
 ) {

@@ -7,7 +7,7 @@
 #include "common/base/result.hpp"
 #include "common/identity/file_stamp.hpp"
 #include "common/runtime/log.hpp"
-#include "common/runtime/network.hpp"
+#include "common/runtime/peer_checks.hpp"
 #include "common/runtime_asio/tls_versions.hpp"
 
 #include <openssl/types.h>
@@ -57,6 +57,8 @@ class TlsContexts {
 // list counts wherever in the chain its authority stands, but only the authority that signed the
 // peer itself must have one.
 [[nodiscard]] bool is_excused(int error, int depth);
+[[nodiscard]] runtime::Authority authority_from(const X509& certificate);
+[[nodiscard]] std::vector<runtime::Authority> trusted_authorities(const SSL_CTX& context);
 // Reads the files of an identity. Blocks for three small files.
 [[nodiscard]] Result<TlsContext> load_tls_context(
     const runtime::TlsIdentity& identity, TlsRole role, TlsVersions versions = {}

@@ -2,6 +2,7 @@
 
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/openssl_owner.hpp"
+#include "common/runtime/peer_checks.hpp"
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
@@ -23,21 +24,20 @@ std::string own_certificate(const TlsParty& party) {
 
 // `alert`: RFC 8446, 6.2.
 std::string alert_reason(const TlsParty& party, int alert) {
-    const std::string ours = own_certificate(party);
+    const std::string refused = std::string(runtime::kRefusedByPeer) + own_certificate(party);
     switch (alert) {
         case SSL_AD_CERTIFICATE_REQUIRED:
             return "the peer wants a client certificate and we presented none";
         case SSL_AD_CERTIFICATE_EXPIRED:
-            return "the peer refused " + ours + ": expired";
+            return refused + ": expired";
         case SSL_AD_UNKNOWN_CA:
-            return "the peer refused " + ours +
-                   ": it does not trust the authority that issued it (another domain's?)";
+            return refused + ": it does not trust the authority that issued it (another domain's?)";
         case SSL_AD_BAD_CERTIFICATE:
         case SSL_AD_CERTIFICATE_UNKNOWN:
         case SSL_AD_UNSUPPORTED_CERTIFICATE:
-            return "the peer refused " + ours;
+            return refused;
         case SSL_AD_CERTIFICATE_REVOKED:
-            return "the peer refused " + ours + ": revoked";
+            return refused + ": revoked";
         case SSL_AD_ACCESS_DENIED:
             return "the peer denied access";
         case SSL_AD_PROTOCOL_VERSION:
@@ -93,6 +93,8 @@ std::string refusal_reason(const TlsParty& party, const X509& certificate, int v
             return theirs +
                    " may not be used for this (a client certificate on a server, or the "
                    "reverse)";
+        case X509_V_ERR_CERT_REJECTED:
+            return theirs + " is not accepted at this listener";
         case X509_V_ERR_CERT_REVOKED:
             return theirs + " is revoked";
         default:

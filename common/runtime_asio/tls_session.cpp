@@ -8,6 +8,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
+#include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <climits>
@@ -76,12 +77,33 @@ struct TlsSessionHooks {
             X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx())
         );
         auto& session = *static_cast<TlsSession*>(SSL_get_app_data(ssl));
-        const X509* certificate = X509_STORE_CTX_get_current_cert(store);
+        X509* certificate = X509_STORE_CTX_get_current_cert(store);
+        if (certificate != nullptr && X509_STORE_CTX_get_error_depth(store) == 0)
+            accepted = apply_rules(session.rules_, accepted, store, *certificate);
         if (accepted == 0 && certificate != nullptr && session.refusal_.empty()) {
             session.refusal_ =
                 refusal_reason(session.party_, *certificate, X509_STORE_CTX_get_error(store));
         }
         return accepted;
+    }
+
+    // Returns the verdict on the peer's own certificate. OpenSSL reports each fault separately, so
+    // excusing one lets no other pass.
+    static int apply_rules(
+        const runtime::ClientRules& rules, int accepted, X509_STORE_CTX* store, X509& certificate
+    ) {
+        if (accepted == 0) {
+            const bool excused = rules.accepts_server_certificates &&
+                                 X509_STORE_CTX_get_error(store) == X509_V_ERR_INVALID_PURPOSE &&
+                                 X509_check_purpose(&certificate, X509_PURPOSE_SSL_SERVER, 0) == 1;
+            if (excused) X509_STORE_CTX_set_error(store, X509_V_OK);
+            return excused ? 1 : 0;
+        }
+        if (rules.refused_principal.empty() ||
+            identity::facts_of(certificate).principal() != rules.refused_principal)
+            return 1;
+        X509_STORE_CTX_set_error(store, X509_V_ERR_CERT_REJECTED);
+        return 0;
     }
 
     // Of a certificate that is looked at again, without a session to tell.
@@ -97,8 +119,11 @@ struct TlsSessionHooks {
     }
 };
 
-TlsSession::TlsSession(TlsContext context, TlsRole role, TlsParty party)
-    : context_(std::move(context)), party_(std::move(party)), ssl_(SSL_new(context_.get())) {
+TlsSession::TlsSession(TlsContext context, TlsRole role, TlsParty party, runtime::ClientRules rules)
+    : context_(std::move(context)),
+      party_(std::move(party)),
+      rules_(std::move(rules)),
+      ssl_(SSL_new(context_.get())) {
     SEALANE_ASSERT(ssl_ != nullptr);
     BIO* bio = BIO_new(TlsSessionHooks::method());
     BIO_set_data(bio, this);
@@ -221,6 +246,16 @@ std::string TlsSession::peer_principal() const {
     const X509* certificate = SSL_get0_peer_certificate(ssl_);
     if (certificate == nullptr) return runtime::Peer{}.principal;
     return identity::facts_of(*certificate).principal();
+}
+
+std::vector<runtime::Authority> TlsSession::peer_authorities() const {
+    const STACK_OF(X509)* const chain = SSL_get0_verified_chain(ssl_);
+    const int count = sk_X509_num(chain);
+    std::vector<runtime::Authority> authorities;
+    // A self-signed certificate that is trusted as it is counts as its own CA.
+    for (int i = count == 1 ? 0 : 1; i < count; ++i)
+        authorities.push_back(authority_from(*sk_X509_value(chain, i)));
+    return authorities;
 }
 
 Status TlsSession::still_trusted(SSL_CTX& now) const {

@@ -23,7 +23,7 @@ class TlsSession {
         kFailed,      // error() says why; the session is dead, its output tells the peer
     };
 
-    TlsSession(TlsContext context, TlsRole role, TlsParty party);
+    TlsSession(TlsContext context, TlsRole role, TlsParty party, runtime::ClientRules rules);
     ~TlsSession();
     TlsSession(const TlsSession&) = delete;
     TlsSession& operator=(const TlsSession&) = delete;
@@ -56,6 +56,8 @@ class TlsSession {
     void fail_with(std::string reason);
     // After the handshake: "User:..." of the peer's certificate, ANONYMOUS without one.
     [[nodiscard]] std::string peer_principal() const;
+    // After the handshake: the CAs of the verified chain, the issuer first.
+    [[nodiscard]] std::vector<runtime::Authority> peer_authorities() const;
     // Whether `now` would accept the peer's certificate, dates left aside. Without one: yes.
     [[nodiscard]] Status still_trusted(SSL_CTX& now) const;
 
@@ -66,6 +68,7 @@ class TlsSession {
 
     TlsContext context_;  // keeps certificates alive over a reload
     TlsParty party_;
+    runtime::ClientRules rules_;
     SSL* ssl_;
     std::unique_ptr<std::byte[]> input_;
     std::size_t input_at_ = 0;

@@ -85,7 +85,8 @@ Task<Status> TlsStream::handshake(Handshake how, Instant deadline) {
     session_ = std::make_shared<TlsSession>(
         how.context,
         how.role,
-        TlsParty{identity_->domain, peer_.address, how.server_name, identity_->certificate_file}
+        TlsParty{identity_->domain, peer_.address, how.server_name, identity_->certificate_file},
+        how.rules
     );
     const Status status = co_await exchange_flights(how.role, deadline);
     if (status) {
@@ -124,6 +125,7 @@ Task<Status> TlsStream::exchange_flights(TlsRole role, Instant deadline) {
                         (role == TlsRole::kClient ? " (a plain listener?)" : "")
                 );
             }
+            peer_has_spoken_ = true;
             if (first) SEALANE_CO_CHECK(check_first_bytes(role));
         }
     }

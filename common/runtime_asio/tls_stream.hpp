@@ -28,6 +28,7 @@ class TlsStream final : public runtime::Stream {
         TlsContext context;
         TlsRole role = TlsRole::kServer;
         std::string server_name;
+        runtime::ClientRules rules = {};
     };
     [[nodiscard]] runtime::Task<Status> handshake(Handshake how, Instant deadline);
 
@@ -40,6 +41,10 @@ class TlsStream final : public runtime::Stream {
     [[nodiscard]] const runtime::TlsIdentity& identity() const { return *identity_; }
     // After the handshake.
     [[nodiscard]] Status still_trusted(SSL_CTX& now) const { return session_->still_trusted(now); }
+    [[nodiscard]] std::vector<runtime::Authority> peer_authorities() const {
+        return session_->peer_authorities();
+    }
+    [[nodiscard]] bool peer_has_spoken() const { return peer_has_spoken_; }
     [[nodiscard]] bool is_established() const { return established_; }
     [[nodiscard]] SocketStream& socket() { return *plain_; }
 
@@ -67,6 +72,7 @@ class TlsStream final : public runtime::Stream {
     runtime::Peer peer_;
     std::shared_ptr<TlsSession> session_;  // shared with the pool during the handshake
     bool handshaking_ = false;
+    bool peer_has_spoken_ = false;
     bool established_ = false;
     bool reading_ = false;
     bool writing_ = false;

@@ -1,5 +1,6 @@
 #include "mirror/app/config_file.hpp"
 
+#include "common/config/address_map.hpp"
 #include "common/config/endpoint.hpp"
 #include "common/config/link_keys.hpp"
 #include "common/config/object_reader.hpp"
@@ -36,8 +37,9 @@ namespace {
 
 using config::ObjectReader;
 
-bool read_tls(ObjectReader& reader, runtime::TlsIdentity& tls) {
-    return reader.object("tls", [&tls](ObjectReader& inner) {
+bool read_tls(ObjectReader& reader, runtime::TlsIdentity& tls, std::string* server_name = nullptr) {
+    return reader.object("tls", [&tls, server_name](ObjectReader& inner) {
+        if (server_name != nullptr) config::read_server_name(inner, "server.name", *server_name);
         inner.required("domain", tls.domain, config::not_empty());
         inner.required("ca", tls.ca_file, config::not_empty());
         // Clusters that ask for a password or token may ask for no certificate.
@@ -59,7 +61,9 @@ void read_cluster(ObjectReader& reader, MirrorConfig& out) {
     reader.required("name", cluster.name, config::not_empty());
     reader.required("bootstrap", cluster.bootstrap, config::not_empty());
     runtime::TlsIdentity tls;
-    if (read_tls(reader, tls)) cluster.tls = std::move(tls);
+    if (read_tls(reader, tls, &cluster.server_name)) cluster.tls = std::move(tls);
+    for (const auto& [from, to] : config::read_address_map(reader, "address.map"))
+        cluster.address_map[{from.host, from.port, ""}] = {to.host, to.port, ""};
     client::SaslOptions sasl;
     const bool has_sasl = reader.object("sasl", [&sasl](ObjectReader& inner) {
         inner.required("mechanism", sasl.mechanism);
@@ -176,6 +180,15 @@ void read_links(ObjectReader& reader, MirrorConfig& out) {
     if (there) out.links = std::move(access);
 }
 
+void read_peer(ObjectReader& reader, MirrorConfig& out) {
+    std::string principal;
+    std::string ca_file;
+    const bool named = reader.required("principal", principal, config::not_empty());
+    reader.required("ca", ca_file, config::not_empty());
+    if (named && !out.peer_ca_files.emplace(principal, ca_file).second)
+        reader.wrong("principal", "this peer is listed twice", "put all of its CAs into one file");
+}
+
 void read_half(ObjectReader& reader, MirrorConfig& out) {
     HalfConfig half;
     reader.required("link", half.link, config::not_empty());
@@ -231,6 +244,7 @@ MirrorConfig read_own_format(const config::Node& root, config::Problems& problem
     reader.optional("lagging.age.ms", config.lagging_age, config::millis(100));
     reader.each("clusters", [&config](ObjectReader& item) { read_cluster(item, config); });
     read_links(reader, config);
+    reader.each("peers", [&config](ObjectReader& item) { read_peer(item, config); });
     reader.each("halves", [&config](ObjectReader& item) { read_half(item, config); });
     reader.finish();
     return config;

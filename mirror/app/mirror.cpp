@@ -5,6 +5,7 @@
 #include "mirror/source/consumer_half.hpp"
 #include "mirror/target/producer_half.hpp"
 #include "mirror/transport/link_door.hpp"
+#include "mirror/transport/peer_authority.hpp"
 #include "mirror/witness/link_witness.hpp"
 
 #include <algorithm>
@@ -23,6 +24,8 @@ client::ClientOptions client_options(const MirrorConfig& config, const ClusterAc
     options.bootstrap = access.bootstrap;
     options.tls = access.tls;
     options.sasl = access.sasl;
+    options.address_map = access.address_map;
+    options.server_name = access.server_name;
     return options;
 }
 
@@ -32,7 +35,7 @@ LinkStatus to_link_status(
     LinkFacts facts;
     facts.state = kafka::kLinkRunning;  // as far as this half can tell
     facts.apart_since = half.apart_since;
-    facts.source = Contact{half.source_silence, ErrorCode::kNone, ""};
+    facts.source = Contact{half.source_silence, ErrorCode::kNone, "", half.source_bad_address};
     if (half.source_trouble) {
         facts.source->error = half.source_trouble->code();
         facts.source->trouble = half.source_trouble->to_string();
@@ -48,6 +51,8 @@ LinkStatus to_link_status(
     status.connected = half.connected;
     status.verdict = verdict_of(facts, now, stalled_after);
     status.cause = half.trouble;
+    if (!half.source_bad_address.empty())
+        status.cause = cause_of_bad_address("source", config.cluster, *facts.source);
     if (half.source_silence >= stalled_after)
         status.cause = cause_of_silence("source", config.cluster, *facts.source);
     if (status.cause.empty() && status.verdict == Verdict::kStalled)
@@ -92,7 +97,8 @@ class Mirror::Impl final : public runtime::MetricSource {
         SEALANE_CO_CHECK(co_await ledger_.open());
         SEALANE_CO_CHECK(co_await begin_missing());
         if (config().links && config().links->address) {
-            door_.emplace(world_, *config().links, [this](const LinkDoor::Call& call) {
+            const auto current = [this]() -> const MirrorConfig& { return config(); };
+            door_.emplace(world_, current, [this](const LinkDoor::Call& call) {
                 return call.for_witness ? half_for(witnesses_, call) : half_for(consumers_, call);
             });
             SEALANE_CO_CHECK(co_await door_->start());
@@ -107,7 +113,11 @@ class Mirror::Impl final : public runtime::MetricSource {
         change_bandwidths(producers_, next);
         change_bandwidths(consumers_, next);
         const auto stays = [this, &next](const HalfConfig& half) {
+            const auto keeps_ca = [this, &next](const std::string& peer) {
+                return config().peer_trust(peer) == next.peer_trust(peer);
+            };
             return std::ranges::find(next.halves, half) != next.halves.end() &&
+                   std::ranges::all_of(half.peers(), keeps_ca) &&
                    find_access(config(), half.cluster) == find_access(next, half.cluster);
         };
         co_await end_unless(producers_, stays);
@@ -250,6 +260,7 @@ class Mirror::Impl final : public runtime::MetricSource {
     }
     // The halves of the configuration that do not run yet; how many.
     Task<Result<std::size_t>> begin_missing() {
+        warn_of_unbound_peers(world_, config());
         std::size_t begun = 0;
         for (const HalfConfig& half : config().halves) {
             if (runs(half)) continue;

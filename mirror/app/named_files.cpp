@@ -26,6 +26,12 @@ Status check_named_files(const MirrorConfig& config) {
         const auto usable = asio_runtime::load_tls_context(config.links->tls, role);
         if (!usable) return fail(usable.error().in("links"));
     }
+    for (const auto& [peer, file] : config.peer_ca_files) {
+        const auto usable = asio_runtime::load_tls_context(
+            *config.peer_trust(peer), asio_runtime::TlsRole::kClient
+        );
+        if (!usable) return fail(usable.error().in("peer " + peer));
+    }
     for (const ClusterAccess& cluster : config.clusters) {
         if (const Status good = check_cluster(cluster); !good)
             return fail(good.error().in("cluster " + cluster.name));

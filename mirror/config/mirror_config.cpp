@@ -165,6 +165,27 @@ std::string HalfConfig::other_target() const {
     return own_target() == target_pair.front() ? target_pair.back() : target_pair.front();
 }
 
+std::set<std::string> HalfConfig::peers() const {
+    std::set<std::string> all{peer, other_peer, witness_peer};
+    all.erase("");
+    return all;
+}
+
+std::set<std::string> MirrorConfig::all_peers() const {
+    std::set<std::string> all;
+    for (const HalfConfig& half : halves) all.merge(half.peers());
+    return all;
+}
+
+std::optional<runtime::TlsIdentity> MirrorConfig::peer_trust(const std::string& peer) const {
+    const auto named = peer_ca_files.find(peer);
+    if (named == peer_ca_files.end()) return std::nullopt;
+    runtime::TlsIdentity trust;
+    trust.domain = domain;
+    trust.ca_file = named->second;
+    return trust;
+}
+
 Status validate(const MirrorConfig& config) {
     if (config.domain.empty()) return fail(ErrorCode::kBadConfig, "domain is needed");
     if (config.data_dir.empty()) return fail(ErrorCode::kBadConfig, "data.dir is needed");
@@ -186,6 +207,14 @@ Status validate(const MirrorConfig& config) {
         if (listens && !listening.insert(half.socket).second)
             return bad(half, "another consumer half listens on " + half.socket.to_string());
     }
+    // A misspelled principal would leave the real peer unbound.
+    const std::set<std::string> peers = config.all_peers();
+    for (const auto& [peer, file] : config.peer_ca_files)
+        if (!peers.contains(peer))
+            return fail(
+                ErrorCode::kBadConfig,
+                "peers: no half has the peer " + peer + "; correct or remove the entry"
+            );
     return {};
 }
 

@@ -15,7 +15,9 @@
 #include "mirror/config/link_kind.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +33,9 @@ struct ClusterAccess {
     std::optional<runtime::TlsIdentity> tls;       // none: plain
     std::optional<client::SaslOptions> sasl = {};  // none: certificates, or nobody asks
     std::string client_id = {};                    // empty: sealane-mirror-DOMAIN
+    // Both as in client::ClientOptions.
+    std::map<runtime::Endpoint, runtime::Endpoint> address_map = {};
+    std::string server_name = {};
     friend bool operator==(const ClusterAccess&, const ClusterAccess&) = default;
 };
 
@@ -138,6 +143,8 @@ struct HalfConfig {
     // a link with one target.
     [[nodiscard]] std::string own_target() const;
     [[nodiscard]] std::string other_target() const;
+    // The principals of the mirrors on other hosts that this half calls or admits.
+    [[nodiscard]] std::set<std::string> peers() const;
     [[nodiscard]] bool is_for_second_target() const {
         return !target_pair.empty() && own_target() != target_pair.front();
     }
@@ -148,8 +155,9 @@ struct MirrorConfig {
     std::string domain;
     std::vector<ClusterAccess> clusters;
     std::vector<HalfConfig> halves;
-    std::optional<LinkAccess> links;                 // none: all halves meet on this host
-    std::string data_dir;                            // gap ledger; made when absent
+    std::optional<LinkAccess> links;                        // none: all halves meet on this host
+    std::map<std::string, std::string> peer_ca_files = {};  // by principal
+    std::string data_dir;                                   // gap ledger; made when absent
     std::optional<runtime::Endpoint> admin_address;  // /status, /links, /metrics, /healthz, /readyz
     std::vector<std::string> notes = {};  // a line for each key of the file without a meaning here
     Duration topic_interval = std::chrono::seconds(2);  // new topics, partitions, configs
@@ -158,6 +166,9 @@ struct MirrorConfig {
     Duration stalled_after = std::chrono::seconds(30);  // no progress although there is data
     std::int64_t lagging_records = 10'000;              // verdict LAGGING from here on
     Duration lagging_age = std::chrono::seconds(10);    // or when the oldest is this old
+    [[nodiscard]] std::set<std::string> all_peers() const;
+    // Trusts only the CA that `peer_ca_files` names for the peer. Empty if it names none.
+    [[nodiscard]] std::optional<runtime::TlsIdentity> peer_trust(const std::string& peer) const;
 };
 
 // What is wrong with the values (unknown cluster, two halves on one socket, empty patterns, a

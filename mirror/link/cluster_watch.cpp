@@ -17,6 +17,7 @@ constexpr Duration kLongestPace = 2s;
 ClusterWatch::ClusterWatch(client::ClusterClient& cluster, Duration patience)
     : cluster_(cluster),
       answered_(cluster.world().now()),
+      patience_(patience),
       pace_(std::min(patience / 4, kLongestPace)),
       wait_(std::clamp(patience / 3, kShortestWait, kLongestWait)) {}
 
@@ -37,9 +38,19 @@ Task<void> ClusterWatch::loop(runtime::TaskGroup& tasks) {
     }
 }
 
+std::string ClusterWatch::bad_address() const {
+    const auto failing = cluster_.failing_address();
+    if (!failing) return {};
+    if (failing->error.code() == ErrorCode::kInconsistentClusterId) return failing->error.detail();
+    if (failing->until - failing->since < patience_) return {};
+    return "the advertised address " + failing->address.to_string() +
+           " cannot be reached: " + failing->error.to_string();
+}
+
 SourceContact source_contact(const ClusterWatch& watch, const std::string& cluster, Instant now) {
     SourceContact contact;
     contact.cluster = cluster;
+    contact.bad_address = watch.bad_address();
     contact.silence_ms =
         static_cast<std::int32_t>(std::clamp<std::int64_t>(to_ms(watch.silence(now)), 0, INT32_MAX)
         );

@@ -21,10 +21,14 @@ class ClusterWatch {
     [[nodiscard]] Duration silence(Instant now) const { return now - answered_; }
     // Why the newest question had no answer; nothing when it had one.
     [[nodiscard]] const std::optional<Error>& trouble() const { return trouble_; }
+    // Why an advertised address is unusable although the cluster answers: it leads to another
+    // cluster, or has been unreachable for `patience`. Empty if there is no such address.
+    [[nodiscard]] std::string bad_address() const;
 
  private:
     client::ClusterClient& cluster_;
     Instant answered_;
+    Duration patience_;
     Duration pace_;
     Duration wait_;
     std::optional<Error> trouble_;

@@ -31,7 +31,9 @@ int rank_of(Verdict verdict) {
 }
 
 Verdict verdict_of(const std::optional<Contact>& contact, Verdict lost, Duration stalled_after) {
-    if (!contact || contact->silence < stalled_after) return Verdict::kOk;
+    if (!contact) return Verdict::kOk;
+    if (contact->silence < stalled_after)
+        return contact->bad_address.empty() ? Verdict::kOk : Verdict::kStalled;
     return refuses_us(contact->error) ? Verdict::kStalled : lost;
 }
 
@@ -52,6 +54,17 @@ std::string cause_of_silence(
     words += " has not answered for " + std::to_string(to_ms(contact.silence) / 1000) + " s";
     if (!contact.trouble.empty()) words += ": " + contact.trouble;
     return words;
+}
+
+std::string cause_of_bad_address(
+    std::string_view role, std::string_view cluster, const Contact& contact
+) {
+    return std::string(role) + " cluster " + std::string(cluster) + ": " + contact.bad_address;
+}
+
+std::string same_cluster_refusal(const std::string& cluster_id) {
+    return "source and target are the same cluster, with the ID " + cluster_id +
+           "; check both bootstrap addresses, and that each cluster has an ID of its own";
 }
 
 Verdict verdict_of(const LinkFacts& facts, Instant now, Duration stalled_after) {

@@ -12,7 +12,8 @@ namespace sealane::mirror {
 struct Contact {
     Duration silence{0};  // since it last answered anything
     ErrorCode error = ErrorCode::kNone;
-    std::string trouble;  // why it does not answer; empty: not known, or it does
+    std::string trouble;           // why it does not answer; empty: not known, or it does
+    std::string bad_address = {};  // as ClusterWatch::bad_address()
     friend bool operator==(const Contact&, const Contact&) = default;
 };
 // An answer that refuses us is one: such a cluster is not lost.
@@ -21,6 +22,12 @@ struct Contact {
 [[nodiscard]] std::string cause_of_silence(
     std::string_view role, std::string_view cluster, const Contact& contact
 );
+// "source cluster seoul: the advertised address ... cannot be reached: ...".
+[[nodiscard]] std::string cause_of_bad_address(
+    std::string_view role, std::string_view cluster, const Contact& contact
+);
+// Why either side refuses a link whose two ends report the same cluster ID.
+[[nodiscard]] std::string same_cluster_refusal(const std::string& cluster_id);
 
 struct LinkFacts {
     std::int8_t state = kafka::kLinkAbsent;  // at the target

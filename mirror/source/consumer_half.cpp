@@ -91,6 +91,7 @@ ConsumerHalfStatus ConsumerHalf::status() const {
     if (!status.connected) status.apart_since = apart_since_;
     status.source_silence = source_.silence(context_.world.now());
     status.source_trouble = source_.trouble();
+    status.source_bad_address = source_.bad_address();
     status.sent_bytes = sent_before_;
     if (session_) {
         status.assignments = session_->assignments();

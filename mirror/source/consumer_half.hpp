@@ -37,6 +37,7 @@ struct ConsumerHalfStatus {
     std::optional<Instant> apart_since;  // from the producer half
     Duration source_silence{0};          // since the source answered anything
     std::optional<Error> source_trouble;
+    std::string source_bad_address;
     std::size_t assignments = 0;
     std::int64_t credit = 0;  // bytes that may be sent
     std::int64_t sent_bytes = 0;

@@ -111,6 +111,13 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
     SEALANE_CO_TRY(
         const auto listed, co_await admin_.list_topics(context_.world.now() + kPatience)
     );
+    // The target must not take another cluster's topics for those of the source that it knows.
+    if (context_.cluster.metadata().cluster_id() != source_cluster_id_) {
+        stream_->close();
+        co_return fail(
+            ErrorCode::kInconsistentClusterId, "the source's address leads to a new cluster"
+        );
+    }
     // A link binds a topic before it makes the copy. So who looks after it was listed, and once
     // more in the next round, because brokers learn of it at different times, takes no copy for
     // written.

@@ -4,6 +4,8 @@
 
 #include "mirror/source/source_session.hpp"
 
+#include "mirror/link/link_verdict.hpp"
+
 #include <algorithm>
 
 namespace sealane::mirror {
@@ -111,7 +113,10 @@ Task<void> SourceSession::welcome_link(const Hello& hello, Welcome& welcome) {
         std::clamp(context_.config.stalled_after / 2, kFirstPatience, kPatience);
     const Status known = co_await context_.cluster.refresh_all(context_.world.now() + patience);
     if (known) {
-        welcome.cluster_id = context_.cluster.metadata().cluster_id();
+        source_cluster_id_ = context_.cluster.metadata().cluster_id();
+        welcome.cluster_id = source_cluster_id_;
+        if (!welcome.cluster_id.empty() && welcome.cluster_id == hello.target_cluster_id)
+            welcome.refusal = same_cluster_refusal(welcome.cluster_id);
         welcome.authority_epoch = co_await fence_.own_epoch(context_.world.now() + patience);
     } else {
         welcome.refusal = "source cluster " + context_.half.cluster +

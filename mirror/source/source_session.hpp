@@ -165,6 +165,7 @@ class SourceSession {
     NameFilter asked_topics_{{}, {}};
     NameFilter asked_groups_{{}, {}};
     std::optional<SourcePair> pair_;  // when the source is one
+    std::string source_cluster_id_;   // when the session began
     std::string target_cluster_id_;   // older producer halves do not report it
     std::int32_t flushed_epoch_ = 0;  // the switchover for which settings and ACLs were sent
     bool greeted_ = false;

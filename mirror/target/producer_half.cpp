@@ -199,8 +199,9 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
         co_return fail(ErrorCode::kUnsupportedVersion, "the halves speak different versions");
     if (welcome->cluster_id.empty())
         co_return fail(ErrorCode::kUnsupported, "the source cluster has no cluster id");
-    if (welcome->cluster_id == board_.target_cluster_id)
-        co_return fail(ErrorCode::kInvalidRequest, "source and target are the same cluster");
+    refused_ = welcome->cluster_id == board_.target_cluster_id;
+    if (refused_)
+        co_return fail(ErrorCode::kInvalidRequest, same_cluster_refusal(welcome->cluster_id));
     refused_ = half.begin.place != BeginAt::Place::kEarliest && !welcome->begins_anywhere;
     if (refused_)
         co_return fail(
@@ -330,7 +331,9 @@ void ProducerHalf::take_ends(const Ends& ends) {
 void ProducerHalf::hear_of_source(const SourceContact& told) {
     source_.reset();
     if (told.silence_ms < 0) return;
-    source_ = Contact{std::chrono::milliseconds(told.silence_ms), told.error, told.trouble};
+    source_ = Contact{
+        std::chrono::milliseconds(told.silence_ms), told.error, told.trouble, told.bad_address
+    };
     source_name_ = told.cluster;
     source_told_ = board_.world().now();
 }
@@ -364,9 +367,13 @@ void ProducerHalf::take_data(const Data& data) {
 Task<void> ProducerHalf::control_loop(runtime::TaskGroup& session) {
     Instant next_state = board_.world().now();
     Instant next_topics = next_state;
+    const client::MetadataCache& target = board_.context.cluster.metadata();
+    const std::string target_id = target.cluster_id();
     while (!session.stopping()) {
         const Instant now = board_.world().now();
-        if (stands_by() && board_.stream != nullptr) board_.stream->close();
+        // A new cluster at the target's address is checked and registered by a new session.
+        const bool is_replaced = !target_id.empty() && target.cluster_id() != target_id;
+        if ((stands_by() || is_replaced) && board_.stream != nullptr) board_.stream->close();
         if (is_overruled() && now >= next_state) co_await close_target();
         if (board_.link_state_stale || now >= next_state) {
             co_await follow_link_state();

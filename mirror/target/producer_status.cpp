@@ -40,7 +40,7 @@ LinkFacts ProducerHalf::facts(Instant now) const {
     facts.apart_since = apart_since_;
     facts.source = source_;
     if (source_) facts.source->silence += std::min(now - source_told_, kToldAgain);
-    facts.target = Contact{target_.silence(now), ErrorCode::kNone, ""};
+    facts.target = Contact{target_.silence(now), ErrorCode::kNone, "", target_.bad_address()};
     if (const auto& trouble = target_.trouble()) {
         facts.target->error = trouble->code();
         facts.target->trouble = trouble->to_string();
@@ -48,13 +48,18 @@ LinkFacts ProducerHalf::facts(Instant now) const {
     return facts;
 }
 
-// Which cluster is silent, when one is: nothing else that may be wrong matters then.
+// Which cluster is silent or has an unusable address, when one is: nothing else that may be wrong
+// matters then.
 std::string ProducerHalf::cause_of_clusters(const LinkFacts& facts) const {
     const Duration limit = board_.context.config.stalled_after;
     if (facts.target && facts.target->silence >= limit)
         return cause_of_silence("target", board_.context.half.cluster, *facts.target);
     if (facts.source && facts.source->silence >= limit)
         return cause_of_silence("source", source_name_, *facts.source);
+    if (facts.target && !facts.target->bad_address.empty())
+        return cause_of_bad_address("target", board_.context.half.cluster, *facts.target);
+    if (facts.source && !facts.source->bad_address.empty())
+        return cause_of_bad_address("source", source_name_, *facts.source);
     return {};
 }
 

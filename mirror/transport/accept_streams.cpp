@@ -10,7 +10,8 @@ runtime::Task<void> accept_streams(
     runtime::Log& log,
     std::function<void(std::unique_ptr<runtime::Stream>)> take
 ) {
-    while (!tasks.stopping()) {
+    constexpr std::uint64_t kAcceptedInARow = 16;
+    for (std::uint64_t count = 1; !tasks.stopping(); ++count) {
         auto accepted = co_await listener.accept();
         if (!accepted) {
             if (accepted.error().is_stopped()) co_return;
@@ -19,6 +20,8 @@ runtime::Task<void> accept_streams(
             continue;
         }
         take(*std::move(accepted));
+        // A long backlog must not keep the accepted connections from reading their first bytes.
+        if (count % kAcceptedInARow == 0) co_await tasks.sleep(Duration(1));
     }
 }
 

@@ -1,5 +1,7 @@
 #include "mirror/transport/dial.hpp"
 
+#include "mirror/transport/peer_authority.hpp"
+
 #include <utility>
 
 namespace sealane::mirror {
@@ -20,6 +22,8 @@ runtime::Task<Result<Meeting>> connect_to(
             ErrorCode::kTlsFailed,
             socket.to_string() + " is " + stream->peer().principal + ", not " + peer
         );
+    const Status bound = peer.empty() ? Status{} : check_peer_authority(world, config, *stream);
+    if (!bound) co_return fail(bound.error().in(socket.to_string()));
     co_return std::move(stream);
 }
 

@@ -15,7 +15,7 @@ namespace sealane::mirror {
 using NearHalves = std::map<runtime::Endpoint, std::function<NearEnd()>>;
 
 // Connects to another mirror. With a `peer` the connection uses TLS, and the mirror at `socket`
-// must present that peer's certificate.
+// must present that peer's certificate, signed by that peer's CA.
 [[nodiscard]] runtime::Task<Result<Meeting>> connect_to(
     runtime::World& world,
     const MirrorConfig& config,

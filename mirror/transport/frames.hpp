@@ -15,6 +15,8 @@
 //                                           Rights    access rights, when asked for in Hello
 //                                           Ping      I live
 //
+// Type 80 is the probe of common/link/port_probe.hpp, which only the link port answers.
+//
 // Flow control: Data frames cost their record bytes; the sum sent never exceeds the sum of credit,
 // except that one frame may always be on the way (a batch may be larger than the whole queue).
 
@@ -114,13 +116,15 @@ struct Hello {
 struct SourceContact {
     std::int32_t silence_ms = -1;  // since it last answered anything; -1: not told
     ErrorCode error = ErrorCode::kNone;
-    std::string trouble;  // why it does not answer, as far as known
-    std::string cluster;  // its name there
+    std::string trouble;           // why it does not answer, as far as known
+    std::string cluster;           // its name there
+    std::string bad_address = {};  // as ClusterWatch::bad_address()
     static void fields(auto& io, auto& m) {
         io.field("SilenceMs", m.silence_ms, kafka::Since{0});
         io.field("Error", m.error, kafka::Since{0});
         io.field("Trouble", m.trouble, kafka::Since{0});
         io.field("Cluster", m.cluster, kafka::Since{0});
+        io.field("BadAddress", m.bad_address, kafka::Since{0}, kafka::Tagged{0});
     }
     friend bool operator==(const SourceContact&, const SourceContact&) = default;
 };

@@ -1,8 +1,11 @@
 #include "mirror/transport/link_door.hpp"
 
+#include "common/link/port_probe.hpp"
 #include "mirror/transport/accept_streams.hpp"
+#include "mirror/transport/eviction.hpp"
 #include "mirror/transport/frame_stream.hpp"
 #include "mirror/transport/frames.hpp"
+#include "mirror/transport/peer_authority.hpp"
 
 #include <algorithm>
 #include <array>
@@ -14,7 +17,8 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::size_t kMostGreeted = 64;
+constexpr Duration kDoorReportEvery = 10s;
+constexpr std::int64_t kRefusalsLogged = 20;  // in that time
 constexpr std::size_t kLargestHello = 4U << 20U;
 
 // What was read already, then the rest.
@@ -58,27 +62,30 @@ Task<Result<BufferSlice>> read_first(runtime::Stream& stream, Instant deadline) 
 
 }  // namespace
 
-LinkDoor::LinkDoor(runtime::World& world, LinkAccess access, HalfFor half_for)
+LinkDoor::LinkDoor(runtime::World& world, CurrentConfig config, HalfFor half_for)
     : world_(world),
-      access_(std::move(access)),
+      config_(std::move(config)),
       half_for_(std::move(half_for)),
       log_(world.log("mirror.door")),
       tasks_(world) {}
 
 Task<Status> LinkDoor::start() {
-    SEALANE_ASSERT(access_.address.has_value());
-    auto listener = co_await world_.network().listen(*access_.address, access_.tls);
+    const LinkAccess& access = *config_().links;
+    SEALANE_ASSERT(access.address.has_value());
+    auto listener = co_await world_.network().listen(*access.address, access.tls);
     if (!listener) co_return fail(listener.error().in("links.address"));
     listener_ = *std::move(listener);
     tasks_.on_stop([this] {
         listener_->close();
-        for (runtime::Stream* stream : greeted_) stream->close();
+        for (const auto& caller : waiting_)
+            if (caller->stream) caller->stream->close();
     });
     tasks_.spawn([this] {
         return accept_streams(*listener_, tasks_, log_, [this](StreamPtr stream) {
             admit(std::move(stream));
         });
     });
+    tasks_.spawn([this] { return report_loop(); });
     co_return Status{};
 }
 
@@ -87,45 +94,107 @@ Task<void> LinkDoor::stop() {
 }
 
 void LinkDoor::admit(StreamPtr stream) {
-    if (greeted_.size() >= kMostGreeted) return;  // it is closed, and its mirror tries again
-    const auto held = std::make_shared<StreamPtr>(std::move(stream));
-    tasks_.spawn([this, held] { return greet(std::move(*held)); });
+    if (waiting_.size() >= kMostWaiting) make_room();
+    const auto caller = std::make_shared<Caller>(Caller{std::move(stream)});
+    waiting_.push_back(caller);
+    tasks_.spawn([this, caller] { return greet(caller); });
 }
 
-Task<void> LinkDoor::greet(StreamPtr stream) {
-    runtime::Stream* const greeted = stream.get();
-    greeted_.insert(greeted);
-    const std::string address = stream->peer().address;
-    const Status done = co_await hand_over(stream);
-    greeted_.erase(greeted);
-    if (!done && !tasks_.stopping())
+void LinkDoor::make_room() {
+    using Stage = WaitingCaller::Stage;
+    runtime::PeerChecks& checks = runtime::peer_checks_of(world_);
+    std::vector<WaitingCaller> callers;
+    for (const auto& caller : waiting_) {
+        const Stage stage = caller->authenticated                ? Stage::kAuthenticated
+                            : checks.has_spoken(*caller->stream) ? Stage::kInHandshake
+                                                                 : Stage::kSilent;
+        callers.push_back({caller->stream->peer().address, stage});
+    }
+    const auto evicted = waiting_.begin() + static_cast<std::ptrdiff_t>(choose_evicted(callers));
+    (*evicted)->stream->close();
+    waiting_.erase(evicted);
+    ++evicted_;
+}
+
+Task<void> LinkDoor::greet(std::shared_ptr<Caller> caller) {
+    const std::string address = caller->stream->peer().address;
+    const Status done = co_await hand_over(*caller);
+    const bool was_evicted = std::erase(waiting_, caller) == 0;
+    if (caller->stream) caller->stream->close();
+    if (done || was_evicted || tasks_.stopping()) co_return;
+    // Whatever came without a certificate must not hide the refusal of a real mirror.
+    if (caller->authenticated || ++refused_ <= kRefusalsLogged)
         log_.warning("a mirror was refused", {{"peer", address}, {"error", done.error()}});
-    if (stream) stream->close();
 }
 
-Task<Status> LinkDoor::hand_over(StreamPtr& stream) {
+Task<void> LinkDoor::report_loop() {
+    while (co_await tasks_.sleep(kDoorReportEvery)) {
+        const std::int64_t evicted = std::exchange(evicted_, 0);
+        const std::int64_t refused = std::exchange(refused_, 0);
+        if (evicted == 0 && refused <= kRefusalsLogged) continue;
+        log_.warning(
+            "the link port is flooded with connections that do not authenticate",
+            {{"closed_to_make_room", evicted}, {"failed_handshakes", refused}}
+        );
+    }
+}
+
+Task<Status> LinkDoor::hand_over(Caller& caller) {
     const Instant deadline = world_.now() + kPatience;
-    SEALANE_CO_CHECK(co_await world_.network().handshake(*stream, deadline));
-    SEALANE_CO_TRY(BufferSlice heard, co_await read_first(*stream, deadline));
+    runtime::Stream& stream = *caller.stream;
+    // Link certificates lack clientAuth where only that keeps them out of Apache Kafka.
+    const runtime::ClientRules rules{.accepts_server_certificates = true};
+    SEALANE_CO_CHECK(
+        co_await runtime::peer_checks_of(world_).handshake_under(stream, rules, deadline)
+    );
+    caller.authenticated = true;
+    SEALANE_CO_TRY(BufferSlice heard, co_await read_first(stream, deadline));
+    if (heard.text() == client::port_probe_frame().text())
+        co_return co_await stream.write(
+            client::port_probe_frame(links_that_admit(stream)), deadline
+        );
     SEALANE_CO_TRY(const Frame frame, decode_frame(heard.from(kFrameLengthBytes)));
     const auto* hello = std::get_if<Hello>(&frame);
     if (hello == nullptr) co_return fail(ErrorCode::kMalformed, "the first frame is no Hello");
-    const auto half = half_for_(
+    const auto half = taker_for(
         {hello->link,
          hello->source,
-         stream->peer().principal,
+         stream.peer().principal,
          hello->of_witness.lease_ms != 0,
-         hello->target}
+         hello->target},
+        stream
     );
     if (half) {
-        (*half)(std::make_unique<HeardStream>(std::move(heard), std::move(stream)));
+        (*half)(std::make_unique<HeardStream>(std::move(heard), std::move(caller.stream)));
         co_return Status{};
     }
     Welcome refusal;
     refusal.refusal = half.error().detail();
     if (auto encoded = encode_frame(refusal))
-        SEALANE_CO_CHECK(co_await stream->write(*std::move(encoded), deadline));
+        SEALANE_CO_CHECK(co_await stream.write(*std::move(encoded), deadline));
     co_return fail(half.error());
+}
+
+Result<LinkDoor::Taker> LinkDoor::taker_for(const Call& call, const runtime::Stream& stream) const {
+    SEALANE_TRY(Taker taker, half_for_(call));
+    SEALANE_CHECK(check_peer_authority(world_, config_(), stream));
+    return taker;
+}
+
+std::set<std::string> LinkDoor::links_that_admit(const runtime::Stream& stream) const {
+    std::set<std::string> links;
+    for (const HalfConfig& half : config_().halves) {
+        if (half.role == HalfRole::kProducer) continue;
+        const Call call{
+            half.link,
+            half.cluster,
+            stream.peer().principal,
+            half.role == HalfRole::kWitness,
+            half.target_cluster
+        };
+        if (taker_for(call, stream)) links.insert(half.link);
+    }
+    return links;
 }
 
 }  // namespace sealane::mirror

@@ -1,7 +1,8 @@
 #pragma once
 // LinkDoor: the one port at which mirrors of other domains reach the consumer halves and witnesses
 // of this one. Who connects shows a certificate and names a link; a half hears of it only when that
-// is its peer, so nobody else can disturb a link that runs.
+// is its peer, signed by the peer's own CA, so nobody else can disturb a link that runs. A full
+// port closes a waiting connection to make room for a new one.
 
 #include "common/runtime/task_group.hpp"
 #include "common/runtime/world.hpp"
@@ -11,6 +12,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace sealane::mirror {
 
@@ -26,7 +28,10 @@ class LinkDoor {
     using Taker = std::function<void(std::unique_ptr<runtime::Stream>)>;
     // Which half it is for, or why there is none.
     using HalfFor = std::function<Result<Taker>(const Call& call)>;
-    LinkDoor(runtime::World& world, LinkAccess access, HalfFor half_for);
+    using CurrentConfig = std::function<const MirrorConfig&()>;
+    LinkDoor(runtime::World& world, CurrentConfig config, HalfFor half_for);
+
+    static constexpr std::size_t kMostWaiting = 256;
 
     // kAddressInUse and the like name the address.
     [[nodiscard]] runtime::Task<Status> start();
@@ -34,16 +39,28 @@ class LinkDoor {
 
  private:
     using StreamPtr = std::unique_ptr<runtime::Stream>;
+    // A connection that has not been handed over yet.
+    struct Caller {
+        StreamPtr stream;
+        bool authenticated = false;
+    };
     void admit(StreamPtr stream);
-    [[nodiscard]] runtime::Task<void> greet(StreamPtr stream);
-    [[nodiscard]] runtime::Task<Status> hand_over(StreamPtr& stream);
+    void make_room();
+    [[nodiscard]] runtime::Task<void> greet(std::shared_ptr<Caller> caller);
+    [[nodiscard]] runtime::Task<Status> hand_over(Caller& caller);
+    [[nodiscard]] Result<Taker> taker_for(const Call& call, const runtime::Stream& stream) const;
+    [[nodiscard]] std::set<std::string> links_that_admit(const runtime::Stream& stream) const;
+    [[nodiscard]] runtime::Task<void> report_loop();
 
     runtime::World& world_;
-    LinkAccess access_;
+    CurrentConfig config_;
     HalfFor half_for_;
     runtime::Log log_;
     std::unique_ptr<runtime::Listener> listener_;
-    std::set<runtime::Stream*> greeted_;  // not handed over yet
+    std::vector<std::shared_ptr<Caller>> waiting_;  // the oldest first
+    // Since the last report. A flood of connections must not fill the log.
+    std::int64_t evicted_ = 0;
+    std::int64_t refused_ = 0;
     runtime::TaskGroup tasks_;
 };
 

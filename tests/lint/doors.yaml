@@ -48,7 +48,7 @@ folders:
   broker/api: {allow: [broker/errors, common/base, common/identity, common/kafka, common/runtime, broker/config, broker/quotas, broker/log, broker/transactions, broker/replication, broker/metadata, broker/coordinator, broker/groups, broker/peers, broker/quorum], external: [boost]}
   broker/app: {allow: [common, broker], external: [boost, gflags, posix]}
   mirror/config: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/runtime]}
-  mirror/transport: {allow: [common/base, common/identity, common/kafka, common/runtime, mirror/config], external: [boost]}
+  mirror/transport: {allow: [common/base, common/identity, common/kafka, common/link, common/runtime, mirror/config], external: [boost]}
   mirror/link: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/transport], external: [boost, re2]}
   mirror/witness: {allow: [common/base, common/kafka, common/runtime, common/link, mirror/link, mirror/transport], external: [boost]}
   # The two sides run with the credentials of different security domains. Neither includes the other: they meet in frames only.

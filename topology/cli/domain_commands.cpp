@@ -1,12 +1,14 @@
-// sealane domain ca, issue, expiry: the certificates of security domains.
+// sealane domain ca, issue, expiry, check: the certificates of security domains.
 
 #include "common/config/scalar.hpp"
 #include "common/identity/identity_files.hpp"
+#include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/domain_keys.hpp"
+#include "topology/deploy/isolation_check.hpp"
 #include "topology/links/who_asks.hpp"
 
 #include <boost/json/array.hpp>
@@ -124,6 +126,40 @@ Result<ExitCode> expiry(const CommandContext& context) {
     return soon && context.invocation.enabled("exit-code") ? ExitCode::kUnhealthy : ExitCode::kOk;
 }
 
+ExitCode exit_code_of_isolation(const std::vector<IsolationAttempt>& attempts) {
+    const IsolationVerdict verdict = isolation_verdict(attempts);
+    if (verdict == IsolationVerdict::kIsolated) return ExitCode::kOk;
+    if (verdict == IsolationVerdict::kNotIsolated) return ExitCode::kUnhealthy;
+    const bool unreachable =
+        std::ranges::count(attempts, IsolationResult::kUnreachable, &IsolationAttempt::result) > 0;
+    return unreachable ? ExitCode::kUnreachable : ExitCode::kFailed;
+}
+
+Task<ExitCode> check_domains(CommandContext context) {
+    const auto topology = command_topology(context);
+    if (!topology) co_return refused(topology.error());
+    const auto deadline = command_deadline(context);
+    if (!deadline) {
+        print_error(deadline.error());
+        co_return ExitCode::kUsage;
+    }
+    const auto& words = context.invocation.arguments;
+    const std::string only = words.empty() ? "" : words.front();
+    if (!words.empty()) {
+        if (const auto named = named_domain(*topology, only); !named)
+            co_return refused(named.error());
+    }
+    const auto attempts = co_await check_isolation(
+        context.operation(), plan_isolation_check(*topology, only, context.world.wall()), *deadline
+    );
+    if (context.invocation.json()) {
+        print_json(isolation_json(attempts));
+    } else {
+        print(isolation_text(attempts));
+    }
+    co_return context.interrupted() ? ExitCode::kInterrupted : exit_code_of_isolation(attempts);
+}
+
 using Body = Result<ExitCode> (*)(const CommandContext&);
 
 CommandBody body_of(Body body) {
@@ -169,6 +205,23 @@ std::vector<CommandSpec> domain_commands() {
                     "time of --within.",
          .flags = {"topology", "within", "exit-code"},
          .body = body_of(expiry)},
+        {.words = "domain check",
+         .arguments = "[DOMAIN]",
+         .summary = "Check that no domain's certificates are accepted in another domain",
+         .details = "Presents the certificates of all domains, or of DOMAIN, at every listener and "
+                    "link port that the\n"
+                    "topology names in the other domains. Link certificates are also tried at "
+                    "their own domain's\n"
+                    "clusters. It reads no records and disturbs no link. The exit code is 0 if "
+                    "everything was refused\n"
+                    "except mirrors at their own links, and 10 if something was accepted. "
+                    "Otherwise the check is\n"
+                    "incomplete: 4 if an address was unreachable, and 1 if an attempt was not made "
+                    "or had no clear answer.",
+         .flags = {"topology"},
+         .arguments_min = 0,
+         .arguments_max = 1,
+         .body = check_domains},
     };
 }
 

@@ -4,6 +4,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/host_plan.hpp"
 #include "topology/plan/host_folders.hpp"
 
@@ -82,7 +83,9 @@ Task<ExitCode> render(CommandContext context) {
     if (!context.invocation.has("to"))
         co_return refused({ErrorCode::kBadConfig, "name the output folder: --to=DIR"});
     const fs::path into = context.invocation.text("to");
-    const auto folders = host_folders(*topology);
+    const auto folders = host_folders(
+        *topology, {.base_dir = {}, .names_peer_authorities = has_anonymous_authority(*topology)}
+    );
     if (!folders) co_return refused(folders.error());
     Table table({"FOLDER", "FILES", "CHANGED"});
     bool whole = true;

@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
+#include "common/identity/organization.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/quorum.hpp"
 
@@ -39,6 +40,19 @@ Status check_certificate_names(const Topology& topology) {
         }
     }
     return {};
+}
+
+bool has_anonymous_authority(const Topology& topology) {
+    for (const Domain& domain : topology.domains) {
+        // A missing file is reported when it is copied.
+        const auto pem = identity::read_pem_file(client_identity(domain).ca);
+        if (!pem) continue;
+        const auto authorities = identity::read_certificates(*pem);
+        if (!authorities) return true;
+        for (const identity::CertificateFacts& authority : *authorities)
+            if (identity::organization_of(authority.subject) != domain.name.value) return true;
+    }
+    return false;
 }
 
 }  // namespace sealane::topology

@@ -8,5 +8,8 @@ namespace sealane::topology {
 
 // Of all brokers that the file runs. The error names the broker and the way to mend it.
 [[nodiscard]] Status check_certificate_names(const Topology& topology);
+// Whether a CA of some domain has another organization than the domain's name, or none. Mirrors
+// cannot tell whose CA that is unless their configuration says so.
+[[nodiscard]] bool has_anonymous_authority(const Topology& topology);
 
 }  // namespace sealane::topology

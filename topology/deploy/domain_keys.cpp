@@ -3,6 +3,7 @@
 #include "common/identity/identity_files.hpp"
 #include "topology/plan/render.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <set>
@@ -27,6 +28,7 @@ std::vector<RoleKeys> roles_of(const Topology& topology, const Domain& domain) {
             auto& own = names[files.common_name];
             if (own.empty()) roles.push_back({files, {}});
             own.insert({"localhost", "127.0.0.1"});
+            if (!cluster.tls_server_name.empty()) own.insert(cluster.tls_server_name);
             for (const Listener& listener : broker.listeners) {
                 for (const auto& address : {listener.address, listener.advertised})
                     if (address && is_reachable(address->host)) own.insert(address->host);
@@ -43,6 +45,12 @@ std::vector<RoleKeys> roles_of(const Topology& topology, const Domain& domain) {
             roles.emplace_back(RoleKeys{links_identity(domain), {"localhost", "127.0.0.1"}});
         const auto reached = topology.reach_of_mirror(domain.name.value);
         if (reached && is_reachable(reached->host)) links.names.push_back(reached->host);
+        // Sealane's brokers refuse this certificate by its subject. Apache Kafka refuses it only if
+        // it lacks clientAuth, which older mirrors require of their peers.
+        links.is_client_too = std::ranges::none_of(topology.clusters, [&](const Cluster& cluster) {
+            return cluster.domain.value == domain.name.value &&
+                   cluster.kind == ClusterKind::kKafka && cluster.has_tls_listener();
+        });
     }
     roles.push_back({operator_identity(domain), {}});
     roles.push_back({client_identity(domain), {}});
@@ -77,9 +85,10 @@ Status issue_role(
     const identity::Subject subject{role.files.common_name, domain.name.value};
     SEALANE_TRY(
         const auto made,
-        role.names.empty()
-            ? identity::make_client_certificate(authority, subject, validity)
-            : identity::make_server_certificate(authority, subject, role.names, validity)
+        role.names.empty() ? identity::make_client_certificate(authority, subject, validity)
+                           : identity::make_server_certificate(
+                                 authority, subject, role.names, validity, role.is_client_too
+                             )
     );
     return identity::write_credential(made, role.files.certificate, role.files.key);
 }

@@ -16,6 +16,7 @@ inline constexpr const char* kConsoleRole = "console";
 struct RoleKeys {
     IdentityFiles files;
     std::vector<std::string> names;  // of a server; none: a client
+    bool is_client_too = true;       // of a server
 };
 
 // The domain's brokers, each identity once, then mirror, operator and client. Servers are named as

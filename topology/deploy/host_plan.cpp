@@ -93,7 +93,12 @@ ServiceAction PlannedProcess::action() const {
 }
 
 Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
-    SEALANE_TRY(const auto folders, host_folders(topology));
+    SEALANE_TRY(
+        const auto folders,
+        host_folders(
+            topology, {.base_dir = {}, .names_peer_authorities = has_anonymous_authority(topology)}
+        )
+    );
     SEALANE_TRY(const auto processes, host_processes(topology));
     SEALANE_ASSERT(folders.size() == processes.size());
     std::vector<PlannedProcess> all;

@@ -12,6 +12,9 @@ Result<client::ClientOptions> client_options(
     );
     client::ClientOptions options;
     options.client_id = "sealane-cli";
+    options.server_name = cluster.tls_server_name;
+    for (const auto& [from, to] : cluster.address_map)
+        options.address_map[{from.host, from.port, ""}] = {to.host, to.port, ""};
     for (const Broker& broker : cluster.brokers) {
         for (const Listener& listener : broker.listeners) {
             const auto& address = listener.advertised ? listener.advertised : listener.address;

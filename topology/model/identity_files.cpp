@@ -25,6 +25,9 @@ IdentityFiles links_identity(const Domain& domain) {
     files.ca = domain.secrets.value + "/peers.crt";
     return files;
 }
+std::string peer_authority_file(const Domain& domain, const std::string& peer) {
+    return domain.secrets.value + "/peers/" + peer + ".crt";
+}
 IdentityFiles operator_identity(const Domain& domain) {
     return role_identity(domain, "operator");
 }

@@ -30,6 +30,8 @@ struct IdentityFiles {
 // Its `ca` are the authorities of the other domains, as topology/plan/host_folders.hpp puts them
 // together.
 [[nodiscard]] IdentityFiles links_identity(const Domain& domain);
+// Where the mirror of `domain` has the CA of one other domain alone.
+[[nodiscard]] std::string peer_authority_file(const Domain& domain, const std::string& peer);
 [[nodiscard]] IdentityFiles operator_identity(const Domain& domain);
 [[nodiscard]] IdentityFiles client_identity(const Domain& domain);
 // Any other role, "producer-1" say.

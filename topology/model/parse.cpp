@@ -1,6 +1,7 @@
 #include "topology/model/parse.hpp"
 
 #include "common/base/ids.hpp"
+#include "common/config/address_map.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/yaml.hpp"
 #include "common/identity/principal_rules.hpp"
@@ -267,6 +268,13 @@ void read_sasl(ObjectReader& r, Cluster& cluster) {
     if (given) cluster.sasl = std::move(sasl);
 }
 
+void read_routes(ObjectReader& r, Cluster& cluster) {
+    cluster.address_map = config::read_address_map(r, "address_map");
+    const bool named = config::read_server_name(r, "tls_server_name", cluster.tls_server_name);
+    if (named && !cluster.has_tls_listener())
+        r.wrong("tls_server_name", "this cluster has no TLS listener", "leave it out");
+}
+
 Cluster read_cluster(ObjectReader& r) {
     Cluster cluster;
     read_name(r, cluster.name);
@@ -280,6 +288,7 @@ Cluster read_cluster(ObjectReader& r) {
         r.required("bootstrap", cluster.bootstrap, config::not_empty());
         r.optional("tls", cluster.security);
         read_sasl(r, cluster);
+        read_routes(r, cluster);
         return cluster;
     }
     if (r.peek("brokers") == nullptr) {
@@ -300,6 +309,7 @@ Cluster read_cluster(ObjectReader& r) {
     cluster.voters_mark = r.mark_of("voters");
     r.optional("voters", cluster.voters, config::at_least(0));
     read_options(r, cluster.options);
+    read_routes(r, cluster);
     return cluster;
 }
 

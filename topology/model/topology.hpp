@@ -11,6 +11,7 @@
 #include "topology/model/contents.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -95,6 +96,9 @@ struct Cluster {
     std::vector<HostPort> bootstrap;                     // kKafka
     ListenerSecurity security = ListenerSecurity::kTls;  // kKafka: of the bootstrap addresses
     std::optional<SaslAccess> sasl;                      // kKafka
+    // For tunnels and bastions: where mirrors and the command line connect instead of an address.
+    std::map<HostPort, HostPort> address_map;
+    std::string tls_server_name;  // in the brokers' certificates; empty: the advertised host
     [[nodiscard]] bool has_tls_listener() const;
 };
 

@@ -36,7 +36,10 @@ std::vector<CopiedFile> keys_of(const IdentityFiles& here, const IdentityFiles& 
 
 // What the mirror of a domain shows to the clusters there.
 std::vector<CopiedFile> mirror_keys(
-    const Topology& topology, const Topology& hosts, const std::string& name
+    const Topology& topology,
+    const Topology& hosts,
+    const std::string& name,
+    const RenderOptions& options
 ) {
     const Domain& here = *topology.find_domain(name);
     const Domain& there = *hosts.find_domain(name);
@@ -58,6 +61,12 @@ std::vector<CopiedFile> mirror_keys(
             own.front().from.push_back(client_identity(*topology.find_domain(peer)).ca);
         std::ranges::move(own, std::back_inserter(keys));
     }
+    for (const std::string& peer : separately_named_peers(topology, name, options))
+        keys.push_back(
+            {{client_identity(*topology.find_domain(peer)).ca},
+             peer_authority_file(there, peer),
+             false}
+        );
     std::ranges::sort(keys);
     const auto repeated = std::ranges::unique(keys);
     keys.erase(repeated.begin(), repeated.end());
@@ -66,7 +75,9 @@ std::vector<CopiedFile> mirror_keys(
 
 }  // namespace
 
-Result<std::vector<HostFolder>> host_folders(const Topology& topology) {
+Result<std::vector<HostFolder>> host_folders(
+    const Topology& topology, const RenderOptions& options
+) {
     const Topology hosts = on_hosts(topology);
     std::vector<HostFolder> folders;
     for (const Cluster& cluster : hosts.clusters) {
@@ -85,11 +96,11 @@ Result<std::vector<HostFolder>> host_folders(const Topology& topology) {
         }
     }
     for (const std::string& domain : mirror_domains(hosts)) {
-        SEALANE_TRY(std::string text, render_mirror(hosts, domain));
+        SEALANE_TRY(std::string text, render_mirror(hosts, domain, options));
         folders.push_back(
             {"mirror-" + domain,
              {"mirror/" + domain + ".yaml", std::move(text)},
-             mirror_keys(topology, hosts, domain),
+             mirror_keys(topology, hosts, domain, options),
              domain}
         );
     }

@@ -25,6 +25,8 @@ struct HostFolder {
 };
 
 // Brokers of Sealane clusters, then mirrors. Addresses must be known (kBadConfig otherwise).
-[[nodiscard]] Result<std::vector<HostFolder>> host_folders(const Topology& topology);
+[[nodiscard]] Result<std::vector<HostFolder>> host_folders(
+    const Topology& topology, const RenderOptions& options = {}
+);
 
 }  // namespace sealane::topology

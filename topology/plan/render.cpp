@@ -203,13 +203,21 @@ Result<std::string> cluster_block(
     SEALANE_TRY(const auto bootstrap, bootstrap_of(cluster));
     std::string out = "  - name: " + yaml_quote(cluster.name.value) + "\n" +
                       "    bootstrap: " + list_of(bootstrap) + "\n";
+    if (!cluster.address_map.empty()) out += "    address.map:\n";
+    for (const auto& [from, to] : cluster.address_map)
+        out += "      " + yaml_quote(from.to_string()) + ": " + yaml_quote(to.to_string()) + "\n";
+    const std::string name = cluster.tls_server_name.empty()
+                                 ? ""
+                                 : "server.name: " + yaml_quote(cluster.tls_server_name);
     if (cluster.has_tls_listener() && !cluster.sasl)
-        out += tls_block(domain, mirror_identity(domain), "    ", options);
+        out += tls_block(domain, mirror_identity(domain), "    ", options) +
+               (name.empty() ? "" : "      " + name + "\n");
     if (!cluster.sasl) return out;
     const auto file = [&](const std::string& path) { return yaml_quote(resolved(path, options)); };
     if (cluster.has_tls_listener())
         out += "    tls: {domain: " + yaml_quote(domain.name.value) +
-               ", ca: " + file(mirror_identity(domain).ca) + "}\n";
+               ", ca: " + file(mirror_identity(domain).ca) + (name.empty() ? "" : ", " + name) +
+               "}\n";
     out += "    sasl: {mechanism: " + std::string(name_of(cluster.sasl->mechanism));
     if (!cluster.sasl->user.empty()) out += ", user: " + yaml_quote(cluster.sasl->user);
     out += ", secret.file: " + file(cluster.sasl->secret_file.value) + "}\n";
@@ -333,6 +341,18 @@ std::string witness_block(
            "\n    kind: replica\n" + socket + peers;
 }
 
+std::string peers_block(
+    const Topology& topology, const Domain& domain, const RenderOptions& options
+) {
+    std::string out;
+    for (const std::string& name : separately_named_peers(topology, domain.name.value, options)) {
+        const std::string principal = links_identity(*topology.find_domain(name)).principal;
+        out += "  - {principal: " + yaml_quote(principal) +
+               ", ca: " + yaml_quote(resolved(peer_authority_file(domain, name), options)) + "}\n";
+    }
+    return out.empty() ? out : "peers:\n" + out;
+}
+
 struct Halves {
     std::vector<const Cluster*> clusters;  // in file order
     std::string blocks;
@@ -419,6 +439,15 @@ std::set<std::string> peer_domains(const Topology& topology, std::string_view do
     return peers;
 }
 
+std::set<std::string> separately_named_peers(
+    const Topology& topology, std::string_view domain, const RenderOptions& options
+) {
+    std::set<std::string> peers = peer_domains(topology, domain);
+    // The file of all peers' CAs binds a single peer by itself.
+    if (!options.names_peer_authorities || peers.size() == 1) peers.clear();
+    return peers;
+}
+
 Result<std::string> render_mirror(
     const Topology& topology, std::string_view domain, const RenderOptions& options
 ) {
@@ -454,7 +483,7 @@ Result<std::string> render_mirror(
         SEALANE_TRY(const std::string block, cluster_block(*owner, *cluster, options));
         out += block;
     }
-    return out + "halves:\n" + halves.blocks;
+    return out + peers_block(topology, *owner, options) + "halves:\n" + halves.blocks;
 }
 
 std::vector<std::string> mirror_domains(const Topology& topology) {

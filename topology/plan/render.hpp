@@ -16,6 +16,9 @@ struct RenderOptions {
     // What relative paths of the topology are relative to; "" leaves them as they are. Usually the
     // folder of the topology file.
     std::string base_dir;
+    // Whether a mirror's file names the CA of each peer. It need not, and then also suits older
+    // mirrors, if every CA has its domain's name as its organization.
+    bool names_peer_authorities = false;
 };
 
 struct RenderedFile {
@@ -45,6 +48,10 @@ struct RenderedFile {
 );
 // With whose mirrors on other hosts that of `domain` has links.
 [[nodiscard]] std::set<std::string> peer_domains(const Topology& topology, std::string_view domain);
+// Those of them whose CA the mirror's file names under `peers`.
+[[nodiscard]] std::set<std::string> separately_named_peers(
+    const Topology& topology, std::string_view domain, const RenderOptions& options
+);
 // The domains that need a mirror process, in file order.
 [[nodiscard]] std::vector<std::string> mirror_domains(const Topology& topology);
 

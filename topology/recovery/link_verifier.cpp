@@ -144,6 +144,14 @@ Task<Result<LinkVerdict>> verify_link(
     SEALANE_CO_TRY(const auto kept, co_await positions_kept_by(target, link, deadline));
     client::Admin admin(source);
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
+    SEALANE_CO_CHECK(co_await target.refresh({}, deadline));
+    const std::string id = source.metadata().cluster_id();
+    if (!id.empty() && id == target.metadata().cluster_id())
+        co_return fail(
+            ErrorCode::kBadConfig,
+            "source and target are the same cluster, with the ID " + id +
+                "; check their addresses in the topology"
+        );
     SEALANE_CO_TRY(const auto origins, co_await known_origins(target, link, deadline));
     for (const client::TopicInfo& topic : topics) {
         if (topic.internal || topic.name.starts_with("__") || !link.topics.selects(topic.name))

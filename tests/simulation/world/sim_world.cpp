@@ -24,7 +24,7 @@ SimWorld::SimWorld(
       waits_(simulator.executor(), [this](Instant at) { arm(at); }),
       loops_(simulator, waits_),
       shards_(*this, loops_, loops_.count() > 1 ? std::optional(rng_.fork()) : std::nullopt),
-      roaming_(shards_, *this, *this) {}
+      roaming_(shards_, *this, *this, *this) {}
 
 // One event is under way at a time for the earliest wait. A later one may be all that is left when
 // it comes, so expire() always looks and arms again.
@@ -129,6 +129,32 @@ Task<Result<std::unique_ptr<runtime::Listener>>> SimWorld::listen(
 
 Task<Status> SimWorld::handshake(runtime::Stream&, Instant) {
     co_return Status{};
+}
+
+// Simulated certificates have a subject only: no host names, key usages or CAs.
+Task<Result<std::unique_ptr<runtime::Stream>>> SimWorld::connect_expecting(
+    runtime::Endpoint to, runtime::TlsIdentity tls, std::string /*server_name*/, Instant deadline
+) {
+    return connect(std::move(to), std::move(tls), deadline);
+}
+
+Task<Status> SimWorld::handshake_under(
+    runtime::Stream& accepted, runtime::ClientRules rules, Instant
+) {
+    if (accepted.peer().principal != rules.refused_principal) co_return Status{};
+    co_return fail(ErrorCode::kTlsFailed, rules.refused_principal + " is not accepted");
+}
+
+bool SimWorld::has_spoken(const runtime::Stream&) {
+    return false;
+}
+
+std::vector<runtime::Authority> SimWorld::authorities_of(const runtime::Stream&) {
+    return {};
+}
+
+Result<std::vector<runtime::Authority>> SimWorld::authorities_in(const runtime::TlsIdentity&) {
+    return {};
 }
 
 bool SimWorld::enabled(runtime::LogLevel level, std::string_view) const {

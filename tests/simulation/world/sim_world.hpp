@@ -35,6 +35,7 @@ struct HostClock {
 class SimWorld final : public runtime::World,
                        public runtime::Network,
                        public runtime::Resolver,
+                       public runtime::PeerChecks,
                        public runtime::FileSystem,
                        public runtime::Resources,
                        private runtime::LogSink {
@@ -99,6 +100,17 @@ class SimWorld final : public runtime::World,
     // Resolver
     runtime::Task<Result<std::vector<std::string>>> addresses(std::string host, Instant deadline)
         override;
+    // PeerChecks
+    runtime::Task<Result<std::unique_ptr<runtime::Stream>>> connect_expecting(
+        runtime::Endpoint to, runtime::TlsIdentity tls, std::string server_name, Instant deadline
+    ) override;
+    runtime::Task<Status> handshake_under(
+        runtime::Stream& accepted, runtime::ClientRules rules, Instant deadline
+    ) override;
+    bool has_spoken(const runtime::Stream& accepted) override;
+    std::vector<runtime::Authority> authorities_of(const runtime::Stream& stream) override;
+    Result<std::vector<runtime::Authority>> authorities_in(const runtime::TlsIdentity& tls
+    ) override;
     // FileSystem
     runtime::Task<Result<std::unique_ptr<runtime::File>>> open(
         std::string path, runtime::OpenMode mode

@@ -1,5 +1,6 @@
 sealane_test(client_core_test
-    SOURCES api_ranges_test.cpp batch_accumulator_test.cpp fetch_positions_test.cpp fetch_session_test.cpp
+    SOURCES api_ranges_test.cpp batch_accumulator_test.cpp cluster_id_check_test.cpp connect_failures_test.cpp
+            fetch_positions_test.cpp fetch_session_test.cpp
             group_membership_test.cpp metadata_cache_test.cpp partitioner_test.cpp
             read_ahead_test.cpp
     DEPS sealane_client_core)

@@ -33,7 +33,8 @@ TEST(ClusterClient, ManyQuestionsAboutTopicsTakeTwoRequests) {
         co_await all.join();
         EXPECT_EQ(answered, 100);
         EXPECT_NE(cluster.client.metadata().topic("t"), nullptr);
-        EXPECT_EQ(cluster.broker.count(kafka::ApiKey::kMetadata), 2);
+        // A third one checks the cluster ID of the connection.
+        EXPECT_EQ(cluster.broker.count(kafka::ApiKey::kMetadata), 3);
     });
 }
 

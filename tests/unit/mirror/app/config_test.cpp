@@ -49,6 +49,36 @@ TEST(MirrorConfigFile, HalvesOnTwoHostsKnowEachOther) {
     EXPECT_EQ(trouble(with(kSocket, "socket: 127.0.0.1:9790")), "");
 }
 
+TEST(MirrorConfigFile, APeersCaMustBeForAPeerThatExists) {
+    const std::string far =
+        with(
+            "socket: unix:/run/sealane/seoul-korea.sock", "socket: m:9790\n    peer: User:CN=seoul"
+        ) +
+        "links: {tls: {domain: korea, ca: peers.pem, certificate: l.pem, key: l.key}}\npeers:\n";
+    const std::string entry = "  - {principal: 'User:CN=seoul', ca: seoul.pem}\n";
+    EXPECT_EQ(
+        parse_config(far + entry, "m.yaml").value().peer_trust("User:CN=seoul")->ca_file,
+        "seoul.pem"
+    );
+    EXPECT_TRUE(trouble(far + entry + entry).contains("listed twice"));
+    EXPECT_TRUE(trouble(far + "  - {principal: 'CN=seoul', ca: seoul.pem}\n")
+                    .contains("no half has the peer CN=seoul"));
+}
+
+TEST(MirrorConfigFile, AnAddressMapAndAServerNameMustBeWhatTheySay) {
+    const auto with_map = [](const std::string& map) {
+        return with("    tls:", "    address.map: " + map + "\n    tls:");
+    };
+    EXPECT_EQ(trouble(with_map("{'b1:9093': '[::1]:1'}")), "");
+    EXPECT_TRUE(trouble(with_map("{b1: 'tunnel:1'}")).contains("'b1' is not an address"));
+    EXPECT_TRUE(
+        trouble(with_map("{'b1:9093': 'tunnel:0'}")).contains("'tunnel:0' is not an address")
+    );
+    EXPECT_TRUE(
+        trouble(with("key: k.pem", "key: k.pem, server.name: 'b1:9093'")).contains("without a port")
+    );
+}
+
 TEST(MirrorConfigFile, ReadsEverything) {
     const auto config = parse_config(kGood, "m.yaml");
     ASSERT_TRUE(config) << config.error().to_string();

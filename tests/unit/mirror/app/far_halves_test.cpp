@@ -1,4 +1,5 @@
 // A link whose halves run on two hosts, each in its own domain: they meet over the network.
+#include "mirror/transport/link_door.hpp"
 #include "tests/unit/mirror/app/link_bench.hpp"
 
 namespace sealane::mirror {
@@ -61,6 +62,28 @@ TEST_F(FarHalves, CarryAsIfTheyWereOne) {
         EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0))
             << LinkBench::status_of(b.second()).cause;
         EXPECT_EQ((co_await b.read("target", kLog0)).size(), 60U);
+    });
+}
+
+TEST_F(FarHalves, SilentConnectionsDoNotKeepThePeerOut) {
+    bench_.run([this](LinkBench& b) -> Task<void> {
+        runtime::World& world = b.cluster("source").world();
+        runtime::TaskGroup silent(world);
+        for (std::size_t i = 0; i < LinkDoor::kMostWaiting + 20; ++i) {
+            silent.spawn([&]() -> Task<void> {
+                while (co_await silent.sleep(10ms)) {
+                    const auto stream =
+                        co_await world.network().connect(kDoor, runtime::TlsIdentity{}, b.soon());
+                    std::array<std::byte, 1> none{};
+                    if (stream) (void)co_await (*stream)->read_some(none, b.soon());
+                }
+            });
+        }
+        co_await b.sleep(1s);
+        b.simulator().schedule(b.simulator().now(), [this] { connect_as("korea"); });
+        co_await b.sleep(2s);
+        EXPECT_TRUE(LinkBench::status_of(b.second()).connected);
+        co_await silent.stop_and_join();
     });
 }
 

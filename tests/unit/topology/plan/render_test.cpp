@@ -339,6 +339,27 @@ TEST(RenderMirror, WaitsForAddresses) {
     EXPECT_THAT(early.error().detail(), HasSubstr("broker 1 of cluster seoul is not known yet"));
 }
 
+TEST(RenderMirror, PassesOnTheAddressMapAndTheServerName) {
+    for (const std::string login : {"", ", sasl: {mechanism: PLAIN, user: u, secret_file: p}"}) {
+        const auto topology = parse_topology(
+            "version: 1\nname: t\ndomains: [{name: a}, {name: b}]\nclusters:\n"
+            "  - {name: a, domain: a, kind: kafka, bootstrap: ['a:1'], tls_server_name: kafka.a,\n"
+            "     address_map: {'a:1': 'bastion:2'}" +
+                login +
+                "}\n"
+                "  - {name: b, domain: b, kind: kafka, bootstrap: ['b:1']}\n"
+                "links: [{from: a, to: b, kind: aggregate, topics: ['*']}]\n",
+            "t.yaml"
+        );
+        ASSERT_TRUE(topology) << topology.error().detail();
+        const auto config = mirror::parse_config(render_mirror(*topology, "a").value(), "a");
+        ASSERT_TRUE(config) << config.error().detail();
+        const mirror::ClusterAccess& cluster = config->clusters.at(0);
+        EXPECT_EQ(cluster.server_name, "kafka.a");
+        EXPECT_EQ(cluster.address_map.at({"a", 1, ""}).to_string(), "bastion:2");
+    }
+}
+
 TEST(RenderMirror, KnowsWhichDomainsNeedOne) {
     Topology topology = running_example();
     EXPECT_EQ(

@@ -1,0 +1,84 @@
+#include "mirror/transport/peer_authority.hpp"
+
+#include "common/identity/organization.hpp"
+#include "common/runtime/world.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+namespace sealane::mirror {
+
+using identity::organization_of;
+using runtime::Authority;
+
+namespace {
+
+Result<std::vector<Authority>> authorities_for_peer(
+    runtime::World& world, const MirrorConfig& config, const std::string& peer
+) {
+    runtime::PeerChecks& checks = runtime::peer_checks_of(world);
+    if (const auto named = config.peer_trust(peer)) return checks.authorities_in(*named);
+    SEALANE_TRY(const auto trusted, checks.authorities_in(config.links->tls));
+    return authorities_by_organization(peer, config.all_peers(), trusted);
+}
+
+}  // namespace
+
+std::vector<Authority> authorities_by_organization(
+    const std::string& peer,
+    const std::set<std::string>& all_peers,
+    const std::vector<Authority>& trusted
+) {
+    std::vector<Authority> own;
+    std::vector<Authority> unclaimed;
+    for (const Authority& authority : trusted) {
+        const std::string_view organization = organization_of(authority.subject);
+        const auto belongs_to = [organization](const std::string& principal) {
+            return !organization.empty() && organization == organization_of(principal);
+        };
+        if (belongs_to(peer)) own.push_back(authority);
+        if (std::ranges::none_of(all_peers, belongs_to)) unclaimed.push_back(authority);
+    }
+    if (!own.empty()) return own;
+    return unclaimed.empty() ? trusted : unclaimed;
+}
+
+Status check_peer_authority(
+    runtime::World& world, const MirrorConfig& config, const runtime::Stream& stream
+) {
+    const std::string& peer = stream.peer().principal;
+    SEALANE_TRY(const auto own, authorities_for_peer(world, config, peer));
+    const auto named = config.peer_trust(peer);
+    if (own.empty() && !named) return {};  // simulated certificates have no CA
+    const auto chain = runtime::peer_checks_of(world).authorities_of(stream);
+    for (const Authority& signer : chain)
+        if (std::ranges::count(own, signer.key_fingerprint, &Authority::key_fingerprint) > 0)
+            return {};
+    return fail(
+        ErrorCode::kTlsFailed,
+        "the certificate of " + peer + " was signed by '" +
+            (chain.empty() ? "" : chain.back().subject) + "', which is not that peer's CA" +
+            (named ? " in " + named->ca_file
+                   : "; if it is, name it under peers in the mirror configuration of " +
+                         config.domain)
+    );
+}
+
+void warn_of_unbound_peers(runtime::World& world, const MirrorConfig& config) {
+    if (!config.links) return;
+    for (const std::string& peer : config.all_peers()) {
+        if (config.peer_trust(peer)) continue;
+        const auto own = authorities_for_peer(world, config, peer);
+        if (!own || std::ranges::all_of(*own, [&own](const Authority& one) {
+                return one.subject == own->front().subject;
+            }))
+            continue;
+        world.log("mirror").warning(
+            "several CAs may sign for a peer: name its CA under peers, or run sealane topology "
+            "apply",
+            {{"peer", peer}, {"ca", config.links->tls.ca_file}}
+        );
+    }
+}
+
+}  // namespace sealane::mirror
