@@ -5,7 +5,7 @@
 #include "common/identity/file_stamp.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
-#include "common/runtime_asio/asio_world.hpp"
+#include "common/runtime_asio/start_world.hpp"
 #include "common/telemetry/admin_server.hpp"
 #include "common/telemetry/configuration_file.hpp"
 #include "common/telemetry/log_sink.hpp"
@@ -201,7 +201,10 @@ int main(int argc, char** argv) {
     mallopt(M_MMAP_THRESHOLD, kKeepBytes);
     mallopt(M_TRIM_THRESHOLD, kKeepBytes);
     telemetry::SpdlogSink sink(log_options);
-    asio_runtime::AsioWorld world(sink, {.shards = static_cast<std::uint32_t>(config->shards)});
+    const auto started =
+        asio_runtime::start_world(sink, {.shards = static_cast<std::uint32_t>(config->shards)});
+    if (!started) return complain(started.error(), kFailed);
+    asio_runtime::AsioWorld& world = **started;
     source.use(*text);
     return world.run([&world, &config, &source](asio_runtime::StopSignal& stop) {
         return serve(world, *config, source, stop);

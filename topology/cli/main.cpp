@@ -1,6 +1,6 @@
 // sealane: parse the command line, make the real World, run one command.
 
-#include "common/runtime_asio/asio_world.hpp"
+#include "common/runtime_asio/start_world.hpp"
 #include "common/telemetry/log_sink.hpp"
 #include "topology/cli/command.hpp"
 #include "topology/cli/help.hpp"
@@ -29,7 +29,12 @@ int run_command(const ParsedLine& line) {
     options.level =
         line.invocation.enabled("verbose") ? runtime::LogLevel::kInfo : runtime::LogLevel::kError;
     telemetry::SpdlogSink sink(std::move(options));
-    asio_runtime::AsioWorld world(sink);
+    const auto started = asio_runtime::start_world(sink);
+    if (!started) {
+        print_error(started.error());
+        return static_cast<int>(ExitCode::kFailed);
+    }
+    asio_runtime::AsioWorld& world = **started;
     return world.run([&](asio_runtime::StopSignal& stop) -> runtime::Task<int> {
         CommandContext context{world, line.invocation, [&stop] { return stop.requested(); }};
         const ExitCode code = co_await line.command->body(context);
