@@ -209,6 +209,7 @@ Status FetchReader::take_position(Partition& partition, const FetchTarget& targe
     fetch.log_start = target.log_start;
     fetch.eligible =
         may_serve(broker) && (asker_.replica_epoch < 0 || asker_.replica_epoch == broker->epoch);
+    fetch.disk_full = target.max_bytes == 0;
     return partition.on_replica_fetch(fetch);
 }
 

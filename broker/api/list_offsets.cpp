@@ -118,14 +118,14 @@ struct OffsetQuery {
     [[nodiscard]] bool to_log_end() const { return asker != kConsumer; }
 };
 
-// Until a new leader's high watermark has reached where its epoch began, it may be lower than what
-// the leader before it told clients.
+// Until a new leader's high watermark has reached all that earlier leaders may have committed, it
+// may be lower than what they told clients.
 Status check_available(const Partition& partition, const OffsetQuery& query) {
     const std::int64_t timestamp = query.partition.timestamp;
     if (query.to_log_end() || timestamp == kafka::kEarliestTimestamp || timestamp == kEarliestLocal)
         return {};
     if (!partition.leads() || SEALANE_MUTANT("forgotten-high-watermark")) return {};
-    if (partition.high_watermark() >= partition.leadership().epoch_start()) return {};
+    if (partition.high_watermark() >= partition.leadership().earlier_commits_end()) return {};
     return fail(ErrorCode::kOffsetNotAvailable, "the high watermark is not known yet");
 }
 

@@ -6,6 +6,7 @@
 #include "broker/api/security/access.hpp"
 #include "broker/api/security/request_quotas.hpp"
 #include "broker/api/services.hpp"
+#include "broker/app/address_check.hpp"
 #include "broker/app/admission.hpp"
 #include "broker/app/cluster_ports.hpp"
 #include "broker/app/disk_watch.hpp"
@@ -95,7 +96,8 @@ class Broker::Impl {
           housekeeping_(world, config_, partitions_, hold_),
           cleaner_(world, config_.cleaner, partitions_, hold_),
           disk_watch_(world, partitions_, quorum_),
-          health_(services_, world, limits_, health_ports()) {
+          addresses_(world, metadata_, config_.node_id, peer_options(config_)),
+          health_(services_, world, limits_, addresses_, health_ports()) {
         world.on_no_descriptor([this] { return directory_.close_idle_file(); });
         register_apis();
     }
@@ -130,6 +132,7 @@ class Broker::Impl {
         serving_ = false;
         admission_.close();
         co_await lifecycle_.stop();
+        co_await addresses_.stop();
         co_await disk_watch_.stop();
         co_await controller_duties_.stop();
         if (opened_) co_await quorum_.stop();
@@ -210,7 +213,7 @@ class Broker::Impl {
             co_return co_await quorum_.fetch(std::move(request));
         };
         services_.active_controller = [this] { return ports_.active_controller(); };
-        quorum_.on_full_disk([this] { partitions_.context().note_full_disk(); });
+        quorum_.on_full_disk([this] { partitions_.context().note_full_disk(ReserveAccess::kAll); });
         ports_.on_controller_changed([this] { lifecycle_.beat_now(); });
         controller_duties_.set_probe([this](BrokerId broker) {
             return peers_.refuses_connections(broker, world_.now() + kProbePatience);
@@ -241,7 +244,7 @@ class Broker::Impl {
     [[nodiscard]] bool may_miss_metadata() {
         const auto waited = world_.last_descriptor_wait();
         const bool waits = waited && world_.now() - *waited < kDescriptorStall;
-        if (!waits && !partitions_.context().disk_full) return false;
+        if (!waits && !partitions_.context().reserve_used_up) return false;
         return std::ranges::any_of(partitions_.all(), [](const auto& entry) {
             return entry.second->leads() && entry.second->leadership().has_successor();
         });
@@ -354,6 +357,11 @@ class Broker::Impl {
         co_return co_await quorum_.open(*log, log->directory());
     }
 
+    [[nodiscard]] const std::string& inter_broker_listener_name() const {
+        const std::string& named = config_.cluster.inter_broker_listener;
+        return named.empty() ? config_.inter_broker_listener().name : named;
+    }
+
     Task<Status> listen() {
         SEALANE_CO_CHECK(co_await server_.bind());
         for (const ListenerConfig& listener : config_.listeners) {
@@ -369,8 +377,7 @@ class Broker::Impl {
                  {"sasl", listener.sasl ? "yes" : "no"}}
             );
         }
-        const std::string& named = config_.cluster.inter_broker_listener;
-        ports_.set_listener(named.empty() ? config_.inter_broker_listener().name : named);
+        ports_.set_listener(inter_broker_listener_name());
         quorum_.set_endpoint(services_.advertised.at(config_.quorum_listener().name));
         if (config_.cluster.trusts_node_listeners) {
             log_.info(
@@ -404,6 +411,9 @@ class Broker::Impl {
         replication_.start();
         for (std::size_t i = 0; i < services_.on_ready.size(); ++i) services_.on_ready[i]();
         SEALANE_CO_CHECK(co_await lifecycle_.go_live());
+        addresses_.start(services_.cluster_id, inter_broker_listener_name(), [this] {
+            return health_.check_quorum() && health_.check_disk();
+        });
         housekeeping_.start();
         cleaner_.start();
         co_return Status{};
@@ -439,6 +449,7 @@ class Broker::Impl {
     Housekeeping housekeeping_;
     LogCleaner cleaner_;
     DiskWatch disk_watch_;
+    AddressCheck addresses_;
     NodeHealth health_;
     std::function<void(const std::string&)> told_ = [](const std::string&) {};
     bool opened_ = false;

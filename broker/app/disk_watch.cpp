@@ -49,7 +49,10 @@ Task<void> DiskWatch::check() {
         co_return;
     }
     if (changed) log_.error("the disk takes no more records", {{"state", disk.describe()}});
-    if (!partitions_.context().disk_full) partitions_.context().note_full_disk();
+    ReplicaContext& replicas = partitions_.context();
+    if (!replicas.reserve_used_up && !disk.budget().has_space_for_internal_topics())
+        replicas.note_full_disk(ReserveAccess::kHalf);
+    if (!replicas.disk_full) replicas.note_full_disk(ReserveAccess::kNone);
     if (state == DiskState::kFull && disk.budget().facts().free_bytes < kBytesToWorkWith)
         co_await quorum_.release_reserve();
 }

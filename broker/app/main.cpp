@@ -9,8 +9,8 @@
 #include "broker/config/settings.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
-#include "common/runtime_asio/asio_world.hpp"
 #include "common/runtime_asio/memory_limit.hpp"
+#include "common/runtime_asio/start_world.hpp"
 #include "common/telemetry/admin_server.hpp"
 #include "common/telemetry/configuration_file.hpp"
 #include "common/telemetry/log_sink.hpp"
@@ -25,7 +25,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <malloc.h>
-#include <system_error>
 #include <unistd.h>
 
 DEFINE_string(config, "", "the broker's file: YAML, or Kafka's server.properties");
@@ -100,6 +99,7 @@ void add_probes(telemetry::AdminServer& admin, broker::Broker& broker, const std
     admin.add_readiness_check("quorum", [&health] { return health.check_quorum(); });
     admin.add_readiness_check("replicas", [&health] { return health.check_replicas(); });
     admin.add_readiness_check("disk", [&health] { return health.check_disk(); });
+    admin.add_readiness_check("address", [&health] { return health.check_address(); });
     admin.handle_late(
         "/safe-to-restart",
         [&health](telemetry::HttpRequest) -> Task<telemetry::HttpResponse> {
@@ -199,32 +199,6 @@ asio_runtime::TlsVersions tls_versions(const std::vector<std::string>& protocols
     };
 }
 
-// All threads start here, so a limit on threads (pids.max, TasksMax, ulimit -u) cannot hit a broker
-// that runs. Under such a limit it runs with fewer.
-Result<std::unique_ptr<asio_runtime::AsioWorld>> make_world(
-    runtime::LogSink& sink, asio_runtime::AsioWorldOptions options
-) {
-    for (bool fewest = false;; fewest = true) {
-        try {
-            return std::make_unique<asio_runtime::AsioWorld>(sink, options);
-        } catch (const std::system_error& error) {
-            if (fewest) {
-                return fail(
-                    ErrorCode::kBusy,
-                    std::string("cannot start a thread: ") + error.what() +
-                        "; a broker needs at least 6 (pids.max, TasksMax, ulimit -u)"
-                );
-            }
-            runtime::Log(sink, "broker")
-                .warning(
-                    "cannot start all threads; running on one shard", {{"error", error.what()}}
-                );
-            options.shards = 1;
-            options.pool_threads = 2;
-        }
-    }
-}
-
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -261,7 +235,7 @@ int main(int argc, char** argv) {
     }
     keep_freed_memory();
     telemetry::SpdlogSink sink(log_options);
-    const auto made = make_world(
+    const auto made = asio_runtime::start_world(
         sink, {.tls = tls_versions(config->tls_protocols), .shards = config->limits.shards}
     );
     if (!made) return complain(made.error(), kFailed);

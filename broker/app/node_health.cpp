@@ -55,15 +55,30 @@ Status NodeHealth::check_quorum() const {
 Status NodeHealth::check_replicas() const {
     const auto image = services_.metadata.image();
     if (image == nullptr) return {};
-    const auto behind = replicas_out_of_sync(*image, services_.config.node_id);
+    auto behind = replicas_out_of_sync(*image, services_.config.node_id);
+    const auto leader_of = [&](const TopicPartition& id) { return image->partition(id)->leader; };
+    std::erase_if(behind, [&](const auto& id) { return addresses_.excuses(leader_of(id)); });
     if (behind.empty()) return {};
-    return fail(ErrorCode::kReplicaNotAvailable, "out of sync in " + name_partitions(behind));
+    std::string text = "out of sync in " + name_partitions(behind);
+    for (const TopicPartition& id : behind) {
+        const Status reached = addresses_.check_peer(leader_of(id));
+        if (reached) continue;
+        text += ": " + reached.error().detail();
+        break;
+    }
+    return fail(ErrorCode::kReplicaNotAvailable, std::move(text));
 }
 
 Status NodeHealth::check_disk() const {
     const DiskSpace& disk = services_.partitions.directory().disk();
-    if (disk.budget().state() != DiskState::kWritable)
-        return fail(ErrorCode::kNoSpace, disk.describe());
+    if (disk.budget().state() != DiskState::kWritable) {
+        const bool used_up = services_.partitions.context().reserve_used_up &&
+                             disk.budget().state() != DiskState::kReadOnly;
+        return fail(
+            ErrorCode::kNoSpace,
+            disk.describe() + (used_up ? "; no space is left for groups and transactions" : "")
+        );
+    }
     if (!services_.partitions.context().disk_full) return {};
     return fail(
         ErrorCode::kNoSpace,
@@ -72,7 +87,7 @@ Status NodeHealth::check_disk() const {
 }
 
 bool NodeHealth::is_ready() const {
-    return check_alive() && check_quorum() && check_disk() && check_replicas();
+    return check_alive() && check_quorum() && check_disk() && check_address() && check_replicas();
 }
 
 Task<Result<kafka::DescribeQuorumResponse::PartitionData>> NodeHealth::describe_quorum() {
@@ -130,6 +145,7 @@ std::vector<NodeHealth::Condition> NodeHealth::conditions() const {
     add_disk_conditions(all);
     add_log_conditions(all);
     add_process_conditions(all);
+    addresses_.add_conditions(all);
     return all;
 }
 

@@ -4,10 +4,11 @@
 //
 //   alive            a restart would not fix anything. A full disk or a lost quorum leaves it so.
 //   ready            the node does its whole job: it serves clients, reaches the metadata quorum,
-//                    has its replicas in sync and can write to its disk.
+//                    has its replicas in sync, can write to its disk, and other brokers reach it.
 //   safe to restart  stopping the node now stops neither acks=all writes nor the metadata quorum.
 
 #include "broker/api/services.hpp"
+#include "broker/app/address_check.hpp"
 #include "broker/app/retrying_world.hpp"
 
 #include <functional>
@@ -25,16 +26,25 @@ class NodeHealth {
         std::function<bool()> is_out_of_connections;
     };
     NodeHealth(
-        Services& services, RetryingWorld& world, const runtime::ProcessLimits& limits, Ports ports
+        Services& services,
+        RetryingWorld& world,
+        const runtime::ProcessLimits& limits,
+        const AddressCheck& addresses,
+        Ports ports
     )
-        : services_(services), world_(world), limits_(limits), ports_(std::move(ports)) {}
+        : services_(services),
+          world_(world),
+          limits_(limits),
+          addresses_(addresses),
+          ports_(std::move(ports)) {}
 
     // Each check fails with the cause, for people.
     [[nodiscard]] Status check_alive() const;
-    // Readiness is serving and these three.
+    // Readiness is serving and these four.
     [[nodiscard]] Status check_quorum() const;
     [[nodiscard]] Status check_replicas() const;
     [[nodiscard]] Status check_disk() const;
+    [[nodiscard]] Status check_address() const { return addresses_.check(); }
     [[nodiscard]] bool is_ready() const;
 
     // Asks the active controller, and fails when it cannot tell. On success the text names the
@@ -55,6 +65,7 @@ class NodeHealth {
     Services& services_;
     RetryingWorld& world_;
     runtime::ProcessLimits limits_;
+    const AddressCheck& addresses_;
     Ports ports_;
 };
 

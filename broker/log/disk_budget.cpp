@@ -13,6 +13,11 @@ constexpr std::uint64_t kMarginShare = 8;
 // Larger than the metadata's reserve file, so that releasing that file does not admit producers.
 constexpr std::uint64_t kSmallestDiskMargin = 2U << 20U;
 constexpr std::uint64_t kLargestDiskMargin = 8U << 20U;
+// Another program may take the reserve, and the metadata then releases its reserve file. Internal
+// topics may write this much in all, as long as the rest stays free.
+constexpr std::uint64_t kLeastInternalBytes = 1U << 20U;
+constexpr std::uint64_t kLeastFreeBytes = 256U << 10U;
+constexpr std::uint64_t kUsualInternalAppend = 16U << 10U;
 // Several rounds of retention, which frees space in steps.
 constexpr Duration kForecastWindow = std::chrono::minutes(30);
 constexpr Duration kShortestForecastWindow = 30s;
@@ -21,6 +26,13 @@ constexpr std::chrono::seconds kFillingHorizon = std::chrono::hours(6);
 constexpr std::uint64_t kFillingShare = 10;
 
 }  // namespace
+
+ReserveAccess reserve_access_of(std::string_view topic) {
+    if (topic == "__cluster_metadata") return ReserveAccess::kAll;
+    const bool internal = topic == "__consumer_offsets" || topic == "__transaction_state" ||
+                          topic.starts_with("__sealane_");
+    return internal ? ReserveAccess::kHalf : ReserveAccess::kNone;
+}
 
 std::uint64_t DiskBudget::reserve_bytes() const {
     if (configured_reserve_ >= 0) return static_cast<std::uint64_t>(configured_reserve_);
@@ -47,9 +59,10 @@ bool DiskBudget::has_margin() const {
 
 DiskState DiskBudget::next_state() const {
     if (facts_.read_only) return DiskState::kReadOnly;
-    const std::uint64_t bytes = state_ == DiskState::kFull ? resume_bytes() : reserve_bytes();
+    const auto was = [this](DiskState state) { return state_ == state || !was_observed_; };
+    const std::uint64_t bytes = was(DiskState::kFull) ? resume_bytes() : reserve_bytes();
     if (facts_.total_bytes != 0 && facts_.free_bytes < bytes) return DiskState::kFull;
-    const std::uint64_t inodes = reserve_inodes() * (state_ == DiskState::kOutOfInodes ? 2 : 1);
+    const std::uint64_t inodes = reserve_inodes() * (was(DiskState::kOutOfInodes) ? 2 : 1);
     return facts_.free_inodes < inodes ? DiskState::kOutOfInodes : DiskState::kWritable;
 }
 
@@ -58,6 +71,8 @@ void DiskBudget::observe(Instant now, const DiskFacts& facts) {
     facts_ = facts;
     observed_ = now;
     state_ = next_state();
+    was_observed_ = true;
+    if (state_ == DiskState::kWritable) internal_bytes_ = refused_internal_bytes_ = 0;
     // Indexes and other processes write too. Handing out half makes observations more frequent as
     // the reserve comes closer.
     allowance_ = facts.total_bytes == 0 ? UINT64_MAX : available_bytes() / 2;
@@ -68,13 +83,33 @@ void DiskBudget::observe(Instant now, const DiskFacts& facts) {
         samples_.push_back({now, facts.free_bytes});
 }
 
+bool DiskBudget::fits(std::uint64_t bytes, ReserveAccess access) const {
+    if (facts_.total_bytes == 0) return true;
+    std::uint64_t kept = reserve_bytes();
+    if (access == ReserveAccess::kQuarter) kept -= kept / 4;
+    if (access == ReserveAccess::kHalf) {
+        kept /= 2;
+        if (internal_bytes_ + bytes <= kLeastInternalBytes) kept = std::min(kept, kLeastFreeBytes);
+    }
+    return facts_.free_bytes >= kept + bytes;
+}
+
+bool DiskBudget::has_space_for_internal_topics() const {
+    return state_ != DiskState::kReadOnly &&
+           fits(std::max(refused_internal_bytes_, kUsualInternalAppend), ReserveAccess::kHalf);
+}
+
 bool DiskBudget::admit(std::uint64_t bytes, ReserveAccess access) {
     if (access == ReserveAccess::kAll) return true;
     if (state_ == DiskState::kReadOnly) return false;
     if (state_ != DiskState::kWritable && access == ReserveAccess::kNone) return false;
     if (facts_.total_bytes == 0) return true;
-    const std::uint64_t kept = reserve_bytes() / (access == ReserveAccess::kHalf ? 2 : 1);
-    if (facts_.free_bytes < kept + bytes) {
+    const bool admitted = fits(bytes, access);
+    if (access == ReserveAccess::kHalf) {
+        internal_bytes_ += admitted ? bytes : 0;
+        refused_internal_bytes_ = admitted ? 0 : bytes;
+    }
+    if (!admitted) {
         state_ = DiskState::kFull;
         allowance_ = 0;
         return false;

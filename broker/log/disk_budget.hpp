@@ -4,13 +4,15 @@
 // The last part of the disk is a reserve. Producers and followers are refused before it is touched,
 // so that metadata, checkpoints and rolls, which deleting records needs, still fit. A full disk
 // takes records again when a margin above the reserve is free, so that it does not alternate
-// between the two states with every few bytes.
+// between the two states with every few bytes. The state is not stored, so the first observation
+// needs that margin too: the disk may have been full when the last process ended.
 
 #include "common/base/time.hpp"
 
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <string_view>
 
 namespace sealane::broker {
 
@@ -28,9 +30,11 @@ enum class DiskState : std::uint8_t { kWritable, kFull, kOutOfInodes, kReadOnly 
 // How much of the reserve a log may use.
 enum class ReserveAccess : std::uint8_t {
     kNone,
-    kHalf,  // internal topics: consumers commit offsets and transactions end on a full disk
-    kAll,   // the metadata log
+    kQuarter,  // records that a full follower copies so that its leader can commit them
+    kHalf,     // internal topics and transaction markers: groups work and transactions end
+    kAll,      // the metadata log
 };
+[[nodiscard]] ReserveAccess reserve_access_of(std::string_view topic);
 
 class DiskBudget {
  public:
@@ -57,6 +61,8 @@ class DiskBudget {
     [[nodiscard]] std::uint64_t resume_bytes() const;
     // Whether the disk is writable and has the margin that a full one would need.
     [[nodiscard]] bool has_margin() const;
+    // Whether internal topics can be written, including the append that was refused last.
+    [[nodiscard]] bool has_space_for_internal_topics() const;
     // Extrapolates the last 30 minutes. Empty when the disk is not filling, or while less than 30 s
     // have been observed.
     [[nodiscard]] std::optional<std::chrono::seconds> time_until_full() const;
@@ -70,11 +76,15 @@ class DiskBudget {
         std::uint64_t free_bytes;
     };
     [[nodiscard]] DiskState next_state() const;
+    [[nodiscard]] bool fits(std::uint64_t bytes, ReserveAccess access) const;
 
     std::int64_t configured_reserve_;
     DiskFacts facts_;
     DiskState state_ = DiskState::kWritable;
     std::uint64_t allowance_ = 0;
+    std::uint64_t internal_bytes_ = 0;          // admitted with kHalf since the disk was writable
+    std::uint64_t refused_internal_bytes_ = 0;  // of the last such append, if it was refused
+    bool was_observed_ = false;
     Instant observed_;
     std::deque<Sample> samples_;  // oldest first
 };

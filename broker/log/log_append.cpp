@@ -112,7 +112,9 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append(
     co_return outcome;
 }
 
-Task<Result<AppendOutcome>> PartitionLog::Inner::append_as_is(BufferSlice bytes, OffsetGaps gaps) {
+Task<Result<AppendOutcome>> PartitionLog::Inner::append_as_is(
+    BufferSlice bytes, OffsetGaps gaps, ReserveAccess access
+) {
     const auto turn = co_await turns.take();
     SEALANE_CO_CHECK(check_usable());
     SEALANE_CO_CHECK(split(bytes, batches));
@@ -134,7 +136,9 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append_as_is(BufferSlice bytes,
     }
     SEALANE_CO_TRY(const auto duplicate, admit(AppendOrigin::kAsIs));
     SEALANE_ASSERT(!duplicate);  // offsets say what is there already
-    SEALANE_CO_CHECK(co_await prepare_append(bytes.size(), next - 1, latest_timestamp(batches)));
+    SEALANE_CO_CHECK(
+        co_await prepare_append(bytes.size(), next - 1, latest_timestamp(batches), access)
+    );
     AppendOutcome outcome;
     outcome.base_offset = batches.front().base_offset();
     outcome.last_offset = next - 1;
@@ -146,7 +150,7 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append_as_is(BufferSlice bytes,
 }
 
 Task<Status> PartitionLog::Inner::prepare_append(
-    std::size_t bytes, Offset last, WallTime max_timestamp
+    std::size_t bytes, Offset last, WallTime max_timestamp, ReserveAccess access
 ) {
     // An append of several batches (mirrors, coordinators) stays together, in a segment that is
     // larger than wished if need be; only a single batch must fit.
@@ -159,7 +163,11 @@ Task<Status> PartitionLog::Inner::prepare_append(
         );
     }
     if (shared.disk != nullptr && !shared.disk->take_allowance(bytes)) {
-        const Status admitted = co_await shared.disk->admit(bytes, opening.reserve_access);
+        // An open transaction hides all later records from read_committed consumers.
+        if (std::ranges::all_of(batches, &kafka::RecordBatchView::is_control))
+            access = ReserveAccess::kHalf;
+        const Status admitted =
+            co_await shared.disk->admit(bytes, std::max(access, opening.reserve_access));
         if (!admitted) co_return refuse_write(admitted.error(), true);
     }
     const Segment& segment = active();

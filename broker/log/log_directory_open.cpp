@@ -26,11 +26,6 @@ Uuid fresh_id(runtime::World& world) {
         if (!id.is_zero() && !id.to_string().starts_with('-')) return id;
     }
 }
-
-ReserveAccess reserve_access_of(std::string_view topic) {
-    if (topic == "__cluster_metadata") return ReserveAccess::kAll;
-    return topic.starts_with("__") ? ReserveAccess::kHalf : ReserveAccess::kNone;
-}
 }  // namespace
 
 LogDirectory::Inner::Inner(runtime::World& with, LogDirectoryConfig how)

@@ -99,10 +99,17 @@ struct PartitionLog::Inner {
     runtime::Task<Result<AppendOutcome>> append(
         BufferSlice batches, LeaderEpoch epoch, AppendOrigin origin
     );
-    runtime::Task<Result<AppendOutcome>> append_as_is(BufferSlice batches, OffsetGaps gaps);
+    runtime::Task<Result<AppendOutcome>> append_as_is(
+        BufferSlice batches, OffsetGaps gaps, ReserveAccess access
+    );
     Result<std::optional<DuplicateAppend>> admit(AppendOrigin origin);
     // Checks that the append fits a segment and the disk, and rolls if it is due.
-    runtime::Task<Status> prepare_append(std::size_t bytes, Offset last, WallTime max_timestamp);
+    runtime::Task<Status> prepare_append(
+        std::size_t bytes,
+        Offset last,
+        WallTime max_timestamp,
+        ReserveAccess access = ReserveAccess::kNone
+    );
     enum class OldIndexes : std::uint8_t { kFinish, kAbandon };
     runtime::Task<Status> roll_now(OldIndexes indexes = OldIndexes::kFinish);
     runtime::Task<Status> write(BufferSlice batches);

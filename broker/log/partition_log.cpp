@@ -28,9 +28,11 @@ Task<Result<AppendOutcome>> PartitionLog::append(
     co_return co_await inner_->append(std::move(batches), epoch, origin);
 }
 
-Task<Result<AppendOutcome>> PartitionLog::append_as_is(BufferSlice batches, OffsetGaps gaps) {
+Task<Result<AppendOutcome>> PartitionLog::append_as_is(
+    BufferSlice batches, OffsetGaps gaps, ReserveAccess access
+) {
     const Inner::Use use(*inner_);
-    co_return co_await inner_->append_as_is(std::move(batches), gaps);
+    co_return co_await inner_->append_as_is(std::move(batches), gaps, access);
 }
 
 Task<void> PartitionLog::finish_appends() {

@@ -163,9 +163,10 @@ class PartitionLog {
     );
     // Appends batches that have their offsets and leader epochs. The first must start at the log
     // end (later with kAllowed), else the outcome is kUnexpectedPosition. Checks length, magic, CRC
-    // and order itself: kCorruptMessage. Leader epochs go into the epoch cache.
+    // and order itself: kCorruptMessage. Leader epochs go into the epoch cache. `access` applies
+    // where it is more than the log's own.
     [[nodiscard]] runtime::Task<Result<AppendOutcome>> append_as_is(
-        BufferSlice batches, OffsetGaps gaps
+        BufferSlice batches, OffsetGaps gaps, ReserveAccess access = ReserveAccess::kNone
     );
 
     // kOffsetOutOfRange below the log start and above the log end; nothing at the end. kCorrupt:

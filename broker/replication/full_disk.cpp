@@ -16,6 +16,7 @@ namespace {
 // Metadata that shows a set without this node ends the asking; refusals pass.
 constexpr Duration kAskAgain = 100ms;
 constexpr std::size_t kTrialBytes = 1U << 20U;
+constexpr std::size_t kInternalTrialBytes = 16U << 10U;
 constexpr std::string_view kTrialFile = "/room-trial.tmp";
 
 }  // namespace
@@ -70,7 +71,8 @@ std::vector<PartitionPtr> FullDisk::waiting() const {
     std::vector<PartitionPtr> all;
     if (!table_.context().disk_full) return all;
     for (const auto& [id, partition] : table_.all()) {
-        if (partition->replica_count() > 1 && !partition->closed()) all.push_back(partition);
+        if (partition->disk_full() && partition->replica_count() > 1 && !partition->closed())
+            all.push_back(partition);
     }
     return all;
 }
@@ -123,39 +125,49 @@ Task<void> FullDisk::leave(AlterPartitionRequest request) {
 }
 
 Task<void> FullDisk::try_disk() {
-    const Status fits = co_await write_something();
-    const Status removed =
-        co_await world_.files().remove(config_.directory + std::string(kTrialFile));
-    const bool room = fits && removed;
-    pace_.on_tried(world_.now(), room ? FullDiskPace::Found::kRoom : FullDiskPace::Found::kNone);
-    if (!room) {
-        log_.debug("the disk is still full", {{"error", (fits ? removed : fits).error()}});
-        co_return;
+    ReplicaContext& context = table_.context();
+    co_await table_.directory().disk().observe();
+    const Status fits = co_await check_space_for_records();
+    pace_.on_tried(world_.now(), fits ? FullDiskPace::Found::kRoom : FullDiskPace::Found::kNone);
+    if (fits) {
+        log_.info("the disk has room again", {{"replicas", waiting().size()}});
+        context.disk_full = false;
+    } else {
+        log_.debug("the disk is still full", {{"error", fits.error()}});
+        if (!context.reserve_used_up || !co_await check_space_for_internal_topics()) co_return;
+        log_.info("the disk has space for internal topics again");
     }
-    const auto all = waiting();
-    table_.context().disk_full = false;
-    log_.info("the disk has room again", {{"replicas", all.size()}});
+    context.reserve_used_up = false;
     (void)co_await table_.finish();
 }
 
-Task<Status> FullDisk::write_something() {
+Task<Status> FullDisk::check_space_for_records() {
     // Nothing is written before there is plenty: what is left may be just what others need.
-    DiskSpace& disk = table_.directory().disk();
-    co_await disk.observe();
+    const DiskSpace& disk = table_.directory().disk();
     if (!disk.budget().has_margin()) co_return fail(ErrorCode::kNoSpace, disk.describe());
+    SEALANE_CO_CHECK(co_await ports_.keep_reserve());
+    co_return co_await write_trial_file(kTrialBytes);
+}
+
+Task<Status> FullDisk::check_space_for_internal_topics() {
+    const DiskSpace& disk = table_.directory().disk();
+    if (!disk.budget().has_space_for_internal_topics())
+        co_return fail(ErrorCode::kNoSpace, disk.describe());
+    co_return co_await write_trial_file(kInternalTrialBytes);
+}
+
+// The free space that a file system reports does not reflect quotas.
+Task<Status> FullDisk::write_trial_file(std::size_t bytes) {
     if (outdated_ != nullptr && outdated_ == table_.image())
         co_return fail(ErrorCode::kNoSpace, "the metadata does not show the withdrawal yet");
     outdated_.reset();
-    SEALANE_CO_CHECK(co_await ports_.keep_reserve());
-    SEALANE_CO_TRY(
-        const auto file,
-        co_await world_.files().open(
-            config_.directory + std::string(kTrialFile), runtime::OpenMode::kCreate
-        )
-    );
-    // A quota is not in that number.
-    const BufferSlice bytes = BufferSlice::copy_of(std::string(kTrialBytes, '\0'));
-    co_return co_await file->write_at(0, BufferChain(bytes));
+    const std::string path = config_.directory + std::string(kTrialFile);
+    SEALANE_CO_TRY(auto file, co_await world_.files().open(path, runtime::OpenMode::kCreate));
+    const BufferSlice zeros = BufferSlice::copy_of(std::string(bytes, '\0'));
+    const Status written = co_await file->write_at(0, BufferChain(zeros));
+    file.reset();
+    const Status removed = co_await world_.files().remove(path);
+    co_return written ? removed : written;
 }
 
 }  // namespace sealane::broker

@@ -3,7 +3,8 @@
 // them too. They leave their in-sync sets at once (metadata's withdrawal()): a leader hands over,
 // and nobody waits for a follower that cannot write. From time to time the disk is tried; when
 // there is room, the replicas fetch again, and their leaders let them in when they have caught up.
-// A replica that is the last in its set stays, and tries with every append.
+// A replica that is the last in its set stays, and tries with every append. Replicas of internal
+// topics do all this only when their share of the disk's reserve is used up, and return first.
 
 #include "broker/replication/full_disk_pace.hpp"
 #include "broker/replication/partition_table.hpp"
@@ -34,7 +35,9 @@ class FullDisk {
     [[nodiscard]] kafka::AlterPartitionRequest withdrawals() const;
     [[nodiscard]] runtime::Task<void> leave(kafka::AlterPartitionRequest request);
     [[nodiscard]] runtime::Task<void> try_disk();
-    [[nodiscard]] runtime::Task<Status> write_something();
+    [[nodiscard]] runtime::Task<Status> check_space_for_records();
+    [[nodiscard]] runtime::Task<Status> check_space_for_internal_topics();
+    [[nodiscard]] runtime::Task<Status> write_trial_file(std::size_t bytes);
 
     runtime::World& world_;
     PartitionTable& table_;

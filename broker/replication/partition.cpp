@@ -20,6 +20,7 @@ LeaderTerms terms_of(PartitionState state) {
     terms.counted_replicas = static_cast<std::int32_t>(effective_min_isr(state, INT32_MAX));
     terms.replicas = std::move(state.replicas);
     terms.isr = std::move(state.isr);
+    terms.elr = std::move(state.elr);
     terms.recovering = state.recovering;
     return terms;
 }
@@ -42,6 +43,7 @@ Partition::Partition(
       log_(&log),
       id_(log.topic_partition()),
       topic_id_(log.topic_id()),
+      reserve_access_(reserve_access_of(id_.topic)),
       states_(std::move(states)),
       leadership_(context.self),
       high_watermark_(std::clamp(high_watermark, log.log_start_offset(), log.end_offset())),
@@ -66,7 +68,7 @@ Task<Status> Partition::lead(PartitionState state, LogEpochs epochs) {
     const bool leads_on = role_ == ReplicaRole::kLeader;
     const LeaderEpoch epoch = state.leader_epoch;
     if (leads_on && epoch == leadership_.epoch()) {
-        if (state.partition_epoch <= leadership_.partition_epoch()) co_return Status{};
+        if (state.partition_epoch < leadership_.partition_epoch()) co_return Status{};
         leadership_.adopt(context_.world.now(), terms_of(std::move(state)));
         advance();
         notify();
@@ -168,14 +170,14 @@ void Partition::appended() {
 
 Status Partition::check_appends() const {
     SEALANE_CHECK(check_leads());
-    if (context_.disk_full && leadership_.has_successor()) return not_leader(id_);
+    if (disk_full() && leadership_.has_successor()) return not_leader(id_);
     return {};
 }
 
 Error Partition::refusal(Error cause) {
     if (closed_) return not_leader(id_).error();
     const ErrorCode code = cause.code();
-    if (code == ErrorCode::kNoSpace) context_.note_full_disk();
+    if (code == ErrorCode::kNoSpace) context_.note_full_disk(reserve_access_);
     const bool disk = code == ErrorCode::kNoSpace || code == ErrorCode::kKafkaStorageError;
     if (!disk || !leads() || !leadership_.has_successor()) return cause;
     return not_leader(id_).error();
@@ -222,6 +224,12 @@ Status Partition::check_min_isr() const {
     );
 }
 
+Status Partition::check_min_isr_for_marker() const {
+    const Instant now = context_.world.now();
+    if (leadership_.commits_on_full_disks(now, min_isr(), context_.lag_max)) return {};
+    return check_min_isr();
+}
+
 Task<Status> Partition::wait_visible(
     Offset end, Instant deadline, std::optional<std::uint64_t> reign
 ) {
@@ -234,8 +242,8 @@ Task<Status> Partition::wait_visible(
                 refusal(Error(ErrorCode::kKafkaStorageError, log_->offline_cause()->to_string()))
             );
         }
-        // Below the minimum nothing is committed, and what is here may be when others join in time:
-        // whoever gave up now would write the same again.
+        // Below the minimum, the records may still be committed when followers return in time. A
+        // producer that gave up now would write them again.
         const bool told = co_await changed_.wait_until(deadline);
         if (!told && leads() && reign_ == mine && high_watermark_ < end) {
             co_return fail(

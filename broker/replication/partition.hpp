@@ -71,16 +71,22 @@ struct ReplicaContext {
     runtime::Event isr_wanted;  // a leader has a follower to let in
     runtime::Event damaged;     // a log was found damaged or went offline
     runtime::Event lacks_room;  // something did not fit on the disk
-    // Since then, until FullDisk has found room again. Meanwhile replicas do not fetch, so that
-    // nobody lets them into an in-sync set, and a leader with other members in sync refuses appends
-    // with kNotLeaderOrFollower: it is about to hand over, and of the requests that a producer has
-    // on their way all have to go to the next leader, not just those that did not fit.
+    // Since then, until FullDisk has found room again. Meanwhile replicas do not fetch, or
+    // only so that no leader lets them into the ISR, and a leader with other members in sync
+    // refuses appends with kNotLeaderOrFollower: it is about to hand over, and of the requests that
+    // a producer has on their way all have to go to the next leader, not just those that did not
+    // fit.
     bool disk_full = false;
+    // The same for internal topics, which continue in the disk's reserve until then. Implies
+    // disk_full.
+    bool reserve_used_up = false;
     // Counts whatever may end a replica's fetching without its fetcher having a hand in it: another
     // role, damage, a full disk.
     std::uint64_t upsets = 0;
-    void note_full_disk() {
+    // `refused` is the access to the reserve that was not enough.
+    void note_full_disk(ReserveAccess refused) {
         disk_full = true;
+        reserve_used_up = reserve_used_up || refused >= ReserveAccess::kHalf;
         ++upsets;
         lacks_room.notify_all();
     }
@@ -176,6 +182,8 @@ class Partition final : public LogListener {
     }
     // kNotEnoughReplicas: the in-sync set is below its minimum, so acks=all is refused at once.
     [[nodiscard]] Status check_min_isr() const;
+    // The same for a transaction marker, which followers with full disks still copy.
+    [[nodiscard]] Status check_min_isr_for_marker() const;
     // Success when the high watermark has reached `end` in this reign: kRequestTimedOut (also when
     // the in-sync set fell below its minimum and stayed there), kNotLeaderOrFollower (closed, or
     // the reign has ended), kKafkaStorageError (offline).
@@ -218,7 +226,7 @@ class Partition final : public LogListener {
     [[nodiscard]] FollowerLog follower_log() const;  // as far as it is trusted
     [[nodiscard]] FollowerLog whole_log() const;
     [[nodiscard]] runtime::Task<Result<AppendOutcome>> append_fetched(
-        BufferSlice batches, LeaderEpoch epoch
+        BufferSlice batches, LeaderEpoch epoch, ReserveAccess access = ReserveAccess::kNone
     );
     // After an unclean stop the end of the log is compared with the leader's before it counts: it
     // is fetched again from PartitionLog::trusted_end() on, and cut where it differs.
@@ -240,7 +248,11 @@ class Partition final : public LogListener {
     // Set when a read or a replay found damage below the durable end.
     [[nodiscard]] const std::optional<Error>& damage() const { return damage_; }
     void note_damage(const Error& cause);
-    [[nodiscard]] bool disk_full() const { return context_.disk_full; }
+    // Whether the disk is full for this replica's topic.
+    [[nodiscard]] bool disk_full() const {
+        return reserve_access_ == ReserveAccess::kNone ? context_.disk_full
+                                                       : context_.reserve_used_up;
+    }
 
     // Told (by Event::notify_all) whenever the high watermark, the log start or the state changes.
     void watch(runtime::Event& event) { watchers_.push_back(&event); }
@@ -275,6 +287,7 @@ class Partition final : public LogListener {
     PartitionLog* log_;
     TopicPartition id_;
     Uuid topic_id_;
+    ReserveAccess reserve_access_;
     std::unique_ptr<PartitionStates> states_;
     TopicConfig config_;
     ReplicaRole role_ = ReplicaRole::kNone;

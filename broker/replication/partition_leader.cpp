@@ -4,6 +4,7 @@
 #include "common/base/mutants.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::broker {
 
@@ -23,7 +24,7 @@ void PartitionLeader::begin(Instant now, const LeaderTerms& terms, Offset log_en
     SEALANE_ASSERT(terms.epoch > epoch_);
     epoch_ = terms.epoch;
     partition_epoch_ = -1;
-    epoch_start_ = log_end;
+    epoch_start_ = earlier_commits_end_ = log_end;
     followers_.clear();
     open_.reset();
     adopt(now, terms);
@@ -31,7 +32,12 @@ void PartitionLeader::begin(Instant now, const LeaderTerms& terms, Offset log_en
 
 void PartitionLeader::adopt(Instant now, const LeaderTerms& terms) {
     SEALANE_ASSERT(terms.epoch == epoch_);
-    if (terms.partition_epoch <= partition_epoch_) return;
+    if (terms.partition_epoch < partition_epoch_) return;
+    if (terms.partition_epoch > partition_epoch_) take_replicas(now, terms);
+    for (Follower& follower : followers_) follower.in_elr = contains(terms.elr, follower.id);
+}
+
+void PartitionLeader::take_replicas(Instant now, const LeaderTerms& terms) {
     std::vector<Follower> next;
     for (const BrokerId id : terms.replicas) {
         if (id == self_) continue;
@@ -61,7 +67,10 @@ void PartitionLeader::commit(const std::vector<BrokerId>& isr, std::int32_t part
         const bool stays = contains(isr, follower.id);
         // Whoever was put out, a dead broker mostly, holds the high watermark back no longer; if
         // it lives, its next fetch says so.
-        if (follower.insync && !stays) follower.eligible = false;
+        if (follower.insync && !stays) {
+            follower.eligible = false;
+            follower.in_elr = true;
+        }
         follower.insync = stays;
     }
 }
@@ -90,12 +99,26 @@ bool PartitionLeader::on_fetch(Instant now, const FollowerFetch& fetch, Offset l
     follower->log_end = fetch.offset;
     follower->log_start = fetch.log_start;
     follower->broker_epoch = std::max(follower->broker_epoch, fetch.broker_epoch);
-    follower->eligible = fetch.eligible;
+    follower->eligible = fetch.eligible && !fetch.disk_full;
+    follower->disk_full = fetch.eligible && fetch.disk_full;
+    if (follower->disk_full) bound_earlier_commits(*follower);
     return true;
+}
+
+// A full follower may never reach the start of the epoch. But each replica in the ELR has all that
+// was committed, and without an ELR the longest log of all followers has.
+void PartitionLeader::bound_earlier_commits(const Follower& full) {
+    Offset bound = full.log_end;
+    if (!full.in_elr) {
+        if (!std::ranges::all_of(followers_, &Follower::disk_full)) return;
+        bound = std::ranges::max(followers_, {}, &Follower::log_end).log_end;
+    }
+    earlier_commits_end_ = std::min(earlier_commits_end_, bound);
 }
 
 void PartitionLeader::on_cut(Offset log_end) {
     epoch_start_ = std::min(epoch_start_, log_end);
+    earlier_commits_end_ = std::min(earlier_commits_end_, log_end);
     for (Follower& follower : followers_) {
         follower.goal = std::min(follower.goal, log_end);
         // What they hold beyond the cut is no longer ours: they have to say what they have now.
@@ -107,13 +130,43 @@ bool PartitionLeader::in_maximal(const Follower& follower) const {
     return follower.insync || (open_ && contains(open_->isr, follower.id));
 }
 
+// The controller adds to the ELR only from the ISR, and to the ISR only what this leader proposes.
+// So no replica other than these can be elected without an unclean election.
+Offset PartitionLeader::held_below_min_isr(Offset reached, std::int32_t min_insync) const {
+    Offset least = reached;
+    std::int32_t lacking = effective_min_isr(min_insync) - 1;
+    std::vector<Offset> others;
+    for (const Follower& follower : followers_) {
+        const bool counts = follower.insync || follower.in_elr;
+        if (counts || in_maximal(follower)) least = std::min(least, follower.log_end);
+        if (counts) --lacking;
+        if (!counts && follower.disk_full) others.push_back(follower.log_end);
+    }
+    if (lacking <= 0) return least;
+    if (std::cmp_less(others.size(), lacking)) return kNoOffset;
+    std::ranges::sort(others, std::ranges::greater{});
+    return std::min(least, others[static_cast<std::size_t>(lacking - 1)]);
+}
+
+bool PartitionLeader::commits_on_full_disks(Instant now, std::int32_t min_insync, Duration lag_max)
+    const {
+    std::int32_t holders = 1;
+    for (const Follower& follower : followers_) {
+        const bool copies =
+            follower.insync || (follower.disk_full && now - follower.fetched <= lag_max);
+        if (follower.in_elr && !copies) return false;
+        if (copies) ++holders;
+    }
+    return holders >= effective_min_isr(min_insync);
+}
+
 Offset PartitionLeader::high_watermark(
     Instant now, Position position, std::int32_t min_insync, Duration lag_max
 ) const {
     Offset least = position.reached;
     if (followers_.empty()) return std::max(position.high_watermark, least);
     if (under_min_isr(min_insync) && !SEALANE_MUTANT("high-watermark-below-min-isr"))
-        return position.high_watermark;
+        return std::max(position.high_watermark, held_below_min_isr(least, min_insync));
     for (const Follower& follower : followers_) {
         // Others that keep up are about to be let in; without waiting for them the high watermark
         // could run away from a follower for ever.

@@ -11,7 +11,9 @@
 //
 // A  The high watermark is at most the smallest log end of the maximal in-sync set: committed
 //    members and members of a proposal that may already be committed.
-// B  It does not advance while the committed set is smaller than the effective minimum.
+// B  While the committed set is smaller than the effective minimum, it advances only to what every
+//    replica that can be elected without loss holds (the maximal set and the ELR), and what at
+//    least that minimum of replicas holds. Of other replicas, only those with a full disk count.
 // C  A follower that has not fetched in this leadership has no log end, so it holds A back.
 // D  At most one proposal is open.
 
@@ -32,6 +34,7 @@ struct LeaderTerms {
     std::int32_t partition_epoch = 0;
     std::vector<BrokerId> replicas;  // this node among them
     std::vector<BrokerId> isr;
+    std::vector<BrokerId> elr;
     // The replicas that min.insync.replicas is about: those that a reassignment adds do not count
     // yet (metadata's effective_min_isr). 0: all replicas.
     std::int32_t counted_replicas = 0;
@@ -44,7 +47,8 @@ struct FollowerFetch {
     std::int64_t broker_epoch = -1;  // of its registration; -1: it did not say
     Offset offset;                   // its log end, and everything below is as durable as asked for
     Offset log_start = kNoOffset;
-    bool eligible = false;  // registered with this epoch, not fenced, not shutting down
+    bool eligible = false;   // registered with this epoch, not fenced, not shutting down
+    bool disk_full = false;  // it reports its whole log, and must not join the ISR
 };
 
 struct IsrMember {
@@ -75,7 +79,8 @@ class PartitionLeader {
 
     // A leadership begins at `log_end`; whatever was known of followers is forgotten.
     void begin(Instant now, const LeaderTerms& terms, Offset log_end);
-    // The same leadership with a newer partition epoch; an older one is ignored.
+    // The same leadership with a newer partition epoch; an older one is ignored. The current one
+    // supplies the ELR, which the controller's responses lack.
     void adopt(Instant now, const LeaderTerms& terms);
 
     // False: not one of the replicas, or from an earlier registration of that broker.
@@ -107,6 +112,9 @@ class PartitionLeader {
     void on_unanswered();
 
     [[nodiscard]] bool under_min_isr(std::int32_t min_insync) const;
+    // Whether followers with full disks are fetching that can make up for a small ISR (B).
+    [[nodiscard]] bool commits_on_full_disks(Instant now, std::int32_t min_insync, Duration lag_max)
+        const;
     [[nodiscard]] std::int32_t effective_min_isr(std::int32_t min_insync) const;
     // The replicas that min.insync.replicas is about: without those that a reassignment adds.
     [[nodiscard]] std::int32_t counted_replicas() const { return counted_replicas_; }
@@ -116,8 +124,11 @@ class PartitionLeader {
     [[nodiscard]] std::vector<BrokerId> isr() const;       // committed, in assignment order
     [[nodiscard]] LeaderEpoch epoch() const { return epoch_; }
     [[nodiscard]] std::int32_t partition_epoch() const { return partition_epoch_; }
-    // Where the leadership began: latest-offset queries wait until the high watermark is there.
+    // Where the leadership began.
     [[nodiscard]] Offset epoch_start() const { return epoch_start_; }
+    // No earlier leader had a higher high watermark. Latest-offset queries wait until this one has
+    // reached it.
+    [[nodiscard]] Offset earlier_commits_end() const { return earlier_commits_end_; }
 
     // What is known of one replica other than this one.
     struct Follower {
@@ -131,7 +142,9 @@ class PartitionLeader {
         Offset goal = kNoOffset;
         Instant goal_set;
         bool insync = false;  // committed
+        bool in_elr = false;  // or removed from the ISR, and the metadata has not told yet
         bool eligible = false;
+        bool disk_full = false;
     };
     [[nodiscard]] const std::vector<Follower>& followers() const { return followers_; }
 
@@ -144,6 +157,8 @@ class PartitionLeader {
     };
     [[nodiscard]] Follower* find(BrokerId replica);
     [[nodiscard]] bool in_maximal(const Follower& follower) const;
+    [[nodiscard]] Offset held_below_min_isr(Offset reached, std::int32_t min_insync) const;
+    void bound_earlier_commits(const Follower& full);
     // Whether it lacks something that was here longer ago than `time`, as far as is known.
     [[nodiscard]] static bool is_behind(
         const Follower& follower, Instant now, Offset log_end, Duration time
@@ -151,6 +166,7 @@ class PartitionLeader {
     [[nodiscard]] bool can_join(
         const Follower& follower, Instant now, const Position& position, Duration lag_max
     ) const;
+    void take_replicas(Instant now, const LeaderTerms& terms);
     void commit(const std::vector<BrokerId>& isr, std::int32_t partition_epoch);
     [[nodiscard]] std::vector<IsrMember> shrunk(Instant now, Position position, Duration lag_max)
         const;
@@ -162,6 +178,7 @@ class PartitionLeader {
     LeaderEpoch epoch_ = kNoLeaderEpoch;
     std::int32_t partition_epoch_ = -1;
     Offset epoch_start_;
+    Offset earlier_commits_end_;
     std::int32_t counted_replicas_ = 1;
     bool recovering_ = false;
     std::vector<BrokerId> order_;  // of assignment

@@ -83,11 +83,14 @@ FetchPosition Partition::held_position() const {
     return next_fetch(log);
 }
 
-Task<Result<AppendOutcome>> Partition::append_fetched(BufferSlice batches, LeaderEpoch epoch) {
+Task<Result<AppendOutcome>> Partition::append_fetched(
+    BufferSlice batches, LeaderEpoch epoch, ReserveAccess access
+) {
     SEALANE_CO_CHECK(check_follows(epoch));
     // The leader's log may have holes: a mirror's source was compacted.
-    auto outcome = co_await log_->append_as_is(std::move(batches), OffsetGaps::kAllowed);
-    if (!outcome && outcome.error().code() == ErrorCode::kNoSpace) context_.note_full_disk();
+    auto outcome = co_await log_->append_as_is(std::move(batches), OffsetGaps::kAllowed, access);
+    if (!outcome && outcome.error().code() == ErrorCode::kNoSpace && !disk_full())
+        context_.note_full_disk(reserve_access_);
     if (!closed_) notify_end();
     co_return outcome;
 }

@@ -158,7 +158,7 @@ Task<Status> PartitionTable::apply(Change change) {
     if (done || closed_) co_return Status{};
     if (runtime::is_shortage(done.error())) {
         unfinished_.insert(change.id.topic);
-        context_.note_full_disk();
+        context_.note_full_disk(reserve_access_of(change.id.topic));
     }
     log_lines_.error(
         "replica not in its role",
@@ -330,7 +330,7 @@ Result<PartitionTable::Change> PartitionTable::change_here(const TopicPartition&
 Task<Status> PartitionTable::unload(PartitionPtr partition) {
     const Error cause = *partition->log().offline_cause();
     if (partition->leads() && partition->leadership().has_successor()) {
-        context_.note_full_disk();
+        context_.note_full_disk(reserve_access_of(partition->id().topic));
         co_return fail(cause);
     }
     tell(partition, ReplicaRole::kNone);

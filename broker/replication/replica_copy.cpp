@@ -124,6 +124,8 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
     const PartitionPtr partition = followed.partition;
     const LeaderEpoch epoch = followed.told.current_leader_epoch;
     const bool throttled = followed.throttled;
+    const bool from_reserve = followed.needed && partition->disk_full();
+    const auto access = from_reserve ? ReserveAccess::kQuarter : ReserveAccess::kNone;
     const std::size_t size = data.records ? data.records->size() : 0;
     if (size != 0 && partition->compares()) {
         SEALANE_CO_TRY(
@@ -133,7 +135,7 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
     if (data.records && !data.records->empty()) {
         SEALANE_CO_TRY(
             const AppendOutcome outcome,
-            co_await partition->append_fetched(data.records->joined(), epoch)
+            co_await partition->append_fetched(data.records->joined(), epoch, access)
         );
         if (outcome.kind == AppendOutcome::Kind::kUnexpectedPosition) {
             co_return fail(ErrorCode::kOutOfOrderSequenceNumber, "the log has moved meanwhile");
@@ -193,6 +195,8 @@ void ReplicaFetcher::settle(const Key& key, const Status& done) {
     }
     const ErrorCode code = done.error().code();
     if (code == ErrorCode::kFencedLeaderEpoch || code == ErrorCode::kNotLeaderOrFollower) return;
+    // A full disk is logged once for the whole broker.
+    if (code == ErrorCode::kNoSpace) return pause(*followed);
     log_.warning(
         "replica cannot be copied",
         {{"partition", followed->partition->id().to_string()},

@@ -84,6 +84,7 @@ void ReplicaFetcher::assign(std::vector<Assigned> partitions) {
         followed.partition = std::move(one.partition);
         followed.insync = one.insync;
         followed.throttled = one.throttled;
+        followed.needed = one.needed;
         next.emplace(key, std::move(followed));
     }
     std::erase_if(forgotten_, [&next](const auto& gone) { return next.contains(gone.first); });
@@ -124,19 +125,20 @@ Task<void> ReplicaFetcher::end_long_poll() {
 Task<void> ReplicaFetcher::run() {
     while (!tasks_.stopping()) {
         const Instant now = context_.world.now();
+        const bool full = context_.replicas.disk_full;
+        if (full && flights_.empty() && now >= ask_log_starts_at_) {
+            co_await follow_log_starts();
+            ask_log_starts_at_ = context_.world.now() + kLongestPause;
+            continue;
+        }
         if (!flights_.empty() || any_ready(Reading::kHeld)) {
             if (flights_.empty()) co_await bound_compared();
             if (!tasks_.stopping()) co_await round();
             continue;
         }
         if (followed_.empty()) forget_session();
-        if (context_.replicas.disk_full) {
-            co_await follow_log_starts();
-            if (context_.replicas.disk_full && !tasks_.stopping())
-                (void)co_await wake_.wait_until(context_.world.now() + kLongestPause);
-            continue;
-        }
-        (void)co_await wake_.wait_until(next_try(now));
+        const Instant next = next_try(now);
+        (void)co_await wake_.wait_until(full ? std::min(next, ask_log_starts_at_) : next);
     }
 }
 
@@ -154,7 +156,7 @@ bool ReplicaFetcher::ready(const Followed& followed, Instant now, Reading readin
         return false;
     }
     if (partition.log().offline_cause() || partition.damage()) return false;
-    if (partition.disk_full()) return false;
+    if (partition.disk_full() && (!followed.needed || reading == Reading::kOn)) return false;
     if (followed.throttled && now < throttled_until(now)) return false;
     if (reading == Reading::kOn && partition.compares()) return false;
     const bool settled = partition.reached() == partition.log_end() || reading == Reading::kOn ||
@@ -192,6 +194,8 @@ ReplicaFetcher::FetchPartition ReplicaFetcher::position_of(
     if (!followed.insync) {
         asked.partition_max_bytes = followed.throttled ? portions.throttled : portions.behind;
     }
+    // Comparing writes nothing, and the leader must not take its position for the log end.
+    if (partition.disk_full() && !partition.compares()) asked.partition_max_bytes = 0;
     return asked;
 }
 

@@ -12,6 +12,9 @@
 // A partition in trouble pauses alone. While some partitions catch up and others are in sync,
 // answers are kept small, so that acks=all on the latter does not wait for bulk.
 //
+// A replica whose disk is full fetches only if its leader needs it to commit (`needed`). It
+// asks for 0 bytes, which keeps it out of the ISR and brings at most one batch per response.
+//
 // A partition that is in sync and of which the session knows all rests: no fetch looks at it until
 // an answer names it, the assignment or the session changes, or something upsets the node.
 
@@ -56,6 +59,7 @@ class ReplicaFetcher {
         PartitionPtr partition;
         bool insync = false;
         bool throttled = false;  // out of sync, and bound by follower.replication.throttled.rate
+        bool needed = false;     // the leader cannot commit without it
     };
     ReplicaFetcher(const FetcherContext& context, BrokerId leader);
 
@@ -73,6 +77,7 @@ class ReplicaFetcher {
         PartitionPtr partition;
         bool insync = false;
         bool throttled = false;
+        bool needed = false;
         LeaderEpoch ended_epoch = kNoLeaderEpoch;  // the leader says that it is over
         // The leader's bounds are known, and this log does not go beyond: for comparing.
         LeaderEpoch bounded_epoch = kNoLeaderEpoch;
@@ -167,6 +172,7 @@ class ReplicaFetcher {
     bool reads_on_ = false;         // the answer being taken is of a fetch that read on
     bool lost_place_ = false;       // an answer was not taken whole: the session knows too much
     std::size_t unsynced_rounds_ = 0;
+    Instant ask_log_starts_at_;
     bool troubled_ = false;
     Duration pause_{};
     runtime::Event wake_;

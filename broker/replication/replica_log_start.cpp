@@ -1,5 +1,5 @@
-// How a follower frees space while its disk is full. It does not fetch then, so no response brings
-// it the leader's log start offset, and it asks for that offset instead.
+// How a follower frees space while its disk is full. It does not fetch then, or cannot append what
+// it fetches, so it asks for the leader's log start offset instead.
 
 #include "broker/replication/replica_fetcher.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
@@ -17,7 +17,7 @@ Task<void> ReplicaFetcher::follow_log_starts() {
     for (const auto& [key, followed] : followed_) {
         const Partition& partition = *followed.partition;
         if (followed.insync || partition.closed() || partition.log().offline_cause()) continue;
-        if (partition.log_start() == partition.log_end()) continue;
+        if (!partition.disk_full() || partition.log_start() == partition.log_end()) continue;
         if (requests.empty() || requests.back().size() == kPartitionsPerRequest)
             requests.emplace_back();
         requests.back().push_back({key, followed.partition, partition.leader_epoch()});
@@ -41,12 +41,15 @@ Task<Status> ReplicaFetcher::follow_log_start(Asked asked, Offset start) {
     // When all disks are full, the last records are never committed, and they keep their whole
     // segment on every replica. The leader then deletes up to its high watermark. A follower whose
     // remaining records are all uncommitted and expired drops them and fetches them again later.
+    // A replica that the leader counts on keeps them, because the leader may commit them meanwhile.
     if (start < partition.high_watermark() || start >= partition.log_end()) co_return Status{};
     SEALANE_CO_TRY(
         const Offset expired, co_await partition.log().expired_end(context_.world.wall())
     );
     if (partition.closed() || partition.leader_epoch() != asked.epoch) co_return Status{};
-    if (expired < partition.log_end()) co_return Status{};
+    const Followed* followed = find(asked.key);
+    if (followed == nullptr || followed->needed || expired < partition.log_end())
+        co_return Status{};
     co_return co_await step(asked.partition, {FollowerStep::Kind::kRestart, start});
 }
 

@@ -1,5 +1,6 @@
 #include "broker/replication/replication.hpp"
 
+#include "broker/metadata/replica_sets.hpp"
 #include "broker/replication/full_disk.hpp"
 #include "broker/replication/isr_proposals.hpp"
 #include "broker/replication/rebuilds.hpp"
@@ -12,6 +13,18 @@
 namespace sealane::broker {
 
 using runtime::Task;
+
+namespace {
+
+// Below min.insync.replicas, the leader commits only what the whole ELR holds. It counts other
+// replicas too if the ISR and the ELR together are fewer than that minimum.
+bool is_needed_to_commit(const PartitionState& state, const TopicConfig& config, BrokerId replica) {
+    const std::size_t minimum = effective_min_isr(state, config.min_insync_replicas);
+    if (state.isr.size() >= minimum || has(state.isr, replica)) return false;
+    return has(state.elr, replica) || state.isr.size() + state.elr.size() < minimum;
+}
+
+}  // namespace
 
 struct Replication::Parts {
     Parts(
@@ -104,13 +117,15 @@ void Replication::Parts::assign() {
         const auto topic = image->topic(partition->topic_id());
         const auto index = static_cast<std::size_t>(id.partition.value);
         bool insync = false;
+        bool needed = false;
         if (topic != nullptr && index < topic->partitions.size()) {
-            const auto& isr = topic->partitions[index].isr;
-            insync = std::ranges::find(isr, fetching.replicas.self) != isr.end();
+            const PartitionState& state = topic->partitions[index];
+            insync = has(state.isr, fetching.replicas.self);
+            needed = is_needed_to_commit(state, partition->config(), fetching.replicas.self);
         }
         const bool throttled = !insync && topic != nullptr && config.throttle_bytes > 0 &&
                                is_follower_throttled(*topic, id.partition, fetching.replicas.self);
-        by_leader[partition->leader()].push_back({partition, insync, throttled});
+        by_leader[partition->leader()].push_back({partition, insync, throttled, needed});
     }
     for (auto& [leader, partitions] : by_leader) {
         auto& fetcher = fetchers[leader];

@@ -135,11 +135,23 @@ class Judge {
             say(ClusterVerdict::kDegraded,
                 reported.message,
                 "close idle clients, or raise the limit (LimitNOFILE, ulimit -Hn)");
+        } else if (is_about_address(reported)) {
+            say(ClusterVerdict::kDegraded,
+                reported.message,
+                "check that broker's advertised address (advertised.listeners), DNS and firewalls");
         } else if (reported.kind == kind::kMemory) {
             say(ClusterVerdict::kDegraded, reported.message, "raise the memory limit");
         } else {
             say(ClusterVerdict::kDegraded, reported.message, "");  // from a newer broker
         }
+    }
+
+    [[nodiscard]] static bool is_about_address(const ReportedCondition& reported) {
+        return reported.kind == kafka::condition::kWrongAddress ||
+               reported.kind == kafka::condition::kUnreachableAddress;
+    }
+    [[nodiscard]] static bool misses_peer(const ClusterBroker& broker) {
+        return std::ranges::any_of(broker.conditions, is_about_address);
     }
 
     [[nodiscard]] static bool cannot_write(const ClusterBroker& broker) {
@@ -165,9 +177,14 @@ class Judge {
         std::vector<BrokerId> down;
         std::vector<BrokerId> blocked;
         std::vector<BrokerId> behind;
+        std::vector<BrokerId> isolated;
+        const bool bad_address = std::ranges::any_of(state_.brokers, misses_peer);
         for (const BrokerId id : missing) {
             const ClusterBroker* broker = state_.broker(id);
-            if (broker == nullptr || broker->fenced || !broker->unreachable.empty()) {
+            const bool runs = broker != nullptr && !broker->fenced;
+            if (runs && bad_address && (misses_peer(*broker) || !broker->unreachable.empty())) {
+                isolated.push_back(id);
+            } else if (!runs || !broker->unreachable.empty()) {
                 down.push_back(id);
             } else {
                 (cannot_write(*broker) ? blocked : behind).push_back(id);
@@ -181,6 +198,7 @@ class Judge {
         };
         add("start ", down, "");
         add("fix the storage of running ", blocked, "");
+        add("fix the advertised address that isolates running ", isolated, "");
         add("wait for running ", behind, " to catch up");
         return advice + "see: " + command("brokers");
     }
@@ -274,7 +292,7 @@ class Judge {
                     "broker",
                     "broker " + id + " at " + broker.address +
                         " does not answer: " + broker.unreachable,
-                    "check that it runs, and that this machine can reach its address"
+                    "check that it runs, and that this machine can reach its advertised address"
                 );
             }
             if (!broker.fenced) continue;

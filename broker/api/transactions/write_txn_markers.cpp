@@ -117,7 +117,7 @@ class MarkerCall {
         // What was decided before another cluster took the topic over ends all the same, until
         // this one follows: then the marker would stand where the source has something else.
         if (broker.is_replica(id.topic)) co_return check_ended(*partition, end.producer);
-        SEALANE_CO_CHECK(partition->check_min_isr());
+        SEALANE_CO_CHECK(partition->check_min_isr_for_marker());
         waiting.reign = partition->reign();
         waiting.partition = partition;
         // A fenced log ends once no transaction is open in it, and the new primary continues at

@@ -14,5 +14,8 @@ inline constexpr std::string_view kMetadataFailed = "metadata-failed";
 inline constexpr std::string_view kFileDescriptors = "file-descriptors";
 inline constexpr std::string_view kMemory = "memory";
 inline constexpr std::string_view kFutureTimestamp = "future-timestamp";
+// These two are about the advertised address of another broker.
+inline constexpr std::string_view kWrongAddress = "wrong-address";
+inline constexpr std::string_view kUnreachableAddress = "unreachable-address";
 
 }  // namespace sealane::kafka::condition

@@ -23,6 +23,7 @@ TEST(DiskBudget, SizesTheReserveByTheDiskUnlessItIsSet) {
 
 TEST(DiskBudget, KeepsTheReserveForInternalTopicsAndMetadata) {
     DiskBudget budget(-1);
+    budget.observe(Instant(), disk_with(kGibibyte));
     budget.observe(Instant(), disk_with(258 * kMebibyte));
     EXPECT_TRUE(budget.take_allowance(kMebibyte));
     EXPECT_FALSE(budget.take_allowance(1));
@@ -32,6 +33,38 @@ TEST(DiskBudget, KeepsTheReserveForInternalTopicsAndMetadata) {
     EXPECT_TRUE(budget.admit(100 * kMebibyte, ReserveAccess::kHalf));
     EXPECT_FALSE(budget.admit(100 * kMebibyte, ReserveAccess::kHalf));
     EXPECT_TRUE(budget.admit(100 * kMebibyte, ReserveAccess::kAll));
+}
+
+TEST(DiskBudget, FullFollowersGetAQuarterOfTheReserve) {
+    DiskBudget budget(-1);
+    budget.observe(Instant(), disk_with(256 * kMebibyte));
+    EXPECT_TRUE(budget.admit(64 * kMebibyte, ReserveAccess::kQuarter));
+    EXPECT_FALSE(budget.admit(1, ReserveAccess::kQuarter));
+    EXPECT_TRUE(budget.has_space_for_internal_topics());
+}
+
+TEST(DiskBudget, InternalTopicsGetOneMebibyteWhenAnotherProgramTookTheReserve) {
+    DiskBudget budget(-1);
+    budget.observe(Instant(), disk_with(200'000));
+    EXPECT_FALSE(budget.has_space_for_internal_topics());
+    budget.observe(Instant(), disk_with(10 * kMebibyte));
+    EXPECT_TRUE(budget.admit(kMebibyte, ReserveAccess::kHalf));
+    EXPECT_FALSE(budget.admit(1, ReserveAccess::kHalf));
+    EXPECT_FALSE(budget.has_space_for_internal_topics());
+}
+
+TEST(DiskBudget, AUsersTopicGetsNoReserveByItsName) {
+    EXPECT_EQ(reserve_access_of("__transaction_state"), ReserveAccess::kHalf);
+    EXPECT_EQ(reserve_access_of("__debezium-heartbeat"), ReserveAccess::kNone);
+}
+
+TEST(DiskBudget, TheFirstObservationNeedsTheMargin) {
+    DiskBudget bytes(-1);
+    bytes.observe(Instant(), disk_with(263 * kMebibyte));
+    EXPECT_EQ(bytes.state(), DiskState::kFull);
+    DiskBudget inodes(-1);
+    inodes.observe(Instant(), {.total_inodes = 1600, .free_inodes = 150});
+    EXPECT_EQ(inodes.state(), DiskState::kOutOfInodes);
 }
 
 TEST(DiskBudget, AFullDiskResumesOnlyWithAMargin) {

@@ -1,6 +1,11 @@
 // Three real brokers in virtual time whose disks are full for a while: who leads, who is in sync,
 // and what producers are told.
 
+#include "common/client/committed_offsets.hpp"
+#include "common/client/group_consumer.hpp"
+#include "common/client/list_offsets.hpp"
+#include "common/client/transactional_producer.hpp"
+#include "common/kafka/messages/offsets.hpp"
 #include "tests/unit/broker/replication/one_topic_cluster.hpp"
 
 namespace sealane::broker {
@@ -115,9 +120,12 @@ class SmallDisks : public OneTopicCluster {
     static constexpr std::uint64_t kCapacity = 16U << 20U;
     static constexpr std::size_t kValueBytes = 400'000;
 
+    SmallDisks() { configs_.clear(); }
     void fill_with_records(std::int16_t replication) {
-        configs_.clear();
         create_topic(replication);
+        write_until_refused();
+    }
+    void write_until_refused() {
         for (const auto& node : nodes_) node->disk.faults.capacity = kCapacity;
         simulator_.run_for(2s);
         for (int refused = 0; refused < 5;) {
@@ -151,7 +159,6 @@ TEST_F(SmallDisks, LowerRetentionFreesAllThreeDisks) {
 
 // The leader alone holds a record that is never committed, in the segment that holds all others.
 TEST_F(SmallDisks, LowerRetentionFreesDisksWhoseLastRecordsAreUncommitted) {
-    configs_.clear();
     create_topic();
     const std::size_t at = leader();
     for (int i = 0; i < 30; ++i) ASSERT_EQ(produce(at, kValueBytes), ErrorCode::kNone);
@@ -160,7 +167,7 @@ TEST_F(SmallDisks, LowerRetentionFreesDisksWhoseLastRecordsAreUncommitted) {
     fill(first);
     ASSERT_TRUE(run_until([&] { return in_sync() == 2; }));
     fill(second);
-    ASSERT_NE(produce(at, kValueBytes, 1000), ErrorCode::kNone);
+    ASSERT_NE(produce(at, 2 * kValueBytes, 1000), ErrorCode::kNone);
     fill(at);
     ASSERT_TRUE(run_until([&] { return replica(at)->is_stalled(); }));
     set_topic_config("retention.ms", "1000");
@@ -169,7 +176,6 @@ TEST_F(SmallDisks, LowerRetentionFreesDisksWhoseLastRecordsAreUncommitted) {
 }
 
 TEST_F(SmallDisks, DeletingRecordsFreesAFullFollower) {
-    configs_.clear();
     create_topic();
     const std::size_t at = leader();
     for (int i = 0; i < 30; ++i) ASSERT_EQ(produce(at, kValueBytes), ErrorCode::kNone);
@@ -199,6 +205,241 @@ TEST_F(SmallDisks, ABrokerStartsOnAFullDiskAndDeletesATopic) {
         return admin.delete_topic(kTopic, deadline);
     });
     EXPECT_TRUE(run_until([&] { return all_freed() && all_ready(); }, 20s));
+}
+
+TEST_F(SmallDisks, ARestartedBrokerKnowsThatItsDiskIsFull) {
+    fill_with_records(1);
+    const std::size_t at = leader();
+    stop(at);
+    start(at);
+    wait_serving(at);
+    EXPECT_EQ(conditions(at), "disk-full");
+    ASSERT_TRUE(run_until([&] { return leader() == at; }));
+    EXPECT_EQ(produce(at), ErrorCode::kKafkaStorageError);
+}
+
+// What consumers can do while all three disks are full.
+class AllDisksFull : public SmallDisks {
+ protected:
+    static constexpr std::int64_t kRecords = 31;
+
+    // The records are too young for a checkpoint of their high watermark.
+    void write_and_let_another_program_fill() {
+        create_topic();
+        const std::size_t at = leader();
+        for (int i = 1; i < kRecords; ++i) ASSERT_EQ(produce(at, kValueBytes), ErrorCode::kNone);
+        for (std::size_t i = 0; i < 3; ++i) fill(i);
+    }
+    void kill_and_start_all() {
+        for (std::size_t i = 0; i < 3; ++i) kill(i);
+        for (std::size_t i = 0; i < 3; ++i) start(i);
+        for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
+    }
+    void with_client(const std::function<runtime::Task<Status>(client::ClusterClient&)>& body) {
+        run([&]() -> runtime::Task<void> {
+            client::ClusterClient cluster(client_world_, client_options());
+            const Status done = co_await body(cluster);
+            EXPECT_TRUE(done) << (done ? "" : done.error().to_string());
+            co_await cluster.stop();
+        });
+    }
+    Instant soon() { return client_world_.now() + 30s; }
+    Offset latest_offset() {
+        Offset latest = kNoOffset;
+        with_client([&](client::ClusterClient& cluster) -> runtime::Task<Status> {
+            SEALANE_CO_TRY(
+                const auto listed,
+                co_await client::list_offset(cluster, orders_, client::StartAt::latest(), soon())
+            );
+            latest = listed.offset;
+            co_return Status{};
+        });
+        return latest;
+    }
+    runtime::Task<Status> read_and_commit(client::GroupConsumer& consumer, Offset end) {
+        const Instant deadline = soon();
+        for (Offset next(0); next < end;) {
+            if (client_world_.now() >= deadline) co_return fail(ErrorCode::kDeadlineExceeded);
+            SEALANE_CO_TRY(const auto records, co_await consumer.poll(deadline));
+            next = next + static_cast<std::int64_t>(records.size());
+        }
+        co_return co_await consumer.commit(deadline);
+    }
+    void expect_group_reads(const std::string& group, Offset end) {
+        with_client([&](client::ClusterClient& cluster) -> runtime::Task<Status> {
+            client::GroupOptions options;
+            options.group_id = group;
+            options.topics = {kTopic};
+            client::GroupConsumer consumer(cluster, options);
+            const Status read = co_await read_and_commit(consumer, end);
+            co_await consumer.stop();
+            SEALANE_CO_CHECK(read);
+            SEALANE_CO_TRY(
+                auto committed,
+                co_await client::fetch_committed(cluster, group, std::nullopt, soon())
+            );
+            EXPECT_EQ(committed[orders_].offset, end);
+            co_return Status{};
+        });
+    }
+    void expect_retention_frees_all() {
+        set_topic_config("retention.ms", "1000");
+        ASSERT_TRUE(run_until([&] { return all_freed() && in_sync() == 3 && all_ready(); }, 60s));
+        EXPECT_EQ(produce(leader()), ErrorCode::kNone);
+    }
+
+    const TopicPartition orders_{kTopic, PartitionId(0)};
+};
+
+TEST_F(AllDisksFull, AcknowledgedRecordsAreReadableAfterAllBrokersWereKilled) {
+    write_and_let_another_program_fill();
+    ASSERT_TRUE(run_until([&] { return in_sync() == 1; }));
+    kill_and_start_all();
+    EXPECT_EQ(latest_offset(), Offset(kRecords));
+    expect_group_reads("billing", Offset(kRecords));
+    EXPECT_EQ(in_sync(), 1U) << "a full follower does not join";
+    expect_retention_frees_all();
+}
+
+// A crash removes such replicas from the ELR.
+TEST_F(AllDisksFull, SoAreThoseOfATopicThatIsNotSynced) {
+    configs_ = {{"sealane.flush", "os"}};
+    write_and_let_another_program_fill();
+    ASSERT_TRUE(run_until([&] { return in_sync() == 1; }));
+    for (std::size_t i = 0; i < 3; ++i) {
+        // The page cache outlives the process.
+        nodes_[i]->tasks->spawn([this, i]() -> runtime::Task<void> {
+            EXPECT_TRUE(co_await replica(i)->log().sync());
+        });
+    }
+    simulator_.run_for(100ms);
+    kill_and_start_all();
+    EXPECT_EQ(latest_offset(), Offset(kRecords));
+    expect_retention_frees_all();
+}
+
+// No follower has space for the leader's last record, so the start of its epoch is out of reach.
+TEST_F(AllDisksFull, TheLatestOffsetIsKnownBelowAnUncommittedRecord) {
+    create_topic();
+    const std::size_t at = leader();
+    for (int i = 1; i < kRecords; ++i) ASSERT_EQ(produce(at, kValueBytes), ErrorCode::kNone);
+    fill((at + 1) % 3);
+    ASSERT_TRUE(run_until([&] { return in_sync() == 2; }));
+    fill((at + 2) % 3);
+    ASSERT_NE(produce(at, 2 * kValueBytes, 1000), ErrorCode::kNone);
+    fill(at);
+    for (std::size_t i = 0; i < 3; ++i) kill(i);
+    start(at);
+    start((at + 1) % 3);
+    ASSERT_TRUE(run_until([&] { return replica(at) != nullptr && replica(at)->leads(); }));
+    start((at + 2) % 3);
+    EXPECT_EQ(latest_offset(), Offset(kRecords));
+    EXPECT_EQ(replica(at)->log_end(), Offset(kRecords + 1));
+    expect_retention_frees_all();
+}
+
+TEST_F(AllDisksFull, GroupsJoinReadAndCommitWhileProducersAreRefused) {
+    fill_with_records(3);
+    for (std::size_t i = 0; i < 3; ++i) fill(i, kCapacity / 16 - 100'000);
+    simulator_.run_for(3s);
+    const Offset end = latest_offset();
+    EXPECT_GT(end, Offset(kRecords));
+    expect_group_reads("billing", end);
+    kill_and_start_all();
+    expect_group_reads("audit", end);
+    EXPECT_NE(produce(leader()), ErrorCode::kNone);
+}
+
+TEST_F(AllDisksFull, CommitsStopWithinTheReserveAndResumeWhenThereIsSpace) {
+    make(3);
+    for (std::size_t i = 0; i < 3; ++i) {
+        nodes_[i]->config.disk_reserve_bytes = 4 << 20;
+        start(i);
+    }
+    for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
+    fill_with_records(3);
+    int commits = 0;
+    with_client([&](client::ClusterClient& cluster) -> runtime::Task<Status> {
+        std::map<TopicPartition, client::CommittedOffset> offsets;
+        offsets[orders_] = {Offset(1), kNoLeaderEpoch, std::string(4000, 'm')};
+        while (commits < 2000 &&
+               co_await client::commit_offsets(cluster, "busy", offsets, {}, soon()))
+            ++commits;
+        co_return Status{};
+    });
+    EXPECT_GT(commits, 400);
+    for (std::size_t i = 0; i < 3; ++i) EXPECT_LT(used(i), kCapacity - (2U << 20U) + 100'000);
+    for (std::size_t i = 0; i < 3; ++i) fill(i, 3U << 20U);
+    expect_group_reads("billing", latest_offset());
+    EXPECT_NE(produce(leader()), ErrorCode::kNone);
+}
+
+TEST_F(AllDisksFull, AnAbandonedTransactionIsAbortedAndHidesNoRecords) {
+    create_topic();
+    with_client([&](client::ClusterClient& cluster) -> runtime::Task<Status> {
+        client::TransactionalProducer producer(cluster, "payments", 60s);
+        SEALANE_CO_CHECK(co_await producer.begin_anew(soon()));
+        kafka::RecordBatchBuilder builder({});
+        EXPECT_TRUE(builder.add(kafka::text_record("k", "v", client_world_.wall())));
+        std::vector<client::TransactionalProducer::Batches> parts(1);
+        parts[0] = {orders_, {std::move(builder).build()->bytes()}};
+        SEALANE_CO_CHECK(co_await producer.write(std::move(parts), soon()));
+        co_return Status{};
+    });
+    write_until_refused();
+    for (std::size_t i = 0; i < 3; ++i) fill(i, kCapacity / 16 - 10'000);
+    simulator_.run_for(3s);
+    const PartitionPtr led = replica(leader());
+    ASSERT_TRUE(led->is_under_min_isr());
+    ASSERT_EQ(led->last_stable(), Offset(1));
+    EXPECT_TRUE(run_until([&] { return led->last_stable() == led->log_end(); }, 90s));
+    EXPECT_TRUE(led->is_under_min_isr());
+}
+
+// The coordinator hands over, but cannot store the metadata that says so.
+TEST_F(AllDisksFull, ACoordinatorOnAReadOnlyDiskReturnsNoOutdatedOffsets) {
+    create_topic();
+    const auto commit = [&](const std::string& group, std::int64_t offset) {
+        with_client([&](client::ClusterClient& cluster) {
+            return client::commit_offsets(
+                cluster, group, {{orders_, {Offset(offset), kNoLeaderEpoch, ""}}}, {}, soon()
+            );
+        });
+    };
+    // Empty if the broker returns an error.
+    const auto committed_at = [&](std::size_t index, const std::string& group) {
+        std::optional<Offset> found;
+        run([&]() -> runtime::Task<void> {
+            kafka::OffsetFetchRequest request;
+            auto& asked = request.groups.emplace_back();
+            asked.group_id = group;
+            asked.topics.reset();
+            const auto response = co_await peers_.send_to(
+                {host(index), kPort, ""}, PeerLane::kBroker, std::move(request), soon()
+            );
+            EXPECT_TRUE(response);
+            if (!response || response->groups.at(0).error_code != ErrorCode::kNone) co_return;
+            found = response->groups.at(0).topics.at(0).partitions.at(0).committed_offset;
+        });
+        return found;
+    };
+    const std::size_t stale = (controller() + 1) % 3;
+    std::string group;
+    do {
+        group += "g";
+        ASSERT_LT(group.size(), 30U);
+        commit(group, 0);
+    } while (!committed_at(stale, group));
+    nodes_[stale]->disk.faults.read_only = true;
+    simulator_.run_for(2s);
+    EXPECT_EQ(committed_at(stale, group), std::nullopt);
+    commit(group, 1);
+    EXPECT_EQ(committed_at(stale, group), std::nullopt);
+    nodes_[stale]->disk.faults.read_only = false;
+    for (int i = 0; i < 200; ++i) {
+        ASSERT_NE(committed_at(stale, group), Offset(0));
+        simulator_.run_for(50ms);
+    }
 }
 
 }  // namespace

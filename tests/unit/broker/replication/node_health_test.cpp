@@ -132,5 +132,103 @@ TEST_F(NodeHealthTest, AFutureTimestampThatHoldsBackRetentionIsReported) {
     EXPECT_EQ(conditions(at), "");
 }
 
+class AdvertisedAddresses : public NodeHealthTest {
+ protected:
+    void advertise(std::size_t index, const std::string& name) {
+        nodes_[index]->config.listeners[0].advertised = runtime::Endpoint{name, kPort, ""};
+    }
+    void restart_advertising(std::size_t index, const std::string& name) {
+        stop(index);
+        advertise(index, name);
+        start(index);
+        wait_serving(index);
+    }
+    std::string complaint(std::size_t index) {
+        const Status reached = health(index).check_address();
+        return reached ? "" : reached.error().detail();
+    }
+    static std::string pod(std::size_t index) { return "pod" + std::to_string(index + 1); }
+    // As a DNS server that follows the brokers' readiness, and looks at it at this interval.
+    void publish_ready_brokers(Duration interval, Duration total) {
+        auto& listeners = network_.listeners();
+        for (const Instant end = simulator_.now() + total; simulator_.now() < end;) {
+            for (std::size_t i = 0; i < 3; ++i) {
+                const std::string port = ":" + std::to_string(kPort);
+                listeners.erase(pod(i) + port);
+                if (health(i).is_ready()) listeners[pod(i) + port] = listeners.at(host(i) + port);
+            }
+            simulator_.run_for(interval);
+        }
+    }
+    void start_from_cold_as_pods() {
+        start_all(3);
+        administer([](client::Admin& admin, Instant deadline) {
+            client::NewTopic topic;
+            topic.name = kTopic;
+            topic.partitions = 3;
+            topic.configs = {{"min.insync.replicas", "1"}};
+            return admin.create_topic(topic, deadline);
+        });
+        simulator_.run_for(2s);
+        for (std::size_t i = 0; i < 3; ++i) advertise(i, pod(i));
+        for (std::size_t i = 0; i < 3; ++i) kill(i);
+        for (std::size_t i = 0; i < 3; ++i) start(i);
+        for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
+    }
+    bool all_in_sync() {
+        return std::ranges::all_of(std::array{0, 1, 2}, [&](std::int32_t partition) {
+            return state(0, kTopic, partition)->isr.size() == 3;
+        });
+    }
+};
+
+TEST_F(AdvertisedAddresses, TheAddressOfAnotherBrokerFailsReadinessAtOnce) {
+    create_topic();
+    restart_advertising(2, host(0));
+    ASSERT_TRUE(run_until([&] { return !complaint(2).empty(); }, 2s));
+    EXPECT_THAT(
+        complaint(2), HasSubstr("broker 3 at its advertised address b1:9092: another node")
+    );
+    EXPECT_FALSE(run_until([&] { return health(2).is_ready(); }, 6min));
+    EXPECT_EQ(conditions(1), "wrong-address");
+    restart_advertising(2, host(2));
+    EXPECT_TRUE(run_until([&] { return all_ready() && conditions(1).empty(); }, 5s));
+}
+
+TEST_F(AdvertisedAddresses, LocalhostEverywhereFailsEveryBroker) {
+    make(3);
+    for (std::size_t i = 0; i < 3; ++i) advertise(i, "localhost");
+    for (std::size_t i = 0; i < 3; ++i) start(i);
+    for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
+    simulator_.run_for(2s);
+    for (std::size_t i = 0; i < 3; ++i) EXPECT_THAT(complaint(i), HasSubstr("no other broker"));
+}
+
+TEST_F(AdvertisedAddresses, AnUnreachableAddressFailsReadinessAfterItsWindow) {
+    create_topic();
+    restart_advertising(2, "typo");
+    simulator_.run_for(2s);
+    EXPECT_EQ(conditions(0), "unreachable-address");
+    ASSERT_TRUE(run_until([&] { return !complaint(2).empty(); }, 35s));
+    EXPECT_THAT(complaint(2), HasSubstr("cannot reach broker 3 at its advertised address typo"));
+    EXPECT_EQ(complaint(0), "");
+    EXPECT_FALSE(run_until([&] { return health(2).is_ready(); }, 290s));
+}
+
+TEST_F(AdvertisedAddresses, NamesThatResolveOnlyForReadyBrokersDoNotBlockAColdStart) {
+    start_from_cold_as_pods();
+    publish_ready_brokers(5s, 40s);
+    EXPECT_TRUE(all_in_sync());
+    EXPECT_FALSE(run_until([&] { return !all_ready(); }, 60s));
+}
+
+TEST_F(AdvertisedAddresses, NamesThatMissTheFirstWindowGetAnother) {
+    start_from_cold_as_pods();
+    simulator_.run_for(90s);
+    for (std::size_t i = 0; i < 3; ++i) EXPECT_FALSE(health(i).is_ready());
+    publish_ready_brokers(5s, 6min);
+    EXPECT_TRUE(all_in_sync() && all_ready());
+}
+
 }  // namespace
 }  // namespace sealane::broker

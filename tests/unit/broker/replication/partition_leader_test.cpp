@@ -44,6 +44,7 @@ struct Bench {
         fetch.offset = Offset(offset);
         fetch.log_start = Offset(0);
         fetch.eligible = true;
+        fetch.disk_full = full.contains(replica);
         EXPECT_TRUE(leader.on_fetch(at(ms), fetch, end));
         advance(ms);
     }
@@ -65,6 +66,7 @@ struct Bench {
     PartitionLeader leader{kSelf};
     Offset end;
     Offset hw{0};
+    std::set<int> full;  // followers whose disk is full
 };
 
 TEST(PartitionLeader, WaitsForEveryMemberBeforeTheHighWatermarkMoves) {
@@ -99,7 +101,7 @@ TEST(PartitionLeader, AloneItIsItsOwnMeasure) {
     EXPECT_FALSE(leader.propose(at(99'999), {Offset(9), Offset(5), Offset(1)}, kLag, all_alive));
 }
 
-TEST(PartitionLeader, BelowTheMinimumNothingIsCommitted) {
+TEST(PartitionLeader, BelowTheMinimumAFollowerOutsideTheElrCommitsNothing) {
     Bench bench({1});
     EXPECT_TRUE(bench.leader.under_min_isr(2));
     bench.advance(1);
@@ -110,6 +112,44 @@ TEST(PartitionLeader, BelowTheMinimumNothingIsCommitted) {
     bench.leader.on_answer(bench.answer(ErrorCode::kNone, {1, 2}));
     bench.advance(4);
     EXPECT_EQ(bench.hw, Offset(10));
+}
+
+TEST(PartitionLeader, BelowTheMinimumItCommitsWhatTheWholeElrHolds) {
+    Bench bench({1});
+    LeaderTerms with_elr = terms(7, {1});
+    with_elr.elr = {BrokerId(2), BrokerId(3)};
+    bench.leader.adopt(at(0), with_elr);
+    bench.full = {2, 3};
+    bench.fetch(2, 10, 1);
+    EXPECT_EQ(bench.hw, Offset(0)) << "broker 3 can be elected, and has not reported";
+    EXPECT_FALSE(bench.leader.commits_on_full_disks(at(1), 2, kLag));
+    bench.fetch(3, 8, 2);
+    EXPECT_EQ(bench.hw, Offset(8));
+    EXPECT_EQ(bench.leader.earlier_commits_end(), Offset(8));
+    EXPECT_TRUE(bench.leader.commits_on_full_disks(at(2), 2, kLag));
+    EXPECT_FALSE(bench.leader.commits_on_full_disks(at(6000), 2, kLag));
+    EXPECT_FALSE(bench.propose(3)) << "a full follower does not join";
+}
+
+TEST(PartitionLeader, ARemovedFollowerCountsAsEligibleBeforeTheMetadataSaysSo) {
+    Bench bench({1, 2});
+    bench.fetch(2, 4, 1);
+    ASSERT_TRUE(bench.propose(6000));
+    bench.leader.on_answer(bench.answer(ErrorCode::kNone, {1}));
+    bench.full = {3};
+    bench.fetch(3, 10, 6001);
+    EXPECT_EQ(bench.hw, Offset(4));
+}
+
+TEST(PartitionLeader, WithoutAnElrFullFollowersMakeUpTheMinimum) {
+    Bench bench({1});
+    bench.full = {2, 3};
+    bench.fetch(2, 3, 1);
+    EXPECT_EQ(bench.hw, Offset(3));
+    EXPECT_EQ(bench.leader.earlier_commits_end(), Offset(10)) << "broker 3 may have more";
+    bench.fetch(3, 8, 2);
+    EXPECT_EQ(bench.hw, Offset(8));
+    EXPECT_EQ(bench.leader.earlier_commits_end(), Offset(8));
 }
 
 TEST(PartitionLeader, ShrinksWhenAFollowerStopsFetching) {
@@ -378,6 +418,7 @@ class LeaderModel {
     LeaderTerms now_terms() {
         LeaderTerms made = terms(epoch_, {}, {1, 2, 3, 4});
         for (const int id : committed_) made.isr.emplace_back(id);
+        for (const int id : elr_) made.elr.emplace_back(id);
         return made;
     }
     void one_step() {
@@ -397,6 +438,7 @@ class LeaderModel {
                 ));
                 if (rng_.below(2) == 0) fetch.offset = end_;
                 fetch.eligible = true;
+                fetch.disk_full = rng_.below(4) == 0;
                 ASSERT_TRUE(leader_.on_fetch(at(now_), fetch, end_));
                 ends_[id] = fetch.offset;
                 break;
@@ -428,8 +470,12 @@ class LeaderModel {
             default:
                 break;
         }
+        elr_.insert(committed_.begin(), committed_.end());
         committed_.clear();
         for (const IsrMember& member : proposal.isr) committed_.insert(member.id.value);
+        std::erase_if(elr_, [this](int id) {
+            return committed_.contains(id) || committed_.size() >= static_cast<std::size_t>(kMin);
+        });
         ++epoch_;
         answer.partition_epoch = epoch_;
         answer.isr = now_terms().isr;
@@ -442,7 +488,12 @@ class LeaderModel {
         const Offset next = leader_.high_watermark(at(now_), position(), kMin, kLag);
         ASSERT_GE(next, hw_);
         if (next > hw_) {
-            EXPECT_GE(committed_.size(), static_cast<std::size_t>(kMin));  // B
+            const auto holds = [next](const auto& entry) { return entry.second >= next; };
+            EXPECT_GE(std::ranges::count_if(ends_, holds) + 1, kMin);  // B
+            for (const int id : elr_) {
+                ASSERT_TRUE(ends_.contains(id));
+                EXPECT_LE(next, ends_.at(id));
+            }
             for (const int id : committed_) {
                 if (id == 1) continue;
                 ASSERT_TRUE(ends_.contains(id));  // C
@@ -466,6 +517,7 @@ class LeaderModel {
     Offset hw_{0};
     std::int32_t epoch_ = 7;
     std::set<int> committed_;
+    std::set<int> elr_;  // as the controller has it
     std::map<int, Offset> ends_;
     std::optional<IsrProposal> open_;
 };

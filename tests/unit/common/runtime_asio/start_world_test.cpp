@@ -64,7 +64,7 @@ TEST_F(WorldTest, StartsWithFewerThreadsOrSaysHowManyItNeeds) {
             EXPECT_TRUE(world.error().detail().contains("needs at least 6"));
             continue;
         }
-        EXPECT_EQ((*world)->shards().count(), threads == 9 ? 3U : 1U) << threads;
+        EXPECT_EQ((*world)->shards().loops().count(), threads == 9 ? 3U : 1U) << threads;
         const int code = (*world)->run([&world](StopSignal&) -> runtime::Task<int> {
             const auto free = co_await (*world)->files().free_bytes("/");
             co_return free ? 0 : 1;

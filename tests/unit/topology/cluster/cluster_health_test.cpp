@@ -38,6 +38,17 @@ TEST(ClusterHealth, SaysHealthyWhenNothingIsWrong) {
     EXPECT_TRUE(health.findings.empty());
 }
 
+TEST(ClusterHealth, BlamesAnAdvertisedAddressAndDoesNotAskToStartItsBroker) {
+    StateBuilder cluster = three();
+    cluster.state().brokers[0].unreachable = "connection refused";
+    cluster.state().brokers[1].conditions = {{"wrong-address", "cannot reach broker 1", {}}};
+    cluster.at("t", 1).in_sync = ids({2, 3});
+    const auto health = judge_health(cluster.state());
+    ASSERT_EQ(kinds(health), "wrong-address under-replicated broker");
+    EXPECT_TRUE(health.findings[0].next.contains("advertised.listeners"));
+    EXPECT_TRUE(health.findings[1].next.starts_with("fix the advertised address"));
+}
+
 TEST(ClusterHealth, IsDegradedWhileOneBrokerIsAway) {
     StateBuilder cluster = three();
     cluster.state().brokers[2].fenced = true;
