@@ -50,7 +50,13 @@ struct TopicPolicy {
     [[nodiscard]] bool excludes(std::string_view setting) const;
     // Whether a change of the setting at the source is applied to an existing topic.
     [[nodiscard]] bool follows(std::string_view setting) const;
+    // The same, and the setting is one of kReplicatedSettings.
+    [[nodiscard]] bool replicates(std::string_view setting) const;
     friend bool operator==(const TopicPolicy&, const TopicPolicy&) = default;
 };
+
+// The keys that differ from the defaults, as YAML lines of a link. `separator` is as in
+// read_topic_policy().
+[[nodiscard]] std::string policy_lines(const TopicPolicy& policy, char separator);
 
 }  // namespace sealane::config

@@ -5,6 +5,8 @@
 //   sealane_mirror_copied_records_total, sealane_mirror_copied_bytes_total
 //   sealane_mirror_queued_bytes, sealane_mirror_link_connected, sealane_mirror_link_verdict
 //   sealane_mirror_gaps_total, sealane_mirror_sent_bytes_total, sealane_mirror_stopped_partitions
+//   sealane_mirror_bandwidth_limit_bytes, sealane_mirror_link_throttled
+//   sealane_mirror_link_warnings
 
 #include "common/runtime/metrics.hpp"
 #include "mirror/link/link_status.hpp"

@@ -1,9 +1,9 @@
 #include "mirror/target/existing_records.hpp"
 
 #include "common/client/consumer.hpp"
-#include "common/client/list_offsets.hpp"
 #include "common/link/link_positions.hpp"
 #include "mirror/link/link_graph.hpp"
+#include "mirror/target/mapped_topic.hpp"
 
 namespace sealane::mirror {
 
@@ -11,32 +11,9 @@ using runtime::Task;
 
 namespace {
 
-// The log end offsets of the partitions that are not empty.
-Task<Result<std::map<TopicPartition, Offset>>> ends_of_filled(
-    client::ClusterClient& cluster, std::set<TopicPartition> partitions, Instant deadline
-) {
-    std::map<TopicPartition, client::StartAt> earliest;
-    std::map<TopicPartition, client::StartAt> latest;
-    for (const TopicPartition& partition : partitions) {
-        earliest[partition] = client::StartAt::earliest();
-        latest[partition] = client::StartAt::latest();
-    }
-    const auto starts = co_await client::list_offsets(cluster, earliest, false, deadline);
-    const auto ends = co_await client::list_offsets(cluster, latest, false, deadline);
-    std::map<TopicPartition, Offset> filled;
-    for (const TopicPartition& partition : partitions) {
-        const auto& start = starts.at(partition);
-        const auto& end = ends.at(partition);
-        if (!start) co_return fail(start.error().in(partition.to_string()));
-        if (!end) co_return fail(end.error().in(partition.to_string()));
-        if (start->offset < end->offset) filled[partition] = end->offset;
-    }
-    co_return filled;
-}
-
 // Waits for transactions that are open below `ends`.
 Task<Result<std::set<TopicPartition>>> with_committed_records(
-    client::ClusterClient& cluster, std::map<TopicPartition, Offset> ends, Instant deadline
+    client::ClusterClient& cluster, std::map<TopicPartition, OffsetSpan> ends, Instant deadline
 ) {
     client::ConsumerOptions options;
     options.isolation = client::Isolation::kReadCommitted;
@@ -56,7 +33,7 @@ Task<Result<std::set<TopicPartition>>> with_committed_records(
         for (const client::ConsumerRecord& one : *records) found.insert(one.partition);
         std::erase_if(ends, [&](const auto& one) {
             const bool done = found.contains(one.first) ||
-                              consumer.position(one.first).value_or(Offset(0)) >= one.second;
+                              consumer.position(one.first).value_or(Offset(0)) >= one.second.end;
             if (done) consumer.unassign(one.first);
             return done;
         });
@@ -77,7 +54,7 @@ Task<Result<std::set<TopicPartition>>> find_existing_records(
     const HalfContext& context, std::set<TopicPartition> partitions, Instant deadline
 ) {
     SEALANE_CO_TRY(
-        auto ends, co_await ends_of_filled(context.cluster, std::move(partitions), deadline)
+        auto ends, co_await filled_partitions(context.cluster, std::move(partitions), deadline)
     );
     if (ends.empty()) co_return std::set<TopicPartition>{};
     SEALANE_CO_TRY(

@@ -27,10 +27,19 @@ bool announces_runs(const client::FetchedPartition& fetched) {
 Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
     client::ClusterClient& cluster, std::vector<client::TopicInfo> topics, Instant deadline
 ) {
-    std::map<TopicPartition, client::StartAt> first;
+    std::set<TopicPartition> partitions;
     for (const client::TopicInfo& topic : topics)
         for (const client::PartitionInfo& partition : topic.partitions)
-            first.emplace(TopicPartition{topic.name, partition.id}, client::StartAt::earliest());
+            partitions.insert({topic.name, partition.id});
+    co_return co_await filled_partitions(cluster, std::move(partitions), deadline);
+}
+
+Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
+    client::ClusterClient& cluster, std::set<TopicPartition> partitions, Instant deadline
+) {
+    std::map<TopicPartition, client::StartAt> first;
+    for (const TopicPartition& partition : partitions)
+        first.emplace(partition, client::StartAt::earliest());
     auto last = first;
     for (auto& [partition, place] : last) place = client::StartAt::latest();
     const auto starts = co_await client::list_offsets(cluster, std::move(first), false, deadline);
@@ -38,7 +47,8 @@ Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
     std::map<TopicPartition, OffsetSpan> filled;
     for (const auto& [partition, end] : ends) {
         const auto& start = starts.at(partition);
-        if (!start || !end) co_return fail(!start ? start.error() : end.error());
+        if (!start || !end)
+            co_return fail((!start ? start.error() : end.error()).in(partition.to_string()));
         if (start->offset < end->offset)
             filled.emplace(partition, OffsetSpan{start->offset, end->offset});
     }

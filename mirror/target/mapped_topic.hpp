@@ -7,6 +7,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,10 @@ struct OffsetSpan {
     Offset start;
     Offset end;
 };
+// Those of the partitions that are not empty.
+[[nodiscard]] runtime::Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
+    client::ClusterClient& cluster, std::set<TopicPartition> partitions, Instant deadline
+);
 // The partitions of these topics that are not empty.
 [[nodiscard]] runtime::Task<Result<std::map<TopicPartition, OffsetSpan>>> filled_partitions(
     client::ClusterClient& cluster, std::vector<client::TopicInfo> topics, Instant deadline

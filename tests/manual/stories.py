@@ -1,6 +1,7 @@
 """Each story follows some pages of the manual, and supplies the situations that they assume."""
 import dataclasses
 import re
+import socket
 from collections.abc import Callable
 
 import yaml
@@ -29,6 +30,8 @@ TOPOLOGY = "ops/docs/replication/topology.md"
 TWO_DATACENTERS = "ops/docs/replication/two-datacenters.md"
 VERIFY = "ops/docs/replication/verify.md"
 PAUSE = "ops/docs/replication/pause-and-resume.md"
+BANDWIDTH = "ops/docs/replication/bandwidth.md"
+TARGET_TOPICS = "ops/docs/replication/target-topics.md"
 LINK_TROUBLESHOOTING = "ops/docs/replication/troubleshooting.md"
 FROM_KAFKA = "ops/docs/replication/migrate-from-apache-kafka.md"
 FROM_MIRRORMAKER = "ops/docs/replication/migrate-from-mirrormaker-2.md"
@@ -235,13 +238,22 @@ def topology_file(reader):
     reader.follow(TOPOLOGY)
 
 
-@story(TWO_DATACENTERS, VERIFY, PAUSE, LINK_TROUBLESHOOTING)
+@story(TARGET_TOPICS)
+def target_topics(reader):
+    reader.save(TARGET_TOPICS, "archive.yaml")
+    reader.follow(TARGET_TOPICS)
+
+
+@story(TWO_DATACENTERS, VERIFY, PAUSE, BANDWIDTH, LINK_TROUBLESHOOTING)
 def two_datacenters(reader):
     topology = reader.save_topology(TWO_DATACENTERS)
     topology["mirrors"][1]["admin"] = admin = reader.hosts.address("the mirror of korea")
+    # `sealane` asks a mirror at a loopback address only on that mirror's own host.
+    topology["mirrors"][1]["host"] = socket.gethostname()
+    reader.hosts.add(socket.gethostname())
     reader.write("topology.yaml", yaml.safe_dump(topology))
     reader.do(f"ADMIN={admin}")
-    for page in (TWO_DATACENTERS, VERIFY, PAUSE):
+    for page in (TWO_DATACENTERS, VERIFY, PAUSE, BANDWIDTH):
         reader.follow(page)
     seoul = topology["clusters"][0]["brokers"][0]["admin"]
     reader.until(f"curl -s {seoul}/metrics", r"^sealane_mirror_hold_partitions\S+ 1$")

@@ -76,9 +76,12 @@ Task<Result<ContentPlan>> plan_of_cluster(
             held.quotas.push_back({quota.entity, quota.limits});
     }
     // The replication factor in another cluster's entry is no reason to reassign a topic here.
-    for (WantedTopic& topic : placed.topics)
-        if (placed.adopted.contains(topic.name.value) && held.topics.contains(topic.name.value))
-            topic.replication_factor = -1;
+    for (WantedTopic& topic : placed.topics) {
+        const std::string& name = topic.name.value;
+        if (!placed.adopted.contains(name) || !held.topics.contains(name)) continue;
+        topic.replication_factor = -1;
+        for (const std::string& key : placed.local_settings[name]) topic.config.erase(key);
+    }
     co_return plan_contents(cluster.name.value, placed.topics, cluster.quotas, held);
 }
 

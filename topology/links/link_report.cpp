@@ -1,5 +1,6 @@
 #include "topology/links/link_report.hpp"
 
+#include "common/config/scalar.hpp"
 #include "topology/base/text_format.hpp"
 
 #include <boost/json/array.hpp>
@@ -54,6 +55,14 @@ std::string notes_on(const LinkStatus& link) {
     if (link.stranded)
         for (const StrandedGroup& group : *link.stranded)
             text += link.link + ": " + stranded_text(group, link.from) + "\n";
+    if (link.bandwidth_limit) {
+        text += link.link + ": the bandwidth limit is " +
+                config::format_bytes(*link.bandwidth_limit) + "/s";
+        if (!link.throttled) text += " according to the topology; the mirror has not confirmed it";
+        text += link.throttled == true ? ", and records are waiting for it\n" : "\n";
+    }
+    for (const std::string& warning : link.warnings)
+        text += link.link + ": warning: " + warning + "\n";
     if (!link.rights) return text;
     text += link.link + ": " + count_text(static_cast<std::int64_t>(*link.rights)) +
             " ACLs are replicated";
@@ -128,6 +137,12 @@ boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
             {"mirrors", std::move(mirrors)},
             {"acls", link.rights ? boost::json::value(*link.rights) : boost::json::value()},
             {"acls_trouble", link.rights_trouble},
+            {"bandwidth_limit",
+             link.bandwidth_limit ? boost::json::value(*link.bandwidth_limit) : boost::json::value()
+            },
+            {"throttled",
+             link.throttled ? boost::json::value(*link.throttled) : boost::json::value()},
+            {"warnings", boost::json::array(link.warnings.begin(), link.warnings.end())},
             {"partitions", std::move(partitions)}
         });
     }

@@ -86,6 +86,10 @@ struct LinkStatus {
     std::optional<std::vector<LinkMirror>> mirrors;  // of a link that several hosts may carry
     std::optional<std::size_t> rights;  // access rights that it has set; nothing: none follow
     std::string rights_trouble;         // why they do not follow now, as the mirror says
+    // As the mirror of the target reports them.
+    std::optional<std::int64_t> bandwidth_limit;  // bytes per second
+    std::optional<bool> throttled;
+    std::vector<std::string> warnings;
     [[nodiscard]] std::int64_t lag() const;
     // "STALLED, the mirror process ... does not answer"
     [[nodiscard]] std::string verdict_and_cause() const;

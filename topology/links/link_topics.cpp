@@ -5,11 +5,7 @@
 namespace sealane::topology {
 
 std::string target_topic_of(const Link& link, const std::string& source_topic) {
-    std::string name = link.target_topic;
-    constexpr std::string_view kPlace = "{topic}";
-    const auto at = name.find(kPlace);
-    if (at != std::string::npos) name.replace(at, kPlace.size(), source_topic);
-    return name;
+    return link.naming().target_of(source_topic);
 }
 
 std::string probe_link_of(const std::string& link) {

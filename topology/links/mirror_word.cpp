@@ -1,5 +1,6 @@
 #include "topology/links/mirror_word.hpp"
 
+#include "common/config/scalar.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/telemetry/http.hpp"
 #include "topology/links/link_rpo.hpp"
@@ -44,6 +45,19 @@ void take_lag(const json::object& entry, LinkStatus& status) {
     status.last_lag_age_ms = age;
 }
 
+void take_limit_and_warnings(const json::object& entry, LinkStatus& status) {
+    status.bandwidth_limit = number_of(entry, "bandwidth_limit");
+    const json::value* throttled = entry.if_contains("throttled");
+    if (throttled != nullptr && throttled->is_bool()) status.throttled = throttled->get_bool();
+    if (status.throttled == true && status.bandwidth_limit && status.cause.empty())
+        status.cause = "throttled to " + config::format_bytes(*status.bandwidth_limit) + "/s";
+    status.warnings.clear();
+    const json::value* warnings = entry.if_contains("warnings");
+    if (warnings == nullptr || !warnings->is_array()) return;
+    for (const json::value& warning : warnings->get_array())
+        if (warning.is_string()) status.warnings.emplace_back(warning.get_string());
+}
+
 void judge_half(
     const std::string& domain,
     const std::string& address,
@@ -69,6 +83,7 @@ void judge_half(
         return;
     }
     take_lag(*entry, status);
+    if (role == "producer") take_limit_and_warnings(*entry, status);
     const json::value* rights = entry->if_contains("acls");
     if (rights != nullptr && rights->is_object())
         status.rights_trouble = text_of(rights->get_object(), "trouble");
@@ -176,6 +191,7 @@ void add_mirror_word(
 ) {
     const Link* link = topology.find_link(status.link);
     if (link == nullptr || status.rests) return;
+    if (link->bandwidth > 0) status.bandwidth_limit = link->bandwidth;
     for (const auto& [cluster, role] :
          {std::pair{link->or_to ? status.to : link->to.value, "producer"},
           std::pair{link->from.value, "consumer"}}) {

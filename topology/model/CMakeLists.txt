@@ -2,7 +2,7 @@
 sealane_core_library(sealane_topology_model
     SOURCES graph_ascii.cpp graph_layout.cpp graph_mermaid.cpp graph_svg.cpp identity_files.cpp name_sets.cpp
             quorum.cpp reverse_link.cpp topology.cpp
-    DEPS sealane_base sealane_config_values)
+    DEPS sealane_base sealane_config_values sealane_link_settings)
 sealane_library(sealane_topology_parse
     SOURCES load.cpp parse.cpp parse_contents.cpp
-    DEPS sealane_topology_model sealane_config sealane_identity_core)
+    DEPS sealane_topology_model sealane_config sealane_identity_core sealane_link_keys)

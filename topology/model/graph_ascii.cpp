@@ -40,6 +40,8 @@ std::string line_of(const Link& link, const LinkNotes& notes) {
                        link.to.value + (link.or_to ? " or " + link.or_to->value : "") + "   " +
                        describe(link.topics, kPatternsShown);
     if (link.target_topic != "{topic}") line += " as " + link.target_topic;
+    for (const config::RenameRule& rule : link.renames) line += ", " + rule.from + " as " + rule.to;
+    if (link.bandwidth > 0) line += " at most " + config::format_bytes(link.bandwidth) + "/s";
     if (link.acls) line += " with ACLs";
     if (const std::string objectives = describe(link.objectives); !objectives.empty())
         line += "   " + objectives;

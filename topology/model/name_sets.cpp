@@ -9,12 +9,12 @@ namespace sealane::topology {
 
 namespace {
 
-constexpr std::size_t kPatternMax = 255;
-constexpr std::size_t kNameMax = 249;  // Kafka's bound on topic names
+constexpr std::size_t kLongestGlob = 255;
+constexpr std::size_t kLongestName = 249;  // Kafka's bound on topic names
 constexpr std::size_t kStatesMax = 20'000;
 constexpr std::string_view kTopicPlace = "{topic}";
 
-using Positions = std::bitset<kPatternMax + 1>;
+using Positions = std::bitset<kLongestGlob + 1>;
 
 // One glob as an automaton: bit i means that its first i characters can have matched.
 class Glob {
@@ -22,13 +22,13 @@ class Glob {
     explicit Glob(std::string pattern) : pattern_(std::move(pattern)) {}
     [[nodiscard]] Positions start() const {
         Positions at;
-        if (pattern_.size() > kPatternMax) return at;
+        if (pattern_.size() > kLongestGlob) return at;
         at.set(0);
         return over_stars(at);
     }
     [[nodiscard]] Positions step(const Positions& at, char c) const {
         Positions next;
-        for (std::size_t i = 0; i < std::min(pattern_.size(), kPatternMax); ++i) {
+        for (std::size_t i = 0; i < std::min(pattern_.size(), kLongestGlob); ++i) {
             if (!at.test(i)) continue;
             if (pattern_[i] == '*') {
                 next.set(i);
@@ -39,13 +39,13 @@ class Glob {
         return over_stars(next);
     }
     [[nodiscard]] bool accepts(const Positions& at) const {
-        return pattern_.size() <= kPatternMax && at.test(pattern_.size());
+        return pattern_.size() <= kLongestGlob && at.test(pattern_.size());
     }
 
  private:
     // A star may stand for nothing.
     [[nodiscard]] Positions over_stars(Positions at) const {
-        for (std::size_t i = 0; i < std::min(pattern_.size(), kPatternMax); ++i) {
+        for (std::size_t i = 0; i < std::min(pattern_.size(), kLongestGlob); ++i) {
             if (at.test(i) && pattern_[i] == '*') at.set(i + 1);
         }
         return at;
@@ -61,12 +61,14 @@ class Machine {
     Machine(const std::vector<NameSet>& in, const std::vector<NameSet>& out) : inside_(in.size()) {
         for (const std::vector<NameSet>* sets : {&in, &out}) {
             for (const NameSet& set : *sets) {
-                spans_.push_back({globs_.size(), set.include.size(), set.exclude.size()});
-                for (const std::string& pattern : set.include) globs_.emplace_back(pattern);
-                for (const std::string& pattern : set.exclude) globs_.emplace_back(pattern);
+                std::vector<Span>& spans = sets_.emplace_back();
+                spans.push_back(add_globs(set));
+                for (const NameSet& other : set.alternatives) spans.push_back(add_globs(other));
             }
         }
     }
+    // The characters that the patterns name.
+    [[nodiscard]] const std::set<char>& characters() const { return characters_; }
     [[nodiscard]] State start() const {
         State state;
         for (const Glob& glob : globs_) state.push_back(glob.start());
@@ -78,8 +80,9 @@ class Machine {
         return next;
     }
     [[nodiscard]] bool accepts(const State& state) const {
-        for (std::size_t i = 0; i < spans_.size(); ++i) {
-            if (holds(state, spans_[i]) != (i < inside_)) return false;
+        const auto holds_name = [&](const Span& span) { return holds(state, span); };
+        for (std::size_t i = 0; i < sets_.size(); ++i) {
+            if (std::ranges::any_of(sets_[i], holds_name) != (i < inside_)) return false;
         }
         return true;
     }
@@ -87,8 +90,9 @@ class Machine {
     [[nodiscard]] bool alive(const State& state) const {
         for (std::size_t i = 0; i < inside_; ++i) {
             bool any = false;
-            for (std::size_t k = 0; k < spans_[i].includes; ++k)
-                any = any || state[spans_[i].first + k].any();
+            for (const Span& span : sets_[i])
+                for (std::size_t k = 0; k < span.includes; ++k)
+                    any = any || state[span.first + k].any();
             if (!any) return false;
         }
         return true;
@@ -100,6 +104,16 @@ class Machine {
         std::size_t includes;
         std::size_t excludes;
     };
+    Span add_globs(const NameSet& set) {
+        const Span span{globs_.size(), set.include.size(), set.exclude.size()};
+        for (const std::vector<std::string>* patterns : {&set.include, &set.exclude}) {
+            for (const std::string& pattern : *patterns) {
+                globs_.emplace_back(pattern);
+                characters_.insert(pattern.begin(), pattern.end());
+            }
+        }
+        return span;
+    }
     [[nodiscard]] bool holds(const State& state, const Span& span) const {
         bool included = false;
         for (std::size_t k = 0; k < span.includes + span.excludes; ++k) {
@@ -111,7 +125,8 @@ class Machine {
     }
     std::size_t inside_;
     std::vector<Glob> globs_;
-    std::vector<Span> spans_;
+    std::vector<std::vector<Span>> sets_;  // each with its alternatives
+    std::set<char> characters_;
 };
 
 std::string key_of(const Machine::State& state) {
@@ -121,16 +136,7 @@ std::string key_of(const Machine::State& state) {
 }
 
 // The characters that patterns name, and one that none does: more would tell nothing new.
-std::string alphabet_of(const std::vector<NameSet>& in, const std::vector<NameSet>& out) {
-    std::set<char> named;
-    for (const std::vector<NameSet>* sets : {&in, &out}) {
-        for (const NameSet& set : *sets) {
-            for (const std::vector<std::string>* patterns : {&set.include, &set.exclude}) {
-                for (const std::string& pattern : *patterns)
-                    named.insert(pattern.begin(), pattern.end());
-            }
-        }
-    }
+std::string alphabet_of(std::set<char> named) {
     named.erase('*');
     named.erase('?');
     for (const char c :
@@ -151,6 +157,40 @@ std::string name_like(const NameSet& set) {
     return name;
 }
 
+// Globs for what follows `prefix` in the names that `pattern` matches.
+std::vector<std::string> after_prefix(const std::string& pattern, std::string_view prefix) {
+    if (prefix.empty()) return {pattern};
+    const Glob glob(pattern);
+    Positions at = glob.start();
+    for (const char c : prefix) at = glob.step(at, c);
+    std::vector<std::string> rests;
+    for (std::size_t i = 0; i <= std::min(pattern.size(), kLongestGlob); ++i) {
+        // A star that is reached covers the position behind it.
+        const bool is_covered = i > 0 && pattern[i - 1] == '*' && at.test(i - 1);
+        if (at.test(i) && !is_covered) rests.push_back(pattern.substr(i));
+    }
+    return rests;
+}
+
+std::string backwards(std::string_view text) {
+    return {text.rbegin(), text.rend()};
+}
+
+// Adds globs for the names that `rule`, which has a star on both sides, makes of `patterns`.
+void add_renamed(
+    const std::vector<std::string>& patterns,
+    const config::RenameRule& rule,
+    std::vector<std::string>& out
+) {
+    const std::size_t star = rule.from.find('*');
+    const std::string suffix = backwards(rule.from.substr(star + 1));
+    for (const std::string& pattern : patterns)
+        for (const std::string& rest : after_prefix(pattern, rule.from.substr(0, star)))
+            for (const std::string& middle : after_prefix(backwards(rest), suffix))
+                out.push_back(std::string(rule.to).replace(rule.to.find('*'), 1, backwards(middle))
+                );
+}
+
 }  // namespace
 
 NameSet NameSet::of(const Selection& selection) {
@@ -164,7 +204,7 @@ std::optional<std::string> find_name(
     const std::vector<NameSet>& in, const std::vector<NameSet>& out
 ) {
     const Machine machine(in, out);
-    const std::string alphabet = alphabet_of(in, out);
+    const std::string alphabet = alphabet_of(machine.characters());
     struct Reached {
         Machine::State state;
         std::string name;
@@ -177,7 +217,7 @@ std::optional<std::string> find_name(
         frontier.pop_front();
         const bool legal = !reached.name.empty() && reached.name != "." && reached.name != "..";
         if (legal && machine.accepts(reached.state)) return reached.name;
-        if (reached.name.size() >= kNameMax || !machine.alive(reached.state)) continue;
+        if (reached.name.size() >= kLongestName || !machine.alive(reached.state)) continue;
         if (seen.size() > kStatesMax) return name_like(in.empty() ? NameSet{} : in.front());
         for (const char c : alphabet) {
             Machine::State next = machine.step(reached.state, c);
@@ -191,15 +231,25 @@ std::optional<std::string> find_name(
 }
 
 NameSet renamed(const NameSet& set, const std::string& target_topic) {
-    const auto place = target_topic.find(kTopicPlace);
-    if (place == std::string::npos) return NameSet::just(target_topic);
-    const std::string before = target_topic.substr(0, place);
-    const std::string after = target_topic.substr(place + kTopicPlace.size());
+    return renamed(set, config::TopicNaming({}, target_topic), 0);
+}
+
+NameSet names_of_rule(const config::TopicNaming& naming, std::size_t rule) {
+    NameSet names = NameSet::just(naming.rules()[rule].from);
+    for (std::size_t earlier = 0; earlier < rule; ++earlier)
+        names.exclude.push_back(naming.rules()[earlier].from);
+    return names;
+}
+
+NameSet renamed(const NameSet& set, const config::TopicNaming& naming, std::size_t rule) {
+    const config::RenameRule& applied = naming.rules()[rule];
+    if (applied.has_fixed_target() || !applied.from.contains('*')) return NameSet::just(applied.to);
     NameSet target;
-    for (const std::string& pattern : set.include)
-        target.include.push_back(before + pattern + after);
-    for (const std::string& pattern : set.exclude)
-        target.exclude.push_back(before + pattern + after);
+    add_renamed(set.include, applied, target.include);
+    add_renamed(set.exclude, applied, target.exclude);
+    add_renamed(names_of_rule(naming, rule).exclude, applied, target.exclude);
+    for (const NameSet& other : set.alternatives)
+        target.alternatives.push_back(renamed(other, naming, rule));
     return target;
 }
 
@@ -208,7 +258,14 @@ NameSet source_topics(const Link& link) {
 }
 
 NameSet target_topics(const Link& link) {
-    return renamed(source_topics(link), link.target_topic);
+    const NameSet sources = source_topics(link);
+    if (link.renames.empty()) return renamed(sources, link.target_topic);
+    const config::TopicNaming naming = link.naming();
+    NameSet targets;
+    for (std::size_t rule = 0; rule < naming.rules().size(); ++rule)
+        if (find_name({sources, names_of_rule(naming, rule)}))
+            targets.alternatives.push_back(renamed(sources, naming, rule));
+    return targets;
 }
 
 NameSet target_groups(const Link& link) {

@@ -16,6 +16,8 @@ namespace sealane::topology {
 struct NameSet {
     std::vector<std::string> include;
     std::vector<std::string> exclude;
+    // Further names of the set, whatever `exclude` says. These have no alternatives themselves.
+    std::vector<NameSet> alternatives = {};
     [[nodiscard]] static NameSet of(const Selection& selection);
     [[nodiscard]] static NameSet just(std::string name) { return {{std::move(name)}, {}}; }
 };
@@ -31,6 +33,14 @@ struct NameSet {
 // The names that `set` has at the target of a link that writes `target_topic` ("{topic}" is the
 // source's name). Exact.
 [[nodiscard]] NameSet renamed(const NameSet& set, const std::string& target_topic);
+
+// The names that rule `rule` of `naming` gives to those names of `set` that it applies to. Exact,
+// except that a rule with a fixed target always yields that name.
+[[nodiscard]] NameSet renamed(
+    const NameSet& set, const config::TopicNaming& naming, std::size_t rule
+);
+// The names that this rule applies to: it matches them, and no earlier rule does.
+[[nodiscard]] NameSet names_of_rule(const config::TopicNaming& naming, std::size_t rule);
 
 // The topics of a link by their names at the source and at the target; its groups at the target.
 [[nodiscard]] NameSet source_topics(const Link& link);

@@ -2,6 +2,7 @@
 
 #include "common/base/ids.hpp"
 #include "common/config/address_map.hpp"
+#include "common/config/link_keys.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/yaml.hpp"
 #include "common/identity/principal_rules.hpp"
@@ -329,6 +330,8 @@ void check_renaming(ObjectReader& r, const Link& link) {
     if (!link.group_prefix.empty() && link.kind == LinkKind::kReplica) {
         r.wrong("group_prefix", "a replica keeps the group's name", "leave it out");
     }
+    if (!link.renames.empty() && link.kind == LinkKind::kReplica)
+        r.wrong("rename", "a replica keeps the topic's name", "leave it out");
     if (r.peek("target_topic") == nullptr) return;
     if (link.kind == LinkKind::kReplica) {
         r.wrong("target_topic", "a replica keeps the topic's name", "leave it out");
@@ -378,6 +381,12 @@ void read_acls(ObjectReader& r, Link& link) {
             "acls",
             "a principal that may read one source topic would also read the other sources' records",
             "leave it out, or let target_topic contain {topic}"
+        );
+    if (link.acls && link.target_topic.contains("{topic}") && link.naming().merges())
+        r.wrong(
+            "acls",
+            "rename merges topics, so a principal that may read one of them would read all",
+            "leave it out, or give each topic its own name"
         );
     if (!r.optional("acl_principals", link.acl_principals, config::not_empty())) return;
     const auto rules = identity::PrincipalRules::parse(link.acl_principals);
@@ -431,6 +440,17 @@ void read_isolation(ObjectReader& r, Link& link) {
     if (!link.lease) link.lease = std::chrono::seconds(link.witness ? 15 : 120);
 }
 
+void read_shaping(ObjectReader& r, Link& link, bool replica) {
+    link.rename_mark = r.mark_of("rename");
+    link.renames = config::read_renames(r);
+    link.topic_config_mark = r.mark_of("topic_config");
+    link.replication_factor_mark = r.mark_of("replication_factor");
+    link.topic_policy = config::read_topic_policy(r, '_');
+    if (replica && link.topic_policy.alter_shared)
+        r.wrong("alter_shared_topics", "a replica has no local producers", "leave it out");
+    link.bandwidth = config::read_bandwidth(r);
+}
+
 Link read_link(ObjectReader& r) {
     Link link;
     link.mark = r.mark();
@@ -453,6 +473,7 @@ Link read_link(ObjectReader& r) {
     r.optional("target_topic", link.target_topic);
     r.optional("group_prefix", link.group_prefix);
     read_begin(r, link, kind_known && link.kind == LinkKind::kReplica);
+    read_shaping(r, link, kind_known && link.kind == LinkKind::kReplica);
     read_acls(r, link);
     r.optional("standby", link.standby);
     if (kind_known) check_renaming(r, link);

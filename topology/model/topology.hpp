@@ -7,6 +7,8 @@
 #include "common/base/loopback.hpp"
 #include "common/base/time.hpp"
 #include "common/config/scalar.hpp"
+#include "common/config/topic_naming.hpp"
+#include "common/config/topic_policy.hpp"
 #include "common/identity/sasl_mechanism.hpp"
 #include "topology/model/contents.hpp"
 
@@ -145,7 +147,13 @@ struct Link {
     // Aggregate links: names at the target; "{topic}" is the source's name.
     std::string target_topic = "{topic}";
     Mark target_topic_mark;
-    std::string group_prefix;  // put before group names at the target
+    std::vector<config::RenameRule> renames;  // they take precedence over `target_topic`
+    Mark rename_mark;
+    config::TopicPolicy topic_policy;
+    Mark topic_config_mark;
+    Mark replication_factor_mark;
+    std::int64_t bandwidth = 0;  // bytes per second; 0: no limit
+    std::string group_prefix;    // put before group names at the target
     // From where topics are copied of which the target has nothing: earliest, latest, mirrormaker,
     // or a time.
     std::string begin = "earliest";
@@ -160,6 +168,7 @@ struct Link {
     std::int64_t queue_bytes = 32LL << 20U;
     Mark mark;
     [[nodiscard]] std::vector<Text> sources() const;
+    [[nodiscard]] config::TopicNaming naming() const { return {renames, target_topic}; }
     // The link once for each of its targets, as its `to`.
     [[nodiscard]] std::vector<Link> per_target() const;
     // As in Topology::meetings().

@@ -305,6 +305,8 @@ std::string half_block(
         );
     if (!producer && link.linger)
         out += "    linger.ms: " + std::to_string(to_ms(*link.linger)) + "\n";
+    if (!producer && link.bandwidth > 0)
+        out += "    bandwidth: " + config::format_bytes(link.bandwidth) + "/s\n";
     if (!producer) return out;
     if (!link.acl_principals.empty())
         out += "    acls.principals: " + yaml_quote(link.acl_principals) + "\n";
@@ -318,7 +320,10 @@ std::string half_block(
         out += "    group.prefix: " + yaml_quote(link.group_prefix) + "\n";
     if (link.kind == LinkKind::kAggregate)
         out += "    target.topic: " + yaml_quote(link.target_topic) + "\n";
-    return out;
+    if (!link.renames.empty()) out += "    rename:\n";
+    for (const config::RenameRule& rule : link.renames)
+        out += "      - {from: " + yaml_quote(rule.from) + ", to: " + yaml_quote(rule.to) + "}\n";
+    return out + config::policy_lines(link.topic_policy, '.');
 }
 
 // Halves on its own host come to a socket, the others to links.address.

@@ -40,8 +40,16 @@ OtherPrimary other_primary(
     return {};
 }
 
-void adopt_topic(WantedTopic topic, const Cluster& primary, PlacedTopics& there) {
+void adopt_topic(WantedTopic topic, const Link& link, const Cluster& primary, PlacedTopics& there) {
     if (!there.adopted.insert(topic.name.value).second) return;
+    for (const auto& [key, value] : topic.config) {
+        if (link.to != primary.name.value || link.topic_policy.follows(key)) continue;
+        there.local_settings[topic.name.value].push_back(key);
+        there.notes.push_back(
+            "topic " + topic.name.value + " keeps its own " + key + " here: link " +
+            link.name.value + " does not replicate it"
+        );
+    }
     if (std::cmp_greater(topic.replication_factor, primary.brokers.size())) {
         there.notes.push_back(
             "topic " + topic.name.value +
@@ -83,7 +91,7 @@ std::map<std::string, PlacedTopics> place_topics(
                 subject + (has_own ? " follows its entry under " : " is applied at ") +
                 *other.cluster + ", the current primary of link " + link
             );
-            if (!has_own) adopt_topic(topic, *primary, placed[*other.cluster]);
+            if (!has_own) adopt_topic(topic, *other.link, *primary, placed[*other.cluster]);
         }
     }
     return placed;

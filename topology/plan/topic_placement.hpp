@@ -17,7 +17,10 @@ using LinkPrimaries = std::map<std::string, std::optional<std::string>>;
 
 struct PlacedTopics {
     std::vector<WantedTopic> topics;
-    std::set<std::string> adopted;       // those that the file lists under another cluster
+    std::set<std::string> adopted;  // those that the file lists under another cluster
+    // By adopted topic: its listed settings that the link into this cluster overrides or does not
+    // copy. They apply here only when the topic is created.
+    std::map<std::string, std::vector<std::string>> local_settings;
     std::vector<std::string> notes;      // about the listed topics that are placed elsewhere
     std::vector<std::string> undecided;  // why listed topics cannot be placed now
 };

@@ -46,6 +46,7 @@ class Comparison {
  public:
     Comparison(const ComparedSides& sides, Offset carried_to, PartitionVerdict& verdict)
         : match_(!sides.stamps_times),
+          compares_times_(!sides.wants_new_times),
           compacted_(sides.compacted),
           carried_to_(carried_to),
           verdict_(verdict) {}
@@ -54,7 +55,13 @@ class Comparison {
     void take(const kafka::Record& ours) {
         const ContentMatch::Outcome outcome = match_.at_target(ours);
         for (const Offset offset : outcome.missing) missing(offset);
-        if (outcome.found == ContentMatch::Found::kEqual) ++verdict_.compared;
+        if (outcome.restamped && compares_times_) {
+            verdict_.differs(
+                "source offset " + std::to_string(outcome.restamped->value) + ": timestamp differs"
+            );
+        } else if (outcome.found == ContentMatch::Found::kEqual) {
+            ++verdict_.compared;
+        }
         if (outcome.found == ContentMatch::Found::kElse) ++verdict_.only_at_target;
         if (outcome.found == ContentMatch::Found::kTwice)
             verdict_.differs(
@@ -83,6 +90,7 @@ class Comparison {
     }
 
     ContentMatch match_;
+    bool compares_times_;
     bool compacted_;
     Offset carried_to_;
     PartitionVerdict& verdict_;

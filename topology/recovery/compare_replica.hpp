@@ -21,8 +21,9 @@ struct ComparedSides {
     LogExtent source_extent;
     LogExtent target_extent;
     Instant deadline;
-    bool compacted = false;     // the topic, on either side
-    bool stamps_times = false;  // the target's topic: with the time of the append
+    bool compacted = false;        // the topic, on either side
+    bool stamps_times = false;     // the topic of either side has LogAppendTime
+    bool wants_new_times = false;  // the link overrides the target's with LogAppendTime
     // Of a source that is a pair: as the target knows the topic, whichever of the two is read.
     std::optional<kafka::MirrorOrigin> origin = std::nullopt;
 };

@@ -27,7 +27,7 @@ std::uint64_t ContentMatch::print_of(const kafka::Record& record) const {
 void ContentMatch::at_source(const kafka::Record& record) {
     const std::uint64_t print = print_of(record);
     places_[print].insert(taken_ + waiting_.size());
-    waiting_.push_back({record.offset, print});
+    waiting_.push_back({record.offset, print, record.timestamp});
 }
 
 void ContentMatch::take_first() {
@@ -58,6 +58,7 @@ ContentMatch::Outcome ContentMatch::at_target(const kafka::Record& record) {
         outcome.missing.push_back(waiting_.front().offset);
         take_first();
     }
+    if (waiting_.front().timestamp != record.timestamp) outcome.restamped = waiting_.front().offset;
     take_first();
     remember(print);
     return outcome;

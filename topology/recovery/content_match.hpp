@@ -21,7 +21,8 @@ class ContentMatch {
     // How many source records wait at most: as many may be missing in a row.
     static constexpr std::size_t kMostWaiting = 100'000;
 
-    // `times`: whether time stamps must be equal; topics may stamp the time of the append.
+    // `times`: whether the timestamp identifies a record too. It does not where the target may have
+    // stamped records again.
     explicit ContentMatch(bool times) : times_(times) {}
 
     [[nodiscard]] bool wants_source() const { return waiting_.size() < kMostWaiting; }
@@ -31,6 +32,8 @@ class ContentMatch {
     struct Outcome {
         Found found = Found::kElse;
         std::vector<Offset> missing;  // source offsets
+        std::optional<Offset> restamped =
+            std::nullopt;  // the source record, if its timestamp differs
     };
     [[nodiscard]] Outcome at_target(const kafka::Record& record);  // in offset order
     // What still waits: the target has ended.
@@ -40,6 +43,7 @@ class ContentMatch {
     struct Waiting {
         Offset offset;
         std::uint64_t print = 0;
+        WallTime timestamp;
     };
     [[nodiscard]] std::uint64_t print_of(const kafka::Record& record) const;
     void remember(std::uint64_t print);

@@ -62,6 +62,17 @@ Task<bool> compacts(client::ClusterClient& cluster, std::string topic, Instant d
     return has_setting(cluster, std::move(topic), "cleanup.policy", "compact", deadline);
 }
 
+Task<bool> has_append_times(client::ClusterClient& cluster, std::string topic, Instant deadline) {
+    return has_setting(
+        cluster, std::move(topic), "message.timestamp.type", "LogAppendTime", deadline
+    );
+}
+
+bool wants_new_times(const Link& link) {
+    const auto type = link.topic_policy.overrides.find("message.timestamp.type");
+    return type != link.topic_policy.overrides.end() && type->second == "LogAppendTime";
+}
+
 // Retention or compaction may take a record from one side while it is compared, and what supersedes
 // it come after the side's end was looked up: what differs is looked at again, with the ends as
 // they are then.
@@ -160,10 +171,9 @@ Task<Result<LinkVerdict>> verify_link(
         SEALANE_CO_CHECK(co_await target.topic(target_name, deadline));
         bool compacted = co_await compacts(source, topic.name, deadline);
         if (!compacted) compacted = co_await compacts(target, target_name, deadline);
-        const bool stamps =
-            kept && co_await has_setting(
-                        target, target_name, "message.timestamp.type", "LogAppendTime", deadline
-                    );
+        bool stamps = kept && co_await has_append_times(target, target_name, deadline);
+        // Earlier versions copied that setting, so older records may have been stamped again.
+        if (kept && !stamps) stamps = co_await has_append_times(source, topic.name, deadline);
         for (const client::PartitionInfo& partition : topic.partitions) {
             PartitionVerdict one;
             one.source = {topic.name, partition.id};
@@ -172,7 +182,9 @@ Task<Result<LinkVerdict>> verify_link(
             const auto told = [&progress, before](std::int64_t compared) {
                 progress(before + compared);
             };
-            ComparedSides sides{source, target, {}, {}, deadline, compacted, stamps};
+            ComparedSides sides{
+                source, target, {}, {}, deadline, compacted, stamps, wants_new_times(link)
+            };
             if (const auto known = origins.find(topic.name); known != origins.end())
                 sides.origin = known->second;
             PartitionVerdict looked = one;

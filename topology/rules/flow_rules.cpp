@@ -26,7 +26,7 @@ class CircleSearch {
         for (std::size_t i = 0; i < links_.size(); ++i) {
             if (links_[i].from.value == links_[i].to.value) continue;  // another rule's
             path_ = {i};
-            follow(carried_over(links_[i], {}));
+            for (const Flow& flow : carried_over(links_[i], {})) follow(flow);
             if (steps_ <= kStepsMax) continue;
             judgement_.give_up(
                 links_[i].mark,
@@ -42,12 +42,19 @@ class CircleSearch {
  private:
     using Flow = std::vector<NameSet>;
 
-    // What `link` makes of `flow`; empty when nothing passes.
-    [[nodiscard]] static Flow carried_over(const Link& link, Flow flow) {
+    // What `link` makes of `flow`, once for each of its naming rules that lets something pass.
+    [[nodiscard]] static std::vector<Flow> carried_over(const Link& link, Flow flow) {
         flow.push_back(source_topics(link));
-        if (!find_name(flow)) return {};
-        for (NameSet& set : flow) set = renamed(set, link.target_topic);
-        return flow;
+        const config::TopicNaming naming = link.naming();
+        std::vector<Flow> passed;
+        for (std::size_t rule = 0; rule < naming.rules().size(); ++rule) {
+            Flow part = flow;
+            if (!link.renames.empty()) part.push_back(names_of_rule(naming, rule));
+            if (!find_name(part)) continue;
+            for (NameSet& set : part) set = renamed(set, naming, rule);
+            passed.push_back(std::move(part));
+        }
+        return passed;
     }
 
     // The clusters from which links lead to `cluster`, and that cluster itself.
@@ -64,7 +71,7 @@ class CircleSearch {
     void follow(const Flow& flow) {
         const Link& first = links_[path_.front()];
         const Link& last = links_[path_.back()];
-        if (flow.empty() || !leading_to(first.from.value).contains(last.to.value)) return;
+        if (!leading_to(first.from.value).contains(last.to.value)) return;
         if (++steps_ > kStepsMax) return;
         if (last.to.value == first.from.value) {
             Flow again = flow;
@@ -75,7 +82,7 @@ class CircleSearch {
         for (std::size_t next = path_.front() + 1; next < links_.size(); ++next) {
             if (links_[next].from.value != last.to.value || visits(links_[next].to.value)) continue;
             path_.push_back(next);
-            follow(carried_over(links_[next], flow));
+            for (const Flow& passed : carried_over(links_[next], flow)) follow(passed);
             path_.pop_back();
         }
     }
@@ -97,7 +104,7 @@ class CircleSearch {
     }
 
     void report(const std::string& name) {
-        if (is_way_back()) return;
+        if (is_way_back() || !reported_.insert(path_).second) return;
         const Link& first = links_[path_.front()];
         std::string circle = first.from.value;
         for (const std::size_t step : path_) circle += " -> " + links_[step].to.value;
@@ -113,6 +120,7 @@ class CircleSearch {
     std::vector<Link> links_;
     std::vector<std::size_t> path_;
     std::map<std::string, std::set<std::string>> leading_to_;
+    std::set<std::vector<std::size_t>> reported_;
     std::size_t steps_ = 0;
 };
 
@@ -268,6 +276,36 @@ void judge_rights_to_others(Judgement& judgement) {
             "separate them with target_topic, or remove acls"
         );
     });
+}
+
+// The mirror restores an override only after some seconds, in which a shorter retention deletes.
+void judge_contested_settings(Judgement& judgement) {
+    const auto check = [&judgement](const Link& link, const Link& other, bool is_later) {
+        for (const auto& [key, value] : link.topic_policy.overrides) {
+            const auto theirs = other.topic_policy.overrides.find(key);
+            const bool overrides = theirs != other.topic_policy.overrides.end();
+            const bool conflicts = overrides ? is_later && theirs->second != value
+                                             : other.topic_policy.replicates(key);
+            if (!conflicts) continue;
+            const auto name = find_name({target_topics(link), target_topics(other)});
+            if (!name) return;
+            judgement.find(
+                link.topic_config_mark,
+                "link " + link.name.value,
+                "it sets " + key + " of topics such as '" + *name + "' to " + value +
+                    ", but link " + other.name.value +
+                    (overrides ? " sets it to " + theirs->second : " replicates it from its source"
+                    ),
+                "give both links the same override, or exclude the setting on the other link"
+            );
+        }
+    };
+    each_pair_into_one_cluster(judgement.topology(), [&](const Link& earlier, const Link& later) {
+        if (earlier.kind == LinkKind::kReplica || later.kind == LinkKind::kReplica) return;
+        check(earlier, later, false);
+        check(later, earlier, true);
+    });
+    judge_overrides_of_listed_topics(judgement);
 }
 
 }  // namespace sealane::topology

@@ -26,6 +26,12 @@ void judge_two_owners(Judgement& judgement);
 void judge_overwritten_groups(Judgement& judgement);
 void judge_replicas_in_kafka(Judgement& judgement);
 void judge_rights_to_others(Judgement& judgement);
+void judge_contested_settings(Judgement& judgement);
+
+// target_topic_rules.cpp
+void judge_renames(Judgement& judgement);
+void judge_link_replication_factors(Judgement& judgement);
+void judge_overrides_of_listed_topics(Judgement& judgement);  // part of judge_contested_settings
 
 // pair_rules.cpp
 void judge_split_pairs(Judgement& judgement);

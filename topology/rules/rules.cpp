@@ -333,6 +333,35 @@ constexpr std::array kRules{
         "A one-way migration needs none.",
         judge_reverse_links
     },
+    Rule{
+        "T036",
+        kError,
+        "a link that asks for more replicas than its target has brokers",
+        "The target would refuse to create the link's topics, and nothing would be replicated.",
+        "Lower the link's `replication_factor`, or add brokers.",
+        judge_link_replication_factors
+    },
+    Rule{
+        "T037",
+        kError,
+        "a topic setting with two owners",
+        "A link restores the settings that it overrides. If another link or `topology apply` sets "
+        "another value, the setting changes back and forth, and the shorter retention deletes "
+        "records.",
+        "Give all links into the topic the same override, or let the others exclude the setting. "
+        "Remove it from the topic's own entry.",
+        judge_contested_settings
+    },
+    Rule{
+        "T038",
+        kWarning,
+        "rename rules that collide or match nothing",
+        "If two source topics get the same name, the mirror stops the one that it does not "
+        "replicate yet. Only rules without `*` in `to` merge topics on purpose. A rule that "
+        "matches none of the link's topics is usually a typo.",
+        "Exclude one of the topics from the link, or correct the rules.",
+        judge_renames
+    },
 };
 
 }  // namespace

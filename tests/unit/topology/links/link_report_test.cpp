@@ -1,5 +1,8 @@
 #include "topology/links/link_report.hpp"
 
+#include "topology/links/mirror_word.hpp"
+
+#include <boost/json/parse.hpp>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -29,6 +32,29 @@ TEST(LinkReport, NamesTheMirrorsOfALinkThatSeveralHostsRun) {
     EXPECT_THAT(link_status_text({link}), HasSubstr("there is no standby mirror"));
     link.mirrors->clear();
     EXPECT_THAT(link_status_text({link}), HasSubstr("a->b: no mirror runs"));
+}
+
+TEST(LinkReport, ShowsTheLimitAndTheWarningsThatTheMirrorReports) {
+    Topology topology;
+    Cluster& target = topology.clusters.emplace_back();
+    target.name.value = target.domain.value = "b";
+    Link& link = topology.links.emplace_back();
+    link.name.value = "a->b";
+    link.to.value = "b";
+    const MirrorPages pages{
+        {"b", boost::json::parse(R"({"links": [{"link": "a->b", "role": "producer",
+        "verdict": "LAGGING", "bandwidth_limit": 1048576, "throttled": true, "warnings": ["w"]}]})")
+        }
+    };
+    LinkStatus status = some_link();
+    add_mirror_word(topology, {{"b", "127.0.0.1:1"}}, pages, status);
+    EXPECT_EQ(status.cause, "throttled to 1MiB/s");
+    EXPECT_THAT(
+        link_status_text({status}),
+        HasSubstr("a->b: the bandwidth limit is 1MiB/s, and records are waiting for it\n"
+                  "a->b: warning: w\n")
+    );
+    EXPECT_EQ(link_status_json({status}).at("links").at(0).at("throttled"), true);
 }
 
 }  // namespace

@@ -4,6 +4,9 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <set>
+
 namespace sealane::topology {
 namespace {
 
@@ -26,6 +29,43 @@ TEST(NameSets, AreRenamedExactly) {
     EXPECT_EQ(renamed({{"a*"}, {"ab"}}, "x.{topic}.y").include, std::vector<std::string>{"x.a*.y"});
     EXPECT_EQ(renamed({{"a*"}, {"ab"}}, "x.{topic}.y").exclude, std::vector<std::string>{"x.ab.y"});
     EXPECT_EQ(renamed({{"a*"}, {"ab"}}, "all").include, std::vector<std::string>{"all"});
+}
+
+// Against all names over {a, b} up to length 6, which are the sources of all up to length 4.
+TEST(NameSets, FollowRenameRulesExactly) {
+    std::vector<std::string> names{"a", "b"};
+    for (std::size_t i = 0; i < names.size() && names[i].size() < 6; ++i)
+        for (const char* letter : {"a", "b"}) names.push_back(names[i] + letter);
+    Rng rng(7);
+    const auto letter = [&rng] { return std::string(rng.below(2), "ab"[rng.below(2)]); };
+    const auto glob = [&rng] {
+        Text pattern;
+        for (std::uint64_t c = 1 + rng.below(3); c > 0; --c) pattern.value += "ab?*"[rng.below(4)];
+        return pattern;
+    };
+    const auto starred = [&letter] {
+        const std::string prefix = letter();
+        return prefix + "*" + letter();
+    };
+    for (int round = 0; round < 60; ++round) {
+        Link link;
+        link.topics = {{glob(), glob()}, {glob()}, {}};
+        link.renames = {{starred(), starred()}, {"ab", "bb"}, {starred(), starred()}};
+        const config::TopicNaming naming = link.naming();
+        std::set<std::string> reached;
+        for (const std::string& name : names) {
+            if (!link.topics.selects(name)) continue;
+            reached.insert(naming.target_of(name));
+            EXPECT_EQ(std::ranges::count(naming.sources_of(naming.target_of(name)), name), 1);
+        }
+        const NameSet targets = target_topics(link);
+        for (const std::string& name : names) {
+            if (name.size() > 4) break;
+            const bool found = find_name({targets, NameSet::just(name)}).has_value();
+            if (name != naming.target_of(""))
+                ASSERT_EQ(found, reached.contains(name)) << round << " " << name;
+        }
+    }
 }
 
 // Against all names over {a, b} up to length 5.

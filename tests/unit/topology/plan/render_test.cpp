@@ -50,6 +50,35 @@ mirror::HalfConfig half_of(
     return {};
 }
 
+TEST(RenderMirror, PassesOnHowALinkShapesItsTopics) {
+    const auto topology = parse_topology(
+        R"(version: 1
+name: t
+domains: [{name: a}]
+clusters:
+  - {name: a, domain: a, brokers: [{id: 1, listeners: [{name: t, address: 'a:1'}]}]}
+  - {name: b, domain: a, kind: kafka, bootstrap: ['b:1']}
+links:
+  - from: a
+    to: b
+    kind: aggregate
+    topics: ['prod.*']
+    bandwidth: 1500kB/s
+    rename: [{from: 'prod.*', to: '*'}]
+    replication_factor: 2
+    alter_shared_topics: true
+    topic_config: {sync: false, exclude: ['*'], override: {cleanup.policy: 'compact,delete'}}
+)",
+        "t.yaml"
+    );
+    ASSERT_TRUE(topology) << topology.error().detail();
+    const auto target = half_of(*topology, "a", mirror::HalfRole::kProducer);
+    const config::TopicPolicy policy{false, {"*"}, {{"cleanup.policy", "compact,delete"}}, 2, true};
+    EXPECT_EQ(target.topic_policy, policy);
+    EXPECT_EQ(target.target_topic_of("prod.orders"), "orders");
+    EXPECT_EQ(half_of(*topology, "a", mirror::HalfRole::kConsumer).bandwidth, 1'500'000);
+}
+
 TEST(RenderMirror, OfAPairBothClustersHaveAConsumerHalfAndTheTargetKnowsBoth) {
     const auto topology = parse_topology(
         "version: 1\nname: t\ndomains: [{name: a}, {name: b}, {name: r}]\nclusters:\n"

@@ -41,6 +41,15 @@ TEST(TopicPlacement, ReplicatedTopicsGoToThePrimary) {
     EXPECT_TRUE(placed["tokyo"].notes.at(0).contains("fewer than 3 brokers"));
 }
 
+TEST(TopicPlacement, ANewPrimaryKeepsTheSettingsThatItsLinkOverrides) {
+    Topology topology = listed_pair({"orders"}, {});
+    topology.clusters[0].topics[0].config = {{"retention.ms", "-1"}, {"segment.ms", "9000"}};
+    topology.links[0].topic_policy.overrides = {{"retention.ms", "1000"}};
+    auto placed = place_topics(topology, {{"there", "tokyo"}, {"back", "tokyo"}});
+    EXPECT_EQ(placed["tokyo"].local_settings["orders"], std::vector<std::string>{"retention.ms"});
+    EXPECT_TRUE(place_topics(topology, {})["korea"].local_settings.empty());
+}
+
 TEST(TopicPlacement, ATopicThatBothListIsCreatedOnce) {
     auto placed = place_topics(listed_pair({"orders"}, {"orders"}), {});
     EXPECT_EQ(placed["korea"].topics.size(), 1U);

@@ -93,6 +93,45 @@ TEST(LinkVerifier, ComparesContentsWhereTheTargetKeepsNoMap) {
     });
 }
 
+TEST(LinkVerifier, ReportsTimestampsThatTheTargetHasReplaced) {
+    LinkBench bench(
+        mirror::LinkKind::kAggregate, mirror::OnGap::kStop, 1, mirror::testing::Target::kForeign
+    );
+    bench.run([](LinkBench& b) -> Task<void> {
+        Link link = aggregate_link();
+        link.renames = {{"l*", "renamed.l*"}};
+        mirror::HalfConfig& half = b.mirror_config().halves[1];
+        half.renames = link.renames;
+        half.topic_policy.overrides = {{"message.timestamp.type", "LogAppendTime"}};
+        b.crash_soon(b.mirror(), 0ms, 5s);
+        co_await b.create("source", "log", 1, {{"message.timestamp.type", "LogAppendTime"}});
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 4));
+        co_await b.sleep(20s);
+        const auto look = [&b, &link]() -> Task<LinkVerdict> {
+            const auto verdict = co_await verify_link(
+                b.cluster("source"), b.cluster("target"), link, [](std::int64_t) {}, b.soon()
+            );
+            EXPECT_TRUE(verdict) << verdict.error().to_string();
+            co_return verdict.value_or(LinkVerdict{"", {{}}});
+        };
+        LinkVerdict verdict = co_await look();
+        EXPECT_EQ(verdict.different(), 4);
+        for (const std::string& difference : verdict.partitions[0].differences)
+            EXPECT_TRUE(difference.ends_with(": timestamp differs")) << difference;
+        link.topic_policy = half.topic_policy;
+        EXPECT_EQ((co_await look()).compared(), 4) << "the link asks for new timestamps";
+
+        link.topic_policy = half.topic_policy = {};
+        b.crash_soon(b.mirror(), 0ms, 100ms);
+        co_await b.sleep(20s);
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "b", 3));
+        co_await b.sleep(5s);
+        verdict = co_await look();
+        EXPECT_EQ(verdict.compared(), 3);
+        EXPECT_EQ(verdict.different(), 4);
+    });
+}
+
 // Aborted and open transactions are not for an aggregate, and their absence is no loss.
 TEST(LinkVerifier, ComparesWhatWasCommitted) {
     LinkBench bench(mirror::LinkKind::kAggregate);

@@ -439,6 +439,76 @@ INSTANTIATE_TEST_SUITE_P(Quorums, BadTopology, testing::ValuesIn(quorum_cases())
 INSTANTIATE_TEST_SUITE_P(Pairs, BadTopology, testing::ValuesIn(pair_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Places, BadTopology, testing::ValuesIn(place_cases()), kNameOfCase);
 
+// The links begin in line 9.
+std::string three_clusters(std::string_view links) {
+    return R"(version: 1
+name: t
+domains: [{name: d}]
+clusters:
+  - {name: a, domain: d, brokers: [{id: 1}]}
+  - {name: b, domain: d, brokers: [{id: 1}]}
+  - {name: c, domain: d, brokers: [{id: 1}], topics: [{name: kept, config: {retention.ms: 5}}]}
+links:
+)" + std::string(links);
+}
+
+std::vector<Case> shaping_cases() {
+    const std::string a_to_c = "  - {from: a, to: c, kind: aggregate, ";
+    const std::string b_to_c = "  - {from: b, to: c, kind: aggregate, ";
+    const std::string c_to_a = "  - {from: c, to: a, kind: aggregate, ";
+    const std::string forever = "topic_config: {override: {retention.ms: -1}}";
+    const std::string prod = "topics: ['prod.*'], rename: [{from: 'prod.*', to: 'a.*'}]}\n";
+    return {
+        {"MoreReplicasThanBrokers",
+         three_clusters(a_to_c + "topics: [x], replication_factor: 3}\n"),
+         "t.yaml:9:72: error[T036]: link a->c: cluster c has fewer than 3 brokers; lower "
+         "replication_factor, or add brokers\n"},
+        {"OverrideAgainstAnotherLink",
+         three_clusters(a_to_c + "topics: [x], " + forever + "}\n" + b_to_c + "topics: [x]}\n"),
+         "t.yaml:9:66: error[T037]: link a->c: it sets retention.ms of topics such as 'x' to -1, "
+         "but "
+         "link b->c replicates it from its source; give both links the same override, or exclude "
+         "the setting on the other link\n"},
+        {"EqualOverrides",
+         three_clusters(
+             a_to_c + "topics: [x], " + forever + "}\n" + b_to_c + "topics: [x], " + forever + "}\n"
+         ),
+         ""},
+        {"OverrideAgainstAListedTopic",
+         three_clusters(a_to_c + "topics: ['*'], " + forever + "}\n"),
+         "t.yaml:9:68: error[T037]: link a->c: it sets retention.ms of topic 'kept' to -1, but the "
+         "topic's entry under c sets it to 5; remove one of the two values\n"},
+        {"RenamesThatCollide",
+         three_clusters(a_to_c + "topics: ['*'], rename: [{from: old, to: new}]}\n"),
+         "t.yaml:9:62: warning[T038]: link a->c: topics such as 'old' and 'new' would both be "
+         "named "
+         "'new' at c; exclude one of them, or choose names that keep them apart\n"},
+        {"RenameWithoutTopics",
+         three_clusters(a_to_c + "topics: ['x'], rename: [{from: old, to: new}]}\n"),
+         "t.yaml:9:62: warning[T038]: link a->c: the rule for 'old' matches none of its topics; "
+         "correct the rule, or remove it\n"},
+        {"RenamesThatBreakALoop",
+         three_clusters(a_to_c + prod + c_to_a + "topics: ['prod.*']}\n"),
+         ""},
+        {"RenamesThatCloseALoop",
+         three_clusters(
+             a_to_c + prod + c_to_a + "topics: ['a.?*'], rename: [{from: 'a.*', to: 'prod.*'}]}\n"
+         ),
+         "t.yaml:9:5: error[T007]: link a->c: topics such as 'prod..' flow in a circle: a -> c -> "
+         "a; "
+         "remove one of the links, exclude the topics on one, or rename them with target_topic\n"},
+        {"RenamedIntoAReplica",
+         three_clusters(a_to_c + prod + "  - {from: b, to: c, kind: replica, topics: [a.x]}\n"),
+         "t.yaml:10:45: error[T008]: link b->c: topics such as 'a.x' are also written at c by link "
+         "a->c; let one link replicate them\n"},
+    };
+}
+
+TEST(ShapingRules, FindEachMistakeInItsPlace) {
+    for (const Case& one : shaping_cases())
+        EXPECT_EQ(listing(judge_text(one.text)), one.expected) << one.name;
+}
+
 TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
     std::set<std::string> met;
     for (const auto& cases :
@@ -447,6 +517,7 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
           flow_cases(),
           pair_cases(),
           place_cases(),
+          shaping_cases(),
           quorum_cases()}) {
         for (const Case& bad : cases) {
             for (const Finding& finding : all_findings(bad.text)) met.insert(finding.rule);
