@@ -153,7 +153,23 @@ Task<Reply<kafka::MirrorTranslateResponse>> mirror_translate(
                 target ? std::max(*target, (*led)->log_start()) : kNoOffset
             );
         }
+        const std::size_t both = std::min(query.source_offsets.size(), query.read_here.size());
+        for (std::size_t i = 0; i < both; ++i) {
+            const Offset end = response.high_watermark;
+            const Offset here = std::max(query.read_here[i], (*led)->log_start());
+            const auto unread = map->first_unread(query.origin, query.source_offsets[i], here);
+            answer.first_unread.push_back(
+                std::min(std::max(unread.value_or(end), (*led)->log_start()), end)
+            );
+        }
         response.to_target.push_back(std::move(answer));
+    }
+    for (const Offset target : request.to_origin.target_offsets) {
+        // Records that expired here before the reader got to them may still be at the origin.
+        const bool in_log = target >= (*led)->log_start() && target <= (*led)->log_end();
+        const auto source =
+            in_log ? map->resume_at_origin(request.to_origin.origin, target) : std::nullopt;
+        response.to_origin.push_back(source.value_or(Offset(0)));
     }
     for (const Offset target : request.to_source) {
         kafka::MirrorTranslateResponse::ToSource answer;

@@ -163,6 +163,37 @@ std::optional<Offset> OriginMap::resume_at(const kafka::MirrorOrigin& origin, Of
     return others == others_.end() ? *exact : std::min(*exact, std::max(began, others->base));
 }
 
+std::optional<Offset> OriginMap::first_unread(
+    const kafka::MirrorOrigin& origin, Offset source, Offset here
+) const {
+    const PerOrigin* own = find(origin);
+    if (own == nullptr || own->began == kNoOffset) return here;
+    std::optional<Offset> first;
+    const auto take = [&first](Offset unread) { first = std::min(first.value_or(unread), unread); };
+    // The origin's first announcement is at `began - 1`. The map does not know what precedes it.
+    if (here < own->began - 1) take(here);
+    const auto copy = std::ranges::upper_bound(own->runs, source, {}, &OriginRun::source_end);
+    if (copy != own->runs.end())
+        take(copy->target_base + std::max<std::int64_t>(0, source - copy->source_base));
+    const auto local = std::ranges::upper_bound(others_, here, {}, &OriginStretch::end);
+    if (local != others_.end()) take(std::max(here, local->base));
+    for (const PerOrigin& other : origins_) {
+        if (&other == own) continue;
+        const auto run = std::ranges::upper_bound(other.runs, here, {}, &OriginRun::target_end);
+        if (run != other.runs.end()) take(std::max(here, run->target_base));
+    }
+    return first;
+}
+
+std::optional<Offset> OriginMap::resume_at_origin(const kafka::MirrorOrigin& origin, Offset target)
+    const {
+    const PerOrigin* of = find(origin);
+    if (of == nullptr || of->began == kNoOffset || target < of->began) return std::nullopt;
+    const auto run = std::ranges::upper_bound(of->runs, target, {}, &OriginRun::target_end);
+    if (run == of->runs.end()) return of->position.next;
+    return run->source_base + std::max<std::int64_t>(0, target - run->target_base);
+}
+
 std::optional<OriginMap::Source> OriginMap::to_source(Offset target) const {
     const auto after = std::ranges::upper_bound(by_target_, target, {}, &RunStart::target_base);
     if (after == by_target_.begin()) return std::nullopt;

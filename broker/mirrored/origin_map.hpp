@@ -74,6 +74,16 @@ class OriginMap {
     // not beyond the first record of others behind the origin's first one.
     [[nodiscard]] std::optional<Offset> resume_at(const kafka::MirrorOrigin& origin, Offset source)
         const;
+    // The first record that a reader has not read, if it has read the origin's records below
+    // `source` and all other records of this partition below `here`. Nothing: it has read them all.
+    [[nodiscard]] std::optional<Offset> first_unread(
+        const kafka::MirrorOrigin& origin, Offset source, Offset here
+    ) const;
+    // Where a reader that has read this partition below `target` resumes at the origin. `target`
+    // must not be below the log start. Nothing: no record of the origin is known to be read.
+    [[nodiscard]] std::optional<Offset> resume_at_origin(
+        const kafka::MirrorOrigin& origin, Offset target
+    ) const;
     struct Source {
         kafka::MirrorOrigin origin;
         Offset offset;

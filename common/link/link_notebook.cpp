@@ -1,6 +1,5 @@
 #include "common/link/link_notebook.hpp"
 
-#include "common/client/producer.hpp"
 #include "common/link/link_topic.hpp"
 
 namespace sealane::client {
@@ -37,16 +36,8 @@ Task<Status> LinkNotebook::read(Instant deadline) {
 
 Task<Status> LinkNotebook::write(std::vector<kafka::Record> notes, Instant deadline) {
     SEALANE_CO_CHECK(co_await make_link_topic(cluster_, partition_.topic, deadline));
-    Producer producer(cluster_, {.linger = 0ms});
-    Status written{};
-    for (kafka::Record& note : notes) {
-        const auto sent = co_await producer.enqueue(
-            partition_.topic, partition_.partition, std::move(note), deadline
-        );
-        if (written && !sent) written = fail(sent.error());
-    }
-    if (written) written = co_await producer.flush(deadline);
-    co_await producer.stop();
+    const Status written =
+        co_await write_records(cluster_, partition_, std::move(notes), {.linger = 0ms}, deadline);
     if (!written) co_return fail(written.error().in("notes of the link"));
     co_return co_await read(deadline);
 }

@@ -10,7 +10,6 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::int32_t kPartitions = 2;
 // Only what lies behind the newest segment is compacted. Managed clusters take no less than 50 MiB.
 constexpr const char* kSegmentBytes = "52428800";
 
@@ -52,20 +51,42 @@ Task<Status> read_on(
     co_return status;
 }
 
-Task<Status> make_link_topic(ClusterClient& cluster, std::string topic, Instant deadline) {
-    const auto is_whole = [&cluster, &topic] {
+Task<Status> write_records(
+    ClusterClient& cluster,
+    TopicPartition partition,
+    std::vector<kafka::Record> records,
+    ProducerOptions options,
+    Instant deadline
+) {
+    Producer producer(cluster, options);
+    Status written{};
+    for (kafka::Record& record : records) {
+        const auto sent = co_await producer.enqueue(
+            partition.topic, partition.partition, std::move(record), deadline
+        );
+        if (written && !sent) written = fail(sent.error());
+    }
+    if (written) written = co_await producer.flush(deadline);
+    co_await producer.stop();
+    co_return written;
+}
+
+Task<Status> make_link_topic(
+    ClusterClient& cluster, std::string topic, Instant deadline, std::int32_t partitions
+) {
+    const auto is_whole = [&cluster, &topic, partitions] {
         const TopicInfo* there = cluster.metadata().topic(topic);
-        return there != nullptr && std::ssize(there->partitions) >= kPartitions;
+        return there != nullptr && std::ssize(there->partitions) >= partitions;
     };
     if (is_whole()) co_return Status{};
     SEALANE_CO_CHECK(co_await cluster.refresh({topic}, deadline));
     if (is_whole()) co_return Status{};
     Admin admin(cluster);
     if (cluster.metadata().topic(topic) != nullptr)
-        co_return co_await admin.create_partitions(topic, kPartitions, deadline);
+        co_return co_await admin.create_partitions(topic, partitions, deadline);
     NewTopic made;
     made.name = topic;
-    made.partitions = kPartitions;
+    made.partitions = partitions;
     made.configs = {
         {"cleanup.policy", "compact"},
         {"min.cleanable.dirty.ratio", "0.1"},

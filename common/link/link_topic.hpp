@@ -1,12 +1,14 @@
 #pragma once
 // The topic that a link has of its own in its target: partition 0 holds positions, partition 1
-// notes. Reading and making it.
+// notes, and partition 2 the commit journal of an aggregate link that replicates groups.
 
 #include "common/client/cluster_client.hpp"
+#include "common/client/producer.hpp"
 #include "common/kafka/records/record.hpp"
 
 #include <functional>
 #include <string>
+#include <vector>
 
 namespace sealane::client {
 
@@ -19,9 +21,18 @@ namespace sealane::client {
     Instant deadline
 );
 
+// Returns when all the records are acknowledged.
+[[nodiscard]] runtime::Task<Status> write_records(
+    ClusterClient& cluster,
+    TopicPartition partition,
+    std::vector<kafka::Record> records,
+    ProducerOptions options,
+    Instant deadline
+);
+
 // Makes it, or adds the partitions that older versions have not made. Quick when all is there.
 [[nodiscard]] runtime::Task<Status> make_link_topic(
-    ClusterClient& cluster, std::string topic, Instant deadline
+    ClusterClient& cluster, std::string topic, Instant deadline, std::int32_t partitions = 2
 );
 
 }  // namespace sealane::client

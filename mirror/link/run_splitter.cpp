@@ -214,11 +214,16 @@ Status RunSplitter::take_control_batch(const kafka::RecordBatchView& batch) {
         announced_.chain.end(), run->origin_chain.begin(), run->origin_chain.end()
     );
     announced_.crcs = run->batch_crcs;
+    announced_.end = batch.next_offset() + (run->source_last_offset - run->source_base_offset) + 1;
     return {};
 }
 
 std::vector<std::string> RunSplitter::take_chain(const kafka::RecordBatchView& batch) {
-    if (batch.is_control() || announced_.at == announced_.crcs.size()) return {};
+    if (batch.is_control()) return {};
+    // Compaction changes the checksums, and rewrites the announcement to give the run's end
+    // instead.
+    if (announced_.crcs.empty() && batch.base_offset() < announced_.end) return announced_.chain;
+    if (announced_.at == announced_.crcs.size()) return {};
     // An announcement covers the batches with the checksums it lists, in that order.
     if (announced_.crcs[announced_.at] != static_cast<std::int32_t>(batch.crc())) {
         announced_ = {};

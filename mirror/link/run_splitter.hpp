@@ -58,7 +58,10 @@ class RunSplitter {
 
     // A run without records: the copy goes on at the read position, and what was passed over before
     // it need not be there any more. Only of an aggregate.
-    [[nodiscard]] bool has_passed() const { return expected_.value_or(began_) != read_position_; }
+    // Never inside an announced run: a copy that resumed there would not know the run's origin.
+    [[nodiscard]] bool has_passed() const {
+        return expected_.value_or(began_) != read_position_ && announced_.end <= read_position_;
+    }
     [[nodiscard]] SourceRun pass();
 
     void source_compacts() { rules_.source_compacts = true; }
@@ -72,6 +75,7 @@ class RunSplitter {
         std::vector<std::string> chain;
         std::vector<std::int32_t> crcs;
         std::size_t at = 0;
+        Offset end = kNoOffset;  // of the run in this log
     };
     [[nodiscard]] Status begin_inside(BufferSlice& records, Transactions& transactions);
     [[nodiscard]] std::optional<StopCause> check_position(const kafka::RecordBatch& found);

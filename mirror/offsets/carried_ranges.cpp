@@ -50,4 +50,11 @@ std::optional<Offset> translated(const std::vector<CarriedRange>& ranges, Offset
     return range.target + std::min(source - range.source, range.count);
 }
 
+std::optional<Offset> translated_back(const std::vector<CarriedRange>& ranges, Offset target) {
+    const auto after = std::ranges::upper_bound(ranges, target, {}, &CarriedRange::target);
+    if (after == ranges.begin()) return std::nullopt;
+    const CarriedRange& range = *std::prev(after);
+    return range.source + std::min(target - range.target, range.count);
+}
+
 }  // namespace sealane::mirror

@@ -23,4 +23,10 @@ void add_range(std::vector<kafka::CarriedRange>& ranges, const kafka::CarriedRan
     const std::vector<kafka::CarriedRange>& ranges, Offset source
 );
 
+// The source offset below which a reader at `target` has read everything. Nothing: the reader has
+// not reached the first range.
+[[nodiscard]] std::optional<Offset> translated_back(
+    const std::vector<kafka::CarriedRange>& ranges, Offset target
+);
+
 }  // namespace sealane::mirror

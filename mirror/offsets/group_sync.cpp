@@ -1,6 +1,7 @@
 #include "mirror/offsets/group_sync.hpp"
 
 #include <charconv>
+#include <set>
 
 namespace sealane::mirror {
 namespace {
@@ -11,8 +12,13 @@ std::string mark(const std::string& link, Offset source) {
     return std::string(kMark) + link + " " + std::to_string(source.value);
 }
 
-// For which source offset `link` has written it; nothing when it did not.
-std::optional<Offset> marked(std::string_view metadata, std::string_view link) {
+}  // namespace
+
+bool is_link_mark(std::string_view metadata) {
+    return metadata.starts_with(kMark);
+}
+
+std::optional<Offset> marked_offset(std::string_view metadata, std::string_view link) {
     if (!metadata.starts_with(kMark)) return std::nullopt;
     metadata.remove_prefix(kMark.size());
     if (!metadata.starts_with(link) || metadata.size() <= link.size() + 1) return std::nullopt;
@@ -24,20 +30,18 @@ std::optional<Offset> marked(std::string_view metadata, std::string_view link) {
     return Offset(offset);
 }
 
-}  // namespace
-
-void GroupSync::on_source(const GroupPartition& which, Offset offset, std::string metadata) {
-    Entry& entry = entries_[which];
-    if (entry.source != kNoOffset && offset < entry.source) entry.moved_back = true;
-    if (offset != entry.source) entry.settled = false;
-    entry.source = offset;
-    entry.metadata = std::move(metadata);
-}
-
-void GroupSync::keep_only(const std::string& group, const std::set<TopicPartition>& committed) {
+void GroupSync::on_source(const std::string& group, const std::vector<Committed>& commits) {
+    std::set<GroupPartition> told;
+    for (const Committed& commit : commits) {
+        told.insert(commit.which);
+        Entry& entry = entries_[commit.which];
+        if (commit.offset < entry.source.offset) entry.moved_back = true;
+        if (commit != entry.source) entry.settled = false;
+        entry.source = commit;
+    }
     auto at = entries_.lower_bound({group, {}});
     while (at != entries_.end() && at->first.group == group)
-        at = committed.contains(at->first.source) ? std::next(at) : entries_.erase(at);
+        at = told.contains(at->first) ? std::next(at) : entries_.erase(at);
 }
 
 std::vector<std::string> GroupSync::groups(Which which) const {
@@ -53,8 +57,7 @@ std::vector<GroupSync::Committed> GroupSync::committed(const std::string& group)
     std::vector<Committed> all;
     for (auto at = entries_.lower_bound({group, {}}); at != entries_.end(); ++at) {
         if (at->first.group != group) break;
-        if (at->second.source >= Offset(0))
-            all.push_back({at->first, at->second.source, at->second.metadata});
+        if (at->second.source.offset >= Offset(0)) all.push_back(at->second.source);
     }
     return all;
 }
@@ -63,7 +66,8 @@ bool GroupSync::was_set_back(const Entry& entry, const TargetCommit& there) cons
     if (source_decides_) return true;
     // A consumer here has read on: links write no epochs.
     if (there.epoch != kNoLeaderEpoch) return false;
-    if (const auto carried = marked(there.metadata, link_)) return *carried > entry.source;
+    if (const auto carried = marked_offset(there.metadata, link_))
+        return *carried > entry.source.offset;
     // What the source's consumer had noted with it was carried too, and left no room for a mark.
     const bool carried = !there.metadata.empty() && !there.metadata.starts_with(kMark);
     return carried || entry.moved_back;
@@ -92,8 +96,13 @@ std::string GroupSync::metadata_for(const Committed& committed) const {
 
 void GroupSync::on_written(const GroupPartition& which, Offset source_offset) {
     const auto found = entries_.find(which);
-    if (found == entries_.end() || found->second.source != source_offset) return;
+    if (found == entries_.end() || found->second.source.offset != source_offset) return;
     found->second.moved_back = false;
+}
+
+void GroupSync::on_settled(const Committed& committed) {
+    const auto found = entries_.find(committed.which);
+    if (found != entries_.end() && found->second.source == committed) found->second.settled = true;
 }
 
 }  // namespace sealane::mirror

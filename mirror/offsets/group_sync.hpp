@@ -1,7 +1,8 @@
 #pragma once
-// GroupSync: which committed offsets of one link's groups to write at the target. A core. It
-// decides by what the target has committed, not by what was written once: that may have expired, or
-// been set back, and another mirror may have written it.
+// GroupSync: the source's committed offsets of one link's groups, and which of them a replica link
+// writes at the target. (commit_journal.hpp decides for aggregate links.) A core. It decides by
+// what the target has committed, not by what was written once: that may have expired, or been set
+// back, and another mirror may have written it.
 //
 //   the target has nothing, or less              the source's offset
 //   more, written by this link for a later one   the source's offset: the group was set back there
@@ -14,7 +15,6 @@
 
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +24,7 @@ namespace sealane::mirror {
 struct GroupPartition {
     std::string group;  // at the source
     TopicPartition source;
+    bool is_upstream = false;  // `source` is the target's partition, of which the source has a copy
     friend auto operator<=>(const GroupPartition&, const GroupPartition&) = default;
 };
 
@@ -34,24 +35,37 @@ struct TargetCommit {
     std::string metadata;
 };
 
+// A link marks its commits in their metadata, unless the application has metadata of its own.
+[[nodiscard]] bool is_link_mark(std::string_view metadata);
+// The source offset for which `link` has committed; nothing if the mark is not that link's.
+[[nodiscard]] std::optional<Offset> marked_offset(std::string_view metadata, std::string_view link);
+
 class GroupSync {
  public:
     explicit GroupSync(std::string link) : link_(std::move(link)) {}
 
-    // The source group has committed `offset`.
-    void on_source(const GroupPartition& which, Offset offset, std::string metadata);
-    // Forgets the group's other offsets: the source has deleted them, as it does with their topic.
-    void keep_only(const std::string& group, const std::set<TopicPartition>& committed);
+    // How far the group has read the source's copy of the target's partition.
+    struct Upstream {
+        Uuid topic_id;     // at the target
+        Offset committed;  // in the copy
+        Offset offset;     // the same place at the target; kNoOffset: not known at the moment
+        friend bool operator==(const Upstream&, const Upstream&) = default;
+    };
+    struct Committed {
+        GroupPartition which;
+        Offset offset;  // at the source
+        std::string metadata;
+        std::optional<Upstream> upstream = std::nullopt;
+        bool is_echo = false;  // the link in the opposite direction has made this commit
+        friend bool operator==(const Committed&, const Committed&) = default;
+    };
+    // All offsets of the group. The source has deleted any others, as it does with their topic.
+    void on_source(const std::string& group, const std::vector<Committed>& commits);
     // Whether the source's offsets also replace those that consumers committed at the target.
     void set_source_decides(bool decides) { source_decides_ = decides; }
     // Groups to compare with the target: those that have moved, or all.
     enum class Which { kMoved, kAll };
     [[nodiscard]] std::vector<std::string> groups(Which which) const;
-    struct Committed {
-        GroupPartition which;
-        Offset offset;  // at the source
-        std::string metadata;
-    };
     [[nodiscard]] std::vector<Committed> committed(const std::string& group) const;
 
     // Where the group goes on at the target.
@@ -72,11 +86,12 @@ class GroupSync {
     [[nodiscard]] std::string metadata_for(const Committed& committed) const;
     // The write was done, for this source offset.
     void on_written(const GroupPartition& which, Offset source_offset);
+    // The target needs no write for this commit, so its group no longer counts as moved.
+    void on_settled(const Committed& committed);
 
  private:
     struct Entry {
-        Offset source = kNoOffset;
-        std::string metadata;
+        Committed source{{}, kNoOffset, {}};
         bool moved_back = false;  // the newest source offset is below an earlier one
         bool settled = false;     // the target had what it should when it was looked at last
     };

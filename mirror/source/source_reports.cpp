@@ -125,7 +125,8 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
     const std::set<Uuid> before = std::exchange(listed_, {});
     Topics topics;
     for (const client::TopicInfo& info : listed) {
-        if (info.internal) continue;
+        const bool is_link_state = reads_committed() && info.name.starts_with(kLinkTopicPrefix);
+        if (info.internal || is_link_state) continue;
         listed_.insert(info.id);
         if (pair_ && !pair_->is_known(info.name, info.id) && !before.contains(info.id)) continue;
         if (!topics_.takes(info.name) || !asked_topics_.takes(info.name)) {
@@ -226,34 +227,55 @@ Task<Status> SourceSession::tell_groups() {
         const auto listed, co_await admin_.list_groups(context_.world.now() + kPatience)
     );
     std::vector<std::string> names;
-    for (const auto& group : listed)
-        if (groups_.takes(group.group_id) && asked_groups_.takes(group.group_id))
-            names.push_back(group.group_id);
+    std::set<std::string> with_members;
+    for (const auto& group : listed) {
+        if (!groups_.takes(group.group_id) || !asked_groups_.takes(group.group_id)) continue;
+        names.push_back(group.group_id);
+        const std::string& state = group.group_state;
+        if (!state.empty() && state != "Empty" && state != "Dead")
+            with_members.insert(group.group_id);
+    }
     // Those without an answer have a coordinator that moves; the next round has them.
     const auto committed = co_await client::fetch_all_committed(
         context_.cluster, std::move(names), context_.world.now() + kPatience
     );
+    if (reverse_) SEALANE_CO_CHECK(co_await reverse_->refresh(committed));
     Groups changed;
     for (const auto& [name, offsets] : committed)
-        if (offsets) take_group(name, *offsets, changed);
+        if (offsets) take_group(name, *offsets, with_members.contains(name), changed);
     for (const auto& [name, told] : told_groups_)
-        if (!committed.contains(name)) take_group(name, {}, changed);
+        if (!committed.contains(name)) take_group(name, {}, false, changed);
     if (!changed.groups.empty()) stream_->send(changed);
     co_return Status{};
 }
 
 void SourceSession::take_group(
-    const std::string& name, const client::GroupOffsets& committed, Groups& changed
+    const std::string& name,
+    const client::GroupOffsets& committed,
+    bool has_members,
+    Groups& changed
 ) {
     Groups::Group now;
     now.name = name;
-    for (const auto& [partition, offset] : committed) {
-        if (!topics_.takes(partition.topic) || !asked_topics_.takes(partition.topic)) continue;
-        now.offsets.push_back({partition.topic, partition.partition, offset.offset, offset.metadata}
-        );
+    const bool both_ways = reverse_ && reverse_->replicates(name);
+    for (const auto& [partition, commit] : committed) {
+        const bool is_echo = reverse_ && reverse_->is_echo(name, partition, commit);
+        const bool leaves = topics_.takes(partition.topic) && asked_topics_.takes(partition.topic);
+        if (leaves)
+            now.offsets.push_back(
+                {partition.topic, partition.partition, commit.offset, commit.metadata, is_echo}
+            );
+        if (!reverse_ || (!leaves && !both_ways)) continue;
+        for (Groups::Upstream& upstream : reverse_->upstream_of(partition, commit.offset)) {
+            upstream.is_echo = is_echo;
+            now.upstream.push_back(std::move(upstream));
+        }
+        now.both_ways = both_ways;
+        now.has_members = now.has_members || (has_members && is_echo);
     }
     auto& told = told_groups_[name];
-    if (told.offsets == now.offsets) return;
+    told.name = name;
+    if (told == now) return;
     told = now;
     changed.groups.push_back(std::move(now));
 }

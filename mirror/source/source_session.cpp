@@ -130,6 +130,9 @@ Task<void> SourceSession::welcome_link(const Hello& hello, Welcome& welcome) {
             (groups_.takes_nothing() ? "consumer" : "producer") + " half";
     asked_topics_ = NameFilter(hello.topics_include, hello.topics_exclude);
     asked_groups_ = NameFilter(hello.groups_include, hello.groups_exclude);
+    const bool has_pair = !hello.pair_links.empty() || !hello.target.empty();
+    if (context_.half.kind == LinkKind::kAggregate && !has_pair && !hello.target_cluster_id.empty())
+        reverse_.emplace(context_, hello.target_cluster_id);
     if (context_.half.kind != LinkKind::kReplica) co_return;
     target_cluster_id_ = hello.target_cluster_id;
     scope_.patterns = {{context_.half.topics_include, context_.half.topics_exclude}};

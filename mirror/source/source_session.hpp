@@ -11,6 +11,7 @@
 #include "mirror/link/rate_limiter.hpp"
 #include "mirror/source/consumer_half.hpp"
 #include "mirror/source/local_settings.hpp"
+#include "mirror/source/reverse_offsets.hpp"
 #include "mirror/source/source_fence.hpp"
 #include "mirror/source/source_hold.hpp"
 #include "mirror/source/source_lease.hpp"
@@ -131,7 +132,10 @@ class SourceSession {
     [[nodiscard]] runtime::Task<void> group_loop();
     [[nodiscard]] runtime::Task<Status> tell_groups();
     void take_group(
-        const std::string& name, const client::GroupOffsets& committed, Groups& changed
+        const std::string& name,
+        const client::GroupOffsets& committed,
+        bool has_members,
+        Groups& changed
     );
     // Sends it after the final topic settings, ACLs and group offsets.
     [[nodiscard]] runtime::Task<void> say_farewell(Farewell farewell);
@@ -164,10 +168,11 @@ class SourceSession {
     SourceLease& lease_;
     NameFilter asked_topics_{{}, {}};
     NameFilter asked_groups_{{}, {}};
-    std::optional<SourcePair> pair_;  // when the source is one
-    std::string source_cluster_id_;   // when the session began
-    std::string target_cluster_id_;   // older producer halves do not report it
-    std::int32_t flushed_epoch_ = 0;  // the switchover for which settings and ACLs were sent
+    std::optional<SourcePair> pair_;         // when the source is one
+    std::optional<ReverseOffsets> reverse_;  // of an aggregate link between two single clusters
+    std::string source_cluster_id_;          // when the session began
+    std::string target_cluster_id_;          // older producer halves do not report it
+    std::int32_t flushed_epoch_ = 0;         // the switchover for which settings and ACLs were sent
     bool greeted_ = false;
     bool only_looks_ = false;
     PairWord target_state_;  // reign 0: the link has one target

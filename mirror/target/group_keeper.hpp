@@ -1,14 +1,13 @@
 #pragma once
-// GroupKeeper: carries committed group offsets of one link to the target, about once a second. A
-// replica's offsets are the source's; an aggregate's go through the target's map. Groups that moved
-// are looked at in every round, all of them in every fifth: what has expired or was set back at the
-// target comes back.
+// GroupKeeper: replicates the committed group offsets of one link to the target, about once a
+// second. A replica's offsets are the source's; an aggregate's go through the target's map. Groups
+// that moved are looked at in every round, all of them in every fifth.
 
 #include "common/client/groups_committed.hpp"
+#include "mirror/link/name_filter.hpp"
 #include "mirror/offsets/group_sync.hpp"
+#include "mirror/target/journal_keeper.hpp"
 #include "mirror/target/link_board.hpp"
-
-#include <functional>
 
 namespace sealane::mirror {
 
@@ -18,36 +17,49 @@ class GroupKeeper {
 
     void on_groups(const Groups& groups);
     // A new session reports all groups again.
-    void forget_source() { sync_ = GroupSync(board_.context.half.link); }
+    void forget_source();
     // One round: reads what the target has, translates, writes.
     [[nodiscard]] runtime::Task<void> follow();
     [[nodiscard]] std::vector<GroupStatus> status() const;
     [[nodiscard]] std::vector<std::string> names() const;  // at the source
 
  private:
-    // One group's entries, and what the target has committed for it.
+    // One offset of one group, as a round finds out about it.
     struct Compared {
-        std::vector<GroupSync::Committed> source;
-        std::map<TopicPartition, client::CommittedOffset> target;
+        GroupSync::Committed source;
+        TopicPartition target;
+        std::optional<TargetCommit> there = std::nullopt;
+        std::optional<GroupSync::Place> place = std::nullopt;  // none: it waits for the next round
+        std::optional<Offset> commit = std::nullopt;
     };
+    using Some = std::vector<Compared*>;
+
+    [[nodiscard]] std::vector<GroupSync::Committed> commits_of(const Groups::Group& group) const;
     [[nodiscard]] std::string target_group(const std::string& group) const;
-    [[nodiscard]] std::optional<TopicPartition> target_of(const TopicPartition& source) const;
+    [[nodiscard]] std::optional<TopicPartition> target_of(const GroupSync::Committed& one) const;
+    [[nodiscard]] JournalKey journal_key(const Compared& one) const;
+    [[nodiscard]] bool is_aggregate() const {
+        return board_.context.half.kind == LinkKind::kAggregate;
+    }
     [[nodiscard]] runtime::Task<void> read_target(std::vector<std::string> groups);
-    // Where the groups go on at the target; entries without a place wait for the next round.
+    // In group_places.cpp: where the groups resume at the target.
     [[nodiscard]] runtime::Task<void> find_places();
-    [[nodiscard]] runtime::Task<void> find_replica_places();
-    [[nodiscard]] runtime::Task<void> translate(TopicPartition source);
-    [[nodiscard]] runtime::Task<void> translate_foreign(TopicPartition source);
-    void place(const TopicPartition& source, Offset committed, GroupSync::Place place);
-    [[nodiscard]] std::vector<Offset> committed_at(const TopicPartition& source) const;
+    [[nodiscard]] runtime::Task<void> find_replica_places(Some all);
+    [[nodiscard]] runtime::Task<void> find_upstream_places(Some all);
+    // These two take the offsets of one source partition.
+    [[nodiscard]] runtime::Task<void> translate(Some all);
+    [[nodiscard]] runtime::Task<void> translate_foreign(Some all);
+    [[nodiscard]] Offset read_at_target(const Compared& one) const;
+    void decide(Compared& one);
     [[nodiscard]] runtime::Task<void> write(std::string group);
 
     LinkBoard& board_;
+    NameFilter filter_;
     GroupSync sync_;
+    JournalKeeper journal_;
     int round_ = 0;
-    std::map<std::string, Compared> compared_;  // in this round
-    // In this round: a partition's source offsets and where they lie at the target.
-    std::map<TopicPartition, std::map<Offset, GroupSync::Place>> places_;
+    std::map<std::string, std::vector<Compared>> compared_;  // in this round, by group
+    std::set<std::string> at_source_;  // the groups that have offsets there, by target name
     std::map<std::string, GroupStatus> status_;
 };
 

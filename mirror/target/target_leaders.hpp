@@ -23,9 +23,4 @@ struct TargetPositions {
     LinkBoard& board, std::set<TopicPartition> asked, Instant deadline
 );
 
-// kNotLeaderOrFollower, and what the cluster client answers when nobody leads the partition.
-[[nodiscard]] runtime::Task<Result<kafka::MirrorTranslateResponse>> ask_translation(
-    LinkBoard& board, kafka::MirrorTranslateRequest request, Instant deadline
-);
-
 }  // namespace sealane::mirror

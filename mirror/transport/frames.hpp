@@ -353,20 +353,47 @@ struct Groups {
         PartitionId partition{};
         Offset offset{};
         std::string metadata;
+        bool is_echo = false;  // an aggregate link from this link's target has made the commit
         static void fields(auto& io, auto& m) {
             io.field("Topic", m.topic, kafka::Since{0});
             io.field("Partition", m.partition, kafka::Since{0});
             io.field("Offset", m.offset, kafka::Since{0});
             io.field("Metadata", m.metadata, kafka::Since{0});
+            io.field("IsEcho", m.is_echo, kafka::Since{0}, kafka::Tagged{0});
         }
         friend bool operator==(const Offsets&, const Offsets&) = default;
+    };
+    // A commit in the source's copy of one of the target's partitions, which it names.
+    struct Upstream {
+        std::string topic;
+        Uuid topic_id;
+        PartitionId partition{};
+        Offset committed{};  // in the copy
+        Offset offset{};     // the same place at the target; -1: not known at the moment
+        bool is_echo = false;
+        static void fields(auto& io, auto& m) {
+            io.field("Topic", m.topic, kafka::Since{0});
+            io.field("TopicId", m.topic_id, kafka::Since{0});
+            io.field("Partition", m.partition, kafka::Since{0});
+            io.field("Committed", m.committed, kafka::Since{0});
+            io.field("Offset", m.offset, kafka::Since{0});
+            io.field("IsEcho", m.is_echo, kafka::Since{0});
+        }
+        friend bool operator==(const Upstream&, const Upstream&) = default;
     };
     struct Group {
         std::string name;
         std::vector<Offsets> offsets;  // by topic and partition; carried topics only
+        std::vector<Upstream> upstream = {};
+        // These two are set only if an aggregate link leads from the target to the source.
+        bool both_ways = false;  // that link replicates the group too, under its own name
+        bool has_members = false;
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, kafka::Since{0});
             io.field("Offsets", m.offsets, kafka::Since{0});
+            io.field("Upstream", m.upstream, kafka::Since{0}, kafka::Tagged{0});
+            io.field("BothWays", m.both_ways, kafka::Since{0}, kafka::Tagged{1});
+            io.field("HasMembers", m.has_members, kafka::Since{0}, kafka::Tagged{2});
         }
         friend bool operator==(const Group&, const Group&) = default;
     };

@@ -14,7 +14,7 @@ sealane_library(sealane_simulation_scenario
             scenario/everyday_work.cpp scenario/forked_trial.cpp scenario/operations.cpp
             scenario/operations_judge.cpp scenario/operations_plan.cpp scenario/operations_sites.cpp
             scenario/record_checks.cpp scenario/recovery_commands.cpp scenario/reference_model.cpp
-            scenario/topology_servers.cpp
+            scenario/active_active.cpp scenario/topology_servers.cpp
             scenario/transaction_ledger.cpp scenario/transactional_clients.cpp
             scenario/single_cluster_run.cpp scenario/transactional_cluster.cpp
     DEPS sealane_simulation_world sealane_checker sealane_checker_json sealane_broker

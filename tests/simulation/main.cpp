@@ -25,7 +25,7 @@ DEFINE_string(
     scenario,
     "all",
     "replicated, outages, transactional, mirrored, pair (two replicated clusters), leases, "
-    "moves and operations (failover between two clusters), or all in turn"
+    "moves and operations (failover between two clusters), active-active, or all in turn"
 );
 DEFINE_int32(jobs, 1, "so many runs at a time");
 // topology/cli defines these two, and shares translation units with the operations that are linked
@@ -139,7 +139,7 @@ void print_result(const RunRequest& request, const ScenarioResult& result) {
 
 void shrink_and_print(const RunRequest& request, const ScenarioResult& failed) {
     const bool shrinks = request.scenario != "mirrored" && request.scenario != "moves" &&
-                         request.scenario != "leases";
+                         request.scenario != "leases" && request.scenario != "active-active";
     if (FLAGS_shrink_seconds <= 0 || !shrinks) return;
     const Shrunk smallest = shrink(request, failed, FLAGS_shrink_seconds);
     std::printf("  shrunk in %d runs to:\n", smallest.runs);
@@ -194,7 +194,8 @@ int usage() {
     std::fprintf(
         stderr,
         "usage: tests/simulation/run "
-        "[--scenario replicated|outages|transactional|mirrored|pair|moves|leases|operations|all] "
+        "[--scenario replicated|outages|transactional|mirrored|pair|moves|leases|operations|"
+        "active-active|all] "
         "--seed N | --seeds A-B | --minutes M | --hours H\n"
     );
     return 64;
@@ -206,6 +207,7 @@ int main(int argc, char** argv) {
     gflags::SetUsageMessage("--seed N | --seeds A-B | --minutes M | --hours H");
     gflags::ParseCommandLineFlags(&argc, &argv, true);
     constexpr std::string_view kScenarios[] = {
+        "active-active",
         "all",
         "leases",
         "mirrored",

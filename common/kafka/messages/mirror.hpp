@@ -587,21 +587,37 @@ struct MirrorTranslateRequest {
     struct Query {
         MirrorOrigin origin;
         std::vector<Offset> source_offsets;
+        // For a partition that is replicated back to the origin, one for each source offset: the
+        // reader has also read this partition's other records below it. See FirstUnread.
+        std::vector<Offset> read_here = {};
         static void fields(auto& io, auto& m) {
             io.field("Origin", m.origin, Since{0});
             io.field("SourceOffsets", m.source_offsets, Since{0});
+            io.field("ReadHere", m.read_here, Since{0}, Tagged{0});
         }
         friend bool operator==(const Query&, const Query&) = default;
+    };
+    // Where readers that have read this partition below these offsets resume at the origin.
+    struct ToOrigin {
+        MirrorOrigin origin;
+        std::vector<Offset> target_offsets;
+        static void fields(auto& io, auto& m) {
+            io.field("Origin", m.origin, Since{0});
+            io.field("TargetOffsets", m.target_offsets, Since{0});
+        }
+        friend bool operator==(const ToOrigin&, const ToOrigin&) = default;
     };
     std::string topic_name;  // at the target
     PartitionId partition_index{};
     std::vector<Query> to_target;
     std::vector<Offset> to_source;
+    ToOrigin to_origin = {};
     static void fields(auto& io, auto& m) {
         io.field("TopicName", m.topic_name, Since{0});
         io.field("PartitionIndex", m.partition_index, Since{0});
         io.field("ToTarget", m.to_target, Since{0});
         io.field("ToSource", m.to_source, Since{0});
+        io.field("ToOrigin", m.to_origin, Since{0}, Tagged{0});
     }
     friend bool operator==(const MirrorTranslateRequest&, const MirrorTranslateRequest&) = default;
 };
@@ -613,8 +629,11 @@ struct MirrorTranslateResponse {
     // Answers in the order of the queries. -1: not in the map (trimmed, or not arrived yet).
     struct ToTarget {
         std::vector<Offset> target_offsets;
+        // With ReadHere: the first record that the reader has not read, or the high watermark.
+        std::vector<Offset> first_unread = {};
         static void fields(auto& io, auto& m) {
             io.field("TargetOffsets", m.target_offsets, Since{0});
+            io.field("FirstUnread", m.first_unread, Since{0}, Tagged{0});
         }
         friend bool operator==(const ToTarget&, const ToTarget&) = default;
     };
@@ -632,12 +651,14 @@ struct MirrorTranslateResponse {
     Offset high_watermark = kNoOffset;
     std::vector<ToTarget> to_target;
     std::vector<ToSource> to_source;
+    std::vector<Offset> to_origin = {};  // 0 where the map cannot tell; older brokers send none
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{0});
         io.field("HighWatermark", m.high_watermark, Since{0});
         io.field("ToTarget", m.to_target, Since{0});
         io.field("ToSource", m.to_source, Since{0});
+        io.field("ToOrigin", m.to_origin, Since{0}, Tagged{0});
     }
     friend bool operator==(const MirrorTranslateResponse&, const MirrorTranslateResponse&) =
         default;

@@ -1,6 +1,7 @@
 #include "tests/simulation/driver/isolated_run.hpp"
 
 #include "common/base/mutants.hpp"
+#include "tests/simulation/scenario/active_active.hpp"
 #include "tests/simulation/scenario/mirrored_clusters.hpp"
 #include "tests/simulation/scenario/moves.hpp"
 #include "tests/simulation/scenario/operations.hpp"
@@ -120,6 +121,8 @@ ScenarioResult run_once(const RunRequest& request) {
     if (request.scenario == "leases")
         return run_moves(request.seed, OnIsolation::kStop, request.options);
     if (request.scenario == "operations") return run_operations(request.seed, request.options);
+    if (request.scenario == "active-active")
+        return run_active_active(request.seed, request.options);
     if (request.scenario == "pair") return run_replicated_pair(request.seed, request.options);
     if (request.scenario == "transactional")
         return run_transactional_cluster(request.seed, request.options);

@@ -9,7 +9,9 @@ namespace {
 using Role = mirror::HalfRole;
 using Kind = mirror::LinkKind;
 
-broker::BrokerConfig broker_config(const std::string& host, Rng& rng) {
+}  // namespace
+
+broker::BrokerConfig single_broker_config(const std::string& host, Rng& rng) {
     broker::BrokerConfig config;
     config.node_id = BrokerId(1);
     config.log_dir = "/data";
@@ -22,8 +24,6 @@ broker::BrokerConfig broker_config(const std::string& host, Rng& rng) {
     snapshot_within_segments(config);
     return config;
 }
-
-}  // namespace
 
 runtime::Endpoint broker_at(const std::string& host) {
     return {host, 9092, ""};
@@ -66,7 +66,7 @@ static mirror::MirrorConfig mirror_of(
 std::vector<ServerPlan> plan_servers(Rng& rng) {
     std::vector<ServerPlan> plan;
     for (const std::string host : {"seoul", "korea", "tokyo"})
-        plan.push_back({host, broker_program(broker_config(host, rng))});
+        plan.push_back({host, broker_program(single_broker_config(host, rng))});
     plan.push_back(
         {"m-seoul",
          mirror_program(

@@ -2,6 +2,7 @@
 // Which servers a run has and how they are set up: three brokers and a mirror process per domain,
 // with settings that the seed draws.
 
+#include "broker/app/config.hpp"
 #include "common/base/rng.hpp"
 #include "mirror/config/mirror_config.hpp"
 #include "tests/simulation/scenario/sim_process.hpp"
@@ -18,6 +19,7 @@ inline constexpr const char* kGroup = "readers";
 inline constexpr const char* kReplicaLinkName = "k-t";
 
 [[nodiscard]] runtime::Endpoint broker_at(const std::string& host);
+[[nodiscard]] broker::BrokerConfig single_broker_config(const std::string& host, Rng& rng);
 // One half of a link whose processes meet in a socket of that name.
 [[nodiscard]] mirror::HalfConfig link_half(
     std::string link, mirror::HalfRole role, std::string cluster, mirror::LinkKind kind

@@ -35,6 +35,45 @@ TEST(OriginMap, TranslatesBothWaysInsideARun) {
     EXPECT_EQ(map.position(seoul)->last_epoch, LeaderEpoch(4));
 }
 
+// 0-4 local, 6-15 seoul's 100-109, 16-17 local, 19-20 busan's, 22-26 seoul's 120-124.
+OriginMap mixed_partition() {
+    OriginMap map;
+    map.note_others(Offset(0), Offset(5));
+    map.begin_run(origin_of("seoul"), at(100, 6), LeaderEpoch(0));
+    map.extend(10);
+    map.note_others(Offset(16), Offset(18));
+    map.begin_run(origin_of("busan"), at(0, 19), LeaderEpoch(0));
+    map.extend(2);
+    map.begin_run(origin_of("seoul"), at(120, 22), LeaderEpoch(0));
+    map.extend(5);
+    return map;
+}
+
+TEST(OriginMap, FindsTheFirstRecordThatAReaderAtTheOriginHasNotRead) {
+    const OriginMap map = mixed_partition();
+    const auto unread = [&map](std::int64_t source, std::int64_t here) {
+        return map.first_unread(origin_of("seoul"), Offset(source), Offset(here));
+    };
+    EXPECT_EQ(unread(125, 3), Offset(3));
+    EXPECT_EQ(unread(104, 5), Offset(10));
+    EXPECT_EQ(unread(125, 5), Offset(16));
+    EXPECT_EQ(unread(125, 17), Offset(17));
+    EXPECT_EQ(unread(125, 18), Offset(19));
+    EXPECT_EQ(unread(112, 21), Offset(22));
+    EXPECT_FALSE(unread(125, 21));
+    EXPECT_EQ(map.first_unread(origin_of("tokyo"), Offset(9), Offset(2)), Offset(2));
+}
+
+TEST(OriginMap, TranslatesAReadersOffsetBackToTheOrigin) {
+    const OriginMap map = mixed_partition();
+    const auto seoul = origin_of("seoul");
+    EXPECT_FALSE(map.resume_at_origin(seoul, Offset(3)));
+    EXPECT_EQ(map.resume_at_origin(seoul, Offset(10)), Offset(104));
+    EXPECT_EQ(map.resume_at_origin(seoul, Offset(17)), Offset(120));
+    EXPECT_EQ(map.resume_at_origin(seoul, Offset(27)), Offset(125));
+    EXPECT_FALSE(map.resume_at_origin(origin_of("tokyo"), Offset(27)));
+}
+
 TEST(OriginMap, TheEndTranslatesToOnePastTheNewestRecord) {
     OriginMap map;
     const auto seoul = origin_of("seoul");

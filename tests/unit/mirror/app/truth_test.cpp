@@ -151,6 +151,7 @@ TEST(Truth, AGroupSetBackWhileTheMirrorIsDownFollows) {
             // Also at the target, under a mirror that runs.
             EXPECT_TRUE(co_await commit(b, "source", Offset(1)));
             EXPECT_TRUE(co_await arrives(b, Offset(1 + more)));
+            if (kind == LinkKind::kAggregate) co_return;  // a reset at its target stays
             EXPECT_TRUE(co_await commit(b, "target", Offset(0)));
             EXPECT_TRUE(co_await arrives(b, Offset(1 + more)));
         });

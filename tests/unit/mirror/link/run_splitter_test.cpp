@@ -120,6 +120,26 @@ TEST(RunSplitter, PassesOverWhatCameFromTheTarget) {
     EXPECT_EQ(out.runs[1].hole_reason, kafka::kHoleControlBatches);
 }
 
+TEST(RunSplitter, PassesOverCompactedRunsFromTheTargetToo) {
+    // A rewritten announcement lists no checksums. This one covers offsets 1 to 101.
+    RunSplitter splitter(aggregate(true), Offset(0), Offset(0));
+    const auto out = splitter.split(
+        bytes_of({announcement(0, "target", {}), data_batch(100, 2), data_batch(102, 1)}), {}
+    );
+    ASSERT_EQ(out.runs.size(), 1U);
+    EXPECT_EQ(out.runs[0].base, Offset(102));
+}
+
+TEST(RunSplitter, NotesNoPositionInsideARunFromTheTarget) {
+    const auto first = data_batch(1, 100);
+    const auto last = data_batch(101, 1);
+    RunSplitter splitter(aggregate(), Offset(0), Offset(0));
+    (void)splitter.split(bytes_of({announcement(0, "target", {first, last}), first}), {});
+    EXPECT_FALSE(splitter.has_passed());
+    (void)splitter.split(bytes_of({last}), {});
+    EXPECT_TRUE(splitter.has_passed());
+}
+
 TEST(RunSplitter, KeepsTheChainOfOrigins) {
     const auto data = testing::moved_to(data_batch(0, 2), 1);
     RunSplitter splitter(aggregate(), Offset(0), Offset(0));

@@ -13,7 +13,7 @@ struct Bench {
     std::optional<TargetCommit> there;
 
     void commit_at_source(std::int64_t offset, std::string metadata = "") {
-        sync.on_source(kOne, Offset(offset), std::move(metadata));
+        sync.on_source("g", {{kOne, Offset(offset), std::move(metadata)}});
     }
     // A mirror that has just started knows only what both clusters say.
     void restart_mirror(std::int64_t offset) {
@@ -106,9 +106,8 @@ TEST(GroupSync, ForgetsOffsetsThatTheSourceHasDeleted) {
     Bench bench;
     const GroupPartition kept{"g", {"other", PartitionId(0)}};
     bench.commit_at_source(5);
-    bench.sync.on_source(kept, Offset(7), "");
-    bench.sync.on_source({"h", kOne.source}, Offset(9), "");
-    bench.sync.keep_only("g", {kept.source});
+    bench.sync.on_source("h", {{{"h", kOne.source}, Offset(9), ""}});
+    bench.sync.on_source("g", {{kept, Offset(7), ""}});
     ASSERT_EQ(bench.sync.committed("g").size(), 1U);
     EXPECT_EQ(bench.sync.committed("g").front().which, kept);
     EXPECT_EQ(bench.sync.committed("h").size(), 1U);

@@ -1,0 +1,195 @@
+// GroupKeeper: where the groups of a round resume at the target.
+
+#include "common/base/mutants.hpp"
+#include "common/client/list_offsets.hpp"
+#include "common/runtime/at_once.hpp"
+#include "mirror/link/ask_translation.hpp"
+#include "mirror/target/group_keeper.hpp"
+#include "mirror/target/kafka/foreign_target.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kPartitionsAtOnce = 100;
+
+// Offsets of another topic of the same name say nothing about this one.
+bool has_topic(const LinkBoard& board, const std::string& name, const Uuid& id) {
+    const client::TopicInfo* topic = board.context.cluster.metadata().topic(name);
+    return topic != nullptr && !id.is_zero() && topic->id == id;
+}
+
+}  // namespace
+
+Task<void> GroupKeeper::find_places() {
+    Some replicas;
+    Some upstream;
+    std::map<TopicPartition, Some> by_source;
+    for (auto& [group, offsets] : compared_) {
+        for (Compared& one : offsets) {
+            const GroupPartition& which = one.source.which;
+            if (!is_aggregate()) {
+                replicas.push_back(&one);
+            } else {
+                (which.is_upstream ? upstream : by_source[which.source]).push_back(&one);
+            }
+        }
+    }
+    if (!replicas.empty()) co_await find_replica_places(std::move(replicas));
+    if (!upstream.empty()) co_await find_upstream_places(std::move(upstream));
+    std::vector<Some> partitions;
+    for (auto& [source, all] : by_source) partitions.push_back(std::move(all));
+    co_await runtime::for_each_at_once<Some>(
+        board_.world(),
+        std::move(partitions),
+        [this](Some all) {
+            return board_.foreign != nullptr ? translate_foreign(std::move(all))
+                                             : translate(std::move(all));
+        },
+        kPartitionsAtOnce
+    );
+}
+
+Task<void> GroupKeeper::find_replica_places(Some all) {
+    std::set<TopicPartition> asked;
+    for (const Compared* one : all) asked.insert(one->target);
+    const TargetPositions positions =
+        co_await ask_target_positions(board_, std::move(asked), board_.world().now() + kPatience);
+    if (positions.link_has_stopped && !SEALANE_MUTANT("group-past-takeover")) co_return;
+    for (Compared* one : all) {
+        const auto found = positions.partitions.find(one->target);
+        if (found == positions.partitions.end()) continue;
+        const auto& position = found->second;
+        if (position.error_code != ErrorCode::kNone) continue;
+        const Offset offset = one->source.offset;
+        // A copy that has not begun has no place yet, but for the very beginning.
+        if (position.log_end_offset == Offset(0) && offset > Offset(0)) continue;
+        GroupSync::Place& at = one->place.emplace();
+        at.arrived = offset <= position.high_watermark || SEALANE_MUTANT("group-ahead-of-data");
+        at.offset = at.arrived ? offset : position.high_watermark;
+        at.log_end = position.log_end_offset;
+    }
+}
+
+// The source side has translated these. An offset outside the log would make the consumer apply
+// auto.offset.reset, which may skip records.
+Task<void> GroupKeeper::find_upstream_places(Some all) {
+    std::erase_if(all, [this](const Compared* one) {
+        return !has_topic(board_, one->target.topic, one->source.upstream->topic_id);
+    });
+    std::map<TopicPartition, client::StartAt> earliest;
+    std::map<TopicPartition, client::StartAt> latest;
+    for (const Compared* one : all) {
+        earliest.emplace(one->target, client::StartAt::earliest());
+        latest.emplace(one->target, client::StartAt::latest());
+    }
+    client::ClusterClient& cluster = board_.context.cluster;
+    const auto starts = co_await client::list_offsets(
+        cluster, std::move(earliest), false, board_.world().now() + kPatience
+    );
+    const auto ends = co_await client::list_offsets(
+        cluster, std::move(latest), false, board_.world().now() + kPatience
+    );
+    for (Compared* one : all) {
+        const auto& start = starts.at(one->target);
+        const auto& end = ends.at(one->target);
+        const Offset offset = one->source.upstream->offset;
+        if (start && end && offset <= end->offset)
+            one->place.emplace().offset = std::max(offset, start->offset);
+    }
+}
+
+// The group has read the target's own records below this offset, as copies at the source.
+Offset GroupKeeper::read_at_target(const Compared& one) const {
+    const auto& upstream = one.source.upstream;
+    const bool counts = upstream && has_topic(board_, one.target.topic, upstream->topic_id);
+    return counts ? upstream->offset : Offset(0);
+}
+
+Task<void> GroupKeeper::translate(Some all) {
+    const TopicPartition source = all.front()->source.which.source;
+    const auto carried = board_.copies.find({source.topic, source.partition});
+    if (carried == board_.copies.end()) co_return;
+    kafka::MirrorTranslateRequest request;
+    request.topic_name = carried->second.target_topic;
+    request.partition_index = source.partition;
+    kafka::MirrorTranslateRequest::Query query;
+    query.origin = carried->second.origin;
+    const PartitionCopy& copy = carried->second.copy;
+    for (const Compared* one : all) {
+        query.source_offsets.push_back(copy.known_place(one->source.offset));
+        query.read_here.push_back(read_at_target(*one));
+    }
+    // What has arrived ends there: groups that are further on wait there for the rest.
+    const LagGauge& lag = copy.lag();
+    const Offset position = lag.position();
+    const bool nothing_to_come = lag.told_at() && lag.records() == 0;
+    query.source_offsets.push_back(copy.known_place(position));
+    request.to_target.push_back(std::move(query));
+    const auto asked = co_await ask_translation(
+        board_.context.cluster, std::move(request), board_.world().now() + kPatience
+    );
+    // The others have leaders of their own; this one is asked for again in the next round.
+    if (!asked || asked->to_target.size() != 1) co_return;
+    const auto& [found, unread] = asked->to_target.front();
+    if (found.size() != all.size() + 1) co_return;
+    const Offset end = asked->high_watermark;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        Compared& one = *all[i];
+        if (one.source.upstream && i < unread.size()) {
+            one.place = {unread[i], one.source.offset <= position && found[i] <= end};
+            continue;
+        }
+        GroupSync::Place at;
+        at.arrived = found[i] != kNoOffset;
+        at.offset = at.arrived ? found[i] : found.back();
+        at.only_first = at.offset == kNoOffset;
+        if (at.only_first && !nothing_to_come) continue;
+        if (at.only_first) at.offset = end;
+        at.arrived = at.arrived && at.offset <= end;
+        at.offset = std::min(at.offset, end);
+        // An older broker cannot tell which of its own records come first.
+        if (one.source.upstream) at.offset = std::min(at.offset, read_at_target(one));
+        one.place = at;
+    }
+}
+
+Task<void> GroupKeeper::translate_foreign(Some all) {
+    const TopicPartition source = all.front()->source.which.source;
+    const auto carried = board_.copies.find({source.topic, source.partition});
+    if (carried == board_.copies.end()) co_return;
+    const LagGauge& lag = carried->second.copy.lag();
+    const Offset position = carried->second.copy.known_place(lag.position());
+    const bool nothing_to_come = lag.told_at() && lag.records() == 0;
+    std::optional<Offset> end;
+    for (Compared* one : all) {
+        const auto again = board_.copies.find({source.topic, source.partition});
+        if (again == board_.copies.end()) co_return;
+        GroupSync::Place at;
+        const Offset offset = again->second.copy.known_place(one->source.offset);
+        auto there = board_.foreign->translated(again->second, offset);
+        at.arrived = there.has_value();
+        if (!there) there = board_.foreign->translated(again->second, position);
+        at.only_first = !there;
+        if (at.only_first && !nothing_to_come) continue;
+        if (at.only_first && !end) {
+            const auto listed = co_await client::list_offset(
+                board_.context.cluster,
+                one->target,
+                client::StartAt::latest(),
+                board_.world().now() + kPatience
+            );
+            if (!listed) co_return;
+            end = listed->offset;
+        }
+        at.offset = at.only_first ? *end : *there;
+        if (one->source.upstream) at.offset = std::min(at.offset, read_at_target(*one));
+        one->place = at;
+    }
+}
+
+}  // namespace sealane::mirror
