@@ -82,6 +82,11 @@ def unpacked(name, artifact):
     return once(name, [], make, artifact)
 
 
+def apicurio():
+    """The folder of the newest Apicurio Registry that runs on Java 17."""
+    return unpacked("apicurio", "io.apicurio:apicurio-registry-app:3.0.9:tar.gz:all")
+
+
 def compile_java(folder, sources, into="classes"):
     command = ["javac", "-cp", f"{folder}/jars/*", "-d", str(folder / into), *map(str, sources)]
     need(sh(command), "javac")

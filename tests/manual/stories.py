@@ -33,6 +33,7 @@ PAUSE = "ops/docs/replication/pause-and-resume.md"
 BANDWIDTH = "ops/docs/replication/bandwidth.md"
 TARGET_TOPICS = "ops/docs/replication/target-topics.md"
 LINK_TROUBLESHOOTING = "ops/docs/replication/troubleshooting.md"
+ACTIVE_ACTIVE = "ops/docs/replication/active-active.md"
 FROM_KAFKA = "ops/docs/replication/migrate-from-apache-kafka.md"
 FROM_MIRRORMAKER = "ops/docs/replication/migrate-from-mirrormaker-2.md"
 STANDBY = "ops/docs/disaster-recovery/set-up-a-standby.md"
@@ -44,6 +45,7 @@ AGGREGATES = "ops/docs/disaster-recovery/aggregates.md"
 PROMOTE = "ops/docs/disaster-recovery/promote.md"
 DRILLS = "ops/docs/disaster-recovery/drills.md"
 SPLIT_BRAIN = "ops/docs/disaster-recovery/split-brain-protection.md"
+REGISTRY = "ops/docs/disaster-recovery/schema-registry.md"
 EAST_ID, WEST_ID = "AQIDBAUGBwgJCgsMDQ4PEA", "BQYHCAkKCwwNDg8QERITFA"
 
 
@@ -52,14 +54,15 @@ class Story:
     play: Callable
     pages: tuple[str, ...]  # the story fails unless it runs every command of these pages
     needs_kafka: bool
+    by_name: bool  # it runs only when it is named
 
 
 STORIES: dict[str, Story] = {}
 
 
-def story(*pages, needs_kafka=False):
+def story(*pages, needs_kafka=False, by_name=False):
     def register(play):
-        STORIES[play.__name__.replace("_", "-")] = Story(play, pages, needs_kafka)
+        STORIES[play.__name__.replace("_", "-")] = Story(play, pages, needs_kafka, by_name)
         return play
 
     return register
@@ -258,6 +261,36 @@ def two_datacenters(reader):
     seoul = topology["clusters"][0]["brokers"][0]["admin"]
     reader.until(f"curl -s {seoul}/metrics", r"^sealane_mirror_hold_partitions\S+ 1$")
     reader.follow(LINK_TROUBLESHOOTING)
+
+
+@story(ACTIVE_ACTIVE)
+def active_active(reader):
+    reader.save(ACTIVE_ACTIVE, "topology.yaml")
+    reader.follow(ACTIVE_ACTIVE)
+
+
+@story(by_name=True)
+def equal_names(reader):
+    """The same topology without prefixes. Control batches count as lag there, so a small lag stands for none."""
+    reader.write("topology.yaml", re.sub(r', target_topic: ".*"', "", reader.page(ACTIVE_ACTIVE).files["topology.yaml"]))
+    reader.do('sealane demo up --topology=topology.yaml && eval "$(sealane demo env)"')
+    for turn, (here, there) in enumerate([("east", "west"), ("west", "east"), ("east", "west")]):
+        for cluster, first in ((here, 100 * turn + 1), (there, 100 * turn + 51)):
+            reader.do(f"seq {first} {first + 49} | kcat ${cluster.upper()}_KCAT -P -t bills")
+        for cluster in (here, there):
+            reader.until(f"kcat ${cluster.upper()}_KCAT -C -t bills -e -q | wc -l", f"^{100 * turn + 100}$")
+        read = reader.do(f"kcat ${here.upper()}_KCAT -G billing bills -X auto.offset.reset=earliest -e -q").split()
+        check(sorted(map(int, read)) == list(range(100 * turn + 1, 100 * turn + 101)), f"at {here} the group read {read}")
+        reader.until(f"sealane group describe billing --cluster={there} --output=json | jq '.offsets[].lag'", r"^\d$")
+    reader.do("sealane link verify")
+
+
+@story(REGISTRY, by_name=True)
+def schema_registry(reader):
+    (reader.work / "apicurio").symlink_to(setting_up.apicurio())
+    reader.save(REGISTRY, "topology.yaml")
+    reader.do("export JAVA_TOOL_OPTIONS='-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1'")
+    reader.follow(REGISTRY)
 
 
 @story(STANDBY)

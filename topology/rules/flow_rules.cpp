@@ -4,6 +4,7 @@
 #include "topology/rules/rule_functions.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <utility>
@@ -13,6 +14,15 @@ namespace sealane::topology {
 namespace {
 
 constexpr std::size_t kStepsMax = 20'000;  // of the search for circles, over all starts
+
+// Confluent Schema Registry and Karapace use the first by default, Apicurio Registry the second.
+constexpr std::array kRegistryTopics{"_schemas", "kafkasql-journal"};
+
+// The name of `topic` at the link's target; nothing if the link does not replicate it.
+std::optional<std::string> name_at_target(const Link& link, const std::string& topic) {
+    if (!link.topics.selects(topic)) return std::nullopt;
+    return link.naming().target_of(topic);
+}
 
 // Looks for circles through links by depth first search. Each circle is found from its first link
 // in file order, so it is reported once. What flows is carried along as sets of names that a record
@@ -103,8 +113,22 @@ class CircleSearch {
                });
     }
 
+    // A Sealane cluster stores where each replicated record came from, so the link in the opposite
+    // direction passes over it.
+    [[nodiscard]] bool is_active_active(const std::string& name) const {
+        return path_.size() == 2 && std::ranges::all_of(path_, [this, &name](std::size_t step) {
+                   const Link& link = links_[step];
+                   const Topology& topology = judgement_.topology();
+                   const Link* whole = topology.find_link(link.name.value);
+                   const Cluster* target = topology.find_cluster(link.to.value);
+                   return link.kind == LinkKind::kAggregate && name_at_target(link, name) == name &&
+                          whole != nullptr && !whole->or_from && !whole->or_to &&
+                          target != nullptr && target->kind == ClusterKind::kSealane;
+               });
+    }
+
     void report(const std::string& name) {
-        if (is_way_back() || !reported_.insert(path_).second) return;
+        if (is_way_back() || is_active_active(name) || !reported_.insert(path_).second) return;
         const Link& first = links_[path_.front()];
         std::string circle = first.from.value;
         for (const std::size_t step : path_) circle += " -> " + links_[step].to.value;
@@ -174,7 +198,75 @@ std::string advice_on_two_owners(const Topology& topology, const Link& one, cons
            replica.to.value + ", " + replica.from.value + "], or let one link replicate them";
 }
 
+// Whether the file says that the link's source has the topic, which `*` alone does not.
+bool names_topic(const Topology& topology, const Link& link, const std::string& topic) {
+    const auto is_specific = [&topic](const Text& pattern) {
+        return pattern.value != "*" && find_name({{{pattern.value}, {}}, NameSet::just(topic)});
+    };
+    const auto is_it = [&topic](const WantedTopic& wanted) { return wanted.name.value == topic; };
+    const Cluster* source = topology.find_cluster(link.from.value);
+    return std::ranges::any_of(link.topics.include, is_specific) ||
+           (source != nullptr && std::ranges::any_of(source->topics, is_it));
+}
+
+// The topics of schema registries that two aggregate links merge into one topic.
+void find_merged_registries(Judgement& judgement, bool named) {
+    const Topology& topology = judgement.topology();
+    each_pair_into_one_cluster(topology, [&](const Link& earlier, const Link& later) {
+        const bool replica = earlier.kind == LinkKind::kReplica || later.kind == LinkKind::kReplica;
+        if (replica || share_a_source(earlier, later)) return;  // T008
+        const auto is_merged = [&](const std::string& topic) {
+            const auto name = name_at_target(later, topic);
+            return name && name == name_at_target(earlier, topic);
+        };
+        const auto is_named = [&](const std::string& topic) {
+            return is_merged(topic) && names_topic(topology, earlier, topic) &&
+                   names_topic(topology, later, topic);
+        };
+        const auto certain = std::ranges::find_if(kRegistryTopics, is_named);
+        const auto topic = named ? certain : std::ranges::find_if(kRegistryTopics, is_merged);
+        if (topic == kRegistryTopics.end() || named != (certain != kRegistryTopics.end())) return;
+        judgement.find(
+            later.topics.mark,
+            "link " + later.name.value,
+            std::string(named ? "it merges" : "it would merge") + " the schema registry topics '" +
+                *topic + "' of " + earlier.from.value + " and " + later.from.value + " into '" +
+                *name_at_target(later, *topic) + "' at " + later.to.value,
+            named ? "exclude it on one link, or separate the copies with target_topic"
+                  : "exclude _schemas and kafkasql-journal on one link"
+        );
+    });
+}
+
 }  // namespace
+
+void judge_merged_registries(Judgement& judgement) {
+    find_merged_registries(judgement, true);
+    const std::vector<Link>& links = judgement.topology().links;
+    for (auto later = links.begin(); later != links.end(); ++later) {
+        for (const std::string topic : kRegistryTopics) {
+            const auto keeps_name = [&topic](const Link& link) {
+                return link.kind == LinkKind::kAggregate && name_at_target(link, topic) == topic;
+            };
+            const auto is_reverse = [&](const Link& link) {
+                return link.from.value == later->to.value && link.to.value == later->from.value &&
+                       keeps_name(link);
+            };
+            if (!keeps_name(*later) || std::none_of(links.begin(), later, is_reverse)) continue;
+            judgement.find(
+                later->topics.mark,
+                "link " + later->name.value,
+                "it merges the schema registry topics '" + topic + "' of " + later->to.value +
+                    " and " + later->from.value + " at both clusters",
+                "exclude it on one link, or separate the copies with target_topic"
+            );
+        }
+    }
+}
+
+void judge_possibly_merged_registries(Judgement& judgement) {
+    find_merged_registries(judgement, false);
+}
 
 void judge_links_to_self(Judgement& judgement) {
     for (const Link& link : judgement.topology().flows()) {

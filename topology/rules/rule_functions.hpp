@@ -27,6 +27,8 @@ void judge_overwritten_groups(Judgement& judgement);
 void judge_replicas_in_kafka(Judgement& judgement);
 void judge_rights_to_others(Judgement& judgement);
 void judge_contested_settings(Judgement& judgement);
+void judge_merged_registries(Judgement& judgement);
+void judge_possibly_merged_registries(Judgement& judgement);
 
 // target_topic_rules.cpp
 void judge_renames(Judgement& judgement);

@@ -70,8 +70,9 @@ constexpr std::array kRules{
         "T007",
         kError,
         "topics flow in a circle",
-        "A record would return to a cluster that it had left, and be replicated forever. The only "
-        "cycle allowed is a replica link and its reverse link, between a primary and its standby.",
+        "A record would return to a cluster that it had left, and be replicated forever. Two "
+        "cycles are allowed: a replica link and its reverse link, and two aggregate links that "
+        "keep the topic names between two Sealane clusters (active/active).",
         "Remove one of the links, exclude the topics on one of them, or rename them on the way.",
         judge_loops
     },
@@ -361,6 +362,27 @@ constexpr std::array kRules{
         "matches none of the link's topics is usually a typo.",
         "Exclude one of the topics from the link, or correct the rules.",
         judge_renames
+    },
+    Rule{
+        "T039",
+        kError,
+        "two schema registries in one topic",
+        "Each schema registry assigns its own IDs. If the topics of two registries are merged, "
+        "one ID means different schemas, and consumers decode records with the wrong one. The "
+        "rule knows the default topics `_schemas` and `kafkasql-journal`. It applies if both "
+        "links name the topic or their sources declare it, and if it is replicated in both "
+        "directions under one name.",
+        "Exclude the topic on one link, or give each copy its own name with `target_topic`.",
+        judge_merged_registries
+    },
+    Rule{
+        "T040",
+        kWarning,
+        "a pattern that would merge two schema registries",
+        "Two links fill the same topics, and `*` includes `_schemas` and `kafkasql-journal`. If "
+        "both sources run a schema registry, one ID will mean different schemas at the target.",
+        "Exclude both topics on one link, or give each source its own topics with `target_topic`.",
+        judge_possibly_merged_registries
     },
 };
 

@@ -168,6 +168,81 @@ std::vector<Case> crossing_cases() {
     };
 }
 
+// The links begin in line 10.
+std::string with_aggregates(const std::vector<std::string>& links) {
+    std::string text = R"(version: 1
+name: t
+domains: [{name: d}]
+clusters:
+  - {name: a, domain: d, brokers: [{id: 1}]}
+  - {name: b, domain: d, brokers: [{id: 1}]}
+  - {name: c, domain: d, brokers: [{id: 1}]}
+  - {name: k, domain: d, kind: kafka, bootstrap: ["k1:9093"]}
+links:
+)";
+    for (const std::string& link : links) text += "  - {kind: aggregate, " + link + "}\n";
+    return text;
+}
+
+std::vector<Case> aggregate_cases() {
+    const std::string circle =
+        "; remove one of the links, exclude the topics on one, or rename them with target_topic\n";
+    const std::string separate =
+        "; exclude it on one link, or separate the copies with target_topic\n";
+    const std::string named =
+        with_aggregates({"from: a, to: c, topics: [_schemas]", "from: b, to: c, topics: [\"_s*\"]"}
+        );
+    const std::string all =
+        with_aggregates({"from: a, to: c, topics: [\"*\"]", "from: b, to: c, topics: [\"*\"]"});
+    const std::string merged =
+        "t.yaml:11:47: error[T039]: link b->c: it merges the schema registry topics '_schemas' of "
+        "a and b into '_schemas' at c" +
+        separate;
+    const std::string declares = "[{id: 1}], topics: [{name: _schemas}]}";
+    return {
+        {"CircleThroughApacheKafka",
+         with_aggregates({"from: a, to: k, topics: [x]", "from: k, to: a, topics: [x]"}),
+         "t.yaml:10:5: error[T007]: link a->k: topics such as 'x' flow in a circle: a -> k -> a" +
+             circle},
+        {"CircleOfThree",
+         with_aggregates(
+             {"from: a, to: b, topics: [x]",
+              "from: b, to: c, topics: [x]",
+              "from: c, to: a, topics: [x]"}
+         ),
+         "t.yaml:10:5: error[T007]: link a->b: topics such as 'x' flow in a circle: a -> b -> c -> "
+         "a" +
+             circle},
+        {"CircleOfPrefixes",
+         with_aggregates(
+             {"from: a, to: b, topics: [\"*x\"], target_topic: \"a.{topic}\"",
+              "from: b, to: a, topics: [\"*x\"]"}
+         ),
+         "t.yaml:10:5: error[T007]: link a->b: topics such as 'a.x' flow in a circle: a -> b -> a" +
+             circle},
+        {"TwoRegistriesInOneTopic", named, merged},
+        {"TwoRegistriesKeptApart",
+         with(named, "[_schemas]", "[_schemas], target_topic: \"a.{topic}\""),
+         ""},
+        {"TwoDeclaredRegistries",
+         with(with(all, "[{id: 1}]}", declares), "[{id: 1}]}", declares),
+         merged},
+        {"TwoPossibleRegistries",
+         all,
+         "t.yaml:11:47: warning[T040]: link b->c: it would merge the schema registry topics "
+         "'_schemas' of a and b into '_schemas' at c; exclude _schemas and kafkasql-journal on one "
+         "link\n"},
+        {"RegistriesExcluded",
+         with(all, "[\"*\"]", "{include: [\"*\"], exclude: [_schemas, kafkasql-journal]}"),
+         ""},
+        {"RegistriesInBothDirections",
+         with_aggregates({"from: a, to: b, topics: [\"_*\"]", "from: b, to: a, topics: [\"*\"]"}),
+         "t.yaml:11:47: error[T039]: link b->a: it merges the schema registry topics '_schemas' of "
+         "a and b at both clusters" +
+             separate},
+    };
+}
+
 std::vector<Case> flow_cases() {
     const std::string two_way = with(
         healthy_with(
@@ -184,7 +259,7 @@ std::vector<Case> flow_cases() {
          "t.yaml:15:20: error[T003]: link e1->w1: it leads from e1 to itself; name another "
          "cluster\n"},
         {"NothingInAStandbysWayBack", two_way, ""},
-        {"CircleOfAggregates",
+        {"TwoAggregatesBetweenSealaneClustersAreNoCircle",
          with(
              with(
                  with(two_way, "kind: replica", "kind: aggregate"),
@@ -194,9 +269,6 @@ std::vector<Case> flow_cases() {
              ", objectives: {rpo: 5s, rto: 60s}}\n  - {from: w1",
              "}\n  - {from: w1"
          ),
-         "t.yaml:16:5: error[T007]: link e1->w1: topics such as 'logs.a' flow in a circle: e1 -> "
-         "w1 -> e1; remove one of the links, exclude the topics on one, or rename them with "
-         "target_topic\n"
          "t.yaml:19:21: error[T022]: drill d: link e1->w1 is an aggregate link, which cannot be "
          "failed over; name a replica link\n"},
         {"ReplicaAndAggregateIntoOneTopic",
@@ -233,6 +305,9 @@ links:
   - {from: a, to: c, kind: aggregate, topics: ["*"], groups: ["app-*"]}
   - {from: b, to: c, kind: aggregate, topics: ["*"], groups: ["*"]}
 )"),
+         "t.yaml:10:47: warning[T040]: link b->c: it would merge the schema registry topics "
+         "'_schemas' of a and b into '_schemas' at c; exclude _schemas and kafkasql-journal on one "
+         "link\n"
          "t.yaml:10:62: error[T009]: link b->c: offsets of groups such as 'app-' are also written "
          "at c by link a->c; give one of the links a group_prefix, or exclude the groups on one\n"},
         {"RightsToOthersRecords",
@@ -435,6 +510,9 @@ INSTANTIATE_TEST_SUITE_P(
 );
 INSTANTIATE_TEST_SUITE_P(Crossings, BadTopology, testing::ValuesIn(crossing_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Flows, BadTopology, testing::ValuesIn(flow_cases()), kNameOfCase);
+INSTANTIATE_TEST_SUITE_P(
+    Aggregates, BadTopology, testing::ValuesIn(aggregate_cases()), kNameOfCase
+);
 INSTANTIATE_TEST_SUITE_P(Quorums, BadTopology, testing::ValuesIn(quorum_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Pairs, BadTopology, testing::ValuesIn(pair_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Places, BadTopology, testing::ValuesIn(place_cases()), kNameOfCase);
@@ -514,6 +592,7 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
     for (const auto& cases :
          {reference_cases(),
           crossing_cases(),
+          aggregate_cases(),
           flow_cases(),
           pair_cases(),
           place_cases(),
