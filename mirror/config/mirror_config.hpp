@@ -41,9 +41,10 @@ struct ClusterAccess {
 
 // A MirrorMaker 2 that filled the same target topics.
 struct MirrorMakerBefore {
-    std::string alias;          // what it calls the source cluster
-    std::string offsets_topic;  // at the target, where Kafka Connect keeps its offsets
-    bool is_certain = true;     // false: there may have been none
+    std::string alias;           // what it calls the source cluster
+    std::string offsets_topic;   // at the target, where Kafka Connect keeps its offsets
+    bool is_certain = true;      // false: there may have been none
+    std::string connector = {};  // the source connector's name; empty: any
     friend bool operator==(const MirrorMakerBefore&, const MirrorMakerBefore&) = default;
 };
 

@@ -59,6 +59,7 @@ Flow flow_of_connector(const Settings& connector, SettingStore& store) {
     // Several connectors may serve one pair of clusters. Connect, too, tells their offsets apart
     // by name.
     flow.link = connector.text("name", flow.source + "->" + flow.target);
+    flow.connector_name = connector.text("name");
     flow.origin = connector.use("connector.class");
     flow.connector = connector;
     flow.worker = settings_of_client(connector, "target", "admin").only(is_access_key);

@@ -18,6 +18,9 @@ struct Flow {
     Settings connector = {};    // MirrorSourceConnector
     Settings checkpoints = {};  // MirrorCheckpointConnector; empty if there is none
     Settings worker = {};
+    // Connectors that share a worker share its offsets topic, and only their names tell their
+    // offsets apart for certain. Empty: the flow has a worker of its own, or the name is unknown.
+    std::string connector_name = {};
     bool is_before_kafka_4 = false;  // the file names such a version
 };
 

@@ -241,7 +241,8 @@ class FlowReader {
         }
         std::string offsets = connector_.text("offsets.storage.topic");
         if (offsets.empty()) offsets = flow_.worker.text("offset.storage.topic");
-        half_.begin.mirrormaker = MirrorMakerBefore{policy_.source_alias, offsets, false};
+        half_.begin.mirrormaker =
+            MirrorMakerBefore{policy_.source_alias, offsets, false, flow_.connector_name};
         Setting* const choice = connector_.use("sealane.on.existing.records");
         half_.begin.stops_at_existing_records = choice == nullptr || choice->value != "append";
         if (choice != nullptr && choice->value != "append" && choice->value != "stop")

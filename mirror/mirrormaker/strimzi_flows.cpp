@@ -255,6 +255,7 @@ class StrimziFlows {
                 "set connectCluster to the target cluster"
             );
         Flow flow{source.scalar + "->" + worker_alias_, source.scalar, worker_alias_};
+        flow.connector_name = flow.link + ".MirrorSourceConnector";
         flow.origin = &implied(mirror, "mirrors", flow.link);
         if (clusters_.contains(worker_alias_)) flow.worker = clusters_.at(worker_alias_);
         if (flow.worker.entries().empty())

@@ -35,12 +35,18 @@ std::string text_in(const json::object& object, const char* key) {
 
 // The source partition that a key is about.
 std::optional<TopicPartition> partition_in_key(
-    const std::optional<json::value>& key, const std::string& alias
+    const std::optional<json::value>& key, const MirrorMakerBefore& before
 ) {
     const json::array* const list = key ? key->if_array() : nullptr;
     const json::object* const what =
         list != nullptr && list->size() == 2 ? (*list)[1].if_object() : nullptr;
-    if (what == nullptr || text_in(*what, "cluster") != alias) return std::nullopt;
+    // The alias may be empty, and the keys of the checkpoint connector have none.
+    if (what == nullptr || !what->contains("cluster") || text_in(*what, "cluster") != before.alias)
+        return std::nullopt;
+    const json::string* const connector = (*list)[0].if_string();
+    const bool is_of_connector =
+        connector != nullptr && std::string_view(*connector) == before.connector;
+    if (!before.connector.empty() && !is_of_connector) return std::nullopt;
     const std::string topic = text_in(*what, "topic");
     const auto partition = number_in(*what, "partition");
     // Its other connectors keep offsets under the same cluster, but of no partition.
@@ -76,9 +82,9 @@ Task<Result<LogEnds>> ends_of(client::ClusterClient& target, std::string name, I
 }  // namespace
 
 void apply_connect_offset(
-    MirrorMakerPositions& positions, const std::string& alias, const kafka::Record& record
+    MirrorMakerPositions& positions, const MirrorMakerBefore& before, const kafka::Record& record
 ) {
-    const auto partition = partition_in_key(parsed(record.key), alias);
+    const auto partition = partition_in_key(parsed(record.key), before);
     if (!partition) return;
     const auto value = parsed(record.value);
     const json::object* const said = value ? value->if_object() : nullptr;
@@ -105,7 +111,7 @@ Task<Result<MirrorMakerPositions>> read_mirrormaker_positions(
             break;
         }
         for (const client::ConsumerRecord& one : *records)
-            apply_connect_offset(positions, before.alias, one.record);
+            apply_connect_offset(positions, before, one.record);
         std::erase_if(left, [&consumer](const auto& one) {
             return consumer.position(one.first).value_or(Offset(0)) >= one.second;
         });

@@ -15,9 +15,9 @@ namespace sealane::mirror {
 // The next offset of every source partition.
 using MirrorMakerPositions = std::map<TopicPartition, Offset>;
 
-// Records that say nothing about `alias` (other connectors, other clusters) change nothing.
+// The records of other connectors and other source clusters change nothing.
 void apply_connect_offset(
-    MirrorMakerPositions& positions, const std::string& alias, const kafka::Record& record
+    MirrorMakerPositions& positions, const MirrorMakerBefore& before, const kafka::Record& record
 );
 
 // kUnknownTopicOrPartition: the target has no such topic. kNotFound: nothing in it is of the

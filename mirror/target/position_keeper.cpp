@@ -43,8 +43,11 @@ std::string choices_for_existing_records(const BeginAt& begin, const TopicPartit
         return problem + "the link has no position for it" + risk +
                "Delete the target topic, set begin to latest or to a time, or set "
                "on.existing.records to append";
-    return problem + "neither the link nor MirrorMaker (source alias '" + begin.mirrormaker->alias +
-           "' in " + begin.mirrormaker->offsets_topic + ") has a position for it" + risk +
+    const std::string& connector = begin.mirrormaker->connector;
+    return problem + "neither the link nor MirrorMaker (" +
+           (connector.empty() ? "" : "connector " + connector + ", ") + "source alias '" +
+           begin.mirrormaker->alias + "' in " + begin.mirrormaker->offsets_topic +
+           ") has a position for it" + risk +
            "Choose one: name the topic that holds MirrorMaker's offsets (offsets.storage.topic; in "
            "YAML, mirrormaker.offsets); skip the source's present records "
            "(consumer.auto.offset.reset=latest); delete the target topic; or replicate everything "

@@ -363,6 +363,7 @@ TEST(StrimziResource, BecomesALinkWithItsSecretsAsFiles) {
     EXPECT_EQ(copy_of(half, "bills-internal"), "");  // as in the version that it names
     EXPECT_THAT(half.groups_include, ElementsAre("*"));
     EXPECT_EQ(half.begin.mirrormaker->offsets_topic, "mirrormaker2-cluster-offsets");
+    EXPECT_EQ(half.begin.mirrormaker->connector, "east->west.MirrorSourceConnector");
     EXPECT_THAT(
         config->notes, ElementsAre(HasSubstr(":6: replicas: "), HasSubstr(":21: topics: "))
     );

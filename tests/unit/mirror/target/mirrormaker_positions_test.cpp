@@ -9,10 +9,11 @@ namespace {
 
 struct Offsets {
     MirrorMakerPositions positions;
+    MirrorMakerBefore before{"east", "offsets"};
     void say(const std::string& key, std::optional<std::string> value) {
         kafka::Record record = kafka::text_record(key, value.value_or(""), WallTime{1});
         if (!value) record.value.reset();
-        apply_connect_offset(positions, "east", record);
+        apply_connect_offset(positions, before, record);
     }
 };
 
@@ -47,6 +48,17 @@ TEST(MirrorMakerPositions, WhatIsAboutSomethingElseSaysNothing) {
     for (const char* value : {R"({"offset":-1})", R"({"offset":9223372036854775807})", "{}", "x"})
         offsets.say(kLog1, value);
     EXPECT_TRUE(offsets.positions.empty());
+}
+
+TEST(MirrorMakerPositions, WithAnEmptyAliasAreNotThoseOfCheckpointsOrOtherConnectors) {
+    Offsets offsets;
+    offsets.before = {"", "offsets", false, "a"};
+    offsets.say(R"(["a",{"cluster":"","partition":1,"topic":"log"}])", R"({"offset":41})");
+    offsets.say(R"(["b",{"cluster":"","partition":1,"topic":"log"}])", R"({"offset":99})");
+    offsets.before.connector.clear();
+    offsets.say(R"(["c",{"group":"g","partition":1,"topic":"log"}])", R"({"offset":0})");
+    const MirrorMakerPositions wanted{{{"log", PartitionId(1)}, Offset(42)}};
+    EXPECT_EQ(offsets.positions, wanted);
 }
 
 }  // namespace
