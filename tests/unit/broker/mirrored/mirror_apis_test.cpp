@@ -144,6 +144,41 @@ TEST_F(MirrorApis, OnlyTheLeaderAnswersForAPartition) {
     EXPECT_EQ(ask(digest, 0).error_code, ErrorCode::kNotLeaderOrFollower);
 }
 
+// A crash may lose the run that moved the origin back after the source's failover. The new
+// primary's records then have the offsets of records that the aggregate has from the old one.
+TEST_F(MirrorApis, AnAggregateOfAPairDoesNotAcknowledgeOffsetsThatItHasAsDuplicates) {
+    CreateTopicsRequest create;
+    auto& topic = create.topics.emplace_back();
+    topic.name = "all";
+    topic.num_partitions = 1;
+    topic.replication_factor = -1;
+    ASSERT_EQ(ask(create, 7).topics.at(0).error_code, ErrorCode::kNone);
+    AlterMirrorLinkRequest upsert;
+    upsert.link_name = "aggregate";
+    upsert.kind = kAggregateLink;
+    upsert.source_cluster_id = "korea-id";
+    AlterMirrorLinkRequest pin = upsert;
+    pin.operation = kLinkPinTopics;
+    pin.topics.push_back({"log", origin(0).topic_id, "all"});
+    const auto append_to_all = [&](MirrorAppendRequest::Run source_run) {
+        MirrorAppendRequest request;
+        request.link_name = upsert.link_name;
+        request.link_epoch = ask(upsert, 0).link_epoch;
+        request.timeout_ms = 1000;
+        EXPECT_EQ(ask(pin, 0).topics.at(0).error_code, ErrorCode::kNone);
+        request.topics.push_back({"all", {{PartitionId(0), origin(0), {std::move(source_run)}}}});
+        return only(ask(request, 0));
+    };
+    const auto of_old_primary = testing::run_of(Offset(3), {2}, LeaderEpoch(9));
+    ASSERT_EQ(append_to_all(first_run(3)).error_code, ErrorCode::kNone);
+    ASSERT_EQ(append_to_all(of_old_primary).error_code, ErrorCode::kNone);
+    EXPECT_EQ(append_to_all(of_old_primary).error_code, ErrorCode::kNone) << "a retry";
+    upsert.source_reign = 2;
+    const auto refused = append_to_all(testing::run_of(Offset(3), {2}, LeaderEpoch(65'536)));
+    EXPECT_EQ(refused.error_code, ErrorCode::kOutOfOrderSequenceNumber);
+    EXPECT_EQ(refused.next_source_offset, Offset(5));
+}
+
 TEST_F(MirrorApis, AMirrorThatIsAheadOfThisBrokersMetadataIsWaitedFor) {
     link_epoch_ = 2;  // paused and resumed, as another broker has told it
     std::optional<MirrorAppendResponse::Partition> answer;
