@@ -341,15 +341,19 @@ class DrillSession {
 
     Task<Status> clean_up() {
         const DrillPlan& plan = result_.plan;
+        const bool swaps_roles =
+            plan.scope == DrillScope::kEverything && plan.move == DrillMove::kSwitchover;
         // A resumed drill reruns the switchover, which then only lets the old primary rejoin.
-        if (plan.scope == DrillScope::kEverything && plan.move == DrillMove::kSwitchover &&
-            !switchover_)
-            SEALANE_CO_CHECK(co_await switch_over());
+        if (swaps_roles && !switchover_) SEALANE_CO_CHECK(co_await switch_over());
         co_await switching_.join();
-        if (!result_.plan.leaves_topic)
-            co_await remove_probes(
-                primary_, standby_, result_.plan.probes.topic, world_.now() + kCleanUpLimit
-            );
+        if (plan.leaves_topic) co_return Status{};
+        // After a switchover the reverse link would replicate the topic to the old primary again.
+        co_await remove_probes(
+            swaps_roles ? standby_ : primary_,
+            swaps_roles ? primary_ : standby_,
+            plan.probes.topic,
+            world_.now() + kCleanUpLimit
+        );
         co_return Status{};
     }
 

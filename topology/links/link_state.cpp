@@ -71,6 +71,10 @@ Task<Result<bool>> read_kept_state(
                 status.awaits_rejoin = true;
         }
     }
+    // A source that was down when the drill ended keeps the topic, and the link replicates it
+    // again.
+    for (const kafka::MirrorLinkTopic& topic : status.bound)
+        status.drilled.erase(topic.source_topic);
     co_return true;
 }
 

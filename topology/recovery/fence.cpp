@@ -51,6 +51,25 @@ Task<void> tell_of_move(ClusterPool& pool, const Link& link, Instant deadline) {
     if (state && state->writes_at_target()) (void)co_await fence_source(pool, link, deadline);
 }
 
+Task<Result<bool>> fence_abandoned_target(
+    ClusterPool& pool, const Link& link, std::int32_t taken, Instant deadline
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    kafka::MirrorLinksRequest question;
+    question.link_name = link.name.value;
+    SEALANE_CO_TRY(const auto known, co_await source->send_any(question, deadline));
+    for (const kafka::MirrorLinksResponse::Fence& fence : known.fences) {
+        if (fence.authority_epoch <= taken || fence.writer_cluster_id != known.cluster_id) continue;
+        kafka::AlterMirrorLinkRequest request;
+        request.link_name = link.name.value;
+        request.operation = kafka::kLinkCallOff;
+        request.authority_epoch = fence.authority_epoch;
+        SEALANE_CO_CHECK(co_await alter_link(pool, link, std::move(request), deadline));
+        co_return true;
+    }
+    co_return false;
+}
+
 Task<Status> take_back(ClusterPool& pool, const Link& link, bool also_taken, Instant deadline) {
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
     kafka::MirrorLinksRequest question;

@@ -26,6 +26,12 @@ struct FenceOutcome {
     ClusterPool& pool, const Link& link, Instant deadline
 );
 
+// Fences the link's target if the source has abandoned it and it has not heard of that yet. Returns
+// whether that was so. `taken`: the authority epoch in which the target took over.
+[[nodiscard]] runtime::Task<Result<bool>> fence_abandoned_target(
+    ClusterPool& pool, const Link& link, std::int32_t taken, Instant deadline
+);
+
 // Gives a switchover up at the source, whose clients write again. A target that is off hears of it
 // when it is back. kInvalidRequest: it has taken over, and is not given up (`also_taken`).
 [[nodiscard]] runtime::Task<Status> take_back(

@@ -156,7 +156,7 @@ Task<Status> check_still_fenced(
             co_return fail(
                 ErrorCode::kInvalidRequest,
                 topic.name + " is not fenced at " + plan.link.from.value +
-                    ", so nothing is deleted there; see: sealane link status"
+                    ", so nothing is changed there; see: sealane link status"
             );
     co_return Status{};
 }
@@ -334,6 +334,13 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
     if (reverse != nullptr && plan.moved.writes_at_target()) {
         SEALANE_CO_TRY(const LinkStatus other, co_await link_state(pool, *reverse, deadline));
         if (!other.closed.empty()) co_return co_await plan_rejoin(pool, *reverse, deadline);
+        SEALANE_CO_TRY(
+            const bool abandoned,
+            co_await fence_abandoned_target(pool, link, plan.moved.authority_epoch, deadline)
+        );
+        if (abandoned) {
+            SEALANE_CO_TRY(plan.moved, co_await link_state(pool, link, deadline));
+        }
     }
     LinkStatus& moved = plan.moved;
     const bool target_follows =
@@ -387,6 +394,7 @@ Task<Result<RejoinOutcome>> run_rejoin(
         co_return outcome;
     }
     if (plan.stage == Stage::kNotBegun) {
+        if (!plan.cuts_nothing) SEALANE_CO_CHECK(co_await check_still_fenced(at, plan, deadline));
         SEALANE_CO_CHECK(co_await lower_groups(at, plan, deadline));
         SEALANE_CO_TRY(outcome.salvaged, co_await keep(at, plan, deadline));
         SEALANE_CO_CHECK(co_await align_topics(at, plan, deadline));

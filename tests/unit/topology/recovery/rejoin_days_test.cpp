@@ -283,6 +283,44 @@ TEST(Rejoin, NamesSettingsThatItRevertsAndGroupsThatItLeaves) {
     });
 }
 
+// Returns the group's offset in "log" at the source, after `commit` if that is given.
+Task<Offset> source_group_offset(PairOperator& at, std::optional<Offset> commit = {}) {
+    client::ClusterClient& source = at.b.cluster("source");
+    if (commit) {
+        std::map<TopicPartition, client::CommittedOffset> offsets;
+        offsets[kLog0].offset = *commit;
+        EXPECT_TRUE(co_await client::commit_offsets(source, "g", offsets, {}, at.b.soon()));
+    }
+    const auto found = co_await client::fetch_committed(source, "g", std::nullopt, at.b.soon());
+    co_return found && found->contains(kLog0) ? found->at(kLog0).offset : kNoOffset;
+}
+
+TEST(Rejoin, OfATargetThatHasNotHeardOfItsAbandonmentLeavesThePrimaryAlone) {
+    with_pair([](PairOperator& at) -> Task<void> {
+        co_await at.interrupt_replication();
+        EXPECT_TRUE(co_await at.b.produce("source", kLog0, "tail", 2));
+        (void)co_await source_group_offset(at, Offset(4));
+        (void)co_await at.fail_over("link");
+        EXPECT_TRUE(co_await take_back(at.pool, PairOperator::link("link"), true, at.b.soon()));
+        EXPECT_THAT(co_await at.rejoin("link"), HasSubstr("target is truncated"));
+        EXPECT_EQ(co_await source_group_offset(at), Offset(4));
+        co_await at.expect_everywhere(kLog0, {"a0", "a1", "tail0", "tail1"});
+    });
+}
+
+TEST(Rejoin, ResetsNoGroupIfTheOldPrimaryHasTakenOverAgainSinceThePlan) {
+    with_pair([](PairOperator& at) -> Task<void> {
+        co_await at.interrupt_replication();
+        EXPECT_TRUE(co_await at.b.produce("source", kLog0, "tail", 2));
+        (void)co_await source_group_offset(at, Offset(4));
+        (void)co_await at.fail_over("link");
+        const auto plan = co_await plan_rejoin(at.pool, PairOperator::link("link"), at.b.soon());
+        (void)co_await at.fail_over("back");
+        EXPECT_TRUE(plan && !co_await run_rejoin(at.pool, *plan, at.b.soon()));
+        EXPECT_EQ(co_await source_group_offset(at), Offset(4));
+    });
+}
+
 TEST(Rejoin, GrowsASalvageTopicThatHasTooFewPartitions) {
     with_pair([](PairOperator& at) -> Task<void> {
         co_await at.grow_log("source", 2);
@@ -395,6 +433,22 @@ TEST(Failover, CountsATransactionWhoseCommitWasNotReplicated) {
         co_await at.interrupt_replication();
         EXPECT_TRUE(co_await producer.commit(at.b.soon()));
         EXPECT_EQ(co_await at.fail_over("link"), 4) << "three records and their marker";
+    });
+}
+
+TEST(Rehearsal, LeavesAHealthyLinkIfOnlyTheStandbyDeletesTheProbeTopic) {
+    with_pair([](PairOperator& at) -> Task<void> {
+        co_await at.add_topic("source", "drill.1", "probe");
+        co_await at.b.sleep(3s);
+        const DrillClusters clusters{at.b.cluster("source"), at.b.cluster("target"), [] {
+                                         return false;
+                                     }};
+        EXPECT_TRUE(co_await move_probes(clusters, "link", "drill.1", at.b.soon()));
+        co_await at.delete_topic("target", "drill.1");
+        co_await at.b.sleep(15s);
+        const auto status = co_await link_state(at.pool, PairOperator::link("link"), at.b.soon());
+        EXPECT_TRUE(status && status->binds("drill.1") && status->drilled.empty());
+        co_await at.switch_over("link");
     });
 }
 
