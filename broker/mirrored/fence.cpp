@@ -60,12 +60,15 @@ void keep_cuts(const Image& image, const Fence& left, Fence& now) {
         const Offset parted = end.open_since == kNoOffset ? end.end_offset : end.open_since;
         add_cut(now.cuts, {end.topic, end.partition_index, parted, last});
     }
-    if (!left.ends.empty()) return;
-    // It was lost before it could say where it had begun.
+    std::map<std::string_view, std::size_t> shared;  // partition counts at the takeover
+    for (const kafka::MirrorLinkEnd& end : left.ends) ++shared[end.topic];
+    // Partitions that were added later have nothing in common. The same is assumed of all of them
+    // if the other cluster was lost before it could say where it had begun.
     for (const kafka::MirrorLinkTopic& fenced : now.topics) {
+        if (!left.ends.empty() && !shared.contains(fenced.source_topic)) continue;
         const Image::TopicPtr topic = image.topic(fenced.source_topic);
         const std::size_t count = topic == nullptr ? 0 : topic->partitions.size();
-        for (std::size_t i = 0; i < count; ++i)
+        for (std::size_t i = shared[fenced.source_topic]; i < count; ++i)
             add_cut(
                 now.cuts,
                 {fenced.source_topic, PartitionId(static_cast<std::int32_t>(i)), Offset(0), last}

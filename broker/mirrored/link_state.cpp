@@ -93,7 +93,14 @@ LinkDecision upsert(const LinkState* link, const Request& request) {
     // A mirror that reports no scope is older and would never withdraw these.
     if (request.scope.empty()) changed.reverse_scopes.clear();
     changed.source_reign = std::max(link->source_reign, request.source_reign);
-    if (changed.source_reign > link->source_reign) ++changed.epoch;
+    if (changed.source_reign > link->source_reign) {
+        ++changed.epoch;
+        // The request names the topics that the source's new primary never got. A topic that it
+        // has under such a name is a new origin, and no recreation that an operator must confirm.
+        std::erase_if(changed.topics, [&request](const kafka::MirrorLinkTopic& bound) {
+            return std::ranges::find(request.topics, bound) != request.topics.end();
+        });
+    }
     return accept(link, changed);
 }
 

@@ -92,9 +92,15 @@ std::optional<Offset> PairOfClusters::parted_at(const TopicPartition& partition,
     for (const Fence& fence : told_.fences) {
         if (fence.since <= epoch) continue;
         if (fence.ends.empty()) return Offset(0);
-        for (const kafka::MirrorLinkEnd& end : fence.ends)
-            if (end.topic == partition.topic && end.partition_index == partition.partition)
+        bool has_topic = false;
+        for (const kafka::MirrorLinkEnd& end : fence.ends) {
+            if (end.topic != partition.topic) continue;
+            has_topic = true;
+            if (end.partition_index == partition.partition)
                 return end.open_since == kNoOffset ? end.end_offset : end.open_since;
+        }
+        // Each cluster has added the partition by itself.
+        if (has_topic) return Offset(0);
     }
     return std::nullopt;
 }
@@ -148,6 +154,20 @@ bool PairOfClusters::continues(std::string_view name, const Uuid& id, const Uuid
                    return end.topic == name && end.topic_id == id;
                });
     });
+}
+
+bool PairOfClusters::never_got(std::string_view name, const Uuid& id, const Uuid& other) const {
+    if (id == other) return false;
+    for (const Link& link : told_.links) {
+        const auto bound =
+            std::ranges::find(link.topics, name, &kafka::MirrorLinkTopic::target_topic);
+        const auto end = std::ranges::find(link.ends, name, &kafka::MirrorLinkEnd::topic);
+        if (bound == link.topics.end() || end == link.ends.end()) continue;
+        if (bound->source_topic_id == other || end->topic_id == other) return false;
+        // The topic here is a copy, perhaps of a copy of `other`.
+        if (end->topic_id == id && !bound->source_topic_id.is_zero()) return false;
+    }
+    return true;
 }
 
 }  // namespace sealane::client

@@ -46,10 +46,15 @@ class PairOfClusters {
     // Whether the topic `name`, which has `id` here, goes on where the one with the id `other`
     // ended: the same records at the same offsets.
     [[nodiscard]] bool continues(std::string_view name, const Uuid& id, const Uuid& other) const;
+    // Whether the topic `name` with the id `other` was lost with the other cluster: this cluster
+    // never had it or a copy of it. `id` belongs to the topic of that name here; it is zero if
+    // there is none. A deletion here since the takeover is no such loss.
+    [[nodiscard]] bool never_got(std::string_view name, const Uuid& id, const Uuid& other) const;
     // Of a cluster that went on without the other one, which had taken over: where the records
     // begin that the two do not have in common, at the latest, with transactions that only the
     // other one has aborted; 0 when that one was lost before it could
-    // say so. Nothing: it did not, or not since `epoch`, its own last one before them.
+    // say so, or did not have the partition. Nothing: it did not, or not since `epoch`, its own
+    // last one before them.
     [[nodiscard]] std::optional<Offset> parted_at(
         const TopicPartition& partition, LeaderEpoch epoch
     ) const;

@@ -255,10 +255,14 @@ bool SourceSession::begins_in_common(Assigned& assigned, const LogExtent& log) {
     const LeaderEpoch last = assigned.what.last_epoch;
     if (!log.epoch || last == kNoLeaderEpoch) return true;
     const TopicPartition partition{assigned.what.topic, assigned.what.partition};
-    client::EpochEnd common = pair_->common_end(partition, last, *log.epoch);
+    client::EpochEnd common = pair_->common_end(partition, assigned.what.offset, last, *log.epoch);
     if (common.end == Offset(0)) common.end = log.start;
     const bool unknown = common.end == kNoOffset;
-    if (!unknown && common.end >= assigned.what.offset) return true;
+    if (!unknown && common.end >= assigned.what.offset) {
+        // The consumer would take an epoch that this log lacks for a truncation.
+        assigned.what.last_epoch = common.epoch;
+        return true;
+    }
     if (assigned.told) {
         begin_anew(partition);
         return false;

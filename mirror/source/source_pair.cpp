@@ -44,14 +44,27 @@ bool SourcePair::is_known(const std::string& topic, const Uuid& id) const {
     });
 }
 
+std::vector<kafka::MirrorLinkTopic> SourcePair::lost_topics() const {
+    std::vector<kafka::MirrorLinkTopic> lost;
+    for (const kafka::MirrorLinkTopic& known : known_) {
+        const client::TopicInfo* here = cluster_.metadata().topic(known.source_topic);
+        const Uuid id = here == nullptr ? Uuid{} : here->id;
+        if (pair_->never_got(known.source_topic, id, known.source_topic_id)) lost.push_back(known);
+    }
+    return lost;
+}
+
 client::EpochEnd SourcePair::common_end(
-    const TopicPartition& partition, LeaderEpoch last, client::EpochEnd here
+    const TopicPartition& partition, Offset position, LeaderEpoch last, client::EpochEnd here
 ) const {
     if (here.epoch == last || !pair_) return here;
     const auto parted = pair_->parted_at(partition, here.epoch);
     if (parted && (here.end == kNoOffset || *parted < here.end)) here.end = *parted;
     const auto cut = pair_->cut_at(partition, last);
     if (cut && (here.end == kNoOffset || *cut < here.end)) here.end = *cut;
+    // This log lacks the epoch of the last replicated record, and nothing says where the logs
+    // diverge. Duplicates are better than skipped records.
+    if (!parted && !cut && here.end >= position) here.end = Offset(0);
     return here;
 }
 

@@ -28,13 +28,16 @@ class SourcePair {
     }
     // Whether the target has carried the topic before.
     [[nodiscard]] bool is_known(const std::string& topic, const Uuid& id) const;
+    // The topics that the target knows from the other cluster and that never reached this one. Call
+    // it only after a successful look().
+    [[nodiscard]] std::vector<kafka::MirrorLinkTopic> lost_topics() const;
     // The topic's id in what the halves tell each other.
     [[nodiscard]] Uuid told_id(const std::string& topic, const Uuid& id) const;
     // Where the record before `position`, of leader epoch `last`, may have been written by the
     // other cluster: the end of what both have. `here`: where that epoch ends here, or the one
     // before it.
     [[nodiscard]] client::EpochEnd common_end(
-        const TopicPartition& partition, LeaderEpoch last, client::EpochEnd here
+        const TopicPartition& partition, Offset position, LeaderEpoch last, client::EpochEnd here
     ) const;
 
  private:

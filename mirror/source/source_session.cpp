@@ -148,6 +148,7 @@ Task<void> SourceSession::welcome_pair(const Hello& hello, Welcome& welcome) {
     const Status told = co_await pair_->look(context_.world.now() + kPatience);
     welcome.pair = pair_->word();
     welcome.cluster_id = pair_->told_cluster_id();
+    if (told) welcome.lost_topics = pair_->lost_topics();
     if (!told) {
         welcome.refusal = "source cluster " + context_.half.cluster +
                           " does not tell whether clients write to it: " + told.error().to_string();

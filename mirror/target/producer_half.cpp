@@ -223,7 +223,13 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
         );
     if (targets_) targets_->on_welcome(*welcome);
     board_.source_cluster_id = welcome->cluster_id;
-    reign_ = welcome->pair.reign;
+    lost_topics_ = welcome->lost_topics;
+    if (reign_ != welcome->pair.reign) {
+        reign_ = welcome->pair.reign;
+        topics_.forget_report();  // of the old primary
+        for (const kafka::MirrorLinkTopic& topic : lost_topics_)
+            topics_.forget_lost(topic.source_topic);
+    }
     scope_ = welcome->scope;
     authority_at_source_ = welcome->authority_epoch;
     co_return Status{};
@@ -237,6 +243,7 @@ Task<Status> ProducerHalf::register_link() {
     request.kind = static_cast<std::int8_t>(board_.context.half.kind);
     request.source_cluster_id = board_.source_cluster_id;
     request.source_reign = reign_;
+    request.topics = lost_topics_;
     request.target_authority = targets_ ? 1 : 0;
     request.authority_epoch = authority_at_source_;
     request.scope = scope_;
@@ -379,11 +386,12 @@ Task<void> ProducerHalf::control_loop(runtime::TaskGroup& session) {
             co_await follow_link_state();
             next_state = board_.world().now() + kLinkStateEvery;
         }
-        if (topics_.has_work() && now >= next_topics) {
+        if (topics_.has_new_report() || (topics_.has_work() && now >= next_topics)) {
             co_await topics_.follow();
             next_topics = board_.world().now() + (topics_.has_work() ? kTopicRetry : Duration(0));
         }
-        co_await board_.changed.wait_until(board_.world().now() + 500ms);
+        if (!topics_.has_new_report())
+            co_await board_.changed.wait_until(board_.world().now() + 500ms);
     }
 }
 

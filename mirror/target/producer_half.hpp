@@ -110,7 +110,8 @@ class ProducerHalf {
     std::optional<TargetPair> targets_;  // when the link's target is a pair
     std::int32_t period_ = 0;       // the pair's reign in which this half appends; 0: it does not
     bool began_elsewhere_ = false;  // the link has run at the other cluster of that pair
-    std::int32_t reign_ = 0;        // of the cluster of a pair that is read; 0: it is none
+    std::vector<kafka::MirrorLinkTopic> lost_topics_;  // as in the last Welcome
+    std::int32_t reign_ = 0;                // of the cluster of a pair that is read; 0: it is none
     std::int32_t authority_at_source_ = 0;  // as the source knew it when the halves met
     kafka::TopicScope scope_;               // as the consumer half reported it
     std::string trouble_;                   // why there is no session, empty when there is one

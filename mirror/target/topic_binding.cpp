@@ -278,6 +278,14 @@ void TopicKeeper::forget_topic(const std::string& source) {
     );
 }
 
+void TopicKeeper::forget_lost(const std::string& source) {
+    log_.warning(
+        "the source's new primary never got this topic; its records stay at the target",
+        {{"link", board_.context.half.link}, {"topic", source}}
+    );
+    if (forget_copies(source)) board_.topics.erase(source);
+}
+
 Task<Status> TopicKeeper::unpin(std::vector<std::string> topics) {
     kafka::AlterMirrorLinkRequest request;
     request.link_name = board_.context.half.link;

@@ -218,6 +218,7 @@ Task<std::map<std::string, TopicKeeper::Made>> TopicKeeper::create_missing(
     for (const Topics::Topic& topic : topics) {
         const std::string target = target_of(topic.name);
         if (board_.context.cluster.metadata().topic(target) != nullptr) continue;
+        if (!may_create(topic)) continue;
         client::NewTopic& one = missing[target];
         one.name = target;
         one.replication = board_.context.half.topic_policy.replication_factor;

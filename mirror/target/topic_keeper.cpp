@@ -4,6 +4,7 @@
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::mirror {
 
@@ -43,9 +44,10 @@ void TopicKeeper::on_topics(Topics topics) {
     topics.has_others = topics.has_others || topics.topics.size() < told;
     if (!board_.context.half.discovers_topics) keep_to_first_topics(topics);
     told_at_ = board_.world().now();
-    if (told_ == topics) return;
+    if (!std::exchange(awaits_report_, false) && told_ == topics) return;
     told_ = std::move(topics);
     fresh_ = true;
+    report_is_new_ = true;
     board_.tell();
 }
 
@@ -76,14 +78,15 @@ std::string TopicKeeper::target_of(const std::string& source) const {
 }
 
 Task<void> TopicKeeper::follow() {
+    const bool report_is_new = std::exchange(report_is_new_, false);
     if (!told_ || !board_.running()) co_return;
     following_ = true;
-    co_await follow_once();
+    co_await follow_once(report_is_new);
     following_ = false;
     board_.tell();
 }
 
-Task<void> TopicKeeper::follow_once() {
+Task<void> TopicKeeper::follow_once(bool report_is_new) {
     const bool compare = fresh_ || unfinished_ || looks_++ % kCompareEvery == 0;
     fresh_ = false;
     unfinished_ = false;
@@ -100,12 +103,12 @@ Task<void> TopicKeeper::follow_once() {
     note_gone(told);
     note_remade();
     refuse_names(told);
-    std::erase_if(told.topics, [this](const Topics::Topic& topic) { return is_in_doubt(topic); });
     const auto begun = co_await learn_beginning(told);
     if (begun && !*begun) {
         unfinished_ = true;
         co_return;
     }
+    postpone_creation(told, report_is_new);
     Status bound{};
     if (!begun) bound = fail(begun.error());
     if (bound) bound = co_await bind(told);
@@ -177,6 +180,30 @@ void TopicKeeper::note_remade() {
         carried.has_local_producers = false;
         for (auto& [key, copy] : board_.copies_of(name)) copy.copy.restart();
     }
+}
+
+void TopicKeeper::postpone_creation(Topics& told, bool report_is_new) {
+    creatable_.clear();
+    std::set<std::string> postponed;
+    for (const Topics::Topic& topic : told.topics) {
+        const bool in_doubt = is_in_doubt(topic);
+        if (board_.context.cluster.metadata().topic(target_of(topic.name)) != nullptr) continue;
+        // Producers wait for a switchover, and the source has just fenced these topics.
+        const bool is_fenced = board_.registered.switching_over &&
+                               board_.fenced_epoch == board_.registered.authority_epoch &&
+                               board_.fenced_topics.contains(topic.name);
+        const bool is_current = !in_doubt && (report_is_new || is_fenced);
+        (is_current ? creatable_ : postponed).insert(topic.name);
+    }
+    std::erase_if(told.topics, [&](const auto& topic) { return postponed.contains(topic.name); });
+    awaits_report_ = !postponed.empty();
+}
+
+bool TopicKeeper::may_create(const Topics::Topic& topic) const {
+    if (!creatable_.contains(topic.name)) return false;
+    if (!report_is_new_) return true;
+    const auto now = std::ranges::find(told_->topics, topic.name, &Topics::Topic::name);
+    return now != told_->topics.end() && now->id == topic.id;
 }
 
 bool TopicKeeper::is_in_doubt(const Topics::Topic& topic) {

@@ -29,7 +29,11 @@ class TopicKeeper {
     void look_again() { fresh_ = told_.has_value(); }
     // Nothing is followed until the consumer half reports its topics again.
     void forget_report() { told_.reset(); }
+    // Forgets a topic of the source's old primary that the new primary never got.
+    void forget_lost(const std::string& source);
     [[nodiscard]] bool has_work() const;
+    // Whether a report has arrived that follow() should apply at once, while it is current.
+    [[nodiscard]] bool has_new_report() const { return report_is_new_; }
     // Whether the last report of the consumer half has been applied, as far as it can be.
     [[nodiscard]] bool is_settled() const { return !fresh_ && !following_; }
     [[nodiscard]] bool are_told() const { return told_.has_value(); }
@@ -41,7 +45,7 @@ class TopicKeeper {
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
 
  private:
-    [[nodiscard]] runtime::Task<void> follow_once();
+    [[nodiscard]] runtime::Task<void> follow_once(bool report_is_new);
     void keep_to_first_topics(Topics& topics);
     // These four are in topic_direction.cpp.
     [[nodiscard]] std::set<std::string> pinned_topics() const;
@@ -65,6 +69,12 @@ class TopicKeeper {
     // Until then nothing is done for it. That also holds for a pinned topic that this mirror has
     // not seen at the target, as after a restart or a rejoin.
     [[nodiscard]] bool is_in_doubt(const Topics::Topic& topic);
+    // Removes from `told` the topics whose copies must not be created in this round. A report may
+    // list a topic that has been deleted since, so only the first round after its arrival creates
+    // copies from it. Later rounds wait for the next report.
+    void postpone_creation(Topics& told, bool report_is_new);
+    // False also if the copy has vanished during the round, or a newer report lacks the topic.
+    [[nodiscard]] bool may_create(const Topics::Topic& topic) const;
     [[nodiscard]] runtime::Task<Status> bind(const Topics& told);
     [[nodiscard]] runtime::Task<Status> pin(std::vector<Topics::Topic> wanted);
     // The same where the target keeps no links: what was carried tells the ids.
@@ -159,7 +169,10 @@ class TopicKeeper {
     Instant told_at_;
     std::map<std::string, Instant> unseen_copies_;  // by source topic: since when each is missing
     std::set<std::string> misnamed_;                // stopped by refuse_names()
+    std::set<std::string> creatable_;  // source topics whose copies this round may create
     bool fresh_ = false;
+    bool report_is_new_ = false;  // no round has used it yet
+    bool awaits_report_ = false;  // the next one starts a round, even if it is unchanged
     bool following_ = false;
     bool unfinished_ = false;
     Instant next_look_;

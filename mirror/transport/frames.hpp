@@ -148,6 +148,8 @@ struct Welcome {
     // Sent to a target pair: every cluster id under which origins of this source may be stored.
     std::vector<std::string> source_cluster_ids = {};
     kafka::TopicScope scope = {};  // of a replica link: what the patterns of both sides select
+    // From a source pair: those of Hello::known_topics that this cluster never got.
+    std::vector<kafka::MirrorLinkTopic> lost_topics = {};
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Refusal", m.refusal, kafka::Since{0}, kafka::NullableSince{0});
@@ -165,6 +167,7 @@ struct Welcome {
         io.field("OtherTarget", m.other_target, kafka::Since{0}, kafka::Tagged{30});
         io.field("Serves", m.serves, kafka::Since{0}, kafka::Tagged{31});
         io.field("SourceClusterIds", m.source_cluster_ids, kafka::Since{0}, kafka::Tagged{32});
+        io.field("LostTopics", m.lost_topics, kafka::Since{0}, kafka::Tagged{33});
     }
     friend bool operator==(const Welcome&, const Welcome&) = default;
 };

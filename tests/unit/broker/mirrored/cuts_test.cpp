@@ -59,6 +59,17 @@ TEST(Cuts, WhereTheOtherClusterBeganIsKnownAfterItsNextTurn) {
     EXPECT_GT(fence.cuts.front().last_epoch, LeaderEpoch(0));
 }
 
+TEST(Cuts, APartitionThatTheOtherClusterLackedAtItsTakeoverHasNothingInCommon) {
+    ClusterImage cluster;
+    cluster.add_brokers(1, 1);
+    const Uuid topic = cluster.create("log", {ids({1}), ids({1})});
+    for (const auto& [epoch, end] : {std::pair(1, 61), std::pair(2, -1), std::pair(3, 71)})
+        cluster.apply(decide_fence(cluster.image, fence_in(epoch, topic, end), kOwnId).records);
+    const MirrorCuts cuts = FenceTable::of(cluster.image).fences().at("alpha->beta").cuts;
+    ASSERT_EQ(cuts.size(), 2U);
+    EXPECT_EQ(cuts.back(), cut(0, cuts.front().last_epoch.value, 1));
+}
+
 // What clients wrote here is cut off when the topics follow the other cluster.
 TEST(Cuts, WhoTakesItsTopicsBackNotesWhatItGivesUp) {
     ClusterImage cluster;

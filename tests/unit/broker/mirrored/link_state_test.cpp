@@ -77,6 +77,26 @@ TEST(LinkState, OfAPairNobodyAppendsWhoReadsFromAnEarlierWriter) {
     EXPECT_EQ(cluster.alter(request).error_code, ErrorCode::kNone) << "one cluster from now on";
 }
 
+TEST(LinkState, OnlyANewPrimaryOfTheSourceUnpinsTheTopicsThatItNeverGot) {
+    Cluster cluster;
+    Request request;
+    request.link_name = "korea->tokyo";
+    request.kind = kafka::kAggregateLink;
+    request.source_cluster_id = "korea-id";
+    request.source_reign = 1;
+    cluster.alter(request);
+    cluster.pin("kept", 1, "kept");
+    cluster.pin("lost", 2, "lost");
+    const auto pinned = [&] { return LinkTable::of(cluster.image).find("korea->tokyo")->topics; };
+    const auto both = pinned();
+    request.topics = {both.back()};
+    cluster.alter(request);
+    EXPECT_EQ(pinned(), both);
+    request.source_reign = 2;
+    cluster.alter(request);
+    EXPECT_EQ(pinned(), std::vector{both.front()});
+}
+
 TEST(LinkState, ANewPrimaryAdoptsTheOriginsOfItsLogOncePerPeriod) {
     Cluster cluster;
     const std::int32_t before = cluster.upsert(kafka::kAggregateLink).link_epoch;

@@ -137,6 +137,17 @@ TEST(PairOfClusters, ATopicGoesOnUnderItsOtherIdUntilItIsMadeAnew) {
     EXPECT_FALSE(beta.continues("log", id_of(2), id_of(9)));
 }
 
+TEST(PairOfClusters, OnlyATopicThatNeverReachedThisClusterIsLost) {
+    const PairOfClusters beta = pair(target(kThere, kafka::kLinkPromoted, 1));
+    EXPECT_TRUE(beta.never_got("late", Uuid{}, id_of(7)));
+    EXPECT_TRUE(beta.never_got("late", id_of(8), id_of(7))) << "created on both clusters";
+    EXPECT_FALSE(beta.never_got("late", id_of(7), id_of(7)));
+    EXPECT_FALSE(beta.never_got("log", id_of(2), id_of(1)));
+    EXPECT_FALSE(beta.never_got("log", Uuid{}, id_of(1))) << "deleted here";
+    EXPECT_FALSE(beta.never_got("log", id_of(3), id_of(2))) << "recreated here";
+    EXPECT_FALSE(beta.never_got("log", id_of(2), id_of(9))) << "perhaps a copy of a copy";
+}
+
 TEST(PairOfClusters, WhoGoesOnWithoutTheOtherKnowsWhereThatHadBegun) {
     kafka::MirrorLinksResponse alpha;
     fence(alpha, kThere, 2, false);
@@ -144,7 +155,9 @@ TEST(PairOfClusters, WhoGoesOnWithoutTheOtherKnowsWhereThatHadBegun) {
     EXPECT_TRUE(pair(alpha).writes_here());
     alpha.fences.back().since = LeaderEpoch(2 * 65'536);
     EXPECT_EQ(pair(alpha).parted_at({"log", PartitionId(0)}, LeaderEpoch(4)), Offset(9));
-    EXPECT_FALSE(pair(alpha).parted_at({"log", PartitionId(1)}, LeaderEpoch(4)));
+    EXPECT_EQ(pair(alpha).parted_at({"log", PartitionId(1)}, LeaderEpoch(4)), Offset(0))
+        << "each cluster has added it by itself";
+    EXPECT_FALSE(pair(alpha).parted_at({"other", PartitionId(0)}, LeaderEpoch(4)));
     EXPECT_FALSE(pair(alpha).parted_at({"log", PartitionId(0)}, LeaderEpoch(2 * 65'536)))
         << "what was lost later parted elsewhere";
     alpha.fences.back().ends.front().open_since = Offset(7);

@@ -188,5 +188,47 @@ TEST(BadDay, AnAppendOfAnOlderLinkEpochIsRefused) {
     });
 }
 
+TEST(BadDay, NoCopyIsCreatedFromAReportThatIsOlderThanTheTopic) {
+    LinkBench bench(LinkKind::kReplica);
+    bench.run([](LinkBench& b) -> Task<void> {
+        const TopicPartition late{"late", PartitionId(0)};
+        co_await two_topics(b);
+        (void)co_await b.alter(kafka::kLinkPause);
+        co_await b.sleep(3s);
+        co_await b.create("source", late.topic, 2);
+        co_await b.sleep(3s);
+        b.network().cut("mirror", "source");
+        client::Admin admin(b.cluster("source"));
+        EXPECT_TRUE(co_await admin.delete_topic(late.topic, b.soon()));
+        co_await b.create("source", late.topic, 1);
+        EXPECT_TRUE(co_await b.produce("source", late, "new", 2));
+        (void)co_await b.alter(kafka::kLinkResume);
+        co_await b.sleep(3s);
+        b.network().heal_all();
+        EXPECT_TRUE(co_await b.target_equals_source(late, late));
+    });
+}
+
+// After a resume the mirror fits every topic again, which takes several round trips.
+TEST(BadDay, ATopicThatIsDeletedOnBothSidesWhileTheMirrorFitsItStaysDeleted) {
+    for (Duration delay = 0ms; delay < 2s; delay += 100ms) {
+        LinkBench bench(LinkKind::kReplica);
+        bench.run([delay](LinkBench& b) -> Task<void> {
+            co_await two_topics(b);
+            (void)co_await b.alter(kafka::kLinkPause);
+            co_await b.sleep(3s);
+            b.network().latency_min = b.network().latency_max = 40ms;
+            (void)co_await b.alter(kafka::kLinkResume);
+            co_await b.sleep(delay);
+            client::Admin source(b.cluster("source"));
+            client::Admin target(b.cluster("target"));
+            EXPECT_TRUE(co_await source.delete_topic("log", b.soon()));
+            EXPECT_TRUE(co_await target.delete_topic("log", b.soon()));
+            co_await b.sleep(5s);
+            EXPECT_FALSE(co_await target.describe_topic("log", b.soon())) << to_ms(delay) << " ms";
+        });
+    }
+}
+
 }  // namespace
 }  // namespace sealane::mirror

@@ -96,15 +96,12 @@ class RegionBench {
         EXPECT_TRUE(made) << made.error().to_string();
     }
     // Each record in a batch of its own, and different from all others.
-    Task<void> produce(std::string site, int count) {
+    Task<void> produce(std::string site, int count, PartitionId partition = PartitionId(0)) {
         client::Producer producer(cluster(site), {.linger = 0ms, .delivery_timeout = 20s});
         for (int i = 0; i < count; ++i) {
             const std::string text = std::to_string(produced_.size());
             const auto sent = co_await producer.send(
-                "log",
-                PartitionId(0),
-                kafka::text_record(std::nullopt, text, world_->wall()),
-                soon()
+                "log", partition, kafka::text_record(std::nullopt, text, world_->wall()), soon()
             );
             EXPECT_TRUE(sent) << sent.error().to_string();
             produced_.push_back(text);
@@ -112,15 +109,18 @@ class RegionBench {
         co_await producer.stop();
     }
     [[nodiscard]] const std::vector<std::string>& produced() const { return produced_; }
-    Task<std::vector<std::string>> read(std::string site, Offset from = Offset(0)) {
+    Task<std::vector<std::string>> read(
+        std::string site, Offset from = Offset(0), PartitionId partition = PartitionId(0)
+    ) {
+        const TopicPartition log{"log", partition};
         std::vector<std::string> texts;
         const auto end = co_await client::list_offset(
-            cluster(site), kLog0, client::StartAt::latest(), world_->now() + 2s
+            cluster(site), log, client::StartAt::latest(), world_->now() + 2s
         );
         client::Consumer consumer(cluster(site), {.max_wait = 20ms});
-        consumer.assign(kLog0, client::StartAt::at(from));
+        consumer.assign(log, client::StartAt::at(from));
         for (int i = 0; end && i < 200; ++i) {
-            if (consumer.position(kLog0).value_or(from) >= end->offset) break;
+            if (consumer.position(log).value_or(from) >= end->offset) break;
             const auto records = co_await consumer.poll(world_->now() + 100ms);
             if (!records) break;
             for (const auto& record : *records) texts.emplace_back(record.record.value->text());
