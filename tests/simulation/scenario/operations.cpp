@@ -28,6 +28,19 @@ OperationsPlan operations_plan(std::uint64_t seed, const ScenarioOptions& option
     return plan;
 }
 
+// A cluster is the standby only once its mirror has learned of the reverse links. Until then it is
+// the target of a one-way link, which may create any topic.
+Task<Status> expect_standby(client::ClusterClient& cluster) {
+    SEALANE_CO_TRY(
+        const auto known,
+        co_await cluster.send_any(kafka::MirrorLinksRequest{}, cluster.world().now() + 10s)
+    );
+    for (const auto& link : known.links)
+        if (link.kind == kafka::kReplicaLink && link.reverse_scopes.empty())
+            co_return fail(ErrorCode::kBusy, "link " + link.name + " has no reverse link");
+    co_return Status{};
+}
+
 // The first violation ends a run: after it, every step does nothing.
 class OperationsRun {
  public:
@@ -151,6 +164,7 @@ class OperationsRun {
         }
         sites_.start_groups();
         await_agreement();
+        run_jobs({client_job("wait for the reverse links", "beta", expect_standby)}, "two-writers");
     }
 
     // Fixes the partition count that kGrow asks for, so that a repeated attempt asks for the same.
@@ -161,13 +175,19 @@ class OperationsRun {
         return work;
     }
     // Runs `beside` at the same time as the first request of the work.
-    void do_work(Work work, bool standby_follows, std::vector<Job> beside = {}) {
+    void do_work(
+        Work work,
+        bool standby_follows,
+        std::vector<Job> beside = {},
+        const std::function<void()>& after_beside = [] {}
+    ) {
         TeamState& team = teams_.at(team_of(work.topic));
         if (work.kind == Work::Kind::kWriteToStandby) return write_to_standby(team, work.topic);
         const bool recreates = work.kind == Work::Kind::kRecreate;
         if (recreates) work.kind = Work::Kind::kDelete;
         beside.push_back(work_job(resolved(work)));
         run_jobs(beside, "refused");
+        after_beside();
         if (work.kind != Work::Kind::kDelete) return;
         team.stale_copies.insert(work.topic);
         if (recreates) {
@@ -304,9 +324,14 @@ class OperationsRun {
         std::vector<Job> jobs;
         for (const auto& [name, link] : rejoins)
             jobs.push_back(command_job(RecoveryCommand::kRejoin, link, reports.emplace_back()));
-        for (const Work& work : round.during_rejoin) do_work(work, false, std::exchange(jobs, {}));
+        // A rejoin ends between the two steps of a recreation, and may create the topic first.
+        const auto note_rejoins = [this, &rejoins] {
+            for (const auto& [name, link] : rejoins) ledger_.model.rejoined(name);
+        };
+        for (const Work& work : round.during_rejoin)
+            do_work(work, false, std::exchange(jobs, {}), note_rejoins);
         run_jobs(jobs, "refused");
-        for (const auto& [name, link] : rejoins) ledger_.model.rejoined(name);
+        note_rejoins();
     }
 
     void quiet_moment(const Round& round) {
