@@ -14,6 +14,7 @@ namespace {
 
 constexpr int kLookEvery = 5;     // rounds of topics
 constexpr int kCompareEvery = 3;  // looks: settings are the larger part of it
+constexpr Duration kReportStaysCurrent = 250ms;
 
 }  // namespace
 
@@ -184,6 +185,7 @@ void TopicKeeper::note_remade() {
 
 void TopicKeeper::postpone_creation(Topics& told, bool report_is_new) {
     creatable_.clear();
+    second_try_ = report_is_new && std::exchange(too_slow_, false);
     std::set<std::string> postponed;
     for (const Topics::Topic& topic : told.topics) {
         const bool in_doubt = is_in_doubt(topic);
@@ -199,8 +201,13 @@ void TopicKeeper::postpone_creation(Topics& told, bool report_is_new) {
     awaits_report_ = !postponed.empty();
 }
 
-bool TopicKeeper::may_create(const Topics::Topic& topic) const {
+bool TopicKeeper::may_create(const Topics::Topic& topic) {
     if (!creatable_.contains(topic.name)) return false;
+    const bool is_old = board_.world().now() - told_at_ > kReportStaysCurrent;
+    if (is_old && !second_try_ && !board_.registered.switching_over) {
+        too_slow_ = awaits_report_ = true;
+        return false;
+    }
     if (!report_is_new_) return true;
     const auto now = std::ranges::find(told_->topics, topic.name, &Topics::Topic::name);
     return now != told_->topics.end() && now->id == topic.id;

@@ -74,7 +74,9 @@ class TopicKeeper {
     // copies from it. Later rounds wait for the next report.
     void postpone_creation(Topics& told, bool report_is_new);
     // False also if the copy has vanished during the round, or a newer report lacks the topic.
-    [[nodiscard]] bool may_create(const Topics::Topic& topic) const;
+    // A slow round leaves creation to the next report, but not twice in a row: every round is slow
+    // if the target is far away.
+    [[nodiscard]] bool may_create(const Topics::Topic& topic);
     [[nodiscard]] runtime::Task<Status> bind(const Topics& told);
     [[nodiscard]] runtime::Task<Status> pin(std::vector<Topics::Topic> wanted);
     // The same where the target keeps no links: what was carried tells the ids.
@@ -173,6 +175,8 @@ class TopicKeeper {
     bool fresh_ = false;
     bool report_is_new_ = false;  // no round has used it yet
     bool awaits_report_ = false;  // the next one starts a round, even if it is unchanged
+    bool too_slow_ = false;       // a round has left creation to the next report
+    bool second_try_ = false;     // this round has that report
     bool following_ = false;
     bool unfinished_ = false;
     Instant next_look_;

@@ -209,25 +209,24 @@ TEST(BadDay, NoCopyIsCreatedFromAReportThatIsOlderThanTheTopic) {
     });
 }
 
-// After a resume the mirror fits every topic again, which takes several round trips.
-TEST(BadDay, ATopicThatIsDeletedOnBothSidesWhileTheMirrorFitsItStaysDeleted) {
-    for (Duration delay = 0ms; delay < 2s; delay += 100ms) {
-        LinkBench bench(LinkKind::kReplica);
-        bench.run([delay](LinkBench& b) -> Task<void> {
-            co_await two_topics(b);
-            (void)co_await b.alter(kafka::kLinkPause);
-            co_await b.sleep(3s);
-            b.network().latency_min = b.network().latency_max = 40ms;
-            (void)co_await b.alter(kafka::kLinkResume);
-            co_await b.sleep(delay);
-            client::Admin source(b.cluster("source"));
-            client::Admin target(b.cluster("target"));
-            EXPECT_TRUE(co_await source.delete_topic("log", b.soon()));
-            EXPECT_TRUE(co_await target.delete_topic("log", b.soon()));
-            co_await b.sleep(5s);
-            EXPECT_FALSE(co_await target.describe_topic("log", b.soon())) << to_ms(delay) << " ms";
-        });
-    }
+TEST(BadDay, NoCopyIsCreatedFromAReportThatGrewOldWhileTheTargetDidNotAnswer) {
+    LinkBench bench(LinkKind::kReplica);
+    bench.run([](LinkBench& b) -> Task<void> {
+        co_await two_topics(b);
+        b.network().cut("mirror", "target");
+        co_await b.create("source", "brief", 1);
+        co_await b.sleep(1s);
+        b.network().cut("mirror", "source");
+        client::Admin source(b.cluster("source"));
+        EXPECT_TRUE(co_await source.delete_topic("brief", b.soon()));
+        co_await b.sleep(1s);
+        b.network().mend("mirror", "target");
+        co_await b.sleep(2s);
+        b.network().heal_all();
+        co_await b.sleep(10s);
+        client::Admin target(b.cluster("target"));
+        EXPECT_FALSE(co_await target.describe_topic("brief", b.soon()));
+    });
 }
 
 }  // namespace
