@@ -111,8 +111,11 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
     SEALANE_CO_TRY(
         const auto listed, co_await admin_.list_topics(context_.world.now() + kPatience)
     );
-    // The target must not take another cluster's topics for those of the source that it knows.
-    if (context_.cluster.metadata().cluster_id() != source_cluster_id_) {
+    // The target must not take another cluster's topics for those of the source that it knows. A
+    // primary or standby that was rebuilt has a new ID too, and its links must survive that.
+    const std::string& cluster_id = context_.cluster.metadata().cluster_id();
+    const bool may_be_rebuilt = pair_.has_value() || context_.half.kind == LinkKind::kReplica;
+    if (cluster_id != source_cluster_id_ && (!may_be_rebuilt || cluster_id == target_cluster_id_)) {
         stream_->close();
         co_return fail(
             ErrorCode::kInconsistentClusterId, "the source's address leads to a new cluster"
