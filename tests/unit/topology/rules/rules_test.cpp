@@ -641,9 +641,9 @@ Findings loops_behind_many_links(int count, const std::string& more) {
 TEST(Rules, FindALoopBehindManyLinksOrSayThatTheyGaveUp) {
     EXPECT_EQ(listing(loops_behind_many_links(17, "")), "");
     const Findings found =
-        loops_behind_many_links(17, "  - {from: c16, to: c15, kind: aggregate, topics: [a]}\n");
+        loops_behind_many_links(17, "  - {from: c16, to: c14, kind: aggregate, topics: [a]}\n");
     ASSERT_EQ(found.size(), 1U);
-    EXPECT_TRUE(found.front().what.ends_with("c15 -> c16 -> c15"));
+    EXPECT_TRUE(found.front().what.ends_with("c14 -> c15 -> c16 -> c14"));
     const Findings unknown =
         loops_behind_many_links(17, "  - {from: c16, to: c0, kind: aggregate, topics: [b]}\n");
     ASSERT_EQ(unknown.size(), 1U);
