@@ -68,6 +68,18 @@ TEST(TopologyText, HasEachClusterOnceAndNoRegularExpressions) {
     EXPECT_THAT(refused.error().detail(), testing::HasSubstr("cannot express orders-[0-9]+"));
 }
 
+TEST(TopologyText, KeepsWhatTheFileSaysOfTargetTopics) {
+    const topology::Topology made = read(
+        "sync.topic.configs.enabled=false\nconfig.properties.exclude=retention.ms,flush.ms\n"
+        "replication.factor=2\nreplication.policy.class=IdentityReplicationPolicy\n"
+    );
+    ASSERT_EQ(made.links.size(), 1U);
+    EXPECT_FALSE(made.links[0].topic_policy.sync);
+    EXPECT_THAT(made.links[0].topic_policy.exclude, testing::ElementsAre("retention.ms"));
+    EXPECT_EQ(made.links[0].topic_policy.replication_factor, 2);
+    EXPECT_EQ(made.links[0].renames.size(), 1U);
+}
+
 constexpr const char* kPassword =
     "east.security.protocol=SASL_PLAINTEXT\neast.sasl.mechanism=PLAIN\n"
     "east.sasl.jaas.config=m required username=\"a\" password=\"b\";\n";
