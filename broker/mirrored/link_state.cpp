@@ -41,7 +41,17 @@ LinkDecision adopt_origins(const LinkState& link, const Request& request) {
     return accept(&link, changed);
 }
 
-LinkDecision upsert(const LinkState* link, const Request& request) {
+// A cluster that was rebuilt with empty disks has a new id. A replica link accepts it as its source
+// if the link has replicated nothing, or if that cluster has since taken over from this one.
+bool accepts_rebuilt_source(const Image& image, const LinkState& link, const std::string& id) {
+    if (link.kind != kafka::kReplicaLink) return false;
+    const FenceTable fences = FenceTable::of(image);
+    return link.topics.empty() || std::ranges::any_of(fences.fences(), [&id](const auto& entry) {
+               return entry.second.writer_cluster_id == id;
+           });
+}
+
+LinkDecision upsert(const Image& image, const LinkState* link, const Request& request) {
     const bool known_kind =
         request.kind == kafka::kReplicaLink || request.kind == kafka::kAggregateLink;
     if (request.link_name.empty() || request.source_cluster_id.empty() || !known_kind)
@@ -65,7 +75,8 @@ LinkDecision upsert(const LinkState* link, const Request& request) {
         return refuse(ErrorCode::kInvalidRequest, "the link exists with the other kind", link);
     if (link->kind == kafka::kAggregateLink && request.target_authority > 1)
         return adopt_origins(*link, request);
-    if (link->source_cluster_id != request.source_cluster_id)
+    if (link->source_cluster_id != request.source_cluster_id &&
+        !accepts_rebuilt_source(image, *link, request.source_cluster_id))
         return refuse(
             ErrorCode::kInconsistentClusterId,
             "the link exists with source cluster " + link->source_cluster_id + ", not " +
@@ -79,6 +90,7 @@ LinkDecision upsert(const LinkState* link, const Request& request) {
             link
         );
     LinkState changed = *link;
+    changed.source_cluster_id = request.source_cluster_id;
     const bool follows =
         link->state != kafka::kLinkPromoting && link->state != kafka::kLinkPromoted;
     if (follows && !link->switching_over)
@@ -317,7 +329,7 @@ LinkDecision decide_link(const Image& image, const Request& request) {
         return refuse(
             ErrorCode::kFencedStateEpoch, "the link's epoch is " + std::to_string(link->epoch), link
         );
-    if (request.operation == kafka::kLinkUpsert) return upsert(link, request);
+    if (request.operation == kafka::kLinkUpsert) return upsert(image, link, request);
     if (link == nullptr)
         return refuse(ErrorCode::kResourceNotFound, "no link of this name", nullptr);
     const bool open = link->state == kafka::kLinkRunning || link->state == kafka::kLinkPaused ||

@@ -118,6 +118,8 @@ def replaced(night, report):
         saw(line_with(night.bench.must("link", "status"), f"^{THERE}"))
         night.wait_equal()
     with report.case("nights", "and is the writer again", "link switchover, link rejoin") as saw:
+        night.bench.must("demo", "down")  # so that the links meet korea's new cluster id
+        night.up()
         night.wait(BACK, " OK ")
         saw(line_with(night.must("switchover", BACK), "clients may write to korea now"))
         saw(line_with(night.must("rejoin", BACK), "tokyo follows korea"))

@@ -1,5 +1,6 @@
 #include "broker/mirrored/link_state.hpp"
 
+#include "broker/mirrored/fence.hpp"
 #include "tests/unit/broker/metadata/cluster_image.hpp"
 
 #include <gtest/gtest.h>
@@ -135,11 +136,31 @@ TEST(LinkState, OfATargetThatWasReplacedGoesOnWithTheEpochOfItsSource) {
 TEST(LinkState, RefusesAnotherSourceClusterOrKind) {
     Cluster cluster;
     cluster.upsert();
+    cluster.pin("log", 1, "log");
     EXPECT_EQ(cluster.upsert(kafka::kAggregateLink).error_code, ErrorCode::kInvalidRequest);
     Request request;
     request.link_name = "korea->tokyo";
     request.source_cluster_id = "another";
     EXPECT_EQ(cluster.alter(request).error_code, ErrorCode::kInconsistentClusterId);
+}
+
+TEST(LinkState, AcceptsARebuiltSourceWhileIdleOrAfterItHasTakenOver) {
+    Cluster cluster;
+    cluster.upsert();
+    Request request;
+    request.link_name = "korea->tokyo";
+    request.source_cluster_id = "second-id";
+    EXPECT_EQ(cluster.alter(request).error_code, ErrorCode::kNone);
+    cluster.pin("log", 1, "log");
+    request.source_cluster_id = "third-id";
+    EXPECT_EQ(cluster.alter(request).error_code, ErrorCode::kInconsistentClusterId);
+    Fence fence;
+    fence.link = "tokyo->korea";
+    fence.authority_epoch = 1;
+    fence.writer_cluster_id = "third-id";
+    ASSERT_TRUE(cluster.image.apply(record_of(fence).value()));
+    EXPECT_EQ(cluster.alter(request).error_code, ErrorCode::kNone);
+    EXPECT_EQ(LinkTable::of(cluster.image).find("korea->tokyo")->source_cluster_id, "third-id");
 }
 
 TEST(LinkState, EveryChangeOfStateRaisesTheEpoch) {
