@@ -9,6 +9,14 @@ using runtime::Task;
 
 namespace {
 constexpr Duration kCompareRightsEvery = 10s;
+constexpr Duration kRetryRightsAfter = 500ms;
+
+// A target that refuses the ACLs must not hold up a switchover for ever.
+bool refuses_acls(ErrorCode code) {
+    return code == ErrorCode::kSecurityDisabled || code == ErrorCode::kClusterAuthorizationFailed ||
+           code == ErrorCode::kTopicAuthorizationFailed || code == ErrorCode::kInvalidRequest ||
+           code == ErrorCode::kPolicyViolation || code == ErrorCode::kUnsupportedVersion;
+}
 }  // namespace
 
 RightsKeeper::RightsKeeper(LinkBoard& board)
@@ -38,8 +46,9 @@ Task<void> RightsKeeper::loop(
     std::function<std::vector<std::string>()> groups, runtime::TaskGroup& tasks
 ) {
     while (!tasks.stopping()) {
-        const Instant next = board_.world().now() + kCompareRightsEvery;
+        Instant next = board_.world().now() + kCompareRightsEvery;
         fresh_ = false;
+        retries_ = false;
         reach_ = reach();
         topic_count_ = board_.topics.size();
         // What cannot be read at the source stays at the target as it was.
@@ -48,6 +57,8 @@ Task<void> RightsKeeper::loop(
             const Status done = co_await follow(groups());
             following_ = false;
             trouble_ = done ? "" : done.error().to_string();
+            retries_ = !done && !refuses_acls(done.error().code());
+            if (retries_) next = board_.world().now() + kRetryRightsAfter;
         }
         board_.flow.notify_all();  // a switchover may wait for this round
         while (!tasks.stopping() && !has_news() && board_.world().now() < next)

@@ -20,7 +20,9 @@ class RightsKeeper {
     );
     [[nodiscard]] RightsStatus status() const;
     // Whether the last report of the consumer half has been applied, as far as it can be.
-    [[nodiscard]] bool is_settled() const { return !told_ || (!has_news() && !following_); }
+    [[nodiscard]] bool is_settled() const {
+        return !told_ || (!has_news() && !following_ && !retries_);
+    }
 
  private:
     [[nodiscard]] AclReach reach() const;
@@ -39,6 +41,7 @@ class RightsKeeper {
     std::optional<Rights> told_;
     bool fresh_ = false;
     bool following_ = false;
+    bool retries_ = false;              // the last round met a transient error
     AclReach reach_ = AclReach::kNone;  // in the last round
     std::size_t topic_count_ = 0;       // likewise
     std::size_t carried_ = 0;
