@@ -62,43 +62,66 @@ std::optional<Run> within(const LogExtent& extent, Run run) {
     return run;
 }
 
+using OriginTest = std::function<bool(const kafka::MirrorOrigin&)>;
+
+// The runs of a partition whose origins pass the test.
 Task<Result<OriginRuns>> read_runs(
-    ComparedSides sides, const PartitionVerdict& verdict, std::string cluster_id
+    client::ClusterClient& cluster,
+    TopicPartition partition,
+    LogExtent extent,
+    OriginTest is_wanted,
+    Instant deadline
 ) {
-    // A topic that was deleted and made anew is another origin: what the old one left is not
-    // compared.
-    const client::TopicInfo* const topic = sides.source.metadata().topic(verdict.source.topic);
-    Uuid topic_id = topic == nullptr ? Uuid{} : topic->id;
-    if (sides.origin) topic_id = sides.origin->topic_id;
-    if (sides.origin) cluster_id = sides.origin->cluster_id;
     OriginRuns found;
-    Offset from = sides.target_extent.start;
-    while (from < sides.target_extent.end) {
-        SEALANE_CO_TRY(
-            const auto leader, co_await sides.target.leader(verdict.target, sides.deadline)
-        );
+    Offset from = extent.start;
+    while (from < extent.end) {
+        SEALANE_CO_TRY(const auto leader, co_await cluster.leader(partition, deadline));
         kafka::MirrorRunsRequest request;
-        request.topic_name = verdict.target.topic;
-        request.partition_index = verdict.target.partition;
+        request.topic_name = partition.topic;
+        request.partition_index = partition.partition;
         request.from_offset = from;
         SEALANE_CO_TRY(
             const auto answer,
-            co_await sides.target.send_to(
-                leader.broker, client::Lane::kControl, request, sides.deadline
-            )
+            co_await cluster.send_to(leader.broker, client::Lane::kControl, request, deadline)
         );
         if (answer.error_code != ErrorCode::kNone)
             co_return fail(answer.error_code, "reading the offset map");
         if (answer.runs.empty()) co_return found;
         for (const Run& run : answer.runs) {
             const auto& origin = answer.origins.at(static_cast<std::size_t>(run.origin_index));
-            const auto compared = within(sides.target_extent, run);
-            if (compared && is_origin(origin, cluster_id, topic_id, verdict.source))
-                found.runs.push_back(*compared);
+            const auto compared = within(extent, run);
+            if (compared && is_wanted(origin)) found.runs.push_back(*compared);
             from = run.target_base_offset + (run.source_end_offset - run.source_base_offset);
         }
     }
     co_return found;
+}
+
+Task<Result<OriginRuns>> replicated_runs(ComparedSides sides, const PartitionVerdict& verdict) {
+    // A recreated topic is another origin: what the old one left is not compared.
+    const client::TopicInfo* const topic = sides.source.metadata().topic(verdict.source.topic);
+    Uuid topic_id = topic == nullptr ? Uuid{} : topic->id;
+    std::string cluster_id = sides.source.metadata().cluster_id();
+    if (sides.origin) topic_id = sides.origin->topic_id;
+    if (sides.origin) cluster_id = sides.origin->cluster_id;
+    const auto is_source = [&](const kafka::MirrorOrigin& origin) {
+        return is_origin(origin, cluster_id, topic_id, verdict.source);
+    };
+    co_return co_await read_runs(
+        sides.target, verdict.target, sides.target_extent, is_source, sides.deadline
+    );
+}
+
+// In an active/active pair the source also holds the target's records, which no link sends back.
+// Apache Kafka keeps no runs; if they cannot be read, such records count as missing.
+Task<OriginRuns> runs_from_target(ComparedSides sides, const PartitionVerdict& verdict) {
+    const auto is_target = [&](const kafka::MirrorOrigin& origin) {
+        return origin.cluster_id == sides.target.metadata().cluster_id();
+    };
+    const auto runs = co_await read_runs(
+        sides.source, verdict.source, sides.source_extent, is_target, sides.deadline
+    );
+    co_return runs.value_or(OriginRuns{});
 }
 
 // Walks the target's records of the origin and the source's records side by side.
@@ -107,11 +130,13 @@ class SideBySide {
     SideBySide(
         RecordStream& source,
         const OriginRuns& runs,
+        const OriginRuns& from_target,
         PartitionVerdict& verdict,
         const ComparedSides& sides
     )
         : source_(source),
           runs_(runs),
+          from_target_(from_target),
           verdict_(verdict),
           source_extent_(sides.source_extent),
           target_has_expired_(sides.target_extent.start > Offset(0)),
@@ -158,7 +183,7 @@ class SideBySide {
             if (theirs_->record.offset < runs_.next_source()) {
                 missing_at_target();
             } else {
-                ++verdict_.behind;
+                if (!from_target_.source_of(theirs_->record.offset)) ++verdict_.behind;
                 theirs_.reset();
             }
         }
@@ -176,7 +201,7 @@ class SideBySide {
         const bool expired = target_has_expired_ && at < runs_.first_source();
         if (compacted_) {
             ++verdict_.superseded;
-        } else if (!expired && !runs_.explains_hole(at, at + 1)) {
+        } else if (!expired && !runs_.explains_hole(at, at + 1) && !from_target_.source_of(at)) {
             verdict_.differs("source offset " + std::to_string(at.value) + " is not at the target");
         }
         theirs_.reset();
@@ -184,6 +209,7 @@ class SideBySide {
 
     RecordStream& source_;
     const OriginRuns& runs_;
+    const OriginRuns& from_target_;
     PartitionVerdict& verdict_;
     LogExtent source_extent_;
     bool target_has_expired_;
@@ -214,8 +240,8 @@ Task<Status> walk(
 Task<Status> compare_aggregate(
     ComparedSides sides, PartitionVerdict& verdict, std::function<void(std::int64_t)> progress
 ) {
-    const std::string cluster_id = sides.source.metadata().cluster_id();
-    SEALANE_CO_TRY(const OriginRuns runs, co_await read_runs(sides, verdict, cluster_id));
+    SEALANE_CO_TRY(const OriginRuns runs, co_await replicated_runs(sides, verdict));
+    const OriginRuns from_target = co_await runs_from_target(sides, verdict);
     RecordStream source(
         sides.source,
         verdict.source,
@@ -226,7 +252,7 @@ Task<Status> compare_aggregate(
     RecordStream target(
         sides.target, verdict.target, sides.target_extent.start, sides.target_extent.end
     );
-    SideBySide both(source, runs, verdict, sides);
+    SideBySide both(source, runs, from_target, verdict, sides);
     const Status status = co_await walk(target, both, runs, verdict, progress, sides.deadline);
     co_await source.stop();
     co_await target.stop();
