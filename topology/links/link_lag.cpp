@@ -170,8 +170,9 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
             if (known != state.bound.end()) topic.id = known->source_topic_id;
         }
     }
-    std::set<std::string> bound;
-    for (const kafka::MirrorLinkTopic& topic : state.bound) bound.insert(topic.source_topic);
+    // By id, because the copy of a recreated topic has none of its records.
+    std::set<Uuid> bound;
+    for (const kafka::MirrorLinkTopic& topic : state.bound) bound.insert(topic.source_topic_id);
     std::set<std::string> copies;
     std::map<TopicPartition, client::StartAt> first;
     for (const client::TopicInfo& topic : topics) {
@@ -203,7 +204,13 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
             Offset next = kNoOffset;
             if (state.kept) next = next_of(link, *state.kept, source_id, topic, partition.id);
             if (there != positions.end())
-                next = next_of(link, source_id, topic, bound.contains(topic.name), there->second);
+                next = next_of(
+                    link,
+                    source_id,
+                    topic,
+                    topic.id.is_zero() || bound.contains(topic.id),
+                    there->second
+                );
             if (next == kNoOffset) next = start ? begin : Offset(0);
             all.push_back({id, end->offset, next, begin, topic.id});
         }

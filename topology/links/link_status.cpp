@@ -1,10 +1,12 @@
 #include "topology/links/link_status.hpp"
 
+#include "common/base/text.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/task_group.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/current_primary.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_lease.hpp"
@@ -39,6 +41,22 @@ std::string stopped_by_topics(
                    bound.source_topic;
     }
     return "";
+}
+
+// A source that has lost its disks looks as if all its topics had been deleted, and the advice for
+// that would delete the only copies.
+std::string lost_source_warning(
+    const LinkStatus& status, const Link& link, const std::vector<client::TopicInfo>& topics
+) {
+    std::set<Uuid> ids;
+    for (const client::TopicInfo& topic : topics) ids.insert(topic.id);
+    const bool has_any = std::ranges::any_of(status.bound, [&ids](const auto& bound) {
+        return ids.contains(bound.source_topic_id);
+    });
+    if (has_any || link.kind != LinkKind::kReplica) return "";
+    return link.from.value + " has none of the replicated topics. If it has lost its data, keep " +
+           "the copies with `" + link_command("failover", link.name.value, " --force") +
+           "`. Otherwise, ";
 }
 
 // Nor does a replica link fill a topic that was there before it.
@@ -92,6 +110,7 @@ Task<Status> read_lag(
         });
     status.lag_is_known = true;
     status.cause = stopped_by_topics(status, link, topics);
+    if (!status.cause.empty()) status.cause.insert(0, lost_source_warning(status, link, topics));
     if (status.cause.empty()) status.cause = stopped_by_target(status, link, target.metadata());
     if (status.cause.empty()) status.cause = stopped_by_offsets(status, link);
     co_return Status{};
@@ -196,6 +215,44 @@ Task<void> explain_authority(
         co_await find_stranded(pool, link, status, deadline);
 }
 
+// After one of the clusters was rebuilt with empty disks, a link may faithfully copy a source that
+// accepts no writes itself.
+Task<void> check_source_is_primary(
+    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+) {
+    const Link* const reverse = reverse_link(pool.topology(), link);
+    if (reverse == nullptr || status.bound.empty() || status.is_taken() || status.rests) co_return;
+    const PairReports reports = co_await read_pair_reports(pool, link, deadline);
+    if (!reports.source || !reports.target || current_primary(pool.topology(), link, reports))
+        co_return;
+    // A switchover may have begun, or just been aborted, since the link's state was read.
+    const auto fence = std::ranges::find(
+        reports.source->fences, link.name.value, &kafka::MirrorLinksResponse::Fence::link
+    );
+    const bool is_fenced = fence != reports.source->fences.end() && !fence->topics.empty();
+    const auto has_moved = [&](const kafka::MirrorLinksResponse::Link& now) {
+        const bool is_ours = now.name == link.name.value || now.name == reverse->name.value;
+        return is_ours && (now.switching_over || now.state == kafka::kLinkPromoting);
+    };
+    if (std::ranges::any_of(reports.target->links, has_moved) ||
+        std::ranges::any_of(reports.source->links, has_moved))
+        co_return;
+    const std::string& kept = is_fenced ? link.from.value : link.to.value;
+    status.verdict = LinkHealth::kBroken;
+    status.cause = concat(
+        "neither ",
+        link.from.value,
+        " nor ",
+        link.to.value,
+        " accepts writes. If ",
+        is_fenced ? link.to.value : link.from.value,
+        " was rebuilt with empty disks, make ",
+        kept,
+        " the primary: ",
+        link_command("failover", is_fenced ? reverse->name.value : link.name.value, " --force")
+    );
+}
+
 void explain_target(const Link& asked, const ActiveEnds& ends, LinkStatus& status) {
     const bool runs = status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
     if (ends.lacks_primary && runs) {
@@ -242,6 +299,8 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& link, Instant dea
     const bool may_be_idle = (status.bound.empty() && !status.rejoined) || status.awaits_rejoin;
     if (lag && status.state == LinkState::kRunning && may_be_idle)
         co_await judge_way_back(pool, link, status, deadline);
+    if (lag && (status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging))
+        co_await check_source_is_primary(pool, link, status, deadline);
     const bool mirror_is_known =
         pool.mirrors().contains(std::string(pool.topology().domain_of(link.to.value)));
     if (lag && status.verdict == LinkHealth::kOk) {

@@ -35,6 +35,8 @@ PartitionLoss loss_of(const json::object& partition) {
     loss.partition = {text_of(partition, "topic"), PartitionId(index)};
     loss.end = Offset(number_of(partition, "position").value_or(0));
     loss.records = number_of(partition, "last_lag_records");
+    // A partition that has stopped does not see what the source has got since.
+    if (text_of(partition, "verdict") == "BROKEN") loss.records.reset();
     const std::int64_t since_then = number_of(partition, "last_lag_age_ms").value_or(0);
     const std::int64_t since_first = number_of(partition, "last_lag_ms").value_or(0);
     loss.span = std::chrono::milliseconds(std::max<std::int64_t>(0, since_first - since_then));

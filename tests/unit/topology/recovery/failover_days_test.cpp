@@ -61,6 +61,18 @@ TEST(Failover, CountsWhatIsLostAtASourceThatAnswers) {
     });
 }
 
+TEST(Failover, CountsAllRecordsOfARecreatedTopicAndWarnsOfLostDisks) {
+    with_replica([](LinkBench& b, ClusterPool& pool) -> Task<void> {
+        client::Admin admin(b.cluster("source"));
+        EXPECT_TRUE(co_await admin.delete_topic("log", b.soon()));
+        co_await b.create("source", "log", 1);
+        EXPECT_TRUE(co_await b.produce("source", mirror::kLog0, "again", 4));
+        EXPECT_THAT((co_await status_now(b, pool)).cause, HasSubstr("If it has lost its data"));
+        const auto plan = co_await plan_failover(pool, the_link(), {.force = true}, b.soon());
+        EXPECT_THAT(plan ? failover_plan_text(*plan) : "", HasSubstr("Lost: 4 records"));
+    });
+}
+
 TEST(Failover, DoesNotCallASilentSourceFencedOrItsLossZero) {
     with_replica([](LinkBench& b, ClusterPool& pool) -> Task<void> {
         co_await take_down(b, b.broker("source"));
