@@ -65,7 +65,7 @@ struct Extent {
     Offset end = kNoOffset;
 };
 
-Task<Result<std::map<TopicPartition, Extent>>> extents(
+Task<std::map<TopicPartition, Result<Extent>>> extents(
     ClusterSession& session, std::vector<TopicPartition> partitions
 ) {
     std::map<TopicPartition, client::StartAt> first;
@@ -74,16 +74,17 @@ Task<Result<std::map<TopicPartition, Extent>>> extents(
         first.emplace(partition, client::StartAt::earliest());
         last.emplace(partition, client::StartAt::latest());
     }
-    std::map<TopicPartition, Extent> all;
-    auto starts = co_await client::list_offsets(session.cluster, first, false, session.deadline);
-    for (auto& [partition, listed] : starts) {
-        if (!listed) co_return fail(listed.error().in(partition.to_string()));
-        all[partition].start = listed->offset;
-    }
-    auto ends = co_await client::list_offsets(session.cluster, last, false, session.deadline);
-    for (auto& [partition, listed] : ends) {
-        if (!listed) co_return fail(listed.error().in(partition.to_string()));
-        all[partition].end = listed->offset;
+    const auto starts =
+        co_await client::list_offsets(session.cluster, first, false, session.deadline);
+    const auto ends = co_await client::list_offsets(session.cluster, last, false, session.deadline);
+    std::map<TopicPartition, Result<Extent>> all;
+    for (const auto& [partition, start] : starts) {
+        const auto& end = ends.at(partition);
+        if (start && end) {
+            all.emplace(partition, Extent{start->offset, end->offset});
+        } else {
+            all.emplace(partition, fail((start ? end : start).error().in(partition.to_string())));
+        }
     }
     co_return all;
 }
@@ -100,26 +101,29 @@ std::vector<TopicPartition> partitions_of(const std::vector<client::TopicInfo>& 
 Task<Result<ExitCode>> list_topics(ClusterSession& session) {
     client::Admin admin(session.cluster);
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(session.deadline));
-    SEALANE_CO_TRY(const auto ranges, co_await extents(session, partitions_of(topics)));
+    const auto ranges = co_await extents(session, partitions_of(topics));
+    std::optional<Error> unknown;
     Table table({"TOPIC", "PARTITIONS", "RECORDS", "INTERNAL"});
     boost::json::array rows;
     for (const auto& topic : topics) {
-        std::int64_t records = 0;
+        std::optional<std::int64_t> records = 0;
         for (const auto& partition : topic.partitions) {
-            const Extent& range = ranges.at({topic.name, partition.id});
-            records += range.end - range.start;
+            const Result<Extent>& range = ranges.at({topic.name, partition.id});
+            if (range && records) *records += range->end - range->start;
+            if (!range) records.reset();
+            if (!range) unknown = range.error();
         }
         table.row(
             {topic.name,
              std::to_string(topic.partitions.size()),
-             count_text(records),
+             records ? count_text(*records) : "unknown",
              topic.internal ? "yes" : ""}
         );
         rows.push_back(boost::json::object{
             {"topic", topic.name},
             {"id", topic.id.to_string()},
             {"partitions", topic.partitions.size()},
-            {"records", records},
+            {"records", records ? boost::json::value(*records) : boost::json::value()},
             {"internal", topic.internal},
         });
     }
@@ -128,6 +132,7 @@ Task<Result<ExitCode>> list_topics(ClusterSession& session) {
     } else {
         print(table.text());
     }
+    if (unknown) co_return fail(*unknown);
     co_return ExitCode::kOk;
 }
 
@@ -141,7 +146,7 @@ Task<Result<ExitCode>> describe(ClusterSession& session) {
     client::Admin admin(session.cluster);
     const std::string& name = session.context.invocation.arguments.front();
     SEALANE_CO_TRY(const auto topic, co_await admin.describe_topic(name, session.deadline));
-    SEALANE_CO_TRY(const auto ranges, co_await extents(session, partitions_of({topic})));
+    const auto ranges = co_await extents(session, partitions_of({topic}));
     SEALANE_CO_TRY(
         const auto configs,
         co_await admin.describe_configs(
@@ -151,7 +156,7 @@ Task<Result<ExitCode>> describe(ClusterSession& session) {
     Table table({"PARTITION", "LEADER", "EPOCH", "REPLICAS", "IN SYNC", "START", "END"});
     boost::json::array rows;
     for (const auto& partition : topic.partitions) {
-        const Extent& range = ranges.at({name, partition.id});
+        SEALANE_CO_TRY(const Extent range, Result<Extent>(ranges.at({name, partition.id})));
         table.row(
             {std::to_string(partition.id.value),
              std::to_string(partition.leader.value),
