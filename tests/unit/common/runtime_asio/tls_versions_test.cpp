@@ -21,7 +21,7 @@ class TlsVersionsTest : public Tls {
         auto context = load_tls_context(side.identity, role, side.versions);
         EXPECT_TRUE(context) << context.error().to_string();
         const std::string name = role == TlsRole::kClient ? "127.0.0.1" : "";
-        return {*context, role, {"seoul", "127.0.0.1:1", name, side.identity.certificate_file}};
+        return {*context, role, {"seoul", "127.0.0.1:1", name, side.identity.certificate_file}, {}};
     }
     static void hand_over(TlsSession& from, TlsSession& to) {
         const std::vector<std::byte> bytes = from.take_output({});
