@@ -54,9 +54,10 @@ Task<Status> LogDirectory::Inner::write_checkpoint(OffsetCheckpoint points) {
 
 Task<Status> LogDirectory::Inner::write_high_watermarks() {
     if (!current_high_watermarks) co_return Status{};
-    co_return co_await write_offsets(
-        kHighWatermarksFile, current_high_watermarks(), high_watermarks
-    );
+    OffsetCheckpoint marks = current_high_watermarks();
+    // A partition that is not loaded yet keeps what the file had. Only forget() removes an entry.
+    marks.insert(high_watermarks.begin(), high_watermarks.end());
+    co_return co_await write_offsets(kHighWatermarksFile, std::move(marks), high_watermarks);
 }
 
 // A hint only: leaders find the high watermark again.

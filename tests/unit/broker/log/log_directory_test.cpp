@@ -413,6 +413,10 @@ TEST(LogDirectory, HighWatermarksAreKeptWithTheCheckpoints) {
     ASSERT_TRUE(bench.world.run(bench.directory->checkpoint()));
     ASSERT_TRUE(bench.open());
     EXPECT_EQ(bench.directory->high_watermark(one), Offset(42));
+    bench.directory->set_high_watermarks([] { return LogDirectory::HighWatermarks{}; });
+    ASSERT_TRUE(bench.world.run(bench.directory->checkpoint()));
+    EXPECT_EQ(bench.directory->high_watermark(one), Offset(42))
+        << "its partition is not loaded yet";
     // Of a log that is gone nothing is known, also after a crash right now.
     ASSERT_TRUE(bench.remove(one));
     ASSERT_TRUE(bench.open());
