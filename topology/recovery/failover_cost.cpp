@@ -27,12 +27,23 @@ Duration LastWord::span() const {
     return longest;
 }
 
+std::optional<Duration> LastWord::blind_for() const {
+    if (!heard_ago || partitions.empty()) return std::nullopt;
+    Duration longest = *heard_ago;
+    for (const PartitionLoss& one : partitions) {
+        if (!one.records) return std::nullopt;
+        longest = std::max(longest, one.age);
+    }
+    return longest;
+}
+
 std::optional<std::int64_t> FailoverLoss::unseen_estimate() const {
     std::optional<double> rate;
     for (const PartitionLoss& one : known.partitions)
         if (one.rate) rate = rate.value_or(0) + *one.rate;
-    if (!rate || !known.heard_ago) return std::nullopt;
-    return std::llround(std::ceil(*rate * std::chrono::duration<double>(*known.heard_ago).count()));
+    const auto blind = known.blind_for();
+    if (!rate || !blind) return std::nullopt;
+    return std::llround(std::ceil(*rate * std::chrono::duration<double>(*blind).count()));
 }
 
 SourceLife judge_source(const SourceSigns& signs, Duration detection) {

@@ -19,6 +19,7 @@ struct PartitionLoss {
     // From the first of them until the source was last heard.
     Duration span{0};
     std::optional<double> rate;  // records a second that the source got until then
+    Duration age{0};             // of `records`
     bool unended = false;        // a transaction was open there, which will be aborted
 };
 
@@ -32,6 +33,9 @@ struct LastWord {
     // Of the partitions of which it is known.
     [[nodiscard]] std::int64_t records() const;
     [[nodiscard]] Duration span() const;  // the longest
+    // For how long the source may have acknowledged records that `partitions` do not count. It can
+    // be longer than `heard_ago`, because a mirror may hear a source that it does not replicate.
+    [[nodiscard]] std::optional<Duration> blind_for() const;
 };
 
 // What a failover leaves behind at the source.

@@ -19,11 +19,14 @@ std::string loss_sentence(const Link& link, const FailoverLoss& loss) {
         return "Lost: " + count_text(known.records()) + " records, counted at " + from +
                " just now, and whatever " + from + " acknowledges until it is fenced.\n";
     std::string text = "Lost: unknown: everything that " + from + " acknowledged ";
-    if (known.heard_ago) {
-        text += "in the last " + duration_text(*known.heard_ago);
+    if (const auto blind = known.blind_for()) {
+        text += "in the last " + duration_text(*blind);
         const std::int64_t unseen = loss.unseen_estimate().value_or(0);
         if (unseen > 0) text += ", about " + count_text(unseen) + " records at the recent rate";
         text += ".\n";
+    } else if (known.heard_ago) {
+        text += "and " + link.to.value +
+                " does not have. The link was not replicating every partition.\n";
     } else {
         text += "and " + link.to.value + " does not have. The mirror of " + link.to.value +
                 " does not report when it last heard " + from + ".\n";
@@ -118,7 +121,7 @@ boost::json::object failover_loss_json(const FailoverLoss& loss) {
         {"estimated_records", nullptr}
     };
     if (loss.counted || known.records() > 0) out["records"] = known.records();
-    if (known.heard_ago) out["unknown_ms"] = to_ms(*known.heard_ago);
+    if (const auto blind = known.blind_for()) out["unknown_ms"] = to_ms(*blind);
     if (const auto unseen = loss.unseen_estimate())
         out["estimated_records"] = known.records() + *unseen;
     out["partitions"] = std::move(partitions);

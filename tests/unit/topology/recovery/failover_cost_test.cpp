@@ -15,6 +15,18 @@ TEST(SourceLife, ASourceThatAnswersUsLivesWhateverTheMirrorSays) {
     EXPECT_EQ(judge_source({true, 60s, 5s}, kDetection), SourceLife::kAlive);
 }
 
+TEST(LastWord, IsBlindSinceTheOldestLagThatItKnows) {
+    LastWord word;
+    word.heard_ago = 5s;
+    EXPECT_EQ(word.blind_for(), std::nullopt) << "the link has replicated nothing";
+    PartitionLoss& partition = word.partitions.emplace_back();
+    EXPECT_EQ(word.blind_for(), std::nullopt);
+    partition.records = 0;
+    EXPECT_EQ(word.blind_for(), 5s);
+    partition.age = 25s;
+    EXPECT_EQ(word.blind_for(), 25s);
+}
+
 TEST(SourceLife, OnlyOurWordCountsWhereNoMirrorTells) {
     EXPECT_EQ(judge(std::nullopt, 0s), SourceLife::kLost);
 }
