@@ -361,6 +361,12 @@ Task<Status> describe_destinations(ReplayRun& run) {
     co_return Status{};
 }
 
+// Such an error concerns one topic, so the others are still written.
+bool refuses_records(ErrorCode code) {
+    return code == ErrorCode::kInvalidRecord || code == ErrorCode::kMessageTooLarge ||
+           code == ErrorCode::kInvalidTimestamp;
+}
+
 Task<Result<Replay>> replay_tails(
     OperationContext context,
     ClusterPool& pool,
@@ -376,12 +382,22 @@ Task<Result<Replay>> replay_tails(
     };
     const Status described = co_await describe_destinations(run);
     if (!described) co_return fail(described.error().in(replay.primary));
+    std::optional<Error> refused;
     for (const SalvageTail& tail : run.catalog.tails) {
         TailReplayer replayer(run, tail);
         auto done = co_await replayer.replay();
-        if (!done) co_return fail(done.error().in(tail.part.partition.to_string()));
-        replay.tails.push_back(*std::move(done));
+        if (done) {
+            replay.tails.push_back(*std::move(done));
+            continue;
+        }
+        refused = done.error().in(tail.part.partition.to_string());
+        if (!refuses_records(refused->code())) co_return fail(*refused);
     }
+    if (refused)
+        co_return fail(refused->in(
+            std::to_string(replay.total(&TailReplay::written)) +
+            " records of other partitions were written, but " + replay.primary + " refuses those of"
+        ));
     co_return replay;
 }
 

@@ -185,6 +185,25 @@ TEST(Salvage, OutlivesATopicThatTheNewPrimaryDeleted) {
     });
 }
 
+TEST(Salvage, WritesOtherTopicsWhenOneRefusesItsRecords) {
+    PairBench().run([](PairBench& b) -> Task<void> {
+        co_await b.bench.create("source", kOther.topic, 1);
+        co_await strand_orders(b);
+        co_await b.write("source", kOther, {"stranded"});
+        co_await b.fail_over();
+        client::Admin admin(b.bench.cluster("target"));
+        const std::vector<client::ConfigChange> changes{
+            {.key = "cleanup.policy", .value = "compact"}
+        };
+        must(co_await admin.alter_configs({.name = "orders"}, changes, b.soon()));
+        const auto done = co_await run_replay(
+            b.context(), *b.pool, co_await catalog_of(b), {.filter = {}, .overwrite = true}
+        );
+        EXPECT_EQ(done ? ErrorCode::kNone : done.error().code(), ErrorCode::kInvalidRecord);
+        EXPECT_EQ(co_await b.read("target", kOther), Texts{"stranded"});
+    });
+}
+
 TEST(Salvage, NamesWhatTheOldPrimaryDeleted) {
     PairBench().run([](PairBench& b) -> Task<void> {
         co_await b.bench.create("source", kOther.topic, 1);
