@@ -345,6 +345,14 @@ Task<Result<std::string>> TopicKeeper::change_settings(
     std::string target, std::vector<SettingChange> changes
 ) {
     const Instant deadline = board_.world().now() + kPatience;
+    // A replica may differ because it has just taken over, and an operator has changed it since.
+    if (board_.context.half.kind == LinkKind::kReplica) {
+        kafka::MirrorLinksRequest request;
+        request.link_name = board_.context.half.link;
+        SEALANE_CO_TRY(const auto now, co_await board_.context.cluster.send_any(request, deadline));
+        if (now.links.empty() || now.links.front().state != kafka::kLinkRunning)
+            co_return fail(ErrorCode::kFencedStateEpoch, "the link does not run");
+    }
     client::ConfigResource resource;
     resource.name = target;
     const Status all = co_await admin_.alter_configs(resource, changes_for(changes), deadline);

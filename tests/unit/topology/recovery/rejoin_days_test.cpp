@@ -420,6 +420,25 @@ TEST(Switchover, IsPossibleAfterATopicWasRecreatedWithFewerPartitions) {
     });
 }
 
+TEST(Failover, KeepsASettingThatIsChangedRightAfterIt) {
+    // The mirror compares settings every few seconds, and hears of the failover up to 1 s late.
+    for (Duration delay = 0ms; delay < 10s; delay += 700ms) {
+        with_pair([delay](PairOperator& at) -> Task<void> {
+            co_await at.b.sleep(delay);
+            co_await mirror::testing::fail_over(at.b);
+            client::Admin target(at.b.cluster("target"));
+            const client::ConfigResource log{.name = "log"};
+            const std::vector<client::ConfigChange> changes{
+                {.key = "retention.ms", .value = "9000000"}
+            };
+            EXPECT_TRUE(co_await target.alter_configs(log, changes, at.b.soon()));
+            co_await at.b.sleep(3s);
+            auto settings = co_await target.describe_configs(log, at.b.soon());
+            EXPECT_EQ(settings.value()["retention.ms"].value, "9000000") << to_ms(delay);
+        });
+    }
+}
+
 TEST(Failover, CountsATransactionWhoseCommitWasNotReplicated) {
     with_pair([](PairOperator& at) -> Task<void> {
         client::TransactionalProducer producer(at.b.cluster("source"), "me", 60s);
