@@ -1,18 +1,47 @@
 #include "mirror/source/local_settings.hpp"
 
+#include "common/kafka/messages/mirror.hpp"
+
+#include <algorithm>
+
 namespace sealane::mirror {
 
+// A source knows its reverse links by the target's cluster id, which a rebuilt target no longer
+// has. A topology names its links FROM->TO, so the name still tells.
+runtime::Task<Result<std::vector<std::string>>> LocalSettings::reverse_links_by_name(
+    Instant deadline
+) {
+    std::vector<std::string> names;
+    const std::size_t arrow = half_.link.find("->");
+    if (half_.kind != LinkKind::kReplica || arrow == std::string::npos) co_return names;
+    kafka::MirrorLinksRequest request;
+    request.link_name = half_.link.substr(arrow + 2) + "->" + half_.link.substr(0, arrow);
+    if (!client::LinkNotebook(source_, *request.link_name).is_listed()) co_return names;
+    const auto answer = co_await source_.send_any(std::move(request), deadline);
+    if (!answer && answer.error().code() == ErrorCode::kUnsupportedVersion) co_return names;
+    if (!answer) co_return fail(answer.error());
+    for (const auto& link : answer->links)
+        if (link.kind == kafka::kReplicaLink) names.push_back(link.name);
+    co_return names;
+}
+
+// Also at a standby: its last report is still in use for a moment after it has become the primary.
 runtime::Task<Status> LocalSettings::add_to(Topics& topics, Instant deadline) {
-    for (const ReverseLink& link : topics.reverse_links) {
-        if (link.follows) continue;  // nothing is replicated from a standby
-        client::LinkNotebook& notebook =
-            notebooks_.try_emplace(link.name, source_, link.name).first->second;
+    std::vector<std::string> links;
+    for (const ReverseLink& link : topics.reverse_links) links.push_back(link.name);
+    if (links.empty()) {
+        SEALANE_CO_TRY(links, co_await reverse_links_by_name(deadline));
+    }
+    for (const std::string& link : links) {
+        client::LinkNotebook& notebook = notebooks_.try_emplace(link, source_, link).first->second;
         if (notebook.is_listed()) SEALANE_CO_CHECK(co_await notebook.read(deadline));
         for (Topics::Topic& topic : topics.topics) {
             const auto noted = notebook.notes().settings.find(topic.name);
-            if (noted == notebook.notes().settings.end() || !topic.local_configs.empty()) continue;
+            if (noted == notebook.notes().settings.end()) continue;
+            std::vector<Topics::Config>& local = topic.local_configs;
             for (const auto& setting : noted->second.settings)
-                topic.local_configs.push_back({setting.name, setting.value});
+                if (std::ranges::find(local, setting.name, &Topics::Config::name) == local.end())
+                    local.push_back({setting.name, setting.value});
         }
     }
     co_return Status{};

@@ -143,11 +143,10 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
         topics.topics.push_back(std::move(topic));
     }
     SEALANE_CO_CHECK(co_await find_reverse_links(topics));
-    SEALANE_CO_CHECK(co_await local_settings_.add_to(topics, context_.world.now() + kPatience));
     // Settings that were read at a standby may hold an override that has been removed since.
-    const bool role_changed =
-        std::exchange(reverse_links_, topics.reverse_links) != topics.reverse_links;
-    co_await read_settings(topics, with_configs || role_changed);
+    if (std::exchange(reverse_links_, topics.reverse_links) != topics.reverse_links)
+        configs_.clear();
+    co_await read_settings(topics, with_configs);
     for (Topics::Topic& topic : topics.topics) {
         const auto known = configs_.find(topic.name);
         topic.settings_unknown = known == configs_.end();
@@ -155,6 +154,8 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
         const auto defaults = cluster_defaults_.find(topic.name);
         if (defaults != cluster_defaults_.end()) topic.local_configs = defaults->second;
     }
+    // After the settings, because a link records an override before it sets it.
+    SEALANE_CO_CHECK(co_await local_settings_.add_to(topics, context_.world.now() + kPatience));
     if (pair_ && !pair_->word().writes) co_return Status{};
     std::ranges::sort(topics.topics, {}, &Topics::Topic::name);
     told_topics_.clear();

@@ -30,7 +30,7 @@ SourceSession::SourceSession(
       tasks_(context.world),
       stream_(frames_over(context.world, tasks_, std::move(meeting))),
       consumer_(make_consumer()),
-      local_settings_(context.cluster),
+      local_settings_(context.cluster, context.half),
       admin_(context.cluster),
       topics_(context.half.topics_include, context.half.topics_exclude),
       groups_(context.half.groups_include, context.half.groups_exclude),

@@ -138,7 +138,10 @@ Task<Result<std::string>> TopicKeeper::fit_target(Topics::Topic topic, const Tar
         co_return fail(ErrorCode::kLeaderNotAvailable, "topic " + target + " is not visible yet");
     SEALANE_CO_TRY(topic.partition_count, co_await fit_partitions(topic, *existing));
     const auto there = now.settings.find(target);
-    if (there != now.settings.end() && !topic.settings_unknown) {
+    // The source was still the standby when it reported these settings, so they may be older than
+    // the target's. Its next report has the new roles.
+    const bool is_of_standby = topic.is_copy && board_.context.half.kind == LinkKind::kReplica;
+    if (there != now.settings.end() && !topic.settings_unknown && !is_of_standby) {
         SEALANE_CO_TRY(
             trouble, co_await carry_settings(topic, there->second, now.shared.contains(target))
         );

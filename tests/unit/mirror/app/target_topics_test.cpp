@@ -168,6 +168,77 @@ TEST(TargetTopics, AnOverrideNeverFlowsBackToThePrimary) {
     });
 }
 
+// The standby gets a short retention and no compaction.
+void shape_standby(LinkBench& bench) {
+    target_side(bench).topic_policy = {
+        .exclude = {"cleanup.policy"}, .overrides = {{"retention.ms", "7200000"}}
+    };
+    testing::add_way_back(bench);
+}
+
+Task<void> create_compacted_log(LinkBench& b) {
+    co_await b.sleep(1s);
+    co_await b.create("source", "log", 1, {{"retention.ms", "-1"}, {"cleanup.policy", "compact"}});
+    co_await b.sleep(kComparedAgain);
+    EXPECT_EQ(co_await setting(b, "target", "retention.ms"), "7200000");
+}
+
+Task<void> expect_original_settings(LinkBench& b) {
+    EXPECT_EQ(co_await setting(b, "source", "retention.ms"), "-1");
+    EXPECT_EQ(co_await setting(b, "source", "cleanup.policy"), "compact");
+}
+
+// The old primary follows before the reverse link's source side has reported the new roles.
+TEST(TargetTopics, AnOverrideDoesNotFlowBackWhenTheOldPrimaryFollowsAtOnce) {
+    for (int phase = 0; phase < 12; ++phase) {
+        SCOPED_TRACE(phase);
+        LinkBench bench(LinkKind::kReplica);
+        bench.mirror_config().topic_interval = 2s;
+        shape_standby(bench);
+        bench.run([phase](LinkBench& b) -> Task<void> {
+            co_await create_compacted_log(b);
+            co_await b.sleep(phase * 700ms);
+            if (phase % 2 == 0) {
+                co_await testing::switch_to(b, "target");
+            } else {
+                co_await testing::fail_over(b);
+                EXPECT_TRUE(co_await testing::becomes_fenced(b));
+            }
+            co_await testing::rejoin(b, "source", Offset(0));
+            co_await alter_setting(b, "target", "retention.bytes", "9000000");
+            EXPECT_EQ(co_await setting(b, "source", "retention.bytes"), "9000000");
+            co_await expect_original_settings(b);
+            co_await testing::switch_to(b, "source");
+            co_await testing::rejoin(b, "target", Offset(0));
+            co_await reload(b);
+            co_await expect_original_settings(b);
+            EXPECT_EQ(co_await setting(b, "target", "cleanup.policy"), "default");
+        });
+    }
+}
+
+TEST(TargetTopics, APrimaryThatIsRebuiltGetsItsOwnSettingsAgain) {
+    LinkBench bench(LinkKind::kReplica);
+    shape_standby(bench);
+    for (HalfConfig& half : bench.mirror_config().halves)
+        half.link = half.link == "link" ? "source->target" : "target->source";
+    bench.run([](LinkBench& b) -> Task<void> {
+        co_await reload(b);
+        co_await create_compacted_log(b);
+        b.crash_soon(b.broker("source"), 0ms, 5s);
+        co_await b.sleep(1s);
+        b.broker("source").disk().wipe();
+        kafka::AlterMirrorLinkRequest failover;
+        failover.link_name = "source->target";
+        failover.operation = kafka::kLinkPromote;
+        failover.takes_authority = true;
+        EXPECT_TRUE(co_await b.cluster("target").send_any(failover, b.soon()));
+        co_await reload(b);
+        co_await b.sleep(kComparedAgain);
+        co_await expect_original_settings(b);
+    });
+}
+
 TEST(TargetTopics, TheReplicationFactorAppliesToNewTopics) {
     LinkBench bench(LinkKind::kAggregate, OnGap::kStop, 1, Target::kSealane, 3);
     bench.run([](LinkBench& b) -> Task<void> {
