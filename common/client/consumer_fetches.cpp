@@ -3,6 +3,7 @@
 #include "common/client/consumer.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::client {
 namespace {
@@ -34,6 +35,13 @@ bool passes_with_metadata(ErrorCode code) {
         default:
             return is_retriable(code);
     }
+}
+
+bool is_above_cached_epoch(
+    const MetadataCache& metadata, const TopicPartition& partition, LeaderEpoch epoch
+) {
+    const auto cached = metadata.leader(partition);
+    return cached && cached->epoch < epoch;
 }
 
 }  // namespace
@@ -197,6 +205,14 @@ void Consumer::take_partition(
         return;
     }
     if (code != ErrorCode::kNone) readable_ends_.erase(asked.partition);
+    // A copy that was rebuilt has its old topic id and lower leader epochs. Refusing an epoch above
+    // the cached one does not prove the cached leader wrong, and other users of the client need it.
+    if (code == ErrorCode::kUnknownLeaderEpoch &&
+        is_above_cached_epoch(cluster_.metadata(), asked.partition, asked.leader_epoch)) {
+        if (std::exchange(looking_up_, true)) return;
+        tasks_.spawn([this, topic = asked.partition.topic] { return look_up({topic}); });
+        return;
+    }
     if (code != ErrorCode::kNone && passes_with_metadata(code)) {
         cluster_.leader_changed(
             asked.partition, answer.current_leader.leader_id, answer.current_leader.leader_epoch

@@ -482,6 +482,12 @@ Task<void> ProducerHalf::follow_link_state() {
 }
 
 void ProducerHalf::look_at_all_again() {
+    // No new assignments replace these while the link is not running, so the source side would keep
+    // fetching for them.
+    if (!board_.running() && board_.stream != nullptr)
+        for (const auto& [key, carried] : board_.copies)
+            if (const std::int64_t id = carried.copy.assignment(); id != 0)
+                board_.stream->send(Unassign{id});
     board_.forgive_all();
     topics_.look_again();
     board_.restart_copies();

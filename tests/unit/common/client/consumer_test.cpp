@@ -92,6 +92,28 @@ TEST(Consumer, RefusedFetchesAreSpaced) {
     });
 }
 
+TEST(Consumer, AnEpochOfALostCopyDoesNotHideTheLeaderFromOtherUsersOfTheClient) {
+    simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
+        FakeLog log;
+        log.append(5);
+        serve(cluster, log);
+        cluster.broker.leader_epoch = LeaderEpoch(7);
+        Consumer consumer(cluster.client, {});
+        consumer.assign(kPartition, StartAt::earliest());
+        EXPECT_EQ(co_await read_some(cluster, consumer, 5), 5U);
+        cluster.broker.leader_epoch = LeaderEpoch(0);
+        log.fates.assign(10'000, {Conduct::kAnswer, ErrorCode::kUnknownLeaderEpoch});
+        co_await cluster.world.sleep(40s);  // the cache accepts the lower epoch meanwhile
+        int without_leader = 0;
+        for (int i = 0; i < 1000; ++i) {
+            if (!cluster.client.metadata().leader(kPartition)) ++without_leader;
+            co_await cluster.world.sleep(1ms);
+        }
+        EXPECT_EQ(without_leader, 0);
+        co_await consumer.stop();
+    });
+}
+
 TEST(Consumer, LogCutBehindANewLeaderIsReportedBeforeAnythingElse) {
     simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
         FakeLog log;

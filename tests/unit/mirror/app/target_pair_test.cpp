@@ -256,6 +256,41 @@ TEST(TargetPair, APrimaryThatReturnsWithEmptyDisksBecomesTheStandby) {
 }
 
 // Tokyo first meets the source when busan is its primary, so only the log has the ids of seoul.
+// The rebuilt copy has the old topic id but lower leader epochs than the reverse link has seen.
+Task<void> start_tokyo_and_expect_no_lag(RegionBench& b) {
+    co_await b.start("tokyo");
+    co_await b.sleep(10s);
+    for (int i = 0; i < 10; ++i) {
+        co_await b.produce("korea", 1);
+        co_await b.sleep(1s);
+        EXPECT_EQ((co_await b.read("tokyo")).size(), b.produced().size()) << "record " << i;
+    }
+}
+
+TEST(RebuiltStandby, KeepsUpAfterItWasThePrimary) {
+    for (std::uint64_t seed = 1; seed <= 9; ++seed) {
+        SCOPED_TRACE(seed);
+        RegionBench bench({.target_pair = false, .seed = seed});
+        bench.run([seed](RegionBench& b) -> Task<void> {
+            co_await b.sleep(1s);
+            co_await b.create("korea");
+            co_await b.produce("korea", 5);
+            co_await b.expect_all_once("tokyo");
+            co_await b.switch_over_to("tokyo");
+            co_await b.produce("tokyo", 5);
+            co_await b.expect_all_once("korea");
+            const bool fails_over = seed % 3 == 0;
+            if (!fails_over) co_await b.switch_over_to("korea");
+            if (seed % 3 == 1) co_await b.produce("korea", 5);
+            co_await b.sleep(2s);
+            co_await b.kill("tokyo");
+            co_await b.lose_disk("tokyo");
+            if (fails_over) co_await b.fail_over_to("korea");
+            co_await start_tokyo_and_expect_no_lag(b);
+        });
+    }
+}
+
 TEST(TargetPair, BothEndsOfALinkFailOver) {
     RegionBench({.source_pair = true}).run([](RegionBench& b) -> Task<void> {
         b.cut("seoul", "tokyo");
