@@ -101,6 +101,8 @@ class OperatedCluster : public BrokerCluster {
     }
     // Batches of one record each into partition 0, acknowledged by all in-sync replicas.
     void write(const std::string& topic, int batches, std::size_t bytes = 10) {
+        ASSERT_TRUE(run_until([&] { return services(0).metadata.image()->topic(topic) != nullptr; })
+        );
         for (int i = 0; i < batches; ++i) {
             ASSERT_TRUE(run_until([&] { return leader(topic) < nodes_.size(); }));
             const auto answer = ask(leader(topic), produce_request(topic, bytes));
