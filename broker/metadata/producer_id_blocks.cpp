@@ -2,6 +2,7 @@
 
 #include "common/base/crc32c.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 namespace sealane::broker {
@@ -10,13 +11,23 @@ namespace {
 constexpr std::string_view kFamily = "producer-ids";
 constexpr std::string_view kLowestFree = "lowest-free";
 
-// Four million ranges, each of which lasts for 35 years of a thousand producers a second.
+// Four million ranges, each of which lasts for 17 years of a thousand producers a second.
 constexpr int kRangeBits = 40;
 constexpr std::uint32_t kRanges = 1U << 22U;
 
 std::int64_t range_of(std::string_view cluster_id) {
     const std::uint32_t number = crc32c(as_bytes(cluster_id)) % kRanges;
     return std::int64_t{number + 1} << kRangeBits;
+}
+
+// A cluster that is rebuilt under its old id gets its earlier producers' records back from the
+// other cluster, and a new producer with one of their ids would be taken for repeating them. So
+// each life of a cluster begins at a random place in the first half of the range.
+std::int64_t start_in_range(const Image& image) {
+    constexpr int kStepBits = kRangeBits - 1 - 32;
+    if (image.brokers().empty()) return 0;
+    const Uuid& random = image.brokers().begin()->second.incarnation;
+    return std::int64_t{crc32c(as_bytes(random.to_string()))} << kStepBits;
 }
 
 }  // namespace
@@ -68,9 +79,11 @@ Records keep_producer_ids_apart(
     const Image& image, std::string_view own_cluster_id, std::int64_t used_below
 ) {
     std::int64_t first = range_of(own_cluster_id);
+    if (lowest_own_producer_id(image) < first) first += start_in_range(image);
     // Ids of its own that it knows nothing of: its metadata are of an earlier time.
     const bool is_own = used_below >> kRangeBits == first >> kRangeBits;
-    if (is_own && used_below > image.next_producer_id()) first = used_below + kProducerIdBlock;
+    if (is_own && used_below > image.next_producer_id())
+        first = std::max(first, used_below + kProducerIdBlock);
     if (lowest_own_producer_id(image) >= first) return {};
     Records records;
     records.push_back(ExtensionRecord{

@@ -36,6 +36,20 @@ TEST(ProducerIdBlocks, AreForRegisteredBrokersOnly) {
     EXPECT_TRUE(stale.records.empty());
 }
 
+TEST(ProducerIdBlocks, AClusterThatIsRebuiltUnderItsOldIdDoesNotRepeatThem) {
+    ClusterImage before;
+    before.add_brokers(1, 1);
+    before.apply(keep_producer_ids_apart(before.image, "alpha-id"));
+    ClusterImage rebuilt;
+    rebuilt.add_brokers(2, 2);  // another process
+    rebuilt.apply(keep_producer_ids_apart(rebuilt.image, "alpha-id"));
+    EXPECT_GT(
+        std::abs(before.image.next_producer_id() - rebuilt.image.next_producer_id()), 1'000'000
+    );
+    rebuilt.add_brokers(1, 1);
+    EXPECT_TRUE(keep_producer_ids_apart(rebuilt.image, "alpha-id").empty());
+}
+
 TEST(ProducerIdBlocks, ClustersThatReplicateToEachOtherGiveNoIdTwice) {
     ClusterImage alpha;
     ClusterImage beta;
