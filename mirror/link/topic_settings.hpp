@@ -44,6 +44,10 @@ struct TargetTraits {
     const Topics::Topic& source, const config::TopicPolicy& policy
 );
 
+// The entry of a replica link's note that holds the id of the copy to which the other entries
+// apply.
+inline constexpr std::string_view kNotedCopyId = "copy.id";
+
 // The settings of Apache Kafka's topics that only a link with copies_all_topic_settings copies.
 inline constexpr auto kOtherTopicSettings = std::to_array<std::string_view>({
     "compression.gzip.level",

@@ -1,10 +1,26 @@
 #include "mirror/source/local_settings.hpp"
 
 #include "common/kafka/messages/mirror.hpp"
+#include "mirror/link/topic_settings.hpp"
 
 #include <algorithm>
 
 namespace sealane::mirror {
+namespace {
+
+void add_noted_settings(const kafka::LinkSettings& noted, Topics::Topic& topic) {
+    // A topic that was created again under the same name has nothing to do with the note.
+    for (const auto& setting : noted.settings)
+        if (setting.name == kNotedCopyId && setting.value != topic.id.to_string()) return;
+    std::vector<Topics::Config>& local = topic.local_configs;
+    for (const auto& setting : noted.settings) {
+        const bool is_new =
+            std::ranges::find(local, setting.name, &Topics::Config::name) == local.end();
+        if (is_new && setting.name != kNotedCopyId) local.push_back({setting.name, setting.value});
+    }
+}
+
+}  // namespace
 
 // A source knows its reverse links by the target's cluster id, which a rebuilt target no longer
 // has. A topology names its links FROM->TO, so the name still tells.
@@ -37,11 +53,7 @@ runtime::Task<Status> LocalSettings::add_to(Topics& topics, Instant deadline) {
         if (notebook.is_listed()) SEALANE_CO_CHECK(co_await notebook.read(deadline));
         for (Topics::Topic& topic : topics.topics) {
             const auto noted = notebook.notes().settings.find(topic.name);
-            if (noted == notebook.notes().settings.end()) continue;
-            std::vector<Topics::Config>& local = topic.local_configs;
-            for (const auto& setting : noted->second.settings)
-                if (std::ranges::find(local, setting.name, &Topics::Config::name) == local.end())
-                    local.push_back({setting.name, setting.value});
+            if (noted != notebook.notes().settings.end()) add_noted_settings(noted->second, topic);
         }
     }
     co_return Status{};

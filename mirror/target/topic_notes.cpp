@@ -41,6 +41,9 @@ Task<Status> TopicKeeper::note_local_settings(const std::vector<Topics::Topic>& 
         for (Topics::Config& old : std::move(noted).value_or(std::vector<Topics::Config>{}))
             if (std::ranges::find(local, old.name, &Topics::Config::name) == local.end())
                 local.push_back(std::move(old));
+        // The copy that is about to be created will have another id.
+        if (board_.context.cluster.metadata().topic(target_of(topic.name)) == nullptr)
+            std::erase_if(local, [](const auto& entry) { return entry.name == kNotedCopyId; });
         std::ranges::sort(local, {}, &Topics::Config::name);
         settings[topic.name] = std::move(local);
     }
@@ -57,7 +60,12 @@ Task<void> TopicKeeper::note_settings(const std::vector<Topics::Topic>& topics) 
         if (half.kind == LinkKind::kAggregate) {
             settings[topic.name] = carried->second.configs;
         } else if (!topic.settings_unknown) {
-            settings[topic.name] = local_settings(topic, half.topic_policy);
+            auto local = local_settings(topic, half.topic_policy);
+            const Uuid& copy = carried->second.target_id;
+            if (!local.empty() && !copy.is_zero())
+                local.push_back({std::string(kNotedCopyId), copy.to_string()});
+            std::ranges::sort(local, {}, &Topics::Config::name);
+            settings[topic.name] = std::move(local);
         }
     }
     const Status written = co_await write_notes(std::move(settings));

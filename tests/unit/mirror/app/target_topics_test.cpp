@@ -217,6 +217,26 @@ TEST(TargetTopics, AnOverrideDoesNotFlowBackWhenTheOldPrimaryFollowsAtOnce) {
     }
 }
 
+TEST(TargetTopics, ARecreatedTopicDoesNotInheritTheSettingsOfItsPredecessor) {
+    LinkBench bench(LinkKind::kReplica);
+    shape_standby(bench);
+    bench.run([](LinkBench& b) -> Task<void> {
+        co_await create_compacted_log(b);
+        co_await testing::switch_to(b, "target");
+        co_await testing::rejoin(b, "source", Offset(0));
+        co_await b.sleep(kComparedAgain);
+        for (const std::string host : {"target", "source"}) {
+            client::Admin admin(b.cluster(host));
+            EXPECT_TRUE(co_await admin.delete_topic("log", b.soon()));
+            co_await b.sleep(kComparedAgain);
+        }
+        co_await b.create("target", "log", 1, {{"retention.ms", "1234567"}});
+        co_await b.sleep(kComparedAgain);
+        EXPECT_EQ(co_await setting(b, "source", "retention.ms"), "1234567");
+        EXPECT_EQ(co_await setting(b, "source", "cleanup.policy"), "default");
+    });
+}
+
 TEST(TargetTopics, APrimaryThatIsRebuiltGetsItsOwnSettingsAgain) {
     LinkBench bench(LinkKind::kReplica);
     shape_standby(bench);
