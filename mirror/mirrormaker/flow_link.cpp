@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 
 namespace sealane::mirror::mirrormaker {
 namespace {
@@ -55,9 +56,26 @@ class FlowReader {
     }
 
  private:
+    // Lists that MirrorMaker accepts, but that do not select what they seem to.
+    static std::string likely_mistake_in(const std::string& list) {
+        if (list.contains(" #") || list.contains("\t#"))
+            return "# begins a comment only at the start of a line; here it is part of a pattern";
+        for (const std::string& item : words_of(list, ',')) {
+            if (item.size() < 2 || !item.ends_with('*')) continue;
+            const char repeated = item[item.size() - 2];
+            const bool is_literal = std::isalnum(static_cast<unsigned char>(repeated)) != 0 ||
+                                    repeated == '-' || repeated == '_';
+            if (is_literal && !item.contains('\\'))
+                return "in " + item + ", * repeats only the last character; any text is .*";
+        }
+        return {};
+    }
+
     std::vector<std::string> patterns(Setting* list, std::string_view fallback) {
         if (list == nullptr) return *patterns_of_java_list(fallback);
         auto found = patterns_of_java_list(list->value);
+        if (std::string note = likely_mistake_in(list->value); !note.empty())
+            list->note = std::move(note);
         if (found) return *std::move(found);
         store_.refuse(*list, found.error().detail());
         return {};

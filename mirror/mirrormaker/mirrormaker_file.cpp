@@ -18,9 +18,29 @@ constexpr std::size_t kLongestSocketPath = 107;
 
 enum class FileFormat : std::uint8_t { kDedicated, kConnectors, kStrimzi };
 
+bool is_strimzi_resource(const config::Node& node) {
+    const config::Node* const kind = node.find("kind");
+    return kind != nullptr && kind->scalar == "KafkaMirrorMaker2";
+}
+
+// Without a resource's name, kubectl get prints a List.
+const config::Node& without_strimzi_list(const config::Node& root, config::Problems& problems) {
+    const config::Node* const list = root.find("items");
+    if (list == nullptr) return root;
+    const auto found = std::ranges::find_if(list->items, is_strimzi_resource);
+    if (found == list->items.end()) return root;
+    if (list->items.size() > 1)
+        problems.add(
+            list->mark,
+            "items",
+            concat("the List has ", list->items.size(), " resources, and a mirror runs one"),
+            "save one with: kubectl get kafkamirrormaker2 NAME -o yaml"
+        );
+    return *found;
+}
+
 FileFormat format_of_file(const config::Node& root) {
-    const config::Node* const kind = root.find("kind");
-    if (kind != nullptr && kind->scalar == "KafkaMirrorMaker2") return FileFormat::kStrimzi;
+    if (is_strimzi_resource(root)) return FileFormat::kStrimzi;
     const bool has_connectors = root.find("clusters") == nullptr && is_mirrormaker_document(root);
     return has_connectors ? FileFormat::kConnectors : FileFormat::kDedicated;
 }
@@ -139,8 +159,9 @@ MirrorConfig read_mirrormaker(
 ) {
     using namespace mirrormaker;
     SettingStore store(problems);
-    const FileFormat format = format_of_file(root);
-    const Flows found = format == FileFormat::kStrimzi ? flows_of_strimzi(root, sources, store)
+    const config::Node& resource = without_strimzi_list(root, problems);
+    const FileFormat format = format_of_file(resource);
+    const Flows found = format == FileFormat::kStrimzi ? flows_of_strimzi(resource, sources, store)
                         : format == FileFormat::kConnectors
                             ? flows_of_connectors(root, sources, store)
                             : flows_of_properties(root, sources, store);

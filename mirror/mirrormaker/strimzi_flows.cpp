@@ -83,8 +83,10 @@ class StrimziFlows {
         const std::vector<std::string> harmless = words_of(ignored, ' ');
         for (const config::NodeEntry& entry : node.entries) {
             if (std::ranges::find(harmless, entry.key) != harmless.end()) {
+                const bool is_stopped = entry.key == "replicas" && entry.value.scalar == "0";
                 store_.imply(entry.key, "", entry.key_mark).note =
-                    "ignored: it configures how Strimzi runs Kafka Connect";
+                    is_stopped ? "ignored: 0 stops MirrorMaker, but the mirror replicates"
+                               : "ignored: it configures how Strimzi runs Kafka Connect";
             } else if (std::ranges::find(known, entry.key) == known.end()) {
                 store_.problems().add(
                     entry.key_mark,

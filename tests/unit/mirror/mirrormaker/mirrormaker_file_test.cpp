@@ -65,6 +65,15 @@ TEST(MirrorMakerFile, BecomesBothHalvesOfEachEnabledLink) {
     EXPECT_THAT(config.notes, IsEmpty());
 }
 
+TEST(MirrorMakerFile, NotesPatternsThatAreLikelyMistakes) {
+    const auto notes = [](const std::string& list) {
+        return read(std::string(kGood) + "east->west.topics.exclude = " + list + "\n").notes;
+    };
+    EXPECT_THAT(notes("orders # only these"), ElementsAre(HasSubstr("# begins a comment only")));
+    EXPECT_THAT(notes("a, orders*"), ElementsAre(HasSubstr("in orders*, * repeats only")));
+    EXPECT_THAT(notes("orders.*, v[0-9]*"), IsEmpty());
+}
+
 TEST(MirrorMakerFile, WhatIsSaidForALinkGoesBeforeWhatIsSaidForAll) {
     const MirrorConfig config = read(
         std::string(kGood) +
@@ -367,6 +376,26 @@ TEST(StrimziResource, BecomesALinkWithItsSecretsAsFiles) {
     EXPECT_THAT(
         config->notes, ElementsAre(HasSubstr(":6: replicas: "), HasSubstr(":21: topics: "))
     );
+}
+
+TEST(StrimziResource, MayBeTheOnlyItemOfAList) {
+    std::string item = "- ";
+    for (const char c : kResource) item += c == '\n' ? std::string("\n  ") : std::string(1, c);
+    item += "\n";
+    const std::string list = "apiVersion: v1\nkind: List\nitems:\n" + item;
+    const auto config = parse_config(list, "file");
+    ASSERT_TRUE(config) << config.error().detail();
+    EXPECT_EQ(config->halves.at(1).link, "east->west");
+    EXPECT_EQ(config->data_dir, "/data");
+    EXPECT_THAT(trouble_of(list + item, "", ""), HasSubstr("the List has 2 resources"));
+}
+
+TEST(StrimziResource, WithoutReplicasSaysThatTheMirrorRuns) {
+    std::string text(kResource);
+    text[text.find("replicas: 1") + 10] = '0';
+    const auto config = parse_config(text, "file");
+    ASSERT_TRUE(config) << config.error().detail();
+    EXPECT_THAT(config->notes, Contains(HasSubstr("but the mirror replicates")));
 }
 
 TEST(StrimziResource, IsRefusedWithTheLine) {
