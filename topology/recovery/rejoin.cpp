@@ -376,7 +376,8 @@ Task<void> add_differences(ClusterPool& pool, RejoinPlan& plan, Instant deadline
     std::set<std::string> shared;
     for (const RejoinTopic& topic : plan.topics)
         if (topic.action == Action::kTruncate) shared.insert(topic.name);
-    auto found = co_await rejoin_differences(pool, plan.back, std::move(shared), deadline);
+    auto found =
+        co_await rejoin_differences(pool, plan.link, plan.back, std::move(shared), deadline);
     if (found) plan.differences = *std::move(found);
     if (!found)
         plan.differences = {"settings and groups were not compared: " + found.error().to_string()};

@@ -13,6 +13,7 @@ namespace {
 using runtime::Task;
 
 struct ComparedClusters {
+    const Link& link;
     const Link& reverse;
     client::ClusterClient& old_primary;
     client::ClusterClient& new_primary;
@@ -47,6 +48,9 @@ Task<Status> add_differing_settings(
     );
     for (const auto& [topic, settings] : at_old) {
         for (const auto& [key, setting] : settings) {
+            // The reverse link does not replicate what either link overrides or excludes.
+            if (!at.link.topic_policy.follows(key) || !at.reverse.topic_policy.follows(key))
+                continue;
             const auto there = at_new[topic].find(key);
             if (there == at_new[topic].end() || there->second.value == setting.value) continue;
             if (!setting.own && !there->second.own) continue;
@@ -97,13 +101,17 @@ Task<Status> add_unreplicated_groups(
 }  // namespace
 
 Task<Result<std::vector<std::string>>> rejoin_differences(
-    ClusterPool& pool, const Link& reverse, std::set<std::string> topics, Instant deadline
+    ClusterPool& pool,
+    const Link& link,
+    const Link& reverse,
+    std::set<std::string> topics,
+    Instant deadline
 ) {
     std::vector<std::string> lines;
     if (topics.empty()) co_return lines;
     SEALANE_CO_TRY(client::ClusterClient* const old_primary, pool.get(reverse.to.value));
     SEALANE_CO_TRY(client::ClusterClient* const new_primary, pool.get(reverse.from.value));
-    const ComparedClusters at{reverse, *old_primary, *new_primary};
+    const ComparedClusters at{link, reverse, *old_primary, *new_primary};
     std::vector<std::string> names(topics.begin(), topics.end());
     SEALANE_CO_CHECK(co_await add_differing_settings(at, std::move(names), lines, deadline));
     SEALANE_CO_CHECK(co_await add_unreplicated_groups(at, std::move(topics), lines, deadline));

@@ -12,7 +12,11 @@ namespace sealane::topology {
 
 // One line for each difference in `topics`, which both clusters of the reverse link have.
 [[nodiscard]] runtime::Task<Result<std::vector<std::string>>> rejoin_differences(
-    ClusterPool& pool, const Link& reverse, std::set<std::string> topics, Instant deadline
+    ClusterPool& pool,
+    const Link& link,
+    const Link& reverse,
+    std::set<std::string> topics,
+    Instant deadline
 );
 
 }  // namespace sealane::topology
