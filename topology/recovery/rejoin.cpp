@@ -378,9 +378,11 @@ Task<void> add_differences(ClusterPool& pool, RejoinPlan& plan, Instant deadline
         if (topic.action == Action::kTruncate) shared.insert(topic.name);
     auto found =
         co_await rejoin_differences(pool, plan.link, plan.back, std::move(shared), deadline);
-    if (found) plan.differences = *std::move(found);
-    if (!found)
+    if (found) {
+        plan.differences = *std::move(found);
+    } else {
         plan.differences = {"settings and groups were not compared: " + found.error().to_string()};
+    }
 }
 
 Task<Result<RejoinOutcome>> run_rejoin(
