@@ -9,7 +9,7 @@ namespace {
 
 struct Claim {
     std::string who;
-    std::string what;  // a path, or empty for addresses
+    std::string what;  // a path; for an address the machine, if that is known
     HostPort address;
     Mark mark;
 };
@@ -26,8 +26,27 @@ bool collide(const HostPort& a, const HostPort& b) {
            (is_any(b.host) && is_loopback(a.host));
 }
 
+// Every machine has a loopback and a wildcard address of its own.
+bool is_on_other_machine(const Claim& one, const Claim& other) {
+    const auto is_named = [](const Claim& claim) {
+        return !claim.what.empty() && !is_loopback(claim.what);
+    };
+    const bool is_local = is_any(one.address.host) || is_loopback(one.address.host);
+    return is_local && is_named(one) && is_named(other) && one.what != other.what;
+}
+
 std::string name_of_broker(const Cluster& cluster, const Broker& broker) {
     return "broker " + cluster.name.value + "-" + std::to_string(broker.id);
+}
+
+// Empty if the file does not say on which host the broker runs.
+std::string machine_of(const Broker& broker) {
+    if (broker.host) return broker.host->value;
+    for (const Listener& listener : broker.listeners) {
+        const auto& address = listener.advertised ? listener.advertised : listener.address;
+        if (address && !is_any(address->host)) return address->host;
+    }
+    return {};
 }
 
 std::vector<Claim> claimed_addresses(const Topology& topology) {
@@ -35,23 +54,27 @@ std::vector<Claim> claimed_addresses(const Topology& topology) {
     for (const Cluster& cluster : topology.clusters) {
         for (const Broker& broker : cluster.brokers) {
             const std::string who = name_of_broker(cluster, broker);
+            const std::string machine = machine_of(broker);
             for (const Listener& listener : broker.listeners) {
                 if (!listener.address) continue;
                 claims.push_back(
                     {who + ", listener " + listener.name.value,
-                     {},
+                     machine,
                      *listener.address,
                      listener.address_mark}
                 );
             }
             if (broker.admin)
-                claims.push_back({who + ", admin", {}, *broker.admin, broker.admin_mark});
+                claims.push_back({who + ", admin", machine, *broker.admin, broker.admin_mark});
         }
     }
     for (const MirrorProcess& mirror : topology.mirrors) {
         if (!mirror.admin) continue;
         claims.push_back(
-            {"mirror " + mirror.domain.value + ", admin", {}, *mirror.admin, mirror.admin_mark}
+            {"mirror " + mirror.domain.value + ", admin",
+             mirror.host ? mirror.host->value : "",
+             *mirror.admin,
+             mirror.admin_mark}
         );
     }
     return claims;
@@ -88,6 +111,7 @@ void judge_addresses(Judgement& judgement) {
     for (std::size_t later = 0; later < claims.size(); ++later) {
         for (std::size_t earlier = 0; earlier < later; ++earlier) {
             if (!collide(claims[later].address, claims[earlier].address)) continue;
+            if (is_on_other_machine(claims[later], claims[earlier])) continue;
             judgement.find(
                 claims[later].mark,
                 claims[later].who,

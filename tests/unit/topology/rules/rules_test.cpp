@@ -695,6 +695,18 @@ links:
     );
 }
 
+TEST(HealthyTopology, EachHostHasItsOwnWildcardAndLoopbackAddress) {
+    const auto on_hosts = [](const std::string& first, const std::string& second) {
+        const auto broker = [](const std::string& host) {
+            return "brokers: [{id: 1, host: " + host + ", admin: '127.0.0.1:9644'}]";
+        };
+        const std::string text = healthy_with("brokers: [{id: 1}]", broker(first));
+        return listing(judge_text(with(text, "brokers: [{id: 1}]", broker(second))));
+    };
+    EXPECT_EQ(on_hosts("a.example", "b.example"), "");
+    EXPECT_TRUE(on_hosts("a.example", "a.example").contains("T013"));
+}
+
 TEST(HealthyTopology, SmallOne) {
     EXPECT_EQ(listing(judge_text(std::string(kHealthy))), "");
 }
