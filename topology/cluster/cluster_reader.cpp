@@ -119,9 +119,11 @@ Task<void> read_conditions(client::ClusterClient& cluster, ClusterState& state, 
     const auto read = [&admin, deadline](ClusterBroker* broker) -> Task<void> {
         const auto reported = co_await admin.conditions(broker->id, deadline);
         if (!reported) {
-            // A broker that refuses the request is alive.
+            // A broker that refuses the request is alive. A wrong cluster ID is the client's own
+            // finding: the advertised address does not lead to this broker.
             const ErrorCode code = reported.error().code();
-            if (!is_wire_code(code) || is_retriable(code))
+            if (!is_wire_code(code) || is_retriable(code) ||
+                code == ErrorCode::kInconsistentClusterId)
                 broker->unreachable = reported.error().to_string();
             co_return;
         }

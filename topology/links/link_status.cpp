@@ -24,6 +24,20 @@ using runtime::Task;
 
 constexpr std::int64_t kLaggingRecords = 10'000;
 
+// A mirror refuses a source that none of the link's positions in Apache Kafka belongs to.
+std::string stopped_by_source_id(const LinkStatus& status, const std::string& source_id) {
+    if (!status.kept || status.kept->positions.empty()) return "";
+    for (const auto& [origin, position] : status.kept->positions)
+        if (origin.cluster_id == source_id) return "";
+    return "the bootstrap address of " + status.from + " leads to cluster " + source_id +
+           ", but this link has replicated cluster " +
+           status.kept->positions.begin()->first.cluster_id +
+           "; correct the address, or, if the source was replaced, stop the mirror, delete the "
+           "topic " +
+           kafka::positions_topic_of(status.link) + " at " + status.to +
+           " and start the mirror again";
+}
+
 // A mirror never goes on by itself where the source's topic is gone or another one.
 std::string stopped_by_topics(
     const LinkStatus& status, const Link& link, const std::vector<client::TopicInfo>& topics
@@ -109,6 +123,8 @@ Task<Status> read_lag(
                    target.metadata().topic(topic) != nullptr;
         });
     status.lag_is_known = true;
+    status.cause = stopped_by_source_id(status, source.metadata().cluster_id());
+    if (!status.cause.empty()) co_return Status{};
     status.cause = stopped_by_topics(status, link, topics);
     if (!status.cause.empty()) status.cause.insert(0, lost_source_warning(status, link, topics));
     if (status.cause.empty()) status.cause = stopped_by_target(status, link, target.metadata());
