@@ -1,6 +1,7 @@
 #include "common/client/cluster_client.hpp"
 
 #include "common/base/text.hpp"
+#include "common/client/bootstrap_recheck.hpp"
 
 #include <algorithm>
 
@@ -12,12 +13,30 @@ using runtime::Task;
 // Auto-creation can be refused only from this version on; the first with topic ids in answers
 // is 10.
 constexpr Duration kSilentAddress = 1s;
+constexpr Duration kRecheckTimeout = 5s;
+// The bootstrap address N has the broker ID kFirstBootstrapId - N, which no broker can have.
+constexpr std::int32_t kFirstBootstrapId = -1000;
+constexpr Lane kRecheckLane(Lane::kControl, UINT32_MAX);
 
 Error no_leader(const TopicPartition& partition, ErrorCode code) {
     return Error(code, concat(partition.to_string(), " has no known leader"));
 }
 
 }  // namespace
+
+Task<void> recheck_bootstrap(ClusterClient& cluster) {
+    const auto count = static_cast<std::int32_t>(cluster.options().bootstrap.size());
+    for (std::int32_t i = 0; i < count; ++i) {
+        const auto open = co_await cluster.connection(
+            BrokerId(kFirstBootstrapId - i),
+            kRecheckLane,
+            cluster.world().now() + kRecheckTimeout / count
+        );
+        if (!open) continue;
+        (*open)->close();
+        co_return;
+    }
+}
 
 ClusterClient::ClusterClient(runtime::World& world, ClientOptions options)
     : world_(world),
@@ -40,6 +59,10 @@ Task<void> ClusterClient::stop() {
 Task<Result<std::shared_ptr<Connection>>> ClusterClient::connection(
     BrokerId broker, Lane lane, Instant deadline
 ) {
+    if (lane == kRecheckLane) {
+        const auto index = static_cast<std::size_t>(kFirstBootstrapId - broker.value);
+        co_return co_await connect(options_.bootstrap.at(index), lane, deadline);
+    }
     const BrokerInfo* info = metadata_.broker(broker);
     if (info == nullptr) {
         SEALANE_CO_CHECK(co_await refresh({}, deadline));

@@ -113,7 +113,7 @@ Task<void> SourceSession::fetch_until(Instant deadline) {
         co_await tasks_.sleep(1s);
         co_return;
     }
-    if (!*polled) co_return;
+    if (!*polled || !check_source_id()) co_return;
     const auto found = assigned_.find((*polled)->partition);
     if (found == assigned_.end() || !found->second.started) co_return;
     Fetched fetched{**std::move(polled), found->second.what.assignment, {}, 0};

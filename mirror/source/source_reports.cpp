@@ -107,20 +107,22 @@ Task<Status> SourceSession::find_reverse_links(Topics& topics) {
     co_return Status{};
 }
 
+// The target must not take another cluster's data for that of the source that it knows. A primary
+// or standby that was rebuilt has a new ID too, and its links must survive that.
+Status SourceSession::check_source_id() {
+    const std::string& cluster_id = context_.cluster.metadata().cluster_id();
+    const bool may_be_rebuilt = pair_.has_value() || context_.half.kind == LinkKind::kReplica;
+    if (cluster_id == source_cluster_id_ || (may_be_rebuilt && cluster_id != target_cluster_id_))
+        return {};
+    stream_->close();
+    return fail(ErrorCode::kInconsistentClusterId, "the source's address leads to a new cluster");
+}
+
 Task<Status> SourceSession::tell_topics(bool with_configs) {
     SEALANE_CO_TRY(
         const auto listed, co_await admin_.list_topics(context_.world.now() + kPatience)
     );
-    // The target must not take another cluster's topics for those of the source that it knows. A
-    // primary or standby that was rebuilt has a new ID too, and its links must survive that.
-    const std::string& cluster_id = context_.cluster.metadata().cluster_id();
-    const bool may_be_rebuilt = pair_.has_value() || context_.half.kind == LinkKind::kReplica;
-    if (cluster_id != source_cluster_id_ && (!may_be_rebuilt || cluster_id == target_cluster_id_)) {
-        stream_->close();
-        co_return fail(
-            ErrorCode::kInconsistentClusterId, "the source's address leads to a new cluster"
-        );
-    }
+    SEALANE_CO_CHECK(check_source_id());
     // A link binds a topic before it makes the copy. So who looks after it was listed, and once
     // more in the next round, because brokers learn of it at different times, takes no copy for
     // written.
@@ -244,6 +246,7 @@ Task<Status> SourceSession::tell_groups() {
         context_.cluster, std::move(names), context_.world.now() + kPatience
     );
     if (reverse_) SEALANE_CO_CHECK(co_await reverse_->refresh(committed));
+    SEALANE_CO_CHECK(check_source_id());
     Groups changed;
     for (const auto& [name, offsets] : committed)
         if (offsets) take_group(name, *offsets, with_members.contains(name), changed);

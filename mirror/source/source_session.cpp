@@ -4,6 +4,7 @@
 
 #include "mirror/source/source_session.hpp"
 
+#include "common/client/bootstrap_recheck.hpp"
 #include "mirror/link/link_verdict.hpp"
 
 #include <algorithm>
@@ -111,6 +112,12 @@ Task<Status> SourceSession::greet() {
 Task<void> SourceSession::welcome_link(const Hello& hello, Welcome& welcome) {
     const Duration patience =
         std::clamp(context_.config.stalled_after / 2, kFirstPatience, kPatience);
+    // The link would be refused for this cluster's ID, but the address may have been corrected.
+    const std::string in_use = context_.cluster.metadata().cluster_id();
+    const bool is_unexpected = hello.pair_links.empty() && !hello.source_cluster_id.empty() &&
+                               in_use != hello.source_cluster_id;
+    if (!in_use.empty() && (is_unexpected || in_use == hello.target_cluster_id))
+        co_await client::recheck_bootstrap(context_.cluster);
     const Status known = co_await context_.cluster.refresh_all(context_.world.now() + patience);
     if (known) {
         source_cluster_id_ = context_.cluster.metadata().cluster_id();

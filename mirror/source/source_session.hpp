@@ -121,6 +121,8 @@ class SourceSession {
     [[nodiscard]] runtime::Task<void> pair_loop();
     [[nodiscard]] runtime::Task<void> topic_loop();
     [[nodiscard]] runtime::Task<void> ends_loop();
+    // Ends the session if what was just read may be from another cluster than the session's source.
+    [[nodiscard]] Status check_source_id();
     [[nodiscard]] runtime::Task<Status> tell_topics(bool with_configs);
     [[nodiscard]] runtime::Task<Status> find_reverse_links(Topics& topics);
     [[nodiscard]] runtime::Task<void> read_settings(const Topics& topics, bool all);

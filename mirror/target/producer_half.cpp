@@ -2,6 +2,7 @@
 
 #include "common/base/mutants.hpp"
 #include "common/client/backoff.hpp"
+#include "common/client/bootstrap_recheck.hpp"
 #include "mirror/target/kafka/foreign_appender.hpp"
 
 #include <algorithm>
@@ -67,6 +68,7 @@ Task<void> ProducerHalf::run() {
         const Instant began = board_.world().now();
         const Status ended = co_await run_session();
         if (tasks_.stopping()) co_return;
+        was_refused_ = refused_;
         if (!apart_since_) apart_since_ = board_.world().now();
         const bool takes_over = std::exchange(takes_over_, false);
         std::string why;
@@ -184,6 +186,9 @@ Task<Status> ProducerHalf::greet(FrameStream& stream) {
     const auto* welcome = std::get_if<Welcome>(&frame);
     if (welcome == nullptr) co_return fail(ErrorCode::kMalformed, "the first frame is no Welcome");
     hear_of_source(welcome->source);
+    // Either address may be the wrong one, and may have been corrected. The next session sees that.
+    if (!welcome->cluster_id.empty() && welcome->cluster_id == board_.target_cluster_id)
+        co_await client::recheck_bootstrap(board_.context.cluster);
     // Halves that were configured for different links stay apart until somebody mends that.
     refused_ = welcome->refusal && welcome->source.silence_ms < 0 && welcome->pair.reign == 0;
     notice_ = welcome->notice;

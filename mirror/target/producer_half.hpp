@@ -116,8 +116,9 @@ class ProducerHalf {
     kafka::TopicScope scope_;               // as the consumer half reported it
     std::string trouble_;                   // why there is no session, empty when there is one
     bool refused_ = false;                  // by the target or the other half, and not only for now
-    std::string notice_;  // what the other half does otherwise, although the link runs
-    LinkChange changed_;  // of the link's state, the last one
+    bool was_refused_ = false;  // the last session; it counts while the next one is tried
+    std::string notice_;        // what the other half does otherwise, although the link runs
+    LinkChange changed_;        // of the link's state, the last one
     // What a broker says that is behind the others counts when the next answer says it too.
     bool link_was_missing_ = false;
     bool link_was_older_ = false;

@@ -36,7 +36,7 @@ std::string name_of(const PartitionStatus& partition) {
 LinkFacts ProducerHalf::facts(Instant now) const {
     LinkFacts facts;
     facts.state = board_.link_state;
-    facts.refused = refused_;
+    facts.refused = refused_ || (was_refused_ && apart_since_);
     facts.apart_since = apart_since_;
     facts.source = source_;
     if (source_) facts.source->silence += std::min(now - source_told_, kToldAgain);

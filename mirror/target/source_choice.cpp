@@ -38,9 +38,9 @@ Hello hello_of(const LinkBoard& board, const runtime::Endpoint& socket) {
     hello.target_cluster_id = board.target_cluster_id;
     hello.source = socket == half.socket ? half.source : half.other_source;
     hello.target = half.own_target();
+    hello.source_cluster_id = board.known.source_cluster_id;
     if (!half.other_socket) return hello;
     hello.pair_links = half.pair_links;
-    hello.source_cluster_id = board.known.source_cluster_id;
     hello.known_topics = board.known.topics;
     return hello;
 }

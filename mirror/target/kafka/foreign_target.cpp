@@ -145,6 +145,14 @@ const kafka::LinkPosition* ForeignTarget::position_in(
     return same ? &found->second : nullptr;
 }
 
+// Earlier versions followed a replaced source, so a link may have positions of several clusters.
+std::string ForeignTarget::other_source_id() const {
+    const bool is_known = std::ranges::any_of(positions_, [this](const auto& entry) {
+        return entry.first.cluster_id == board_.source_cluster_id;
+    });
+    return is_known || positions_.empty() ? "" : positions_.begin()->first.cluster_id;
+}
+
 std::optional<Uuid> ForeignTarget::carried_id(
     const std::string& source_topic, const std::string& target_topic
 ) {

@@ -40,6 +40,9 @@ class ForeignTarget {
     // default.
     [[nodiscard]] bool limits_times() const { return limits_times_; }
     [[nodiscard]] bool has_carried() const { return !positions_.empty(); }
+    // The cluster that the link's positions belong to; empty if it has none, or has some of the
+    // connected source.
+    [[nodiscard]] std::string other_source_id() const;
     // The id under which a source topic of this name was carried into the target topic before;
     // nothing if it never was.
     [[nodiscard]] std::optional<Uuid> carried_id(

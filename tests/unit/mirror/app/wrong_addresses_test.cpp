@@ -170,5 +170,187 @@ TEST(WrongAddresses, TopicsOfANewClusterAtTheSourceAddressAreNotReplicated) {
     });
 }
 
+// Forwards the connections to its host's port 9092 to the same port of another host.
+class TunnelServer {
+ public:
+    TunnelServer(runtime::World& world, std::string to)
+        : world_(world), to_(std::move(to)), tasks_(world) {}
+
+    Task<Status> start() {
+        SEALANE_CO_TRY(listener_, co_await world_.network().listen(broker_on("tunnel"), {}));
+        tasks_.spawn([this] { return accept_loop(); });
+        co_return Status{};
+    }
+
+ private:
+    using Shared = std::shared_ptr<runtime::Stream>;
+    Task<void> accept_loop() {
+        while (auto accepted = co_await listener_->accept()) {
+            auto made = co_await world_.network().connect(broker_on(to_), {}, world_.now() + 5s);
+            if (!made) continue;
+            const Shared front = *std::move(accepted);
+            const Shared back = *std::move(made);
+            tasks_.spawn([front, back] { return forward(front, back); });
+            tasks_.spawn([front, back] { return forward(back, front); });
+        }
+    }
+    static Task<void> forward(Shared from, Shared to) {
+        std::vector<std::byte> block(4096);
+        while (const auto count = co_await from->read_some(block, Instant::never())) {
+            BufferChain bytes;
+            bytes.append(BufferSlice::copy_of(ByteView(block.data(), *count)));
+            if (!co_await to->write(std::move(bytes), Instant::never())) break;
+        }
+        to->close();
+    }
+
+    runtime::World& world_;
+    std::string to_;
+    std::unique_ptr<runtime::Listener> listener_;
+    runtime::TaskGroup tasks_;
+};
+
+// An aggregate link that bootstraps one of its clusters through a tunnel, and a third cluster
+// "other" with topics of its own. The mirror reaches all advertised addresses directly.
+class TunnelBench {
+ public:
+    TunnelBench(testing::Target target, const std::string& cluster, std::string leads_to)
+        : link(LinkKind::kAggregate, OnGap::kStop, 1, target),
+          leads_to_(std::move(leads_to)),
+          other_(link.simulator(), link.network(), "other", make_other),
+          tunnel_(link.simulator(), link.network(), "tunnel", [this](simulation::SimWorld& world) {
+              return std::make_unique<testing::Running<TunnelServer>>(world, leads_to_);
+          }) {
+        other_.start();
+        tunnel_.start();
+        auto& clusters = link.mirror_config().clusters;
+        std::ranges::find(clusters, cluster, &ClusterAccess::name)->bootstrap = {broker_on("tunnel")
+        };
+        restart_mirror(link);
+        link.run([this](LinkBench& b) { return fill(b); });
+    }
+
+    void point_to(std::string host) {
+        leads_to_ = std::move(host);
+        tunnel_.crash();
+        tunnel_.start();
+    }
+    // Like a tunnel that is the only route to `host`.
+    void move_from_to(const std::string& old_host, std::string host) {
+        link.network().cut("mirror", old_host);
+        link.network().reset_between("mirror", old_host);
+        point_to(std::move(host));
+    }
+    void expect_replication() {
+        link.run([](LinkBench& b) -> Task<void> {
+            EXPECT_TRUE(co_await b.produce("source", kLog0, "b", 5));
+            EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0)) << b.status().cause;
+            EXPECT_TRUE(co_await b.eventually([&] { return b.status().verdict == Verdict::kOk; }))
+                << b.status().cause;
+        });
+    }
+    void expect_refusal_of_other() {
+        link.run([this](LinkBench& b) -> Task<void> {
+            co_await b.sleep(40s);
+            // The verdict holds while the mirror tries again.
+            for (int i = 0; i < 6000 && b.status().verdict == Verdict::kBroken; ++i)
+                co_await b.sleep(1ms);
+            const LinkStatus status = b.status();
+            EXPECT_EQ(status.verdict, Verdict::kBroken) << status.cause;
+            const std::string source_id = co_await id_of_cluster(b, "source");
+            for (const std::string& id : {source_id, other_id_})
+                EXPECT_TRUE(status.cause.contains(id)) << id << " in " << status.cause;
+            EXPECT_EQ(co_await b.read("target", kLog0), co_await b.read("source", kLog0));
+            EXPECT_EQ(std::ranges::count(co_await topics_at(b, "target"), "wages"), 0);
+        });
+    }
+
+    LinkBench link;
+
+ private:
+    static std::unique_ptr<simulation::Program> make_other(simulation::SimWorld& world) {
+        broker::BrokerConfig config;
+        config.node_id = BrokerId(1);
+        config.log_dir = "/data";
+        config.listeners = {{"plain", broker_on("other"), broker_on("other"), std::nullopt}};
+        config.offsets_topic_partitions = 1;
+        return std::make_unique<testing::Running<broker::Broker>>(world, config);
+    }
+    Task<void> fill(LinkBench& b) {
+        co_await b.create("source", "log", 1);
+        EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 10));
+        client::ClientOptions options;
+        options.bootstrap = {broker_on("other")};
+        client::ClusterClient other(b.cluster("source").world(), options);
+        client::Admin admin(other);
+        for (const std::string topic : {"log", "wages"})
+            EXPECT_TRUE(co_await admin.create_topic({topic, 1, 1, {}}, b.soon()));
+        client::Producer producer(other, {.linger = 0ms, .delivery_timeout = 20s});
+        const auto record = kafka::text_record(std::nullopt, "wrong", WallTime{1'000'000});
+        for (int i = 0; i < 50; ++i)
+            EXPECT_TRUE(co_await producer.send("log", PartitionId(0), record, b.soon()));
+        other_id_ = other.metadata().cluster_id();
+        co_await producer.stop();
+        co_await other.stop();
+    }
+
+    std::string leads_to_;
+    std::string other_id_;
+    simulation::SimProcess other_;
+    simulation::SimProcess tunnel_;
+};
+
+class RepointedTunnel : public ::testing::TestWithParam<testing::Target> {};
+
+TEST_P(RepointedTunnel, BreaksTheLinkUntilItLeadsToTheSourceAgain) {
+    TunnelBench bench(GetParam(), "source", "source");
+    bench.expect_replication();
+    bench.move_from_to("source", "other");
+    bench.expect_refusal_of_other();
+    restart_mirror(bench.link);
+    bench.expect_refusal_of_other();
+    bench.link.network().heal_all();
+    bench.point_to("source");
+    bench.expect_replication();
+}
+
+TEST_P(RepointedTunnel, EndsTheRefusalOfALinkIntoItself) {
+    for (const auto& [cluster, wrong] : {std::pair("source", "target"), {"target", "source"}}) {
+        SCOPED_TRACE(cluster);
+        TunnelBench bench(GetParam(), cluster, wrong);
+        bench.link.simulator().run_for(10s);
+        EXPECT_TRUE(bench.link.status().cause.contains("the same cluster"));
+        bench.point_to(cluster);
+        bench.expect_replication();
+    }
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    EitherTarget,
+    RepointedTunnel,
+    ::testing::Values(testing::Target::kSealane, testing::Target::kForeign),
+    [](const auto& one) { return one.param == testing::Target::kForeign ? "kafka" : "sealane"; }
+);
+
+TEST(WrongAddresses, AReplacedSourceIsReplicatedIntoKafkaOnceTheLinksPositionsAreDeleted) {
+    TunnelBench bench(testing::Target::kForeign, "source", "source");
+    bench.expect_replication();
+    bench.move_from_to("source", "other");
+    bench.expect_refusal_of_other();
+    const std::string positions = kafka::positions_topic_of("link");
+    EXPECT_TRUE(bench.link.status().cause.contains("delete the topic " + positions));
+    bench.link.mirror().crash();
+    bench.link.run([&positions](LinkBench& b) -> Task<void> {
+        client::Admin admin(b.cluster("target"));
+        EXPECT_TRUE(co_await admin.delete_topic(positions, b.soon()));
+    });
+    bench.link.mirror().start();
+    bench.link.run([](LinkBench& b) -> Task<void> {
+        co_await b.sleep(20s);
+        EXPECT_EQ(b.status().verdict, Verdict::kOk) << b.status().cause;
+        EXPECT_EQ((co_await b.read("target", kLog0)).size(), 65U);
+    });
+}
+
 }  // namespace
 }  // namespace sealane::mirror
