@@ -1,5 +1,6 @@
 #include "common/kafka/records/control_record.hpp"
 
+#include "common/kafka/records/mirror_run.hpp"
 #include "common/kafka/records/record_reader.hpp"
 
 #include <array>
@@ -11,6 +12,10 @@ namespace {
 constexpr std::size_t kKeySize = 4;
 constexpr std::int16_t kControlVersion = 0;
 constexpr std::size_t kMarkerSize = 6;  // version and coordinator epoch
+
+// A closing librdkafka consumer commits past the control records in its prefetch queue, and so
+// skips the records between them. It does not queue those of a version that it does not know.
+constexpr std::int16_t kRunControlVersion = 1;
 
 }  // namespace
 
@@ -26,7 +31,7 @@ Result<RecordBatch> build_control_batch(
     options.control = true;
     options.codec = Codec::kNone;
     std::array<std::byte, kKeySize> key;
-    store_be(key.data(), kControlVersion);
+    store_be(key.data(), type == kRunControlType ? kRunControlVersion : kControlVersion);
     store_be(key.data() + 2, type);
     RecordBatchBuilder builder(options);
     SEALANE_ASSERT(builder.add(at, ByteView(key), value));

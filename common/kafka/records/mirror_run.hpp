@@ -1,6 +1,6 @@
 #pragma once
 // The control batch that precedes every run of mirrored batches in an aggregate topic. Its record's
-// key is int16 version 0 and int16 type 0x5EA1 (four bytes, as consumers demand of control keys
+// key is int16 version 1 and int16 type 0x5EA1 (four bytes, as consumers demand of control keys
 // that they may skip); its value is int16 version 0 and a MirrorRunRecord.
 //
 // One append holds the control batch and its data batches. A crash may cut it short, so the record
