@@ -163,7 +163,7 @@ TEST(RecordBatchBuilder, KeepsGapsBetweenOffsets) {
 TEST(ControlRecord, AnAnnouncementHasAVersionThatLibrdkafkaDrops) {
     const RecordBatch batch = build_run_batch({}, WallTime{1}).value();
     EXPECT_EQ(read_records(batch).value().front().key->text(), std::string("\0\x01\x5e\xa1", 4));
-    EXPECT_TRUE(run_announced_by(batch).value());
+    EXPECT_EQ(control_type_of(read_records(batch).value().front()), ControlType{kRunControlType});
 }
 
 TEST(ControlRecord, KeyThatIsTooShortIsCorrupt) {
