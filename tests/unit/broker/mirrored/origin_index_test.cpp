@@ -257,7 +257,8 @@ TEST(RunAnnouncement, KeepsTheKeyRuleThatLetsConsumersSkipIt) {
     const auto records = *kafka::read_records(batches[0]);
     ASSERT_EQ(records.size(), 1U);
     ASSERT_EQ(records[0].key->size(), 4U);
-    EXPECT_EQ(load_be<std::int16_t>(records[0].key->data()), 0);
+    // A closing librdkafka consumer would commit past a control record of version 0.
+    EXPECT_EQ(load_be<std::int16_t>(records[0].key->data()), 1);
     EXPECT_EQ(load_be<std::int16_t>(records[0].key->data() + 2), kafka::kRunControlType);
 }
 

@@ -6,7 +6,6 @@
 #include "common/base/rng.hpp"
 #include "common/kafka/records/batch_patch.hpp"
 #include "common/kafka/records/control_record.hpp"
-#include "common/kafka/records/mirror_run.hpp"
 #include "tests/unit/common/kafka/records/batch_samples.hpp"
 
 #include <gtest/gtest.h>
@@ -157,13 +156,6 @@ TEST(RecordBatchBuilder, KeepsGapsBetweenOffsets) {
     EXPECT_EQ(batch.view().last_offset(), Offset(9));
     EXPECT_EQ((*read_records(batch))[0].offset, Offset(3));
     EXPECT_EQ((*read_records(batch))[1].offset, Offset(9));
-}
-
-// librdkafka would commit past a control record of version 0 when it closes.
-TEST(ControlRecord, AnAnnouncementHasAVersionThatLibrdkafkaDrops) {
-    const RecordBatch batch = build_run_batch({}, WallTime{1}).value();
-    EXPECT_EQ(read_records(batch).value().front().key->text(), std::string("\0\x01\x5e\xa1", 4));
-    EXPECT_EQ(control_type_of(read_records(batch).value().front()), ControlType{kRunControlType});
 }
 
 TEST(ControlRecord, KeyThatIsTooShortIsCorrupt) {
