@@ -24,11 +24,11 @@ bool is_strimzi_resource(const config::Node& node) {
 }
 
 // Without a resource's name, kubectl get prints a List.
-const config::Node& without_strimzi_list(const config::Node& root, config::Problems& problems) {
+const config::Node* without_strimzi_list(const config::Node& root, config::Problems& problems) {
     const config::Node* const list = root.find("items");
-    if (list == nullptr) return root;
+    if (list == nullptr) return &root;
     const auto found = std::ranges::find_if(list->items, is_strimzi_resource);
-    if (found == list->items.end()) return root;
+    if (found == list->items.end()) return &root;
     if (list->items.size() > 1)
         problems.add(
             list->mark,
@@ -36,7 +36,7 @@ const config::Node& without_strimzi_list(const config::Node& root, config::Probl
             concat("the List has ", list->items.size(), " resources, and a mirror runs one"),
             "save one with: kubectl get kafkamirrormaker2 NAME -o yaml"
         );
-    return *found;
+    return &*found;
 }
 
 FileFormat format_of_file(const config::Node& root) {
@@ -159,7 +159,7 @@ MirrorConfig read_mirrormaker(
 ) {
     using namespace mirrormaker;
     SettingStore store(problems);
-    const config::Node& resource = without_strimzi_list(root, problems);
+    const config::Node& resource = *without_strimzi_list(root, problems);
     const FileFormat format = format_of_file(resource);
     const Flows found = format == FileFormat::kStrimzi ? flows_of_strimzi(resource, sources, store)
                         : format == FileFormat::kConnectors
