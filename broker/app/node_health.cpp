@@ -67,8 +67,8 @@ Status NodeHealth::check_vote() const {
     if (quorum.is_voter()) return {};
     const BrokerId self = services_.config.node_id;
     const auto address = quorum.endpoint_of(self);
-    const bool is_listed = cluster.bootstrap_servers.size() > 1 && address &&
-                           std::ranges::count(cluster.bootstrap_servers, *address) > 0;
+    const bool is_listed = cluster.voters.empty() && cluster.bootstrap_servers.size() > 1 &&
+                           address && std::ranges::count(cluster.bootstrap_servers, *address) > 0;
     if (quorum.voters().find(self) != nullptr) {
         return fail(
             ErrorCode::kVoterNotFound,

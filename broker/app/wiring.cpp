@@ -97,10 +97,10 @@ quorum::QuorumConfig quorum_config(const BrokerConfig& config) {
         quorum.voters.push_back({voter.id, voter.endpoint, Uuid{}});
     }
     quorum.is_controller = config.cluster.has(NodeRole::kController);
-    // No other node can join a cluster whose id was generated.
-    if (!config.cluster_id.empty()) quorum.bootstrap_servers = config.cluster.bootstrap_servers;
-    if (quorum.voters.empty() && !quorum.bootstrap_servers.empty() &&
-        config.is_only_bootstrap_server())
+    // Static voters take precedence. No other node can join a cluster whose id was generated.
+    if (quorum.voters.empty() && !config.cluster_id.empty())
+        quorum.bootstrap_servers = config.cluster.bootstrap_servers;
+    if (!quorum.bootstrap_servers.empty() && config.is_only_bootstrap_server())
         quorum.voters.push_back({config.node_id, quorum.bootstrap_servers.front(), Uuid{}});
     if (!config.listeners.empty()) quorum.listener = config.quorum_listener().name;
     // A node that is only a broker has no controller listener of its own.

@@ -81,7 +81,10 @@ Task<Status> LogDirectory::Inner::check_identity() {
             ErrorCode::kBadConfig,
             "data directory " + config.path + " belongs to cluster " +
                 identity.cluster_id.to_string() + " (" + name + "), but cluster.id is " +
-                config.cluster_id.to_string() + "; set log.dir to this cluster's directory"
+                config.cluster_id.to_string() +
+                "; set log.dir to this cluster's directory, or keep the data by setting cluster.id "
+                "to " +
+                identity.cluster_id.to_string()
         );
     }
     if (config.node_id != identity.node_id) {

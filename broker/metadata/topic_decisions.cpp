@@ -75,8 +75,18 @@ Result<Assignments> place(
 ) {
     std::vector<placement::Broker> brokers;
     for (const auto& [id, broker] : image.brokers()) {
-        const bool usable = broker.is_active() && !is_draining(image, id);
-        brokers.push_back({.id = id, .rack = broker.rack.value_or(""), .usable = usable});
+        if (is_draining(image, id)) continue;
+        brokers.push_back({.id = id, .rack = broker.rack.value_or(""), .usable = broker.is_active()}
+        );
+    }
+    if (brokers.size() < replication_factor && brokers.size() < image.brokers().size()) {
+        return fail(
+            ErrorCode::kInvalidReplicationFactor,
+            "replication factor " + std::to_string(replication_factor) + " with " +
+                std::to_string(brokers.size()) +
+                " brokers that are not decommissioned; lower it, or run sealane cluster "
+                "recommission"
+        );
     }
     return placement::place(std::move(brokers), partitions, replication_factor, rng);
 }
@@ -159,8 +169,8 @@ bool is_internal_topic(std::string_view name) {
 
 std::int16_t default_replication_factor(const Image& image, const ClusterPolicy& policy) {
     if (policy.default_replication_factor > 0) return policy.default_replication_factor;
-    const auto active = std::ranges::count_if(image.brokers(), [](const auto& entry) {
-        return entry.second.is_active();
+    const auto active = std::ranges::count_if(image.brokers(), [&image](const auto& entry) {
+        return entry.second.is_active() && !is_draining(image, entry.first);
     });
     return std::clamp(static_cast<std::int16_t>(active), std::int16_t{1}, kUsualReplicas);
 }

@@ -26,6 +26,21 @@ std::optional<VoterSet> reported_voters(const ServerViews& views, BrokerId self)
     return all ? std::optional(all->without(self)) : std::nullopt;
 }
 
+std::optional<VoterSet> reported_static_voters(const ServerViews& views, BrokerId self) {
+    std::optional<VoterSet> agreed;
+    for (const auto& view : views) {
+        if (!view || view->voters.size() == 0) continue;
+        if (!agreed) agreed = view->voters;
+        const auto is_agreed = [&agreed](const auto& voter) {
+            return voter.second.key.directory.is_zero() && agreed->find(voter.first) != nullptr;
+        };
+        if (view->voters.size() != agreed->size() ||
+            !std::ranges::all_of(view->voters.nodes(), is_agreed))
+            return std::nullopt;
+    }
+    return agreed && agreed->find(self) != nullptr ? agreed : std::nullopt;
+}
+
 std::vector<VoterChange> wanted_voter_changes(const VoterSet& voters, const ServerViews& views) {
     using enum VoterChange::Kind;
     std::vector<VoterChange> changes;

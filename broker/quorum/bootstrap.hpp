@@ -33,6 +33,12 @@ using ServerViews = std::vector<std::optional<ServerView>>;
 // existing quorum. No value: no server knows of a quorum.
 [[nodiscard]] std::optional<VoterSet> reported_voters(const ServerViews& views, BrokerId self);
 
+// The static voters that the servers report, if `self` is one of them and all reports name the same
+// nodes. Static votes belong to no directory, so `self` may count as a voter without its own log.
+[[nodiscard]] std::optional<VoterSet> reported_static_voters(
+    const ServerViews& views, BrokerId self
+);
+
 struct VoterChange {
     enum class Kind : std::uint8_t { kAdd, kRemove, kUpdate };
     Kind kind = Kind::kAdd;

@@ -169,11 +169,44 @@ Result<std::vector<BatchFacts>> facts_of(const BufferSlice& batches) {
     return facts;
 }
 
+std::optional<VoterSet> voters_of_election(const kafka::RecordBatch& batch) {
+    if (!batch->is_control()) return std::nullopt;
+    const auto record = control_record(batch);
+    if (!record || record->type != ControlType::kLeaderChange) return std::nullopt;
+    // Version 1 is written only after a VotersRecord.
+    const auto change = kafka::decode<kafka::LeaderChangeMessage>(record->value, 0);
+    if (!change || change->version != 0) return std::nullopt;
+    VoterSet voters;
+    for (const auto& voter : change->voters) voters = voters.with({{voter.voter_id, {}}, {}});
+    return voters;
+}
+
+std::optional<WallTime> formation_time_of_log(const BufferSlice& head) {
+    const auto batches = kafka::split_batches(head, kafka::Truncation::kIsEnd);
+    if (!batches || batches->empty()) return std::nullopt;
+    const kafka::RecordBatch& first = batches->front();
+    if (first->base_offset() != Offset(0) || !first->check_crc()) return std::nullopt;
+    return first->max_timestamp();
+}
+
+std::optional<WallTime> formation_time_of_snapshot(const BufferSlice& head) {
+    const auto batches = kafka::split_batches(head, kafka::Truncation::kIsEnd);
+    if (!batches || batches->size() < 2) return std::nullopt;
+    const kafka::RecordBatch& second = (*batches)[1];
+    if (!second->check_crc() || !voters_of_election(second)) return std::nullopt;
+    return second->max_timestamp();
+}
+
 Result<BufferSlice> snapshot_bytes(const SnapshotContent& content, WallTime at) {
     std::vector<BufferSlice> parts;
     kafka::SnapshotHeaderRecord header;
     header.last_contained_log_timestamp = at.ms;
     SEALANE_TRY(parts.emplace_back(), control_batch(header, 0, ControlType::kSnapshotHeader, at));
+    if (content.formed_at) {
+        SEALANE_TRY(
+            parts.emplace_back(), leader_change_batch({}, kNoBroker, 0, *content.formed_at)
+        );
+    }
     if (content.voters) {
         SEALANE_TRY(const BufferSlice voters, voters_batches({*content.voters, true}, at));
         SEALANE_CHECK(split_into(voters, parts));
@@ -210,6 +243,7 @@ Result<SnapshotContent> parse_snapshot(SnapshotId id, const BufferSlice& bytes) 
             return corrupt("its header is not in the first place");
         }
         ended = record->type == ControlType::kSnapshotFooter;
+        if (record->type == ControlType::kLeaderChange) content.formed_at = batch->max_timestamp();
         if (record->type != ControlType::kKraftVoters) continue;
         auto voters = voters_in(*record);
         if (!voters) return corrupt(voters.error().detail());

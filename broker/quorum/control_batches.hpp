@@ -25,12 +25,23 @@ namespace sealane::broker::quorum {
 // Of whole batches one after the other.
 [[nodiscard]] Result<std::vector<BatchFacts>> facts_of(const BufferSlice& batches);
 
-// A snapshot file: header, voters where a record named them, the content, footer. Offsets count
-// from zero, the leader epoch is the snapshot's.
+// The voters that a LeaderChange record names, without directories and addresses. No value: the
+// batch holds another record.
+[[nodiscard]] std::optional<VoterSet> voters_of_election(const kafka::RecordBatch& batch);
+
+// A log's formation time is the timestamp of its batch at offset 0. It tells apart two quorums with
+// one cluster ID. Both functions take the first bytes, and return no value if those do not say.
+[[nodiscard]] std::optional<WallTime> formation_time_of_log(const BufferSlice& head);
+[[nodiscard]] std::optional<WallTime> formation_time_of_snapshot(const BufferSlice& head);
+
+// A snapshot file: header, the formation time as that of an empty LeaderChange record, voters where
+// a record named them, the content, footer. Offsets count from zero, the leader epoch is the
+// snapshot's.
 struct SnapshotContent {
     SnapshotId id;
     std::optional<VoterSet> voters;
     std::vector<BufferSlice> batches;
+    std::optional<WallTime> formed_at = std::nullopt;  // earlier versions do not store it
 };
 [[nodiscard]] Result<BufferSlice> snapshot_bytes(const SnapshotContent& content, WallTime at);
 // kCorrupt: a batch is damaged, or header or footer is not in its place.

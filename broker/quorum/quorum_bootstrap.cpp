@@ -39,15 +39,14 @@ std::string_view words_for_change(VoterChange::Kind kind) {
 kafka::DescribeQuorumResponse Quorum::Inner::describe_own_view() const {
     kafka::DescribeQuorumResponse response;
     response.error_message.reset();
-    const bool knows_voters = raft->voter_history().has_records() || !discovers_voters();
     response.responder = {
         .cluster_id = config.cluster_id,
         .node_id = config.node,
         .directory_id = config.directory_id,
         .is_controller = config.is_controller,
-        .is_blank = !knows_voters && !opened_with_metadata && raft->high_watermark() == Offset(0),
+        .is_blank = !knows_voters() && !opened_with_metadata && raft->high_watermark() == Offset(0),
     };
-    if (!knows_voters) return response;
+    if (!knows_voters()) return response;
     auto& topic = response.topics.emplace_back();
     topic.topic_name = kMetadataLogTopic;
     auto& partition = topic.partitions.emplace_back();
@@ -128,8 +127,21 @@ void Quorum::Inner::learn_servers(const ServerViews& views) {
 Task<void> Quorum::Inner::find_quorum(ServerViews earlier, ServerViews later) {
     if (!discovers_voters() || raft->voter_history().has_records()) co_return;
     auto voters = reported_voters(later, config.node);
+    if (knows_voters()) {
+        // The record of an election has no addresses, and not every voter has to be listed.
+        const VoterSet reported = voters.value_or(VoterSet());
+        for (const auto& [id, node] : reported.nodes()) {
+            for (const VoterEndpoint& at : node.endpoints)
+                peers.set_address(id, AddressSource::kVoterRecord, {at.host, at.port, {}});
+        }
+        co_return;
+    }
+    // A snapshot may have replaced the record of the last election.
+    if (const auto own = reported_static_voters(later, config.node); own && opened_with_metadata)
+        voters = static_voters = *own;
     if (!voters && describe_own_view().responder.is_blank) {
         voters = founding_voters(earlier, later);
+        if (voters && waits_for_survivor()) co_return;
         if (voters && *voters != raft->voters()) {
             lines.info(
                 "all bootstrap servers are empty: forming a new metadata quorum",
@@ -180,7 +192,7 @@ void Quorum::Inner::report_waiting(const ServerViews& views) const {
         } else if (!view->is_blank && view->voters.size() == 0) {
             obstacle =
                 "its metadata log does not name the voters; set controller.quorum.voters "
-                "to the voters that the cluster had";
+                "to the voters that the cluster had, until a leader has been elected";
         }
         if (obstacle.empty()) continue;
         obstacles += (obstacles.empty() ? "" : "; ") + server.to_string() + ": " + obstacle;

@@ -87,7 +87,7 @@ Task<void> Quorum::Inner::fetch_once(std::shared_ptr<Attempt> current) {
     work.notify_all();
 }
 
-Task<void> Quorum::Inner::fetch_records(FetchPlan plan) {
+kafka::FetchRequest Quorum::Inner::fetch_request(LeaderEpoch epoch, LogEnd position) const {
     const Duration wait = std::min(config.fetch_wait, config.fetch_timeout / 2);
     kafka::FetchRequest request;
     if (!config.cluster_id.empty()) request.cluster_id = config.cluster_id;
@@ -100,24 +100,30 @@ Task<void> Quorum::Inner::fetch_records(FetchPlan plan) {
     topic.topic_id = kMetadataTopicId;
     auto& partition = topic.partitions.emplace_back();
     partition.partition = kPartition;
-    partition.current_leader_epoch = plan.epoch;
-    partition.fetch_offset = plan.position.offset;
-    partition.last_fetched_epoch = plan.position.epoch;
+    partition.current_leader_epoch = epoch;
+    partition.fetch_offset = position.offset;
+    partition.last_fetched_epoch = position.epoch;
     partition.log_start_offset = raft->log_start();
     partition.partition_max_bytes = config.fetch_bytes;
     partition.replica_directory_id = config.directory_id;
-    partition.high_watermark = raft->high_watermark();
-    const auto reply = co_await ask(
-        plan.to,
-        PeerLane::kMetadata,
-        std::move(request),
-        world.now() + wait + config.request_timeout
-    );
+    partition.high_watermark = known_committed();
+    return request;
+}
+
+Task<void> Quorum::Inner::fetch_records(FetchPlan plan) {
+    kafka::FetchRequest request = fetch_request(plan.epoch, plan.position);
+    const Instant deadline =
+        world.now() + std::chrono::milliseconds(request.max_wait_ms) + config.request_timeout;
+    const auto open = co_await peers.connection_to(plan.to, PeerLane::kMetadata, deadline);
+    if (!open) co_return co_await fetch_failed(plan, open.error());
+    const auto reply = co_await exchange(*open, std::move(request), deadline);
     if (!reply) co_return co_await fetch_failed(plan, reply.error());
     note_reached(plan.to);
     FetchAnswer answer = answer_of(plan, *reply);
     note_view(answer.view);
     note_refusal(plan.to, answer.error);
+    if (const Status same = co_await check_formation(*open, answer); !same)
+        co_return co_await fetch_failed(plan, same.error());
     BufferSlice records;
     if (answer.error == ErrorCode::kNone && !answer.diverging && !answer.snapshot) {
         const auto& sent = reply->responses[0].partitions[0].records;
@@ -135,10 +141,14 @@ Task<void> Quorum::Inner::fetch_records(FetchPlan plan) {
         core.on_fetch_answer(now, answer, fx);
     };
     (void)co_await step(decide, records);
-    if (answer.error == ErrorCode::kNone) figures.last_contact = world.now();
+    if (answer.error != ErrorCode::kNone) co_return;
+    figures.last_contact = world.now();
+    log_leader();
 }
 
-Task<void> Quorum::Inner::fetch_chunk(FetchPlan plan) {
+kafka::FetchSnapshotRequest Quorum::Inner::snapshot_request(
+    LeaderEpoch epoch, SnapshotId id, std::int64_t position
+) const {
     kafka::FetchSnapshotRequest request;
     if (!config.cluster_id.empty()) request.cluster_id = config.cluster_id;
     request.replica_id = config.node;
@@ -147,10 +157,15 @@ Task<void> Quorum::Inner::fetch_chunk(FetchPlan plan) {
     topic.name = kMetadataLogTopic;
     auto& partition = topic.partitions.emplace_back();
     partition.partition = kPartition;
-    partition.current_leader_epoch = plan.epoch;
-    partition.snapshot_id = {plan.snapshot->end, plan.snapshot->epoch};
-    partition.position = plan.snapshot_position;
+    partition.current_leader_epoch = epoch;
+    partition.snapshot_id = {id.end, id.epoch};
+    partition.position = position;
     partition.replica_directory_id = config.directory_id;
+    return request;
+}
+
+Task<void> Quorum::Inner::fetch_chunk(FetchPlan plan) {
+    auto request = snapshot_request(plan.epoch, *plan.snapshot, plan.snapshot_position);
     const auto reply = co_await ask(
         plan.to, PeerLane::kMetadata, std::move(request), world.now() + config.request_timeout
     );

@@ -47,6 +47,7 @@ struct Quorum::Inner : LogListener {
     Result<BufferSlice> control_bytes(const Effects& fx) const;
     void refused_write(const Error& cause, Effects& next);
     void note_change();
+    void log_leader();
     void give_up(Error cause);
     runtime::Task<void> timer_loop();
     runtime::Task<Result<Offset>> append(BufferSlice batch, LeaderEpoch epoch);
@@ -90,6 +91,10 @@ struct Quorum::Inner : LogListener {
     };
     runtime::Task<void> fetch_loop();
     runtime::Task<void> fetch_once(std::shared_ptr<Attempt> attempt);
+    kafka::FetchRequest fetch_request(LeaderEpoch epoch, LogEnd position) const;
+    kafka::FetchSnapshotRequest snapshot_request(
+        LeaderEpoch epoch, SnapshotId id, std::int64_t position
+    ) const;
     runtime::Task<void> fetch_records(FetchPlan plan);
     runtime::Task<void> fetch_chunk(FetchPlan plan);
     void note_refusal(BrokerId from, ErrorCode code);
@@ -99,6 +104,37 @@ struct Quorum::Inner : LogListener {
     // What another node says who leads.
     void note_view(const LeaderView& seen);
     runtime::Task<void> fetch_failed(FetchPlan plan, Error error);
+
+    // quorum_formation.cpp
+    struct Formation {
+        std::optional<WallTime> time;  // no value: the leader's log does not say
+        bool is_committed = false;
+    };
+    // Notes that `node` holds metadata of this cluster.
+    void note_survivor(BrokerId node);
+    bool waits_for_survivor();
+    // Whether a node with an empty log may count the pre-votes of this round: every voter was
+    // asked, and no node is known to hold metadata.
+    bool may_form_quorum(std::uint64_t round);
+    runtime::Task<std::optional<WallTime>> own_formation_time();
+    runtime::Task<Result<Formation>> ask_formation(
+        std::shared_ptr<client::Connection> leader, LeaderEpoch epoch
+    );
+    runtime::Task<Result<std::optional<WallTime>>> ask_snapshot_formation(
+        std::shared_ptr<client::Connection> leader, LeaderEpoch epoch, SnapshotId id
+    );
+    // Fails if `answer` must not be used. If the leader's log has another formation time, this node
+    // leaves the quorum, or `answer` is changed to truncate a log of which nothing is committed.
+    runtime::Task<Status> check_formation(
+        std::shared_ptr<client::Connection> leader, FetchAnswer& answer
+    );
+    // A voter follows one leader in an epoch, so it would never fetch from a second one.
+    runtime::Task<void> check_rival_leader(LeaderView seen);
+    // The high watermark is not stored. But a controller writes metadata only after the first
+    // record of its epoch is committed, so a log with metadata has a committed record.
+    Offset known_committed() const {
+        return std::max(raft->high_watermark(), Offset(opened_with_metadata ? 1 : 0));
+    }
 
     // quorum_snapshots.cpp
     runtime::Task<Status> write_snapshot(Offset end, std::vector<BufferSlice> batches);
@@ -154,18 +190,21 @@ struct Quorum::Inner : LogListener {
     kafka::DescribeQuorumResponse describe_own_view() const;
     // Whether the voters come from the bootstrap servers, until the log names them.
     bool discovers_voters() const {
-        return (config.voters.empty() || ignores_voters) && !config.bootstrap_servers.empty();
+        return config.voters.empty() && !config.bootstrap_servers.empty();
     }
     bool is_bootstrap_server() const {
         return config.bootstrap_servers.size() > 1 && own_endpoint &&
                std::ranges::count(config.bootstrap_servers, *own_endpoint) > 0;
     }
-    bool servers_are_the_voters() const;
+    bool knows_voters() const {
+        return raft->voter_history().has_records() || !discovers_voters() ||
+               static_voters.size() > 0;
+    }
     // Whether this node, as leader, keeps the voters in the log. With fewer bootstrap servers than
-    // voters it could not replace each lost disk, and leaves configured voters as they are.
+    // voters it could not replace each lost disk, and leaves static voters as they are.
     bool records_voters() const {
         return !config.bootstrap_servers.empty() &&
-               config.bootstrap_servers.size() >= config.voters.size();
+               config.bootstrap_servers.size() >= static_voters.size();
     }
 
     // LogListener
@@ -224,7 +263,22 @@ struct Quorum::Inner : LogListener {
     bool closing = false;                   // stop() was called; the farewell may be under way
     std::size_t uses = 0;
     bool opened_with_metadata = false;  // the disk held more than control records
-    bool ignores_voters = false;  // it opened an empty disk, and asks the bootstrap servers instead
+    // The former controller.quorum.voters, if this node was one of them and now has only bootstrap
+    // servers.
+    VoterSet static_voters;
+    std::optional<WallTime> formed_at;  // of this log, once its first record is committed
+    std::map<BrokerId, std::weak_ptr<client::Connection>> checked_leaders;
+    // The last pre-vote request to each voter that ended, with a response or without.
+    struct PreVote {
+        std::uint64_t round = 0;
+        Instant counts_until;
+    };
+    std::map<BrokerId, PreVote> pre_votes;
+    BrokerId survivor = kNoBroker;
+    Instant survivor_until{INT64_MIN};
+    Instant report_survivor_at{INT64_MIN};
+    LeaderView last_logged_leader;
+    bool logged_a_leader = false;  // and not yet that it was lost
     bool reported_lost_leader = false;
     std::map<runtime::Endpoint, Error> server_errors;  // of the last round of bootstrap requests
     Instant named_since = Instant::never();  // others say that this node leads, and it does not

@@ -24,11 +24,11 @@ Task<Status> Quorum::Inner::open(PartitionLog& metadata_log, std::string in) {
     RaftStart start;
     SEALANE_CO_TRY(start.election, co_await read_election());
     SEALANE_CO_TRY(start.voters, co_await read_voters());
-    // Empty nodes that trusted the configured voters could outvote the last copy of the metadata.
-    ignores_voters =
-        !opened_with_metadata && !start.voters.has_records() && servers_are_the_voters();
+    const bool was_static_voter = opened_with_metadata && !start.voters.has_records() &&
+                                  discovers_voters() && static_voters.find(config.node) != nullptr;
+    if (!was_static_voter) static_voters = {};
     start.configured = configured_voters();
-    if (ignores_voters) start.voters.reset(start.configured, false);
+    if (!start.voters.has_records()) start.voters.reset(start.configured, false);
     start.log_start = log->log_start_offset();
     start.log_end = log->end_offset();
     // An empty log has no epochs: its file of them may be older than the snapshot that it follows.
@@ -115,15 +115,8 @@ Task<Result<ElectionState>> Quorum::Inner::read_election() {
     co_return *state;
 }
 
-bool Quorum::Inner::servers_are_the_voters() const {
-    return config.voters.size() > 1 && config.voters.size() == config.bootstrap_servers.size() &&
-           std::ranges::all_of(config.voters, [this](const QuorumConfig::Voter& voter) {
-               return std::ranges::count(config.bootstrap_servers, voter.endpoint) > 0;
-           });
-}
-
 VoterSet Quorum::Inner::configured_voters() const {
-    if (discovers_voters()) return {};
+    if (discovers_voters()) return static_voters;
     std::vector<VoterNode> nodes;
     for (const auto& voter : config.voters) {
         VoterNode& node = nodes.emplace_back();
@@ -144,6 +137,7 @@ Task<Result<VoterHistory>> Quorum::Inner::read_voters() {
         if (content.voters) history.reset(*content.voters, true);
         next = std::max(next, snapshot->end);
         opened_with_metadata = true;
+        formed_at = content.formed_at;
     }
     while (next < log->end_offset()) {
         LogRead request;
@@ -157,8 +151,10 @@ Task<Result<VoterHistory>> Quorum::Inner::read_voters() {
         SEALANE_CO_TRY(
             const auto batches, kafka::split_batches(bytes, kafka::Truncation::kIsError)
         );
-        for (const kafka::RecordBatch& batch : batches)
+        for (const kafka::RecordBatch& batch : batches) {
             opened_with_metadata |= !batch->is_control();
+            if (auto voters = voters_of_election(batch)) static_voters = *std::move(voters);
+        }
         for (const BatchFacts& batch : facts) {
             if (batch.voters) history.add(batch.base, *batch.voters);
         }

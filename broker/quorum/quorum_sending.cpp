@@ -85,9 +85,12 @@ Task<void> Quorum::Inner::send_vote(BrokerId to, VoteAsk wanted) {
     partition.last_offset_epoch = wanted.last.epoch;
     partition.last_offset = wanted.last.offset;
     partition.pre_vote = wanted.pre_vote;
-    const auto reply = co_await ask(
-        to, PeerLane::kQuorum, std::move(request), world.now() + config.request_timeout
-    );
+    const Instant sent = world.now();
+    const auto reply =
+        co_await ask(to, PeerLane::kQuorum, std::move(request), sent + config.request_timeout);
+    const bool would_form = wanted.pre_vote && wanted.last.offset == Offset(0);
+    // A request that times out takes longer than its round, so it counts for the next ones too.
+    if (would_form) pre_votes[to] = {wanted.round, world.now() + 3 * (world.now() - sent)};
     if (!reply) {
         // Nodes show what is for brokers to those alone that they take for one.
         if (reply.error().code() == ErrorCode::kUnsupportedVersion) note_shut_out(to);
@@ -99,8 +102,15 @@ Task<void> Quorum::Inner::send_vote(BrokerId to, VoteAsk wanted) {
     note_refusal(to, answer.error);
     answer.view = view_of(*reply);
     note_view(answer.view);
+    co_await check_rival_leader(answer.view);
     const auto* given = only_partition(*reply);
     answer.granted = given != nullptr && given->vote_granted;
+    if (would_form && answer.error == ErrorCode::kNone) {
+        // Only a voter with a longer log, or with a leader, rejects a pre-vote.
+        if (!answer.granted) note_survivor(to);
+        // The core asks again for a vote that it has not received.
+        if (answer.granted && !may_form_quorum(wanted.round)) co_return;
+    }
     (void)co_await step([to, wanted, answer](Raft& core, Instant now, Effects& fx) {
         core.on_vote_answer(now, to, wanted, answer, fx);
     });

@@ -228,6 +228,7 @@ Task<kafka::FetchResponse> Quorum::Inner::fetch(kafka::FetchRequest request) {
     wanted.position = {std::max(asked.last_fetched_epoch, LeaderEpoch(0)), asked.fetch_offset};
     std::optional<Offset> told;
     if (asked.high_watermark.value != INT64_MAX) told = asked.high_watermark;
+    if (told > Offset(0) && replica != kNoBroker) note_survivor(replica);
     const Duration wait =
         std::clamp<Duration>(std::chrono::milliseconds(request.max_wait_ms), 0ms, kLongestWait);
     const auto most = static_cast<std::size_t>(std::max(

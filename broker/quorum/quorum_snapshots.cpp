@@ -10,6 +10,7 @@ using runtime::Task;
 
 Task<Status> Quorum::Inner::write_snapshot(Offset end, std::vector<BufferSlice> batches) {
     const auto writing = co_await snapshot_turns.take();
+    const auto formation_time = co_await own_formation_time();
     if (figures.failed) co_return fail(ErrorCode::kKafkaStorageError, figures.failed->to_string());
     if (tasks.stopping()) co_return fail(Error::stopped());
     if (end > raft->high_watermark()) {
@@ -21,6 +22,7 @@ Task<Status> Quorum::Inner::write_snapshot(Offset end, std::vector<BufferSlice> 
     content.id = {end, raft->epoch_before(end)};
     if (raft->voter_history().has_records()) content.voters = raft->voter_history().at(end);
     content.batches = std::move(batches);
+    content.formed_at = formation_time;
     SEALANE_CO_TRY(BufferSlice bytes, snapshot_bytes(content, world.wall()));
     const std::size_t size = bytes.size();
     SEALANE_CO_CHECK(co_await snapshots.write(content.id, std::move(bytes)));

@@ -161,6 +161,8 @@ Task<void> Quorum::Inner::append_control(const Effects& fx, Effects& next) {
     const auto facts = facts_of(written);
     SEALANE_ASSERT(facts.has_value());
     raft->on_appended(world.now(), *facts, next);
+    if (const auto* change = std::get_if<VotersChange>(&*fx.append); change && change->first)
+        lines.info("voters recorded in the metadata log", {{"voters", change->voters.size()}});
     // In the same turn, so that no metadata precedes the voters of a new quorum.
     if (records_voters()) raft->record_voters(next);
 }
@@ -177,6 +179,7 @@ Task<void> Quorum::Inner::write_snapshot_part(const Effects& fx, BufferSlice byt
         co_return give_up(restarted.error());
     }
     ++figures.snapshots_loaded;
+    if (content->formed_at) formed_at = content->formed_at;
     lines.info(
         "metadata snapshot loaded", {{"end_offset", fx.install->end}, {"epoch", fx.install->epoch}}
     );
@@ -201,17 +204,29 @@ void Quorum::Inner::note_change() {
     if (now != noted && now.leader != kNoBroker) {
         ++figures.leader_changes;
         if (raft->is_leader()) ++figures.leaderships;
-        lines.info(
-            raft->is_leader() ? "leads the metadata quorum" : "follows the metadata quorum",
-            {{"epoch", epoch}, {"leader", now.leader}, {"end_offset", raft->log_end()}}
-        );
-    } else if (now.leader != noted.leader) {
-        lines.info(
-            "metadata quorum without a leader", {{"epoch", epoch}, {"role", name_of(raft->role())}}
-        );
     }
     noted = now;
+    // A voter without a majority returns to its last leader after every lost pre-vote.
+    if (now.leader == kNoBroker || now != last_logged_leader) log_leader();
     changed.notify_all();
+}
+
+void Quorum::Inner::log_leader() {
+    const LeaderView now{raft->epoch(), raft->leader()};
+    const bool has_leader = now.leader != kNoBroker;
+    const bool had_leader = std::exchange(logged_a_leader, has_leader);
+    if (has_leader && (!had_leader || now != last_logged_leader)) {
+        last_logged_leader = now;
+        lines.info(
+            raft->is_leader() ? "leads the metadata quorum" : "follows the metadata quorum",
+            {{"epoch", now.epoch}, {"leader", now.leader}, {"end_offset", raft->log_end()}}
+        );
+    } else if (!has_leader && had_leader) {
+        lines.info(
+            "metadata quorum without a leader",
+            {{"epoch", now.epoch}, {"role", name_of(raft->role())}}
+        );
+    }
 }
 
 void Quorum::Inner::give_up(Error cause) {

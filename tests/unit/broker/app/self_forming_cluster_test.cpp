@@ -5,6 +5,7 @@
 #include "broker/app/node_health.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/messages/brokers.hpp"
+#include "common/kafka/messages/reassignments.hpp"
 #include "tests/unit/broker/app/operated_cluster.hpp"
 
 #include <algorithm>
@@ -162,23 +163,84 @@ TEST_F(SelfFormingCluster, ANewBootstrapServerDoesNotBlockTheRollingRestartThatA
     EXPECT_FALSE(services(2).quorum.is_voter());
 }
 
-TEST_F(SelfFormingCluster, WithBothKeysAWipedMajorityWaitsAndFormsNoCluster) {
+TEST_F(SelfFormingCluster, WithBothKeysTheStaticVotersAloneCount) {
     configure(servers(3) + std::string(kThreeVoters), 3);
+    start_range(0, 2);
+    start_range(2, 3);
+    create_on_three("orders", 1);
+    pass(5s);
+    // A vote that was recorded with its disk would be lost here, and with it the majority.
+    kill(1);
+    wipe(2);
+    start_range(2, 3);
+    EXPECT_NE(services(2).metadata.image()->topic("orders"), nullptr);
+}
+
+TEST_F(SelfFormingCluster, AWipedMajorityOfStaticVotersElectsTheSurvivor) {
+    configure(std::string(kThreeVoters), 3);
     start_range(0, 3);
     create_on_three("orders", 1);
-    wipe(1);
-    start(1);
-    ASSERT_TRUE(vote(3));
+    write("orders", 2);
     pass(2s);
-    // The survivor keeps naming the old leader, which must not take that for a second process.
-    const std::size_t first = controller();
-    const std::size_t second = (first + 1) % 3;
-    for (const std::size_t i : {first, second}) wipe(i);
-    for (const std::size_t i : {first, second}) start(i);
-    pass(60s);
+    for (const std::size_t i : {0U, 1U}) wipe(i);
+    start_range(0, 2);
+    ASSERT_TRUE(run_until([&] { return in_sync("orders") == 3; }, 60s));
+    EXPECT_EQ(end_of("orders"), Offset(2));
+}
+
+TEST_F(SelfFormingCluster, ASurvivorKeepsItsPartitionsFromAQuorumThatFormedWithoutIt) {
+    configure(std::string(kThreeVoters), 3);
+    start_range(0, 3);
+    create_on_three("orders", 1);
+    write("orders", 2);
+    pass(2s);
+    kill(2);
+    for (const std::size_t i : {0U, 1U}) wipe(i);
+    start_range(0, 2);
+    for (int restart = 0; restart < 2; ++restart) {
+        start(2);
+        ASSERT_TRUE(run_until([&] { return services(2).quorum.figures().failed.has_value(); }));
+        EXPECT_TRUE(nodes_[2]->broker->health().check_alive().error().detail().contains(
+            "leads another metadata quorum"
+        ));
+        pass(10s);
+        EXPECT_FALSE(serves(2));
+        kill(2);
+    }
+    // The recovery that the manual describes.
+    for (const std::size_t i : {0U, 1U}) wipe(i);
+    start(2);
+    pass(1s);
+    start_range(0, 2);
+    pass(10s);
+    // The survivor left the ISR when it restarted, and the ISR's members have lost their disks.
+    ASSERT_EQ(leader("orders"), nodes_.size());
+    kafka::AlterPartitionReassignmentsRequest reorder;
+    const std::vector survivor_first{BrokerId(3), BrokerId(1), BrokerId(2)};
+    reorder.topics.push_back({"orders", {{PartitionId(0), survivor_first}}});
+    ASSERT_EQ(ask(0, reorder).responses.at(0).partitions.at(0).error_code, ErrorCode::kNone);
+    kafka::ElectLeadersRequest unclean;
+    unclean.election_type = 1;
+    unclean.topic_partitions = std::nullopt;
+    ASSERT_EQ(ask(0, unclean).error_code, ErrorCode::kNone);
+    ASSERT_TRUE(run_until([&] { return in_sync("orders") == 3; }, 60s));
+    EXPECT_EQ(end_of("orders"), Offset(2));
+}
+
+TEST_F(SelfFormingCluster, WipedBootstrapServersWaitWhileAnObserverHoldsMetadata) {
+    configure(servers(3), 4);
+    start_range(0, 4);
+    create("orders", {{1, 4}});
+    pass(2s);
+    kill(3);
+    for (std::size_t i = 0; i < 3; ++i) wipe(i);
+    for (std::size_t i = 0; i < 4; ++i) start(i);
+    pass(30s);
     EXPECT_EQ(controller(), nodes_.size());
-    EXPECT_FALSE(nodes_[first]->started.has_value());
-    EXPECT_NE(services((first + 2) % 3).metadata.image()->topic("orders"), nullptr);
+    kill(3);
+    ASSERT_TRUE(vote(3));
+    start(3);
+    EXPECT_TRUE(run_until([&] { return services(3).quorum.figures().failed.has_value(); }));
 }
 
 TEST_F(SelfFormingCluster, AWipedFirstNodeWaitsForTheOthersInsteadOfFormingACluster) {
@@ -254,23 +316,47 @@ TEST_F(SelfFormingCluster, GrowsFromOneVoterToThreeAndFive) {
     EXPECT_EQ(end_of("orders"), Offset(1));
 }
 
-TEST_F(SelfFormingCluster, AClusterWithStaticVotersChangesOverInTwoSteps) {
-    const std::string voters(kThreeVoters);
-    const auto restart_with = [this](const std::string& lines) {
-        for (std::size_t i = 0; i < 3; ++i) kill(i);
-        configure(lines, 3);
-        for (std::size_t i = 0; i < 3; ++i) start(i);
-        pass(20s);
-    };
-    configure(voters, 3);
+TEST_F(SelfFormingCluster, StaticVotersAreReplacedByBootstrapServersInOneRestart) {
+    for (const bool is_rolling : {true, false}) {
+        SCOPED_TRACE(is_rolling);
+        // In the rolling restart, snapshots have replaced the record of the election.
+        const std::string snapshots =
+            is_rolling ? "metadata.log.max.record.bytes.between.snapshots=1024\n" : "";
+        configure(snapshots + std::string(kThreeVoters), 3);
+        start_range(0, 3);
+        create_on_three("orders", 20);
+        write("orders", 1);
+        pass(2s);
+        configure(snapshots + servers(3), 3);
+        for (std::size_t i = 0; i < 3; ++i) {
+            stop(i);
+            if (!is_rolling) continue;
+            start_range(i, i + 1);
+            EXPECT_TRUE(run_until([&] { return is_ready(i) && services(i).quorum.is_voter(); }));
+        }
+        if (!is_rolling) start_range(0, 3);
+        pass(10s);
+        // The leader replaces the vote of a lost disk only if it has recorded the voters.
+        const Uuid lost = services(0).quorum.voters().find(BrokerId(3))->key.directory;
+        EXPECT_FALSE(lost.is_zero());
+        wipe(2);
+        start(2);
+        ASSERT_TRUE(vote(3));
+        ASSERT_TRUE(run_until([&] { return in_sync("orders") == 3; }));
+        EXPECT_EQ(end_of("orders"), Offset(1));
+        for (std::size_t i = 0; i < 3; ++i) wipe(i);
+    }
+}
+
+TEST_F(SelfFormingCluster, ALoneNodeGrowsWhenItIsGivenBootstrapServers) {
+    configure("", 3);
+    start_range(0, 1);
+    create("orders", {{1}});
+    stop(0);
+    configure(servers(3), 3);
     start_range(0, 3);
-    create_on_three("orders", 1);
-    restart_with(servers(3));
-    EXPECT_EQ(controller(), nodes_.size());
-    restart_with(voters + servers(3));
-    restart_with(servers(3));
     ASSERT_TRUE(vote(3));
-    EXPECT_EQ(in_sync("orders"), 3U);
+    EXPECT_NE(services(2).metadata.image()->topic("orders"), nullptr);
 }
 
 TEST_F(SelfFormingCluster, NewBrokersGetTheirShareThrottledAndAreDrainedAgain) {
@@ -316,6 +402,17 @@ TEST_F(SelfFormingCluster, ADrainThatWouldLeaveTooFewBrokersMovesNothing) {
     pass(10s);
     EXPECT_EQ(loads(), (std::vector{2, 2, 2}));
     write("orders", 1);
+
+    kafka::CreateTopicsRequest request;
+    request.timeout_ms = 20'000;
+    auto& topic = request.topics.emplace_back();
+    topic.name = "later";
+    topic.num_partitions = 4;
+    topic.replication_factor = 3;
+    EXPECT_EQ(ask(0, request).topics.at(0).error_code, ErrorCode::kInvalidReplicationFactor);
+    topic.replication_factor = -1;
+    EXPECT_EQ(ask(0, request).topics.at(0).error_code, ErrorCode::kNone);
+    EXPECT_TRUE(hold({6, 6, 2}));
 }
 
 }  // namespace

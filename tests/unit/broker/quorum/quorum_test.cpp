@@ -205,6 +205,99 @@ TEST(Quorum, SnapshotTrimsTheLogAndReachesWhoComesLate) {
     EXPECT_EQ(nodes.values(leader), all);
 }
 
+void wipe(SimQuorum& nodes, int id) {
+    nodes.crash(id);
+    nodes.disk(id).wipe();
+}
+
+void write_snapshot_at(SimQuorum& nodes, int id) {
+    std::vector<BufferSlice> batches;
+    for (const std::string& value : nodes.values(id)) batches.push_back(SimQuorum::batch(value));
+    nodes.act(id, [&]() -> Task<void> {
+        Quorum& at = nodes.quorum(id);
+        EXPECT_TRUE(co_await at.write_snapshot(at.high_watermark(), batches));
+    });
+}
+
+TEST(Quorum, EmptyVotersFormNoQuorumWhileASurvivorAnswers) {
+    for (std::uint64_t seed = 0; seed < 20; ++seed) {
+        SCOPED_TRACE(seed);
+        const int voters = seed % 2 == 0 ? 3 : 5;
+        SimQuorum nodes(seed, voters, voters);
+        nodes.boot_all();
+        ASSERT_TRUE(nodes.commit("a"));
+        nodes.simulator.run_for(1s);
+        nodes.crash(1);
+        for (int id = 2; id <= voters; ++id) wipe(nodes, id);
+        nodes.boot_all();
+        ASSERT_TRUE(nodes.commit("b", 30s));
+        EXPECT_EQ(nodes.values(2), (std::vector<std::string>{"a", "b"}));
+    }
+}
+
+// The new log is shorter or longer, has lower, equal or higher epochs, and is whole or a snapshot.
+TEST(Quorum, NoSurvivorFollowsAQuorumThatWasFormedAnew) {
+    for (std::uint64_t seed = 0; seed < 64; ++seed) {
+        SCOPED_TRACE(seed);
+        const auto has = [seed](unsigned bit) { return (seed >> bit & 1U) != 0; };
+        const int survivor = has(0) ? 3 : 4;  // a voter or an observer
+        SimQuorum nodes(seed, 4, 3);
+        const auto elect_again = [&nodes] {
+            const int leader = nodes.leader();
+            nodes.crash(leader);
+            nodes.boot(leader);
+            return nodes.commit("elected");
+        };
+        nodes.boot_all();
+        ASSERT_TRUE(nodes.commit("old"));
+        ASSERT_TRUE(!has(1) || elect_again());
+        if (has(2)) write_snapshot_at(nodes, survivor);
+        const Offset end = nodes.log(survivor).end_offset();
+        for (int id = 1; id <= 4; ++id) {
+            nodes.stop(id);
+            if (id != survivor) nodes.disk(id).wipe();
+        }
+        for (const int id : {1, 2}) nodes.boot(id);
+        for (int i = 0; i < (has(3) ? 8 : 1); ++i) ASSERT_TRUE(nodes.commit("new"));
+        ASSERT_TRUE(!has(4) || elect_again());
+        for (const int id : {1, 2}) {
+            if (has(5)) write_snapshot_at(nodes, id);
+        }
+        nodes.boot(survivor);
+        const auto has_refused = [&nodes](int id) {
+            return nodes.up(id) && nodes.quorum(id).figures().failed.has_value();
+        };
+        // A voter with a higher epoch may win the next election. Then the others refuse to follow.
+        ASSERT_TRUE(nodes.wait([&] { return has_refused(survivor) || has_refused(1); }));
+        for (const int id : {1, 2, survivor}) {
+            EXPECT_EQ(nodes.quorum(id).figures().truncations, 0U);
+            EXPECT_EQ(nodes.quorum(id).figures().snapshots_loaded, 0U);
+        }
+        EXPECT_TRUE(has_refused(1) || nodes.log(survivor).end_offset() == end);
+    }
+}
+
+TEST(Quorum, ALogOfAnotherQuorumWithoutMetadataIsTruncated) {
+    SimQuorum nodes(17, 3, 3);
+    nodes.boot_all();
+    ASSERT_TRUE(nodes.wait([&] {
+        return nodes.up(3) && nodes.quorum(3).high_watermark() > Offset(0);
+    }));
+    nodes.stop(3);
+    for (const int id : {1, 2}) wipe(nodes, id);
+    for (const int id : {1, 2}) nodes.boot(id);
+    ASSERT_TRUE(nodes.commit("a"));
+    const int leader = nodes.leader();
+    nodes.crash(leader);
+    nodes.boot(leader);
+    nodes.boot(3);
+    ASSERT_TRUE(nodes.commit("b"));
+    EXPECT_EQ(nodes.quorum(3).figures().truncations, 1U);
+    nodes.crash(3);
+    nodes.boot(3);
+    EXPECT_TRUE(nodes.commit("c"));
+}
+
 kafka::AddRaftVoterRequest add_request(int id) {
     kafka::AddRaftVoterRequest request;
     request.cluster_id = "c";
