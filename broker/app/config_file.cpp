@@ -235,6 +235,7 @@ Result<BrokerConfig> parse_broker_config(
         no_file || problems.file().ends_with(".properties") || config::looks_like_properties(text);
     Node root = form.properties ? config::parse_properties(text, problems)
                                 : config::parse_yaml(text, problems);
+    if (no_file) root.mark = {};
     const std::size_t before = problems.size();
     BrokerConfig config;
     config.ignored_keys = apply_overlay(root, !form.properties, overlay, sources, problems);

@@ -10,6 +10,8 @@
 #include "common/config/properties.hpp"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 namespace sealane::broker {
 
@@ -45,6 +47,21 @@ bool is_known_key(const std::string& key) {
            has_no_meaning_here(key) || key == "config.providers";
 }
 
+// The start of `text` that can be a key. The rest may be a password.
+std::string leading_key(std::string_view text) {
+    return std::string(
+        text.substr(0, text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._-"))
+    );
+}
+
+// Empty if no setting has a similar name.
+std::string setting_suggestion(std::string_view key) {
+    std::vector<std::string_view> names;
+    for (const NamedSetting& named : broker_settings()) names.push_back(named.name.name);
+    const std::string near = config::nearest(key, names);
+    return near.empty() ? "" : "did you mean '" + near + "'?";
+}
+
 class Overlay {
  public:
     Overlay(config::Node& root, const config::ProviderSources& sources, config::Problems& problems)
@@ -59,8 +76,10 @@ class Overlay {
                 set("cluster.id", found->second);
         }
         // The map is sorted, so SEALANE_* comes after KAFKA_* and wins.
+        bool was_own = false;
         for (const auto& [name, value] : environment) {
             const bool own = name.starts_with("SEALANE_");
+            if (std::exchange(was_own, own) != own) keys_of_source_.clear();
             if (!own && !name.starts_with("KAFKA_")) continue;
             if (is_no_setting(name) || name == "KAFKA_KRAFT_CLUSTER_ID") continue;
             // KAFKA_CFG_* is the form of Bitnami's image.
@@ -71,7 +90,8 @@ class Overlay {
             if (is_known_key(key)) {
                 set(key, unescaped(value));
             } else {
-                unknown.push_back(name);
+                const std::string hint = setting_suggestion(key);
+                unknown.push_back(hint.empty() ? name : concat(name, " (", hint, ")"));
             }
         }
         read_store_variables(environment);
@@ -79,11 +99,20 @@ class Overlay {
     }
 
     void read_overrides(const std::vector<std::string>& overrides) {
-        for (const std::string& text : overrides) {
+        keys_of_source_.clear();
+        for (std::size_t i = 0; i < overrides.size(); ++i) {
+            const std::string& text = overrides[i];
             const auto equals = text.find('=');
             const std::string key(trimmed(std::string_view(text).substr(0, equals)));
-            if (equals == std::string::npos || key.empty()) {
-                problems_->add({}, "--override", "'" + text + "' is no setting", "write KEY=VALUE");
+            const std::string start = leading_key(key);
+            if (equals == std::string::npos || key.empty() || key.contains(':') ||
+                key.contains(' ')) {
+                const std::string which = is_known_key(start) ? start : concat("number ", i + 1);
+                problems_->add({}, "--override " + which, "is malformed", "write KEY=VALUE");
+            } else if (!is_known_key(key)) {
+                problems_->add(
+                    {}, "--override", "unknown key '" + key + "'", setting_suggestion(key)
+                );
             } else {
                 set(key, text.substr(equals + 1));
             }
@@ -145,8 +174,16 @@ class Overlay {
         return KafkaKeys(*root_, *problems_).words(key);
     }
 
+    // Also replaces the setting's other names, such as log.dir for log.dirs, in weaker sources.
     void set(std::string key, std::string value) {
-        std::erase_if(root_->entries, [&key](const auto& entry) { return entry.key == key; });
+        const NamedSetting* const named = find_broker_setting(key);
+        std::erase_if(root_->entries, [&](const config::NodeEntry& entry) {
+            if (entry.key == key) return true;
+            if (named == nullptr || keys_of_source_.contains(entry.key)) return false;
+            const NamedSetting* const other = find_broker_setting(entry.key);
+            return other != nullptr && other->setting == named->setting;
+        });
+        keys_of_source_.insert(key);
         config::NodeEntry& entry = root_->entries.emplace_back();
         entry.key = std::move(key);
         entry.value.kind = config::Node::Kind::kScalar;
@@ -219,6 +256,7 @@ class Overlay {
     config::Node* root_;
     const config::ProviderSources* sources_;
     config::Problems* problems_;
+    std::set<std::string> keys_of_source_;  // set by the source that is being read
 };
 
 }  // namespace

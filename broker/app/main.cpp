@@ -261,6 +261,14 @@ int main(int argc, char** argv) {
         return kStopped;
     }
     gflags::HandleCommandLineHelpFlags();
+    if (argc > 1 && !overlay.overrides.empty()) {
+        // The argument may be the value of an --override, such as a password.
+        const Error error(
+            ErrorCode::kBadConfig,
+            "unexpected argument; write --override KEY=VALUE as one word, and --config=FILE"
+        );
+        return complain(error, kWrongUse);
+    }
     if (argc > 1) {
         const std::string unexpected = std::string("unexpected argument: ") + argv[1] +
                                        "; a configuration file is named by --config=" + argv[1];

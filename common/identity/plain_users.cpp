@@ -62,7 +62,8 @@ Result<PlainUsers> PlainUsers::parse(std::string_view text) {
         if (line.empty() || line.starts_with('#')) continue;
         const std::string where = "line " + std::to_string(number);
         const std::size_t space = line.find(' ');
-        if (space == 0 || space == std::string_view::npos) return bad(where + ": NAME SECRET");
+        if (space == 0 || space == std::string_view::npos)
+            return bad(where + ": expected a user name, a space and the password or its hash");
         auto secret = parse_secret(line.substr(space + 1));
         if (!secret) return fail(secret.error().in(where));
         if (secret->iterations > users.nobody_.iterations) {

@@ -57,6 +57,42 @@ TEST_F(ConfigFromEnvironment, EachSourceWinsOverTheWeakerOnes) {
     EXPECT_EQ(good(file).num_partitions, 5);
 }
 
+TEST_F(ConfigFromEnvironment, AStrongerSourceWinsUnderAnyNameOfASetting) {
+    const std::string file = "node.id=2\nlog.dirs=/a\nlog.retention.ms=5000\n";
+    variables_ = {{"KAFKA_BROKER_ID", "3"}, {"KAFKA_LOG_RETENTION_HOURS", "1"}};
+    EXPECT_EQ(good(file).node_id, BrokerId(3));
+    EXPECT_EQ(good(file).topic_defaults.retention_ms, 3'600'000);
+    variables_["KAFKA_NODE_ID"] = "4";
+    variables_["KAFKA_LOG_RETENTION_MINUTES"] = "1";
+    EXPECT_EQ(good(file).node_id, BrokerId(4));
+    EXPECT_EQ(good(file).topic_defaults.retention_ms, 60'000);
+    variables_["SEALANE_BROKER_ID"] = "5";
+    EXPECT_EQ(good(file).node_id, BrokerId(5));
+    overrides_ = {"log.dir=/b", "node.id=6", "broker.id=7"};
+    EXPECT_EQ(good(file).log_dir, "/b");
+    EXPECT_EQ(good(file).node_id, BrokerId(6));
+}
+
+TEST_F(ConfigFromEnvironment, AMalformedOverrideIsRefusedWithoutItsValue) {
+    for (const char* text :
+         {"ssl.keystore.password:hunter2", "ssl.keystore.password hunter2=", "hunter2", "=hunter2"
+         }) {
+        overrides_ = {text};
+        EXPECT_TRUE(is_refused_with("write KEY=VALUE")) << text;
+        EXPECT_FALSE(is_refused_with("hunter2")) << text;
+    }
+}
+
+TEST_F(ConfigFromEnvironment, AMistypedKeyGetsASuggestion) {
+    variables_ = {{"KAFKA_AUTHORISER_CLASS_NAME", "StandardAuthorizer"}};
+    EXPECT_EQ(
+        good().ignored_keys.at(0),
+        "KAFKA_AUTHORISER_CLASS_NAME (did you mean 'authorizer.class.name'?)"
+    );
+    overrides_ = {"num.partitons=3"};
+    EXPECT_TRUE(is_refused_with("did you mean 'num.partitions'?"));
+}
+
 TEST_F(ConfigFromEnvironment, AYamlFileIsNotRefusedForVariablesOfOtherPrograms) {
     variables_ = {
         {"SEALANE_SHARDS", "2"},
