@@ -51,7 +51,15 @@ constexpr std::array kClientOptions{
     WordPair{"acks", "acks"},
     WordPair{"auto.offset.reset", "offset"},
     WordPair{"isolation.level", "isolation"},
+    WordPair{"group.id", "group"},
+    WordPair{"compression.codec", "compression"},
+    WordPair{"compression.type", "compression"},
 };
+
+// Keys of -X that are accepted and ignored, because they change no result.
+constexpr auto kClientTuningOptions = std::to_array<std::string_view>(
+    {"client.id", "linger.ms", "queue.buffering.max.ms", "batch.size", "batch.num.messages"}
+);
 
 const CommandSpec* command_called(std::string_view words) {
     const auto found = std::ranges::find(command_table(), words, &CommandSpec::words);
@@ -64,6 +72,11 @@ Result<CommandFlags> as_client_option(const std::string& text) {
     const auto& [key, value] = option;
     const auto known = std::ranges::find(kClientOptions, key, &WordPair::first);
     if (known != kClientOptions.end()) return CommandFlags{{std::string(known->second), value}};
+    if (std::ranges::find(kClientTuningOptions, key) != kClientTuningOptions.end())
+        return CommandFlags{};
+    // The producer is idempotent exactly when it waits for all replicas.
+    if (key == "enable.idempotence")
+        return value == "true" ? CommandFlags{{"acks", "all"}} : CommandFlags{};
     if (key == "tls.enabled" || key == "security.protocol") {
         // Ignoring it would send a password over plaintext when no CA is named.
         const bool is_plain =
@@ -80,7 +93,7 @@ Result<CommandFlags> as_client_option(const std::string& text) {
             "every user of this machine can read a password on a command line; put it into a file "
             "with mode 0600, and name that with --sasl-secret-file=FILE"
         );
-    std::string keys = "tls.enabled, security.protocol";
+    std::string keys = "tls.enabled, security.protocol, enable.idempotence";
     for (const WordPair& one : kClientOptions) keys.append(", ").append(one.first);
     return fail(ErrorCode::kBadConfig, "'" + key + "' is not supported; the keys are " + keys);
 }

@@ -102,16 +102,31 @@ Task<Status> find_changed_settings(
             if (entry.changed_live && !same) changed[{key, entry.value}].push_back(broker);
         }
     }
+    if (changed.empty()) co_return Status{};
+    SEALANE_CO_TRY(
+        const auto for_all,
+        co_await admin.describe_configs({client::ConfigResource::Type::kBroker, ""}, deadline)
+    );
     for (const auto& [setting, brokers] : changed) {
         const auto& [key, value] = setting;
+        const SuggestedCommand unset{
+            "cluster config set", {}, {{"unset", key}, {"cluster", cluster.name.value}}
+        };
+        std::string revert;
+        if (for_all.contains(key) && for_all.at(key).value == value) {
+            revert = unset.text();
+        } else {
+            for (const BrokerId broker : brokers) {
+                revert += revert.empty() ? "" : " && ";
+                revert += unset.with({{"broker", std::to_string(broker.value)}}).text();
+            }
+        }
         const std::string* const wanted = option_of(cluster, key);
         found.push_back(
             {key + " of " + cluster.name.value + " was changed at broker " + id_list(brokers) +
                  (value ? " to " + *value : "") +
                  (wanted != nullptr ? "; the file says " + *wanted : "; the file does not set it"),
-             "add it to `options` of " + cluster.name.value +
-                 ", or revert it: kafka-configs --entity-type brokers --alter --delete-config " +
-                 key}
+             "add it to `options` of " + cluster.name.value + ", or revert it: " + revert}
         );
     }
     co_return Status{};

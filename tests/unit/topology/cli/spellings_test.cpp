@@ -53,6 +53,10 @@ TEST(Spellings, OfRpkAndKcatBecomeTheTablesOwn) {
         {"-t t -C -o s@1 -o e@2",
          "topic consume t --isolation=read_committed --offset=s@1 --until=@2"},
         {"-P -t t -K\\t", "topic produce t --key-separator=$'\\x09'"},
+        {"-P -t t -X enable.idempotence=true -X linger.ms=5 -X compression.codec=lz4",
+         "topic produce t --acks=all --compression=lz4"},
+        {"-C -t t -X group.id=g -X client.id=c",
+         "topic consume t --group=g --isolation=read_committed"},
         {"-L -t t -J", "topic describe t --output=json"},
     };
     for (const auto& [typed, meant] : lines) EXPECT_EQ(translated(typed), "sealane " + meant);
@@ -63,7 +67,7 @@ TEST(Spellings, ThatCannotBeHonouredAreRefused) {
         {"topic ls -b k -X tls.enabled=true", "--tls-ca"},
         {"topic ls -b k -X security.protocol=sasl_ssl", "--tls-ca"},
         {"topic ls -X pass=secret", "--sasl-secret-file"},
-        {"topic ls -X linger.ms=5", "not supported"},
+        {"topic ls -X partitioner=random", "not supported"},
         {"topic produce t -f %p%v", "each line is one record"},
         {"topic consume t -qe", "a word of its own"},
         {"-b k -t t", "add -C"},
