@@ -28,7 +28,7 @@ tls:
   secretName: ""
   # A cert-manager issuer, such as {name: ca, kind: ClusterIssuer}. The chart then requests the certificate.
   issuerRef: {}
-  # The subject of that certificate. Its holder is a super user. Default: CN=NAME.NAMESPACE
+  # The subject of the certificate in `secretName`. Its holder is a super user. Default: CN=NAME.NAMESPACE
   subject: ""
   # required, requested or none. Default: required, or none with SASL.
   clientAuth: ""
@@ -43,10 +43,11 @@ sasl:
 external:
   enabled: false
   type: LoadBalancer  # or NodePort
-  # The host name that a broker advertises, with {id} for its node id. With NodePort the default is the node's address.
+  # The host name that a broker advertises, with {id} for its node id. With NodePort and `tls.secretName` the
+  # default is the node's address, which the certificate must name.
   host: ""
   port: 9094
-  # With NodePort: the first broker's port. The others count up from it.
+  # With NodePort: the first broker's port. The others count up from it, within the cluster's range of node ports.
   firstNodePort: 30094
   # Of each Service. {id} in a value stands for the node id.
   annotations: {}

@@ -5,6 +5,9 @@
 {{- if and $tls.enabled (not $tls.secretName) (not $tls.issuerRef) }}
 {{- fail "set tls.secretName or tls.issuerRef; or set tls.enabled=false to let every pod that reaches a broker do everything" }}
 {{- end }}
+{{- if and $tls.enabled $tls.issuerRef $tls.subject (ne $tls.subject (printf "CN=%s" (include "sealane.commonName" .))) }}
+{{- fail "remove tls.subject: with tls.issuerRef, the chart requests the certificate and chooses its subject" }}
+{{- end }}
 {{- if and (not $tls.enabled) (or $sasl.mechanisms .Values.external.enabled) }}
 {{- fail "sasl and external need tls.enabled, because brokers authenticate each other with certificates" }}
 {{- end }}
@@ -28,6 +31,9 @@
 {{- with .Values.external }}{{ if .enabled }}
 {{- if and (eq .type "LoadBalancer") (not (contains "{id}" .host)) }}
 {{- fail "external.host must contain {id}, such as kafka-{id}.example.com: each broker needs an address of its own" }}
+{{- end }}
+{{- if and $tls.issuerRef (not .host) }}
+{{- fail "set external.host: the certificate that tls.issuerRef requests cannot name the nodes' addresses" }}
 {{- end }}
 {{- $outside := .host | default "${env:HOST_IP}" | replace "{id}" "${env:NODE_ID}" -}}
 {{- $listeners = append $listeners (list "external" 9094 (printf "%s:${env:EXTERNAL_PORT}" $outside)) -}}

@@ -2,6 +2,9 @@
 {{- define "sealane.name" -}}
 {{- $name := .Values.fullnameOverride | default .Release.Name -}}
 {{- if gt (len $name) 40 }}{{ fail "the release's name is longer than 40 characters: set fullnameOverride" }}{{ end -}}
+{{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" $name) }}
+{{- fail (printf "%s cannot name a Service: set fullnameOverride to lower-case letters, digits and hyphens, beginning with a letter" $name) }}
+{{- end -}}
 {{- $name -}}
 {{- end }}
 
