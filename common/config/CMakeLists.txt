@@ -12,5 +12,5 @@ sealane_core_library(sealane_link_settings
     SOURCES topic_naming.cpp topic_policy.cpp
     DEPS sealane_config_values)
 sealane_library(sealane_link_keys
-    SOURCES link_keys.cpp
+    SOURCES link_keys.cpp backup_keys.cpp
     DEPS sealane_config sealane_link_settings)

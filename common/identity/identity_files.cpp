@@ -67,6 +67,10 @@ Status write_credential(
     return replace_file(certificate_path, credential.certificate_pem, kPublicMode);
 }
 
+Status write_secret_file(const std::string& path, const std::string& content) {
+    return replace_file(path, content, kSecretMode);
+}
+
 Status write_certificate(const std::string& certificate_pem, const std::string& certificate_path) {
     return replace_file(certificate_path, certificate_pem, kPublicMode);
 }

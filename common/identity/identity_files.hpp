@@ -18,6 +18,8 @@ namespace sealane::identity {
 [[nodiscard]] Status write_certificate(
     const std::string& certificate_pem, const std::string& certificate_path
 );
+// Writes any other secret, for its owner alone.
+[[nodiscard]] Status write_secret_file(const std::string& path, const std::string& content);
 [[nodiscard]] Result<Credential> read_credential(
     const std::string& certificate_path, const std::string& key_path
 );

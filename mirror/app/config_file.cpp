@@ -1,6 +1,7 @@
 #include "mirror/app/config_file.hpp"
 
 #include "common/config/address_map.hpp"
+#include "common/config/backup_keys.hpp"
 #include "common/config/endpoint.hpp"
 #include "common/config/link_keys.hpp"
 #include "common/config/object_reader.hpp"
@@ -240,6 +241,23 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     out.halves.push_back(std::move(half));
 }
 
+void read_backup(ObjectReader& reader, MirrorConfig& out) {
+    BackupConfig backup;
+    reader.required("link", backup.link, config::not_empty());
+    reader.required("cluster", backup.cluster, config::not_empty());
+    reader.required_object("store", [&backup](ObjectReader& inner) {
+        inner.required("url", backup.store.url, config::not_empty());
+        config::read_store_access(inner, backup.store);
+    });
+    read_names(reader, "topics", backup.topics_include, backup.topics_exclude);
+    read_names(reader, "groups", backup.groups_include, backup.groups_exclude);
+    reader.optional("acls", backup.acls);
+    config::read_backup_schedule(
+        reader, {"interval.ms", "keep.ms", "full.every.ms"}, backup.schedule
+    );
+    out.backups.push_back(std::move(backup));
+}
+
 MirrorConfig read_own_format(const config::Node& root, config::Problems& problems) {
     MirrorConfig config;
     ObjectReader reader(root, problems);
@@ -256,6 +274,7 @@ MirrorConfig read_own_format(const config::Node& root, config::Problems& problem
     read_links(reader, config);
     reader.each("peers", [&config](ObjectReader& item) { read_peer(item, config); });
     reader.each("halves", [&config](ObjectReader& item) { read_half(item, config); });
+    reader.each("backups", [&config](ObjectReader& item) { read_backup(item, config); });
     reader.finish();
     return config;
 }

@@ -2,6 +2,7 @@
 
 #include "common/config/pair_logs.hpp"
 #include "common/link/leases.hpp"
+#include "mirror/backup/backup_link.hpp"
 #include "mirror/control/mirror_metrics.hpp"
 #include "mirror/source/consumer_half.hpp"
 #include "mirror/target/producer_half.hpp"
@@ -138,6 +139,7 @@ class Mirror::Impl final : public runtime::MetricSource {
         co_await end_unless(producers_, stays);
         co_await end_unless(consumers_, stays);
         co_await end_unless(witnesses_, stays);
+        co_await end_changed_backups(next);
         co_await waive_ended_leases(next);
         co_await take_changed_clusters(next);
         take_config(std::move(next));
@@ -158,6 +160,7 @@ class Mirror::Impl final : public runtime::MetricSource {
         for (const auto& half : producers_) co_await half.side->stop();
         for (const auto& half : consumers_) co_await half.side->stop();
         for (const auto& half : witnesses_) co_await half.side->stop();
+        for (const auto& backup : backups_) co_await backup->stop();
         lock_.reset();
     }
 
@@ -170,6 +173,7 @@ class Mirror::Impl final : public runtime::MetricSource {
             status.links.push_back(to_link_status(
                 half.side->status(), half.config, world_.now(), config().stalled_after
             ));
+        for (const auto& backup : backups_) status.links.push_back(backup->status());
         return status;
     }
 
@@ -223,6 +227,18 @@ class Mirror::Impl final : public runtime::MetricSource {
             co_await at->second->stop();
             at = clusters_.erase(at);
         }
+    }
+
+    Task<void> end_changed_backups(const MirrorConfig& next) {
+        std::vector<std::unique_ptr<BackupLink>> ended;
+        for (std::unique_ptr<BackupLink>& backup : backups_) {
+            const std::string& cluster = backup->config().cluster;
+            if (std::ranges::count(next.backups, backup->config()) == 0 ||
+                find_access(config(), cluster) != find_access(next, cluster))
+                ended.push_back(std::move(backup));
+        }
+        std::erase(backups_, nullptr);
+        for (const auto& backup : ended) co_await backup->stop();
     }
 
     // No mirror would renew the lease of a link that is taken out of the file, or confirm its
@@ -287,6 +303,14 @@ class Mirror::Impl final : public runtime::MetricSource {
             SEALANE_CO_CHECK(co_await begin(half));
             ++begun;
         }
+        for (const BackupConfig& backup : config().backups) {
+            const auto is_it = [&backup](const auto& one) { return one->config() == backup; };
+            if (std::ranges::any_of(backups_, is_it)) continue;
+            const HalfContext context{world_, config(), {}, *clusters_.at(backup.cluster), near_};
+            backups_.push_back(std::make_unique<BackupLink>(context, backup, ledger_));
+            backups_.back()->start();
+            ++begun;
+        }
         co_return begun;
     }
     Task<Status> begin(const HalfConfig& half) {
@@ -346,6 +370,7 @@ class Mirror::Impl final : public runtime::MetricSource {
     std::vector<RunningHalf<ConsumerHalf>> consumers_;
     std::vector<RunningHalf<ProducerHalf>> producers_;
     std::vector<RunningHalf<LinkWitness>> witnesses_;
+    std::vector<std::unique_ptr<BackupLink>> backups_;
     std::optional<LinkDoor> door_;
     bool serving_ = false;
 };

@@ -1,7 +1,9 @@
 #include "mirror/app/named_files.hpp"
 
+#include "common/backup/envelope.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime_asio/tls_contexts.hpp"
+#include "common/store/s3_protocol.hpp"
 
 namespace sealane::mirror {
 namespace {
@@ -14,6 +16,24 @@ Status check_cluster(const ClusterAccess& cluster) {
     SEALANE_CHECK(
         identity::read_small_file(cluster.sasl->secret_file, identity::FileSecrecy::kSecret)
     );
+    return {};
+}
+
+Status check_store_files(const store::StoreAccess& access) {
+    using identity::FileSecrecy;
+    if (!access.key_file.empty()) {
+        SEALANE_TRY(
+            const auto text, identity::read_small_file(access.key_file, FileSecrecy::kSecret)
+        );
+        if (const auto keys = backup::parse_backup_keys(text); !keys)
+            return fail(keys.error().in(access.key_file));
+    }
+    if (!access.is_s3()) return {};
+    SEALANE_CHECK(store::s3_address_of(access));
+    const std::string& file = access.credentials_file;
+    SEALANE_TRY(const auto text, identity::read_small_file(file, FileSecrecy::kSecret));
+    if (const auto read = store::parse_s3_credentials(text); !read)
+        return fail(read.error().in(file));
     return {};
 }
 
@@ -35,6 +55,10 @@ Status check_named_files(const MirrorConfig& config) {
     for (const ClusterAccess& cluster : config.clusters) {
         if (const Status good = check_cluster(cluster); !good)
             return fail(good.error().in("cluster " + cluster.name));
+    }
+    for (const BackupConfig& backup : config.backups) {
+        if (const Status good = check_store_files(backup.store); !good)
+            return fail(good.error().in("link " + backup.link));
     }
     return {};
 }

@@ -181,6 +181,27 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
     return {};
 }
 
+Status validate_backups(const MirrorConfig& config) {
+    std::set<std::string> links;
+    std::set<std::pair<std::string, std::string>> stores;
+    for (const HalfConfig& half : config.halves) links.insert(half.link);
+    for (const BackupConfig& backup : config.backups) {
+        const auto wrong = [&backup](const std::string& what) {
+            return fail(ErrorCode::kBadConfig, "link " + backup.link + ": " + what);
+        };
+        if (!links.insert(backup.link).second) return wrong("another link has the same name");
+        if (std::ranges::count(config.clusters, backup.cluster, &ClusterAccess::name) == 0)
+            return wrong("cluster '" + backup.cluster + "' is not among the clusters of this file");
+        if (backup.topics_include.empty())
+            return wrong("no topics are included; write topics: {include: [\"*\"]}");
+        if (!stores.emplace(backup.store.endpoint, backup.store.url).second)
+            return wrong(
+                "another link writes to " + backup.store.url + "; a store holds one backup"
+            );
+    }
+    return {};
+}
+
 }  // namespace
 
 std::string HalfConfig::target_topic_of(const std::string& source_topic) const {
@@ -244,6 +265,7 @@ Status validate(const MirrorConfig& config) {
         if (listens && !listening.insert(half.socket).second)
             return bad(half, "another consumer half listens on " + half.socket.to_string());
     }
+    SEALANE_CHECK(validate_backups(config));
     // A misspelled principal would leave the real peer unbound.
     const std::set<std::string> peers = config.all_peers();
     for (const auto& [peer, file] : config.peer_ca_files)

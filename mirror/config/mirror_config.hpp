@@ -12,6 +12,7 @@
 #include "common/config/topic_policy.hpp"
 #include "common/identity/principal_rules.hpp"
 #include "common/runtime/network.hpp"
+#include "mirror/config/backup_config.hpp"
 #include "mirror/config/link_kind.hpp"
 
 #include <cstdint>
@@ -174,6 +175,7 @@ struct MirrorConfig {
     std::string domain;
     std::vector<ClusterAccess> clusters;
     std::vector<HalfConfig> halves;
+    std::vector<BackupConfig> backups = {};
     std::optional<LinkAccess> links;                        // none: all halves meet on this host
     std::map<std::string, std::string> peer_ca_files = {};  // by principal
     std::string data_dir;                                   // gap ledger; made when absent

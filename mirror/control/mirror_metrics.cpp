@@ -76,6 +76,13 @@ void collect_link(const LinkStatus& link, runtime::MetricSink& sink) {
     if (link.role == "consumer") return collect_consumer(link, sink);
     collect_verdict(link, sink);
     collect_lag(link, sink);
+    if (link.kind == "backup")
+        sink.gauge(
+            "sealane_mirror_backup_age_seconds",
+            "How long ago the source was last as the newest restore point has it.",
+            number(link.lag.last ? link.lag.last->ms : link.lag.age_ms) / 1000,
+            {{"link", name}}
+        );
     sink.counter(
         "sealane_mirror_copied_records_total",
         "Source offsets made durable at the target.",

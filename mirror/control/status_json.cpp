@@ -54,6 +54,7 @@ json::object head_of(const LinkStatus& link) {
         out["acls"] =
             json::object{{"carried", link.rights.carried}, {"trouble", link.rights.trouble}};
     put_lag(out, link.lag);
+    if (link.kind == "backup") out["partition_count"] = link.partitions.size();
     out["copied_records"] = link.copied_records;
     out["copied_bytes"] = link.copied_bytes;
     out["queued_bytes"] = link.queued_bytes;

@@ -31,6 +31,9 @@ folders:
   common/client: {allow: [common/base, common/identity, common/kafka, common/runtime], external: [boost]}
   # The link protocol, as mirrors and the command line speak it to clusters.
   common/link: {allow: [common/base, common/client, common/kafka, common/runtime], external: [boost]}
+  # Objects in a folder or in S3, and the backups in them: the mirror writes these, and the command line reads them.
+  common/store: {allow: [common/base, common/client, common/config, common/identity, common/runtime], external: [boost, openssl]}
+  common/backup: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/runtime, common/store], external: [openssl]}
   broker/log: {allow: [common/base, common/kafka, common/runtime], external: [boost, isal]}
   broker/transactions: {allow: [common/base, common/kafka, common/runtime, broker/log, broker/coordinator], external: [boost]}
   broker/peers: {allow: [common/base, common/kafka, common/runtime, common/client], external: [boost]}
@@ -56,6 +59,8 @@ folders:
   # The two sides run with the credentials of different security domains. Neither includes the other: they meet in frames only.
   mirror/source: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets], external: [boost]}
   mirror/target: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets, mirror/ledger], external: [boost]}
+  # A backup link has one side: it reads a cluster and writes a store of the same domain.
+  mirror/backup: {allow: [common, mirror/config, mirror/link, mirror/ledger, mirror/source]}
   mirror/mirrormaker: {allow: [common/base, common/config, mirror/config, mirror/link]}
   mirror/offsets: {allow: [common/base, common/kafka]}
   mirror/ledger: {allow: [common/base, common/kafka, common/runtime], external: [boost]}
@@ -69,6 +74,7 @@ folders:
   topology/cluster: {allow: [common, topology/base], external: [boost]}
   topology/links: {allow: [common, topology/base, topology/model], external: [boost, posix]}
   topology/recovery: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
+  topology/backup: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
   topology/deploy: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/cluster, topology/links], external: [boost, posix]}
   topology/drill: {allow: [common, topology/base, topology/model, topology/plan, topology/cluster, topology/links, topology/recovery], external: [boost, spdlog, posix]}
   topology/demo: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/links, topology/deploy], external: [boost, posix]}

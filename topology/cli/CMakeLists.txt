@@ -11,7 +11,8 @@ sealane_client_library(sealane_topology_cli
             completion.cpp interruption.cpp profiles.cpp spellings.cpp status_command.cpp topic_consume.cpp
             everyday/offset_choice.cpp everyday/profile_commands.cpp everyday/record_template.cpp
             everyday/setting_changes.cpp everyday/setting_commands.cpp everyday/topic_removal.cpp
-    DEPS sealane_topology_console gflags)
+            backup_commands.cpp backup_restore.cpp backup_store.cpp
+    DEPS sealane_topology_backup sealane_topology_console gflags)
 target_compile_definitions(sealane_topology_cli PRIVATE SEALANE_VERSION="${PROJECT_VERSION}")
 
 # A library of its own that only the program links: a new commit compiles one function, and relinks no test.

@@ -20,7 +20,7 @@ std::vector<CommandSpec> all_commands() {
         auto more = (*rows)();
         std::ranges::move(more, std::back_inserter(table));
     }
-    for (auto* rows : {&status_commands, &profile_commands})
+    for (auto* rows : {&backup_commands, &status_commands, &profile_commands})
         std::ranges::move((*rows)(), std::back_inserter(table));
     return table;
 }

@@ -29,6 +29,7 @@ namespace sealane::topology {
 [[nodiscard]] std::vector<CommandSpec> render_commands();
 [[nodiscard]] std::vector<CommandSpec> apply_commands();  // topology plan, apply
 [[nodiscard]] std::vector<CommandSpec> drift_commands();  // topology drift
+[[nodiscard]] std::vector<CommandSpec> backup_commands();
 [[nodiscard]] std::vector<CommandSpec> console_commands();
 [[nodiscard]] std::vector<CommandSpec> domain_commands();  // ca, issue, expiry
 [[nodiscard]] std::vector<CommandSpec> drill_commands();   // run

@@ -14,6 +14,7 @@
 #include "topology/demo/demo_feed.hpp"
 #include "topology/demo/demo_topology.hpp"
 #include "topology/demo/demo_up.hpp"
+#include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_status.hpp"
@@ -179,6 +180,8 @@ std::string next_steps(const Topology& topology, const std::string& console) {
     }
     if (!topology.pairs.empty())
         text += "  sealane pair status                 two clusters that clients see as one\n";
+    if (!topology.backups.empty())
+        text += "  sealane backup list " + topology.backups.front().to.value + "\n";
     text +=
         "  sealane topology graph --format=svg --to=demo.svg\n"
         "  sealane drill run                   kill the primary of the replica link and "
@@ -262,6 +265,14 @@ Task<ExitCode> up(CommandContext context) {
     if (asked.has("brokers")) options.brokers = static_cast<std::int32_t>(brokers);
     options.tls_only = asked.enabled("tls-only");
     options.automatic_failover = asked.enabled("automatic-failover");
+    options.backup = asked.enabled("backup");
+    if (options.backup && options.topology_file) {
+        print_error(
+            {ErrorCode::kBadConfig,
+             "--backup changes the shipped topology; in your own, add a link with `kind: backup`"}
+        );
+        co_return ExitCode::kUsage;
+    }
     if (options.automatic_failover && options.topology_file) {
         print_error(
             {ErrorCode::kBadConfig,
@@ -337,7 +348,8 @@ Task<ExitCode> demo_status(CommandContext context) {
     ClusterPool pool = open_pool(context, *topology);
     std::vector<const Link*> asked;
     for (const Link& link : topology->links) asked.push_back(&link);
-    const auto links = co_await ask_links(pool, std::move(asked), *deadline);
+    auto links = co_await ask_links(pool, std::move(asked), *deadline);
+    co_await add_backup_links(pool, links, *deadline);
     for (const LinkStatus& one : links) healthy = healthy && one.verdict == LinkHealth::kOk;
     co_await pool.stop();
     const std::string console = demo_console_address(home, *state);
@@ -470,7 +482,7 @@ std::vector<CommandSpec> demo_commands() {
                     "Each broker also has a plaintext listener on 127.0.0.1, through which every "
                     "user of this machine\n"
                     "can read and write every domain; --tls-only omits it.",
-         .flags = {"brokers", "feed", "tls-only", "automatic-failover", "topology"},
+         .flags = {"brokers", "feed", "tls-only", "automatic-failover", "backup", "topology"},
          .body = up},
         {.words = "demo status",
          .arguments = "",

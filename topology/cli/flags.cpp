@@ -47,9 +47,41 @@ DEFINE_string(topic, "", "TOPIC: only this topic; repeatable");
 DEFINE_bool(voter, false, "also remove the broker from the metadata quorum");
 DEFINE_bool(unclean, false, "elect an out-of-sync replica; acknowledged records may be lost");
 DEFINE_string(signal, "KILL", "KILL|STOP|CONT|TERM: STOP pauses a process, and CONT resumes it");
+DEFINE_bool(
+    backup, false, "also back up korea and tokyo, to the folder stores vault and vault-tokyo"
+);
+DEFINE_string(
+    time,
+    "",
+    "TIME: take the last restore point at or before TIME, or a duration ago, as in 10m; default: "
+    "the newest"
+);
+DEFINE_string(topics, "", "PATTERN,...: only the topics that match; default: all");
+DEFINE_string(
+    as, "{topic}", "NAME: the name of each restored topic; {topic} stands for its old name"
+);
+DEFINE_bool(skip_groups, false, "restore no group offsets");
+DEFINE_bool(skip_acls, false, "restore no ACLs");
+DEFINE_bool(
+    keep_retention,
+    false,
+    "restore the retention settings too; brokers then delete the records that are older"
+);
+DEFINE_bool(points, false, "print the time of every restore point");
+DEFINE_string(
+    keep, "", "DURATION: keep the restore points of this period; default: the link's keep"
+);
+DEFINE_string(
+    key_file, "", "FILE: the backup's encryption key (mode 0600), instead of the topology's"
+);
+DEFINE_string(credentials, "", "FILE: the S3 credentials (mode 0600), instead of the topology's");
+DEFINE_string(endpoint, "", "URL: the S3 server; default: the topology's, or AWS");
+DEFINE_string(region, "", "REGION: the bucket's region; default: the topology's, or us-east-1");
+DEFINE_string(addressing, "", "host|path: where the bucket's name goes in S3 requests");
+DEFINE_string(store_ca, "", "FILE: trust this certificate authority (PEM) for the S3 server");
 DEFINE_bool(purge, false, "also delete data, keys and logs");
 DEFINE_bool(yes, false, "do not ask for confirmation");
-DEFINE_bool(abort, false, "abort a switchover that is in progress");
+DEFINE_bool(abort, false, "abort a switchover or a restore that is in progress");
 DEFINE_bool(
     delete_stale_copies,
     false,
@@ -243,6 +275,21 @@ constexpr std::array kNames = {
     "pair",
     "reason",
     "automatic_failover",
+    "backup",
+    "time",
+    "topics",
+    "as",
+    "skip_groups",
+    "skip_acls",
+    "keep_retention",
+    "points",
+    "keep",
+    "key_file",
+    "credentials",
+    "endpoint",
+    "region",
+    "addressing",
+    "store_ca",
 };
 
 std::vector<FlagSpec> read_flags() {

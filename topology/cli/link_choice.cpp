@@ -29,6 +29,11 @@ Result<Topology> sound_topology(const CommandContext& context, std::string_view 
 
 Result<const Link*> named_link(const Topology& topology, const std::string& name) {
     if (const Link* link = topology.find_link(name)) return link;
+    for (const BackupLink& backup : topology.backups)
+        if (backup.name.value == name)
+            return fail(
+                ErrorCode::kBadConfig, name + " is a backup link; see: sealane help backup"
+            );
     std::string names;
     std::vector<std::string_view> known;
     for (const Link& link : topology.links) {

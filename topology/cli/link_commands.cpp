@@ -8,6 +8,7 @@
 #include "topology/cli/link_recovery.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -30,7 +31,9 @@ Task<ExitCode> list(CommandContext context) {
     if (!topology) co_return refused(topology.error());
     Table table({"LINK", "KIND", "FROM", "TO", "TOPICS"});
     boost::json::array rows;
-    for (const Link& link : topology->links) {
+    std::vector<Link> links = topology->links;
+    for (const BackupLink& backup : topology->backups) links.push_back(shown_as_link(backup));
+    for (const Link& link : links) {
         std::string topics;
         for (const Text& pattern : link.topics.include)
             topics += (topics.empty() ? "" : ",") + pattern.value;
@@ -68,7 +71,8 @@ Task<ExitCode> status_once(CommandContext context, const Topology& topology) {
             !context.invocation.has("link") || context.invocation.text("link") == link.name.value;
         if (asked) links.push_back(&link);
     }
-    const auto all = co_await ask_links(pool, std::move(links), *deadline);
+    auto all = co_await ask_links(pool, std::move(links), *deadline);
+    co_await add_backup_links(pool, all, *deadline, context.invocation.text("link"));
     co_await pool.stop();
     if (context.invocation.json()) {
         print_json(link_status_json(all));
@@ -84,8 +88,10 @@ Task<ExitCode> status_once(CommandContext context, const Topology& topology) {
 Task<ExitCode> status(CommandContext context) {
     const auto topology = command_topology(context);
     if (!topology) co_return refused(topology.error());
-    if (context.invocation.has("link")) {
-        const auto link = named_link(*topology, context.invocation.text("link"));
+    const std::string name = context.invocation.text("link");
+    const auto is_named = [&name](const BackupLink& link) { return link.name.value == name; };
+    if (context.invocation.has("link") && std::ranges::none_of(topology->backups, is_named)) {
+        const auto link = named_link(*topology, name);
         if (!link) co_return refused(link.error());
     }
     while (true) {

@@ -8,6 +8,7 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/cluster_report.hpp"
+#include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_status.hpp"
@@ -184,6 +185,7 @@ Task<ExitCode> glance_at_topology(CommandContext context) {
         });
     ask_with_own_pool(questions, context, *topology, [&](ClusterPool& pool) -> Task<void> {
         links = co_await ask_links(pool, asked, *deadline);
+        co_await add_backup_links(pool, links, *deadline);
     });
     co_await questions.join();
     StatusReport report;

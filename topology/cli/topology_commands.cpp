@@ -6,6 +6,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/model/graph.hpp"
@@ -108,7 +109,8 @@ Task<ExitCode> status(CommandContext context) {
     ClusterPool pool = open_pool(context, *topology);
     std::vector<const Link*> asked;
     for (const Link& link : topology->links) asked.push_back(&link);
-    const auto links = co_await ask_links(pool, std::move(asked), *deadline);
+    auto links = co_await ask_links(pool, std::move(asked), *deadline);
+    co_await add_backup_links(pool, links, *deadline);
     LinkNotes notes;
     bool healthy = true;
     for (const LinkStatus& one : links) {

@@ -242,6 +242,22 @@ std::string shipped_automatic_topology() {
     return config::to_yaml(tree);
 }
 
+std::string with_demo_backups(const std::string& shipped) {
+    constexpr std::string_view kBackups = R"(
+stores: [{name: vault}, {name: vault-tokyo}]
+links:
+  - {from: korea, to: vault, kind: backup, topics: ["*"], interval: 1s, keep: 1d, objectives: {rpo: 1m}}
+  - {from: tokyo, to: vault-tokyo, kind: backup, topics: ["*"], interval: 1s, keep: 1d, objectives: {rpo: 1m}}
+)";
+    config::Problems problems("ops/demo/topology.yaml");
+    Node tree = config::parse_yaml(shipped, problems);
+    const Node backups = config::parse_yaml(kBackups, problems);
+    for (const Node& link : backups.find("links")->items)
+        child(tree, "links")->items.push_back(link);
+    set_entry(tree, "stores", *backups.find("stores"));
+    return config::to_yaml(tree);
+}
+
 Result<std::string> complete_topology(
     const std::string& text,
     const std::string& file_name,

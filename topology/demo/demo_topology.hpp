@@ -15,6 +15,8 @@ namespace sealane::topology {
 [[nodiscard]] std::string shipped_topology();
 // The same with a pair that is synchronous and fails over by itself, and with a drill of that pair.
 [[nodiscard]] std::string shipped_automatic_topology();
+// One of those two with a backup of korea and one of tokyo, in folders.
+[[nodiscard]] std::string with_demo_backups(const std::string& shipped);
 
 struct DemoScale {
     // Of each cluster; 0: as the file says. Else the file's one broker is the model of all.

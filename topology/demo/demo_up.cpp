@@ -62,6 +62,7 @@ Status make_topology_file(DemoRun& run) {
     if (!named && access(run.home.topology_file().c_str(), F_OK) == 0) return {};
     std::string text =
         run.options.automatic_failover ? shipped_automatic_topology() : shipped_topology();
+    if (run.options.backup) text = with_demo_backups(text);
     std::string name = "ops/demo/topology.yaml";
     if (run.options.topology_file) {
         name = *run.options.topology_file;
@@ -102,6 +103,12 @@ Status refuse_other_shape(const DemoRun& run) {
             ErrorCode::kBadConfig,
             "the demo in " + run.home.directory() +
                 " has no automatic failover; remove it first: " + purge_command()
+        );
+    if (run.options.backup && run.topology.backups.empty())
+        return fail(
+            ErrorCode::kBadConfig,
+            "the demo in " + run.home.directory() +
+                " has no backup; remove it first: " + purge_command()
         );
     if (!run.options.brokers) return {};
     for (const Cluster& cluster : run.topology.clusters) {

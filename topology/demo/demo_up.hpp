@@ -15,6 +15,7 @@ struct DemoOptions {
     std::optional<std::int32_t> brokers;       // in each cluster
     bool tls_only = false;
     bool automatic_failover = false;  // of the shipped topology's pair
+    bool backup = false;              // adds backup links to the shipped topology
 };
 
 struct DemoRun {

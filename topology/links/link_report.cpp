@@ -11,6 +11,8 @@ namespace sealane::topology {
 std::string lag_text(const LinkStatus& link) {
     // After a failover the two logs grow independently, so their difference is no lag.
     if (link.state == LinkState::kPromoted && link.authority_epoch > 0) return "-";
+    if (link.kind == LinkKind::kBackup && link.lag_ms)
+        return duration_text(std::chrono::milliseconds(*link.lag_ms));
     if (link.lag_is_known) return count_text(link.lag());
     if (!link.last_lag) return "unknown";
     if (link.last_lag_age_ms == 0) return count_text(*link.last_lag) + " (says the mirror)";
@@ -82,7 +84,7 @@ std::string link_status_text(const std::vector<LinkStatus>& links) {
              std::string(name_of(link.state)),
              link.epoch < 0 ? "-" : std::to_string(link.epoch),
              lag_text(link),
-             std::to_string(link.partitions.size()),
+             std::to_string(std::ssize(link.partitions) + link.backup_partitions),
              link.cause}
         );
     }

@@ -60,6 +60,7 @@ struct LinkStatus {
     // How long the oldest record not copied has been there, at most, as the mirror knows it.
     std::optional<std::int64_t> lag_ms;
     std::vector<LinkPartitionStatus> partitions;
+    std::int64_t backup_partitions = 0;  // a backup link reports only their number
     // Who has paused or resumed it last, in words, and when.
     std::string changed_by;
     WallTime changed_at;

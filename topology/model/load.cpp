@@ -28,6 +28,11 @@ Result<Topology> load_topology(const std::string& file) {
             for (Listener& listener : broker.listeners) resolve_sasl(listener.sasl);
     }
     for (Pair& pair : topology.pairs) resolve_sasl(pair.sasl);
+    for (BackupStore& store : topology.stores) {
+        config::StoreAccess& access = store.access;
+        for (std::string* path : {&access.key_file, &access.credentials_file, &access.ca_file})
+            if (!path->empty()) *path = (base / *path).lexically_normal().string();
+    }
     return topology;
 }
 

@@ -2,6 +2,7 @@
 
 #include "common/base/ids.hpp"
 #include "common/config/address_map.hpp"
+#include "common/config/backup_keys.hpp"
 #include "common/config/link_keys.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/yaml.hpp"
@@ -26,6 +27,7 @@ constexpr auto config_names(LinkKind) {
     return std::array{
         config::EnumName{LinkKind::kReplica, "replica"},
         config::EnumName{LinkKind::kAggregate, "aggregate"},
+        config::EnumName{LinkKind::kBackup, "backup"},
     };
 }
 enum class OnIsolation : std::uint8_t { kWrite, kStop };
@@ -528,6 +530,35 @@ Link read_link(ObjectReader& r, const Topology& known) {
     return link;
 }
 
+BackupStore read_backup_store(ObjectReader& r, const Paths& paths) {
+    BackupStore store;
+    read_name(r, store.name);
+    store.access.url = paths.data + "/backups/" + store.name.value;
+    r.optional("url", store.access.url, config::not_empty());
+    config::read_store_access(r, store.access);
+    return store;
+}
+
+BackupLink read_backup_link(ObjectReader& r) {
+    BackupLink link;
+    LinkKind kind = LinkKind::kBackup;
+    r.required("kind", kind);
+    r.required("from", link.from);
+    r.required("to", link.to);
+    link.name = {link.from.value + "->" + link.to.value, r.mark()};
+    if (r.optional("name", link.name)) check_name(r, "name", link.name, ">");
+    read_required_selection(r, "topics", link.topics);
+    if (r.peek("groups") == nullptr) link.groups.include = {{"*", r.mark()}};
+    read_selection(r, "groups", link.groups);
+    r.optional("acls", link.acls);
+    config::read_backup_schedule(r, {"interval", "keep", "full_every"}, link.schedule);
+    r.object("objectives", [&link](ObjectReader& inner) {
+        link.rpo_mark = inner.mark_of("rpo");
+        inner.optional("rpo", link.rpo, config::millis(0));
+    });
+    return link;
+}
+
 // A list with one item for each cluster of a pair. Returns whether `both` was set.
 template <class Item>
 bool take_both(
@@ -679,7 +710,15 @@ void read_parts(ObjectReader& r, Topology& topology) {
     // Links may name pairs, and are listed before the pairs' own links.
     r.each("pairs", [&](ObjectReader& item) { read_pair(item, topology); });
     std::vector<Link> listed;
-    r.each("links", [&](ObjectReader& item) { listed.push_back(read_link(item, topology)); });
+    r.each("links", [&](ObjectReader& item) {
+        if (const Node* kind = item.peek("kind"); kind != nullptr && kind->scalar == "backup")
+            topology.backups.push_back(read_backup_link(item));
+        else
+            listed.push_back(read_link(item, topology));
+    });
+    r.each("stores", [&](ObjectReader& item) {
+        topology.stores.push_back(read_backup_store(item, topology.paths));
+    });
     topology.links.insert(topology.links.begin(), listed.begin(), listed.end());
     r.each("mirrors", [&](ObjectReader& item) { topology.mirrors.push_back(read_mirror(item)); });
     r.each("drills", [&](ObjectReader& item) { topology.drills.push_back(read_drill(item)); });

@@ -64,6 +64,17 @@ const Pair* Topology::find_pair(std::string_view pair) const {
     return find_named(pairs, pair);
 }
 
+const BackupStore* Topology::find_store(std::string_view store) const {
+    for (const BackupStore& one : stores)
+        if (one.name.value == store) return &one;
+    return nullptr;
+}
+const BackupLink* Topology::find_backup(std::string_view store) const {
+    for (const BackupLink& one : backups)
+        if (one.to.value == store) return &one;
+    return nullptr;
+}
+
 std::vector<Link> Topology::flows() const {
     std::vector<Link> flows;
     for (const Link& link : links) {
@@ -170,6 +181,7 @@ std::string_view name_of(ClusterKind kind) {
     return kind == ClusterKind::kSealane ? "sealane" : "kafka";
 }
 std::string_view name_of(LinkKind kind) {
+    if (kind == LinkKind::kBackup) return "backup";
     return kind == LinkKind::kReplica ? "replica" : "aggregate";
 }
 std::string_view name_of(OnGap policy) {

@@ -6,6 +6,7 @@
 
 #include "common/base/loopback.hpp"
 #include "common/base/time.hpp"
+#include "common/config/backup_settings.hpp"
 #include "common/config/scalar.hpp"
 #include "common/config/topic_naming.hpp"
 #include "common/config/topic_policy.hpp"
@@ -144,7 +145,8 @@ struct Crossing {
     Mark mark;
 };
 
-enum class LinkKind : std::uint8_t { kReplica, kAggregate };
+// A link of kind kBackup is a BackupLink, never a Link.
+enum class LinkKind : std::uint8_t { kReplica, kAggregate, kBackup };
 enum class OnGap : std::uint8_t { kStop, kLedger };
 
 struct Objectives {
@@ -207,6 +209,25 @@ struct Link {
     [[nodiscard]] std::vector<Link> per_target() const;
     // As in Topology::meetings().
     [[nodiscard]] Link call_of_witness(const Text& end) const;
+};
+
+// A folder or an S3 bucket that holds one backup.
+struct BackupStore {
+    Text name;
+    config::StoreAccess access;
+};
+
+// The first mirror of the cluster's domain runs it.
+struct BackupLink {
+    Text name;  // "cluster->store" when the file names none
+    Text from;
+    Text to;
+    Selection topics;
+    Selection groups;
+    bool acls = true;
+    config::BackupSchedule schedule;
+    std::optional<Duration> rpo;
+    Mark rpo_mark;
 };
 
 // Two clusters that show themselves to clients as one. Its two replica links are among the
@@ -283,6 +304,8 @@ struct Topology {
     std::vector<Pair> pairs;
     std::vector<MirrorProcess> mirrors;
     std::vector<Drill> drills;
+    std::vector<BackupStore> stores;
+    std::vector<BackupLink> backups;
 
     // Null when there is none of that name.
     [[nodiscard]] const Domain* find_domain(std::string_view domain) const;
@@ -291,6 +314,9 @@ struct Topology {
     [[nodiscard]] Cluster* find_cluster(std::string_view cluster);
     [[nodiscard]] const Link* find_link(std::string_view link) const;
     [[nodiscard]] const Pair* find_pair(std::string_view pair) const;
+    [[nodiscard]] const BackupStore* find_store(std::string_view store) const;
+    // The link that writes to a store.
+    [[nodiscard]] const BackupLink* find_backup(std::string_view store) const;
     // Every link once for each of its sources and targets, as its `from` and `to`.
     [[nodiscard]] std::vector<Link> flows() const;
     // Whose mirrors meet, the one of `to` calling that of `from`: the flows, and each link with a

@@ -66,6 +66,16 @@ Topology on_hosts(Topology topology) {
             move_sasl_files(
                 pair.sasl, folder_of(pair.client_domain->value) + "/pair-" + pair.name.value
             );
+    for (BackupStore& store : topology.stores) {
+        const BackupLink* const link = topology.find_backup(store.name.value);
+        if (link == nullptr) continue;
+        const std::string stem = folder_of(std::string(topology.domain_of(link->from.value))) +
+                                 "/store-" + store.name.value;
+        config::StoreAccess& access = store.access;
+        if (!access.key_file.empty()) access.key_file = stem + ".key";
+        if (!access.credentials_file.empty()) access.credentials_file = stem + ".credentials";
+        if (!access.ca_file.empty()) access.ca_file = stem + ".ca";
+    }
     fit_to_pods(topology);
     return topology;
 }
@@ -76,6 +86,15 @@ std::vector<CopiedFile> keys_of(const IdentityFiles& here, const IdentityFiles& 
         {{here.certificate}, there.certificate, false},
         {{here.key}, there.key, true}
     };
+}
+
+void add_store_files(
+    const config::StoreAccess& here, const config::StoreAccess& there, std::vector<CopiedFile>& keys
+) {
+    if (!here.key_file.empty()) keys.push_back({{here.key_file}, there.key_file, true});
+    if (!here.credentials_file.empty())
+        keys.push_back({{here.credentials_file}, there.credentials_file, true});
+    if (!here.ca_file.empty()) keys.push_back({{here.ca_file}, there.ca_file, false});
 }
 
 // What the mirror of a domain shows to the clusters there.
@@ -111,6 +130,10 @@ std::vector<CopiedFile> mirror_keys(
              peer_authority_file(there, peer),
              false}
         );
+    for (const BackupLink& link : topology.backups)
+        if (const BackupStore* store = topology.find_store(link.to.value);
+            store != nullptr && topology.domain_of(link.from.value) == name)
+            add_store_files(store->access, hosts.find_store(link.to.value)->access, keys);
     std::ranges::sort(keys);
     const auto repeated = std::ranges::unique(keys);
     keys.erase(repeated.begin(), repeated.end());

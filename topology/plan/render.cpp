@@ -449,9 +449,38 @@ std::string peers_block(
     return out.empty() ? out : "peers:\n" + out;
 }
 
+std::string store_block(const config::StoreAccess& access, const RenderOptions& options) {
+    const auto line = [](const std::string& key, const std::string& value) {
+        return value.empty() ? "" : "      " + key + ": " + yaml_quote(value) + "\n";
+    };
+    const auto file = [&options](const std::string& path) {
+        return path.empty() ? path : resolved(path, options);
+    };
+    const std::string key = line("key", access.key_file.empty() ? "none" : file(access.key_file));
+    if (!access.is_s3()) return line("url", file(access.url)) + key;
+    return line("url", access.url) + key + line("endpoint", access.endpoint) +
+           line("region", access.region) + line("addressing", access.addressing) +
+           line("ca", file(access.ca_file)) + line("credentials", file(access.credentials_file));
+}
+
+std::string backup_block(
+    const BackupLink& link, const BackupStore& store, const RenderOptions& options
+) {
+    std::string out = "  - link: " + yaml_quote(link.name.value) + "\n";
+    out += "    cluster: " + yaml_quote(link.from.value) + "\n";
+    out += "    store:\n" + store_block(store.access, options);
+    out += "    topics: " + selection(link.topics.include, link.topics.exclude);
+    out += "    groups: " + selection(link.groups.include, link.groups.exclude);
+    if (link.acls) out += "    acls: true\n";
+    out += "    interval.ms: " + std::to_string(to_ms(link.schedule.interval)) + "\n";
+    out += "    keep.ms: " + std::to_string(to_ms(link.schedule.keep)) + "\n";
+    return out + "    full.every.ms: " + std::to_string(to_ms(link.schedule.full_every)) + "\n";
+}
+
 struct Halves {
     std::vector<const Cluster*> clusters;  // in file order
     std::string blocks;
+    std::string backups;
 };
 
 Result<Halves> halves_of(
@@ -485,6 +514,10 @@ Result<Halves> halves_of(
         if (link.witness && take_if_here(*link.witness))
             halves.blocks += witness_block(topology, link, options);
     }
+    for (const BackupLink& link : topology.backups)
+        if (const BackupStore* store = topology.find_store(link.to.value);
+            store != nullptr && take_if_here(link.from))
+            halves.backups += backup_block(link, *store, options);
     return halves;
 }
 
@@ -581,7 +614,11 @@ Result<std::string> render_mirror(
         SEALANE_TRY(const std::string block, cluster_block(*owner, *cluster, options));
         out += block;
     }
-    return out + peers_block(topology, *owner, options) + "halves:\n" + halves.blocks;
+    out += peers_block(topology, *owner, options);
+    if (!halves.blocks.empty()) out += "halves:\n" + halves.blocks;
+    // A store has one writer.
+    if (!halves.backups.empty() && index == 0) out += "backups:\n" + halves.backups;
+    return out;
 }
 
 // '+' is no letter of names, so the second mirror's name is no other domain's.
@@ -600,7 +637,10 @@ std::vector<std::string> mirror_domains(const Topology& topology) {
             return topology.domain_of(link.from.value) == domain.name.value ||
                    topology.domain_of(link.to.value) == domain.name.value;
         });
-        if (touched) domains.push_back(domain.name.value);
+        const bool backs_up = std::ranges::any_of(topology.backups, [&](const BackupLink& link) {
+            return topology.domain_of(link.from.value) == domain.name.value;
+        });
+        if (touched || backs_up) domains.push_back(domain.name.value);
     }
     return domains;
 }

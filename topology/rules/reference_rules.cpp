@@ -98,6 +98,13 @@ void judge_unknown_names(Judgement& judgement) {
     for (const Drill& drill : topology.drills) {
         links.check(judgement, "drill " + drill.name.value, drill.link);
     }
+    const Known stores{"store", names_of(topology.stores)};
+    for (const BackupLink& link : topology.backups) {
+        // A pair has a finding of its own.
+        if (topology.find_pair(link.from.value) == nullptr)
+            clusters.check(judgement, "link " + link.name.value, link.from);
+        stores.check(judgement, "link " + link.name.value, link.to);
+    }
 }
 
 void judge_repeated_names(Judgement& judgement) {
@@ -105,7 +112,10 @@ void judge_repeated_names(Judgement& judgement) {
     check_unique(judgement, "domain", topology.domains);
     check_unique(judgement, "datacenter", topology.datacenters);
     check_unique(judgement, "cluster", topology.clusters);
-    check_unique(judgement, "link", topology.links);
+    Unique links(judgement, "link");
+    for (const Link& link : topology.links) links.add(link.name.value, link.name.mark);
+    for (const BackupLink& link : topology.backups) links.add(link.name.value, link.name.mark);
+    check_unique(judgement, "store", topology.stores);
     check_unique(judgement, "pair", topology.pairs);
     check_unique(judgement, "drill", topology.drills);
     for (const MirrorProcess& mirror : topology.mirrors) {
@@ -148,6 +158,8 @@ void judge_unused_parts(Judgement& judgement) {
         mirrored.insert(topology.domain_of(link.from.value));
         mirrored.insert(topology.domain_of(link.to.value));
     }
+    for (const BackupLink& link : topology.backups)
+        mirrored.insert(topology.domain_of(link.from.value));
     for (const Domain& domain : topology.domains) {
         if (domains.contains(domain.name.value)) continue;
         judgement.find(

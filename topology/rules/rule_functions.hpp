@@ -72,6 +72,10 @@ void judge_meeting_points(Judgement& judgement);
 void judge_nameless_brokers(Judgement& judgement);
 void judge_racks(Judgement& judgement);
 
+// backup_rules.cpp
+void judge_impossible_backups(Judgement& judgement);
+void judge_weak_backups(Judgement& judgement);
+
 // objective_rules.cpp
 void judge_impossible_objectives(Judgement& judgement);
 void judge_empty_objectives(Judgement& judgement);

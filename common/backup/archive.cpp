@@ -1,0 +1,240 @@
+#include "common/backup/archive.hpp"
+
+#include "common/base/mutants.hpp"
+#include "common/base/text.hpp"
+#include "common/base/words.hpp"
+#include "common/config/scalar.hpp"
+#include "common/identity/secret_file.hpp"
+#include "common/runtime/at_once.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+namespace sealane::backup {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::size_t kObjectsAtOnce = 32;
+// How far a summary looks back for a readable manifest.
+constexpr int kUnreadableManifestsSkipped = 16;
+
+// Calls `body` for 0 to count - 1, several at a time.
+Task<void> for_each_index(
+    runtime::World& world, std::size_t count, std::function<Task<void>(std::size_t)> body
+) {
+    std::vector<std::size_t> indexes(count);
+    std::iota(indexes.begin(), indexes.end(), 0);
+    return runtime::for_each_at_once(world, std::move(indexes), std::move(body), kObjectsAtOnce);
+}
+
+Result<Section> open_section(
+    const BufferSlice& bytes, const SectionEntry& entry, const BackupKeys& keys
+) {
+    const std::string place = section_place(entry);
+    if (envelope_digest(bytes) != entry.digest)
+        return fail(ErrorCode::kCorrupt, place + " is damaged: it is not what its manifest names");
+    SEALANE_TRY(const BufferSlice content, open_envelope(bytes, place, keys));
+    auto section = kafka::decode<Section>(content, 0);
+    const auto agrees = [](const LogRun& run, const RunExtent& extent) {
+        return run.log == extent.log && run.from == extent.from &&
+               std::ssize(run.batches.view()) == extent.bytes;
+    };
+    if (!section || !std::ranges::equal(section->runs, entry.runs, agrees))
+        return fail(ErrorCode::kCorrupt, place + " does not hold the runs that its manifest lists");
+    return section;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Archive>> Archive::open(
+    runtime::World& world, const store::StoreAccess& access, Duration retry_for
+) {
+    BackupKeys keys;
+    if (!access.key.empty() || !access.key_file.empty()) {
+        auto parsed =
+            (access.key.empty()
+                 ? identity::read_small_file(access.key_file, identity::FileSecrecy::kSecret)
+                 : Result<std::string>(access.key));
+        if (!parsed) return fail(ErrorCode::kBadConfig, "the key file: " + parsed.error().detail());
+        auto read = parse_backup_keys(*parsed);
+        if (!read) return fail(read.error().in("the key file " + access.key_file));
+        keys = *std::move(read);
+    }
+    SEALANE_TRY(auto opened, store::open_store(world, access, retry_for));
+    return std::make_unique<Archive>(world, std::move(opened), std::move(keys));
+}
+
+Task<Result<std::vector<Generation>>> Archive::generations() {
+    SEALANE_CO_TRY(const auto objects, co_await store_->list("log/"));
+    std::vector<Generation> all;
+    for (const store::StoredObject& object : objects) {
+        const std::vector<std::string> parts = words_of(object.key, '/');
+        if (object.is_delete_marker || parts.size() != 3) continue;
+        const std::int64_t generation = config::parse_int(parts[1]).value_or(-1);
+        const std::int64_t number = config::parse_int(parts[2]).value_or(-1);
+        const bool is_manifest = generation >= 0 && number >= 0 && parts[1].size() == 8 &&
+                                 parts[2].size() == 12 &&
+                                 manifest_key(generation, number) == object.key;
+        if (!is_manifest) continue;
+        if (all.empty() || all.back().number != generation) all.emplace_back().number = generation;
+        all.back().versions.emplace(number, object.version);
+    }
+    for (Generation& generation : all) SEALANE_CO_CHECK(co_await summarize(generation));
+    co_return all;
+}
+
+Task<Status> Archive::summarize(Generation& generation) {
+    auto at = generation.versions.rbegin();
+    for (int i = 0; i < kUnreadableManifestsSkipped && at != generation.versions.rend();
+         ++i, ++at) {
+        const auto bytes = co_await fetch_manifest(generation, at->first);
+        if (!bytes && bytes.error().code() != ErrorCode::kCorrupt) co_return fail(bytes.error());
+        const auto manifest =
+            bytes ? open_manifest(*bytes, manifest_key(generation.number, at->first))
+                  : fail(bytes.error());
+        if (!manifest) {
+            if (!generation.problem) generation.problem = manifest.error();
+            continue;
+        }
+        generation.source_cluster_id = manifest->source_cluster_id;
+        generation.began = WallTime{manifest->began_ms};
+        generation.first_point = WallTime{manifest->first_point_ms};
+        generation.last_point = WallTime{manifest->last_point_ms};
+        break;
+    }
+    co_return Status{};
+}
+
+Task<Result<BufferSlice>> Archive::fetch_manifest(
+    const Generation& generation, std::int64_t number
+) {
+    const std::string key = manifest_key(generation.number, number);
+    if (const auto version = generation.versions.find(number);
+        version != generation.versions.end()) {
+        auto bytes = co_await store_->read({key, version->second}, std::nullopt);
+        if (bytes || bytes.error().code() != ErrorCode::kNotFound) co_return bytes;
+    }
+    co_return fail(ErrorCode::kCorrupt, key + " is missing");
+}
+
+Result<Manifest> Archive::open_manifest(const BufferSlice& bytes, const std::string& key) const {
+    SEALANE_TRY(const BufferSlice content, open_envelope(bytes, key, keys_));
+    auto manifest = kafka::decode<Manifest>(content, 0);
+    if (manifest) return manifest;
+    return fail(ErrorCode::kCorrupt, key + " is damaged: " + manifest.error().detail());
+}
+
+Task<Status> Archive::walk(const Generation& generation, std::int64_t first, Visitor visit) {
+    std::optional<BufferSlice> previous;
+    std::int64_t last_point_ms = -1;
+    for (std::int64_t number = first; number <= generation.last_manifest();) {
+        const auto left = static_cast<std::size_t>(generation.last_manifest() + 1 - number);
+        std::vector<Result<BufferSlice>> window(std::min(left, kObjectsAtOnce));
+        co_await for_each_index(world_, window.size(), [&](std::size_t i) -> Task<void> {
+            window[i] = co_await fetch_manifest(generation, number + static_cast<std::int64_t>(i));
+        });
+        for (const Result<BufferSlice>& bytes : window) {
+            if (!bytes) co_return fail(bytes.error());
+            const std::string key = manifest_key(generation.number, number);
+            SEALANE_CO_TRY(Manifest manifest, open_manifest(*bytes, key));
+            if ((previous && manifest.previous != *previous) ||
+                manifest.last_point_ms < last_point_ms)
+                co_return fail(
+                    ErrorCode::kCorrupt, key + " does not continue the manifest before it"
+                );
+            previous = envelope_digest(*bytes);
+            last_point_ms = manifest.last_point_ms;
+            const ChainedManifest chained{number++, *previous, std::move(manifest)};
+            SEALANE_CO_TRY(const bool continues, co_await visit(chained));
+            if (!continues) co_return Status{};
+        }
+    }
+    co_return Status{};
+}
+
+Task<Result<Section>> Archive::read_version(const SectionEntry& entry, std::string version) {
+    if (entry.position < 0 || entry.size <= 0 || !entry.pack.starts_with("data/") ||
+        entry.pack.contains(".."))
+        co_return fail(ErrorCode::kCorrupt, "a manifest names the section " + section_place(entry));
+    const store::ByteRange range{
+        static_cast<std::uint64_t>(entry.position), static_cast<std::uint64_t>(entry.size)
+    };
+    const auto bytes = co_await store_->read({entry.pack, std::move(version)}, range);
+    if (!bytes && bytes.error().code() == ErrorCode::kNotFound)
+        co_return fail(ErrorCode::kCorrupt, entry.pack + " is missing");
+    if (!bytes) co_return fail(bytes.error());
+    Result<Section> section;
+    co_await store::run_on_spare_shard(world_, 16 * bytes->size(), [&] {
+        section = open_section(*bytes, entry, keys_);
+    });
+    co_return section;
+}
+
+Task<Result<Section>> Archive::read_section(SectionEntry entry) {
+    // The digest proves the content, so the current version will do as long as it matches.
+    auto section = co_await read_version(entry, "");
+    if (section || section.error().code() != ErrorCode::kCorrupt) co_return section;
+    SEALANE_CO_TRY(const auto versions, co_await store_->list(entry.pack));
+    for (const store::StoredObject& object : versions)
+        if (object.key == entry.pack && !object.is_delete_marker && !object.version.empty())
+            co_return co_await read_version(entry, object.version);
+    co_return section;
+}
+
+Task<std::vector<Result<Section>>> Archive::read_sections(std::vector<SectionEntry> entries) {
+    std::vector<Result<Section>> sections(entries.size());
+    co_await for_each_index(world_, entries.size(), [&](std::size_t i) -> Task<void> {
+        sections[i] = co_await read_section(entries[i]);
+    });
+    co_return sections;
+}
+
+Task<Result<std::uint64_t>> Archive::remove(std::int64_t generation) {
+    const std::string first = manifest_key(generation, 0);
+    SEALANE_CO_TRY(
+        const auto manifests, co_await store_->list(first.substr(0, first.rfind('/') + 1))
+    );
+    SEALANE_CO_TRY(const auto packs, co_await store_->list(packs_prefix(generation)));
+    // Without its first manifest the generation counts as expired. Its last one goes last, so that
+    // an interrupted expiry finds the generation again.
+    std::array<std::vector<store::StoredObject>, 3> steps{{{}, packs, {}}};
+    for (const store::StoredObject& object : manifests)
+        steps.at(object.key == manifests.back().key ? 2
+                 : object.key == first              ? 0
+                                                    : 1)
+            .push_back(object);
+    std::uint64_t bytes = 0;
+    Status removed;
+    for (const std::vector<store::StoredObject>& objects : steps) {
+        co_await for_each_index(world_, objects.size(), [&](std::size_t i) -> Task<void> {
+            if (!removed) co_return;
+            const Status one = co_await store_->remove(objects[i]);
+            if (!one) removed = one;
+            bytes += objects[i].size;
+        });
+        SEALANE_CO_CHECK(removed);
+    }
+    co_return bytes;
+}
+
+std::vector<std::int64_t> expired_generations(
+    const std::vector<Generation>& all, WallTime now, Duration keep
+) {
+    WallTime newest;
+    for (const Generation& generation : all) newest = std::max(newest, generation.last_point);
+    const WallTime oldest_kept{std::min(now, newest).ms - to_ms(keep)};
+    // The last intact generation that has a point at or before that time makes all earlier ones
+    // unnecessary.
+    std::size_t first_needed = 0;
+    for (std::size_t i = 0; i < all.size(); ++i)
+        if (all[i].is_intact() && all[i].has_points() &&
+            (all[i].first_point <= oldest_kept || SEALANE_MUTANT("backup-expires-early")))
+            first_needed = i;
+    std::vector<std::int64_t> expired;
+    for (std::size_t i = 0; i < first_needed; ++i) expired.push_back(all[i].number);
+    return expired;
+}
+
+}  // namespace sealane::backup

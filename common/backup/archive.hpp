@@ -1,0 +1,96 @@
+#pragma once
+// Archive: a backup in its store. It consists of generations. Each begins with a full copy of the
+// source, has one chain of manifests, and needs no object of another generation.
+//
+// Every read checks digests. It takes the oldest version of an object, because a bucket with Object
+// Lock still accepts delete markers and newer versions.
+
+#include "common/backup/envelope.hpp"
+#include "common/backup/restore_point.hpp"
+#include "common/store/store.hpp"
+
+#include <functional>
+#include <map>
+#include <memory>
+
+namespace sealane::backup {
+
+struct Generation {
+    std::int64_t number = 0;
+    std::map<std::int64_t, std::string> versions;  // of its manifests, by their numbers
+    // As its last readable manifest says. Empty or -1 if it has none.
+    std::string source_cluster_id;
+    WallTime began;
+    WallTime first_point;
+    WallTime last_point;
+    std::optional<Error> problem;  // why its last manifest cannot be read
+
+    [[nodiscard]] std::int64_t last_manifest() const { return versions.rbegin()->first; }
+    [[nodiscard]] bool has_points() const { return first_point.ms >= 0; }
+    // Expiry deletes the first manifest first, by a lifecycle rule as well.
+    [[nodiscard]] bool has_beginning() const { return versions.contains(0); }
+    [[nodiscard]] bool is_intact() const {
+        return !problem && std::ssize(versions) == last_manifest() + 1;
+    }
+};
+
+struct ChainedManifest {
+    std::int64_t number = 0;
+    BufferSlice digest;
+    Manifest manifest;
+};
+
+class Archive {
+ public:
+    // Reads the key file, and does no other I/O.
+    [[nodiscard]] static Result<std::unique_ptr<Archive>> open(
+        runtime::World& world, const store::StoreAccess& access, Duration retry_for
+    );
+    Archive(runtime::World& world, std::unique_ptr<store::Store> store, BackupKeys keys)
+        : world_(world), store_(std::move(store)), keys_(std::move(keys)) {}
+
+    [[nodiscard]] runtime::World& world() { return world_; }
+    [[nodiscard]] store::Store& store() { return *store_; }
+    [[nodiscard]] const BackupKeys& keys() const { return keys_; }
+
+    // The oldest first.
+    [[nodiscard]] runtime::Task<Result<std::vector<Generation>>> generations();
+    // Returns whether to continue.
+    using Visitor = std::function<runtime::Task<Result<bool>>(const ChainedManifest&)>;
+    // Visits the manifests from number `first` on. kCorrupt names one that is missing, damaged or
+    // not part of the chain; all before it have been visited.
+    [[nodiscard]] runtime::Task<Status> walk(
+        const Generation& generation, std::int64_t first, Visitor visit
+    );
+    // Its runs are as the entry lists them. kCorrupt names a missing or damaged pack.
+    [[nodiscard]] runtime::Task<Result<Section>> read_section(SectionEntry entry);
+    // Reads them at once, and returns them in order.
+    [[nodiscard]] runtime::Task<std::vector<Result<Section>>> read_sections(
+        std::vector<SectionEntry> entries
+    );
+    // Deletes every version of a generation's objects, and returns their size in bytes.
+    [[nodiscard]] runtime::Task<Result<std::uint64_t>> remove(std::int64_t generation);
+
+ private:
+    [[nodiscard]] runtime::Task<Result<BufferSlice>> fetch_manifest(
+        const Generation& generation, std::int64_t number
+    );
+    [[nodiscard]] Result<Manifest> open_manifest(const BufferSlice& bytes, const std::string& key)
+        const;
+    [[nodiscard]] runtime::Task<Status> summarize(Generation& generation);
+    [[nodiscard]] runtime::Task<Result<Section>> read_version(
+        const SectionEntry& entry, std::string version
+    );
+
+    runtime::World& world_;
+    std::unique_ptr<store::Store> store_;
+    BackupKeys keys_;
+};
+
+// The generations that no restore to a time in the last `keep` needs. That period ends at the
+// newest point if that is earlier than `now`, so a stopped backup or a fast clock loses nothing.
+[[nodiscard]] std::vector<std::int64_t> expired_generations(
+    const std::vector<Generation>& all, WallTime now, Duration keep
+);
+
+}  // namespace sealane::backup

@@ -1,0 +1,70 @@
+#pragma once
+// What a backup holds: the restore point for a time, the history of its topics, and whether all of
+// it can be read.
+
+#include "common/backup/archive.hpp"
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace sealane::backup {
+
+// Long operations call it now and then with the bytes of records read so far. An error stops them.
+using ByteProgress = std::function<Status(std::int64_t bytes)>;
+
+struct FoundPoint {
+    Generation generation;
+    std::int64_t manifest = -1;  // the number of the one that has the point
+    RestorePoint point;
+    // The bytes stored for each log up to that manifest, including those below its start.
+    std::map<Uuid, std::int64_t> log_bytes;
+    // For each topic that the generation had earlier, the last point that has it.
+    std::map<std::string, WallTime> last_seen;
+};
+// The last point at or before `time`, or without a time the newest one. If damage could hide a
+// later one, it fails and names the last intact point. kNotFound: there is no such point.
+[[nodiscard]] runtime::Task<Result<FoundPoint>> find_point(
+    Archive& archive, std::optional<WallTime> time
+);
+
+// A change between two consecutive points that an operator may want to undo.
+struct TopicEvent {
+    WallTime before;  // the last point without the change
+    WallTime after;
+    std::string topic;
+    std::string change;  // "deleted", "retention.ms: 604800000 -> 1000", ...
+};
+struct GenerationReport {
+    Generation generation;
+    std::int64_t points = 0;
+    std::int64_t stored_bytes = 0;  // of its packs
+    bool is_expired = false;        // its oldest objects are deleted, and it serves no restore
+    std::vector<Error> problems;
+};
+struct ArchiveReport {
+    std::vector<GenerationReport> generations;
+    std::vector<TopicEvent> events;
+    std::vector<WallTime> points;
+    RestorePoint newest;
+};
+// Reads all manifests. With `progress` it also reads all records, and checks that every point has
+// all of its records. Damage is reported in the result. kNotFound: the store has no backup.
+[[nodiscard]] runtime::Task<Result<ArchiveReport>> inspect_archive(
+    Archive& archive, ByteProgress progress = nullptr
+);
+
+// Collects sections until they are worth reading together, with bounded memory.
+class SectionWindow {
+ public:
+    // Returns whether the window is full.
+    [[nodiscard]] bool add(const SectionEntry& entry);
+    [[nodiscard]] std::vector<SectionEntry> take();
+
+ private:
+    std::vector<SectionEntry> entries_;
+    std::int64_t bytes_ = 0;
+};
+
+}  // namespace sealane::backup

@@ -1,0 +1,94 @@
+#include "common/backup/restore_point.hpp"
+
+#include "common/base/text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+#include <iterator>
+
+namespace sealane::backup {
+namespace {
+
+template <class Item>
+void compare_by_name(
+    const std::map<std::string, Item>& before,
+    const std::map<std::string, Item>& now,
+    std::vector<Item>& changed,
+    std::vector<std::string>& removed
+) {
+    for (const auto& [name, item] : now) {
+        const auto old = before.find(name);
+        if (old == before.end() || old->second != item) changed.push_back(item);
+    }
+    for (const auto& [name, item] : before)
+        if (!now.contains(name)) removed.push_back(name);
+}
+
+}  // namespace
+
+void RestorePoint::advance(const Manifest& manifest) {
+    if (!manifest.has_point) return;
+    const PointChanges& changes = manifest.point;
+    if (changes.is_whole) *this = {};
+    time = WallTime{manifest.last_point_ms};
+    for (const std::string& name : changes.removed_topics) topics.erase(name);
+    for (const std::string& name : changes.removed_groups) groups.erase(name);
+    for (const SavedAcl& acl : changes.removed_acls) acls.erase(acl);
+    for (const SavedTopic& topic : changes.topics) topics[topic.name] = topic;
+    for (const SavedGroup& group : changes.groups) groups[group.name] = group;
+    acls.insert(changes.acls.begin(), changes.acls.end());
+}
+
+PointChanges RestorePoint::changes_since(const RestorePoint* before) const {
+    const RestorePoint empty;
+    const RestorePoint& old = before == nullptr ? empty : *before;
+    PointChanges changes;
+    changes.is_whole = before == nullptr;
+    compare_by_name(old.topics, topics, changes.topics, changes.removed_topics);
+    compare_by_name(old.groups, groups, changes.groups, changes.removed_groups);
+    std::ranges::set_difference(acls, old.acls, std::back_inserter(changes.acls));
+    std::ranges::set_difference(old.acls, acls, std::back_inserter(changes.removed_acls));
+    return changes;
+}
+
+SavedAcl saved_acl_of(const identity::AclEntry& entry) {
+    return {
+        static_cast<std::int8_t>(entry.resource_type),
+        entry.resource_name,
+        static_cast<std::int8_t>(entry.pattern_type),
+        entry.principal,
+        entry.host,
+        static_cast<std::int8_t>(entry.operation),
+        static_cast<std::int8_t>(entry.permission)
+    };
+}
+
+identity::AclEntry acl_entry_of(const SavedAcl& saved) {
+    return {
+        static_cast<identity::ResourceType>(saved.resource_type),
+        saved.resource_name,
+        static_cast<identity::PatternType>(saved.pattern_type),
+        saved.principal,
+        saved.host,
+        static_cast<identity::AclOperation>(saved.operation),
+        static_cast<identity::AclPermission>(saved.permission)
+    };
+}
+
+std::string saved_setting(const SavedTopic& topic, std::string_view name) {
+    const auto found = std::ranges::find(topic.settings, name, &SavedSetting::name);
+    return found == topic.settings.end() ? std::string() : found->value;
+}
+
+std::string point_time_text(WallTime time) {
+    const std::time_t seconds = time.ms / 1000;
+    std::tm parts{};
+    gmtime_r(&seconds, &parts);
+    std::array<char, 40> text{};
+    const std::size_t size = std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%S.", &parts);
+    const std::string millis = std::to_string(2000 + time.ms % 1000).substr(1);
+    return concat(std::string_view(text.data(), size), millis, "Z");
+}
+
+}  // namespace sealane::backup

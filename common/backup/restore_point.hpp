@@ -1,0 +1,34 @@
+#pragma once
+// RestorePoint: a cluster's topics, group offsets and ACLs at one moment, at which every
+// transaction was either committed everywhere or nowhere.
+
+#include "common/backup/manifest.hpp"
+#include "common/base/time.hpp"
+#include "common/identity/acl.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+
+namespace sealane::backup {
+
+struct RestorePoint {
+    WallTime time;
+    std::map<std::string, SavedTopic> topics;
+    std::map<std::string, SavedGroup> groups;
+    std::set<SavedAcl> acls;
+
+    // Moves on to the manifest's point, if it has one.
+    void advance(const Manifest& manifest);
+    // The changes that lead here from `before`, or from an empty point if that is null.
+    [[nodiscard]] PointChanges changes_since(const RestorePoint* before) const;
+};
+
+[[nodiscard]] SavedAcl saved_acl_of(const identity::AclEntry& entry);
+[[nodiscard]] identity::AclEntry acl_entry_of(const SavedAcl& saved);
+// Empty if the setting was not saved.
+[[nodiscard]] std::string saved_setting(const SavedTopic& topic, std::string_view name);
+// "2027-03-01T09:59:00.250Z", as --time takes it.
+[[nodiscard]] std::string point_time_text(WallTime time);
+
+}  // namespace sealane::backup

@@ -1,0 +1,68 @@
+#pragma once
+// Store: objects under keys, in a folder or an S3 bucket. An object is created whole and is never
+// replaced.
+
+#include "common/config/backup_settings.hpp"
+#include "common/runtime/world.hpp"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace sealane::store {
+
+using config::StoreAccess;
+
+// One version of an object.
+struct StoredObject {
+    std::string key;
+    std::string version = {};  // empty: the current one
+    std::uint64_t size = 0;
+    bool is_delete_marker = false;
+    friend bool operator==(const StoredObject&, const StoredObject&) = default;
+};
+
+struct ByteRange {
+    std::uint64_t first = 0;
+    std::uint64_t count = 0;  // above 0
+};
+
+// A read of more fails with kOutOfBounds.
+inline constexpr std::uint64_t kLargestObjectRead = 512ULL << 20U;
+
+class Store {
+ public:
+    virtual ~Store() = default;
+    // The object is durable when this succeeds. A call may be repeated with the same bytes.
+    // kAlreadyExists: the key holds other bytes. After any other error the object may yet appear.
+    [[nodiscard]] virtual runtime::Task<Status> create(std::string key, BufferSlice bytes) = 0;
+    // Returns fewer bytes than asked for if the object is shorter. kNotFound: there is no such
+    // object.
+    [[nodiscard]] virtual runtime::Task<Result<BufferSlice>> read(
+        StoredObject object, std::optional<ByteRange> range
+    ) = 0;
+    // All versions of all objects whose keys begin with `prefix`, by key, the oldest version first.
+    [[nodiscard]] virtual runtime::Task<Result<std::vector<StoredObject>>> list(std::string prefix
+    ) = 0;
+    // Succeeds if the object is absent.
+    [[nodiscard]] virtual runtime::Task<Status> remove(StoredObject object) = 0;
+    // Calls that wait for the network end with kStopped.
+    virtual void stop() {}
+};
+
+// Does no I/O. A transient error is retried for `retry_for`. kBadConfig says what is wrong with
+// `access`.
+[[nodiscard]] Result<std::unique_ptr<Store>> open_store(
+    runtime::World& world, const StoreAccess& access, Duration retry_for
+);
+// kUnsupported: the store lets one writer replace another's object, so it cannot fence.
+[[nodiscard]] runtime::Task<Status> probe_conditional_writes(runtime::World& world, Store& store);
+
+// Runs `work`, which costs as much as copying `bytes`, on another shard if the owner is busy.
+[[nodiscard]] runtime::Task<void> run_on_spare_shard(
+    runtime::World& world, std::size_t bytes, std::function<void()> work
+);
+
+}  // namespace sealane::store

@@ -1,0 +1,59 @@
+#pragma once
+// What the parts of a backup link share.
+
+#include "common/backup/archive.hpp"
+#include "mirror/backup/source_survey.hpp"
+#include "mirror/ledger/gap_ledger.hpp"
+
+#include <optional>
+
+namespace sealane::mirror {
+
+// An error that lasts until the next success.
+struct LastingError {
+    std::optional<Error> error;
+    Instant since;
+
+    template <class T>
+    void note(const Result<T>& result, Instant now) {
+        if (result) return error.reset();
+        if (result.error().is_stopped()) return;
+        if (!error) since = now;
+        error = result.error();
+    }
+};
+
+struct BackupContext {
+    runtime::World& world;
+    const BackupConfig& config;
+    client::ClusterClient& cluster;
+    GapLedger& ledger;
+    BackupSource source;
+    std::unique_ptr<backup::Archive> archive = nullptr;
+    LastingError source_error = {};
+    LastingError store_error = {};
+    std::int64_t gaps = 0;
+    std::int64_t stored_records = 0;
+    std::int64_t stored_bytes = 0;
+
+    // Repeats until the object is stored. It fails only with kAlreadyExists or kStopped.
+    [[nodiscard]] runtime::Task<Status> put(
+        runtime::TaskGroup& tasks, std::string key, BufferSlice bytes
+    ) {
+        while (true) {
+            Status created = co_await archive->store().create(key, bytes);
+            if (!created && created.error().code() == ErrorCode::kAlreadyExists) co_return created;
+            if (!created && !store_error.error && !tasks.stopping())
+                world.log("mirror.backup")
+                    .warning(
+                        "cannot write to the store",
+                        {{"link", config.link}, {"error", created.error()}}
+                    );
+            store_error.note(created, world.now());
+            if (created) co_return created;
+            if (!co_await tasks.sleep(1s)) co_return fail(Error::stopped());
+        }
+    }
+};
+
+}  // namespace sealane::mirror

@@ -1,0 +1,376 @@
+#include "mirror/backup/backup_link.hpp"
+
+#include "common/base/text.hpp"
+#include "mirror/backup/generation_writer.hpp"
+#include "mirror/source/source_hold.hpp"
+
+#include <algorithm>
+#include <deque>
+#include <utility>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+// Short, so that the status names an error soon. The link itself retries for ever.
+constexpr Duration kStoreRetriesFor = 3s;
+constexpr Duration kBackupReopenAfter = 2s;
+
+HalfContext named_after(HalfContext process, const std::string& link) {
+    process.half.link = link;
+    return process;
+}
+
+bool means_unreachable(ErrorCode code) {
+    return code == ErrorCode::kConnectionRefused || code == ErrorCode::kConnectionReset ||
+           code == ErrorCode::kDeadlineExceeded || code == ErrorCode::kEndOfStream ||
+           code == ErrorCode::kNetworkException || code == ErrorCode::kRequestTimedOut;
+}
+
+}  // namespace
+
+class BackupLink::Impl {
+ public:
+    Impl(HalfContext process, BackupConfig config, GapLedger& ledger)
+        : process_(named_after(std::move(process), config.link)),
+          config_(std::move(config)),
+          world_(process_.world),
+          log_(world_.log("mirror.backup")),
+          context_{
+              world_, config_, process_.cluster, ledger, BackupSource(process_.cluster, config_)
+          },
+          hold_(process_, [this](const std::string& topic) { return holds(topic); }),
+          tasks_(world_),
+          started_(world_.now()) {}
+
+    void start() {
+        tasks_.spawn([this] { return run(); });
+        tasks_.spawn([this] { return hold_.loop(tasks_); });
+        if (!config_.store.is_s3()) tasks_.spawn([this] { return expire_loop(); });
+    }
+
+    Task<void> stop() {
+        tasks_.stop();
+        if (context_.archive) context_.archive->store().stop();
+        for (const auto& writer : writers_) writer->interrupt();
+        co_await tasks_.join();
+    }
+
+    [[nodiscard]] const BackupConfig& config() const { return config_; }
+
+    [[nodiscard]] LinkStatus status() const {
+        LinkStatus status;
+        status.link = config_.link;
+        status.role = "producer";
+        status.cluster = config_.cluster;
+        status.kind = "backup";
+        status.connected = !context_.store_error.error && !writers_.empty();
+        status.link_state = broken_ ? kafka::kLinkBroken : kafka::kLinkRunning;
+        status.copied_records = context_.stored_records;
+        status.copied_bytes = context_.stored_bytes;
+        status.gaps = context_.gaps;
+        status.lag.age_ms = to_ms(world_.now() - started_);
+        if (!writers_.empty()) describe(*writers_.front(), status);
+        if (writers_.size() > 1 && world_.wall().ms - writers_.back()->end().began.ms > to_ms(24h))
+            status.warnings.push_back(
+                "the full copy has taken more than a day: " + writers_.back()->obstacle()
+            );
+        if (expiry_error_)
+            status.warnings.push_back(
+                "cannot delete expired objects: " + expiry_error_->to_string()
+            );
+        judge(status);
+        return status;
+    }
+
+ private:
+    Task<void> run() {
+        do {
+            Status ran = co_await open();
+            if (ran) broken_.reset();
+            const bool had_claimed = ran.has_value();
+            while (ran && co_await tasks_.sleep(200ms)) ran = co_await rotate();
+            while (!writers_.empty()) co_await retire_oldest();
+            if (ran || tasks_.stopping()) co_return;
+            // Before the claim, that object may be a late write of this mirror's previous run.
+            if (ran.error().code() != ErrorCode::kAlreadyExists || !had_claimed) continue;
+            break_with(
+                "another mirror has taken over this store, which has one writer at a time; stop "
+                "one of the two and restart the other"
+            );
+            co_return;
+        } while (co_await tasks_.sleep(kBackupReopenAfter));
+    }
+
+    void break_with(std::string cause) {
+        if (broken_ != cause)
+            log_.error("the backup has stopped", {{"link", config_.link}, {"cause", cause}});
+        broken_ = std::move(cause);
+    }
+
+    Task<Result<std::vector<backup::Generation>>> read_store() {
+        // The key file is read again, because the operator may have corrected it.
+        if (!context_.archive || (broken_ && !is_expiring_)) {
+            SEALANE_CO_TRY(
+                context_.archive, backup::Archive::open(world_, config_.store, kStoreRetriesFor)
+            );
+        }
+        SEALANE_CO_CHECK(co_await store::probe_conditional_writes(world_, context_.archive->store())
+        );
+        co_return co_await context_.archive->generations();
+    }
+
+    // Whether this mirror may add to what the store holds.
+    [[nodiscard]] Status check_ownership(
+        const std::vector<backup::Generation>& all, const std::string& cluster_id
+    ) {
+        if (all.empty()) return {};
+        const std::optional<Error>& problem = all.back().problem;
+        if (problem && problem->code() != ErrorCode::kCorrupt) return fail(*problem);
+        for (const backup::Generation& generation : all)
+            if (!generation.source_cluster_id.empty() && generation.source_cluster_id != cluster_id)
+                return fail(
+                    ErrorCode::kInconsistentClusterId,
+                    concat(
+                        "the store holds the backup of cluster ",
+                        generation.source_cluster_id,
+                        ", but ",
+                        config_.cluster,
+                        " has the id ",
+                        cluster_id,
+                        "; give the link a new store"
+                    )
+                );
+        return {};
+    }
+
+    Task<Status> open() {
+        const auto all = co_await read_store();
+        context_.store_error.note(all, world_.now());
+        if (!all && (all.error().code() == ErrorCode::kBadConfig ||
+                     all.error().code() == ErrorCode::kUnsupported))
+            break_with(all.error().detail());
+        SEALANE_CO_CHECK(all);
+        const Status reached = co_await context_.cluster.refresh({}, world_.now() + 10s);
+        context_.source_error.note(reached, world_.now());
+        SEALANE_CO_CHECK(reached);
+        const std::string cluster_id = context_.cluster.metadata().cluster_id();
+        if (Status owned = check_ownership(*all, cluster_id); !owned) {
+            break_with(owned.error().detail());
+            co_return owned;
+        }
+        // The newest generation that has points continues, and so does a full copy after it.
+        std::size_t first = all->size();
+        while (first > 0 && all->size() - first < 2 && !(*all)[--first].has_points()) {
+        }
+        WallTime last_point;
+        for (const backup::Generation& generation : *all)
+            last_point = std::max(last_point, generation.last_point);
+        for (std::size_t i = first; i < all->size(); ++i)
+            SEALANE_CO_CHECK(co_await resume((*all)[i]));
+        const std::int64_t newest = all->empty() ? 0 : all->back().number;
+        if (!writers_.empty() && writers_.back()->end().generation == newest) co_return Status{};
+        co_return co_await begin_generation(newest + 1, cluster_id, last_point);
+    }
+
+    // A damaged generation is left as it is.
+    Task<Status> resume(const backup::Generation& generation) {
+        auto end = generation.is_intact()
+                       ? co_await read_chain_end(*context_.archive, generation)
+                       : fail(ErrorCode::kCorrupt, "a manifest is missing or damaged");
+        if (end) co_return co_await add_writer(*std::move(end));
+        const ErrorCode code = end.error().code();
+        if (code != ErrorCode::kCorrupt) {
+            context_.store_error.note(end, world_.now());
+            co_return fail(end.error());
+        }
+        log_.error(
+            "a generation of the backup is damaged, so a new full copy replaces it; run sealane "
+            "backup verify",
+            {{"link", config_.link}, {"generation", generation.number}, {"error", end.error()}}
+        );
+        co_return Status{};
+    }
+
+    Task<Status> begin_generation(
+        std::int64_t number, std::string cluster_id, WallTime last_point
+    ) {
+        log_.info("beginning a full copy", {{"link", config_.link}, {"generation", number}});
+        ChainEnd end{number};
+        end.source_cluster_id = std::move(cluster_id);
+        // No point is earlier than this, even if the clock is behind.
+        end.began = std::max(world_.wall(), last_point);
+        return add_writer(std::move(end));
+    }
+
+    Task<Status> add_writer(ChainEnd end) {
+        if (tasks_.stopping()) co_return fail(Error::stopped());
+        const std::int64_t generation = end.generation;
+        const auto on_stored =
+            [this, generation](const TopicPartition& id, const backup::LogCursor& cursor) {
+                if (generation != writers_.front()->end().generation) return;
+                Offset& held =
+                    held_.try_emplace({cursor.topic_id, id.partition}, kNoOffset).first->second;
+                if (std::exchange(held, cursor.next) != cursor.next)
+                    hold_.carried(id, cursor.topic_id, cursor.next);
+            };
+        writers_.push_back(std::make_unique<GenerationWriter>(context_, std::move(end), on_stored));
+        SEALANE_CO_CHECK(co_await writers_.back()->claim());
+        writers_.back()->start();
+        co_return Status{};
+    }
+
+    Task<void> retire_oldest() {
+        co_await writers_.front()->stop();
+        writers_.pop_front();
+        held_.clear();
+    }
+
+    Task<Status> rotate() {
+        for (const auto& writer : writers_)
+            if (writer->failure()) co_return fail(*writer->failure());
+        const ChainEnd& newest = writers_.back()->end();
+        if (newest.first_point.ms < 0) co_return Status{};
+        if (writers_.size() > 1) co_await retire_oldest();
+        // The time of a point has passed the checks of the clock.
+        const WallTime now = writers_.back()->current_as_of();
+        if (now.ms - newest.began.ms < to_ms(config_.schedule.full_every)) co_return Status{};
+        co_return co_await begin_generation(newest.generation + 1, newest.source_cluster_id, now);
+    }
+
+    // In S3 a lifecycle rule does this, so that the mirror needs no permission to delete.
+    Task<void> expire_loop() {
+        const Duration every = std::min<Duration>(1h, config_.schedule.full_every / 2);
+        while (co_await tasks_.sleep(every)) {
+            if (writers_.empty()) continue;
+            is_expiring_ = true;
+            const Status expired = co_await expire();
+            is_expiring_ = false;
+            expiry_error_ = expired ? std::nullopt : std::optional(expired.error());
+        }
+    }
+
+    Task<Status> expire() {
+        SEALANE_CO_TRY(const auto all, co_await context_.archive->generations());
+        for (const std::int64_t number :
+             backup::expired_generations(all, world_.wall(), config_.schedule.keep)) {
+            SEALANE_CO_TRY(const std::uint64_t bytes, co_await context_.archive->remove(number));
+            log_.info(
+                "deleted an expired generation",
+                {{"link", config_.link}, {"generation", number}, {"bytes", bytes}}
+            );
+        }
+        co_return Status{};
+    }
+
+    [[nodiscard]] bool holds(const std::string& topic) const {
+        return context_.source.takes(topic) &&
+               (writers_.empty() || !writers_.front()->replicas().contains(topic));
+    }
+
+    void describe(const GenerationWriter& writer, LinkStatus& status) const {
+        status.source_cluster_id = writer.end().source_cluster_id;
+        status.cause = writer.obstacle();
+        status.queued_bytes = writer.copier().queued_bytes();
+        Lag lag;
+        const WallTime as_of =
+            writer.current_as_of().ms < 0 ? writer.end().began : writer.current_as_of();
+        lag.ms = std::max<std::int64_t>(0, world_.wall().ms - as_of.ms);
+        for (const auto& [id, log] : writer.copier().logs()) {
+            PartitionStatus& one = status.partitions.emplace_back();
+            const auto stored = writer.end().cursors.find({log.cursor.topic_id, id.partition});
+            one.source_topic = one.target_topic = id.topic;
+            one.partition = id.partition;
+            one.verdict = log.error ? Verdict::kStalled : Verdict::kOk;
+            one.trouble = log.error ? log.error->to_string() : "";
+            one.position =
+                stored == writer.end().cursors.end() ? log.cursor.begin : stored->second.next;
+            one.source_end = std::max(log.source_end, one.position);
+            one.lag.now = one.lag.last = Lag{one.source_end - one.position, 0, lag.ms};
+            lag.records += one.lag.now->records;
+        }
+        lag.bytes = lag.records *
+                    (context_.stored_bytes / std::max<std::int64_t>(1, context_.stored_records));
+        status.lag.last = lag;
+        if (!context_.source_error.error)
+            status.lag = {lag, lag, 0};
+        else
+            status.lag.age_ms = to_ms(world_.now() - context_.source_error.since);
+        if (!writer.replicas().empty())
+            status.warnings.push_back(concat(
+                writer.replicas().size(),
+                " topics such as ",
+                *writer.replicas().begin(),
+                " are replicas in ",
+                config_.cluster,
+                " and are not backed up; back up their primary"
+            ));
+    }
+
+    void judge(LinkStatus& status) const {
+        const Duration stalled_after = process_.config.stalled_after;
+        const Duration usual = 2 * config_.schedule.interval + process_.config.lagging_age;
+        const bool has_point = !writers_.empty() && writers_.front()->current_as_of().ms >= 0;
+        const std::chrono::milliseconds age(status.lag.last ? status.lag.last->ms : 0);
+        // A clock that is behind makes every point look fresh.
+        const bool is_late = age > usual || (age == 0ms && !status.cause.empty());
+        status.verdict = !has_point ? Verdict::kStarting
+                         : is_late  ? Verdict::kLagging
+                                    : Verdict::kOk;
+        if (!has_point && age > usual + stalled_after) status.verdict = Verdict::kLagging;
+        if (status.verdict == Verdict::kOk) status.cause.clear();
+        if (!has_point)
+            status.cause =
+                "there is no restore point yet" + (status.cause.empty() ? "" : ": " + status.cause);
+        const auto blame = [&](const LastingError& lasting, const std::string& name, Verdict lost) {
+            if (!lasting.error) return;
+            const ErrorCode code = lasting.error->code();
+            const bool may_pass =
+                means_unreachable(code) || code == ErrorCode::kBusy || lost == Verdict::kSourceLost;
+            const bool is_new = may_pass && world_.now() - lasting.since < stalled_after;
+            if (!is_new) status.verdict = means_unreachable(code) ? lost : Verdict::kStalled;
+            if (status.verdict != Verdict::kOk)
+                status.cause = name + ": " + lasting.error->to_string();
+        };
+        blame(context_.source_error, "source " + config_.cluster, Verdict::kSourceLost);
+        blame(context_.store_error, "store " + config_.store.url, Verdict::kTargetLost);
+        if (!broken_) return;
+        status.verdict = Verdict::kBroken;
+        status.cause = *broken_;
+    }
+
+    HalfContext process_;
+    BackupConfig config_;
+    runtime::World& world_;
+    runtime::Log log_;
+    BackupContext context_;
+    SourceHold hold_;
+    runtime::TaskGroup tasks_;
+    Instant started_;
+    std::deque<std::unique_ptr<GenerationWriter>> writers_;  // the oldest first
+    std::map<std::pair<Uuid, PartitionId>, Offset> held_;
+    std::optional<std::string> broken_;
+    std::optional<Error> expiry_error_;
+    bool is_expiring_ = false;
+};
+
+BackupLink::BackupLink(HalfContext process, BackupConfig config, GapLedger& ledger)
+    : impl_(std::make_unique<Impl>(std::move(process), std::move(config), ledger)) {}
+BackupLink::~BackupLink() = default;
+
+void BackupLink::start() {
+    impl_->start();
+}
+Task<void> BackupLink::stop() {
+    return impl_->stop();
+}
+const BackupConfig& BackupLink::config() const {
+    return impl_->config();
+}
+LinkStatus BackupLink::status() const {
+    return impl_->status();
+}
+
+}  // namespace sealane::mirror

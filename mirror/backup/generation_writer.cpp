@@ -1,0 +1,323 @@
+#include "mirror/backup/generation_writer.hpp"
+
+#include "common/base/mutants.hpp"
+#include "common/base/text.hpp"
+#include "common/client/backoff.hpp"
+
+#include <algorithm>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+// An idle writer finds out this soon that it was fenced, or that the store is gone.
+constexpr Duration kIdleManifestEvery = 5min;
+constexpr Duration kLargestClockJump = 15min;
+
+std::int64_t wall_clock_offset_ms(const runtime::World& world) {
+    return world.wall().ms - to_ms(world.now() - Instant{});
+}
+
+std::vector<backup::LogCursor> cursors_of(const ChainEnd& end) {
+    std::vector<backup::LogCursor> cursors;
+    for (const auto& [key, cursor] : end.cursors) cursors.push_back(cursor);
+    return cursors;
+}
+
+void extend_chain(ChainEnd& end, const backup::ChainedManifest& next) {
+    end.next_number = next.number + 1;
+    end.digest = next.digest;
+    end.source_cluster_id = next.manifest.source_cluster_id;
+    end.began = WallTime{next.manifest.began_ms};
+    end.first_point = WallTime{next.manifest.first_point_ms};
+    end.last_point = WallTime{next.manifest.last_point_ms};
+    if (next.number % backup::kAllCursorsEvery == 0) end.cursors.clear();
+    for (const backup::LogCursor& cursor : next.manifest.cursors)
+        end.cursors[{cursor.topic_id, cursor.partition}] = cursor;
+}
+
+}  // namespace
+
+Task<Result<ChainEnd>> read_chain_end(
+    backup::Archive& archive, const backup::Generation& generation
+) {
+    ChainEnd end{generation.number};
+    const std::int64_t last = generation.last_manifest();
+    const auto visit = [&end](const backup::ChainedManifest& next) -> Task<Result<bool>> {
+        extend_chain(end, next);
+        co_return true;
+    };
+    SEALANE_CO_CHECK(
+        co_await archive.walk(generation, last - last % backup::kAllCursorsEvery, visit)
+    );
+    co_return end;
+}
+
+GenerationWriter::GenerationWriter(BackupContext& context, ChainEnd end, OnStored on_stored)
+    : context_(context),
+      end_(std::move(end)),
+      on_stored_(std::move(on_stored)),
+      tasks_(context.world),
+      copier_(context, end_.generation, cursors_of(end_)),
+      current_as_of_(end_.last_point),
+      clock_offset_ms_(wall_clock_offset_ms(context.world)) {}
+
+Task<Status> GenerationWriter::claim() {
+    return commit(std::nullopt);
+}
+
+void GenerationWriter::start() {
+    copier_.start();
+    tasks_.spawn([this] { return run(); });
+}
+
+Task<void> GenerationWriter::stop() {
+    tasks_.stop();
+    co_await copier_.stop();
+    co_await tasks_.join();
+}
+
+Task<void> GenerationWriter::run() {
+    while (!tasks_.stopping() && !failure_) {
+        const Instant until = context_.world.now() + context_.config.schedule.interval;
+        auto point = co_await find_point(until);
+        if (tasks_.stopping() || failure_) co_return;
+        obstacle_ = point                            ? ""
+                    : point.error().detail().empty() ? point.error().to_string()
+                                                     : point.error().detail();
+        const Status written =
+            co_await commit(point ? std::optional(*std::move(point)) : std::nullopt);
+        if (!written && !written.error().is_stopped()) failure_ = written.error();
+        if (!written) co_return;
+        (void)co_await tasks_.sleep(std::max<Duration>(until - context_.world.now(), 1ms));
+    }
+}
+
+Task<Status> GenerationWriter::survey() {
+    auto found = co_await context_.source.survey();
+    context_.source_error.note(found, context_.world.now());
+    SEALANE_CO_CHECK(found);
+    if (found->cluster_id != end_.source_cluster_id) {
+        failure_.emplace(ErrorCode::kInconsistentClusterId, "the source's cluster id has changed");
+        co_return fail(*failure_);
+    }
+    survey_ = *std::move(found);
+    SEALANE_CO_CHECK(co_await copier_.follow(survey_, current_as_of_));
+    SEALANE_CO_TRY(known_producers_, co_await context_.source.producers(survey_, false));
+    co_return Status{};
+}
+
+// Repeats rounds until one is exact. A candidate whose records are still being read stays for the
+// next interval.
+Task<Result<backup::RestorePoint>> GenerationWriter::find_point(Instant until) {
+    runtime::World& world = context_.world;
+    client::Backoff backoff(100ms, 2s);
+    Status tried = co_await survey();
+    for (bool is_first = true;; is_first = false) {
+        if (tried) tried = co_await try_round(until);
+        if (tried) {
+            backup::RestorePoint point = std::move(candidate_->point);
+            discard_candidate();
+            co_return point;
+        }
+        const ErrorCode code = tried.error().code();
+        if (code != ErrorCode::kBusy) discard_candidate();
+        const bool met_commit = code == ErrorCode::kConcurrentTransactions;
+        // A random pause keeps the rounds from falling in step with a producer's commits.
+        const Duration pause =
+            met_commit || is_first
+                ? Duration(world.rng().between(Duration(1ms).count(), Duration(20ms).count()))
+                : backoff.next(world.rng());
+        if (failure_ || world.now() + pause >= until || !co_await tasks_.sleep(pause)) {
+            if (!met_commit) co_return fail(tried.error());
+            co_return fail(
+                code, "transactions were committed during every attempt to take a point"
+            );
+        }
+        tried = met_commit ? Status{} : co_await survey();
+    }
+}
+
+Task<Status> GenerationWriter::try_round(Instant until) {
+    if (!candidate_) SEALANE_CO_CHECK(co_await propose());
+    Status read = check_read();
+    while (!read && read.error().code() == ErrorCode::kBusy && !tasks_.stopping() &&
+           context_.world.now() < until) {
+        (void)co_await copier_.progressed().wait_until(until);
+        // Each check looks at all partitions, so fetches that arrive together share one.
+        (void)co_await tasks_.sleep(1ms);
+        read = check_read();
+    }
+    if (!read && read.error().code() != ErrorCode::kBusy) co_return read;
+    if (read) SEALANE_CO_CHECK(check_exact());
+    if (!candidate_->is_confirmed) SEALANE_CO_CHECK(co_await context_.source.confirm(survey_));
+    candidate_->is_confirmed = true;
+    co_return read;
+}
+
+Task<Status> GenerationWriter::propose() {
+    for (auto& [id, log] : copier_.logs())
+        log.transactions.watch(log.cursor.next, Offset(INT64_MAX));
+    SEALANE_CO_TRY(SourceRound round, co_await context_.source.round(survey_));
+    SEALANE_CO_CHECK(check_clock(round.time));
+    Candidate candidate{{round.time, survey_.topics, std::move(round.groups), survey_.acls}, {}};
+    for (const auto& [id, extent] : round.extents) {
+        CopiedLog& log = copier_.logs().at(id);
+        log.transactions.watch(round.first_ends.at(id), extent.end);
+        // A new leader may report an older log start than its predecessor did.
+        const Offset start = std::max(extent.start, log.cursor.begin);
+        if (extent.end < start || extent.end < round.first_ends.at(id))
+            co_return fail(ErrorCode::kOffsetNotAvailable, id.to_string() + " is being truncated");
+        const backup::SavedPartition saved{log.cursor.log, start, extent.end};
+        candidate.partitions[id] = saved;
+        candidate.point.topics.at(id.topic).partitions.at(
+            static_cast<std::size_t>(id.partition.value)
+        ) = saved;
+    }
+    candidate_ = std::move(candidate);
+    co_return Status{};
+}
+
+void GenerationWriter::discard_candidate() {
+    candidate_.reset();
+    for (auto& [id, log] : copier_.logs()) log.transactions.watch(kNoOffset, kNoOffset);
+}
+
+Status GenerationWriter::check_read() const {
+    std::int64_t missing = 0;
+    for (const auto& [id, saved] : candidate_->partitions) {
+        const auto found = copier_.logs().find(id);
+        if (found == copier_.logs().end() || found->second.cursor.log != saved.log ||
+            found->second.has_diverged)
+            return fail(ErrorCode::kOffsetOutOfRange, id.to_string() + " was deleted or truncated");
+        const CopiedLog& log = found->second;
+        if (log.cursor.next >= saved.end) continue;
+        if (log.error && !log.is_assigned)
+            return fail(
+                ErrorCode::kOffsetNotAvailable,
+                concat("cannot read ", id.to_string(), ": ", log.error->to_string())
+            );
+        missing += saved.end - log.cursor.next;
+    }
+    if (missing == 0 || SEALANE_MUTANT("backup-point-before-records")) return {};
+    return fail(
+        ErrorCode::kBusy, concat("copying; ", missing, " records are left before the next point")
+    );
+}
+
+Status GenerationWriter::check_exact() const {
+    for (const auto& [id, saved] : candidate_->partitions) {
+        const CopiedLog& log = copier_.logs().at(id);
+        if (log.transactions.has_commit_in_range() && !SEALANE_MUTANT("backup-ignores-markers"))
+            return fail(ErrorCode::kConcurrentTransactions);
+        if (log.compacted_below > saved.end)
+            return fail(
+                ErrorCode::kOffsetNotAvailable, id.to_string() + " was compacted while it was read"
+            );
+        // Half of a transaction shows as an open one. Only its coordinator can rule that out.
+        for (const ProducerId producer : log.transactions.open_at_end_of_range())
+            if (!known_producers_.contains(producer))
+                return fail(
+                    ErrorCode::kUnknownProducerId,
+                    concat(
+                        "producer ",
+                        producer.value,
+                        " has an open transaction in ",
+                        id.to_string(),
+                        " that no coordinator lists; grant the mirror DESCRIBE on all "
+                        "transactional ids, or "
+                        "abort the transaction if it hangs"
+                    )
+                );
+    }
+    return {};
+}
+
+// Points are found by their times, and expire by them.
+Status GenerationWriter::check_clock(WallTime now) const {
+    const std::int64_t jump_ms = wall_clock_offset_ms(context_.world) - clock_offset_ms_;
+    const WallTime latest = std::max(end_.last_point, end_.began);
+    if (now <= end_.last_point || now < end_.began)
+        return fail(
+            ErrorCode::kInvalidTimestamp,
+            concat(
+                "the mirror's clock says ",
+                backup::point_time_text(now),
+                ", but the backup has reached ",
+                backup::point_time_text(latest),
+                "; correct the clock"
+            )
+        );
+    if (jump_ms > to_ms(kLargestClockJump))
+        return fail(
+            ErrorCode::kInvalidTimestamp,
+            concat(
+                "the mirror's clock has jumped ahead by ",
+                jump_ms / 1000,
+                " s; correct it, or restart the mirror if it is right"
+            )
+        );
+    return {};
+}
+
+Task<Status> GenerationWriter::commit(std::optional<backup::RestorePoint> point) {
+    SEALANE_CO_TRY(LogCopier::Flushed flushed, co_await copier_.flush());
+    backup::ChainedManifest next{end_.next_number, {}, {}};
+    backup::Manifest& manifest = next.manifest;
+    manifest = {
+        end_.digest,
+        end_.source_cluster_id,
+        end_.began.ms,
+        end_.first_point.ms,
+        end_.last_point.ms,
+        std::move(flushed.sections),
+        {},
+        false,
+        {}
+    };
+    if (point) manifest.point = point->changes_since(stored_point_ ? &*stored_point_ : nullptr);
+    manifest.has_point = manifest.point != backup::PointChanges{};
+    if (manifest.has_point) manifest.last_point_ms = point->time.ms;
+    if (manifest.first_point_ms < 0) manifest.first_point_ms = manifest.last_point_ms;
+    for (backup::LogCursor& cursor : flushed.cursors) {
+        const auto stored = end_.cursors.find({cursor.topic_id, cursor.partition});
+        if (next.number % backup::kAllCursorsEvery == 0 || stored == end_.cursors.end() ||
+            stored->second != cursor)
+            manifest.cursors.push_back(std::move(cursor));
+    }
+    const bool is_due = !written_at_ || context_.world.now() - *written_at_ >= kIdleManifestEvery;
+    if (is_due || manifest.has_point || !manifest.sections.empty()) {
+        const std::string key = backup::manifest_key(end_.generation, next.number);
+        SEALANE_CO_TRY(const BufferSlice content, kafka::encode(manifest, 0));
+        const Uuid salt = context_.world.random_uuid();
+        SEALANE_CO_TRY(
+            const BufferSlice envelope,
+            backup::seal_envelope(content.view(), key, context_.archive->keys(), salt, true)
+        );
+        const Status created = co_await context_.put(tasks_, key, envelope);
+        if (!created && (created.error().is_stopped() || !SEALANE_MUTANT("backup-ignores-fencing")))
+            co_return created;
+        next.digest = backup::envelope_digest(envelope);
+        extend_chain(end_, next);
+        written_at_ = context_.world.now();
+        for (const backup::SectionEntry& section : manifest.sections) {
+            for (const backup::RunExtent& run : section.runs) {
+                context_.stored_records += run.to - run.from;
+                context_.stored_bytes += run.bytes;
+            }
+        }
+        for (auto& [id, log] : copier_.logs()) {
+            const auto stored = end_.cursors.find({log.cursor.topic_id, id.partition});
+            if (stored == end_.cursors.end()) continue;
+            log.is_in_a_point = log.is_in_a_point || manifest.has_point;
+            on_stored_(id, stored->second);
+        }
+    }
+    if (point) current_as_of_ = point->time;
+    if (point) stored_point_ = std::move(point);
+    co_return Status{};
+}
+
+}  // namespace sealane::mirror

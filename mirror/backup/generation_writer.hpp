@@ -1,0 +1,90 @@
+#pragma once
+// GenerationWriter: extends one generation of a backup. In each interval it looks for an exact
+// restore point, and then writes a manifest.
+//
+// Invariants:
+//   A. A manifest names only packs that are durable, and has a point only if all records below the
+//      point's ends are named by it or by earlier manifests.
+//   B. Creating the next manifest is the only lock. A writer that finds it taken stops.
+
+#include "mirror/backup/log_copier.hpp"
+
+#include <map>
+#include <optional>
+#include <set>
+
+namespace sealane::mirror {
+
+// The end of a generation's chain, from which a writer continues.
+struct ChainEnd {
+    std::int64_t generation = 0;
+    std::int64_t next_number = 0;
+    BufferSlice digest = {};
+    std::string source_cluster_id = {};
+    WallTime began = {};
+    WallTime first_point = {};
+    WallTime last_point = {};
+    std::map<std::pair<Uuid, PartitionId>, backup::LogCursor> cursors = {};
+};
+[[nodiscard]] runtime::Task<Result<ChainEnd>> read_chain_end(
+    backup::Archive& archive, const backup::Generation& generation
+);
+
+class GenerationWriter {
+ public:
+    // Called for each log after each manifest, with the offset below which it is stored.
+    using OnStored = std::function<void(const TopicPartition&, const backup::LogCursor&)>;
+    GenerationWriter(BackupContext& context, ChainEnd end, OnStored on_stored);
+
+    // Writes a manifest, which fences any other writer. kAlreadyExists: another one was quicker.
+    [[nodiscard]] runtime::Task<Status> claim();
+    void start();
+    // Ends waits without joining, so that claim() returns as well.
+    void interrupt() { tasks_.stop(); }
+    [[nodiscard]] runtime::Task<void> stop();
+
+    [[nodiscard]] const ChainEnd& end() const { return end_; }
+    [[nodiscard]] const LogCopier& copier() const { return copier_; }
+    [[nodiscard]] const std::set<std::string>& replicas() const { return survey_.replicas; }
+    // When the source was last as the newest stored point has it. -1: there is no point.
+    [[nodiscard]] WallTime current_as_of() const { return current_as_of_; }
+    // Why the last interval had no point. Empty if it had one.
+    [[nodiscard]] const std::string& obstacle() const { return obstacle_; }
+    // Set once the writer has ended by itself.
+    [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
+
+ private:
+    struct Candidate {
+        backup::RestorePoint point;
+        std::map<TopicPartition, backup::SavedPartition> partitions;
+        bool is_confirmed = false;
+    };
+    [[nodiscard]] runtime::Task<void> run();
+    [[nodiscard]] runtime::Task<Status> survey();
+    [[nodiscard]] runtime::Task<Result<backup::RestorePoint>> find_point(Instant until);
+    [[nodiscard]] runtime::Task<Status> try_round(Instant until);
+    [[nodiscard]] runtime::Task<Status> propose();
+    void discard_candidate();
+    // kBusy: the logs have not been read up to the candidate's ends yet.
+    [[nodiscard]] Status check_read() const;
+    [[nodiscard]] Status check_exact() const;
+    [[nodiscard]] Status check_clock(WallTime now) const;
+    [[nodiscard]] runtime::Task<Status> commit(std::optional<backup::RestorePoint> point);
+
+    BackupContext& context_;
+    ChainEnd end_;
+    OnStored on_stored_;
+    runtime::TaskGroup tasks_;
+    LogCopier copier_;
+    SourceSurvey survey_;
+    std::set<ProducerId> known_producers_;
+    std::optional<Candidate> candidate_;
+    std::optional<backup::RestorePoint> stored_point_;  // the last one that this writer stored
+    std::optional<Instant> written_at_;
+    WallTime current_as_of_;
+    std::int64_t clock_offset_ms_;  // of the wall clock from the monotonic one, at the start
+    std::string obstacle_;
+    std::optional<Error> failure_;
+};
+
+}  // namespace sealane::mirror

@@ -1,0 +1,302 @@
+#include "mirror/backup/log_copier.hpp"
+
+#include "common/base/mutants.hpp"
+#include "common/config/scalar.hpp"
+#include "common/identity/sha256.hpp"
+#include "mirror/transport/frames.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::int64_t kPackBytes = 8 << 20;
+constexpr std::int64_t kUploadingBytesMax = 4 * kPackBytes;
+
+client::ConsumerOptions backup_reading() {
+    client::ConsumerOptions options;
+    options.gather = 10ms;
+    options.fetch_bytes = 8 << 20;
+    options.buffer_bytes = 8U << 20U;
+    options.ranges = 1;
+    return options;
+}
+
+bool begins_uncompressed(const backup::LogRun& run) {
+    const auto first = kafka::RecordBatchView::parse(run.batches.view());
+    return first && first->codec() == kafka::Codec::kNone;
+}
+
+CopiedLog copied_log_at(const backup::LogCursor& cursor) {
+    CopiedLog log;
+    log.cursor = cursor;
+    log.transactions = TransactionTrack(cursor.open_transactions);
+    log.packed_to = cursor.next;
+    return log;
+}
+
+}  // namespace
+
+LogCopier::LogCopier(
+    BackupContext& context, std::int64_t generation, std::vector<backup::LogCursor> resumed
+)
+    : context_(context),
+      generation_(generation),
+      tasks_(context.world),
+      consumer_(context.cluster, backup_reading()),
+      progressed_(context.world.waits()),
+      uploaded_(context.world.waits()) {
+    for (backup::LogCursor& cursor : resumed)
+        resumed_[{cursor.topic_id, cursor.partition}] = cursor;
+}
+
+void LogCopier::start() {
+    tasks_.spawn([this] { return read_loop(); });
+}
+
+Task<void> LogCopier::stop() {
+    tasks_.stop();
+    progressed_.notify_all();
+    uploaded_.notify_all();
+    co_await consumer_.stop();
+    co_await tasks_.join();
+}
+
+Task<void> LogCopier::read_loop() {
+    while (!tasks_.stopping()) {
+        if (uploading_bytes_ >= kUploadingBytesMax) {
+            (void)co_await uploaded_.wait_until(Instant::never());
+            continue;
+        }
+        auto fetched = co_await consumer_.poll_batches(context_.world.now() + 1h);
+        if (!fetched) co_return;
+        if (*fetched) take(**fetched);
+        if (unpacked_bytes_ >= kPackBytes) close_pack();
+        progressed_.notify_all();
+    }
+}
+
+void LogCopier::take(client::FetchedPartition& fetched) {
+    const auto found = logs_.find(fetched.partition);
+    if (found == logs_.end() || !found->second.is_assigned) return;
+    CopiedLog& log = found->second;
+    const auto pause = [&](Error why) {
+        consumer_.unassign(fetched.partition);
+        log.is_assigned = false;
+        log.error = std::move(why);
+    };
+    if (fetched.cut_at) log.has_diverged = true;
+    if (fetched.error) return pause(*fetched.error);
+    if (!fetched.topic_id.is_zero() && fetched.topic_id != log.cursor.topic_id)
+        return pause({ErrorCode::kInconsistentTopicId, "the topic was recreated"});
+    log.error.reset();
+    log.source_end = fetched.high_watermark;
+    for (const kafka::RecordBatch& batch : fetched.batches) {
+        if (batch->next_offset() <= log.cursor.next) continue;
+        if (batch->base_offset() > log.cursor.next ||
+            batch->record_count() <= batch->last_offset_delta()) {
+            log.compacted_below = fetched.high_watermark;
+            const std::chrono::milliseconds away(context_.world.wall().ms - last_point_.ms);
+            log.must_restart =
+                log.is_in_a_point && log.tombstone_retention && away > *log.tombstone_retention;
+            if (log.must_restart)
+                return pause({ErrorCode::kOffsetOutOfRange, "compaction has overtaken the backup"});
+        }
+        log.transactions.add(batch.view());
+        log.unpacked.append(batch.bytes().view());
+        unpacked_bytes_ += std::ssize(batch.bytes().view());
+        log.cursor.next = batch->next_offset();
+        log.cursor.epoch = batch->leader_epoch();
+    }
+}
+
+Task<Status> LogCopier::follow(const SourceSurvey& survey, WallTime last_point) {
+    last_point_ = last_point;
+    std::vector<TopicPartition> gone;
+    for (const auto& [id, log] : logs_) {
+        const auto topic = survey.topics.find(id.topic);
+        if (topic == survey.topics.end() || topic->second.id != log.cursor.topic_id)
+            gone.push_back(id);
+    }
+    for (const TopicPartition& id : gone) drop(id);
+    for (const auto& [name, topic] : survey.topics) {
+        for (auto at = resumed_.lower_bound({topic.id, PartitionId(0)});
+             at != resumed_.end() && at->first.first == topic.id;
+             ++at) {
+            CopiedLog& log = logs_[{name, at->first.second}] = copied_log_at(at->second);
+            log.is_in_a_point = last_point.ms >= 0;
+        }
+    }
+    resumed_.clear();
+
+    std::map<TopicPartition, LeaderEpoch> epochs;
+    std::map<TopicPartition, Offset> read_to;
+    for (const auto& [id, log] : logs_) {
+        epochs[id] = log.cursor.epoch;
+        read_to[id] = log.cursor.next;
+    }
+    Status all;
+    for (const auto& [id, extent] : co_await context_.source.extents(survey, std::move(epochs))) {
+        if (!extent) {
+            all = fail(extent.error());
+            continue;
+        }
+        if (const auto read = read_to.find(id);
+            read != read_to.end() && extent->epoch && !SEALANE_MUTANT("backup-misses-truncation")) {
+            // A leader that does not know the epoch at all has only older ones.
+            const Offset end = extent->epoch->end == kNoOffset ? Offset(0) : extent->epoch->end;
+            if (end < read->second && read->second > extent->start)
+                logs_.at(id).has_diverged = true;
+        }
+        SEALANE_CO_CHECK(co_await follow_log(id, survey.topics.at(id.topic), *extent));
+    }
+    co_return all;
+}
+
+Task<Status> LogCopier::follow_log(
+    const TopicPartition& id, const backup::SavedTopic& topic, client::LogExtent extent
+) {
+    if (const auto found = logs_.find(id); found != logs_.end()) {
+        CopiedLog& log = found->second;
+        // While the consumer runs, it may still hold the records below the log start.
+        const bool is_outside =
+            !log.is_assigned &&
+            (log.cursor.next < extent.start || (log.cursor.next > extent.end && log.error &&
+                                                log.error->code() == ErrorCode::kOffsetOutOfRange));
+        if (is_outside || log.has_diverged || log.must_restart) {
+            if (log.is_in_a_point) SEALANE_CO_CHECK(co_await note_gap(id, extent));
+            drop(id);
+        }
+    }
+    if (!logs_.contains(id)) {
+        const Uuid fresh = context_.world.random_uuid();
+        logs_[id] = copied_log_at(
+            {topic.id, id.partition, fresh, extent.start, extent.start, kNoLeaderEpoch, {}}
+        );
+    }
+    CopiedLog& log = logs_.at(id);
+    log.source_end = extent.end;
+    log.tombstone_retention.reset();
+    if (const auto ms = config::parse_int(backup::saved_setting(topic, "delete.retention.ms")))
+        log.tombstone_retention =
+            std::chrono::milliseconds(std::min<std::int64_t>(*ms, to_ms(3650 * 24h)));
+    if (log.cursor.next >= extent.end) log.error.reset();
+    if (!std::exchange(log.is_assigned, true))
+        consumer_.assign(id, client::StartAt::at(log.cursor.next, log.cursor.epoch));
+    co_return Status{};
+}
+
+// Records that the source deleted before they were read are in no point. The points themselves
+// stay exact, because each begins at the source's log start.
+Task<Status> LogCopier::note_gap(const TopicPartition& id, client::LogExtent extent) {
+    const backup::LogCursor cursor = logs_.at(id).cursor;
+    const bool has_expired = cursor.next < extent.start;
+    context_.world.log("mirror.backup")
+        .warning(
+            has_expired ? "the source deleted records before they were backed up"
+                        : "the source's log has changed; backing it up again",
+            {{"link", context_.config.link}, {"partition", id.to_string()}, {"offset", cursor.next}}
+        );
+    if (!has_expired) co_return Status{};
+    ++context_.gaps;
+    co_return co_await context_.ledger.add(
+        {context_.config.link,
+         id.topic,
+         cursor.topic_id,
+         id.partition,
+         cursor.next,
+         extent.start,
+         std::string(name_of(Cause::kExpired)),
+         "the source deleted these records before they were backed up",
+         context_.world.wall()}
+    );
+}
+
+// No point needs what has not been flushed yet.
+void LogCopier::drop(const TopicPartition& id) {
+    consumer_.unassign(id);
+    unpacked_bytes_ -= static_cast<std::int64_t>(logs_.at(id).unpacked.size());
+    logs_.erase(id);
+}
+
+void LogCopier::close_pack() {
+    if (unpacked_bytes_ == 0) return;
+    const auto pack = std::make_shared<Pack>();
+    const std::string* topic = nullptr;
+    for (auto& [id, log] : logs_) {
+        if (log.unpacked.size() == 0) continue;
+        if (topic == nullptr || *topic != id.topic) {
+            pack->sections.emplace_back();
+            pack->entries.emplace_back();
+        }
+        topic = &id.topic;
+        BufferSlice batches = std::exchange(log.unpacked, ByteWriter(0)).freeze();
+        const Offset from = std::exchange(log.packed_to, log.cursor.next);
+        pack->entries.back().runs.push_back(
+            {log.cursor.log, from, log.cursor.next, std::ssize(batches.view())}
+        );
+        pack->sections.back().runs.push_back({log.cursor.log, from, std::move(batches)});
+    }
+    const std::int64_t bytes = std::exchange(unpacked_bytes_, 0);
+    uploading_bytes_ += bytes;
+    packs_.push_back(pack);
+    tasks_.spawn([this, pack, bytes]() -> Task<void> {
+        pack->outcome = co_await upload(*pack);
+        uploading_bytes_ -= bytes;
+        uploaded_.notify_all();
+    });
+}
+
+Task<Status> LogCopier::upload(Pack& pack) {
+    const std::string key =
+        backup::packs_prefix(generation_) + identity::hex_of(context_.world.random_uuid().bytes);
+    const backup::BackupKeys& keys = context_.archive->keys();
+    BufferChain sealed;
+    for (std::size_t i = 0; i < pack.entries.size(); ++i) {
+        backup::SectionEntry& entry = pack.entries[i];
+        entry.pack = key;
+        entry.position = static_cast<std::int64_t>(sealed.size());
+        const backup::Section section = std::move(pack.sections[i]);
+        const Uuid salt = context_.world.random_uuid();
+        std::size_t bytes = 0;
+        for (const backup::LogRun& run : section.runs) bytes += run.batches.size();
+        Result<BufferSlice> envelope;
+        co_await store::run_on_spare_shard(context_.world, 16 * bytes, [&] {
+            envelope = kafka::encode(section, 0);
+            const bool compress = std::ranges::any_of(section.runs, begins_uncompressed);
+            if (envelope)
+                envelope = backup::seal_envelope(
+                    envelope->view(), backup::section_place(entry), keys, salt, compress
+                );
+        });
+        SEALANE_CO_CHECK(envelope);
+        entry.size = std::ssize(envelope->view());
+        entry.digest = backup::envelope_digest(*envelope);
+        sealed.append(*envelope);
+    }
+    BufferSlice whole = std::exchange(sealed, {}).joined();
+    co_return co_await context_.put(tasks_, key, std::move(whole));
+}
+
+Task<Result<LogCopier::Flushed>> LogCopier::flush() {
+    close_pack();
+    Flushed flushed;
+    for (const auto& [key, cursor] : resumed_) flushed.cursors.push_back(cursor);
+    for (auto& [id, log] : logs_) {
+        log.cursor.open_transactions = log.transactions.open();
+        flushed.cursors.push_back(log.cursor);
+    }
+    for (const std::shared_ptr<Pack>& pack : std::exchange(packs_, {})) {
+        while (!pack->outcome && !tasks_.stopping())
+            (void)co_await uploaded_.wait_until(Instant::never());
+        SEALANE_CO_CHECK(pack->outcome.value_or(fail(Error::stopped())));
+        flushed.sections.insert(flushed.sections.end(), pack->entries.begin(), pack->entries.end());
+    }
+    co_return flushed;
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,90 @@
+#pragma once
+// LogCopier: reads the selected partitions for one generation, and uploads their batches in packs.
+
+#include "common/client/consumer.hpp"
+#include "mirror/backup/backup_context.hpp"
+#include "mirror/backup/transaction_track.hpp"
+
+#include <deque>
+#include <map>
+#include <memory>
+
+namespace sealane::mirror {
+
+struct CopiedLog {
+    backup::LogCursor cursor;  // how far it has been read; `transactions` has the open ones
+    TransactionTrack transactions;
+    Offset packed_to;  // `unpacked` begins here
+    ByteWriter unpacked{0};
+    Offset source_end = kNoOffset;
+    // Compaction had removed records when they were read, in favor of later ones below this offset.
+    // An earlier point would have neither.
+    Offset compacted_below = kNoOffset;
+    // Tombstones expire, so a reader that was away for longer may have missed some.
+    std::optional<Duration> tombstone_retention;
+    bool is_in_a_point = false;
+    bool is_assigned = false;
+    bool has_diverged = false;  // the source no longer has what was read
+    bool must_restart = false;
+    std::optional<Error> error;  // why reading stopped, until it continues
+};
+
+class LogCopier {
+ public:
+    // `resumed` has the cursors of the generation's last manifest.
+    LogCopier(
+        BackupContext& context, std::int64_t generation, std::vector<backup::LogCursor> resumed
+    );
+    void start();
+    [[nodiscard]] runtime::Task<void> stop();
+
+    // Starts, restarts and stops logs, so that they match the survey. `last_point` is the time of
+    // the generation's newest point.
+    [[nodiscard]] runtime::Task<Status> follow(const SourceSurvey& survey, WallTime last_point);
+    [[nodiscard]] std::map<TopicPartition, CopiedLog>& logs() { return logs_; }
+    [[nodiscard]] const std::map<TopicPartition, CopiedLog>& logs() const { return logs_; }
+    // Notified whenever a log has moved or failed.
+    [[nodiscard]] runtime::Event& progressed() { return progressed_; }
+
+    struct Flushed {
+        std::vector<backup::SectionEntry> sections;  // since the last flush, in order
+        std::vector<backup::LogCursor> cursors;      // of all logs, at the end of those sections
+    };
+    // Returns when everything that was read before the call is durable in the store.
+    [[nodiscard]] runtime::Task<Result<Flushed>> flush();
+    [[nodiscard]] std::int64_t queued_bytes() const { return unpacked_bytes_ + uploading_bytes_; }
+
+ private:
+    struct Pack {
+        std::vector<backup::Section> sections;
+        std::vector<backup::SectionEntry> entries;
+        std::optional<Status> outcome;
+    };
+    [[nodiscard]] runtime::Task<void> read_loop();
+    void take(client::FetchedPartition& fetched);
+    [[nodiscard]] runtime::Task<Status> follow_log(
+        const TopicPartition& id, const backup::SavedTopic& topic, client::LogExtent extent
+    );
+    [[nodiscard]] runtime::Task<Status> note_gap(
+        const TopicPartition& id, client::LogExtent extent
+    );
+    void drop(const TopicPartition& id);
+    void close_pack();
+    [[nodiscard]] runtime::Task<Status> upload(Pack& pack);
+
+    BackupContext& context_;
+    std::int64_t generation_;
+    runtime::TaskGroup tasks_;
+    client::Consumer consumer_;
+    runtime::Event progressed_;
+    runtime::Event uploaded_;
+    // Until the first survey has given them their topics' names.
+    std::map<std::pair<Uuid, PartitionId>, backup::LogCursor> resumed_;
+    std::map<TopicPartition, CopiedLog> logs_;
+    std::deque<std::shared_ptr<Pack>> packs_;  // not yet flushed
+    WallTime last_point_;
+    std::int64_t unpacked_bytes_ = 0;
+    std::int64_t uploading_bytes_ = 0;
+};
+
+}  // namespace sealane::mirror

@@ -1,0 +1,326 @@
+#include "mirror/backup/source_survey.hpp"
+
+#include "common/backup/restore_plan.hpp"
+#include "common/base/mutants.hpp"
+#include "common/base/text.hpp"
+#include "common/client/access_rights.hpp"
+#include "common/client/committed_answer.hpp"
+#include "common/client/committed_offsets.hpp"
+#include "common/client/topic_settings.hpp"
+#include "common/config/pair_logs.hpp"
+#include "common/kafka/messages/group_admin.hpp"
+#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/offsets.hpp"
+#include "common/kafka/messages/transaction_admin.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kSurveyTimeout = 10s;
+constexpr std::int16_t kOffsetFetchOfManyGroups = 8;
+
+// They decide which records a topic keeps or accepts, so they are saved even if the topic takes
+// them from its cluster.
+constexpr auto kInheritedSettingsSaved = std::to_array<std::string_view>(
+    {"cleanup.policy",
+     "delete.retention.ms",
+     "max.message.bytes",
+     "message.timestamp.type",
+     "min.compaction.lag.ms",
+     "retention.bytes",
+     "retention.ms"}
+);
+
+bool is_coordinator_log(std::string_view topic) {
+    return topic == "__consumer_offsets" || topic == "__transaction_state" ||
+           config::is_pair_log(topic);
+}
+
+std::unexpected<Error> commit_in_progress() {
+    return fail(ErrorCode::kConcurrentTransactions, "a transaction was being committed");
+}
+
+bool has_same_leaders(
+    const kafka::MetadataResponse::MetadataResponseTopic& now, const client::TopicInfo& before
+) {
+    if (now.topic_id != before.id || now.partitions.size() != before.partitions.size())
+        return false;
+    return std::ranges::all_of(now.partitions, [&before](const auto& partition) {
+        const auto index = static_cast<std::size_t>(partition.partition_index.value);
+        return index < before.partitions.size() &&
+               before.partitions[index].leader_epoch == partition.leader_epoch &&
+               before.partitions[index].leader == partition.leader_id;
+    });
+}
+
+}  // namespace
+
+BackupSource::BackupSource(client::ClusterClient& cluster, const BackupConfig& config)
+    : cluster_(cluster),
+      topics_(config.topics_include, config.topics_exclude),
+      groups_(config.groups_include, config.groups_exclude),
+      with_acls_(config.acls) {}
+
+Instant BackupSource::soon() const {
+    return cluster_.world().now() + kSurveyTimeout;
+}
+
+bool BackupSource::takes(const std::string& topic) const {
+    return !topic.starts_with("__") &&
+           (topics_.takes(topic) || topic.starts_with(config::kBackupDrillPrefix));
+}
+
+Task<Result<SourceSurvey>> BackupSource::survey() {
+    SEALANE_CO_CHECK(co_await cluster_.refresh_all(soon()));
+    SourceSurvey found;
+    const client::MetadataCache& metadata = cluster_.metadata();
+    found.cluster_id = metadata.cluster_id();
+    found.brokers = metadata.broker_ids();
+    for (const std::string& name : metadata.topic_names())
+        if (takes(name) || is_coordinator_log(name)) found.layout[name] = *metadata.topic(name);
+    // After the metadata, because a link pins its topics before it creates them.
+    SEALANE_CO_CHECK(co_await find_replicas(found));
+    for (const auto& [name, info] : found.layout) {
+        if (!takes(name) || found.replicas.contains(name) || found.being_restored.contains(name))
+            continue;
+        if (info.id.is_zero() || info.partitions.empty())
+            co_return fail(
+                ErrorCode::kUnknownTopicId, name + " has no topic id or no partitions yet"
+            );
+        const auto replicas = static_cast<std::int16_t>(info.partitions.front().replicas.size());
+        found.topics[name] = {name, info.id, replicas, {}, {}};
+        found.topics[name].partitions.resize(info.partitions.size());
+    }
+    SEALANE_CO_CHECK(co_await read_settings(found));
+    if (!with_acls_) co_return found;
+    const auto acls = co_await client::read_acls(cluster_, identity::ResourceType::kAny, soon());
+    if (!acls && acls.error().code() == ErrorCode::kSecurityDisabled) co_return found;
+    if (!acls) co_return fail(acls.error().in("ACLs"));
+    for (const identity::AclEntry& acl : *acls)
+        if (acl.resource_type == identity::ResourceType::kTopic ||
+            acl.resource_type == identity::ResourceType::kGroup ||
+            acl.resource_type == identity::ResourceType::kTransactionalId)
+            found.acls.insert(backup::saved_acl_of(acl));
+    co_return found;
+}
+
+// A replica gets its partitions at different times, so no round can find an exact point in it.
+Task<Status> BackupSource::find_replicas(SourceSurvey& survey) {
+    const auto response = co_await cluster_.send_any(kafka::MirrorLinksRequest{}, soon());
+    if (!response && response.error().code() == ErrorCode::kUnsupportedVersion) co_return Status{};
+    if (!response) co_return fail(response.error());
+    if (response->error_code != ErrorCode::kNone)
+        co_return fail(response->error_code, "list links");
+    for (const auto& link : response->links) {
+        const bool is_restore = link.name.starts_with(backup::kRestoreLinkPrefix);
+        if (link.kind != kafka::kReplicaLink || link.state == kafka::kLinkPromoted) continue;
+        for (const kafka::MirrorLinkTopic& pin : link.topics)
+            if (takes(pin.target_topic))
+                (is_restore ? survey.being_restored : survey.replicas).insert(pin.target_topic);
+    }
+    co_return Status{};
+}
+
+Task<Status> BackupSource::read_settings(SourceSurvey& survey) {
+    std::vector<std::string> names;
+    for (const auto& [name, topic] : survey.topics) names.push_back(name);
+    SEALANE_CO_TRY(
+        const auto all, co_await client::read_topic_settings(cluster_, names, {}, soon())
+    );
+    for (auto& [name, topic] : survey.topics) {
+        const auto settings = all.find(name);
+        if (settings == all.end())
+            co_return fail(
+                ErrorCode::kTopicAuthorizationFailed,
+                "cannot read the settings of " + name +
+                    ": it was just deleted, or the mirror lacks DESCRIBE_CONFIGS"
+            );
+        for (const auto& [key, setting] : settings->second)
+            if (setting.own || std::ranges::count(kInheritedSettingsSaved, key) > 0)
+                topic.settings.push_back({key, setting.value, !setting.own && setting.is_default});
+    }
+    co_return Status{};
+}
+
+Task<Status> BackupSource::at_each_broker(
+    const SourceSurvey& survey, std::function<Task<Status>(BrokerId)> body
+) {
+    Status all;
+    runtime::TaskGroup requests(cluster_.world());
+    for (const BrokerId broker : survey.brokers)
+        requests.spawn([&all, &body, broker]() -> Task<void> {
+            if (Status one = co_await body(broker); !one) all = std::move(one);
+        });
+    co_await requests.join();
+    co_return all;
+}
+
+Task<LogExtents> BackupSource::extents(
+    const SourceSurvey& survey, std::map<TopicPartition, LeaderEpoch> epochs
+) {
+    LogExtents all;
+    std::map<BrokerId, std::map<TopicPartition, LeaderEpoch>> by_leader;
+    for (const auto& [name, topic] : survey.topics) {
+        for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
+            const TopicPartition id{name, PartitionId(static_cast<std::int32_t>(i))};
+            const BrokerId leader = survey.layout.at(name).partitions[i].leader;
+            by_leader[leader][id] = epochs.try_emplace(id, kNoLeaderEpoch).first->second;
+            if (!std::ranges::binary_search(survey.brokers, leader))
+                all.emplace(
+                    id, fail(ErrorCode::kLeaderNotAvailable, id.to_string() + " has no leader")
+                );
+        }
+    }
+    (void)co_await at_each_broker(survey, [&](BrokerId broker) -> Task<Status> {
+        if (const auto asked = by_leader.find(broker); asked != by_leader.end())
+            all.merge(co_await client::log_extents(cluster_, broker, asked->second, false, soon()));
+        co_return Status{};
+    });
+    co_return all;
+}
+
+Task<Result<std::set<ProducerId>>> BackupSource::producers(
+    const SourceSurvey& survey, bool only_committing
+) {
+    std::set<ProducerId> found;
+    kafka::ListTransactionsRequest request;
+    if (only_committing) request.state_filters = {"PrepareCommit"};
+    const auto list = [&](BrokerId broker) -> Task<Status> {
+        const auto response =
+            co_await cluster_.send_to(broker, client::Lane::kControl, request, soon());
+        if (!response) co_return fail(response.error().in("list transactions"));
+        if (response->error_code != ErrorCode::kNone)
+            co_return fail(response->error_code, "list transactions");
+        for (const auto& transaction : response->transaction_states)
+            found.insert(transaction.producer_id);
+        co_return Status{};
+    };
+    SEALANE_CO_CHECK(co_await at_each_broker(survey, list));
+    co_return found;
+}
+
+Task<Status> BackupSource::check_no_commit(const SourceSurvey& survey) {
+    SEALANE_CO_TRY(const auto committing, co_await producers(survey, true));
+    if (committing.empty() || SEALANE_MUTANT("backup-ignores-coordinators")) co_return Status{};
+    co_return commit_in_progress();
+}
+
+// A broker lists the groups that it coordinates.
+Task<Status> BackupSource::read_groups_at(
+    BrokerId broker, const SourceSurvey& survey, Groups& groups
+) {
+    SEALANE_CO_TRY(
+        const auto listed,
+        co_await cluster_.send_to(
+            broker, client::Lane::kControl, kafka::ListGroupsRequest{}, soon()
+        )
+    );
+    if (listed.error_code != ErrorCode::kNone) co_return fail(listed.error_code, "list groups");
+    kafka::OffsetFetchRequest request;
+    // Apache Kafka may apply a transaction's offsets a moment after the commit has completed.
+    request.require_stable = true;
+    for (const auto& group : listed.groups) {
+        const bool has_offsets = group.protocol_type.empty() || group.protocol_type == "consumer" ||
+                                 group.protocol_type == "streams";
+        if (!has_offsets || !groups_.takes(group.group_id)) continue;
+        auto& asked = request.groups.emplace_back();
+        asked.group_id = group.group_id;
+        asked.topics = std::nullopt;
+    }
+    if (request.groups.empty()) co_return Status{};
+    // The response can wait for a pair's standby, and would hold up leases on the control lane.
+    SEALANE_CO_TRY(
+        const client::RawAnswer raw,
+        co_await cluster_.send_message(
+            broker,
+            client::Lane::kFetch,
+            kafka::MessageView::of(request),
+            soon(),
+            kOffsetFetchOfManyGroups
+        )
+    );
+    SEALANE_CO_TRY(const auto response, raw.decode<kafka::OffsetFetchResponse>());
+    for (const auto& group : response.groups) {
+        const ErrorCode code = group.error_code != ErrorCode::kNone
+                                   ? group.error_code
+                                   : client::error_in(group.topics);
+        if (code == ErrorCode::kUnstableOffsetCommit) co_return commit_in_progress();
+        if (code != ErrorCode::kNone) co_return fail(code, "offsets of group " + group.group_id);
+        backup::SavedGroup saved{group.group_id, {}};
+        for (const auto& [id, committed] : client::committed_in(group.topics))
+            if (survey.topics.contains(id.topic))
+                saved.offsets.push_back(
+                    {id.topic, id.partition, committed.offset, committed.metadata}
+                );
+        if (!saved.offsets.empty()) groups[group.group_id] = std::move(saved);
+    }
+    co_return Status{};
+}
+
+Task<Result<SourceRound>> BackupSource::round(const SourceSurvey& survey) {
+    // A coordinator without a leader lists nothing, and reports no error.
+    for (const auto& [name, topic] : survey.layout)
+        for (const client::PartitionInfo& partition : topic.partitions)
+            if (is_coordinator_log(name) &&
+                !std::ranges::binary_search(survey.brokers, partition.leader))
+                co_return fail(
+                    ErrorCode::kLeaderNotAvailable,
+                    concat(name, "-", partition.id.value, " has no leader")
+                );
+    SourceRound round;
+    for (const auto& [id, extent] : co_await extents(survey)) {
+        SEALANE_CO_CHECK(extent);
+        round.first_ends[id] = extent->end;
+    }
+    SEALANE_CO_CHECK(co_await check_no_commit(survey));
+    if (!groups_.takes_nothing()) {
+        const auto read = [&](BrokerId broker) {
+            return read_groups_at(broker, survey, round.groups);
+        };
+        SEALANE_CO_CHECK(co_await at_each_broker(survey, read));
+        SEALANE_CO_CHECK(co_await check_no_commit(survey));
+    }
+    for (const auto& [id, extent] : co_await extents(survey)) {
+        SEALANE_CO_CHECK(extent);
+        round.extents[id] = *extent;
+    }
+    round.time = cluster_.world().wall();
+    co_return round;
+}
+
+// A deposed leader may still respond with an old high watermark, but its successor knows better.
+Task<Status> BackupSource::confirm(const SourceSurvey& survey) {
+    kafka::MetadataRequest request;
+    request.topics.reset();
+    const auto compare = [&](BrokerId broker) -> Task<Status> {
+        SEALANE_CO_TRY(
+            const auto now,
+            co_await cluster_.send_to(broker, client::Lane::kControl, request, soon())
+        );
+        std::size_t matched = 0;
+        for (const auto& topic : now.topics) {
+            const std::string name = topic.name.value_or("");
+            if (!takes(name) && !is_coordinator_log(name)) continue;
+            const auto before = survey.layout.find(name);
+            if (before == survey.layout.end() || !has_same_leaders(topic, before->second))
+                co_return fail(
+                    ErrorCode::kFencedLeaderEpoch, name + " changed while a point was taken"
+                );
+            ++matched;
+        }
+        if (matched == survey.layout.size() && now.cluster_id == survey.cluster_id)
+            co_return Status{};
+        co_return fail(
+            ErrorCode::kFencedLeaderEpoch, "a topic was deleted while a point was taken"
+        );
+    };
+    co_return co_await at_each_broker(survey, compare);
+}
+
+}  // namespace sealane::mirror

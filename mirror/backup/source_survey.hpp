@@ -1,0 +1,78 @@
+#pragma once
+// The requests that a backup link sends to its source, apart from fetches: a survey of what there
+// is, and the rounds that propose restore points. ops/docs/design/backup.md has the reasoning.
+
+#include "common/backup/restore_point.hpp"
+#include "common/client/log_extents.hpp"
+#include "mirror/config/backup_config.hpp"
+#include "mirror/link/name_filter.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace sealane::mirror {
+
+using LogExtents = std::map<TopicPartition, Result<client::LogExtent>>;
+
+struct SourceSurvey {
+    std::string cluster_id;
+    std::vector<BrokerId> brokers;
+    // The selected topics and the coordinators' own, with their leaders and leader epochs.
+    std::map<std::string, client::TopicInfo> layout;
+    // The selected topics. Their partitions have no logs and offsets yet.
+    std::map<std::string, backup::SavedTopic> topics;
+    std::set<backup::SavedAcl> acls;
+    // Topics that match the patterns, but are filled by a replica link or a restore.
+    std::set<std::string> replicas;
+    std::set<std::string> being_restored;
+};
+
+struct SourceRound {
+    WallTime time;  // when it ended
+    std::map<TopicPartition, Offset> first_ends;
+    std::map<TopicPartition, client::LogExtent> extents;  // with the second high watermarks
+    std::map<std::string, backup::SavedGroup> groups;
+};
+
+class BackupSource {
+ public:
+    BackupSource(client::ClusterClient& cluster, const BackupConfig& config);
+
+    [[nodiscard]] bool takes(const std::string& topic) const;
+    [[nodiscard]] runtime::Task<Result<SourceSurvey>> survey();
+    // For each selected partition. `epochs` names the leader epochs whose ends are wanted.
+    [[nodiscard]] runtime::Task<LogExtents> extents(
+        const SourceSurvey& survey, std::map<TopicPartition, LeaderEpoch> epochs = {}
+    );
+    // The producers that the coordinators list, or only those in the middle of a commit.
+    [[nodiscard]] runtime::Task<Result<std::set<ProducerId>>> producers(
+        const SourceSurvey& survey, bool only_committing
+    );
+    // kConcurrentTransactions: a commit was in progress.
+    [[nodiscard]] runtime::Task<Result<SourceRound>> round(const SourceSurvey& survey);
+    // Succeeds if no broker knows of other topics, partitions or leaders than the survey.
+    [[nodiscard]] runtime::Task<Status> confirm(const SourceSurvey& survey);
+
+ private:
+    using Groups = std::map<std::string, backup::SavedGroup>;
+    [[nodiscard]] Instant soon() const;
+    [[nodiscard]] runtime::Task<Status> find_replicas(SourceSurvey& survey);
+    [[nodiscard]] runtime::Task<Status> read_settings(SourceSurvey& survey);
+    [[nodiscard]] runtime::Task<Status> check_no_commit(const SourceSurvey& survey);
+    [[nodiscard]] runtime::Task<Status> read_groups_at(
+        BrokerId broker, const SourceSurvey& survey, Groups& groups
+    );
+    // Runs `body` for all brokers at once, and returns an error of any of them.
+    [[nodiscard]] runtime::Task<Status> at_each_broker(
+        const SourceSurvey& survey, std::function<runtime::Task<Status>(BrokerId)> body
+    );
+
+    client::ClusterClient& cluster_;
+    NameFilter topics_;
+    NameFilter groups_;
+    bool with_acls_;
+};
+
+}  // namespace sealane::mirror

@@ -1,0 +1,220 @@
+#include "topology/backup/backup_drill.hpp"
+
+#include "common/backup/restore.hpp"
+#include "common/base/text.hpp"
+#include "common/client/admin.hpp"
+#include "common/client/transactional_producer.hpp"
+#include "common/identity/sha256.hpp"
+#include "common/kafka/records/record_batch_builder.hpp"
+#include "common/link/record_stream.hpp"
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr std::int32_t kBackupProbePartitions = 2;
+constexpr int kBackupProbeTransactions = 20;
+
+class BackupDrill {
+ public:
+    BackupDrill(
+        OperationContext context,
+        backup::Archive& archive,
+        client::ClusterClient& cluster,
+        ProgressSink& progress
+    )
+        : context_(std::move(context)),
+          world_(context_.world),
+          archive_(archive),
+          cluster_(cluster),
+          admin_(cluster),
+          progress_(progress),
+          name_(concat(
+              config::kBackupDrillPrefix, identity::hex_of(world_.random_uuid().bytes).substr(0, 8)
+          )),
+          producer_(cluster, "sealane-backup-drill", 10min) {}
+
+    Task<Result<BackupDrillReport>> run(Duration wait) {
+        report_.topic = name_;
+        SEALANE_CO_CHECK(
+            co_await admin_.create_topic({name_, kBackupProbePartitions, -1, {}}, soon())
+        );
+        SEALANE_CO_CHECK(co_await write_probes());
+        const Instant committed = world_.now();
+        progress_.update("waiting for a restore point with the probes");
+        SEALANE_CO_TRY(const backup::FoundPoint first, co_await wait_for_probes(committed + wait));
+        report_.rpo = world_.now() - committed;
+        report_.point = first.point.time;
+        has_group_ = first.point.groups.contains(name_);
+
+        // The open transaction commits only now, after the point.
+        SEALANE_CO_CHECK(co_await write("garbage"));
+        SEALANE_CO_CHECK(co_await producer_.commit(soon()));
+        SEALANE_CO_CHECK(co_await wait_for_probes(world_.now() + wait));
+        SEALANE_CO_CHECK(co_await admin_.delete_topic(name_, soon()));
+        progress_.done("wrote garbage to " + name_ + " and deleted it");
+
+        const Instant begun = world_.now();
+        SEALANE_CO_TRY(
+            const backup::FoundPoint found, co_await backup::find_point(archive_, report_.point)
+        );
+        SEALANE_CO_TRY(
+            plan_, backup::plan_restore(found, {{name_}, "{topic}.restored", true, false})
+        );
+        const auto keep_going = [](std::int64_t) { return Status{}; };
+        SEALANE_CO_TRY(
+            report_.findings, co_await backup::run_restore(archive_, cluster_, plan_, keep_going)
+        );
+        report_.rto = world_.now() - begun;
+        for (std::int32_t i = 0; i < kBackupProbePartitions; ++i)
+            SEALANE_CO_CHECK(co_await compare(PartitionId(i)));
+        co_return report_;
+    }
+
+    // Also after a failure, as far as the cluster allows.
+    Task<void> clean_up() {
+        (void)co_await producer_.begin_anew(soon());
+        if (auto unfinished = co_await backup::unfinished_restores(cluster_, soon())) {
+            std::erase_if(*unfinished, [this](const auto& entry) {
+                return entry.first != plan_.link;
+            });
+            (void)co_await backup::abort_restores(cluster_, *unfinished);
+        }
+        (void)co_await admin_.delete_group(name_, soon());
+        for (const std::string& topic : {name_, name_ + ".restored"})
+            (void)co_await admin_.delete_topic(topic, soon());
+    }
+
+ private:
+    [[nodiscard]] Instant soon() const { return world_.now() + 30s; }
+
+    // One record for each partition, in the open transaction.
+    Task<Status> write(std::string value) {
+        kafka::RecordBatchBuilder builder({});
+        (void)builder.add(world_.wall(), std::nullopt, as_bytes(value));
+        SEALANE_CO_TRY(const kafka::RecordBatch batch, std::move(builder).build());
+        std::vector<client::TransactionalProducer::Batches> parts;
+        for (std::int32_t i = 0; i < kBackupProbePartitions; ++i)
+            parts.push_back({{name_, PartitionId(i)}, {batch.bytes()}});
+        SEALANE_CO_TRY(const auto written, co_await producer_.write(parts, soon()));
+        for (std::size_t i = 0; i < written.size(); ++i) {
+            if (written[i].error) co_return fail(*written[i].error);
+            last_written_[parts[i].partition.partition] = written[i].offsets.front();
+        }
+        co_return Status{};
+    }
+
+    Task<Status> write_probes() {
+        SEALANE_CO_CHECK(co_await producer_.begin_anew(soon()));
+        for (int i = 0; i < kBackupProbeTransactions; ++i) {
+            const std::string value = concat("probe ", i);
+            SEALANE_CO_CHECK(co_await write(value));
+            SEALANE_CO_CHECK(co_await producer_.commit(soon()));
+            for (const auto& [partition, offset] : last_written_)
+                committed_[partition][offset] = value;
+            report_.records += kBackupProbePartitions;
+        }
+        std::map<TopicPartition, client::CommittedOffset> offsets;
+        for (const auto& [partition, offset] : last_written_)
+            offsets[{name_, partition}].offset = offset;
+        SEALANE_CO_CHECK(co_await client::commit_offsets(cluster_, name_, offsets, {}, soon()));
+        co_return co_await write("open at the point");
+    }
+
+    // The newest point, once it has the last record that was written.
+    Task<Result<backup::FoundPoint>> wait_for_probes(Instant deadline) {
+        while (true) {
+            const Instant asked = world_.now();
+            auto found = co_await backup::find_point(archive_, std::nullopt);
+            if (!found && found.error().code() != ErrorCode::kNotFound) co_return found;
+            if (found && has_last_written(found->point)) co_return found;
+            if (context_.interrupted()) co_return fail(Error::stopped());
+            if (world_.now() >= deadline)
+                co_return fail(
+                    ErrorCode::kDeadlineExceeded,
+                    "no restore point has the probes of " + name_ + "; see: sealane link status"
+                );
+            co_await world_.sleep(std::max<Duration>(250ms, world_.now() - asked));
+        }
+    }
+    [[nodiscard]] bool has_last_written(const backup::RestorePoint& point) const {
+        const auto topic = point.topics.find(name_);
+        if (topic == point.topics.end()) return false;
+        std::int32_t index = 0;
+        for (const backup::SavedPartition& partition : topic->second.partitions)
+            if (partition.end <= last_written_.at(PartitionId(index++))) return false;
+        return true;
+    }
+
+    Task<Status> compare(PartitionId partition) {
+        const TopicPartition id{plan_.topics.front().name, partition};
+        SEALANE_CO_TRY(
+            const auto end,
+            co_await client::list_offset(cluster_, id, client::StartAt::latest(), soon(), true)
+        );
+        std::map<Offset, std::string> restored;
+        client::RecordStream stream(
+            cluster_, id, Offset(0), end.offset, client::Isolation::kReadCommitted
+        );
+        auto next = co_await stream.next(soon());
+        for (; next && *next; next = co_await stream.next(soon()))
+            restored[(*next)->record.offset] = (*next)->record.value.value_or(BufferSlice()).text();
+        co_await stream.stop();
+        SEALANE_CO_CHECK(next);
+        const std::map<Offset, std::string>& wanted = committed_.at(partition);
+        if (restored != wanted)
+            report_.findings.push_back(concat(
+                id.to_string(),
+                " has ",
+                restored.size(),
+                " committed records that are not the ",
+                wanted.size(),
+                " probes at their offsets"
+            ));
+        // The link's patterns may leave the probes' group out.
+        if (!has_group_) co_return Status{};
+        SEALANE_CO_TRY(
+            auto offsets, co_await client::fetch_committed(cluster_, name_, std::nullopt, soon())
+        );
+        if (offsets[id].offset != wanted.rbegin()->first)
+            report_.findings.push_back(concat(
+                "the probes' group is at offset ", offsets[id].offset.value, " of ", id.to_string()
+            ));
+        co_return Status{};
+    }
+
+    OperationContext context_;
+    runtime::World& world_;
+    backup::Archive& archive_;
+    client::ClusterClient& cluster_;
+    client::Admin admin_;
+    ProgressSink& progress_;
+    std::string name_;  // of the topic and the group
+    client::TransactionalProducer producer_;
+    std::map<PartitionId, Offset> last_written_;
+    std::map<PartitionId, std::map<Offset, std::string>> committed_;
+    bool has_group_ = false;
+    backup::RestorePlan plan_;
+    BackupDrillReport report_;
+};
+
+}  // namespace
+
+Task<Result<BackupDrillReport>> run_backup_drill(
+    OperationContext context,
+    backup::Archive& archive,
+    client::ClusterClient& cluster,
+    Duration wait,
+    ProgressSink& progress
+) {
+    // Fails before anything is written if the store cannot be read or the cluster cannot restore.
+    SEALANE_CO_CHECK(co_await archive.generations());
+    SEALANE_CO_CHECK(co_await backup::unfinished_restores(cluster, context.world.now() + 30s));
+    BackupDrill drill(std::move(context), archive, cluster, progress);
+    auto report = co_await drill.run(wait);
+    co_await drill.clean_up();
+    co_return report;
+}
+
+}  // namespace sealane::topology

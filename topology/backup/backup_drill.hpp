@@ -1,0 +1,32 @@
+#pragma once
+// A drill of a backup. It writes transactions to a probe topic, then garbage, deletes the topic,
+// restores it to the time before the garbage, and compares. It touches no other topic or group.
+
+#include "common/backup/archive.hpp"
+#include "common/client/cluster_client.hpp"
+#include "topology/base/operation.hpp"
+
+#include <string>
+#include <vector>
+
+namespace sealane::topology {
+
+struct BackupDrillReport {
+    std::string topic;
+    WallTime point;
+    std::int64_t records = 0;  // committed before the garbage
+    Duration rpo{};            // from the last commit until a point with it was in the store
+    Duration rto{};            // of the restore
+    std::vector<std::string> findings;  // empty: the restored topic and group are as they were
+};
+
+// `cluster` is the backup's source. `wait` limits the time until a point appears.
+[[nodiscard]] runtime::Task<Result<BackupDrillReport>> run_backup_drill(
+    OperationContext context,
+    backup::Archive& archive,
+    client::ClusterClient& cluster,
+    Duration wait,
+    ProgressSink& progress
+);
+
+}  // namespace sealane::topology

@@ -1,0 +1,345 @@
+// sealane backup init, list, verify, expire, and the rows of restore and drill.
+
+#include "common/base/text.hpp"
+#include "common/config/scalar.hpp"
+#include "common/identity/identity_files.hpp"
+#include "topology/backup/bucket_setup.hpp"
+#include "topology/cli/backup_store.hpp"
+#include "topology/cli/cluster_session.hpp"
+#include "topology/cli/commands.hpp"
+#include "topology/cli/question.hpp"
+
+#include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
+
+#include <filesystem>
+
+namespace sealane::topology {
+namespace {
+
+using backup::point_time_text;
+using runtime::Task;
+
+constexpr std::size_t kBackupEventsShown = 50;
+
+Task<Status> create_backup_key(runtime::World& world, config::StoreAccess access) {
+    const std::filesystem::path file = std::exchange(access.key_file, "");
+    std::error_code unknown;
+    if (file.empty() || std::filesystem::exists(file, unknown)) co_return Status{};
+    SEALANE_CO_TRY(const auto keyless, backup::Archive::open(world, access, 10s));
+    SEALANE_CO_TRY(const auto objects, co_await keyless->store().list("log/"));
+    if (!objects.empty())
+        co_return fail(
+            ErrorCode::kBadConfig,
+            file.string() +
+                " is missing, but the store holds a backup already; a new key could not read it"
+        );
+    SEALANE_CO_TRY(const std::string key, backup::new_backup_key());
+    std::filesystem::create_directories(file.parent_path(), unknown);
+    SEALANE_CO_CHECK(identity::write_secret_file(file.string(), key));
+    print(
+        "created the key " + file.string() +
+        ". Keep a copy elsewhere: without it the backup cannot be read.\n"
+    );
+    co_return Status{};
+}
+
+Task<Result<ExitCode>> probe_backup_store(
+    const CommandContext& context, const ChosenStore& chosen, backup::Archive& archive
+) {
+    // The folder belongs to the mirror's user, perhaps on another host.
+    if (!chosen.access.is_s3()) {
+        print("the mirror creates the folder " + chosen.access.url + " when it starts\n");
+        co_return ExitCode::kOk;
+    }
+    SEALANE_CO_CHECK(co_await store::probe_conditional_writes(context.world, archive.store()));
+    SEALANE_CO_CHECK(co_await archive.generations());
+    SEALANE_CO_TRY(const store::S3Address address, store::s3_address_of(chosen.access));
+    const auto setup =
+        bucket_setup(address, chosen.link ? chosen.link->schedule : config::BackupSchedule{});
+    print(chosen.access.url + " accepts the credentials and supports conditional writes\n");
+    if (context.invocation.json()) {
+        print_json(setup);
+        co_return ExitCode::kOk;
+    }
+    for (const auto& [key, title] :
+         {std::pair{
+              "writer_policy", "The policy for the mirror's credentials, which cannot delete"
+          },
+          std::pair{
+              "object_lock",
+              "The bucket's Object Lock configuration; locked objects cannot be deleted, and are "
+              "billed"
+          },
+          std::pair{
+              "lifecycle", "The bucket's lifecycle configuration, which deletes expired objects"
+          }})
+        print(concat("\n", title, ":\n", boost::json::serialize(setup.at(key)), "\n"));
+    co_return ExitCode::kOk;
+}
+
+Task<ExitCode> init_backup(CommandContext context) {
+    const auto chosen = choose_store(context.invocation);
+    if (!chosen) co_return refused(chosen.error());
+    if (const Status created = co_await create_backup_key(context.world, chosen->access); !created)
+        co_return refused(created.error());
+    co_return co_await with_archive(context, probe_backup_store);
+}
+
+std::string_view generation_state(const backup::GenerationReport& one) {
+    if (one.is_expired) return "expired";
+    if (!one.problems.empty()) return "damaged";
+    return one.points == 0 ? "copying" : "ok";
+}
+
+boost::json::object archive_json(const backup::ArchiveReport& report, bool with_points) {
+    boost::json::array generations;
+    for (const backup::GenerationReport& one : report.generations) {
+        boost::json::array problems;
+        for (const Error& problem : one.problems) problems.emplace_back(problem.detail());
+        generations.push_back(boost::json::object{
+            {"generation", one.generation.number},
+            {"state", generation_state(one)},
+            {"source_cluster_id", one.generation.source_cluster_id},
+            {"first_point_ms", one.generation.first_point.ms},
+            {"last_point_ms", one.generation.last_point.ms},
+            {"points", one.points},
+            {"stored_bytes", one.stored_bytes},
+            {"problems", std::move(problems)}
+        });
+    }
+    boost::json::array topics;
+    for (const auto& [name, topic] : report.newest.topics) topics.emplace_back(name);
+    boost::json::array changes;
+    for (const backup::TopicEvent& event : report.events)
+        changes.push_back(boost::json::object{
+            {"topic", event.topic},
+            {"change", event.change},
+            {"last_point_before", point_time_text(event.before)},
+            {"first_point_after", point_time_text(event.after)}
+        });
+    boost::json::object document{
+        {"generations", std::move(generations)},
+        {"topics", std::move(topics)},
+        {"changes", std::move(changes)}
+    };
+    if (!with_points) return document;
+    boost::json::array& points = document["points"].emplace_array();
+    for (const WallTime time : report.points) points.emplace_back(point_time_text(time));
+    return document;
+}
+
+std::string generations_text(const backup::ArchiveReport& report) {
+    Table table({"GENERATION", "STATE", "FIRST POINT", "LAST POINT", "POINTS", "STORED"});
+    std::string problems;
+    for (const backup::GenerationReport& one : report.generations) {
+        const bool has_points = one.generation.has_points() && !one.is_expired;
+        table.row(
+            {std::to_string(one.generation.number),
+             std::string(generation_state(one)),
+             has_points ? point_time_text(one.generation.first_point) : "-",
+             has_points ? point_time_text(one.generation.last_point) : "-",
+             count_text(one.points),
+             bytes_text(static_cast<double>(one.stored_bytes))}
+        );
+        for (const Error& problem : one.problems) problems += problem.detail() + "\n";
+    }
+    return table.text() + problems;
+}
+
+ExitCode exit_code_of_archive(const backup::ArchiveReport& report) {
+    for (const backup::GenerationReport& one : report.generations)
+        if (!one.problems.empty()) return ExitCode::kBadData;
+    return ExitCode::kOk;
+}
+
+Task<Result<ExitCode>> list_backup(
+    const CommandContext& context, const ChosenStore& /*chosen*/, backup::Archive& archive
+) {
+    const Invocation& asked = context.invocation;
+    SEALANE_CO_TRY(backup::ArchiveReport report, co_await backup::inspect_archive(archive));
+    const std::vector<std::string> patterns = asked.list("topics");
+    std::erase_if(report.events, [&patterns](const backup::TopicEvent& event) {
+        if (patterns.empty()) return event.topic.starts_with(config::kBackupDrillPrefix);
+        return std::ranges::none_of(patterns, [&event](const std::string& glob) {
+            return config::glob_matches(glob, event.topic);
+        });
+    });
+    if (asked.json()) {
+        print_json(archive_json(report, asked.enabled("points")));
+    } else if (asked.enabled("points")) {
+        for (const WallTime time : report.points) print(point_time_text(time) + "\n");
+    } else {
+        print(generations_text(report));
+        const backup::RestorePoint& newest = report.newest;
+        if (newest.time.ms >= 0)
+            print(concat(
+                "\nIn the newest point: topics ",
+                newest.topics.size(),
+                ", groups ",
+                newest.groups.size(),
+                ", ACLs ",
+                newest.acls.size(),
+                "\n"
+            ));
+        const std::size_t hidden =
+            patterns.empty()
+                ? report.events.size() - std::min(report.events.size(), kBackupEventsShown)
+                : 0;
+        Table changes({"LAST POINT BEFORE", "TOPIC", "CHANGE"});
+        for (const backup::TopicEvent& event : std::span(report.events).subspan(hidden))
+            changes.row({point_time_text(event.before), event.topic, event.change});
+        if (!changes.empty()) print("\n" + changes.text());
+        if (hidden > 0) print(concat(hidden, " earlier changes are not shown; add --topics='*'\n"));
+    }
+    co_return exit_code_of_archive(report);
+}
+
+Task<Result<ExitCode>> verify_backup(
+    const CommandContext& context, const ChosenStore& /*chosen*/, backup::Archive& archive
+) {
+    Progress progress(context.invocation.enabled("quiet"));
+    SEALANE_CO_TRY(
+        const auto report,
+        co_await backup::inspect_archive(archive, byte_progress(context, progress, "verifying"))
+    );
+    const ExitCode code = exit_code_of_archive(report);
+    progress.done(code == ExitCode::kOk ? "every object is intact" : "the backup is damaged");
+    if (context.invocation.json())
+        print_json(archive_json(report, false));
+    else
+        print(generations_text(report));
+    if (code == ExitCode::kOk && report.points.empty())
+        co_return fail(ErrorCode::kNotFound, "the backup has no restore point yet");
+    co_return code;
+}
+
+Task<Result<ExitCode>> expire_backup(
+    const CommandContext& context, const ChosenStore& chosen, backup::Archive& archive
+) {
+    if (!chosen.link && !context.invocation.has("keep"))
+        co_return fail(
+            ErrorCode::kBadConfig, "no link says how long to keep this backup; add --keep=30d"
+        );
+    const auto keep = context.invocation.has("keep")
+                          ? config::parse_duration(context.invocation.text("keep"))
+                          : chosen.link->schedule.keep;
+    if (!keep) co_return fail(ErrorCode::kBadConfig, "--keep: " + keep.error().detail());
+    SEALANE_CO_TRY(const auto all, co_await archive.generations());
+    const std::vector<std::int64_t> expired =
+        backup::expired_generations(all, context.world.wall(), *keep);
+    if (expired.empty()) {
+        print("nothing has expired\n");
+        co_return ExitCode::kOk;
+    }
+    print(
+        "delete every restore point before " + point_time_text(all.at(expired.size()).first_point) +
+        "\n"
+    );
+    if (const auto ended = co_await confirm(context, "Delete them?")) co_return *ended;
+    for (const std::int64_t number : expired) {
+        SEALANE_CO_TRY(const std::uint64_t bytes, co_await archive.remove(number));
+        print(concat(
+            "deleted generation ", number, ", ", bytes_text(static_cast<double>(bytes)), "\n"
+        ));
+    }
+    co_return ExitCode::kOk;
+}
+
+CommandSpec backup_row(
+    std::string verb,
+    std::string summary,
+    std::string details,
+    std::vector<std::string> flags,
+    CommandBody body
+) {
+    return {
+        .words = "backup " + verb,
+        .arguments = "STORE",
+        .summary = std::move(summary),
+        .details = std::move(details) +
+                   "\nSTORE is a store of the topology, s3://BUCKET/PREFIX, or a folder's path "
+                   "with a slash.",
+        .flags = with_store_access(std::move(flags)),
+        .arguments_min = 1,
+        .arguments_max = 1,
+        .body = std::move(body)
+    };
+}
+
+CommandBody on_archive(ArchiveBody body) {
+    return [body = std::move(body)](CommandContext context) {
+        return with_archive(std::move(context), body);
+    };
+}
+
+}  // namespace
+
+std::vector<CommandSpec> backup_commands() {
+    return {
+        backup_row(
+            "init",
+            "Create a store's encryption key, and test the store",
+            "It never replaces a key. For S3 it prints the policy, Object Lock and lifecycle "
+            "configuration that\nthe bucket should have.",
+            {"topology"},
+            init_backup
+        ),
+        backup_row(
+            "list",
+            "List the restore points of a backup, and when topics changed",
+            "To undo a change, restore the last point before it. The exit code is 65 if a manifest "
+            "is damaged.",
+            {"topology", "topics", "points"},
+            on_archive(list_backup)
+        ),
+        backup_row(
+            "restore",
+            "Restore topics to a point in time, with their groups, settings and ACLs",
+            "Shows a plan and asks for confirmation. Records keep their offsets, and no "
+            "transaction is restored in\n"
+            "part. It overwrites no topic, and turns retention off. The exit code is 3 if a group "
+            "had members or\n"
+            "a setting was refused. Rerun an interrupted restore with the same --time to resume "
+            "it.",
+            with_access(
+                {"time",
+                 "topics",
+                 "as",
+                 "skip-groups",
+                 "skip-acls",
+                 "keep-retention",
+                 "yes",
+                 "abort"}
+            ),
+            backup_restore_command
+        ),
+        backup_row(
+            "verify",
+            "Read a whole backup and check every object",
+            "It needs no cluster. The exit code is 65 if an object is missing or damaged.",
+            {"topology"},
+            on_archive(verify_backup)
+        ),
+        backup_row(
+            "expire",
+            "Delete the restore points that are older than a backup keeps them",
+            "The mirror does this by itself in a folder. In S3, use a lifecycle rule, or run this "
+            "command with\ncredentials that may delete.",
+            {"topology", "keep", "yes"},
+            on_archive(expire_backup)
+        ),
+        backup_row(
+            "drill",
+            "Test a backup by deleting and restoring a probe topic",
+            "Writes transactions to a topic named drill.backup.*, then garbage, deletes the topic "
+            "and restores it.\n"
+            "It touches no other topic. The exit code is 3 if anything differs or the RPO "
+            "objective is missed.",
+            with_access(),
+            backup_drill_command
+        ),
+    };
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,299 @@
+// sealane backup restore, drill: the backup commands that work on a cluster.
+
+#include "common/backup/restore.hpp"
+#include "common/base/text.hpp"
+#include "common/config/scalar.hpp"
+#include "topology/backup/backup_drill.hpp"
+#include "topology/cli/backup_store.hpp"
+#include "topology/cli/cluster_session.hpp"
+#include "topology/cli/question.hpp"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+namespace sealane::topology {
+namespace {
+
+using backup::point_time_text;
+using runtime::Task;
+
+Result<std::optional<WallTime>> wanted_point_time(const CommandContext& context) {
+    if (!context.invocation.has("time")) return std::nullopt;
+    const std::string text = context.invocation.text("time");
+    if (const auto ago = config::parse_duration(text))
+        return WallTime{context.world.wall().ms - to_ms(*ago)};
+    const auto time = config::parse_time(text);
+    if (time) return *time;
+    return fail(
+        ErrorCode::kBadConfig,
+        "--time='" + text +
+            "' is neither a time such as 2027-03-01T09:59:00Z nor a duration such as 10m"
+    );
+}
+
+std::string restored_acl_text(const identity::AclEntry& acl) {
+    return concat(
+        acl.permission == identity::AclPermission::kAllow ? "allow " : "deny ",
+        acl.principal,
+        " from ",
+        acl.host,
+        " to ",
+        name_of(acl.operation),
+        " ",
+        name_of(acl.resource_type),
+        " ",
+        acl.resource_name,
+        acl.pattern_type == identity::PatternType::kPrefixed ? "*" : ""
+    );
+}
+
+std::int64_t offsets_in(const backup::PlannedTopic& topic) {
+    std::int64_t offsets = 0;
+    for (const backup::SavedPartition& partition : topic.saved.partitions)
+        offsets += partition.end - partition.start;
+    return offsets;
+}
+
+std::string restore_plan_text(
+    const ClusterSession& session,
+    const backup::RestorePlan& plan,
+    const backup::RestoreTarget& target
+) {
+    const std::chrono::milliseconds age(session.context.world.wall().ms - plan.time.ms);
+    std::string text = concat(
+        target.is_resumed ? "Resume the restore of " : "Restore ",
+        "the point ",
+        point_time_text(plan.time),
+        age > 0ms ? " (" + duration_text(age) + " ago)" : "",
+        " into ",
+        session.name,
+        ":\n\n"
+    );
+    Table table({"TOPIC", "AS", "PARTITIONS", "OFFSETS", "AT MOST"});
+    for (const backup::PlannedTopic& topic : plan.topics)
+        table.row(
+            {topic.saved.name,
+             topic.name,
+             std::to_string(topic.saved.partitions.size()),
+             count_text(offsets_in(topic)),
+             bytes_text(static_cast<double>(topic.bytes))}
+        );
+    text += table.text() + "\n";
+    for (const backup::SavedGroup& group : plan.groups)
+        text += "set the offsets of group " + group.name + "\n";
+    for (const identity::AclEntry& acl : target.missing_acls)
+        text += "add the ACL: " + restored_acl_text(acl) + "\n";
+    if (!target.missing_acls.empty())
+        text +=
+            "The cluster lacks these ACLs now. If they were revoked on purpose, add --skip-acls.\n";
+    for (const std::string& group : target.active_groups)
+        text += "warning: group " + group +
+                " has members, so its offsets will not be set; stop its consumers first\n";
+    return text;
+}
+
+boost::json::object restore_plan_json(
+    const backup::RestorePlan& plan, const backup::RestoreTarget& target
+) {
+    boost::json::array topics;
+    for (const backup::PlannedTopic& topic : plan.topics) {
+        boost::json::array partitions;
+        for (const backup::SavedPartition& one : topic.saved.partitions)
+            partitions.push_back(
+                boost::json::object{{"start", one.start.value}, {"end", one.end.value}}
+            );
+        topics.push_back(boost::json::object{
+            {"topic", topic.saved.name},
+            {"as", topic.name},
+            {"bytes", topic.bytes},
+            {"partitions", std::move(partitions)}
+        });
+    }
+    boost::json::array groups;
+    for (const backup::SavedGroup& group : plan.groups) groups.emplace_back(group.name);
+    boost::json::array acls;
+    for (const identity::AclEntry& acl : target.missing_acls)
+        acls.emplace_back(restored_acl_text(acl));
+    return {
+        {"point", point_time_text(plan.time)},
+        {"point_ms", plan.time.ms},
+        {"topics", std::move(topics)},
+        {"groups", std::move(groups)},
+        {"groups_with_members",
+         boost::json::array(target.active_groups.begin(), target.active_groups.end())},
+        {"acls", std::move(acls)},
+        {"restored", false}
+    };
+}
+
+std::string retention_advice(const ClusterSession& session, const backup::RestorePlan& plan) {
+    std::string commands;
+    bool is_off = false;
+    for (const backup::PlannedTopic& topic : plan.topics) {
+        if (topic.withheld_retention.empty()) continue;
+        is_off = true;
+        SuggestedCommand command{"topic set", {topic.name}};
+        for (const auto& [name, value] : topic.withheld_retention)
+            command.arguments.push_back(name + "=" + value);
+        commands += "  " + session.line_of(command) + "\n";
+    }
+    return is_off ? "Retention is off, so that old records stay. To turn it on again:\n" + commands
+                  : "";
+}
+
+Task<Result<ExitCode>> abort_unfinished_restores(ClusterSession& session) {
+    SEALANE_CO_TRY(
+        auto restores, co_await backup::unfinished_restores(session.cluster, session.deadline)
+    );
+    if (restores.empty()) {
+        print("there is no unfinished restore\n");
+        co_return ExitCode::kOk;
+    }
+    for (const auto& [link, topics] : restores)
+        for (const std::string& topic : topics)
+            print("delete the incomplete topic " + topic + "\n");
+    if (const auto ended = co_await confirm(
+            session.context, "Abort every unfinished restore in " + session.name + "?"
+        ))
+        co_return *ended;
+    SEALANE_CO_CHECK(co_await backup::abort_restores(session.cluster, std::move(restores)));
+    print("aborted\n");
+    co_return ExitCode::kOk;
+}
+
+Task<Result<ExitCode>> restore_into(
+    ClusterSession& session, backup::Archive& archive, const backup::RestorePlan& plan
+) {
+    const CommandContext& context = session.context;
+    SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
+    SEALANE_CO_TRY(
+        const auto target, co_await backup::check_restore_target(session.cluster, plan, deadline)
+    );
+    boost::json::object document = restore_plan_json(plan, target);
+    print(restore_plan_text(session, plan, target));
+    // The command that is offered for a rerun must name this point, whatever is newest by then.
+    Invocation pinned = context.invocation;
+    pinned.flags["time"] = {point_time_text(plan.time)};
+    if (const auto ended =
+            co_await confirm({context.world, pinned, context.interrupted}, "Restore?")) {
+        if (context.invocation.json()) print_json(document);
+        co_return *ended;
+    }
+    const Instant begun = context.world.now();
+    Progress progress(context.invocation.enabled("quiet"));
+    const auto left = co_await backup::run_restore(
+        archive, session.cluster, plan, byte_progress(context, progress, "restoring")
+    );
+    if (!left) {
+        note(
+            "The restore is unfinished. To resume, rerun:\n  " + pinned.command_line() +
+            "\nTo delete its incomplete topics, add --abort."
+        );
+        co_return fail(left.error());
+    }
+    const Duration took = context.world.now() - begun;
+    progress.done(concat(
+        "restored ",
+        plan.topics.size(),
+        plan.topics.size() == 1 ? " topic in " : " topics in ",
+        duration_text(took)
+    ));
+    for (const std::string& sentence : *left) print("warning: " + sentence + "\n");
+    print(retention_advice(session, plan));
+    document["restored"] = true;
+    document["duration_ms"] = to_ms(took);
+    document["warnings"] = boost::json::array(left->begin(), left->end());
+    if (context.invocation.json()) print_json(document);
+    co_return left->empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
+}
+
+Task<Result<ExitCode>> plan_and_restore(
+    const CommandContext& context, const ChosenStore& /*store*/, backup::Archive& archive
+) {
+    const Invocation& asked = context.invocation;
+    SEALANE_CO_TRY(const auto time, wanted_point_time(context));
+    const backup::RestoreChoice choice{
+        asked.list("topics"),
+        asked.text("as"),
+        !asked.enabled("skip-groups"),
+        !asked.enabled("skip-acls"),
+        asked.enabled("keep-retention")
+    };
+    // An empty shell variable must not turn into a restore of everything.
+    if (asked.has("topics") && choice.topics.empty())
+        co_return fail(ErrorCode::kBadConfig, "--topics is empty");
+    SEALANE_CO_TRY(const backup::FoundPoint found, co_await backup::find_point(archive, time));
+    SEALANE_CO_TRY(const backup::RestorePlan plan, backup::plan_restore(found, choice));
+    co_return co_await with_cluster(context, [&](ClusterSession& session) {
+        return restore_into(session, archive, plan);
+    });
+}
+
+Task<Result<ExitCode>> drill_at(
+    ClusterSession& session, const ChosenStore& store, backup::Archive& archive
+) {
+    const CommandContext& context = session.context;
+    const Duration interval =
+        store.link ? store.link->schedule.interval : config::BackupSchedule{}.interval;
+    const Duration wait = 2 * interval + (session.deadline - context.world.now());
+    Progress progress(context.invocation.enabled("quiet"));
+    SEALANE_CO_TRY(
+        auto report,
+        co_await run_backup_drill(context.operation(), archive, session.cluster, wait, progress)
+    );
+    if (store.link && store.link->rpo && report.rpo > *store.link->rpo)
+        report.findings.push_back(
+            "the RPO objective of " + config::format_duration(*store.link->rpo) + " was missed"
+        );
+    if (context.invocation.json()) {
+        print_json(boost::json::object{
+            {"passed", report.findings.empty()},
+            {"point", point_time_text(report.point)},
+            {"records", report.records},
+            {"rpo_ms", to_ms(report.rpo)},
+            {"rto_ms", to_ms(report.rto)},
+            {"findings", boost::json::array(report.findings.begin(), report.findings.end())}
+        });
+    } else {
+        print(concat(
+            report.findings.empty() ? "PASSED" : "FAILED",
+            ": restored ",
+            report.records,
+            " probe records to the point ",
+            point_time_text(report.point),
+            "\nRPO ",
+            duration_text(report.rpo),
+            ", from the last probe until the store had it\nRTO ",
+            duration_text(report.rto),
+            ", for the probes alone\n"
+        ));
+        for (const std::string& finding : report.findings) print(finding + "\n");
+    }
+    co_return report.findings.empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
+}
+
+Task<Result<ExitCode>> drill_backup(
+    const CommandContext& context, const ChosenStore& store, backup::Archive& archive
+) {
+    Invocation at_source = context.invocation;
+    if (store.link && !at_source.has("bootstrap") && !at_source.has("cluster"))
+        at_source.flags["cluster"] = {store.link->from.value};
+    co_return co_await with_cluster(
+        {context.world, at_source, context.interrupted},
+        [&](ClusterSession& session) { return drill_at(session, store, archive); }
+    );
+}
+
+}  // namespace
+
+Task<ExitCode> backup_restore_command(CommandContext context) {
+    if (context.invocation.enabled("abort"))
+        return with_cluster(std::move(context), abort_unfinished_restores);
+    return with_archive(std::move(context), plan_and_restore);
+}
+
+Task<ExitCode> backup_drill_command(CommandContext context) {
+    return with_archive(std::move(context), drill_backup);
+}
+
+}  // namespace sealane::topology
