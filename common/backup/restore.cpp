@@ -89,7 +89,15 @@ class Restoration {
             SEALANE_CO_CHECK(co_await client::add_acls(
                 target_, {found.missing_acls.begin(), found.missing_acls.end()}, soon()
             ));
-        SEALANE_CO_TRY(const ReportedLink link, co_await open_link());
+        SEALANE_CO_TRY(ReportedLink link, co_await open_link());
+        const auto exists = [this](const PlannedTopic& topic) {
+            return target_.metadata().topic(topic.name) != nullptr;
+        };
+        // An earlier run was interrupted at its very end, and its topics have been deleted since.
+        if (link.state == kafka::kLinkPromoted && std::ranges::none_of(plan_.topics, exists)) {
+            SEALANE_CO_CHECK(co_await alter_restore_link(target_, plan_.link, kafka::kLinkDelete));
+            SEALANE_CO_TRY(link, co_await open_link());
+        }
         if (link.state == kafka::kLinkRunning) {
             SEALANE_CO_CHECK(co_await create_topics());
             SEALANE_CO_CHECK(co_await load_logs(archive, target_, plan_, link, std::move(progress))

@@ -32,6 +32,9 @@ struct BackupContext {
     std::unique_ptr<backup::Archive> archive = nullptr;
     LastingError source_error = {};
     LastingError store_error = {};
+    // The newest point that any writer has begun to store, and its generation.
+    WallTime newest_point = {};
+    std::int64_t newest_point_generation = 0;
     std::int64_t gaps = 0;
     std::int64_t stored_records = 0;
     std::int64_t stored_bytes = 0;

@@ -66,7 +66,7 @@ class BackupLink::Impl {
         status.role = "producer";
         status.cluster = config_.cluster;
         status.kind = "backup";
-        status.connected = !context_.store_error.error && !writers_.empty();
+        status.connected = true;  // it has no halves
         status.link_state = broken_ ? kafka::kLinkBroken : kafka::kLinkRunning;
         status.copied_records = context_.stored_records;
         status.copied_bytes = context_.stored_bytes;
@@ -94,6 +94,10 @@ class BackupLink::Impl {
             while (ran && co_await tasks_.sleep(200ms)) ran = co_await rotate();
             while (!writers_.empty()) co_await retire_oldest();
             if (ran || tasks_.stopping()) co_return;
+            if (had_claimed)
+                log_.warning(
+                    "the writer has failed", {{"link", config_.link}, {"error", ran.error()}}
+                );
             // Before the claim, that object may be a late write of this mirror's previous run.
             if (ran.error().code() != ErrorCode::kAlreadyExists || !had_claimed) continue;
             break_with(
@@ -168,6 +172,8 @@ class BackupLink::Impl {
         WallTime last_point;
         for (const backup::Generation& generation : *all)
             last_point = std::max(last_point, generation.last_point);
+        context_.newest_point = last_point;
+        context_.newest_point_generation = 0;
         for (std::size_t i = first; i < all->size(); ++i)
             SEALANE_CO_CHECK(co_await resume((*all)[i]));
         const std::int64_t newest = all->empty() ? 0 : all->back().number;

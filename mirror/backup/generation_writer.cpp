@@ -262,7 +262,17 @@ Status GenerationWriter::check_clock(WallTime now) const {
     return {};
 }
 
+// The periods of two generations must not overlap, or a time would not name one point.
+bool GenerationWriter::reserve(WallTime point) {
+    if (point <= context_.newest_point || end_.generation < context_.newest_point_generation)
+        return false;
+    context_.newest_point = point;
+    context_.newest_point_generation = end_.generation;
+    return true;
+}
+
 Task<Status> GenerationWriter::commit(std::optional<backup::RestorePoint> point) {
+    if (point && !reserve(point->time)) point.reset();
     SEALANE_CO_TRY(LogCopier::Flushed flushed, co_await copier_.flush());
     backup::ChainedManifest next{end_.next_number, {}, {}};
     backup::Manifest& manifest = next.manifest;

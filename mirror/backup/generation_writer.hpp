@@ -69,6 +69,7 @@ class GenerationWriter {
     [[nodiscard]] Status check_read() const;
     [[nodiscard]] Status check_exact() const;
     [[nodiscard]] Status check_clock(WallTime now) const;
+    [[nodiscard]] bool reserve(WallTime point);
     [[nodiscard]] runtime::Task<Status> commit(std::optional<backup::RestorePoint> point);
 
     BackupContext& context_;

@@ -110,12 +110,19 @@ groups:
           summary: "{{ $value }} partitions of {{ $labels.link }} are not being replicated"
           description: They stay stopped until an operator acts. `sealane link status` has the causes.
       - alert: SealaneLinkBehind
-        expr: sealane_mirror_lag_seconds > 5
+        expr: sealane_mirror_lag_seconds > 5 unless sealane_mirror_backup_age_seconds
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "link {{ $labels.link }} is {{ $value | humanizeDuration }} behind"
           description: A failover now would lose more than 5 s of records. Set this threshold to your RPO.
+      - alert: SealaneBackupBehind
+        expr: sealane_mirror_backup_age_seconds > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "the newest restore point of {{ $labels.link }} is {{ $value | humanizeDuration }} old"
+          description: "`sealane link status` says why. Set this threshold to the backup's RPO."
       - alert: SealaneLinkApart
         expr: sealane_mirror_link_connected == 0
         for: 1m

@@ -9,3 +9,4 @@ sealane_fuzz(mirror_fuzz SOURCES mirror_fuzz.cpp
     DEPS sealane_mirror_link_core sealane_mirror_ledger sealane_broker_mirrored_core sealane_broker_pair_core)
 sealane_fuzz(sasl_fuzz SOURCES sasl_fuzz.cpp DEPS sealane_sasl)
 sealane_fuzz(groups_fuzz SOURCES groups_fuzz.cpp DEPS sealane_broker_groups_core)
+sealane_fuzz(backup_fuzz SOURCES backup_fuzz.cpp DEPS sealane_backup)

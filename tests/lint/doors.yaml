@@ -60,7 +60,7 @@ folders:
   mirror/source: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets], external: [boost]}
   mirror/target: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets, mirror/ledger], external: [boost]}
   # A backup link has one side: it reads a cluster and writes a store of the same domain.
-  mirror/backup: {allow: [common, mirror/config, mirror/link, mirror/ledger, mirror/source]}
+  mirror/backup: {allow: [common, mirror/config, mirror/link, mirror/ledger, mirror/source, mirror/transport]}
   mirror/mirrormaker: {allow: [common/base, common/config, mirror/config, mirror/link]}
   mirror/offsets: {allow: [common/base, common/kafka]}
   mirror/ledger: {allow: [common/base, common/kafka, common/runtime], external: [boost]}

@@ -18,6 +18,7 @@ from harness.waiting import wait_for
 README = "README.md"
 TOUR = "ops/docs/start/tour.md"
 LOSE_A_SITE = "ops/docs/start/lose-a-site.md"
+BACKUP = "ops/docs/disaster-recovery/backup.md"
 CLIENTS = "ops/docs/start/connect-clients.md"
 BROKER_FAILURE = "ops/docs/start/survive-a-broker-failure.md"
 SINGLE_BROKER = "ops/docs/cluster/single-broker.md"
@@ -112,6 +113,16 @@ def tour(reader):
 @story(LOSE_A_SITE, by_name=True)
 def lose_a_site(reader):
     reader.follow(LOSE_A_SITE)
+
+
+@story(BACKUP, by_name=True)
+def backup(reader):
+    reader.follow(BACKUP, "Try it in the demo")
+    # A person types more slowly than the mirror takes points.
+    reader.until("sealane backup restore vault --cluster=korea --topics=orders --as=copy || true", r"orders +copy +1 +100 [\s\S]*group billing")
+    reader.follow(BACKUP, "Delete a topic")
+    reader.do("TIME=$(sealane backup list vault --topics=orders | awk '/deleted/ {print $1}')")
+    reader.follow(BACKUP, "Restore it", "Test the backup")
 
 
 @story(SITES)

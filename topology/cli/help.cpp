@@ -28,7 +28,7 @@ constexpr std::array kHelpGroups{
     HelpGroup{"Topics and consumers", "topic group transaction"},
     HelpGroup{"Clusters", "cluster topology"},
     HelpGroup{"Security", "user acl quota domain"},
-    HelpGroup{"Replication and disaster recovery", "pair site link drill salvage"},
+    HelpGroup{"Replication and disaster recovery", "pair site link drill salvage backup"},
     HelpGroup{"Other", "completion reference version"},
 };
 

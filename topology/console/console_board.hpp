@@ -46,7 +46,7 @@ class ConsoleBoard {
 
     std::uint64_t version_ = 0;
     std::map<std::string, std::map<std::string, Row>> lists_{
-        {"clusters", {}}, {"links", {}}, {"pairs", {}}, {"drills", {}}
+        {"clusters", {}}, {"links", {}}, {"pairs", {}}, {"drills", {}}, {"backups", {}}
     };
     std::map<std::string, Single> singles_;
     std::deque<Single> events_;  // of all rows, the newest last

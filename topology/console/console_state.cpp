@@ -4,6 +4,7 @@
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/demo/admin_addresses.hpp"
 #include "topology/demo/demo_home.hpp"
+#include "topology/links/backup_status.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -42,6 +43,19 @@ OfferedCommands offered_commands(const ConsoleContext& context, const Topology& 
     return commands;
 }
 
+// Without a status, its mirror has not been asked yet.
+boost::json::object backup_console_row(
+    const BackupLink& link, const std::optional<LinkStatus>& status
+) {
+    boost::json::object row =
+        link_row(shown_as_link(link), nullptr, {}, status ? status->lag_ms : std::nullopt, {});
+    if (!status) return row;
+    row["verdict"] = name_of(status->verdict);
+    row["cause"] = status->cause;
+    row["warnings"] = boost::json::array(status->warnings.begin(), status->warnings.end());
+    return row;
+}
+
 std::string line_of(const boost::json::object& document) {
     return printable_json(boost::json::serialize(document));
 }
@@ -63,6 +77,14 @@ ConsoleState::ConsoleState(ConsoleContext context, const Topology& topology)
         put("clusters", cluster_row(cluster, nullptr, commands_));
     for (const Link& link : topology.links)
         put("links", link_row(link, nullptr, {}, std::nullopt, commands_));
+    for (const BackupLink& link : topology.backups)
+        put("backups",
+            backup_console_row(
+                link,
+                mirrors_.contains(std::string(topology.domain_of(link.from.value)))
+                    ? std::nullopt
+                    : std::optional(backup_link_status(link, "", {}))
+            ));
 }
 
 bool ConsoleState::is_demo() const {
@@ -218,6 +240,10 @@ Task<void> ConsoleState::watch_mirror(std::string domain) {
                 mirrors_[domain] = found->second;
             pool_.set_mirror(domain, mirrors_[domain]);
         }
+        for (const BackupLink& link : topology_.backups)
+            if (topology_.domain_of(link.from.value) == domain)
+                put("backups",
+                    backup_console_row(link, backup_link_status(link, mirrors_[domain], page)));
         pages_.insert_or_assign(domain, std::move(page));
         changed_.notify_all();
         co_await rest(begun);

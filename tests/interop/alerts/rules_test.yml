@@ -86,6 +86,18 @@ tests:
           - {labels: '{alertname="SealaneRecordsSkipped"}', value: 1}
           - {labels: '{alertname="SealaneSourceGaveUp"}', value: 1}
 
+  - name: a backup is judged by its own threshold
+    interval: 30s
+    input_series:
+      - {series: 'sealane_mirror_lag_seconds{link="a->vault"}', values: "12x20 12+30x40"}
+      - {series: 'sealane_mirror_backup_age_seconds{link="a->vault"}', values: "12x20 12+30x40"}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="SealaneBackupBehind"}', value: 1}
+
   - name: something runs differently from the topology file
     interval: 30s
     input_series:

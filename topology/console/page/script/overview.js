@@ -6,7 +6,7 @@ import { sparkline } from "./chart.js";
 import { ClusterMap } from "./map.js";
 import { pairCard, roleBadge, rolesOf } from "./pairs.js";
 import { awaitsRejoin, clusterColour, isIdle, linkColour, pairColour, problems } from "./problems.js";
-import { count, counted, linkTitle, linkVerdict, span, verdictText, worstFirst } from "./words.js";
+import { colourOf, count, counted, linkTitle, linkVerdict, span, verdictText, worstFirst } from "./words.js";
 
 const ROWS_SHOWN = 200;
 const PROBLEMS_SHOWN = 8;
@@ -63,9 +63,13 @@ const clusterCells = ({ cluster, colour, roles }) => [
   cluster.brokers.every((broker) => broker.state === "unknown") ? "unknown" : `${cluster.brokers.filter((broker) => broker.state === "up").length} of ${cluster.brokers.length}`,
   count(cluster.partitions), cluster.findings.map((finding) => node("div", "", finding.what))];
 
+const backupCells = (backup) => [
+  [backup.name, node("small", "", `backup of ${backup.topics}`)], verdict(backup.verdict, colourOf(backup.verdict)), backup.lag_ms === null ? "unknown" : span(backup.lag_ms),
+  [backup.cause, ...backup.warnings].filter(Boolean).map((words) => node("div", "", words))];
+
 // What is past has no colour: it needs no attention any more.
 const eventCells = (event) => [
-  time(event.at_ms), event.list === "pairs" ? `failover of ${event.name}` : linkTo(event.name, event.list.slice(0, -1), event.name),
+  time(event.at_ms), event.list === "pairs" ? `failover of ${event.name}` : event.list === "backups" ? `backup ${event.name}` : linkTo(event.name, event.list.slice(0, -1), event.name),
   `${verdictText(event.was)} → ${verdictText(event.verdict)}`, event.cause];
 
 export function overview(visit) {
@@ -81,7 +85,9 @@ export function overview(visit) {
   const findCluster = searchBox("Find a cluster", () => update());
   const failover = section("Failover", pairs, morePairs);
   const linked = section("Links", findLink, links);
-  visit.main.append(top, section("Map", map.element), failover, linked, section("Clusters", findCluster, clusters), section("Last events", calm, events));
+  const backups = table("By name", "Backup", "Verdict", "#Age of the newest point", "+Details");
+  const backedUp = section("Backups", backups);
+  visit.main.append(top, section("Map", map.element), failover, linked, backedUp, section("Clusters", findCluster, clusters), section("Last events", calm, events));
   let history = {};
   let drawn = "";
 
@@ -104,6 +110,8 @@ export function overview(visit) {
     const rank = (link) => (linkColour(link) === "none" && isIdle(link) ? "idle" : linkColour(link));
     links.update(select(allLinks, rank, findLink).map((link) => ({ link, colour: linkColour(link), idle: isIdle(link), newest: history[link.name]?.at(-1) })), (one) => one.link.name, linkCells);
     clusters.update(select(allClusters, clusterColour, findCluster).map((cluster) => ({ cluster, colour: clusterColour(cluster), ...rolesOf(cluster.name) })), (one) => one.cluster.name, clusterCells);
+    backedUp.hidden = !state.backups.size;
+    backups.update([...state.backups.values()], (backup) => backup.name, backupCells);
     events.hidden = !state.events.length;
     calm.hidden = !events.hidden;
     events.update(state.events.slice(0, 12).map((event, at) => ({ ...event, at })), (event) => event.at, eventCells);

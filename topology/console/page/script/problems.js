@@ -124,5 +124,7 @@ export const problems = perVersion(() => {
     if (isTrouble(colourOf(cluster.verdict)) && !isReplaced(cluster.name)) found.ofCluster(cluster.name);
   for (const link of state.links.values()) found.addLink(link);
   for (const pair of state.pairs.values()) found.addPair(pair);
+  for (const backup of state.backups.values())
+    if (isTrouble(colourOf(backup.verdict))) found.open(`backup ${backup.name}`, backup, { colour: colourOf(backup.verdict), title: `backup ${backup.name}`, page: null });
   return [...found.byCause.values()].sort(worstFirst((problem) => problem.colour));
 });

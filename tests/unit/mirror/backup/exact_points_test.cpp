@@ -1,0 +1,254 @@
+// Busy exactly-once applications on three brokers, while brokers, the mirror and the store fail.
+// Every point must hold each transaction wholly or not at all, with its group offset.
+
+#include "common/client/transaction_list.hpp"
+#include "common/client/transactional_producer.hpp"
+#include "common/kafka/messages/transactions.hpp"
+#include "tests/unit/mirror/backup/backup_bench.hpp"
+
+#include <cstdlib>
+
+namespace sealane::mirror::testing {
+namespace {
+
+constexpr std::int32_t kLedgerPartitions = 3;
+
+// Each transaction writes "NAME:NUMBER" to every partition, and commits the same text as the
+// metadata of its group's offset.
+class LedgerApplication {
+ public:
+    LedgerApplication(BackupBench& bench, std::string name)
+        : b_(bench), name_(std::move(name)), producer_(bench.cluster(kLive), name_, 10s) {}
+
+    Task<void> run(runtime::TaskGroup& tasks, Duration pause) {
+        Status healthy = fail(ErrorCode::kNotFound);
+        for (int number = 0; co_await tasks.sleep(
+                 Duration(b_.rng().between(pause.count() / 2, pause.count() * 3 / 2))
+             );
+             ++number) {
+            if (!healthy) healthy = co_await begin();
+            const std::string value = concat(name_, ":", number);
+            if (healthy) healthy = co_await write(value);
+            if (healthy && b_.rng().below(20) == 0)
+                healthy = fail(ErrorCode::kTransactionAbortable);
+            if (!healthy) continue;
+            commit_sent[value] = b_.world().wall();
+            healthy = co_await producer_.commit(b_.soon());
+            if (healthy) acknowledged[value] = b_.world().wall();
+        }
+        (void)co_await begin();
+    }
+
+    std::map<std::string, WallTime> commit_sent;
+    std::map<std::string, WallTime> acknowledged;
+
+ private:
+    Task<Status> begin() {
+        SEALANE_CO_CHECK(co_await producer_.begin_anew(b_.soon()));
+        SEALANE_CO_TRY(
+            const auto all, co_await client::list_transactions(b_.cluster(kLive), b_.soon())
+        );
+        for (const auto& one : all)
+            if (one.transactional_id == name_) id_ = one.producer_id;
+        co_return Status{};
+    }
+
+    // Tries each broker, so that no coordinator has to be found.
+    template <class Request, class ErrorOf>
+    Task<Status> send(Request request, ErrorOf error_of) {
+        request.transactional_id = request.group_id = name_;
+        request.producer_id = id_;
+        request.producer_epoch = producer_.epoch();
+        for (const BrokerId broker : b_.cluster(kLive).metadata().broker_ids()) {
+            const auto raw = co_await b_.cluster(kLive).send_message(
+                broker,
+                client::Lane::kGroup,
+                kafka::MessageView::of(request),
+                b_.world().now() + 2s,
+                3
+            );
+            if (raw && error_of(must(raw->template decode<typename Request::Response>())) ==
+                           ErrorCode::kNone)
+                co_return Status{};
+        }
+        co_return fail(ErrorCode::kNotCoordinator);
+    }
+
+    Task<Status> write(std::string value) {
+        kafka::RecordBatchBuilder builder({});
+        EXPECT_TRUE(builder.add(b_.world().wall(), std::nullopt, as_bytes(value)));
+        const BufferSlice batch = std::move(builder).build()->bytes();
+        std::vector<client::TransactionalProducer::Batches> parts;
+        for (std::int32_t i = 0; i < kLedgerPartitions; ++i)
+            parts.push_back({{"log", PartitionId(i)}, {batch}});
+        SEALANE_CO_TRY(const auto written, co_await producer_.write(parts, b_.soon()));
+        for (const auto& one : written)
+            if (one.error) co_return fail(*one.error);
+        SEALANE_CO_CHECK(co_await b_.cluster(kLive).coordinator(name_, b_.soon()));
+        SEALANE_CO_CHECK(co_await send(kafka::AddOffsetsToTxnRequest{}, [](const auto& r) {
+            return r.error_code;
+        }));
+        kafka::TxnOffsetCommitRequest offsets;
+        offsets.topics.emplace_back().name = "log";
+        offsets.topics[0].partitions.emplace_back().committed_metadata = value;
+        co_return co_await send(offsets, [](const auto& r) {
+            return r.topics.at(0).partitions.at(0).error_code;
+        });
+    }
+
+    BackupBench& b_;
+    std::string name_;
+    client::TransactionalProducer producer_;
+    ProducerId id_;
+};
+
+using LedgerApplications = std::map<std::string, LedgerApplication>;
+
+Task<void> run_ledger_applications(
+    BackupBench& b,
+    LedgerApplications& all,
+    int count,
+    Duration pause,
+    std::function<Task<void>()> meanwhile
+) {
+    client::Admin admin(b.cluster(kLive));
+    must(co_await admin.create_topic({"log", kLedgerPartitions, 3, {}}, b.soon()));
+    runtime::TaskGroup tasks(b.world());
+    for (int i = 0; i < count; ++i) {
+        LedgerApplication& one =
+            all.try_emplace(concat("app", i), b, concat("app", i)).first->second;
+        tasks.spawn([&one, &tasks, pause] { return one.run(tasks, pause); });
+    }
+    co_await meanwhile();
+    co_await tasks.stop_and_join();
+}
+
+// Restores the point at `time`. `earlier` is the time of the point before it.
+Task<void> check_ledger_point(
+    BackupBench& b,
+    const LedgerApplications& all,
+    const std::vector<BackupBench::Records>& truth,
+    WallTime earlier,
+    WallTime time
+) {
+    SCOPED_TRACE(backup::point_time_text(time));
+    const std::string topic = concat("at", time.ms);
+    const auto plan = must(co_await b.plan(time, {{}, topic}));
+    if (plan.topics.empty()) co_return;
+    must(co_await b.restore(kSpare, time, {{}, topic}));
+    std::vector<std::set<std::string>> values(kLedgerPartitions);
+    std::map<std::string, std::string> last;
+    for (std::size_t i = 0; i < values.size(); ++i) {
+        for (const auto& [offset, value] :
+             co_await b.records(kSpare, {topic, PartitionId(static_cast<std::int32_t>(i))})) {
+            EXPECT_TRUE(truth[i].contains(offset) && truth[i].at(offset) == value)
+                << value << " at " << offset;
+            values[i].insert(value);
+            last[value.substr(0, value.find(':'))] = value;
+        }
+        EXPECT_TRUE(values[i] == values[0]) << "a transaction is torn";
+    }
+    for (const auto& [name, application] : all) {
+        EXPECT_EQ(
+            (co_await b.committed(kSpare, name, {topic, PartitionId(0)})).metadata, last[name]
+        );
+        for (const auto& [value, at] : application.commit_sent)
+            EXPECT_FALSE(at > time && values[0].contains(value)) << value;
+        // Markers follow the acknowledgement, but not by a whole point.
+        for (const auto& [value, at] : application.acknowledged)
+            EXPECT_FALSE(at < earlier && !values[0].contains(value)) << value;
+    }
+}
+
+Task<void> check_ledger_points(BackupBench& b, const LedgerApplications& all, std::size_t count) {
+    co_await b.backed_up();
+    co_await b.set_running(b.mirror(), false);
+    const backup::ArchiveReport report = co_await b.verify();
+    for (const auto& one : report.generations)
+        EXPECT_THAT(one.problems, ::testing::IsEmpty()) << one.problems[0].detail();
+    std::vector<BackupBench::Records> truth;
+    for (std::int32_t i = 0; i < kLedgerPartitions; ++i)
+        truth.push_back(co_await b.records(kLive, {"log", PartitionId(i)}));
+    EXPECT_GT(truth[0].size(), 100U);
+    EXPECT_GT(report.points.size(), count);
+    std::set<WallTime> chosen;
+    const std::set<WallTime> points(report.points.begin(), report.points.end());
+    while (chosen.size() < std::min(count, points.size() - 2))
+        chosen.insert(report.points[2 + b.rng().below(report.points.size() - 2)]);
+    for (const WallTime time : chosen) {
+        const auto at = points.find(time);
+        co_await check_ledger_point(
+            b, all, truth, at == points.begin() ? WallTime{} : *std::prev(at), time
+        );
+    }
+}
+
+// SEALANE_BACKUP_SEEDS=200 runs more seeds.
+TEST(ExactPoints, SurviveCrashesAndAFaultyStore) {
+    const char* const more = std::getenv("SEALANE_BACKUP_SEEDS");
+    for (std::uint64_t seed = 1; seed <= (more == nullptr ? 3 : std::stoul(more)) && !HasFailure();
+         ++seed) {
+        SCOPED_TRACE(concat("seed ", seed));
+        BackupBench b(seed, 3);
+        b.link().schedule = {300ms, 24h, 15s};
+        b.bucket.faulty_one_in = 8;
+        b.play([&]() -> Task<void> {
+            LedgerApplications all;
+            co_await run_ledger_applications(b, all, 3, 100ms, [&]() -> Task<void> {
+                const std::array victims{
+                    &b.mirror(),
+                    &b.mirror(),
+                    &b.s3,
+                    &b.broker("target"),
+                    &b.broker("target-2"),
+                    &b.broker("target-3")
+                };
+                for (int i = 0; i < 5; ++i) {
+                    b.crash_soon(
+                        *victims.at(b.rng().below(victims.size())),
+                        5s,
+                        std::chrono::milliseconds(1 + b.rng().below(3000))
+                    );
+                    co_await b.sleep(9s);
+                }
+            });
+            co_await check_ledger_points(b, all, 15);
+        });
+    }
+}
+
+// With slow and uneven disks, the markers of one commit are far apart.
+TEST(ExactPoints, TearNoSlowCommit) {
+    BackupBench b(1, 3);
+    b.link().schedule.interval = 100ms;
+    b.network().latency_max = 6ms;
+    b.broker("target-3").disk().faults.sync_latency = 10ms;
+    b.play([&]() -> Task<void> {
+        LedgerApplications all;
+        co_await run_ledger_applications(b, all, 2, 100ms, [&] { return b.sleep(25s); });
+        co_await check_ledger_points(b, all, 50);
+    });
+}
+
+// SEALANE_BACKUP_APPLICATIONS=40 measures with more.
+TEST(ExactPoints, AreFoundInNearlyEveryIntervalBesideBusyApplications) {
+    const char* const more = std::getenv("SEALANE_BACKUP_APPLICATIONS");
+    BackupBench b(1, 3);
+    b.link().schedule.interval = 10s;
+    b.network().latency_max = 500us;
+    b.play([&]() -> Task<void> {
+        LedgerApplications all;
+        co_await run_ledger_applications(b, all, more == nullptr ? 8 : std::stoi(more), 100ms, [&] {
+            return b.sleep(61s);
+        });
+        std::size_t commits = 0;
+        for (const auto& [name, application] : all) commits += application.acknowledged.size();
+        const std::size_t points = (co_await b.verify()).points.size();
+        RecordProperty("commits_per_second", static_cast<int>(commits / 61));
+        RecordProperty("points", static_cast<int>(points));
+        EXPECT_GE(points, 6U) << commits / 61 << " commits a second";
+    });
+}
+
+}  // namespace
+}  // namespace sealane::mirror::testing

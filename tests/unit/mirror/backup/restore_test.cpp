@@ -1,0 +1,215 @@
+// What goes wrong at the source, and what a restore brings back.
+
+#include "common/client/access_rights.hpp"
+#include "tests/unit/mirror/backup/backup_bench.hpp"
+
+namespace sealane::mirror::testing {
+namespace {
+
+const backup::RestoreChoice kAsCopy{{"log"}, "{topic}.copy"};
+const TopicPartition kCopy0{"log.copy", PartitionId(0)};
+
+TEST(Restore, ADeletedTopicComesBackWithItsGroupAndSettings) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        client::Admin admin(b.cluster(kLive));
+        co_await b.create(
+            kLive, "log", 2, {{"segment.ms", "3600000"}, {"retention.ms", "86400000"}}
+        );
+        must(co_await b.produce(kLive, kLog0, "good", 20));
+        must(co_await client::commit_offsets(
+            b.cluster(kLive), "readers", {{kLog0, {Offset(7), {}, ""}}}, {}, b.soon()
+        ));
+        const auto good = co_await b.records(kLive, kLog0);
+        const WallTime before = co_await b.backed_up();
+        must(co_await b.produce(kLive, kLog0, "garbage", 5));
+        co_await b.backed_up();
+        EXPECT_THAT(
+            error_text(co_await b.restore(kLive, before)),
+            HasSubstr("log exists, and a restore overwrites nothing")
+        );
+        must(co_await admin.delete_topic("log", b.soon()));
+        co_await b.backed_up();
+        EXPECT_THAT(
+            error_text(co_await b.plan(std::nullopt, {{"log"}})),
+            HasSubstr("the last point with log: --time=")
+        );
+        EXPECT_THAT(
+            error_text(co_await b.plan(WallTime{5})), HasSubstr("the oldest restore point is")
+        );
+        EXPECT_EQ((co_await b.verify()).events.back().change, "deleted");
+
+        must(co_await b.restore(kLive, before));
+        EXPECT_EQ(co_await b.records(kLive, kLog0), good);
+        EXPECT_EQ((co_await b.committed(kLive, "readers", kLog0)).offset, Offset(7));
+        auto settings = must(co_await admin.describe_configs({.name = "log"}, b.soon()));
+        EXPECT_EQ(settings["segment.ms"].value, "3600000");
+        EXPECT_EQ(settings["retention.ms"].value, "-1");
+        EXPECT_TRUE(settings["max.message.bytes"].is_default);
+
+        // It is an ordinary topic again, which producers write and the link backs up.
+        must(co_await b.produce(kLive, kLog0, "new", 1));
+        must(co_await b.restore(kSpare, co_await b.backed_up()));
+        EXPECT_EQ((co_await b.records(kSpare, kLog0))[20], "new0");
+        EXPECT_THAT(
+            must(co_await b.cluster(kLive).send_any(kafka::MirrorLinksRequest{}, b.soon())).links,
+            ::testing::IsEmpty()
+        );
+    });
+}
+
+TEST(Restore, AclsComeBackUnderTheNewName) {
+    BackupBench b;
+    b.secure_with("admin", "User:CN=admin");
+    b.mirror().crash();
+    b.play([&]() -> Task<void> {
+        identity::AclEntry acl{
+            identity::ResourceType::kTopic,
+            "log",
+            identity::PatternType::kLiteral,
+            "User:CN=eve",
+            "*",
+            identity::AclOperation::kRead,
+            identity::AclPermission::kDeny
+        };
+        co_await b.create(kLive, "log", 1);
+        must(co_await client::add_acls(b.cluster(kLive), {acl}, b.soon()));
+        must(co_await b.restore(kSpare, co_await b.backed_up(), kAsCopy));
+        acl.resource_name = "log.copy";
+        EXPECT_EQ(
+            must(co_await client::read_acls(
+                b.cluster(kSpare), identity::ResourceType::kAny, b.soon()
+            )),
+            std::set{acl}
+        );
+    });
+}
+
+TEST(Restore, APointBeginsWhereTheLogDidAndLostRecordsAreInTheLedger) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        client::Admin admin(b.cluster(kLive));
+        co_await b.create(kLive, "log", 2);
+        must(co_await b.produce(kLive, kLog0, "a", 10));
+        must(co_await b.produce(kLive, kLog1, "a", 3));
+        const WallTime whole = co_await b.backed_up();
+        co_await b.set_running(b.mirror(), false);
+        must(co_await b.produce(kLive, kLog0, "b", 10));
+        must(co_await admin.delete_records(kLog0, Offset(15), b.soon()));
+        must(co_await admin.delete_records(kLog1, Offset(3), b.soon()));
+        co_await b.set_running(b.mirror(), true);
+        must(co_await b.restore(kSpare, co_await b.backed_up()));
+        EXPECT_EQ(co_await b.records(kSpare, kLog0), co_await b.records(kLive, kLog0));
+        EXPECT_EQ(co_await b.offset_at(kSpare, kLog0, client::StartAt::earliest()), Offset(15));
+        EXPECT_EQ(co_await b.offset_at(kSpare, kLog1, client::StartAt::latest()), Offset(3));
+        EXPECT_EQ(b.gaps().size(), 1U);
+        for (const GapEntry& gap : b.gaps())
+            EXPECT_EQ(std::pair(gap.from, gap.to), std::pair(Offset(10), Offset(15)));
+        must(co_await b.restore(kSpare, whole, kAsCopy));
+        EXPECT_EQ((co_await b.records(kSpare, kCopy0)).size(), 10U);
+    });
+}
+
+TEST(Restore, ACompactedTopicKeepsItsOffsets) {
+    BackupBench b;
+    b.run([&](LinkBench&) -> Task<void> {
+        co_await b.create(
+            kLive,
+            "log",
+            1,
+            {{"cleanup.policy", "compact"},
+             {"segment.ms", "1000"},
+             {"min.cleanable.dirty.ratio", "0.01"}}
+        );
+        client::Producer producer(b.cluster(kLive), {.linger = 0ms});
+        for (int i = 0; i < 40; ++i) {
+            const auto record = kafka::text_record(
+                i % 10 == 3 ? concat("once", i) : "often", concat("v", i), b.world().wall()
+            );
+            must(co_await producer.send("log", PartitionId(0), record, b.soon()));
+            co_await b.sleep(300ms);
+        }
+        co_await producer.stop();
+        co_await b.sleep(120s);
+        const auto compacted = co_await b.records(kLive, kLog0);
+        EXPECT_LT(compacted.size(), 20U);
+        co_await b.set_running(b.mirror(), true);
+        must(co_await b.restore(kSpare, co_await b.backed_up()));
+        EXPECT_EQ(co_await b.records(kSpare, kLog0), compacted);
+    });
+}
+
+// The source's disk loses records that the backup has, and other records take their offsets.
+TEST(Restore, EachPointKeepsItsOwnHistoryOfATruncatedLog) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 1);
+        must(co_await b.produce(kLive, kLog0, "kept", 3));
+        b.broker(kLive).disk().lies_about = "log-0";
+        must(co_await b.produce(kLive, kLog0, "lost", 30, 2000));
+        const auto first = co_await b.records(kLive, kLog0);
+        const WallTime before = co_await b.backed_up();
+        co_await b.set_running(b.mirror(), false);
+        co_await b.set_running(b.broker(kLive), false);
+        b.broker(kLive).disk().lies_about.clear();
+        co_await b.set_running(b.broker(kLive), true);
+        const Offset end = co_await b.offset_at(kLive, kLog0, client::StartAt::latest());
+        EXPECT_LT(end, Offset(33));
+        // The log then ends where the backup does, so only the leader epoch tells them apart.
+        must(co_await b.produce(kLive, kLog0, "other", 33 - static_cast<int>(end.value)));
+        co_await b.set_running(b.mirror(), true);
+        must(co_await b.restore(kSpare, co_await b.backed_up()));
+        EXPECT_EQ(co_await b.records(kSpare, kLog0), co_await b.records(kLive, kLog0));
+        must(co_await b.restore(kSpare, before, kAsCopy));
+        EXPECT_EQ(co_await b.records(kSpare, kCopy0), first);
+    });
+}
+
+TEST(Restore, AnInterruptedRestoreRefusesProducersAndResumesOrAborts) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 1);
+        must(co_await b.produce(kLive, kLog0, "a", 10));
+        const WallTime time = co_await b.backed_up();
+        const auto archive = b.archive();
+        const auto interrupt = [](std::int64_t) -> Status { return fail(Error::stopped()); };
+        const auto plan = must(co_await b.plan(time, kAsCopy));
+        EXPECT_FALSE(co_await backup::run_restore(*archive, b.cluster(kLive), plan, interrupt));
+        EXPECT_FALSE(co_await b.produce(kLive, kCopy0, "early", 1));
+        EXPECT_THAT(
+            error_text(co_await b.plan(co_await b.backed_up(), {{"log.copy"}})),
+            HasSubstr("has no topic")
+        );
+        must(co_await backup::abort_restores(
+            b.cluster(kLive), must(co_await backup::unfinished_restores(b.cluster(kLive), b.soon()))
+        ));
+        EXPECT_FALSE(
+            must(co_await backup::check_restore_target(b.cluster(kLive), plan, b.soon())).is_resumed
+        );
+
+        EXPECT_FALSE(co_await backup::run_restore(*archive, b.cluster(kLive), plan, interrupt));
+        EXPECT_TRUE(
+            must(co_await backup::check_restore_target(b.cluster(kLive), plan, b.soon())).is_resumed
+        );
+        must(co_await b.restore(kLive, time, kAsCopy));
+        EXPECT_EQ(co_await b.records(kLive, kCopy0), co_await b.records(kLive, kLog0));
+    });
+}
+
+TEST(Restore, SurvivesCrashesOfTheTarget) {
+    for (std::uint64_t seed = 1; seed <= 6; ++seed) {
+        SCOPED_TRACE(seed);
+        BackupBench b(seed);
+        b.play([&]() -> Task<void> {
+            co_await b.create(kLive, "log", 2);
+            must(co_await b.produce(kLive, kLog0, "a", 30, 100'000));
+            const WallTime time = co_await b.backed_up();
+            b.crash_soon(b.broker(kSpare), std::chrono::milliseconds(20 + b.rng().below(100)), 2s);
+            if (!co_await b.restore(kSpare, time)) must(co_await b.restore(kSpare, time));
+            EXPECT_TRUE(co_await b.records(kSpare, kLog0) == co_await b.records(kLive, kLog0));
+        });
+    }
+}
+
+}  // namespace
+}  // namespace sealane::mirror::testing

@@ -1,0 +1,221 @@
+// What goes wrong at the store, the mirror or its clock. Each gives an error that names it.
+
+#include "tests/unit/mirror/backup/backup_bench.hpp"
+
+namespace sealane::mirror::testing {
+namespace {
+
+// Returns the times of two points, with 5 and with 10 records.
+Task<std::pair<WallTime, WallTime>> back_up_twice(BackupBench& b) {
+    co_await b.create(kLive, "log", 1);
+    must(co_await b.produce(kLive, kLog0, "a", 5));
+    const WallTime first = co_await b.backed_up();
+    must(co_await b.produce(kLive, kLog0, "b", 5));
+    co_return std::pair(first, co_await b.backed_up());
+}
+
+TEST(BackupFaults, EveryDamagedOrMissingObjectFailsTheRestoreByName) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        const WallTime time = (co_await back_up_twice(b)).second;
+        co_await b.set_running(b.mirror(), false);
+        const auto intact = b.bucket.objects;
+        for (const std::string& key : b.bucket.keys("")) {
+            // The loss of the chain's very end cannot be seen.
+            for (const bool is_missing : {false, true}) {
+                if (key == "probe" || (is_missing && key == b.bucket.keys("log/").back())) continue;
+                if (is_missing) b.bucket.objects.erase(key);
+                if (!is_missing) b.bucket.objects[key].begin()->second->at(40) ^= 1;
+                EXPECT_THAT(error_text(co_await b.restore(kSpare, time)), HasSubstr(key));
+                const backup::ArchiveReport report = co_await b.verify();
+                EXPECT_THAT(report.generations.at(0).problems.at(0).detail(), HasSubstr(key));
+                b.bucket.objects = intact;
+            }
+        }
+        must(co_await b.restore(kSpare, time));
+        EXPECT_EQ(co_await b.records(kSpare, kLog0), co_await b.records(kLive, kLog0));
+    });
+}
+
+TEST(BackupFaults, ADamagedChainIsReplacedByAFullCopy) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        const WallTime first = (co_await back_up_twice(b)).first;
+        b.bucket.objects[b.bucket.keys("log/").back()].begin()->second = "damaged";
+        co_await b.restart_mirror();
+        must(co_await b.restore(kSpare, co_await b.backed_up()));
+        EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 10U);
+        const auto report = co_await b.verify();
+        EXPECT_EQ(report.generations.size(), 2U);
+        EXPECT_THAT(
+            error_text(
+                co_await b.plan(WallTime{report.generations.back().generation.first_point.ms - 1})
+            ),
+            HasSubstr("the last intact point before it")
+        );
+        EXPECT_LE(
+            must(co_await b.plan(report.generations.front().generation.last_point)).time, first
+        );
+    });
+}
+
+TEST(BackupFaults, DeleteMarkersAndNewerVersionsHideNothing) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        const WallTime time = (co_await back_up_twice(b)).second;
+        for (const std::string& key : b.bucket.keys("")) {
+            b.bucket.add(key, std::nullopt);
+            if (b.rng().below(2) == 0) b.bucket.add(key, "ransom note");
+        }
+        must(co_await b.restore(kSpare, time));
+        EXPECT_EQ(co_await b.records(kSpare, kLog0), co_await b.records(kLive, kLog0));
+    });
+}
+
+TEST(BackupFaults, AWrongKeyStopsWriterAndReaderAndARotatedOneDoesNot) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await back_up_twice(b);
+        const auto before = b.bucket.objects;
+        for (const std::string& key : {kOtherBenchKey, std::string()}) {
+            b.link().store.key = key;
+            co_await b.restart_mirror();
+            co_await b.expect_verdict(Verdict::kBroken, "is encrypted with the key");
+            EXPECT_THAT(
+                error_text(co_await b.plan(std::nullopt)), HasSubstr("is encrypted with the key")
+            );
+        }
+        EXPECT_TRUE(b.bucket.objects == before);
+        b.link().store.key = kOtherBenchKey + "\n" + kBenchKey;
+        co_await b.restart_mirror();
+        must(co_await b.produce(kLive, kLog0, "c", 5));
+        must(co_await b.restore(kSpare, co_await b.backed_up()));
+        EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 15U);
+    });
+}
+
+TEST(BackupFaults, ARefusingOrUnreachableStoreIsNamedAndTheLinkCatchesUp) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await back_up_twice(b);
+        for (const auto& [status, code, advice] :
+             {std::tuple{400, "ExpiredToken", "renew the credentials file"},
+              std::tuple{507, "StorageFull", "the store is full"},
+              std::tuple{403, "RequestTimeTooSkewed", "correct this host's clock"}}) {
+            b.bucket.refusal = {status, code};
+            must(co_await b.produce(kLive, kLog0, code, 1));
+            co_await b.expect_verdict(Verdict::kStalled, advice);
+            EXPECT_THAT(error_text(co_await b.plan(std::nullopt)), HasSubstr(advice));
+        }
+        b.bucket.refusal.reset();
+        co_await b.set_running(b.s3, false);
+        co_await b.expect_verdict(Verdict::kTargetLost, "store s3://bucket");
+        co_await b.set_running(b.s3, true);
+        co_await b.set_running(b.broker(kLive), false);
+        co_await b.expect_verdict(Verdict::kSourceLost, "source target");
+        co_await b.set_running(b.broker(kLive), true);
+        must(co_await b.restore(kSpare, co_await b.backed_up()));
+        EXPECT_EQ(co_await b.records(kSpare, kLog0), co_await b.records(kLive, kLog0));
+    });
+}
+
+TEST(BackupFaults, AStoreThatIgnoresConditionsOrHoldsAnotherClusterIsRefused) {
+    BackupBench b;
+    b.bucket.ignores_conditions = true;
+    b.play([&]() -> Task<void> {
+        co_await b.expect_verdict(Verdict::kBroken, "ignores conditional writes");
+        b.bucket.ignores_conditions = false;
+        co_await b.backed_up();
+        b.link().cluster = kSpare;
+        co_await b.restart_mirror();
+        co_await b.expect_verdict(Verdict::kBroken, "give the link a new store");
+    });
+}
+
+TEST(BackupFaults, ASecondWriterFencesTheFirst) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await back_up_twice(b);
+        co_await b.set_running(b.second(), true);
+        EXPECT_TRUE(co_await b.eventually([&] {
+            return LinkBench::status_of(b.second()).verdict == Verdict::kOk;
+        }));
+        must(co_await b.produce(kLive, kLog0, "c", 5));
+        co_await b.expect_verdict(Verdict::kBroken, "another mirror has taken over");
+        co_await b.sleep(3s);
+        must(co_await b.restore(kSpare, std::nullopt));
+        EXPECT_EQ(co_await b.records(kSpare, kLog0), co_await b.records(kLive, kLog0));
+    });
+}
+
+TEST(BackupFaults, AClockThatIsOffMakesNoPoints) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await back_up_twice(b);
+        const std::size_t points = (co_await b.verify()).points.size();
+        for (const auto& [error, cause] :
+             {std::pair{-1h, "correct the clock"}, std::pair{1h, "has jumped ahead"}}) {
+            b.mirror().clock().ahead_ms = to_ms(error);
+            must(co_await b.produce(kLive, kLog0, "c", 1));
+            co_await b.expect_verdict(Verdict::kLagging, cause);
+            EXPECT_EQ((co_await b.verify()).points.size(), points);
+        }
+        b.mirror().clock().ahead_ms = 0;
+        must(co_await b.restore(kSpare, co_await b.backed_up()));
+        EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 12U);
+    });
+}
+
+TEST(BackupFaults, AnIdleClusterCostsOneRequestInFiveMinutes) {
+    BackupBench b;
+    b.link().schedule.interval = 10s;
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 100);
+        co_await b.backed_up();
+        const int before = b.bucket.requests;
+        co_await b.sleep(500s);
+        EXPECT_EQ(b.bucket.requests - before, 1);
+        EXPECT_EQ(b.status().verdict, Verdict::kOk);
+    });
+}
+
+// The mirror runs in the script's own process here, so that both see one disk.
+TEST(BackupExpiry, AFolderStopsGrowingAndKeepsEveryPointOfItsPeriod) {
+    BackupBench b;
+    b.link().store = {"/vault"};
+    b.link().schedule = {500ms, 20s, 8s};
+    b.run([&](LinkBench&) -> Task<void> {
+        Mirror mirror(b.world(), b.mirror_config());
+        must(co_await mirror.start());
+        co_await b.create(kLive, "log", 1);
+        std::vector<WallTime> written;
+        for (int i = 0; i < 80; ++i) {
+            must(co_await b.produce(kLive, kLog0, "a", 1));
+            co_await b.sleep(1s);
+            written.push_back(b.world().wall());
+        }
+        co_await mirror.stop();
+        const backup::ArchiveReport report = co_await b.verify();
+        EXPECT_GT(report.generations.at(0).generation.number, 4);
+        EXPECT_LE(report.generations.size(), 5U);
+        for (std::size_t i = 60; i < written.size(); ++i) {
+            const auto plan = must(co_await b.plan(written[i]));
+            EXPECT_TRUE(
+                plan.topics.size() == 1 && plan.topics[0].saved.partitions.at(0).end ==
+                                               Offset(static_cast<std::int64_t>(i) + 1)
+            );
+        }
+        must(co_await b.restore(kSpare, written[60]));
+        EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 61U);
+        // An operator's clock that is a year ahead deletes no more.
+        const auto all = must(co_await b.archive()->generations());
+        const WallTime now = b.world().wall();
+        EXPECT_EQ(
+            backup::expired_generations(all, {now.ms + to_ms(365 * 24h)}, 20s),
+            backup::expired_generations(all, now, 20s)
+        );
+    });
+}
+
+}  // namespace
+}  // namespace sealane::mirror::testing
