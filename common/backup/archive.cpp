@@ -3,11 +3,12 @@
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 #include "common/base/words.hpp"
-#include "common/config/scalar.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/at_once.hpp"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <numeric>
 
 namespace sealane::backup {
@@ -19,6 +20,13 @@ namespace {
 constexpr std::size_t kObjectsAtOnce = 32;
 // How far a summary looks back for a readable manifest.
 constexpr int kUnreadableManifestsSkipped = 16;
+
+// -1 if it is none.
+std::int64_t number_in_key(std::string_view digits) {
+    std::int64_t number = -1;
+    (void)std::from_chars(digits.data(), digits.data() + digits.size(), number);
+    return number;
+}
 
 // Calls `body` for 0 to count - 1, several at a time.
 Task<void> for_each_index(
@@ -72,8 +80,8 @@ Task<Result<std::vector<Generation>>> Archive::generations() {
     for (const store::StoredObject& object : objects) {
         const std::vector<std::string> parts = words_of(object.key, '/');
         if (object.is_delete_marker || parts.size() != 3) continue;
-        const std::int64_t generation = config::parse_int(parts[1]).value_or(-1);
-        const std::int64_t number = config::parse_int(parts[2]).value_or(-1);
+        const std::int64_t generation = number_in_key(parts[1]);
+        const std::int64_t number = number_in_key(parts[2]);
         const bool is_manifest = generation >= 0 && number >= 0 && parts[1].size() == 8 &&
                                  parts[2].size() == 12 &&
                                  manifest_key(generation, number) == object.key;

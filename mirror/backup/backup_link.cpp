@@ -94,7 +94,7 @@ class BackupLink::Impl {
             while (ran && co_await tasks_.sleep(200ms)) ran = co_await rotate();
             while (!writers_.empty()) co_await retire_oldest();
             if (ran || tasks_.stopping()) co_return;
-            if (had_claimed)
+            if (had_claimed || ran.error().code() == ErrorCode::kAlreadyExists)
                 log_.warning(
                     "the writer has failed", {{"link", config_.link}, {"error", ran.error()}}
                 );

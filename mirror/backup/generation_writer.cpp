@@ -20,6 +20,14 @@ std::int64_t wall_clock_offset_ms(const runtime::World& world) {
     return world.wall().ms - to_ms(world.now() - Instant{});
 }
 
+// Errors of the source need their codes, and the writer's own are whole sentences.
+std::string obstacle_text(const Error& error) {
+    const bool is_own = error.code() == ErrorCode::kBusy ||
+                        error.code() == ErrorCode::kInvalidTimestamp ||
+                        error.code() == ErrorCode::kConcurrentTransactions;
+    return is_own ? error.detail() : error.to_string();
+}
+
 std::vector<backup::LogCursor> cursors_of(const ChainEnd& end) {
     std::vector<backup::LogCursor> cursors;
     for (const auto& [key, cursor] : end.cursors) cursors.push_back(cursor);
@@ -84,9 +92,7 @@ Task<void> GenerationWriter::run() {
         const Instant until = context_.world.now() + context_.config.schedule.interval;
         auto point = co_await find_point(until);
         if (tasks_.stopping() || failure_) co_return;
-        obstacle_ = point                            ? ""
-                    : point.error().detail().empty() ? point.error().to_string()
-                                                     : point.error().detail();
+        obstacle_ = point ? "" : obstacle_text(point.error());
         const Status written =
             co_await commit(point ? std::optional(*std::move(point)) : std::nullopt);
         if (!written && !written.error().is_stopped()) failure_ = written.error();

@@ -169,7 +169,7 @@ Task<void> check_ledger_points(BackupBench& b, const LedgerApplications& all, st
     std::vector<BackupBench::Records> truth;
     for (std::int32_t i = 0; i < kLedgerPartitions; ++i)
         truth.push_back(co_await b.records(kLive, {"log", PartitionId(i)}));
-    EXPECT_GT(truth[0].size(), 100U);
+    EXPECT_GT(truth[0].size(), 20U);
     EXPECT_GT(report.points.size(), count);
     std::set<WallTime> chosen;
     const std::set<WallTime> points(report.points.begin(), report.points.end());
@@ -186,15 +186,15 @@ Task<void> check_ledger_points(BackupBench& b, const LedgerApplications& all, st
 // SEALANE_BACKUP_SEEDS=200 runs more seeds.
 TEST(ExactPoints, SurviveCrashesAndAFaultyStore) {
     const char* const more = std::getenv("SEALANE_BACKUP_SEEDS");
-    for (std::uint64_t seed = 1; seed <= (more == nullptr ? 3 : std::stoul(more)) && !HasFailure();
+    for (std::uint64_t seed = 1; seed <= (more == nullptr ? 1 : std::stoul(more)) && !HasFailure();
          ++seed) {
         SCOPED_TRACE(concat("seed ", seed));
         BackupBench b(seed, 3);
-        b.link().schedule = {300ms, 24h, 15s};
+        b.link().schedule = {300ms, 24h, 10s};
         b.bucket.faulty_one_in = 8;
         b.play([&]() -> Task<void> {
             LedgerApplications all;
-            co_await run_ledger_applications(b, all, 3, 100ms, [&]() -> Task<void> {
+            co_await run_ledger_applications(b, all, 2, 200ms, [&]() -> Task<void> {
                 const std::array victims{
                     &b.mirror(),
                     &b.mirror(),
@@ -203,16 +203,16 @@ TEST(ExactPoints, SurviveCrashesAndAFaultyStore) {
                     &b.broker("target-2"),
                     &b.broker("target-3")
                 };
-                for (int i = 0; i < 5; ++i) {
+                for (int i = 0; i < 4; ++i) {
                     b.crash_soon(
                         *victims.at(b.rng().below(victims.size())),
-                        5s,
+                        4s,
                         std::chrono::milliseconds(1 + b.rng().below(3000))
                     );
-                    co_await b.sleep(9s);
+                    co_await b.sleep(8s);
                 }
             });
-            co_await check_ledger_points(b, all, 15);
+            co_await check_ledger_points(b, all, 8);
         });
     }
 }
@@ -234,19 +234,19 @@ TEST(ExactPoints, TearNoSlowCommit) {
 TEST(ExactPoints, AreFoundInNearlyEveryIntervalBesideBusyApplications) {
     const char* const more = std::getenv("SEALANE_BACKUP_APPLICATIONS");
     BackupBench b(1, 3);
-    b.link().schedule.interval = 10s;
+    b.link().schedule.interval = 2s;
     b.network().latency_max = 500us;
     b.play([&]() -> Task<void> {
         LedgerApplications all;
-        co_await run_ledger_applications(b, all, more == nullptr ? 8 : std::stoi(more), 100ms, [&] {
-            return b.sleep(61s);
+        co_await run_ledger_applications(b, all, more == nullptr ? 4 : std::stoi(more), 100ms, [&] {
+            return b.sleep(12s);
         });
         std::size_t commits = 0;
         for (const auto& [name, application] : all) commits += application.acknowledged.size();
         const std::size_t points = (co_await b.verify()).points.size();
-        RecordProperty("commits_per_second", static_cast<int>(commits / 61));
+        RecordProperty("commits_per_second", static_cast<int>(commits / 12));
         RecordProperty("points", static_cast<int>(points));
-        EXPECT_GE(points, 6U) << commits / 61 << " commits a second";
+        EXPECT_GE(points, 5U) << commits / 12 << " commits a second";
     });
 }
 

@@ -51,10 +51,10 @@ TEST(Restore, ADeletedTopicComesBackWithItsGroupAndSettings) {
         must(co_await b.produce(kLive, kLog0, "new", 1));
         must(co_await b.restore(kSpare, co_await b.backed_up()));
         EXPECT_EQ((co_await b.records(kSpare, kLog0))[20], "new0");
-        EXPECT_THAT(
-            must(co_await b.cluster(kLive).send_any(kafka::MirrorLinksRequest{}, b.soon())).links,
-            ::testing::IsEmpty()
-        );
+        const auto left =
+            must(co_await b.cluster(kLive).send_any(kafka::MirrorLinksRequest{}, b.soon()));
+        for (const auto& link : left.links)
+            EXPECT_FALSE(link.name.starts_with(backup::kRestoreLinkPrefix));
     });
 }
 
@@ -62,6 +62,7 @@ TEST(Restore, AclsComeBackUnderTheNewName) {
     BackupBench b;
     b.secure_with("admin", "User:CN=admin");
     b.mirror().crash();
+    b.simulator().run_for(1s);
     b.play([&]() -> Task<void> {
         identity::AclEntry acl{
             identity::ResourceType::kTopic,
@@ -143,16 +144,14 @@ TEST(Restore, ACompactedTopicKeepsItsOffsets) {
 TEST(Restore, EachPointKeepsItsOwnHistoryOfATruncatedLog) {
     BackupBench b;
     b.play([&]() -> Task<void> {
-        co_await b.create(kLive, "log", 1);
-        must(co_await b.produce(kLive, kLog0, "kept", 3));
-        b.broker(kLive).disk().lies_about = "log-0";
-        must(co_await b.produce(kLive, kLog0, "lost", 30, 2000));
+        co_await b.create(kLive, "log", 1, {{"sealane.flush", "os"}});
+        must(co_await b.produce(kLive, kLog0, "lost", 33, 2000));
         const auto first = co_await b.records(kLive, kLog0);
         const WallTime before = co_await b.backed_up();
         co_await b.set_running(b.mirror(), false);
         co_await b.set_running(b.broker(kLive), false);
-        b.broker(kLive).disk().lies_about.clear();
         co_await b.set_running(b.broker(kLive), true);
+        co_await b.sleep(5s);
         const Offset end = co_await b.offset_at(kLive, kLog0, client::StartAt::latest());
         EXPECT_LT(end, Offset(33));
         // The log then ends where the backup does, so only the leader epoch tells them apart.

@@ -3,6 +3,7 @@
 
 #include "topology/rules/rules.hpp"
 
+#include "tests/unit/topology/rules/backup_cases.hpp"
 #include "tests/unit/topology/rules/failover_cases.hpp"
 #include "topology/model/parse.hpp"
 
@@ -542,6 +543,7 @@ INSTANTIATE_TEST_SUITE_P(
 );
 INSTANTIATE_TEST_SUITE_P(Quorums, BadTopology, testing::ValuesIn(quorum_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Pairs, BadTopology, testing::ValuesIn(pair_cases()), kNameOfCase);
+INSTANTIATE_TEST_SUITE_P(Backups, BadTopology, testing::ValuesIn(backup_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(Failovers, BadTopology, testing::ValuesIn(failover_cases()), kNameOfCase);
 INSTANTIATE_TEST_SUITE_P(
     PairListeners, BadTopology, testing::ValuesIn(pair_listener_cases()), kNameOfCase
@@ -628,6 +630,7 @@ TEST(Rules, EveryRuleHasACaseThatBreaksIt) {
           pair_cases(),
           pair_listener_cases(),
           failover_cases(),
+          backup_cases(),
           place_cases(),
           shaping_cases(),
           quorum_cases()}) {
