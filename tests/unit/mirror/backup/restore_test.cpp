@@ -61,8 +61,8 @@ TEST(Restore, ADeletedTopicComesBackWithItsGroupAndSettings) {
 TEST(Restore, AclsComeBackUnderTheNewName) {
     BackupBench b;
     b.secure_with("admin", "User:CN=admin");
-    b.mirror().crash();
     b.simulator().run_for(1s);
+    b.mirror().crash();
     b.play([&]() -> Task<void> {
         identity::AclEntry acl{
             identity::ResourceType::kTopic,
