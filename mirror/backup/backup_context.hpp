@@ -39,6 +39,16 @@ struct BackupContext {
     std::int64_t stored_records = 0;
     std::int64_t stored_bytes = 0;
 
+    template <class T>
+    void note_store(const Result<T>& result) {
+        if (!result && !result.error().is_stopped() && !store_error.error)
+            world.log("mirror.backup")
+                .warning(
+                    "cannot use the store", {{"link", config.link}, {"error", result.error()}}
+                );
+        store_error.note(result, world.now());
+    }
+
     // Repeats until the object is stored. It fails only with kAlreadyExists or kStopped.
     [[nodiscard]] runtime::Task<Status> put(
         runtime::TaskGroup& tasks, std::string key, BufferSlice bytes
@@ -46,13 +56,7 @@ struct BackupContext {
         while (true) {
             Status created = co_await archive->store().create(key, bytes);
             if (!created && created.error().code() == ErrorCode::kAlreadyExists) co_return created;
-            if (!created && !store_error.error && !tasks.stopping())
-                world.log("mirror.backup")
-                    .warning(
-                        "cannot write to the store",
-                        {{"link", config.link}, {"error", created.error()}}
-                    );
-            store_error.note(created, world.now());
+            note_store(created);
             if (created) co_return created;
             if (!co_await tasks.sleep(1s)) co_return fail(Error::stopped());
         }

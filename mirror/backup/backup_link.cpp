@@ -152,7 +152,7 @@ class BackupLink::Impl {
 
     Task<Status> open() {
         const auto all = co_await read_store();
-        context_.store_error.note(all, world_.now());
+        context_.note_store(all);
         if (!all && (all.error().code() == ErrorCode::kBadConfig ||
                      all.error().code() == ErrorCode::kUnsupported))
             break_with(all.error().detail());
@@ -189,7 +189,7 @@ class BackupLink::Impl {
         if (end) co_return co_await add_writer(*std::move(end));
         const ErrorCode code = end.error().code();
         if (code != ErrorCode::kCorrupt) {
-            context_.store_error.note(end, world_.now());
+            context_.note_store(end);
             co_return fail(end.error());
         }
         log_.error(

@@ -153,6 +153,13 @@ Status prepare_mirror(DemoRun& run, const std::string& domain) {
     const DomainUser user = demo_domain_user(run.topology, domain);
     SEALANE_CHECK(make_owned_directory(directory, user));
     SEALANE_CHECK(make_owned_directory(run.home.directory() + "/mirror-" + domain, user));
+    // Only the demo's own folders change their owner.
+    for (const BackupLink& link : run.topology.backups) {
+        const std::string folder = run.home.directory() + "/backups/" + link.to.value;
+        if (run.topology.domain_of(link.from.value) == domain &&
+            run.topology.find_store(link.to.value)->access.url == folder)
+            SEALANE_CHECK(make_owned_directory(folder, user));
+    }
     SEALANE_TRY(const std::string config, render_mirror(run.topology, domain));
     SEALANE_CHECK(write_text(directory + "/config.yaml", config));
     if (run.state.find(DemoProcess::Kind::kMirror, domain) == nullptr) {
