@@ -48,7 +48,8 @@ Result<std::string> restored_name(std::string rename, const std::string& topic) 
     if (const std::size_t at = rename.find(kPlaceholder); at != std::string::npos)
         rename.replace(at, kPlaceholder.size(), topic);
     const bool is_legal =
-        !rename.empty() && rename.size() <= 249 && !rename.starts_with("__") &&
+        !rename.empty() && rename.size() <= 249 &&
+        (!rename.starts_with("__") || rename.starts_with(config::kBackupDrillPrefix)) &&
         rename.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
         ) == std::string::npos;
     if (is_legal) return rename;
@@ -107,7 +108,9 @@ Result<RestorePlan> plan_restore(const FoundPoint& found, const RestoreChoice& c
         const auto matches = [&name](const std::string& glob) {
             return config::glob_matches(glob, name);
         };
-        if (!choice.topics.empty() && std::ranges::none_of(choice.topics, matches)) continue;
+        if (choice.topics.empty() ? name.starts_with(config::kBackupDrillPrefix)
+                                  : std::ranges::none_of(choice.topics, matches))
+            continue;
         PlannedTopic& topic = plan.topics.emplace_back();
         topic.saved = saved;
         SEALANE_TRY(topic.name, restored_name(choice.rename, name));

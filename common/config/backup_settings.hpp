@@ -31,7 +31,8 @@ struct BackupSchedule {
     friend bool operator==(const BackupSchedule&, const BackupSchedule&) = default;
 };
 
-// Every backup link takes the topics of `sealane backup drill`, whatever its patterns say.
-inline constexpr std::string_view kBackupDrillPrefix = "drill.backup.";
+// Every backup link takes the topics of `sealane backup drill`, whatever its patterns say. Other
+// links leave them out as internal topics, so a drill leaves no copies behind.
+inline constexpr std::string_view kBackupDrillPrefix = "__backup_drill.";
 
 }  // namespace sealane::config

@@ -306,12 +306,13 @@ class BackupLink::Impl {
             status.lag.age_ms = to_ms(world_.now() - context_.source_error.since);
         if (!writer.replicas().empty())
             status.warnings.push_back(concat(
+                "replicas are not backed up (",
                 writer.replicas().size(),
-                " topics such as ",
-                *writer.replicas().begin(),
-                " are replicas in ",
+                " in ",
                 config_.cluster,
-                " and are not backed up; back up their primary"
+                ", such as ",
+                *writer.replicas().begin(),
+                "); back up their primary"
             ));
     }
 

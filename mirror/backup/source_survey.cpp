@@ -72,8 +72,8 @@ Instant BackupSource::soon() const {
 }
 
 bool BackupSource::takes(const std::string& topic) const {
-    return !topic.starts_with("__") &&
-           (topics_.takes(topic) || topic.starts_with(config::kBackupDrillPrefix));
+    return topic.starts_with(config::kBackupDrillPrefix) ||
+           (!topic.starts_with("__") && topics_.takes(topic));
 }
 
 Task<Result<SourceSurvey>> BackupSource::survey() {

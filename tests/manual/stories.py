@@ -119,7 +119,8 @@ def lose_a_site(reader):
 def backup(reader):
     reader.follow(BACKUP, "Try it in the demo")
     # A person types more slowly than the mirror takes points.
-    reader.until("sealane backup restore vault --cluster=korea --topics=orders --as=copy || true", r"orders +copy +1 +100 [\s\S]*group billing")
+    plan = "sealane backup restore vault --cluster=korea --topics=orders --as=copy </dev/null"
+    reader.until(plan, r"orders +copy +1 +100 [\s\S]*group billing")
     reader.follow(BACKUP, "Delete a topic")
     reader.do("TIME=$(sealane backup list vault --topics=orders | awk '/deleted/ {print $1}')")
     reader.follow(BACKUP, "Restore it", "Test the backup")

@@ -332,7 +332,8 @@ std::vector<CommandSpec> backup_commands() {
         backup_row(
             "drill",
             "Test a backup by deleting and restoring a probe topic",
-            "Writes transactions to a topic named drill.backup.*, then garbage, deletes the topic "
+            "Writes transactions to a topic named __backup_drill.*, then garbage, deletes the "
+            "topic "
             "and restores it.\n"
             "It touches no other topic. The exit code is 3 if anything differs or the RPO "
             "objective is missed.",
