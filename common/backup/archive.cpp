@@ -18,8 +18,6 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kObjectsAtOnce = 32;
-// How far a summary looks back for a readable manifest.
-constexpr int kUnreadableManifestsSkipped = 16;
 
 // -1 if it is none.
 std::int64_t number_in_key(std::string_view digits) {
@@ -93,24 +91,28 @@ Task<Result<std::vector<Generation>>> Archive::generations() {
     co_return all;
 }
 
+// An intruder can append any number of unreadable manifests, so the last readable one is found by
+// bisection.
 Task<Status> Archive::summarize(Generation& generation) {
-    auto at = generation.versions.rbegin();
-    for (int i = 0; i < kUnreadableManifestsSkipped && at != generation.versions.rend();
-         ++i, ++at) {
-        const auto bytes = co_await fetch_manifest(generation, at->first);
+    std::vector<std::int64_t> numbers;
+    for (const auto& [number, version] : generation.versions) numbers.push_back(number);
+    std::size_t low = 0;
+    std::size_t high = numbers.size();
+    for (std::size_t at = high - 1; low < high; at = (low + high) / 2) {
+        const auto bytes = co_await fetch_manifest(generation, numbers[at]);
         if (!bytes && bytes.error().code() != ErrorCode::kCorrupt) co_return fail(bytes.error());
-        const auto manifest =
-            bytes ? open_manifest(*bytes, manifest_key(generation.number, at->first))
-                  : fail(bytes.error());
+        const std::string key = manifest_key(generation.number, numbers[at]);
+        const auto manifest = bytes ? open_manifest(*bytes, key) : fail(bytes.error());
         if (!manifest) {
             if (!generation.problem) generation.problem = manifest.error();
+            high = at;
             continue;
         }
         generation.source_cluster_id = manifest->source_cluster_id;
         generation.began = WallTime{manifest->began_ms};
         generation.first_point = WallTime{manifest->first_point_ms};
         generation.last_point = WallTime{manifest->last_point_ms};
-        break;
+        low = at + 1;
     }
     co_return Status{};
 }

@@ -166,9 +166,8 @@ class BackupLink::Impl {
             co_return owned;
         }
         // The newest generation that has points continues, and so does a full copy after it.
-        std::size_t first = all->size();
-        while (first > 0 && all->size() - first < 2 && !(*all)[--first].has_points()) {
-        }
+        const std::size_t continued = !all->empty() && all->back().has_points() ? 1 : 2;
+        const std::size_t first = all->size() - std::min(all->size(), continued);
         WallTime last_point;
         for (const backup::Generation& generation : *all)
             last_point = std::max(last_point, generation.last_point);

@@ -89,7 +89,7 @@ void LogCopier::take(client::FetchedPartition& fetched) {
         log.is_assigned = false;
         log.error = std::move(why);
     };
-    if (fetched.cut_at) log.has_diverged = true;
+    if (fetched.cut_at && !SEALANE_MUTANT("backup-misses-truncation")) log.has_diverged = true;
     if (fetched.error) return pause(*fetched.error);
     if (!fetched.topic_id.is_zero() && fetched.topic_id != log.cursor.topic_id)
         return pause({ErrorCode::kInconsistentTopicId, "the topic was recreated"});

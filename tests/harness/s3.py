@@ -33,7 +33,8 @@ class S3Server(Daemon):
         if kind == "seaweedfs":
             keys = [{"accessKey": "tester", "secretKey": self.secret}]
             users = directory / "seaweedfs.json"
-            users.write_text(json.dumps({"identities": [{"name": "tester", "credentials": keys, "actions": ["Admin", "Read", "Write", "List"]}]}))
+            tester = {"name": "tester", "credentials": keys, "actions": ["Admin", "Read", "Write", "List"]}
+            users.write_text(json.dumps({"identities": [tester]}))
             names = ["master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port", "filer.port.grpc", "s3.port.grpc"]
             command = ["weed", "server", f"-dir={data}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-s3",
                        f"-s3.port={self.port}", "-s3.port.iceberg=0", f"-s3.config={users}", "-volume.max=100",

@@ -230,6 +230,24 @@ TEST(ExactPoints, TearNoSlowCommit) {
     });
 }
 
+// A whole commit fits between two steps of a round.
+TEST(ExactPoints, TearNoCommitWhileTheMirrorStutters) {
+    BackupBench b(1, 3);
+    b.link().schedule.interval = 100ms;
+    b.play([&]() -> Task<void> {
+        LedgerApplications all;
+        co_await run_ledger_applications(b, all, 1, 250ms, [&]() -> Task<void> {
+            for (int i = 0; i < 800; ++i) {
+                b.simulator().schedule(b.simulator().now(), [&b] { b.mirror().pause(); });
+                co_await b.sleep(40ms);
+                b.simulator().schedule(b.simulator().now(), [&b] { b.mirror().resume(); });
+                co_await b.sleep(std::chrono::milliseconds(1 + b.rng().below(12)));
+            }
+        });
+        co_await check_ledger_points(b, all, 50);
+    });
+}
+
 // SEALANE_BACKUP_APPLICATIONS=40 measures with more.
 TEST(ExactPoints, AreFoundInNearlyEveryIntervalBesideBusyApplications) {
     const char* const more = std::getenv("SEALANE_BACKUP_APPLICATIONS");

@@ -111,6 +111,20 @@ TEST(Restore, APointBeginsWhereTheLogDidAndLostRecordsAreInTheLedger) {
     });
 }
 
+TEST(Restore, TheFirstPointWaitsForTheFullCopy) {
+    BackupBench b;
+    b.network().bytes_per_second["mirror"] = 500'000;
+    b.run([&](LinkBench&) -> Task<void> {
+        co_await b.create(kLive, "log", 1);
+        must(co_await b.produce(kLive, kLog0, "a", 20, 100'000));
+        co_await b.set_running(b.mirror(), true);
+        co_await b.expect_verdict(Verdict::kStarting, "records are left before the next point");
+        co_await b.backed_up();
+        must(co_await b.restore(kSpare, (co_await b.verify()).points.at(0)));
+        EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 20U);
+    });
+}
+
 TEST(Restore, ACompactedTopicKeepsItsOffsets) {
     BackupBench b;
     b.run([&](LinkBench&) -> Task<void> {

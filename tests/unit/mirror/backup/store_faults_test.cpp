@@ -59,10 +59,16 @@ TEST(BackupFaults, ADamagedChainIsReplacedByAFullCopy) {
     });
 }
 
-TEST(BackupFaults, DeleteMarkersAndNewerVersionsHideNothing) {
+TEST(BackupFaults, DeleteMarkersNewerVersionsAndJunkHideNothing) {
     BackupBench b;
     b.play([&]() -> Task<void> {
-        const WallTime time = (co_await back_up_twice(b)).second;
+        co_await back_up_twice(b);
+        co_await b.set_running(b.mirror(), false);
+        const WallTime time = (co_await b.verify()).points.back();
+        const auto written = std::ssize(b.bucket.keys("log/"));
+        for (std::int64_t i = 0; i < 100; ++i)
+            b.bucket.add(backup::manifest_key(1, written + i), "junk");
+        b.bucket.add(backup::manifest_key(2, 0), "junk");
         for (const std::string& key : b.bucket.keys("")) {
             b.bucket.add(key, std::nullopt);
             if (b.rng().below(2) == 0) b.bucket.add(key, "ransom note");
