@@ -111,11 +111,29 @@ Task<Status> begin_empty(const Target& target, Offset at) {
     co_return co_await target.partition->restart_at(at);
 }
 
+// The source's log starts at the run's offset. A replica that ends before it begins again there,
+// but only if it ends where the mirror expects.
+Task<Status> follow_log_start(const Target& target, const Request::Run& run) {
+    SEALANE_CO_CHECK(target.check());
+    Partition& partition = *target.partition;
+    const Offset start = run.source_base_offset;
+    if (start <= partition.log_start()) co_return Status{};
+    if (start <= partition.high_watermark()) co_return co_await partition.delete_records(start);
+    if (start > partition.log_end() && run.expected_source_offset == partition.log_end())
+        co_return co_await partition.restart_at(start);
+    co_return fail(
+        ErrorCode::kOutOfOrderSequenceNumber,
+        "the log is committed up to " + std::to_string(partition.high_watermark().value)
+    );
+}
+
 Task<Status> append_replica_run(const Target& target, const Request::Run& run) {
     const PartitionPtr& partition = target.partition;
     if (run.records.empty() && run.expected_source_offset == kNoOffset &&
         run.source_base_offset > Offset(0))
         co_return co_await begin_empty(target, run.source_base_offset);
+    if (run.records.empty() && run.expected_source_offset != kNoOffset)
+        co_return co_await follow_log_start(target, run);
     SEALANE_CO_TRY(const Offset end, check_replica_run(run, target.max_batch()));
     SEALANE_CO_CHECK(target.check());
     const Offset log_end = partition->log_end();
@@ -126,11 +144,15 @@ Task<Status> append_replica_run(const Target& target, const Request::Run& run) {
         co_return fail(
             ErrorCode::kOutOfOrderSequenceNumber, "the log ends at " + std::to_string(log_end.value)
         );
-    const bool hole = !begins && run.source_base_offset != run.expected_source_offset;
+    // The source's log may start inside a batch, which is replicated whole.
+    const bool begins_earlier =
+        partition->log_start() == log_end && run.source_base_offset < log_end;
+    const bool hole =
+        !begins && !begins_earlier && run.source_base_offset != run.expected_source_offset;
     if (hole && (run.hole_reason == kafka::kNoHole || run.source_base_offset < log_end))
         co_return fail(ErrorCode::kInvalidRequest, "a hole before the run without a reason");
     // A replica's log starts where its source's did.
-    if (empty && run.source_base_offset > Offset(0)) {
+    if (begins_earlier || (empty && run.source_base_offset > Offset(0))) {
         SEALANE_CO_CHECK(co_await partition->restart_at(run.source_base_offset));
         SEALANE_CO_CHECK(target.check());
     }

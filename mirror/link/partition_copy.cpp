@@ -80,6 +80,7 @@ void PartitionCopy::on_position(std::int64_t assignment, TargetPosition position
     if (position.next) {
         lag_.restart(*position.next);
         splitter_.emplace(rules_, position.next, read_from_);
+        if (position.is_empty) splitter_->target_is_empty();
     }
 }
 

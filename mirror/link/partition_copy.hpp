@@ -42,6 +42,8 @@ class PartitionCopy {
         // target first, so that it is not forgotten; at `begin`, or where on_started() says.
         bool begins_later = false;
         std::optional<Offset> begin = std::nullopt;
+        // The log starts at `next`, which may lie inside a batch of the source.
+        bool is_empty = false;
     };
     void on_position(std::int64_t assignment, TargetPosition position);
     [[nodiscard]] std::int64_t assignment() const { return assignment_; }  // 0: none

@@ -150,7 +150,8 @@ std::optional<StopCause> RunSplitter::check_position(const kafka::RecordBatch& f
     const bool first = std::exchange(first_, false);
     if (batch.base_offset() < read_position_) {
         // Reading may begin inside a batch where the log start does; it is carried whole.
-        const bool fits = first && (!expected_ || batch.base_offset() >= *expected_);
+        const bool fits =
+            first && (!expected_ || is_target_empty_ || batch.base_offset() >= *expected_);
         if (fits) {
             if (expected_ == batch.base_offset()) hole_reason_ = kafka::kNoHole;
             return std::nullopt;

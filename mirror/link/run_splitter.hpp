@@ -65,6 +65,8 @@ class RunSplitter {
     [[nodiscard]] SourceRun pass();
 
     void source_compacts() { rules_.source_compacts = true; }
+    // The first batch may then begin before the position.
+    void target_is_empty() { is_target_empty_ = true; }
 
     // The source offset up to which everything was looked at.
     [[nodiscard]] Offset read_position() const { return read_position_; }
@@ -94,6 +96,7 @@ class RunSplitter {
     Offset began_;
     Offset read_position_;
     bool first_ = true;
+    bool is_target_empty_ = false;
     bool passed_first_ = false;  // the place to begin was chosen: older records are not wanted
     std::int8_t hole_reason_ = kafka::kNoHole;
     LeaderEpoch last_epoch_ = kNoLeaderEpoch;  // before read_position_

@@ -23,7 +23,9 @@ std::optional<Stopped> history_differs(const Assign& what, const LogExtent& log)
     if (!log.epoch || what.last_epoch == kNoLeaderEpoch) return std::nullopt;
     const Offset end = log.epoch->end;
     const bool unknown = end == kNoOffset;
-    if (unknown ? what.offset == log.end : end >= what.offset) return std::nullopt;
+    // A log whose records were all deleted has no epochs.
+    const bool has_moved_on = what.offset == log.end || what.offset < log.start;
+    if (unknown ? has_moved_on : end >= what.offset) return std::nullopt;
     const std::string epoch = std::to_string(what.last_epoch.value);
     return stopped(
         Cause::kTruncated,

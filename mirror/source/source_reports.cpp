@@ -201,15 +201,16 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
 
 // Also of partitions that are not read: a link that is paused or stopped falls behind as well. A
 // leader that does not answer leaves only its own partitions unknown. Of those that are read it has
-// told the ends already.
+// told the ends already. A pair's standby needs the log starts too, so they are asked for.
 void SourceSession::tell_ends() {
     const Instant lately = context_.world.now() + -kEndsHold;
     std::map<BrokerId, std::map<TopicPartition, LeaderEpoch>> by_leader;
     for (const auto& [topic, partitions] : told_topics_) {
         for (std::int32_t i = 0; i < partitions; ++i) {
             const TopicPartition partition{topic, PartitionId(i)};
-            if (const auto end = consumer_->end(partition, lately)) {
-                tell_end(partition, *end);
+            const auto end = consumer_->end(partition, lately);
+            if (end && context_.half.pair.empty()) {
+                tell_end(partition, Offset(0), *end);
                 continue;
             }
             const auto leader = context_.cluster.metadata().leader(partition);
@@ -233,13 +234,19 @@ Task<void> SourceSession::tell_ends_at(BrokerId leader, std::map<TopicPartition,
         context_.world.now() + kPatience
     );
     telling_.erase(leader);
-    for (const auto& [partition, log] : logs)
-        if (log) tell_end(partition, log->end);
+    const Instant lately = context_.world.now() + -kEndsHold;
+    for (const auto& [partition, log] : logs) {
+        if (!log) continue;
+        // A fetch also sees the records that wait for a synchronous standby.
+        const Offset fetched_end = consumer_->end(partition, lately).value_or(log->end);
+        tell_end(partition, log->start, std::max(log->end, fetched_end));
+    }
 }
 
-void SourceSession::tell_end(const TopicPartition& partition, Offset end) {
+void SourceSession::tell_end(const TopicPartition& partition, Offset start, Offset end) {
     const auto assigned = assigned_.find(partition);
     Ends told;
+    told.log_start = start;
     told.high_watermark = end;
     if (assigned != assigned_.end() && assigned->second.started)
         told.assignment = assigned->second.what.assignment;

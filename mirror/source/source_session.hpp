@@ -135,7 +135,7 @@ class SourceSession {
     [[nodiscard]] runtime::Task<Status> find_reverse_links(Topics& topics);
     [[nodiscard]] runtime::Task<void> read_settings(const Topics& topics, bool all);
     void tell_ends();
-    void tell_end(const TopicPartition& partition, Offset end);
+    void tell_end(const TopicPartition& partition, Offset start, Offset end);
     [[nodiscard]] runtime::Task<void> tell_ends_at(
         BrokerId leader, std::map<TopicPartition, LeaderEpoch> led
     );

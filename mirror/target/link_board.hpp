@@ -6,6 +6,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/client/cluster_client.hpp"
+#include "common/config/log_start.hpp"
 #include "common/link/link_notebook.hpp"
 #include "common/runtime/event.hpp"
 #include "mirror/link/half_context.hpp"
@@ -50,6 +51,9 @@ struct CarriedPartition {
     // Below this source offset another mirror has carried: where groups are there it has said.
     Offset others_end = kNoOffset;
     CarriedTo told = {};  // to the consumer half last
+    // In a pair: the source's log start, and where the target's was moved during this assignment.
+    Offset source_start{};
+    Offset target_start{};
 };
 
 struct LinkBoard {
@@ -111,6 +115,9 @@ struct LinkBoard {
     [[nodiscard]] runtime::World& world() const { return context.world; }
     [[nodiscard]] bool running() const {
         return stream != nullptr && link_state == kafka::kLinkRunning;
+    }
+    [[nodiscard]] bool follows_log_start() const {
+        return config::follows_log_start(context.half.pair, context.half.topic_policy);
     }
     // Whether the target has rejoined: what it has from its time as the primary is out of date.
     [[nodiscard]] bool target_was_primary() const { return registered.rejoined; }

@@ -304,6 +304,7 @@ void PositionKeeper::begin(
     PartitionCopy& copy = carried.copy;
     if (board_.stream == nullptr || copy.state() != PartitionCopy::State::kAsking) return;
     auto position = position_in(board_.context.half.kind, carried.origin, answer);
+    position.is_empty = board_.follows_log_start() && position.last_epoch == kNoLeaderEpoch;
     Result<std::int64_t> place = kBeginEarliest;
     if (!position.next) place = choose_begin(carried.origin, position);
     if (!place) return copy.stop({Cause::kTargetRefused, place.error().detail()});
@@ -315,6 +316,7 @@ void PositionKeeper::begin(
     copy.on_position(assignment, position);
     if (copy.assignment() != assignment) return;
     board_.by_assignment[assignment] = key;
+    carried.source_start = carried.target_start = Offset(0);
     board_.confirm(carried, answer.log_end_offset, answer.last_leader_epoch);
     Assign assign;
     assign.assignment = assignment;

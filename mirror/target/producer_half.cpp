@@ -4,6 +4,7 @@
 #include "common/client/backoff.hpp"
 #include "common/client/bootstrap_recheck.hpp"
 #include "mirror/target/kafka/foreign_appender.hpp"
+#include "mirror/target/log_start_keeper.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -105,6 +106,7 @@ Task<Status> ProducerHalf::run_session() {
     Appender appender(board_, session);
     ForeignAppender foreign_appender(board_, session);
     PositionKeeper positions(board_, ledger_, session);
+    LogStartKeeper log_starts(board_, session);
     board_.stream = &stream;
     session.on_stop([this] {
         if (board_.other_stream != nullptr) board_.other_stream->close();
@@ -138,6 +140,7 @@ Task<Status> ProducerHalf::run_session() {
         }
         confirmer_.start(session);
         session.spawn([&positions] { return positions.loop(); });
+        if (board_.follows_log_start()) session.spawn([&log_starts] { return log_starts.loop(); });
         session.spawn([this, &session] { return control_loop(session); });
         session.spawn([this, &session] { return credit_loop(session); });
         lease_round_ = 0;
@@ -394,6 +397,7 @@ void ProducerHalf::take_ends(const Ends& ends) {
     // The offsets of another topic of that name say nothing about this copy.
     if (cause && cause->cause == Cause::kTopicRecreated) return;
     carried->copy.on_ends(board_.world().now(), ends.high_watermark);
+    if (carried == board_.by_id(ends.assignment)) carried->source_start = ends.log_start;
 }
 
 void ProducerHalf::hear_of_source(const SourceContact& told) {

@@ -1,6 +1,7 @@
 #include "topology/links/link_status.hpp"
 
 #include "common/base/text.hpp"
+#include "common/config/log_start.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/identity/certificate_facts.hpp"
@@ -140,9 +141,11 @@ Task<Result<std::string>> stopped_by_pair_logs(
 
 // Nor where the source does not hold the offset that comes next.
 std::string stopped_by_offsets(const LinkStatus& status, const Link& link) {
+    const bool stops_at_gaps =
+        link.on_gap == OnGap::kStop && !config::follows_log_start(link.pair, link.topic_policy);
     for (const auto& partition : status.partitions) {
         const bool ahead = partition.next > partition.source_end;
-        const bool behind = partition.next < partition.source_start && link.on_gap == OnGap::kStop;
+        const bool behind = partition.next < partition.source_start && stops_at_gaps;
         if (!ahead && !behind) continue;
         return partition.source.to_string() + ": " + (ahead ? "truncated" : "expired") +
                ", the source holds offsets " + std::to_string(partition.source_start.value) +

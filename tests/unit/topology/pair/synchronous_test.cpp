@@ -440,19 +440,80 @@ TEST(Synchronous, TurnsOnAndOffInARunningPair) {
     });
 }
 
+Task<void> trim_orders(SyncPair& pair, std::string cluster, std::int64_t start) {
+    kafka::DeleteRecordsRequest trim;
+    trim.timeout_ms = 5000;
+    trim.topics.emplace_back().name = kOrders.topic;
+    trim.topics.back().partitions.emplace_back().offset = Offset(start);
+    const auto trimmed = must(co_await pair.bench.cluster(cluster).send_any(trim, pair.soon()));
+    EXPECT_EQ(trimmed.topics.at(0).partitions.at(0).low_watermark, Offset(start));
+}
+
+// The values are written as one batch.
+Task<void> send_batch(SyncPair& pair, Texts values) {
+    client::Producer producer(*pair.clients, {.linger = 100ms});
+    runtime::TaskGroup sends(pair.world());
+    for (const std::string& value : values) {
+        sends.spawn([&pair, &producer, value]() -> Task<void> {
+            const auto record = kafka::text_record(std::nullopt, value, pair.world().wall());
+            must(co_await producer.send(kOrders.topic, kOrders.partition, record, pair.soon()));
+        });
+    }
+    co_await sends.join();
+    co_await producer.stop();
+}
+
+// The log's offsets, as "start-end".
+Task<std::string> offsets_of_orders(SyncPair& pair, std::string cluster) {
+    const LogRange range =
+        must(co_await log_range(pair.bench.cluster(cluster), kOrders, false, pair.soon()));
+    co_return std::to_string(range.from.value) + "-" + std::to_string(range.to.value);
+}
+
 TEST(Synchronous, AStandbyWhoseRecordsWereAllDeletedGetsInSync) {
     SyncPair().play_in_sync([](SyncPair& pair) -> Task<void> {
         must(co_await pair.send(kOrders, "a"));
-        kafka::DeleteRecordsRequest trim;
-        trim.timeout_ms = 5000;
-        trim.topics.emplace_back().name = kOrders.topic;
-        trim.topics.back().partitions.emplace_back().offset = Offset(1);
-        const auto trimmed =
-            must(co_await pair.bench.cluster("source").send_any(trim, pair.soon()));
-        EXPECT_EQ(trimmed.topics.at(0).partitions.at(0).low_watermark, Offset(1));
+        co_await trim_orders(pair, "source", 1);
         co_await pair.switch_over("link");
         co_await pair.reach("target", SyncPhase::kInSync);
     });
+}
+
+TEST(Synchronous, TrimsReachTheStandbyInBothDirections) {
+    SyncPair().play_in_sync([](SyncPair& pair) -> Task<void> {
+        co_await send_batch(pair, {"a", "b", "c"});
+        co_await trim_orders(pair, "source", 1);
+        co_await pair.replicate();
+        EXPECT_EQ(co_await offsets_of_orders(pair, "target"), "1-3");
+        co_await pair.switch_over("link");
+        co_await trim_orders(pair, "target", 3);
+        co_await pair.replicate();
+        EXPECT_EQ(co_await offsets_of_orders(pair, "source"), "3-3");
+        must(co_await pair.send(kOrders, "d"));
+    });
+}
+
+// Kafka Streams trims its repartition topics, whether or not the standby has the records.
+TEST(Synchronous, AStandbyThatMissedTrimmedRecordsContinuesAfterThem) {
+    // Between two batches, inside a batch, and at the end of the log.
+    for (const std::int64_t start : {3, 4, 6}) {
+        SyncPair({.has_witness = true, .target_brokers = 3})
+            .play_in_sync([start](SyncPair& pair) -> Task<void> {
+                must(co_await pair.send(kOrders, "a"));
+                for (const char* host : {"target", "target-2", "target-3"}) pair.cut_off(host);
+                must(co_await pair.send(kOrders, "b", 20s));
+                must(co_await pair.send(kOrders, "c"));
+                co_await send_batch(pair, {"d", "e", "f"});
+                co_await trim_orders(pair, "source", start);
+                pair.bench.network().heal_all();
+                co_await pair.reach("source", SyncPhase::kInSync, 60s);
+                co_await pair.replicate();
+                EXPECT_EQ(co_await offsets_of_orders(pair, "target"), std::to_string(start) + "-6");
+                must(co_await pair.send(kOrders, "g"));
+                co_await pair.switch_over("link");
+                EXPECT_EQ(co_await offsets_of_orders(pair, "target"), std::to_string(start) + "-7");
+            });
+    }
 }
 
 // Returns the reason for which the cluster keeps the topic, or "deleted".
