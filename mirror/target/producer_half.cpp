@@ -122,16 +122,7 @@ Task<Status> ProducerHalf::run_session() {
         co_await relay_only_views(stream);
     if (status && targets_) status = co_await take_role(stream, session);
     if (status) {
-        trouble_.clear();
-        apart_since_.reset();
-        log_.info(
-            "halves joined",
-            {{"link", board_.context.half.link},
-             {"source", board_.source_cluster_id},
-             {"target", board_.target_cluster_id}}
-        );
-        stream.send(Credit{static_cast<std::int64_t>(board_.context.half.queue_bytes)});
-        board_.restart_copies();
+        on_joined(stream);
         if (board_.foreign != nullptr) {
             session.spawn([&foreign_appender] { return foreign_appender.loop(); });
         } else {
@@ -164,6 +155,19 @@ Task<Status> ProducerHalf::run_session() {
     board_.restart_copies();
     give_credit();  // the next session begins with a whole queue
     co_return status;
+}
+
+void ProducerHalf::on_joined(FrameStream& stream) {
+    trouble_.clear();
+    apart_since_.reset();
+    log_.info(
+        "halves joined",
+        {{"link", board_.context.half.link},
+         {"source", board_.source_cluster_id},
+         {"target", board_.target_cluster_id}}
+    );
+    stream.send(Credit{static_cast<std::int64_t>(board_.context.half.queue_bytes)});
+    board_.restart_copies();
 }
 
 // The halves stay joined, so that it is known whether this mirror could carry.

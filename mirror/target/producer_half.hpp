@@ -40,6 +40,7 @@ class ProducerHalf {
     // Connects again and again, each time with a new session.
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<Status> run_session();
+    void on_joined(FrameStream& stream);
     [[nodiscard]] bool stands_by() const { return seat_ != nullptr && !seat_->taken(); }
     // Until this mirror is to carry; then the halves meet anew.
     [[nodiscard]] runtime::Task<Status> stand_by(FrameStream& stream, runtime::TaskGroup& session);
