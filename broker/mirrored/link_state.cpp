@@ -105,6 +105,7 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
     changed.scope = request.scope;
     // A mirror that reports no scope is older and would never withdraw these.
     if (request.scope.empty()) changed.reverse_scopes.clear();
+    if (!request.scope.empty()) end_release(changed);
     changed.source_reign = std::max(link->source_reign, request.source_reign);
     if (changed.source_reign > link->source_reign) {
         ++changed.epoch;
@@ -201,6 +202,7 @@ LinkDecision pin(
     const Image& image, const LinkTable& links, const LinkState& link, const Request& request
 ) {
     LinkState changed = link;
+    end_release(changed);
     std::vector<Response::TopicResult> results;
     const bool fenced = request.authority_epoch == link.authority_epoch;
     for (const kafka::MirrorLinkTopic& topic : request.topics) {
@@ -319,6 +321,7 @@ LinkTable LinkTable::of(const Image& image) {
             table.damaged_.push_back(name + ": " + link.error().to_string());
             continue;
         }
+        if (link->released) unbind_deleted_copies(image, *link);
         const bool closed =
             link->kind == kafka::kReplicaLink && link->state != kafka::kLinkPromoted;
         if (closed)

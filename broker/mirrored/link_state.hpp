@@ -73,6 +73,10 @@ struct LinkState {
     std::int64_t promoted_at_ms = -1;  // when the last promotion began
     // The last promotion lost nothing of a pair's coordinator logs and transactions.
     bool lossless = false;
+    // An operator has declared the link removed. Until a mirror uses it again, it binds only these
+    // topics, so that the name of a deleted copy is free.
+    bool released = false;
+    std::vector<Uuid> kept_copies;  // ascending
 
     static void fields(auto& io, auto& m) {
         using kafka::Since;
@@ -106,6 +110,8 @@ struct LinkState {
         io.field("AutomaticFailover", m.automatic_failover, Since{0}, kafka::Tagged{50});
         io.field("CreatedAtMs", m.created_at_ms, Since{0}, kafka::Tagged{51});
         io.field("Takeover", m.takeover, Since{0}, kafka::Tagged{52});
+        io.field("Released", m.released, Since{0}, kafka::Tagged{53});
+        io.field("KeptCopies", m.kept_copies, Since{0}, kafka::Tagged{54});
     }
     friend bool operator==(const LinkState&, const LinkState&) = default;
 };

@@ -110,6 +110,12 @@ Status may_produce(MirrorServices& mirror, std::string_view topic) {
     SEALANE_CHECK(check_fences(mirror, topic));
     const LinkState* owner = mirror.table().owner_of(topic);
     if (owner == nullptr) return mirror.leases.check(topic);
+    if (owner->released)
+        return fail(
+            ErrorCode::kPolicyViolation,
+            "the topic is a read-only copy of the removed link " + owner->name +
+                "; delete it to use its name here"
+        );
     return fail(
         ErrorCode::kPolicyViolation,
         "the topic is a replica filled by link " + owner->name + "; promote the link to write here"
@@ -153,17 +159,19 @@ LinkDecision take_link_over(const Image& image, const kafka::AlterMirrorLinkRequ
     return decision;
 }
 
-// All that this cluster keeps for a link as its source or witness.
+// All that this cluster keeps for a link as its source, target or witness.
 LinkDecision release_link(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
     LinkDecision decision = decide_hold(image, request);
-    for (const std::string_view family : {kLeaseFamily, kWitnessFamily, kSyncFamily})
+    for (const std::string_view family :
+         {kLeaseFamily, kWitnessFamily, kSyncFamily, kPrimarySyncFamily})
         if (image.extensions(family).contains(request.link_name))
             decision.records.emplace_back(
                 ExtensionRecord{std::string(family), request.link_name, std::nullopt}
             );
     for (const auto& more :
-         {release_scope(image, request.link_name), forget_witnessed_link(image, request.link_name)
-         }) {
+         {release_scope(image, request.link_name),
+          release_standby(image, request.link_name),
+          forget_witnessed_link(image, request.link_name)}) {
         if (!more) return broker::refuse(more.error().code(), more.error().detail());
         decision.records.insert(decision.records.end(), more->begin(), more->end());
     }

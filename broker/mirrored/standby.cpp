@@ -25,7 +25,42 @@ LinkDecision stand_by(const LinkState& link, const kafka::AlterMirrorLinkRequest
         return refuse(ErrorCode::kInvalidRequest, "only a replica link has a standby", &link);
     LinkState changed = link;
     changed.reverse_scopes = request.reverse_scopes;
+    if (!request.reverse_scopes.empty()) end_release(changed);
     return accept(&link, changed);
+}
+
+Result<Records> release_standby(const Image& image, std::string_view link) {
+    const LinkTable links = LinkTable::of(image);
+    const LinkState* known = links.find(link);
+    if (known == nullptr || known->kind != kafka::kReplicaLink) return Records{};
+    LinkState changed = *known;
+    changed.automatic_failover = false;
+    const bool follows =
+        known->state != kafka::kLinkPromoting && known->state != kafka::kLinkPromoted;
+    if (follows) {
+        changed.reverse_scopes.clear();
+        changed.released = true;
+        changed.kept_copies.clear();
+        for (const kafka::MirrorLinkTopic& bound : known->topics)
+            if (const auto copy = image.topic(bound.target_topic))
+                changed.kept_copies.push_back(copy->id);
+        std::ranges::sort(changed.kept_copies);
+    }
+    if (changed == *known) return Records{};
+    SEALANE_TRY(MetadataRecord record, record_of(changed));
+    return Records{std::move(record)};
+}
+
+void unbind_deleted_copies(const Image& image, LinkState& link) {
+    std::erase_if(link.topics, [&](const kafka::MirrorLinkTopic& bound) {
+        const auto copy = image.topic(bound.target_topic);
+        return copy == nullptr || !std::ranges::binary_search(link.kept_copies, copy->id);
+    });
+}
+
+void end_release(LinkState& link) {
+    link.released = false;
+    link.kept_copies.clear();
 }
 
 void CreationGuard::decode(const Image& image) {
@@ -42,7 +77,7 @@ void CreationGuard::decode(const Image& image) {
 std::optional<Uuid> CreationGuard::id_of_copy(const Image& image, std::string_view topic) {
     decode(image);
     const LinkState* link = links_.owner_of(topic);
-    if (link == nullptr) return std::nullopt;
+    if (link == nullptr || link->released) return std::nullopt;
     const Uuid& id = std::ranges::find(link->topics, topic, &kafka::MirrorLinkTopic::target_topic)
                          ->source_topic_id;
     return is_unused_topic_id(image, id) ? std::optional(id) : std::nullopt;
@@ -50,10 +85,12 @@ std::optional<Uuid> CreationGuard::id_of_copy(const Image& image, std::string_vi
 
 Status CreationGuard::check(const Image& image, std::string_view topic) {
     decode(image);
-    if (links_.owner_of(topic) != nullptr) return {};
-    const std::string advice =
-        ", whose patterns cover " + std::string(topic) +
-        ". Create the topic at the primary; sealane link status shows which cluster that is";
+    if (const LinkState* owner = links_.owner_of(topic); owner != nullptr && !owner->released)
+        return {};
+    const std::string advice = ", whose patterns cover " + std::string(topic) +
+                               ". Create the topic at the primary; sealane link status shows which "
+                               "cluster that is. If the "
+                               "link was removed, release it here with sealane cluster release";
     for (const auto& [name, link] : links_.links())
         if (stands_by_for(link, topic))
             return fail(

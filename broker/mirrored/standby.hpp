@@ -11,6 +11,13 @@ namespace sealane::broker {
     const LinkState& link, const kafka::AlterMirrorLinkRequest& request
 );
 
+// Decides kLinkRelease at the link's target, which stops being the standby. Its copies stay
+// read-only: their originals are still written at the source.
+[[nodiscard]] Result<Records> release_standby(const Image& image, std::string_view link);
+// For a released link.
+void unbind_deleted_copies(const Image& image, LinkState& link);
+void end_release(LinkState& link);
+
 // Decodes links and fences only when they have changed: a mirror creates thousands of topics in a
 // row, and each one makes a new image.
 class CreationGuard {

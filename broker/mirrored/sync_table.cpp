@@ -43,6 +43,11 @@ bool is_coordinator_log_of(const std::string& pair, std::string_view topic) {
     return topic == config::pair_groups_log(pair) || topic == config::pair_transactions_log(pair);
 }
 
+bool is_standby_of(const LinkState* incoming) {
+    return incoming != nullptr && !incoming->topics.empty() && !incoming->reverse_scopes.empty() &&
+           incoming->state != kafka::kLinkPromoting && incoming->state != kafka::kLinkPromoted;
+}
+
 bool is_synchronous_under(const kafka::SyncState& state, std::string_view topic) {
     if (!state.is_on()) return false;
     return is_coordinator_log_of(state.terms.pair, topic) ||
@@ -128,6 +133,9 @@ StandbyPolicy SyncTable::policy_of(const kafka::SyncState& state, const TopicSta
     const Fence* fence = fenced_by == nullptr ? nullptr : &fences_.fences().at(*fenced_by);
     const bool is_taken = fence != nullptr && (!fence->planned || fence->moved);
     if (is_taken || links_.owner_of(topic.name) != nullptr) policy.mode = Mode::kRefuses;
+    // A topic of the standby's own is not replicated, so its clients would wait for ever.
+    const LinkState* incoming = links_.find(state.reverse_link);
+    if (policy.mode != Mode::kRefuses && fence == nullptr && is_standby_of(incoming)) return {};
     return policy;
 }
 

@@ -352,6 +352,14 @@ def pairs(reader):
     reader.until("sealane pair status", r"^orders +tokyo +korea +OK .* ready")
     stored = reader.do("kcat -F orders.conf -C -t orders -e -q 2>/dev/null").split()
     check(stored == ["first", "second", "third"], f"the pair has {stored}")
+    reader.write("topology.yaml", yaml.safe_dump(topology | {"pairs": []}))
+    status, output = reader.terminal.type("sealane status --exit-code")
+    check(status == 10 and "pair orders is not in the topology file" in output, f"the status hides the pair: {output}")
+    reader.follow(PAIRS, "Remove a pair")
+    status, output = reader.terminal.type("ssh root@mirror.korea.example systemctl is-active sealane-mirror@korea")
+    check("inactive" in output, "a mirror without links still runs")
+    reader.do("sealane topology drift && sealane status --exit-code && sealane topic create orders --cluster=korea")
+    reader.do("echo fourth | sealane topic produce orders --cluster=korea && echo fourth | sealane topic produce orders --cluster=tokyo")
 
 
 @story(PAIR_SECURITY)

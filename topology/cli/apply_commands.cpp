@@ -34,12 +34,17 @@ Task<ExitCode> plan(CommandContext context) {
     if (context.invocation.json()) {
         print_json(boost::json::object{
             {"processes", plan_json(planned->processes)},
-            {"contents", contents_json(planned->contents)}
+            {"contents", contents_json(planned->contents)},
+            {"pairs", pair_changes_json(planned->pairs)}
         });
     } else {
         print(planned_text(*planned));
     }
     if (any_unknown(*planned)) co_return ExitCode::kUnreachable;
+    if (!planned->pairs.refusals.empty()) {
+        note("`sealane topology apply` refuses this file because of the lines marked with !.");
+        co_return ExitCode::kWouldChange;
+    }
     if (!any_work(*planned)) co_return ExitCode::kOk;
     note("to do it: " + SuggestedCommand{"topology apply", {planned->topology.file}}.text());
     co_return ExitCode::kWouldChange;
@@ -57,6 +62,8 @@ Task<ExitCode> apply(CommandContext context) {
         note("Nothing was changed, because every host has to answer first.");
         co_return ExitCode::kUnreachable;
     }
+    if (const auto& refusals = planned->pairs.refusals; !refusals.empty())
+        co_return refused({ErrorCode::kBadConfig, "nothing was changed: " + refusals.front()});
     const ExitCode success = any_unknown(*planned) ? ExitCode::kUnreachable : ExitCode::kOk;
     if (!any_work(*planned)) co_return success;
     if (const auto ends = co_await confirm(context, "Do it?")) co_return *ends;
@@ -102,7 +109,9 @@ std::vector<CommandSpec> apply_commands() {
                     "error; rerun it to resume.\n"
                     "Replicated topics are created and changed at the current primary of their "
                     "link. An old primary\n"
-                    "that is down is skipped and named, with exit code 4.",
+                    "that is down is skipped and named, with exit code 4.\n"
+                    "A pair that the file no longer has is removed from its clusters, and a mirror "
+                    "without links is stopped.",
          .flags = {"topology", "yes"},
          .arguments_min = 0,
          .arguments_max = 1,

@@ -11,6 +11,7 @@
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/deploy/cluster_contents.hpp"
 #include "topology/deploy/differences.hpp"
+#include "topology/deploy/pair_changes.hpp"
 #include "topology/links/mirror_word.hpp"
 
 #include <boost/json/object.hpp>
@@ -129,8 +130,19 @@ Task<Drift> compare_links(CommandContext context, const Topology& topology, Inst
     co_return drift;
 }
 
+// A cluster that does not answer is reported by compare_cluster().
+Task<Drift> compare_pairs(CommandContext context, const Topology& topology) {
+    ClusterPool pool(context.world, topology);
+    const PairChanges changes = co_await look_at_pairs(pool, sealane_clusters(topology));
+    co_await pool.stop();
+    Drift drift;
+    for (const auto& [name, pair] : changes.removed)
+        drift.found.push_back({removed_pair_text(name), SuggestedCommand{"topology plan"}.text()});
+    co_return drift;
+}
+
 Task<Drift> compare_all(CommandContext context, const Topology& topology, Instant deadline) {
-    std::vector<Drift> parts(topology.clusters.size() + 2);
+    std::vector<Drift> parts(topology.clusters.size() + 3);
     runtime::TaskGroup questions(context.world);
     for (std::size_t i = 0; i < topology.clusters.size(); ++i) {
         if (topology.clusters[i].kind == ClusterKind::kKafka) continue;
@@ -138,6 +150,9 @@ Task<Drift> compare_all(CommandContext context, const Topology& topology, Instan
             parts[i] = co_await compare_cluster(context, topology, topology.clusters[i], deadline);
         });
     }
+    questions.spawn([&]() -> Task<void> {
+        parts[parts.size() - 3] = co_await compare_pairs(context, topology);
+    });
     questions.spawn([&]() -> Task<void> {
         parts[parts.size() - 2] = co_await compare_contents(context, topology, deadline);
     });

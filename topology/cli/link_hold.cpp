@@ -16,7 +16,7 @@ Task<Result<ExitCode>> release(ClusterSession& session) {
     SEALANE_CO_TRY(const auto answer, co_await session.cluster.send_any(request, session.deadline));
     if (answer.error_code != ErrorCode::kNone)
         co_return fail(answer.error_code, answer.error_message.value_or(""));
-    note(session.name + " has released the retention hold of link " + request.link_name);
+    note(session.name + " has released link " + request.link_name);
     co_return ExitCode::kOk;
 }
 
@@ -26,13 +26,16 @@ CommandSpec release_command() {
     return cluster_command({
         .words = "release",
         .arguments = "LINK",
-        .summary = "Release a link's retention hold on this cluster",
+        .summary = "Release what this cluster keeps for a removed link",
         .details = "A source cluster keeps unreplicated records beyond their retention, for up to\n"
                    "sealane.mirror.hold.ms, and reports those that expire anyway. Run this command "
                    "for a link that has\n"
                    "been removed for good. It ends the hold and the report, lifts the link's "
                    "lease, and makes a\n"
-                   "witness forget the link. A mirror that still runs the link restores the hold.",
+                   "witness forget the link. A standby may create topics under the link's patterns "
+                   "again; its copies stay\n"
+                   "read-only until you delete them. A mirror that still runs the link restores "
+                   "the hold.",
         .arguments_min = 1,
         .arguments_max = 1,
         .body = release,

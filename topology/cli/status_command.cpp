@@ -8,9 +8,11 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/cluster_report.hpp"
+#include "topology/deploy/pair_changes.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/pair_report.hpp"
 #include "topology/links/pair_status.hpp"
 
 #include <boost/json/array.hpp>
@@ -85,20 +87,32 @@ class StatusReport {
                 {one.pair,
                  one.primary.empty() ? "-" : one.primary,
                  one.standby.empty() ? "-" : one.standby,
-                 one.is_ready() ? "ready" : "not ready"}
+                 std::string(pair_failover_text(one))}
             );
             for (const std::string& problem : one.problems)
                 notes += one.pair + ": " + problem + "\n";
+            for (const std::string& risk : one.risks) notes += one.pair + ": " + risk + "\n";
             pairs_.push_back(boost::json::object{
                 {"pair", one.pair},
                 {"primary", or_null(one.primary)},
                 {"standby", or_null(one.standby)},
                 {"ready", one.is_ready()},
-                {"problems", boost::json::array(one.problems.begin(), one.problems.end())}
+                {"problems", boost::json::array(one.problems.begin(), one.problems.end())},
+                {"protected", one.is_protected()},
+                {"risks", boost::json::array(one.risks.begin(), one.risks.end())}
             });
-            is_ok_ = is_ok_ && one.is_ready();
+            is_ok_ = is_ok_ && one.is_ready() && one.is_protected();
         }
         if (!pairs.empty()) text_ += "\n" + table.text() + notes;
+    }
+
+    void add_removed_pairs(const PairChanges& changes) {
+        for (const auto& [name, pair] : changes.removed) {
+            text_ += "\n" + removed_pair_text(name) +
+                     "; run: " + SuggestedCommand{"topology apply"}.text() + "\n";
+            removed_pairs_.emplace_back(name);
+            is_ok_ = false;
+        }
     }
 
     void add_links(const std::vector<LinkStatus>& links) {
@@ -110,7 +124,11 @@ class StatusReport {
     [[nodiscard]] ExitCode finish(const Invocation& invocation) const {
         if (invocation.json()) {
             print_json(boost::json::object{
-                {"ok", is_ok_}, {"clusters", clusters_}, {"pairs", pairs_}, {"links", links_}
+                {"ok", is_ok_},
+                {"clusters", clusters_},
+                {"pairs", pairs_},
+                {"removed_pairs", removed_pairs_},
+                {"links", links_}
             });
         } else {
             print(text_);
@@ -122,6 +140,7 @@ class StatusReport {
     std::string text_;
     boost::json::array clusters_;
     boost::json::array pairs_;
+    boost::json::array removed_pairs_;
     boost::json::array links_;
     bool is_ok_ = true;
 };
@@ -187,10 +206,15 @@ Task<ExitCode> glance_at_topology(CommandContext context) {
         links = co_await ask_links(pool, asked, *deadline);
         co_await add_backup_links(pool, links, *deadline);
     });
+    PairChanges changes;
+    ask_with_own_pool(questions, context, *topology, [&](ClusterPool& pool) -> Task<void> {
+        changes = co_await look_at_pairs(pool, sealane_clusters(*topology));
+    });
     co_await questions.join();
     StatusReport report;
     report.add_clusters(clusters);
     report.add_pairs(pairs);
+    report.add_removed_pairs(changes);
     report.add_links(links);
     co_return report.finish(context.invocation);
 }

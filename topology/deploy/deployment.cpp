@@ -3,6 +3,7 @@
 #include "topology/deploy/health_wait.hpp"
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/link_primaries.hpp"
+#include "topology/deploy/pair_removal.hpp"
 
 #include <algorithm>
 
@@ -53,6 +54,37 @@ void expect_to_start(DeploymentPlan& planned, PlannedContents& contents) {
         plan_contents(contents.cluster, contents.placed.topics, cluster.quotas, {}).changes;
 }
 
+// A cluster in Kubernetes has no processes here, and is taken to run.
+std::set<std::string> running_clusters(const DeploymentPlan& planned) {
+    std::set<std::string> clusters = sealane_clusters(planned.topology);
+    for (const PlannedProcess& one : planned.processes) clusters.erase(one.process.cluster);
+    for (const PlannedProcess& one : planned.processes)
+        if (one.there.active && !one.process.cluster.empty()) clusters.insert(one.process.cluster);
+    return clusters;
+}
+
+Task<PairChanges> look_at_running_pairs(
+    runtime::World& world, const DeploymentPlan& planned, std::set<std::string> clusters
+) {
+    ClusterPool pool(world, planned.topology);
+    PairChanges changes = co_await look_at_pairs(
+        pool, std::move(clusters), dropped_links(planned.topology, planned.processes)
+    );
+    co_await pool.stop();
+    for (const std::string& pair : renumbered_pairs(planned.topology, planned.processes))
+        changes.warnings.push_back(
+            "the clients of pair " + pair +
+            " would see another cluster ID or other node IDs, and need a restart; keep the "
+            "topology's name and the order of the pair's `clusters`"
+        );
+    co_return changes;
+}
+
+// Only a removal needs every cluster.
+bool lacks_cluster(const PairChanges& changes) {
+    return changes.has_work() && changes.trouble.has_value();
+}
+
 class Application {
  public:
     Application(
@@ -64,10 +96,21 @@ class Application {
         : context_(context), planned_(planned), patience_(patience), progress_(progress) {}
 
     Task<Status> run() {
+        std::vector<const PlannedProcess*> early;
+        std::vector<const PlannedProcess*> rest;
         for (const PlannedProcess& one : planned_.processes) {
-            if (context_.interrupted()) co_return fail(Error::stopped());
+            const bool runs_links = one.process.cluster.empty() && one.there.active;
             if (one.has_work() && !is_skipped(planned_, one))
-                SEALANE_CO_CHECK(co_await change(one));
+                (planned_.pairs.has_work() && runs_links ? early : rest).push_back(&one);
+        }
+        SEALANE_CO_CHECK(co_await remove_pairs(planned_.pairs, std::move(early)));
+        for (const PlannedProcess* one : rest) SEALANE_CO_CHECK(co_await change(*one));
+        // A cluster that was down has kept its part of a removed pair.
+        const std::set<std::string> clusters = sealane_clusters(planned_.topology);
+        if (planned_.pairs.has_work() && planned_.pairs.clusters != clusters) {
+            PairChanges left = co_await look_at_running_pairs(context_.world, planned_, clusters);
+            left.removed.insert(planned_.pairs.removed.begin(), planned_.pairs.removed.end());
+            SEALANE_CO_CHECK(co_await remove_pairs(left, {}));
         }
         if (planned_.contents.empty()) co_return Status();
         co_return co_await fill_clusters();
@@ -91,6 +134,23 @@ class Application {
         );
     }
 
+    Task<Status> remove_pairs(
+        const PairChanges& changes, std::vector<const PlannedProcess*> mirrors
+    ) {
+        if (!changes.has_work()) co_return Status();
+        ClusterPool pool(context_.world, planned_.topology);
+        Status done = co_await begin_pair_removal(pool, changes);
+        for (const PlannedProcess* one : mirrors) {
+            if (done) done = co_await change(*one);
+            if (done) done = co_await release_removed_links(pool, changes);
+        }
+        if (done) done = co_await finish_pair_removal(pool, changes);
+        co_await pool.stop();
+        for (const auto& [name, pair] : changes.removed)
+            if (done) progress_.done("pair " + name + ": released at its clusters");
+        co_return done;
+    }
+
     // Asked again: what has just been started has said nothing yet.
     Task<Status> fill_clusters() {
         auto all = co_await look_at_contents(
@@ -110,6 +170,7 @@ class Application {
     }
 
     Task<Status> change(const PlannedProcess& one) {
+        if (context_.interrupted()) co_return fail(Error::stopped());
         const std::string& cluster = one.process.cluster;
         const bool is_broker = !cluster.empty() && one.action() != ServiceAction::kNone;
         // Nobody else may be away while a broker restarts.
@@ -143,6 +204,8 @@ Task<Result<DeploymentPlan>> plan_deployment(
     co_await look_at_hosts(context, planned.topology, planned.processes, progress);
     planned.contents =
         co_await look_at_contents(context, planned.topology, context.world.now() + kLookPatience);
+    planned.pairs =
+        co_await look_at_running_pairs(context.world, planned, running_clusters(planned));
     if (any_unknown(planned))
         planned.lost = (co_await read_link_primaries(context.world, planned.topology)).lost;
     for (PlannedContents& one : planned.contents) expect_to_start(planned, one);
@@ -161,7 +224,7 @@ Task<Status> run_deployment(
 
 bool any_unknown(const DeploymentPlan& planned) {
     const auto is_unknown = [](const auto& one) { return one.trouble.has_value(); };
-    return std::ranges::any_of(planned.processes, is_unknown) ||
+    return lacks_cluster(planned.pairs) || std::ranges::any_of(planned.processes, is_unknown) ||
            std::ranges::any_of(planned.contents, is_unknown);
 }
 
@@ -172,7 +235,7 @@ bool is_blocked(const DeploymentPlan& planned) {
     const auto blocks_contents = [&planned](const PlannedContents& one) {
         return one.trouble && !is_skipped(planned, one.cluster);
     };
-    return std::ranges::any_of(planned.processes, blocks_process) ||
+    return lacks_cluster(planned.pairs) || std::ranges::any_of(planned.processes, blocks_process) ||
            std::ranges::any_of(planned.contents, blocks_contents);
 }
 
@@ -197,12 +260,13 @@ bool any_work(const DeploymentPlan& planned) {
     const auto has_work = [&planned](const PlannedProcess& one) {
         return one.has_work() && !is_skipped(planned, one);
     };
-    return std::ranges::any_of(planned.processes, has_work) ||
+    return planned.pairs.has_work() || std::ranges::any_of(planned.processes, has_work) ||
            std::ranges::any_of(planned.contents, &ContentPlan::has_work, &PlannedContents::plan);
 }
 
 std::string planned_text(const DeploymentPlan& planned) {
-    return contents_text(planned.contents) + plan_text(planned.processes) + skipped_text(planned);
+    return contents_text(planned.contents) + plan_text(planned.processes) + skipped_text(planned) +
+           pair_changes_text(planned.pairs);
 }
 
 }  // namespace sealane::topology

@@ -4,6 +4,7 @@
 #include "topology/base/operation.hpp"
 #include "topology/deploy/cluster_contents.hpp"
 #include "topology/deploy/host_plan.hpp"
+#include "topology/deploy/pair_changes.hpp"
 
 namespace sealane::topology {
 
@@ -14,6 +15,7 @@ struct DeploymentPlan {
     // Old primaries that are down, each with the cluster that has taken over. A deployment skips
     // them: the new primary must stay manageable while the other site is lost.
     std::map<std::string, std::string> lost;
+    PairChanges pairs = {};
 };
 
 // Asks every host and cluster, and changes nothing.

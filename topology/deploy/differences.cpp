@@ -51,7 +51,8 @@ void find_missing_brokers(const Cluster& cluster, const ClusterState& state, Dif
         if (seen != nullptr && !seen->fenced) continue;
         found.push_back(
             {"broker " + std::to_string(broker.id) + " of " + cluster.name.value +
-                 (seen != nullptr ? " is down" : " has never joined its cluster"),
+                 (seen != nullptr ? " is down"
+                                  : " has not joined its cluster, or was removed from it"),
              SuggestedCommand{"cluster health", {}, {{"cluster", cluster.name.value}}}.text()}
         );
     }
@@ -135,7 +136,9 @@ Task<Status> find_changed_settings(
 Difference difference_of(const PlannedProcess& process) {
     std::string what = process.name + " on " + process.process.host;
     const auto files = process.changed();
-    if (!process.there.active) {
+    if (process.is_idle) {
+        what += " is still configured for links that are not in the topology file";
+    } else if (!process.there.active) {
         what += " is not running";
     } else if (!files.empty()) {
         what += " has a different " + files.front()->path;

@@ -1,5 +1,6 @@
 #include "topology/deploy/host_plan.hpp"
 
+#include "common/config/yaml.hpp"
 #include "common/identity/certificate_chain.hpp"
 #include "common/identity/sha256.hpp"
 #include "topology/base/suggested_command.hpp"
@@ -7,14 +8,18 @@
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/host_access.hpp"
 #include "topology/model/identity_files.hpp"
+#include "topology/model/kubernetes.hpp"
 #include "topology/model/load.hpp"
 #include "topology/plan/line_changes.hpp"
+#include "topology/plan/render.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
+#include <ranges>
 
 namespace sealane::topology {
 namespace {
@@ -33,6 +38,8 @@ std::string_view name_of(ServiceAction action) {
             return "reload";
         case ServiceAction::kRestart:
             return "restart";
+        case ServiceAction::kRemove:
+            return "stop";
     }
     return "";
 }
@@ -50,6 +57,7 @@ const FileThere* there(const PlannedProcess& one, const WantedFile& file) {
 std::string process_text(const PlannedProcess& one) {
     std::string text = one.name + " on " + one.process.host + "\n";
     if (one.trouble) return text + "  ? " + one.trouble->to_string() + "\n";
+    if (one.is_idle) text += "  - " + one.wanted.front().path + ", because it has no link left\n";
     for (const WantedFile* file : one.changed()) {
         const FileThere* before = there(one, *file);
         text += (before != nullptr ? "  ~ " : "  + ") + file->path + "\n";
@@ -61,6 +69,38 @@ std::string process_text(const PlannedProcess& one) {
         text += "  ! " + one.wanted.front().path + " has changed since the process started\n";
     if (one.action() == ServiceAction::kNone) return text;
     return text + "  then " + std::string(name_of(one.action())) + " " + one.process.unit + "\n";
+}
+
+// Empty if the host lacks it.
+std::string_view configuration_there(const PlannedProcess& one) {
+    const FileThere* const file = there(one, one.wanted.front());
+    return file == nullptr ? std::string_view() : file->text;
+}
+
+// The lines of a broker's configuration with the pair's cluster ID and node ID offset.
+std::string_view pair_identity_in(std::string_view text, const Pair& pair) {
+    const std::size_t begin =
+        text.find("    pair:\n      name: " + config::yaml_quote(pair.name.value) + "\n");
+    if (begin == std::string_view::npos) return {};
+    return text.substr(begin, text.find("\n      links:", begin) - begin);
+}
+
+void add_idle_mirrors(const Topology& topology, std::vector<PlannedProcess>& all) {
+    const std::vector<std::string> needed = mirror_domains(topology);
+    for (const Domain& domain : topology.domains) {
+        const std::string& name = domain.name.value;
+        if (std::ranges::count(needed, name) > 0) continue;
+        const auto mirrors = topology.mirrors_of(name);
+        for (std::size_t i = 0; i < mirrors.size(); ++i) {
+            const auto& host = mirrors[i]->host;
+            if (!host || kubernetes_of_mirror(topology, *mirrors[i]) != nullptr) continue;
+            PlannedProcess& one = all.emplace_back();
+            one.name = mirror_name(name, i);
+            one.process = {host->value, "sealane-mirror@" + name, ""};
+            one.wanted.push_back({"mirror/" + name + ".yaml", ""});
+            one.is_idle = true;
+        }
+    }
 }
 
 // A process with a certificate that its peers refuse would drop out of its cluster or link.
@@ -108,6 +148,7 @@ Result<std::string> read_copied(const CopiedFile& file) {
 
 std::vector<const WantedFile*> PlannedProcess::changed() const {
     std::vector<const WantedFile*> files;
+    if (is_idle) return files;
     for (const WantedFile& file : wanted) {
         const FileThere* before = topology::there(*this, file);
         if (before == nullptr || before->digest != identity::sha256_hex(file.content))
@@ -117,6 +158,7 @@ std::vector<const WantedFile*> PlannedProcess::changed() const {
 }
 
 ServiceAction PlannedProcess::action() const {
+    if (is_idle) return ServiceAction::kRemove;
     if (!there.active) return ServiceAction::kStart;
     if (there.unread) return ServiceAction::kRestart;
     const auto files = changed();
@@ -164,6 +206,7 @@ Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
     }
     for (const HostFolder& folder : folders) SEALANE_CHECK(check_shipped_chains(topology, folder));
     SEALANE_CHECK(check_certificate_names(topology));
+    add_idle_mirrors(topology, all);
     return all;
 }
 
@@ -197,7 +240,44 @@ Task<void> look_at_hosts(
             one.there = *std::move(state);
         }
     }
+    const std::string origin = ". Rendered from topology " + topology.name.value + ".\n";
+    std::erase_if(all, [&origin](const PlannedProcess& one) {
+        return one.is_idle && !configuration_there(one).contains(origin);
+    });
     progress.done("checked " + std::to_string(all.size()) + " processes");
+}
+
+std::set<std::string> dropped_links(
+    const Topology& topology, const std::vector<PlannedProcess>& all
+) {
+    constexpr std::string_view kLinkKey = "  - link: ";
+    std::set<std::string> links;
+    for (const PlannedProcess& one : all) {
+        if (!one.process.cluster.empty()) continue;
+        for (const auto part : std::views::split(configuration_there(one), '\n')) {
+            std::string_view line(part.begin(), part.end());
+            if (!line.starts_with(kLinkKey)) continue;
+            line.remove_prefix(kLinkKey.size());
+            // No character of a link's name is escaped.
+            if (line.size() > 1 && line.starts_with('"')) line = line.substr(1, line.size() - 2);
+            if (topology.find_link(line) == nullptr) links.emplace(line);
+        }
+    }
+    return links;
+}
+
+std::set<std::string> renumbered_pairs(
+    const Topology& topology, const std::vector<PlannedProcess>& all
+) {
+    std::set<std::string> pairs;
+    for (const PlannedProcess& one : all) {
+        for (const Pair& pair : topology.pairs) {
+            const std::string_view before = pair_identity_in(configuration_there(one), pair);
+            const std::string_view after = pair_identity_in(one.wanted.front().content, pair);
+            if (!before.empty() && !after.empty() && before != after) pairs.insert(pair.name.value);
+        }
+    }
+    return pairs;
 }
 
 std::string plan_text(const std::vector<PlannedProcess>& all) {

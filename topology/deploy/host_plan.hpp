@@ -9,6 +9,7 @@
 #include <boost/json/array.hpp>
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,12 +21,14 @@ struct PlannedProcess {
     std::vector<WantedFile> wanted;
     ServiceState there;
     std::optional<Error> trouble;  // the host did not say how it stands
+    // A mirror of the file that no link needs. `wanted` only names its configuration.
+    bool is_idle = false;
 
     [[nodiscard]] std::vector<const WantedFile*> changed() const;
     // Changed keys and certificates are read anew without a restart.
     [[nodiscard]] ServiceAction action() const;
     [[nodiscard]] bool has_work() const {
-        return !there.active || there.unread || !changed().empty();
+        return is_idle || !there.active || there.unread || !changed().empty();
     }
 };
 
@@ -33,12 +36,22 @@ struct PlannedProcess {
 [[nodiscard]] Result<std::string> read_copied(const CopiedFile& file);
 // Reads the keys that hosts get. kNotFound names one that is missing.
 [[nodiscard]] Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology);
-// Asks every host; one that does not answer is asked once.
+// Asks every host; one that does not answer is asked once. Idle mirrors are kept only where the
+// host has a configuration that was rendered from this topology.
 [[nodiscard]] runtime::Task<void> look_at_hosts(
     OperationContext context,
     const Topology& topology,
     std::vector<PlannedProcess>& all,
     ProgressSink& progress
+);
+
+// The links that the hosts' mirrors are configured for, and that the file no longer has.
+[[nodiscard]] std::set<std::string> dropped_links(
+    const Topology& topology, const std::vector<PlannedProcess>& all
+);
+// The pairs whose cluster ID or node IDs would change on some broker.
+[[nodiscard]] std::set<std::string> renumbered_pairs(
+    const Topology& topology, const std::vector<PlannedProcess>& all
 );
 
 [[nodiscard]] std::string plan_text(const std::vector<PlannedProcess>& all);

@@ -11,18 +11,25 @@
 namespace sealane::topology {
 namespace {
 
-std::string_view failover_cell(const PairStatus& pair) {
-    if (!pair.is_ready()) return "not ready";
-    if (!pair.is_protected()) return "at risk";
-    return pair.if_lost.recovery == Recovery::kAutomatic ? "automatic" : "ready";
+std::vector<std::string> notes_on_pair_link(const LinkStatus& link) {
+    std::vector<std::string> notes;
+    if (link.verdict == LinkHealth::kPaused) {
+        notes.push_back(
+            "link " + link.link + " was paused" + (link.cause.empty() ? "" : " " + link.cause) +
+            "; to resume it, run: " + link_command("resume", link.link)
+        );
+    } else if (link.verdict != LinkHealth::kOk && !link.cause.empty()) {
+        notes.push_back("link " + link.link + ": " + link.cause);
+    }
+    for (const std::string& warning : link.warnings) notes.push_back("warning: " + warning);
+    return notes;
 }
 
 std::string notes_on(const PairStatus& pair) {
     std::string notes;
     const auto add = [&](const std::string& note) { notes += pair.pair + ": " + note + "\n"; };
     if (pair.link) add("if " + pair.primary + " is lost now, " + pair.if_lost.text);
-    if (pair.link && pair.link->verdict != LinkHealth::kOk && !pair.link->cause.empty())
-        add("link " + pair.link->link + ": " + pair.link->cause);
+    if (pair.link) std::ranges::for_each(notes_on_pair_link(*pair.link), add);
     std::ranges::for_each(pair.problems, add);
     std::ranges::for_each(pair.risks, add);
     if (pair.last_failover) add("last failover: " + pair.last_failover->text);
@@ -72,6 +79,12 @@ void add_protection_json(const PairProtection& pair, boost::json::object& row) {
 
 }  // namespace
 
+std::string_view pair_failover_text(const PairStatus& pair) {
+    if (!pair.is_ready()) return "not ready";
+    if (!pair.is_protected()) return "at risk";
+    return pair.if_lost.recovery == Recovery::kAutomatic ? "automatic" : "ready";
+}
+
 std::string pair_status_text(const std::vector<PairStatus>& pairs) {
     // Two columns are shown only where they have something to say.
     const bool shows_sync = std::ranges::any_of(pairs, [](const PairStatus& one) {
@@ -96,7 +109,7 @@ std::string pair_status_text(const std::vector<PairStatus>& pairs) {
             cells.emplace_back(name_of(one.sync.state));
             cells.push_back(latency ? "p99 " + duration_text(*latency) : "-");
         }
-        cells.emplace_back(failover_cell(one));
+        cells.emplace_back(pair_failover_text(one));
         table.row(std::move(cells));
         notes += notes_on(one);
     }

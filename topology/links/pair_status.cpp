@@ -126,15 +126,17 @@ Task<void> check_pair_brokers(
         status.problems.push_back(brokers + ": " + problem);
 }
 
+// Of the pair's topics, and of former ones that `link` still binds.
 Task<Result<std::map<std::string, Uuid>>> pair_topic_ids(
-    ClusterPool& pool, const Pair& pair, std::string name, Instant deadline
+    ClusterPool& pool, const Pair& pair, const LinkStatus& link, std::string name, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
     client::Admin admin(*cluster);
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
     std::map<std::string, Uuid> ids;
     for (const client::TopicInfo& topic : topics)
-        if (pair.topics.selects(topic.name) && !config::is_cluster_local(topic.name))
+        if (!config::is_cluster_local(topic.name) &&
+            (pair.topics.selects(topic.name) || link.binds(topic.name)))
             ids[topic.name] = topic.id;
     co_return ids;
 }
@@ -142,8 +144,9 @@ Task<Result<std::map<std::string, Uuid>>> pair_topic_ids(
 Task<void> compare_pair_topics(
     ClusterPool& pool, const Pair& pair, PairStatus& status, Instant deadline
 ) {
-    const auto first = co_await pair_topic_ids(pool, pair, pair.clusters[0].value, deadline);
-    const auto second = co_await pair_topic_ids(pool, pair, pair.clusters[1].value, deadline);
+    const LinkStatus& link = *status.link;
+    const auto first = co_await pair_topic_ids(pool, pair, link, pair.clusters[0].value, deadline);
+    const auto second = co_await pair_topic_ids(pool, pair, link, pair.clusters[1].value, deadline);
     if (!first || !second) {
         const Error& error = first ? second.error() : first.error();
         status.problems.push_back("the topic IDs cannot be compared: " + error.to_string());
@@ -152,7 +155,16 @@ Task<void> compare_pair_topics(
     const bool first_is_primary = pair.clusters[0] == status.primary;
     const auto& at_primary = first_is_primary ? *first : *second;
     const auto& at_standby = first_is_primary ? *second : *first;
-    const LinkStatus& link = *status.link;
+    const auto dropped = std::ranges::find_if(at_standby, [&](const auto& entry) {
+        return !pair.topics.selects(entry.first) && !config::scope_covers(link.scope, entry.first);
+    });
+    if (dropped != at_standby.end())
+        status.problems.push_back(
+            "topic " + dropped->first +
+            " is no longer in the pair, and both clusters would accept writes to it after a "
+            "switchover; delete its copy: " +
+            SuggestedCommand{"topic delete", {dropped->first}, {{"cluster", status.standby}}}.text()
+        );
     const auto stray = std::ranges::find_if(at_standby, [&](const auto& entry) {
         const std::string& topic = entry.first;
         return !at_primary.contains(topic) && !link.binds(topic) && !link.drilled.contains(topic);

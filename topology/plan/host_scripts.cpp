@@ -154,6 +154,11 @@ std::string change_script(
         case ServiceAction::kRestart:
             command = "restart ";
             break;
+        case ServiceAction::kRemove:
+            script += "systemctl disable --quiet --now " + shell_word(unit) + "\n";
+            for (const auto& [path, file] : seen.files)
+                script += "rm -f \"$d\"/" + shell_word(path) + "\n";
+            return whole(script);
     }
     const std::string service = shell_word(unit) + "\n";
     return whole(script + "systemctl enable --quiet " + service + "systemctl " + command + service);

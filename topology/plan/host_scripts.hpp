@@ -33,7 +33,8 @@ struct ServiceState {
 };
 
 // kReload: a running mirror takes other links by itself; a version that can't is restarted.
-enum class ServiceAction : std::uint8_t { kNone, kStart, kReload, kRestart };
+// kRemove: the service is stopped and disabled, and the files that were seen are deleted.
+enum class ServiceAction : std::uint8_t { kNone, kStart, kReload, kRestart, kRemove };
 
 [[nodiscard]] std::string look_script(std::string_view unit, const std::vector<WantedFile>& files);
 // What the host greets with before the answer is skipped. kMalformed: that was no answer.

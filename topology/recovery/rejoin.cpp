@@ -385,6 +385,9 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
     }
     if (offsets == 0 && plan.refetched == 0)
         text = old + " has nothing that " + now + " never got.\n";
+    if (offsets > 0)
+        text +=
+            "These counts include transaction markers and aborted records, which are not saved.\n";
     if (plan.refetched > 0)
         text +=
             count_text(plan.refetched) +

@@ -104,10 +104,13 @@ Error has_stale_copies(const SwitchoverPlan& plan) {
                        link.from.value + ". Nothing was changed.\n";
     for (const OldCopy& copy : plan.stale_copies)
         text += "  " + copy.topic + ": up to " + count_text(copy.records) + " records\n";
+    const SuggestedCommand command =
+        link.pair.empty() ? SuggestedCommand{"link switchover", {link.name.value}}
+                          : SuggestedCommand{"pair switchover", {link.pair, link.to.value}};
     return {
         ErrorCode::kInvalidRequest,
         text + "To delete these copies and switch over: " +
-            link_command("switchover", link.name.value, " --delete-stale-copies")
+            command.with({{"delete-stale-copies"}}).text()
     };
 }
 

@@ -40,7 +40,7 @@ class Unique {
  public:
     Unique(Judgement& judgement, std::string kind)
         : judgement_(judgement), kind_(std::move(kind)) {}
-    void add(const std::string& name, Mark mark) {
+    void add(const std::string& name, Mark mark, std::string fix = "give each a name of its own") {
         if (name.empty()) return;
         const auto [first, added] = seen_.emplace(name, mark);
         if (added) return;
@@ -48,7 +48,7 @@ class Unique {
             mark,
             kind_ + " " + name,
             "is defined a second time, first in line " + std::to_string(first->second.line),
-            "give each a name of its own"
+            std::move(fix)
         );
     }
 
@@ -113,7 +113,17 @@ void judge_repeated_names(Judgement& judgement) {
     check_unique(judgement, "datacenter", topology.datacenters);
     check_unique(judgement, "cluster", topology.clusters);
     Unique links(judgement, "link");
-    for (const Link& link : topology.links) links.add(link.name.value, link.name.mark);
+    for (const Link& link : topology.links) {
+        if (link.pair.empty()) {
+            links.add(link.name.value, link.name.mark);
+        } else {
+            links.add(
+                link.name.value,
+                link.name.mark,
+                "name the two links of pair " + link.pair + " in its `links`"
+            );
+        }
+    }
     for (const BackupLink& link : topology.backups) links.add(link.name.value, link.name.mark);
     check_unique(judgement, "store", topology.stores);
     check_unique(judgement, "pair", topology.pairs);

@@ -1,6 +1,6 @@
 #pragma once
 // A pair with automatic failover in a simulated World: the clusters korea and tokyo with two
-// mirrors each, and the witness region. Every process runs from the file that the topology renders.
+// mirrors each, and the witness region. A process starts from what the topology renders then.
 
 #include "broker/app/config_file.hpp"
 #include "mirror/app/config_file.hpp"
@@ -22,18 +22,19 @@ class ThreeSites {
           network_(simulator_) {
         for (const Cluster& cluster : topology.clusters) {
             for (const Broker& node : cluster.brokers) {
-                const auto text = must(render_broker(topology, cluster.name.value, node.id));
-                add<broker::Broker>(
-                    node.listeners.front().address->host,
-                    must(broker::parse_broker_config(text, "broker.yaml"))
-                );
+                const auto config = [this, name = cluster.name.value, id = node.id] {
+                    const auto text = must(render_broker(topology, name, id));
+                    return must(broker::parse_broker_config(text, "broker.yaml"));
+                };
+                add<broker::Broker>(node.listeners.front().address->host, config);
             }
             const auto mirrors = topology.mirrors_of(cluster.domain.value);
             for (std::size_t i = 0; i < mirrors.size(); ++i) {
-                const auto text = must(render_mirror(topology, cluster.domain.value, {}, i));
-                add<mirror::Mirror>(
-                    mirrors[i]->host->value, must(mirror::parse_config(text, "mirror.yaml"))
-                );
+                const auto config = [this, domain = cluster.domain.value, i] {
+                    const auto text = must(render_mirror(topology, domain, {}, i));
+                    return must(mirror::parse_config(text, "mirror.yaml"));
+                };
+                add<mirror::Mirror>(mirrors[i]->host->value, config);
             }
         }
     }
@@ -191,7 +192,7 @@ clusters:
             network_,
             host,
             [config](simulation::SimWorld& at) {
-                return std::make_unique<mirror::testing::Running<Server>>(at, config);
+                return std::make_unique<mirror::testing::Running<Server>>(at, config());
             }
         );
         process->start();
