@@ -39,7 +39,7 @@ Result<Section> open_section(
     const BufferSlice& bytes, const SectionEntry& entry, const BackupKeys& keys
 ) {
     const std::string place = section_place(entry);
-    if (envelope_digest(bytes) != entry.digest)
+    if (envelope_digest(bytes) != entry.digest && !SEALANE_MUTANT("backup-trusts-sections"))
         return fail(ErrorCode::kCorrupt, place + " is damaged: it is not what its manifest names");
     SEALANE_TRY(const BufferSlice content, open_envelope(bytes, place, keys));
     auto section = kafka::decode<Section>(content, 0);
@@ -85,6 +85,7 @@ Task<Result<std::vector<Generation>>> Archive::generations() {
                                  manifest_key(generation, number) == object.key;
         if (!is_manifest) continue;
         if (all.empty() || all.back().number != generation) all.emplace_back().number = generation;
+        if (SEALANE_MUTANT("backup-reads-newest-version")) all.back().versions.erase(number);
         all.back().versions.emplace(number, object.version);
     }
     for (Generation& generation : all) SEALANE_CO_CHECK(co_await summarize(generation));
@@ -134,6 +135,12 @@ Result<Manifest> Archive::open_manifest(const BufferSlice& bytes, const std::str
     auto manifest = kafka::decode<Manifest>(content, 0);
     if (manifest) return manifest;
     return fail(ErrorCode::kCorrupt, key + " is damaged: " + manifest.error().detail());
+}
+
+Task<Result<Manifest>> Archive::read_manifest(std::int64_t generation, std::int64_t number) {
+    const std::string key = manifest_key(generation, number);
+    SEALANE_CO_TRY(const BufferSlice bytes, co_await store_->read({key}, std::nullopt));
+    co_return open_manifest(bytes, key);
 }
 
 Task<Status> Archive::walk(const Generation& generation, std::int64_t first, Visitor visit) {
@@ -230,7 +237,7 @@ Task<Result<std::uint64_t>> Archive::remove(std::int64_t generation) {
 }
 
 std::vector<std::int64_t> expired_generations(
-    const std::vector<Generation>& all, WallTime now, Duration keep
+    const std::vector<Generation>& all, WallTime now, Duration keep, std::size_t at_least
 ) {
     WallTime newest;
     for (const Generation& generation : all) newest = std::max(newest, generation.last_point);
@@ -238,7 +245,7 @@ std::vector<std::int64_t> expired_generations(
     // The last intact generation that has a point at or before that time makes all earlier ones
     // unnecessary.
     std::size_t first_needed = 0;
-    for (std::size_t i = 0; i < all.size(); ++i)
+    for (std::size_t i = 0; i + std::max<std::size_t>(at_least, 1) <= all.size(); ++i)
         if (all[i].is_intact() && all[i].has_points() &&
             (all[i].first_point <= oldest_kept || SEALANE_MUTANT("backup-expires-early")))
             first_needed = i;

@@ -62,6 +62,10 @@ class Archive {
     [[nodiscard]] runtime::Task<Status> walk(
         const Generation& generation, std::int64_t first, Visitor visit
     );
+    // Reads the current version without checking the chain. kNotFound: it is not written yet.
+    [[nodiscard]] runtime::Task<Result<Manifest>> read_manifest(
+        std::int64_t generation, std::int64_t number
+    );
     // Its runs are as the entry lists them. kCorrupt names a missing or damaged pack.
     [[nodiscard]] runtime::Task<Result<Section>> read_section(SectionEntry entry);
     // Reads them at once, and returns them in order.
@@ -89,8 +93,9 @@ class Archive {
 
 // The generations that no restore to a time in the last `keep` needs. That period ends at the
 // newest point if that is earlier than `now`, so a stopped backup or a fast clock loses nothing.
+// The newest `at_least` generations stay in any case.
 [[nodiscard]] std::vector<std::int64_t> expired_generations(
-    const std::vector<Generation>& all, WallTime now, Duration keep
+    const std::vector<Generation>& all, WallTime now, Duration keep, std::size_t at_least = 1
 );
 
 }  // namespace sealane::backup

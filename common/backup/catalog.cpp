@@ -20,7 +20,7 @@ Task<Result<std::vector<Generation>>> existing_generations(Archive& archive) {
     SEALANE_CO_TRY(auto all, co_await archive.generations());
     if (all.empty())
         co_return fail(
-            ErrorCode::kNotFound,
+            ErrorCode::kResourceNotFound,
             "the store holds no backup; check its URL and `sealane link status`"
         );
     const auto is_unreadable = [](const Generation& one) { return one.source_cluster_id.empty(); };
@@ -69,13 +69,18 @@ void note_topic_events(
     const auto add = [&](const std::string& topic, std::string change) {
         events.push_back({before.time, WallTime{manifest.last_point_ms}, topic, std::move(change)});
     };
-    for (const std::string& name : changes.removed_topics) add(name, "deleted");
+    const std::set<std::string> replicas(changes.replicas.begin(), changes.replicas.end());
+    const auto add_removal = [&](const std::string& name) {
+        add(name, replicas.contains(name) ? "primary until this point" : "deleted");
+    };
+    for (const std::string& name : changes.removed_topics) add_removal(name);
     std::set<std::string> named;
     for (const SavedTopic& topic : changes.topics) {
         named.insert(topic.name);
         const auto found = before.topics.find(topic.name);
         if (found == before.topics.end()) {
-            add(topic.name, "created");
+            add(topic.name,
+                before.replicas.contains(topic.name) ? "primary after this point" : "created");
             continue;
         }
         const SavedTopic& old = found->second;
@@ -101,7 +106,7 @@ void note_topic_events(
     }
     if (!changes.is_whole) return;
     for (const auto& [name, topic] : before.topics)
-        if (!named.contains(name)) add(name, "deleted");
+        if (!named.contains(name)) add_removal(name);
 }
 
 // Reads the records of one generation, and checks them against its manifests.
@@ -201,6 +206,7 @@ Task<Result<FoundPoint>> find_point(Archive& archive, std::optional<WallTime> ti
                 found.last_seen[name] = found.point.time;
         found.point.advance(manifest);
         found.manifest = next.number;
+        if (manifest.pair_epoch != kNotPairPrimary) found.last_as_pair_primary = found.point.time;
         co_return found.point.time < wanted;
     };
     const Status walked = co_await archive.walk(*generation, 0, visit);
@@ -239,6 +245,8 @@ Task<Result<ArchiveReport>> inspect_archive(Archive& archive, ByteProgress progr
             if (before.time.ms >= 0) note_topic_events(before, manifest, report.events);
             point.advance(manifest);
             report.points.push_back(point.time);
+            if (point.pair_epoch != kNotPairPrimary)
+                report.points_as_pair_primary.push_back(point.time);
             co_return true;
         };
         Status walked = co_await archive.walk(generation, 0, visit);

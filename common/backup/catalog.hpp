@@ -22,9 +22,12 @@ struct FoundPoint {
     std::map<Uuid, std::int64_t> log_bytes;
     // For each topic that the generation had earlier, the last point that has it.
     std::map<std::string, WallTime> last_seen;
+    // The generation's last point so far at which its source was the primary of a pair.
+    WallTime last_as_pair_primary;
 };
 // The last point at or before `time`, or without a time the newest one. If damage could hide a
 // later one, it fails and names the last intact point. kNotFound: there is no such point.
+// kResourceNotFound: the store has no backup.
 [[nodiscard]] runtime::Task<Result<FoundPoint>> find_point(
     Archive& archive, std::optional<WallTime> time
 );
@@ -34,7 +37,8 @@ struct TopicEvent {
     WallTime before;  // the last point without the change
     WallTime after;
     std::string topic;
-    std::string change;  // "deleted", "retention.ms: 604800000 -> 1000", ...
+    std::string change;      // "deleted", "retention.ms: 604800000 -> 1000", ...
+    std::string store = {};  // set in the report of a pair
 };
 struct GenerationReport {
     Generation generation;
@@ -42,15 +46,17 @@ struct GenerationReport {
     std::int64_t stored_bytes = 0;  // of its packs
     bool is_expired = false;        // its oldest objects are deleted, and it serves no restore
     std::vector<Error> problems;
+    std::string store = {};  // set in the report of a pair
 };
 struct ArchiveReport {
     std::vector<GenerationReport> generations;
     std::vector<TopicEvent> events;
     std::vector<WallTime> points;
+    std::vector<WallTime> points_as_pair_primary;
     RestorePoint newest;
 };
 // Reads all manifests. With `progress` it also reads all records, and checks that every point has
-// all of its records. Damage is reported in the result. kNotFound: the store has no backup.
+// all of its records. Damage is reported in the result.
 [[nodiscard]] runtime::Task<Result<ArchiveReport>> inspect_archive(
     Archive& archive, ByteProgress progress = nullptr
 );

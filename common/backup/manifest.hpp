@@ -16,6 +16,7 @@
 namespace sealane::backup {
 
 inline constexpr std::int64_t kAllCursorsEvery = 256;
+inline constexpr std::int32_t kNotPairPrimary = -1;
 
 // Consecutive batches of one log, as the source stores them.
 struct LogRun {
@@ -187,6 +188,8 @@ struct PointChanges {
     std::vector<std::string> removed_groups;
     std::vector<SavedAcl> acls;
     std::vector<SavedAcl> removed_acls;
+    std::vector<std::string> replicas = {};
+    std::vector<std::string> removed_replicas = {};
     static void fields(auto& io, auto& m) {
         io.field("IsWhole", m.is_whole, kafka::Since{0});
         io.field("Topics", m.topics, kafka::Since{0});
@@ -195,6 +198,8 @@ struct PointChanges {
         io.field("RemovedGroups", m.removed_groups, kafka::Since{0});
         io.field("Acls", m.acls, kafka::Since{0});
         io.field("RemovedAcls", m.removed_acls, kafka::Since{0});
+        io.field("Replicas", m.replicas, kafka::Since{0}, kafka::Tagged{0});
+        io.field("RemovedReplicas", m.removed_replicas, kafka::Since{0}, kafka::Tagged{1});
     }
     friend bool operator==(const PointChanges&, const PointChanges&) = default;
 };
@@ -213,6 +218,7 @@ struct Manifest {
     std::vector<LogCursor> cursors;  // those that moved; all in every 256th manifest
     bool has_point = false;          // true: `point` is a new one, at `last_point_ms`
     PointChanges point;
+    std::int32_t pair_epoch = kNotPairPrimary;  // of that point, as in RestorePoint
     static void fields(auto& io, auto& m) {
         io.field("Previous", m.previous, kafka::Since{0});
         io.field("SourceClusterId", m.source_cluster_id, kafka::Since{0});
@@ -223,6 +229,7 @@ struct Manifest {
         io.field("Cursors", m.cursors, kafka::Since{0});
         io.field("HasPoint", m.has_point, kafka::Since{0});
         io.field("Point", m.point, kafka::Since{0});
+        io.field("PairEpoch", m.pair_epoch, kafka::Since{0}, kafka::Tagged{0});
     }
     friend bool operator==(const Manifest&, const Manifest&) = default;
 };

@@ -47,8 +47,8 @@ Task<Result<std::vector<ReportedLink>>> links_of_target(ClusterClient& target, I
     if (response.error().code() != ErrorCode::kUnsupportedVersion) co_return fail(response.error());
     co_return fail(
         ErrorCode::kUnsupportedVersion,
-        "only a Sealane cluster keeps the offsets of restored records, and only for one of its "
-        "super.users or mirror.principals"
+        "the target must be a Sealane cluster, and you must be one of its super.users; for a "
+        "listener without authentication, set super.users: [\"User:ANONYMOUS\"] in its brokers"
     );
 }
 
@@ -102,7 +102,7 @@ class Restoration {
             SEALANE_CO_CHECK(co_await create_topics());
             SEALANE_CO_CHECK(co_await load_logs(archive, target_, plan_, link, std::move(progress))
             );
-            SEALANE_CO_CHECK(co_await restore_groups());
+            SEALANE_CO_CHECK(co_await restore_groups(found.groups));
         }
         SEALANE_CO_CHECK(co_await alter_restore_link(target_, plan_.link, kafka::kLinkPromote));
         SEALANE_CO_CHECK(co_await wait_for_aborts());
@@ -190,7 +190,7 @@ class Restoration {
         return all;
     }
 
-    Task<Status> restore_groups() {
+    Task<Status> restore_groups(std::vector<SavedGroup> groups) {
         const auto starts = co_await offsets_at(client::StartAt::earliest());
         for (const auto& [id, start] : starts) SEALANE_CO_CHECK(start);
         const auto partitions = saved_partitions();
@@ -221,7 +221,7 @@ class Restoration {
             else
                 all = done;
         };
-        co_await runtime::for_each_at_once<SavedGroup>(target_.world(), plan_.groups, commit);
+        co_await runtime::for_each_at_once<SavedGroup>(target_.world(), std::move(groups), commit);
         co_return all;
     }
 
@@ -307,6 +307,53 @@ class Restoration {
     std::vector<std::string> refused_;
 };
 
+// A standby refuses to create the topics of its primary, but would create them for the restore's
+// link. So it is asked before that link exists.
+Task<Status> check_creation_allowed(
+    ClusterClient& target, std::vector<std::string> topics, Instant deadline
+) {
+    kafka::CreateTopicsRequest request;
+    request.validate_only = true;
+    for (std::string& name : topics) {
+        auto& topic = request.topics.emplace_back();
+        topic.name = std::move(name);
+        topic.num_partitions = 1;
+        topic.replication_factor = 1;
+    }
+    const auto judge = [](const kafka::CreateTopicsResponse& response) -> Status {
+        for (const auto& topic : response.topics)
+            if (topic.error_code != ErrorCode::kNone)
+                return fail(topic.error_code, topic.name + ": " + topic.error_message.value_or(""));
+        return {};
+    };
+    if (!request.topics.empty())
+        SEALANE_CO_CHECK(
+            co_await client::ask_controller(target, std::move(request), judge, deadline)
+        );
+    co_return Status{};
+}
+
+Status check_name_is_free(const std::string& topic, bool exists, const std::string& link) {
+    if (link.starts_with(kRestoreLinkPrefix))
+        return fail(
+            ErrorCode::kTopicAlreadyExists,
+            topic +
+                " belongs to an unfinished restore of another point or other topics; "
+                "rerun that one with its --time, or discard it with --abort"
+        );
+    const std::string advice = "; choose another name with --as='{topic}.restored'";
+    if (exists)
+        return fail(
+            ErrorCode::kTopicAlreadyExists,
+            topic + " exists, and a restore overwrites nothing" + advice
+        );
+    if (link.empty()) return {};
+    return fail(
+        ErrorCode::kPolicyViolation,
+        concat(topic, " is deleted, but the link ", link, " still owns that name", advice)
+    );
+}
+
 Task<Result<std::set<identity::AclEntry>>> acls_to_add(
     ClusterClient& target, const RestorePlan& plan, Instant deadline
 ) {
@@ -339,35 +386,27 @@ Task<Result<RestoreTarget>> check_restore_target(
         for (const kafka::MirrorLinkTopic& pin : link.topics)
             filled_by[pin.target_topic] = link.name;
     }
+    std::vector<std::string> new_topics;
     for (const PlannedTopic& topic : plan.topics) {
         const std::string& link = filled_by[topic.name];
         if (link == plan.link) continue;
-        if (link.starts_with(kRestoreLinkPrefix))
-            co_return fail(
-                ErrorCode::kTopicAlreadyExists,
-                topic.name +
-                    " belongs to an unfinished restore of another point or other topics; "
-                    "rerun that one with its --time, or discard it with --abort"
-            );
-        if (!link.empty() || target.metadata().topic(topic.name) != nullptr)
-            co_return fail(
-                ErrorCode::kTopicAlreadyExists,
-                concat(
-                    topic.name,
-                    link.empty() ? " exists" : " is filled by the link " + link,
-                    ", and a restore overwrites nothing; choose another name with "
-                    "--as='{topic}.restored'"
-                )
-            );
+        const bool exists = target.metadata().topic(topic.name) != nullptr;
+        SEALANE_CO_CHECK(check_name_is_free(topic.name, exists, link));
+        new_topics.push_back(topic.name);
     }
+    SEALANE_CO_CHECK(co_await check_creation_allowed(target, std::move(new_topics), deadline));
     SEALANE_CO_TRY(found.missing_acls, co_await acls_to_add(target, plan, deadline));
     if (plan.groups.empty()) co_return found;
     SEALANE_CO_TRY(const auto groups, co_await client::Admin(target).list_groups(deadline));
+    std::set<std::string> existing;
     std::set<std::string> active;
-    for (const auto& group : groups)
+    for (const auto& group : groups) {
+        existing.insert(group.group_id);
         if (group.group_state != "Empty" && group.group_state != "Dead")
             active.insert(group.group_id);
-    for (const SavedGroup& group : plan.groups)
+    }
+    found.groups = groups_for_target(plan.groups, existing);
+    for (const SavedGroup& group : found.groups)
         if (active.contains(group.name)) found.active_groups.push_back(group.name);
     co_return found;
 }

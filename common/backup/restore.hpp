@@ -15,9 +15,11 @@ namespace sealane::backup {
 struct RestoreTarget {
     bool is_resumed = false;                    // an earlier run of the same plan was interrupted
     std::set<identity::AclEntry> missing_acls;  // which the restore adds
+    std::vector<SavedGroup> groups;             // under the names that they get in the target
     std::vector<std::string> active_groups;     // have members, so their offsets cannot be set
 };
-// kTopicAlreadyExists: a restore never overwrites a topic. kUnsupportedVersion: the target is not
+// kTopicAlreadyExists: a restore never overwrites a topic. kPolicyViolation: the target is a
+// standby for a topic, or a link owns its name. kUnsupportedVersion: the target is not
 // a Sealane cluster, or the principal may not use its mirror API.
 [[nodiscard]] runtime::Task<Result<RestoreTarget>> check_restore_target(
     client::ClusterClient& target, const RestorePlan& plan, Instant deadline

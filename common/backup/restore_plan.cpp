@@ -1,6 +1,7 @@
 #include "common/backup/restore_plan.hpp"
 
 #include "common/base/text.hpp"
+#include "common/config/pair_logs.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/sha256.hpp"
 
@@ -12,33 +13,45 @@ namespace {
 using identity::AclEntry;
 using identity::ResourceType;
 
+// Says where to find a topic that the point lacks.
+std::string advice_for_missing_topic(const FoundPoint& found, const std::string& pattern) {
+    const auto matches = [&pattern](const std::string& name) {
+        return config::glob_matches(pattern, name) && !name.starts_with(config::kBackupDrillPrefix);
+    };
+    std::string advice;
+    if (const auto replica = std::ranges::find_if(found.point.replicas, matches);
+        replica != found.point.replicas.end())
+        advice = concat(
+            "; the cluster was not the primary for ", *replica, ", so use the primary's backup"
+        );
+    for (const auto& [name, time] : found.last_seen)
+        if (matches(name))
+            return concat(
+                advice, "; the last point with ", name, ": --time=", point_time_text(time)
+            );
+    return advice.empty() ? "; `sealane backup list` shows when topics were deleted" : advice;
+}
+
 Status check_topic_patterns(const FoundPoint& found, const RestoreChoice& choice) {
     const std::string point = "the point " + point_time_text(found.point.time);
-    if (found.point.topics.empty() && choice.topics.empty())
-        return fail(ErrorCode::kNotFound, point + " has no topics; choose another with --time");
+    const auto is_probe = [](const auto& entry) {
+        return entry.first.starts_with(config::kBackupDrillPrefix);
+    };
+    if (choice.topics.empty() && std::ranges::all_of(found.point.topics, is_probe))
+        return fail(
+            ErrorCode::kNotFound, point + " has no topics" + advice_for_missing_topic(found, "*")
+        );
     for (const std::string& pattern : choice.topics) {
         const auto matches = [&](const auto& entry) {
             return config::glob_matches(pattern, entry.first);
         };
-        if (std::ranges::any_of(found.point.topics, matches)) continue;
-        const auto earlier = std::ranges::find_if(found.last_seen, matches);
-        return fail(
-            ErrorCode::kNotFound,
-            concat(
-                point,
-                " has no topic '",
-                pattern,
-                "'; ",
-                earlier == found.last_seen.end()
-                    ? "`sealane backup list` shows when topics were deleted"
-                    : concat(
-                          "the last point with ",
-                          earlier->first,
-                          ": --time=",
-                          point_time_text(earlier->second)
-                      )
-            )
-        );
+        if (std::ranges::none_of(found.point.topics, matches))
+            return fail(
+                ErrorCode::kNotFound,
+                concat(
+                    point, " has no topic '", pattern, "'", advice_for_missing_topic(found, pattern)
+                )
+            );
     }
     return {};
 }
@@ -141,6 +154,28 @@ Result<RestorePlan> plan_restore(const FoundPoint& found, const RestoreChoice& c
         plan_literal_acls(found.point, plan);
     }
     return plan;
+}
+
+std::vector<SavedGroup> groups_for_target(
+    const std::vector<SavedGroup>& saved, const std::set<std::string>& existing
+) {
+    std::map<std::string, std::map<TopicPartition, SavedOffset>> merged;
+    // The offsets of a pair's group replace those that its applications left on other listeners.
+    for (const bool of_pairs : {false, true}) {
+        for (const SavedGroup& group : saved) {
+            const auto key = config::PairKey::parse(group.name);
+            if (key.has_value() != of_pairs) continue;
+            const std::string name(key && !existing.contains(group.name) ? key->key : group.name);
+            for (const SavedOffset& offset : group.offsets)
+                merged[name][{offset.topic, offset.partition}] = offset;
+        }
+    }
+    std::vector<SavedGroup> groups;
+    for (const auto& [name, offsets] : merged) {
+        groups.push_back({name, {}});
+        for (const auto& [id, offset] : offsets) groups.back().offsets.push_back(offset);
+    }
+    return groups;
 }
 
 }  // namespace sealane::backup

@@ -45,4 +45,11 @@ struct RestorePlan {
     const FoundPoint& found, const RestoreChoice& choice
 );
 
+// The group "pair:orders:billing" keeps that name only if the target has it among its `existing`
+// groups. Otherwise it becomes "billing", which is right for an ordinary cluster, and whose offsets
+// a pair adopts when the group first joins.
+[[nodiscard]] std::vector<SavedGroup> groups_for_target(
+    const std::vector<SavedGroup>& saved, const std::set<std::string>& existing
+);
+
 }  // namespace sealane::backup

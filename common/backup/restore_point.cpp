@@ -38,6 +38,9 @@ void RestorePoint::advance(const Manifest& manifest) {
     for (const SavedTopic& topic : changes.topics) topics[topic.name] = topic;
     for (const SavedGroup& group : changes.groups) groups[group.name] = group;
     acls.insert(changes.acls.begin(), changes.acls.end());
+    for (const std::string& name : changes.removed_replicas) replicas.erase(name);
+    replicas.insert(changes.replicas.begin(), changes.replicas.end());
+    pair_epoch = manifest.pair_epoch;
 }
 
 PointChanges RestorePoint::changes_since(const RestorePoint* before) const {
@@ -49,6 +52,10 @@ PointChanges RestorePoint::changes_since(const RestorePoint* before) const {
     compare_by_name(old.groups, groups, changes.groups, changes.removed_groups);
     std::ranges::set_difference(acls, old.acls, std::back_inserter(changes.acls));
     std::ranges::set_difference(old.acls, acls, std::back_inserter(changes.removed_acls));
+    std::ranges::set_difference(replicas, old.replicas, std::back_inserter(changes.replicas));
+    std::ranges::set_difference(
+        old.replicas, replicas, std::back_inserter(changes.removed_replicas)
+    );
     return changes;
 }
 

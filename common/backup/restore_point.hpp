@@ -17,6 +17,11 @@ struct RestorePoint {
     std::map<std::string, SavedTopic> topics;
     std::map<std::string, SavedGroup> groups;
     std::set<SavedAcl> acls;
+    // The selected topics that the point lacks because the cluster was not their primary.
+    std::set<std::string> replicas = {};
+    // For the primary of a pair: the sum of the authority epochs of the pair's links, which rises
+    // with each switchover and failover.
+    std::int32_t pair_epoch = kNotPairPrimary;
 
     // Moves on to the manifest's point, if it has one.
     void advance(const Manifest& manifest);

@@ -24,6 +24,15 @@ struct StoreAccess {
     friend bool operator==(const StoreAccess&, const StoreAccess&) = default;
 };
 
+// The store of a pair holds one backup for each of its clusters. `index` is 0 or 1.
+[[nodiscard]] inline std::string pair_cluster_folder(std::size_t index) {
+    return "cluster-" + std::to_string(index + 1);
+}
+[[nodiscard]] inline StoreAccess pair_cluster_store(StoreAccess store, std::size_t index) {
+    store.url += (store.url.ends_with('/') ? "" : "/") + pair_cluster_folder(index);
+    return store;
+}
+
 struct BackupSchedule {
     Duration interval = 10s;  // between restore points
     Duration keep = 30 * 24h;

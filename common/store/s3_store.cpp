@@ -8,8 +8,9 @@
 #include "common/store/s3_protocol.hpp"
 
 #include <algorithm>
-#include <ranges>
+#include <numeric>
 #include <set>
+#include <tuple>
 
 namespace sealane::store {
 namespace {
@@ -73,12 +74,16 @@ class S3Store final : public Store {
             found = co_await list_pages(prefix, "list-type", "2");
         if (!found) co_return found;
         // Not every server sorts by key, but each lists the newest version of a key first.
-        std::multimap<std::string, StoredObject> by_key;
-        for (const StoredObject& object : *found | std::views::reverse)
-            by_key.emplace(object.key, object);
-        found->clear();
-        for (auto& [key, object] : by_key) found->push_back(std::move(object));
-        co_return found;
+        // A backup has hundreds of thousands of manifests, so they are moved and never copied.
+        std::vector<std::size_t> order(found->size());
+        std::iota(order.begin(), order.end(), 0);
+        std::ranges::sort(order, [&found](std::size_t one, std::size_t other) {
+            return std::tie((*found)[one].key, other) < std::tie((*found)[other].key, one);
+        });
+        std::vector<StoredObject> sorted;
+        sorted.reserve(order.size());
+        for (const std::size_t index : order) sorted.push_back(std::move((*found)[index]));
+        co_return sorted;
     }
 
     Task<Status> remove(StoredObject object) override {
@@ -124,7 +129,7 @@ class S3Store final : public Store {
             SEALANE_CO_TRY(S3Listing page, parse_s3_listing(reply.body.text()));
             for (StoredObject& object : page.objects) {
                 if (!object.key.starts_with(address_.prefix + prefix)) continue;
-                object.key.erase(0, address_.prefix.size());
+                object.key = object.key.substr(address_.prefix.size());
                 all.push_back(std::move(object));
             }
             if (page.next.empty()) co_return all;

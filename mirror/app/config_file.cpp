@@ -252,6 +252,8 @@ void read_backup(ObjectReader& reader, MirrorConfig& out) {
     read_names(reader, "topics", backup.topics_include, backup.topics_exclude);
     read_names(reader, "groups", backup.groups_include, backup.groups_exclude);
     reader.optional("acls", backup.acls);
+    reader.optional("pair.links", backup.pair_links, config::not_empty());
+    reader.optional("pair.first", backup.is_first_of_pair);
     config::read_backup_schedule(
         reader, {"interval.ms", "keep.ms", "full.every.ms"}, backup.schedule
     );

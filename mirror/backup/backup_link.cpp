@@ -41,7 +41,9 @@ class BackupLink::Impl {
           context_{
               world_, config_, process_.cluster, ledger, BackupSource(process_.cluster, config_)
           },
-          hold_(process_, [this](const std::string& topic) { return holds(topic); }),
+          hold_(
+              process_, [this](const std::string& topic) { return context_.source.takes(topic); }
+          ),
           tasks_(world_),
           started_(world_.now()) {}
 
@@ -259,8 +261,12 @@ class BackupLink::Impl {
 
     Task<Status> expire() {
         SEALANE_CO_TRY(const auto all, co_await context_.archive->generations());
+        // A folder has no clock of its own, so a mirror that starts with its clock far ahead would
+        // find every generation expired. Their number limits the damage.
+        const auto usual =
+            static_cast<std::size_t>(config_.schedule.keep / config_.schedule.full_every);
         for (const std::int64_t number :
-             backup::expired_generations(all, world_.wall(), config_.schedule.keep)) {
+             backup::expired_generations(all, world_.wall(), config_.schedule.keep, usual + 1)) {
             SEALANE_CO_TRY(const std::uint64_t bytes, co_await context_.archive->remove(number));
             log_.info(
                 "deleted an expired generation",
@@ -268,11 +274,6 @@ class BackupLink::Impl {
             );
         }
         co_return Status{};
-    }
-
-    [[nodiscard]] bool holds(const std::string& topic) const {
-        return context_.source.takes(topic) &&
-               (writers_.empty() || !writers_.front()->replicas().contains(topic));
     }
 
     void describe(const GenerationWriter& writer, LinkStatus& status) const {
@@ -303,16 +304,17 @@ class BackupLink::Impl {
             status.lag = {lag, lag, 0};
         else
             status.lag.age_ms = to_ms(world_.now() - context_.source_error.since);
-        if (!writer.replicas().empty())
-            status.warnings.push_back(concat(
-                "replicas are not backed up (",
-                writer.replicas().size(),
-                " in ",
-                config_.cluster,
-                ", such as ",
-                *writer.replicas().begin(),
-                "); back up their primary"
-            ));
+    }
+
+    [[nodiscard]] std::string standby_note() const {
+        const std::set<std::string>& replicas = writers_.front()->replicas();
+        if (replicas.empty()) return {};
+        return concat(
+            "standing by for ",
+            *replicas.begin(),
+            replicas.size() > 1 ? concat(" and ", replicas.size() - 1, " more") : "",
+            ": only the primary's backup has points with replicated topics"
+        );
     }
 
     void judge(LinkStatus& status) const {
@@ -326,7 +328,7 @@ class BackupLink::Impl {
                          : is_late  ? Verdict::kLagging
                                     : Verdict::kOk;
         if (!has_point && age > usual + stalled_after) status.verdict = Verdict::kLagging;
-        if (status.verdict == Verdict::kOk) status.cause.clear();
+        if (status.verdict == Verdict::kOk) status.cause = standby_note();
         if (!has_point)
             status.cause =
                 "there is no restore point yet" + (status.cause.empty() ? "" : ": " + status.cause);

@@ -169,6 +169,9 @@ Task<Status> GenerationWriter::propose() {
     SEALANE_CO_TRY(SourceRound round, co_await context_.source.round(survey_));
     SEALANE_CO_CHECK(check_clock(round.time));
     Candidate candidate{{round.time, survey_.topics, std::move(round.groups), survey_.acls}, {}};
+    candidate.point.replicas = survey_.roles.replicas;
+    candidate.point.pair_epoch = survey_.roles.pair_epoch;
+    for (const std::string& name : survey_.roles.replicas) candidate.point.topics.erase(name);
     for (const auto& [id, extent] : round.extents) {
         CopiedLog& log = copier_.logs().at(id);
         log.transactions.watch(round.first_ends.at(id), extent.end);
@@ -253,7 +256,7 @@ Status GenerationWriter::check_clock(WallTime now) const {
                 backup::point_time_text(now),
                 ", but the backup has reached ",
                 backup::point_time_text(latest),
-                "; correct the clock"
+                "; correct the clock, or give the link a new store if the backup's times are wrong"
             )
         );
     if (jump_ms > to_ms(kLargestClockJump))
@@ -293,9 +296,15 @@ Task<Status> GenerationWriter::commit(std::optional<backup::RestorePoint> point)
         false,
         {}
     };
-    if (point) manifest.point = point->changes_since(stored_point_ ? &*stored_point_ : nullptr);
-    manifest.has_point = manifest.point != backup::PointChanges{};
-    if (manifest.has_point) manifest.last_point_ms = point->time.ms;
+    if (point) {
+        manifest.point = point->changes_since(stored_point_ ? &*stored_point_ : nullptr);
+        manifest.has_point = !stored_point_ || manifest.point != backup::PointChanges{} ||
+                             point->pair_epoch != stored_point_->pair_epoch;
+    }
+    if (manifest.has_point) {
+        manifest.last_point_ms = point->time.ms;
+        manifest.pair_epoch = point->pair_epoch;
+    }
     if (manifest.first_point_ms < 0) manifest.first_point_ms = manifest.last_point_ms;
     for (backup::LogCursor& cursor : flushed.cursors) {
         const auto stored = end_.cursors.find({cursor.topic_id, cursor.partition});
@@ -327,7 +336,7 @@ Task<Status> GenerationWriter::commit(std::optional<backup::RestorePoint> point)
         for (auto& [id, log] : copier_.logs()) {
             const auto stored = end_.cursors.find({log.cursor.topic_id, id.partition});
             if (stored == end_.cursors.end()) continue;
-            log.is_in_a_point = log.is_in_a_point || manifest.has_point;
+            log.is_in_a_point = log.is_in_a_point || point.has_value();
             on_stored_(id, stored->second);
         }
     }

@@ -45,7 +45,7 @@ class GenerationWriter {
 
     [[nodiscard]] const ChainEnd& end() const { return end_; }
     [[nodiscard]] const LogCopier& copier() const { return copier_; }
-    [[nodiscard]] const std::set<std::string>& replicas() const { return survey_.replicas; }
+    [[nodiscard]] const std::set<std::string>& replicas() const { return survey_.roles.replicas; }
     // When the source was last as the newest stored point has it. -1: there is no point.
     [[nodiscard]] WallTime current_as_of() const { return current_as_of_; }
     // Why the last interval had no point. Empty if it had one.

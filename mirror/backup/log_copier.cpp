@@ -140,9 +140,11 @@ Task<Status> LogCopier::follow(const SourceSurvey& survey, WallTime last_point) 
         read_to[id] = log.cursor.next;
     }
     Status all;
-    for (const auto& [id, extent] : co_await context_.source.extents(survey, std::move(epochs))) {
+    const LogExtents extents = co_await context_.source.extents(survey, true, std::move(epochs));
+    for (const auto& [id, extent] : extents) {
+        const bool is_replica = survey.roles.replicas.contains(id.topic);
         if (!extent) {
-            all = fail(extent.error());
+            if (!is_replica) all = fail(extent.error());
             continue;
         }
         if (const auto read = read_to.find(id);
@@ -152,13 +154,16 @@ Task<Status> LogCopier::follow(const SourceSurvey& survey, WallTime last_point) 
             if (end < read->second && read->second > extent->start)
                 logs_.at(id).has_diverged = true;
         }
-        SEALANE_CO_CHECK(co_await follow_log(id, survey.topics.at(id.topic), *extent));
+        SEALANE_CO_CHECK(co_await follow_log(id, survey.topics.at(id.topic), *extent, is_replica));
     }
     co_return all;
 }
 
 Task<Status> LogCopier::follow_log(
-    const TopicPartition& id, const backup::SavedTopic& topic, client::LogExtent extent
+    const TopicPartition& id,
+    const backup::SavedTopic& topic,
+    client::LogExtent extent,
+    bool is_replica
 ) {
     if (const auto found = logs_.find(id); found != logs_.end()) {
         CopiedLog& log = found->second;
@@ -168,7 +173,7 @@ Task<Status> LogCopier::follow_log(
             (log.cursor.next < extent.start || (log.cursor.next > extent.end && log.error &&
                                                 log.error->code() == ErrorCode::kOffsetOutOfRange));
         if (is_outside || log.has_diverged || log.must_restart) {
-            if (log.is_in_a_point) SEALANE_CO_CHECK(co_await note_gap(id, extent));
+            if (log.is_in_a_point && !is_replica) SEALANE_CO_CHECK(co_await note_gap(id, extent));
             drop(id);
         }
     }
@@ -291,6 +296,7 @@ Task<Result<LogCopier::Flushed>> LogCopier::flush() {
         flushed.cursors.push_back(log.cursor);
     }
     for (const std::shared_ptr<Pack>& pack : std::exchange(packs_, {})) {
+        if (SEALANE_MUTANT("backup-names-pending-packs")) pack->outcome.emplace();
         while (!pack->outcome && !tasks_.stopping())
             (void)co_await uploaded_.wait_until(Instant::never());
         SEALANE_CO_CHECK(pack->outcome.value_or(fail(Error::stopped())));

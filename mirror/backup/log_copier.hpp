@@ -22,7 +22,7 @@ struct CopiedLog {
     Offset compacted_below = kNoOffset;
     // Tombstones expire, so a reader that was away for longer may have missed some.
     std::optional<Duration> tombstone_retention;
-    bool is_in_a_point = false;
+    bool is_in_a_point = false;  // for a replica: a point was taken since it began
     bool is_assigned = false;
     bool has_diverged = false;  // the source no longer has what was read
     bool must_restart = false;
@@ -63,7 +63,10 @@ class LogCopier {
     [[nodiscard]] runtime::Task<void> read_loop();
     void take(client::FetchedPartition& fetched);
     [[nodiscard]] runtime::Task<Status> follow_log(
-        const TopicPartition& id, const backup::SavedTopic& topic, client::LogExtent extent
+        const TopicPartition& id,
+        const backup::SavedTopic& topic,
+        client::LogExtent extent,
+        bool is_replica
     );
     [[nodiscard]] runtime::Task<Status> note_gap(
         const TopicPartition& id, client::LogExtent extent

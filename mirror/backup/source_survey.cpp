@@ -9,9 +9,9 @@
 #include "common/client/topic_settings.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/group_admin.hpp"
-#include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
+#include "common/link/pair_of_clusters.hpp"
 
 #include <algorithm>
 #include <array>
@@ -46,6 +46,10 @@ std::unexpected<Error> commit_in_progress() {
     return fail(ErrorCode::kConcurrentTransactions, "a transaction was being committed");
 }
 
+std::unexpected<Error> roles_have_changed() {
+    return fail(ErrorCode::kFencedLeaderEpoch, "a link changed while a point was taken");
+}
+
 bool has_same_leaders(
     const kafka::MetadataResponse::MetadataResponseTopic& now, const client::TopicInfo& before
 ) {
@@ -65,7 +69,9 @@ BackupSource::BackupSource(client::ClusterClient& cluster, const BackupConfig& c
     : cluster_(cluster),
       topics_(config.topics_include, config.topics_exclude),
       groups_(config.groups_include, config.groups_exclude),
-      with_acls_(config.acls) {}
+      with_acls_(config.acls),
+      pair_links_(config.pair_links),
+      is_first_of_pair_(config.is_first_of_pair) {}
 
 Instant BackupSource::soon() const {
     return cluster_.world().now() + kSurveyTimeout;
@@ -85,10 +91,9 @@ Task<Result<SourceSurvey>> BackupSource::survey() {
     for (const std::string& name : metadata.topic_names())
         if (takes(name) || is_coordinator_log(name)) found.layout[name] = *metadata.topic(name);
     // After the metadata, because a link pins its topics before it creates them.
-    SEALANE_CO_CHECK(co_await find_replicas(found));
+    SEALANE_CO_TRY(found.roles, co_await read_roles(found));
     for (const auto& [name, info] : found.layout) {
-        if (!takes(name) || found.replicas.contains(name) || found.being_restored.contains(name))
-            continue;
+        if (!takes(name) || found.roles.being_restored.contains(name)) continue;
         if (info.id.is_zero() || info.partitions.empty())
             co_return fail(
                 ErrorCode::kUnknownTopicId, name + " has no topic id or no partitions yet"
@@ -110,21 +115,57 @@ Task<Result<SourceSurvey>> BackupSource::survey() {
     co_return found;
 }
 
-// A replica gets its partitions at different times, so no round can find an exact point in it.
-Task<Status> BackupSource::find_replicas(SourceSurvey& survey) {
-    const auto response = co_await cluster_.send_any(kafka::MirrorLinksRequest{}, soon());
-    if (!response && response.error().code() == ErrorCode::kUnsupportedVersion) co_return Status{};
-    if (!response) co_return fail(response.error());
-    if (response->error_code != ErrorCode::kNone)
-        co_return fail(response->error_code, "list links");
-    for (const auto& link : response->links) {
-        const bool is_restore = link.name.starts_with(backup::kRestoreLinkPrefix);
+SourceRoles BackupSource::roles_in(
+    const kafka::MirrorLinksResponse& response, const SourceSurvey& survey
+) const {
+    SourceRoles roles;
+    const auto add = [&](std::set<std::string>& topics, const std::string& topic) {
+        if (takes(topic) && survey.layout.contains(topic)) topics.insert(topic);
+    };
+    for (const auto& link : response.links) {
         if (link.kind != kafka::kReplicaLink || link.state == kafka::kLinkPromoted) continue;
+        const bool is_restore = link.name.starts_with(backup::kRestoreLinkPrefix);
         for (const kafka::MirrorLinkTopic& pin : link.topics)
-            if (takes(pin.target_topic))
-                (is_restore ? survey.being_restored : survey.replicas).insert(pin.target_topic);
+            add(is_restore ? roles.being_restored : roles.replicas, pin.target_topic);
     }
-    co_return Status{};
+    // An old primary has records that its successor lacks, until it rejoins.
+    for (const auto& fence : response.fences)
+        if (fence.writer_cluster_id != response.cluster_id)
+            for (const kafka::MirrorLinkTopic& fenced : fence.topics)
+                add(roles.replicas, fenced.source_topic);
+    if (pair_links_.empty()) return roles;
+    if (const client::PairOfClusters pair(response, pair_links_);
+        pair.is_primary(is_first_of_pair_))
+        roles.pair_epoch = pair.reign();
+    return roles;
+}
+
+// A broker lists a pair's groups and transactions only while it knows its cluster to be the
+// primary, so each broker is asked.
+Task<Result<SourceRoles>> BackupSource::read_roles(const SourceSurvey& survey) {
+    std::optional<SourceRoles> agreed;
+    const auto read = [&](BrokerId broker) -> Task<Status> {
+        const auto response = co_await cluster_.send_to(
+            broker, client::Lane::kControl, kafka::MirrorLinksRequest{}, soon()
+        );
+        // Apache Kafka has no links. A Sealane broker hides them from other principals.
+        if (!response && response.error().code() == ErrorCode::kUnsupportedVersion) {
+            if (pair_links_.empty()) co_return Status{};
+            co_return fail(
+                ErrorCode::kClusterAuthorizationFailed,
+                "the backup of a pair needs the mirror among the brokers' mirror.principals"
+            );
+        }
+        if (!response) co_return fail(response.error());
+        if (response->error_code != ErrorCode::kNone)
+            co_return fail(response->error_code, "list links");
+        SourceRoles roles = roles_in(*response, survey);
+        if (agreed && *agreed != roles) co_return roles_have_changed();
+        agreed = std::move(roles);
+        co_return Status{};
+    };
+    SEALANE_CO_CHECK(co_await at_each_broker(survey, read));
+    co_return std::move(agreed).value_or(SourceRoles{});
 }
 
 Task<Status> BackupSource::read_settings(SourceSurvey& survey) {
@@ -162,11 +203,12 @@ Task<Status> BackupSource::at_each_broker(
 }
 
 Task<LogExtents> BackupSource::extents(
-    const SourceSurvey& survey, std::map<TopicPartition, LeaderEpoch> epochs
+    const SourceSurvey& survey, bool with_replicas, std::map<TopicPartition, LeaderEpoch> epochs
 ) {
     LogExtents all;
     std::map<BrokerId, std::map<TopicPartition, LeaderEpoch>> by_leader;
     for (const auto& [name, topic] : survey.topics) {
+        if (!with_replicas && survey.roles.replicas.contains(name)) continue;
         for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
             const TopicPartition id{name, PartitionId(static_cast<std::int32_t>(i))};
             const BrokerId leader = survey.layout.at(name).partitions[i].leader;
@@ -228,7 +270,9 @@ Task<Status> BackupSource::read_groups_at(
     for (const auto& group : listed.groups) {
         const bool has_offsets = group.protocol_type.empty() || group.protocol_type == "consumer" ||
                                  group.protocol_type == "streams";
-        if (!has_offsets || !groups_.takes(group.group_id)) continue;
+        // Patterns name a pair's groups as its applications do.
+        const auto of_pair = config::PairKey::parse(group.group_id);
+        if (!has_offsets || !groups_.takes(of_pair ? of_pair->key : group.group_id)) continue;
         auto& asked = request.groups.emplace_back();
         asked.group_id = group.group_id;
         asked.topics = std::nullopt;
@@ -254,7 +298,7 @@ Task<Status> BackupSource::read_groups_at(
         if (code != ErrorCode::kNone) co_return fail(code, "offsets of group " + group.group_id);
         backup::SavedGroup saved{group.group_id, {}};
         for (const auto& [id, committed] : client::committed_in(group.topics))
-            if (survey.topics.contains(id.topic))
+            if (survey.topics.contains(id.topic) && !survey.roles.replicas.contains(id.topic))
                 saved.offsets.push_back(
                     {id.topic, id.partition, committed.offset, committed.metadata}
                 );
@@ -320,7 +364,10 @@ Task<Status> BackupSource::confirm(const SourceSurvey& survey) {
             ErrorCode::kFencedLeaderEpoch, "a topic was deleted while a point was taken"
         );
     };
-    co_return co_await at_each_broker(survey, compare);
+    SEALANE_CO_CHECK(co_await at_each_broker(survey, compare));
+    SEALANE_CO_TRY(const SourceRoles roles, co_await read_roles(survey));
+    if (roles != survey.roles) co_return roles_have_changed();
+    co_return Status{};
 }
 
 }  // namespace sealane::mirror

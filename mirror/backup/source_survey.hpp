@@ -4,6 +4,7 @@
 
 #include "common/backup/restore_point.hpp"
 #include "common/client/log_extents.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "mirror/config/backup_config.hpp"
 #include "mirror/link/name_filter.hpp"
 
@@ -16,6 +17,17 @@ namespace sealane::mirror {
 
 using LogExtents = std::map<TopicPartition, Result<client::LogExtent>>;
 
+// What the source is for the selected topics, by its links and fences.
+struct SourceRoles {
+    // The cluster is not the primary for these. Points leave them out, because a replica gets its
+    // partitions at different times. They are copied all the same, so that a point can have them
+    // as soon as the cluster takes over.
+    std::set<std::string> replicas;
+    std::set<std::string> being_restored;  // are not copied
+    std::int32_t pair_epoch = backup::kNotPairPrimary;
+    friend bool operator==(const SourceRoles&, const SourceRoles&) = default;
+};
+
 struct SourceSurvey {
     std::string cluster_id;
     std::vector<BrokerId> brokers;
@@ -24,9 +36,7 @@ struct SourceSurvey {
     // The selected topics. Their partitions have no logs and offsets yet.
     std::map<std::string, backup::SavedTopic> topics;
     std::set<backup::SavedAcl> acls;
-    // Topics that match the patterns, but are filled by a replica link or a restore.
-    std::set<std::string> replicas;
-    std::set<std::string> being_restored;
+    SourceRoles roles;
 };
 
 struct SourceRound {
@@ -42,9 +52,12 @@ class BackupSource {
 
     [[nodiscard]] bool takes(const std::string& topic) const;
     [[nodiscard]] runtime::Task<Result<SourceSurvey>> survey();
-    // For each selected partition. `epochs` names the leader epochs whose ends are wanted.
+    // For each selected partition, and those of replicas only `with_replicas`. `epochs` names the
+    // leader epochs whose ends are wanted.
     [[nodiscard]] runtime::Task<LogExtents> extents(
-        const SourceSurvey& survey, std::map<TopicPartition, LeaderEpoch> epochs = {}
+        const SourceSurvey& survey,
+        bool with_replicas = false,
+        std::map<TopicPartition, LeaderEpoch> epochs = {}
     );
     // The producers that the coordinators list, or only those in the middle of a commit.
     [[nodiscard]] runtime::Task<Result<std::set<ProducerId>>> producers(
@@ -52,13 +65,17 @@ class BackupSource {
     );
     // kConcurrentTransactions: a commit was in progress.
     [[nodiscard]] runtime::Task<Result<SourceRound>> round(const SourceSurvey& survey);
-    // Succeeds if no broker knows of other topics, partitions or leaders than the survey.
+    // Succeeds if no broker knows of other topics, partitions, leaders or roles than the survey.
     [[nodiscard]] runtime::Task<Status> confirm(const SourceSurvey& survey);
 
  private:
     using Groups = std::map<std::string, backup::SavedGroup>;
     [[nodiscard]] Instant soon() const;
-    [[nodiscard]] runtime::Task<Status> find_replicas(SourceSurvey& survey);
+    // Fails unless all brokers agree.
+    [[nodiscard]] runtime::Task<Result<SourceRoles>> read_roles(const SourceSurvey& survey);
+    [[nodiscard]] SourceRoles roles_in(
+        const kafka::MirrorLinksResponse& response, const SourceSurvey& survey
+    ) const;
     [[nodiscard]] runtime::Task<Status> read_settings(SourceSurvey& survey);
     [[nodiscard]] runtime::Task<Status> check_no_commit(const SourceSurvey& survey);
     [[nodiscard]] runtime::Task<Status> read_groups_at(
@@ -73,6 +90,8 @@ class BackupSource {
     NameFilter topics_;
     NameFilter groups_;
     bool with_acls_;
+    std::vector<std::string> pair_links_;
+    bool is_first_of_pair_;
 };
 
 }  // namespace sealane::mirror

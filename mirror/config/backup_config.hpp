@@ -19,6 +19,10 @@ struct BackupConfig {
     std::vector<std::string> groups_exclude;
     bool acls = false;
     config::BackupSchedule schedule;
+    // Set if the cluster is backed up as one of a pair: the pair's two links, and whether the
+    // cluster is the primary until the first switchover or failover.
+    std::vector<std::string> pair_links = {};
+    bool is_first_of_pair = false;
     friend bool operator==(const BackupConfig&, const BackupConfig&) = default;
 };
 

@@ -123,7 +123,11 @@ def backup(reader):
     reader.until(plan, r"orders +copy +1 +100 [\s\S]*group billing")
     reader.follow(BACKUP, "Delete a topic")
     reader.do("TIME=$(sealane backup list vault --topics=orders | awk '/deleted/ {print $1}')")
-    reader.follow(BACKUP, "Restore it", "Test the backup")
+    reader.follow(BACKUP, "Restore it", "Test the backup", "Back up a pair")
+    plan = "sealane backup restore vault-shop --cluster=korea --topics=shop.carts --as=copy </dev/null"
+    reader.until(plan, r"vault-shop.korea[\s\S]*shop.carts +copy +1 +2 ")
+    reader.follow(BACKUP, "Restore a pair's topic")
+    reader.until("sealane backup drill vault-shop", r"PASSED.*vault-shop.tokyo[\s\S]*PASSED.*vault-shop.korea")
 
 
 @story(SITES)

@@ -8,6 +8,8 @@
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/record_stream.hpp"
 
+#include <ranges>
+
 namespace sealane::topology {
 namespace {
 
@@ -37,16 +39,15 @@ class BackupDrill {
 
     Task<Result<BackupDrillReport>> run(Duration wait) {
         report_.topic = name_;
+        SEALANE_CO_CHECK(co_await find_chain_ends());
         SEALANE_CO_CHECK(
             co_await admin_.create_topic({name_, kBackupProbePartitions, -1, {}}, soon())
         );
         SEALANE_CO_CHECK(co_await write_probes());
         const Instant committed = world_.now();
         progress_.update("waiting for a restore point with the probes");
-        SEALANE_CO_TRY(const backup::FoundPoint first, co_await wait_for_probes(committed + wait));
+        SEALANE_CO_TRY(report_.point, co_await wait_for_probes(committed + wait));
         report_.rpo = world_.now() - committed;
-        report_.point = first.point.time;
-        has_group_ = first.point.groups.contains(name_);
 
         // The open transaction commits only now, after the point.
         SEALANE_CO_CHECK(co_await write("garbage"));
@@ -59,6 +60,7 @@ class BackupDrill {
         SEALANE_CO_TRY(
             const backup::FoundPoint found, co_await backup::find_point(archive_, report_.point)
         );
+        has_group_ = found.point.groups.contains(name_);
         SEALANE_CO_TRY(
             plan_, backup::plan_restore(found, {{name_}, "{topic}.restored", true, false})
         );
@@ -122,20 +124,43 @@ class BackupDrill {
         co_return co_await write("open at the point");
     }
 
-    // The newest point, once it has the last record that was written.
-    Task<Result<backup::FoundPoint>> wait_for_probes(Instant deadline) {
+    // The last two generations may be growing, and the next one may begin.
+    Task<Status> find_chain_ends() {
+        SEALANE_CO_TRY(const auto all, co_await archive_.generations());
+        for (const backup::Generation& one : all | std::views::reverse | std::views::take(2))
+            next_manifests_[one.number] = one.last_manifest() + 1;
+        next_manifests_[all.empty() ? 1 : all.back().number + 1] = 0;
+        co_return Status{};
+    }
+
+    // Reads only new manifests, because walking a whole chain can take minutes.
+    Task<Result<std::optional<WallTime>>> new_point_with_probes() {
+        for (auto& [generation, number] : next_manifests_) {
+            auto manifest = co_await archive_.read_manifest(generation, number);
+            for (; manifest; manifest = co_await archive_.read_manifest(generation, number)) {
+                ++number;
+                next_manifests_.try_emplace(generation + 1, 0);
+                backup::RestorePoint changed;
+                changed.advance(*manifest);
+                if (has_last_written(changed)) co_return changed.time;
+            }
+            if (manifest.error().code() != ErrorCode::kNotFound) co_return fail(manifest.error());
+        }
+        co_return std::nullopt;
+    }
+
+    // Returns the time of a point that has the last record that was written.
+    Task<Result<WallTime>> wait_for_probes(Instant deadline) {
         while (true) {
-            const Instant asked = world_.now();
-            auto found = co_await backup::find_point(archive_, std::nullopt);
-            if (!found && found.error().code() != ErrorCode::kNotFound) co_return found;
-            if (found && has_last_written(found->point)) co_return found;
+            SEALANE_CO_TRY(const auto found, co_await new_point_with_probes());
+            if (found) co_return *found;
             if (context_.interrupted()) co_return fail(Error::stopped());
             if (world_.now() >= deadline)
                 co_return fail(
                     ErrorCode::kDeadlineExceeded,
                     "no restore point has the probes of " + name_ + "; see: sealane link status"
                 );
-            co_await world_.sleep(std::max<Duration>(250ms, world_.now() - asked));
+            co_await world_.sleep(250ms);
         }
     }
     [[nodiscard]] bool has_last_written(const backup::RestorePoint& point) const {
@@ -194,6 +219,7 @@ class BackupDrill {
     client::TransactionalProducer producer_;
     std::map<PartitionId, Offset> last_written_;
     std::map<PartitionId, std::map<Offset, std::string>> committed_;
+    std::map<std::int64_t, std::int64_t> next_manifests_;  // by generation
     bool has_group_ = false;
     backup::RestorePlan plan_;
     BackupDrillReport report_;
@@ -208,8 +234,7 @@ Task<Result<BackupDrillReport>> run_backup_drill(
     Duration wait,
     ProgressSink& progress
 ) {
-    // Fails before anything is written if the store cannot be read or the cluster cannot restore.
-    SEALANE_CO_CHECK(co_await archive.generations());
+    // Fails before anything is written if the cluster cannot restore.
     SEALANE_CO_CHECK(co_await backup::unfinished_restores(cluster, context.world.now() + 30s));
     BackupDrill drill(std::move(context), archive, cluster, progress);
     auto report = co_await drill.run(wait);

@@ -1,5 +1,6 @@
 // sealane backup init, list, verify, expire, and the rows of restore and drill.
 
+#include "common/backup/pair_backup.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/identity_files.hpp"
@@ -28,7 +29,8 @@ Task<Status> create_backup_key(runtime::World& world, config::StoreAccess access
     if (file.empty() || std::filesystem::exists(file, unknown)) co_return Status{};
     SEALANE_CO_TRY(const auto keyless, backup::Archive::open(world, access, 10s));
     SEALANE_CO_TRY(const auto objects, co_await keyless->store().list("log/"));
-    if (!objects.empty())
+    SEALANE_CO_TRY(const bool holds_pair, co_await backup::holds_pair_backup(keyless->store()));
+    if (!objects.empty() || holds_pair)
         co_return fail(
             ErrorCode::kBadConfig,
             file.string() +
@@ -45,15 +47,23 @@ Task<Status> create_backup_key(runtime::World& world, config::StoreAccess access
 }
 
 Task<Result<ExitCode>> probe_backup_store(
-    const CommandContext& context, const ChosenStore& chosen, backup::Archive& archive
+    const CommandContext& context, const OpenBackups& backups
 ) {
+    SEALANE_CO_TRY(const ChosenStore chosen, choose_store(context.invocation));
     // The folder belongs to the mirror's user, perhaps on another host.
     if (!chosen.access.is_s3()) {
         print("the mirror creates the folder " + chosen.access.url + " when it starts\n");
         co_return ExitCode::kOk;
     }
-    SEALANE_CO_CHECK(co_await store::probe_conditional_writes(context.world, archive.store()));
-    SEALANE_CO_CHECK(co_await archive.generations());
+    for (const OpenBackup& one : backups) {
+        SEALANE_CO_CHECK(
+            co_await store::probe_conditional_writes(context.world, one.archive->store())
+        );
+        SEALANE_CO_TRY(const auto all, co_await one.archive->generations());
+        // The mirror would refuse a store that it cannot decrypt.
+        if (!all.empty() && all.back().problem && all.back().problem->code() != ErrorCode::kCorrupt)
+            co_return fail(*all.back().problem);
+    }
     SEALANE_CO_TRY(const store::S3Address address, store::s3_address_of(chosen.access));
     const auto setup =
         bucket_setup(address, chosen.link ? chosen.link->schedule : config::BackupSchedule{});
@@ -107,17 +117,20 @@ boost::json::object archive_json(const backup::ArchiveReport& report, bool with_
             {"stored_bytes", one.stored_bytes},
             {"problems", std::move(problems)}
         });
+        if (!one.store.empty()) generations.back().as_object()["store"] = one.store;
     }
     boost::json::array topics;
     for (const auto& [name, topic] : report.newest.topics) topics.emplace_back(name);
     boost::json::array changes;
-    for (const backup::TopicEvent& event : report.events)
+    for (const backup::TopicEvent& event : report.events) {
         changes.push_back(boost::json::object{
             {"topic", event.topic},
             {"change", event.change},
             {"last_point_before", point_time_text(event.before)},
             {"first_point_after", point_time_text(event.after)}
         });
+        if (!event.store.empty()) changes.back().as_object()["store"] = event.store;
+    }
     boost::json::object document{
         {"generations", std::move(generations)},
         {"topics", std::move(topics)},
@@ -135,14 +148,15 @@ std::string generations_text(const backup::ArchiveReport& report) {
     for (const backup::GenerationReport& one : report.generations) {
         const bool has_points = one.generation.has_points() && !one.is_expired;
         table.row(
-            {std::to_string(one.generation.number),
+            {concat(one.store, one.store.empty() ? "" : " ", one.generation.number),
              std::string(generation_state(one)),
              has_points ? point_time_text(one.generation.first_point) : "-",
              has_points ? point_time_text(one.generation.last_point) : "-",
              count_text(one.points),
              bytes_text(static_cast<double>(one.stored_bytes))}
         );
-        for (const Error& problem : one.problems) problems += problem.detail() + "\n";
+        for (const Error& problem : one.problems)
+            problems += concat(one.store, one.store.empty() ? "" : ": ", problem.detail(), "\n");
     }
     return table.text() + problems;
 }
@@ -153,11 +167,23 @@ ExitCode exit_code_of_archive(const backup::ArchiveReport& report) {
     return ExitCode::kOk;
 }
 
-Task<Result<ExitCode>> list_backup(
-    const CommandContext& context, const ChosenStore& /*chosen*/, backup::Archive& archive
+Task<Result<backup::ArchiveReport>> inspect_backups(
+    const OpenBackups& backups, backup::ByteProgress progress
 ) {
+    if (backups.size() == 1)
+        co_return co_await backup::inspect_archive(*backups.front().archive, std::move(progress));
+    backup::ArchiveReport pair;
+    for (const OpenBackup& one : backups) {
+        auto report = co_await backup::inspect_archive(*one.archive, progress);
+        if (!report) co_return fail(with_pair_advice(report.error().in(one.store.name), backups));
+        backup::add_to_pair_report(pair, *std::move(report), one.store.name);
+    }
+    co_return pair;
+}
+
+Task<Result<ExitCode>> list_backup(const CommandContext& context, const OpenBackups& backups) {
     const Invocation& asked = context.invocation;
-    SEALANE_CO_TRY(backup::ArchiveReport report, co_await backup::inspect_archive(archive));
+    SEALANE_CO_TRY(backup::ArchiveReport report, co_await inspect_backups(backups, nullptr));
     const std::vector<std::string> patterns = asked.list("topics");
     std::erase_if(report.events, [&patterns](const backup::TopicEvent& event) {
         if (patterns.empty()) return event.topic.starts_with(config::kBackupDrillPrefix);
@@ -182,26 +208,29 @@ Task<Result<ExitCode>> list_backup(
                 newest.acls.size(),
                 "\n"
             ));
+        print(future_point_warning(newest.time, context.world.wall()));
         const std::size_t hidden =
             patterns.empty()
                 ? report.events.size() - std::min(report.events.size(), kBackupEventsShown)
                 : 0;
         Table changes({"LAST POINT BEFORE", "TOPIC", "CHANGE"});
         for (const backup::TopicEvent& event : std::span(report.events).subspan(hidden))
-            changes.row({point_time_text(event.before), event.topic, event.change});
+            changes.row(
+                {point_time_text(event.before),
+                 event.topic,
+                 event.change + (event.store.empty() ? "" : " (" + event.store + ")")}
+            );
         if (!changes.empty()) print("\n" + changes.text());
         if (hidden > 0) print(concat(hidden, " earlier changes are not shown; add --topics='*'\n"));
     }
     co_return exit_code_of_archive(report);
 }
 
-Task<Result<ExitCode>> verify_backup(
-    const CommandContext& context, const ChosenStore& /*chosen*/, backup::Archive& archive
-) {
+Task<Result<ExitCode>> verify_backup(const CommandContext& context, const OpenBackups& backups) {
     Progress progress(context.invocation.enabled("quiet"));
     SEALANE_CO_TRY(
         const auto report,
-        co_await backup::inspect_archive(archive, byte_progress(context, progress, "verifying"))
+        co_await inspect_backups(backups, byte_progress(context, progress, "verifying"))
     );
     const ExitCode code = exit_code_of_archive(report);
     progress.done(code == ExitCode::kOk ? "every object is intact" : "the backup is damaged");
@@ -214,9 +243,8 @@ Task<Result<ExitCode>> verify_backup(
     co_return code;
 }
 
-Task<Result<ExitCode>> expire_backup(
-    const CommandContext& context, const ChosenStore& chosen, backup::Archive& archive
-) {
+Task<Result<ExitCode>> expire_backup(const CommandContext& context, const OpenBackups& backups) {
+    const ChosenStore& chosen = backups.front().store;
     if (!chosen.link && !context.invocation.has("keep"))
         co_return fail(
             ErrorCode::kBadConfig, "no link says how long to keep this backup; add --keep=30d"
@@ -225,22 +253,38 @@ Task<Result<ExitCode>> expire_backup(
                           ? config::parse_duration(context.invocation.text("keep"))
                           : chosen.link->schedule.keep;
     if (!keep) co_return fail(ErrorCode::kBadConfig, "--keep: " + keep.error().detail());
-    SEALANE_CO_TRY(const auto all, co_await archive.generations());
-    const std::vector<std::int64_t> expired =
-        backup::expired_generations(all, context.world.wall(), *keep);
+    std::vector<std::pair<const OpenBackup*, std::int64_t>> expired;
+    for (const OpenBackup& one : backups) {
+        SEALANE_CO_TRY(const auto all, co_await one.archive->generations());
+        const auto numbers = backup::expired_generations(all, context.world.wall(), *keep);
+        // With a wrong key every generation looks as if it had no points.
+        if (!all.empty() && all.back().problem && all.back().problem->code() != ErrorCode::kCorrupt)
+            co_return fail(*all.back().problem);
+        if (numbers.empty()) continue;
+        print(concat(
+            "delete every restore point before ",
+            point_time_text(all.at(numbers.size()).first_point),
+            " from ",
+            one.store.name,
+            "\n"
+        ));
+        for (const std::int64_t number : numbers) expired.emplace_back(&one, number);
+    }
     if (expired.empty()) {
         print("nothing has expired\n");
         co_return ExitCode::kOk;
     }
-    print(
-        "delete every restore point before " + point_time_text(all.at(expired.size()).first_point) +
-        "\n"
-    );
     if (const auto ended = co_await confirm(context, "Delete them?")) co_return *ended;
-    for (const std::int64_t number : expired) {
-        SEALANE_CO_TRY(const std::uint64_t bytes, co_await archive.remove(number));
+    for (const auto& [one, number] : expired) {
+        SEALANE_CO_TRY(const std::uint64_t bytes, co_await one->archive->remove(number));
         print(concat(
-            "deleted generation ", number, ", ", bytes_text(static_cast<double>(bytes)), "\n"
+            "deleted generation ",
+            number,
+            " of ",
+            one->store.name,
+            ", ",
+            bytes_text(static_cast<double>(bytes)),
+            "\n"
         ));
     }
     co_return ExitCode::kOk;
@@ -259,7 +303,8 @@ CommandSpec backup_row(
         .summary = std::move(summary),
         .details = std::move(details) +
                    "\nSTORE is a store of the topology, s3://BUCKET/PREFIX, or a folder's path "
-                   "with a slash.",
+                   "with a slash.\nThe store of a pair has one part for each cluster, "
+                   "STORE.CLUSTER, which can be named alone.",
         .flags = with_store_access(std::move(flags)),
         .arguments_min = 1,
         .arguments_max = 1,

@@ -1,5 +1,6 @@
 // sealane backup restore, drill: the backup commands that work on a cluster.
 
+#include "common/backup/pair_backup.hpp"
 #include "common/backup/restore.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
@@ -79,7 +80,8 @@ std::string restore_plan_text(
              bytes_text(static_cast<double>(topic.bytes))}
         );
     text += table.text() + "\n";
-    for (const backup::SavedGroup& group : plan.groups)
+    text += future_point_warning(plan.time, session.context.world.wall());
+    for (const backup::SavedGroup& group : target.groups)
         text += "set the offsets of group " + group.name + "\n";
     for (const identity::AclEntry& acl : target.missing_acls)
         text += "add the ACL: " + restored_acl_text(acl) + "\n";
@@ -110,7 +112,7 @@ boost::json::object restore_plan_json(
         });
     }
     boost::json::array groups;
-    for (const backup::SavedGroup& group : plan.groups) groups.emplace_back(group.name);
+    for (const backup::SavedGroup& group : target.groups) groups.emplace_back(group.name);
     boost::json::array acls;
     for (const identity::AclEntry& acl : target.missing_acls)
         acls.emplace_back(restored_acl_text(acl));
@@ -207,9 +209,32 @@ Task<Result<ExitCode>> restore_into(
     co_return left->empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
 }
 
-Task<Result<ExitCode>> plan_and_restore(
-    const CommandContext& context, const ChosenStore& /*store*/, backup::Archive& archive
+Task<Result<backup::PairPoint>> find_point_in(
+    const OpenBackups& backups, std::optional<WallTime> time
 ) {
+    const auto named = [](const OpenBackup& one) {
+        return backup::NamedArchive{one.store.name, one.archive.get()};
+    };
+    if (backups.size() == 1) {
+        SEALANE_CO_TRY(auto found, co_await backup::find_point(*backups.front().archive, time));
+        co_return backup::PairPoint{0, std::move(found), std::nullopt};
+    }
+    auto point =
+        co_await backup::find_pair_point({named(backups.front()), named(backups.back())}, time);
+    if (!point) co_return fail(with_pair_advice(point.error(), backups));
+    print("The primary's backup for that time is " + backups.at(point->cluster).store.name + ".\n");
+    if (point->diverged_point)
+        print(concat(
+            "warning: ",
+            backups.at(1 - point->cluster).store.name,
+            " has the later point ",
+            point_time_text(*point->diverged_point),
+            ", which the old primary took after it was replaced; name that store to restore it\n"
+        ));
+    co_return point;
+}
+
+Task<Result<ExitCode>> plan_and_restore(const CommandContext& context, const OpenBackups& backups) {
     const Invocation& asked = context.invocation;
     SEALANE_CO_TRY(const auto time, wanted_point_time(context));
     const backup::RestoreChoice choice{
@@ -222,31 +247,54 @@ Task<Result<ExitCode>> plan_and_restore(
     // An empty shell variable must not turn into a restore of everything.
     if (asked.has("topics") && choice.topics.empty())
         co_return fail(ErrorCode::kBadConfig, "--topics is empty");
-    SEALANE_CO_TRY(const backup::FoundPoint found, co_await backup::find_point(archive, time));
-    SEALANE_CO_TRY(const backup::RestorePlan plan, backup::plan_restore(found, choice));
+    SEALANE_CO_TRY(const backup::PairPoint point, co_await find_point_in(backups, time));
+    SEALANE_CO_TRY(const backup::RestorePlan plan, backup::plan_restore(point.found, choice));
     co_return co_await with_cluster(context, [&](ClusterSession& session) {
-        return restore_into(session, archive, plan);
+        return restore_into(session, *backups.at(point.cluster).archive, plan);
     });
 }
 
+// Only the cluster that a backup reads can put probes into it.
+Task<Result<const OpenBackup*>> backup_of_cluster(
+    ClusterSession& session, const OpenBackups& backups
+) {
+    SEALANE_CO_CHECK(co_await session.cluster.refresh({}, session.deadline));
+    for (const OpenBackup& one : backups) {
+        SEALANE_CO_TRY(const auto all, co_await one.archive->generations());
+        if (all.empty()) continue;
+        if (all.back().problem) co_return fail(*all.back().problem);
+        if (all.back().source_cluster_id == session.cluster.metadata().cluster_id()) co_return &one;
+    }
+    co_return fail(
+        ErrorCode::kNotFound,
+        "the store holds no backup of " + session.name +
+            "; a drill runs at the backup's source, while its link is running"
+    );
+}
+
 Task<Result<ExitCode>> drill_at(
-    ClusterSession& session, const ChosenStore& store, backup::Archive& archive
+    ClusterSession& session, const OpenBackups& backups, boost::json::array& documents
 ) {
     const CommandContext& context = session.context;
+    SEALANE_CO_TRY(const OpenBackup* const chosen, co_await backup_of_cluster(session, backups));
+    const ChosenStore& store = chosen->store;
     const Duration interval =
         store.link ? store.link->schedule.interval : config::BackupSchedule{}.interval;
     const Duration wait = 2 * interval + (session.deadline - context.world.now());
     Progress progress(context.invocation.enabled("quiet"));
     SEALANE_CO_TRY(
         auto report,
-        co_await run_backup_drill(context.operation(), archive, session.cluster, wait, progress)
+        co_await run_backup_drill(
+            context.operation(), *chosen->archive, session.cluster, wait, progress
+        )
     );
     if (store.link && store.link->rpo && report.rpo > *store.link->rpo)
         report.findings.push_back(
             "the RPO objective of " + config::format_duration(*store.link->rpo) + " was missed"
         );
     if (context.invocation.json()) {
-        print_json(boost::json::object{
+        documents.push_back(boost::json::object{
+            {"store", store.name},
             {"passed", report.findings.empty()},
             {"point", point_time_text(report.point)},
             {"records", report.records},
@@ -261,6 +309,8 @@ Task<Result<ExitCode>> drill_at(
             report.records,
             " probe records to the point ",
             point_time_text(report.point),
+            " of ",
+            store.name,
             "\nRPO ",
             duration_text(report.rpo),
             ", from the last probe until the store had it\nRTO ",
@@ -272,16 +322,28 @@ Task<Result<ExitCode>> drill_at(
     co_return report.findings.empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
 }
 
-Task<Result<ExitCode>> drill_backup(
-    const CommandContext& context, const ChosenStore& store, backup::Archive& archive
-) {
-    Invocation at_source = context.invocation;
-    if (store.link && !at_source.has("bootstrap") && !at_source.has("cluster"))
-        at_source.flags["cluster"] = {store.link->from.value};
-    co_return co_await with_cluster(
-        {context.world, at_source, context.interrupted},
-        [&](ClusterSession& session) { return drill_at(session, store, archive); }
-    );
+// Both clusters of a pair are drilled, because either may be the next primary.
+Task<Result<ExitCode>> drill_backup(const CommandContext& context, const OpenBackups& backups) {
+    const Invocation& asked = context.invocation;
+    const bool names_cluster = asked.has("bootstrap") || asked.has("cluster");
+    boost::json::array documents;
+    ExitCode worst = ExitCode::kOk;
+    for (const OpenBackup& one : backups) {
+        Invocation at_source = asked;
+        if (one.store.link && !names_cluster)
+            at_source.flags["cluster"] = {one.store.link->from.value};
+        const ExitCode code = co_await with_cluster(
+            {context.world, at_source, context.interrupted},
+            [&](ClusterSession& session) { return drill_at(session, backups, documents); }
+        );
+        if (code != ExitCode::kOk && code != ExitCode::kObjectiveMissed) co_return code;
+        if (code != ExitCode::kOk) worst = code;
+        if (names_cluster || !one.store.link) break;
+    }
+    if (documents.size() == 1) print_json(documents.front());
+    if (documents.size() > 1)
+        print_json(boost::json::object{{"passed", worst == ExitCode::kOk}, {"drills", documents}});
+    co_return worst;
 }
 
 }  // namespace

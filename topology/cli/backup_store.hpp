@@ -9,18 +9,31 @@
 namespace sealane::topology {
 
 struct ChosenStore {
+    std::string name;  // as a command takes it
     config::StoreAccess access;
-    std::optional<BackupLink> link;  // the topology's link that writes to it
+    std::optional<BackupLink> link = std::nullopt;  // the topology's link that writes to it
+    // The stores of both clusters, if the topology says that this is the store of a pair.
+    std::vector<ChosenStore> parts = {};
 };
 // From the command's first argument, and the flags that override the topology.
 [[nodiscard]] Result<ChosenStore> choose_store(const Invocation& invocation);
 // The flags that say how a store is reached, behind a command's own.
 [[nodiscard]] std::vector<std::string> with_store_access(std::vector<std::string> own);
 
-using ArchiveBody = std::function<
-    runtime::Task<Result<ExitCode>>(const CommandContext&, const ChosenStore&, backup::Archive&)>;
+struct OpenBackup {
+    ChosenStore store;
+    std::unique_ptr<backup::Archive> archive;
+};
+// One backup, or those of both clusters of a pair.
+using OpenBackups = std::vector<OpenBackup>;
+using ArchiveBody =
+    std::function<runtime::Task<Result<ExitCode>>(const CommandContext&, const OpenBackups&)>;
 // Opens the chosen store and runs the body. Errors are printed and become exit codes.
 [[nodiscard]] runtime::Task<ExitCode> with_archive(CommandContext context, ArchiveBody body);
+// Adds to an error of a pair's backup how to read the backup of one cluster alone.
+[[nodiscard]] Error with_pair_advice(const Error& error, const OpenBackups& backups);
+// A warning if the point is later than this machine's clock allows. Otherwise it is empty.
+[[nodiscard]] std::string future_point_warning(WallTime point, WallTime now);
 // Shows "VERB: 12 MiB", and stops the operation at Ctrl-C.
 [[nodiscard]] backup::ByteProgress byte_progress(
     const CommandContext& context, Progress& progress, std::string verb

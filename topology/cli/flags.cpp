@@ -47,9 +47,7 @@ DEFINE_string(topic, "", "TOPIC: only this topic; repeatable");
 DEFINE_bool(voter, false, "also remove the broker from the metadata quorum");
 DEFINE_bool(unclean, false, "elect an out-of-sync replica; acknowledged records may be lost");
 DEFINE_string(signal, "KILL", "KILL|STOP|CONT|TERM: STOP pauses a process, and CONT resumes it");
-DEFINE_bool(
-    backup, false, "also back up korea and tokyo, to the folder stores vault and vault-tokyo"
-);
+DEFINE_bool(backup, false, "also back up korea, tokyo and the pair shop, each to a folder");
 DEFINE_string(
     time,
     "",

@@ -11,6 +11,7 @@
 #include "topology/cli/parse.hpp"
 
 #include <exception>
+#include <malloc.h>
 #include <string>
 #include <vector>
 
@@ -32,7 +33,14 @@ ExitCode run_command(const ParsedLine& line) {
     options.level =
         line.invocation.enabled("verbose") ? runtime::LogLevel::kInfo : runtime::LogLevel::kError;
     telemetry::SpdlogSink sink(std::move(options));
-    const auto started = asio_runtime::start_world(sink);
+    // Only these commands have work for several processors: they decrypt and decompress.
+    const bool reads_backups = line.invocation.words.starts_with("backup ");
+    if (reads_backups) {
+        // Their large buffers are reused instead of being mapped and cleared for each pack.
+        mallopt(M_MMAP_THRESHOLD, 32 << 20);
+        mallopt(M_TRIM_THRESHOLD, 256 << 20);
+    }
+    const auto started = asio_runtime::start_world(sink, {.shards = reads_backups ? 0U : 1U});
     if (!started) {
         print_error(started.error());
         return ExitCode::kFailed;

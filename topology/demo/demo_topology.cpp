@@ -244,10 +244,13 @@ std::string shipped_automatic_topology() {
 
 std::string with_demo_backups(const std::string& shipped) {
     constexpr std::string_view kBackups = R"(
-stores: [{name: vault}, {name: vault-tokyo}]
+stores: [{name: vault}, {name: vault-tokyo}, {name: vault-shop}]
 links:
-  - {from: korea, to: vault, kind: backup, topics: ["*"], interval: 1s, keep: 1d, objectives: {rpo: 1m}}
-  - {from: tokyo, to: vault-tokyo, kind: backup, topics: ["*"], interval: 1s, keep: 1d, objectives: {rpo: 1m}}
+  - {from: korea, to: vault, kind: backup, interval: 1s, keep: 1d, objectives: {rpo: 1m},
+     topics: {include: ["*"], exclude: ["shop.*", "drill.shop.*"]}}
+  - {from: tokyo, to: vault-tokyo, kind: backup, interval: 1s, keep: 1d, objectives: {rpo: 1m},
+     topics: {include: ["*"], exclude: ["shop.*", "drill.shop.*"]}}
+  - {from: shop, to: vault-shop, kind: backup, interval: 1s, keep: 1d, objectives: {rpo: 1m}, topics: ["*"]}
 )";
     config::Problems problems("ops/demo/topology.yaml");
     Node tree = config::parse_yaml(shipped, problems);

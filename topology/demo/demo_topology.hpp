@@ -15,7 +15,7 @@ namespace sealane::topology {
 [[nodiscard]] std::string shipped_topology();
 // The same with a pair that is synchronous and fails over by itself, and with a drill of that pair.
 [[nodiscard]] std::string shipped_automatic_topology();
-// One of those two with a backup of korea and one of tokyo, in folders.
+// One of those two with backups of korea, tokyo and the pair, in folders.
 [[nodiscard]] std::string with_demo_backups(const std::string& shipped);
 
 struct DemoScale {

@@ -155,9 +155,9 @@ Status prepare_mirror(DemoRun& run, const std::string& domain) {
     SEALANE_CHECK(make_owned_directory(run.home.directory() + "/mirror-" + domain, user));
     // Only the demo's own folders change their owner.
     for (const BackupLink& link : run.topology.backups) {
-        const std::string folder = run.home.directory() + "/backups/" + link.to.value;
-        if (run.topology.domain_of(link.from.value) == domain &&
-            run.topology.find_store(link.to.value)->access.url == folder)
+        const std::string& folder = run.topology.find_store(link.to.value)->access.url;
+        if (run.topology.domain_of(link.from.value) == domain && !folder.contains("..") &&
+            folder.starts_with(run.home.directory() + "/backups/"))
             SEALANE_CHECK(make_owned_directory(folder, user));
     }
     SEALANE_TRY(const std::string config, render_mirror(run.topology, domain));

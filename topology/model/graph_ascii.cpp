@@ -51,6 +51,13 @@ std::string line_of(const Link& link, const LinkNotes& notes) {
     return line + "\n";
 }
 
+std::string line_of(const BackupLink& link, const LinkNotes& notes) {
+    const auto note = notes.find(link.name.value);
+    return "    " + link.from.value + " ---backup----> " + link.to.value + "   " +
+           describe(link.topics, kPatternsShown) +
+           (note == notes.end() ? "" : "   " + note->second) + "\n";
+}
+
 }  // namespace
 
 std::string draw_ascii(const Topology& topology, const LinkNotes& notes) {
@@ -61,6 +68,8 @@ std::string draw_ascii(const Topology& topology, const LinkNotes& notes) {
         for (const Link* link : drawable_links(topology)) {
             if (topology.domain_of(link->from.value) == group.name) out += line_of(*link, notes);
         }
+        for (const BackupLink& link : topology.backups)
+            if (topology.domain_of(link.from.value) == group.name) out += line_of(link, notes);
     }
     return out;
 }

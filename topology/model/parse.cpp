@@ -7,6 +7,7 @@
 #include "common/config/object_reader.hpp"
 #include "common/config/yaml.hpp"
 #include "common/identity/principal_rules.hpp"
+#include "topology/model/backup_of_pair.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/parse_contents.hpp"
 #include "topology/model/parse_security.hpp"
@@ -539,24 +540,37 @@ BackupStore read_backup_store(ObjectReader& r, const Paths& paths) {
     return store;
 }
 
-BackupLink read_backup_link(ObjectReader& r) {
+void read_backup_link(ObjectReader& r, Topology& topology) {
     BackupLink link;
     LinkKind kind = LinkKind::kBackup;
     r.required("kind", kind);
     r.required("from", link.from);
     r.required("to", link.to);
+    const Pair* const pair = topology.find_cluster(link.from.value) == nullptr
+                                 ? topology.find_pair(link.from.value)
+                                 : nullptr;
     link.name = {link.from.value + "->" + link.to.value, r.mark()};
-    if (r.optional("name", link.name)) check_name(r, "name", link.name, ">");
+    const bool has_own_name = r.optional("name", link.name);
+    if (has_own_name) check_name(r, "name", link.name, ">");
     read_required_selection(r, "topics", link.topics);
-    if (r.peek("groups") == nullptr) link.groups.include = {{"*", r.mark()}};
+    if (r.peek("groups") == nullptr)
+        link.groups = pair != nullptr ? pair->groups : Selection{{{"*", r.mark()}}, {}, r.mark()};
     read_selection(r, "groups", link.groups);
+    link.acls = pair == nullptr;  // a cluster's own ACLs do not belong to the pair
     r.optional("acls", link.acls);
     config::read_backup_schedule(r, {"interval", "keep", "full_every"}, link.schedule);
     r.object("objectives", [&link](ObjectReader& inner) {
         link.rpo_mark = inner.mark_of("rpo");
         inner.optional("rpo", link.rpo, config::millis(0));
     });
-    return link;
+    if (pair == nullptr) return topology.backups.push_back(std::move(link));
+    for (const std::string& pattern : narrow_to_pair(link.topics, *pair))
+        r.wrong(
+            "topics",
+            "'" + pattern + "' selects topics outside the pair " + pair->name.value,
+            "write \"*\" for all topics of the pair, and back up others from their cluster"
+        );
+    add_pair_backup(link, *pair, has_own_name, topology);
 }
 
 // A list with one item for each cluster of a pair. Returns whether `both` was set.
@@ -709,15 +723,15 @@ void read_parts(ObjectReader& r, Topology& topology) {
     });
     // Links may name pairs, and are listed before the pairs' own links.
     r.each("pairs", [&](ObjectReader& item) { read_pair(item, topology); });
+    r.each("stores", [&](ObjectReader& item) {
+        topology.stores.push_back(read_backup_store(item, topology.paths));
+    });
     std::vector<Link> listed;
     r.each("links", [&](ObjectReader& item) {
         if (const Node* kind = item.peek("kind"); kind != nullptr && kind->scalar == "backup")
-            topology.backups.push_back(read_backup_link(item));
+            read_backup_link(item, topology);
         else
             listed.push_back(read_link(item, topology));
-    });
-    r.each("stores", [&](ObjectReader& item) {
-        topology.stores.push_back(read_backup_store(item, topology.paths));
     });
     topology.links.insert(topology.links.begin(), listed.begin(), listed.end());
     r.each("mirrors", [&](ObjectReader& item) { topology.mirrors.push_back(read_mirror(item)); });

@@ -71,7 +71,7 @@ const BackupStore* Topology::find_store(std::string_view store) const {
 }
 const BackupLink* Topology::find_backup(std::string_view store) const {
     for (const BackupLink& one : backups)
-        if (one.to.value == store) return &one;
+        if (one.to.value == store || one.pair_store == store) return &one;
     return nullptr;
 }
 

@@ -228,6 +228,10 @@ struct BackupLink {
     config::BackupSchedule schedule;
     std::optional<Duration> rpo;
     Mark rpo_mark;
+    // A link from a pair becomes one link from each of its clusters. `to` is then that cluster's
+    // part of `pair_store`, named STORE.CLUSTER. Both are empty for other links.
+    std::string pair;
+    std::string pair_store;
 };
 
 // Two clusters that show themselves to clients as one. Its two replica links are among the
@@ -315,7 +319,7 @@ struct Topology {
     [[nodiscard]] const Link* find_link(std::string_view link) const;
     [[nodiscard]] const Pair* find_pair(std::string_view pair) const;
     [[nodiscard]] const BackupStore* find_store(std::string_view store) const;
-    // The link that writes to a store.
+    // The link that writes to a store; for the store of a pair, that of its first cluster.
     [[nodiscard]] const BackupLink* find_backup(std::string_view store) const;
     // Every link once for each of its sources and targets, as its `from` and `to`.
     [[nodiscard]] std::vector<Link> flows() const;

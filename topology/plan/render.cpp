@@ -464,7 +464,10 @@ std::string store_block(const config::StoreAccess& access, const RenderOptions& 
 }
 
 std::string backup_block(
-    const BackupLink& link, const BackupStore& store, const RenderOptions& options
+    const Topology& topology,
+    const BackupLink& link,
+    const BackupStore& store,
+    const RenderOptions& options
 ) {
     std::string out = "  - link: " + yaml_quote(link.name.value) + "\n";
     out += "    cluster: " + yaml_quote(link.from.value) + "\n";
@@ -472,6 +475,11 @@ std::string backup_block(
     out += "    topics: " + selection(link.topics.include, link.topics.exclude);
     out += "    groups: " + selection(link.groups.include, link.groups.exclude);
     if (link.acls) out += "    acls: true\n";
+    if (const Pair* const pair = topology.find_pair(link.pair)) {
+        out += "    pair.links: [" + yaml_quote(pair->links[0].value) + ", " +
+               yaml_quote(pair->links[1].value) + "]\n";
+        if (pair->clusters[0].value == link.from.value) out += "    pair.first: true\n";
+    }
     out += "    interval.ms: " + std::to_string(to_ms(link.schedule.interval)) + "\n";
     out += "    keep.ms: " + std::to_string(to_ms(link.schedule.keep)) + "\n";
     return out + "    full.every.ms: " + std::to_string(to_ms(link.schedule.full_every)) + "\n";
@@ -517,7 +525,7 @@ Result<Halves> halves_of(
     for (const BackupLink& link : topology.backups)
         if (const BackupStore* store = topology.find_store(link.to.value);
             store != nullptr && take_if_here(link.from))
-            halves.backups += backup_block(link, *store, options);
+            halves.backups += backup_block(topology, link, *store, options);
     return halves;
 }
 

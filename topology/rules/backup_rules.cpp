@@ -5,7 +5,6 @@
 #include "topology/rules/rule_functions.hpp"
 
 #include <algorithm>
-#include <set>
 
 namespace sealane::topology {
 namespace {
@@ -15,21 +14,37 @@ bool is_same_store(const config::StoreAccess& one, const config::StoreAccess& ot
     return one.url == other.url && one.endpoint == other.endpoint;
 }
 
+const std::string& store_as_written(const BackupLink& link) {
+    return link.pair_store.empty() ? link.to.value : link.pair_store;
+}
+
+// Whether a backup of the replica link's target takes every topic that both links select. Patterns
+// that only overlap count as taken.
+bool is_backed_up_at_target(const Topology& topology, const BackupLink& link, const Link& replica) {
+    const auto covers = [](const std::vector<Text>& patterns, const Text& inner) {
+        return std::ranges::any_of(patterns, [&inner](const Text& outer) {
+            return config::glob_covers(outer.value, inner.value);
+        });
+    };
+    const auto selects = [&covers](const Selection& selection, const Text& pattern) {
+        return covers(selection.include, pattern) && !covers(selection.exclude, pattern);
+    };
+    const auto is_taken = [&](const Text& pattern) {
+        if (!selects(link.topics, pattern) || !selects(replica.topics, pattern)) return true;
+        return std::ranges::any_of(topology.backups, [&](const BackupLink& other) {
+            return other.from.value == replica.to.value && selects(other.topics, pattern);
+        });
+    };
+    return std::ranges::all_of(link.topics.include, is_taken) &&
+           std::ranges::all_of(replica.topics.include, is_taken);
+}
+
 }  // namespace
 
 void judge_impossible_backups(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     for (const BackupLink& link : topology.backups) {
         const std::string where = "link " + link.name.value;
-        const Pair* const pair = topology.find_pair(link.from.value);
-        if (pair != nullptr && topology.find_cluster(link.from.value) == nullptr)
-            judgement.find(
-                link.from.mark,
-                where,
-                "a backup has one cluster as its source, not a pair",
-                "back up " + pair->clusters[0].value + " and " + pair->clusters[1].value +
-                    ", each to its own store"
-            );
         if (link.rpo && *link.rpo <= link.schedule.interval)
             judgement.find(
                 link.rpo_mark,
@@ -42,7 +57,10 @@ void judge_impossible_backups(Judgement& judgement) {
         for (const BackupLink& other : topology.backups) {
             if (&other == &link) break;
             const BackupStore* const others = topology.find_store(other.to.value);
-            if (others != nullptr && is_same_store(store->access, others->access))
+            const bool shares_pair_store =
+                link.pair != other.pair && store_as_written(link) == store_as_written(other);
+            if (shares_pair_store ||
+                (others != nullptr && is_same_store(store->access, others->access)))
                 judgement.find(
                     link.to.mark,
                     where,
@@ -65,25 +83,26 @@ void judge_impossible_backups(Judgement& judgement) {
 
 void judge_weak_backups(Judgement& judgement) {
     const Topology& topology = judgement.topology();
-    std::set<std::string> backed_up;
-    for (const BackupLink& link : topology.backups) backed_up.insert(link.from.value);
     for (const BackupLink& link : topology.backups) {
-        std::set<std::string> standbys;
-        for (const Link& replica : topology.links)
-            if (replica.kind == LinkKind::kReplica && replica.from.value == link.from.value &&
-                reverse_link(topology, replica) != nullptr && !backed_up.contains(replica.to.value))
-                standbys.insert(replica.to.value);
-        for (const std::string& standby : standbys)
+        for (const Link& replica : topology.links) {
+            if (replica.kind != LinkKind::kReplica || replica.from.value != link.from.value ||
+                reverse_link(topology, replica) == nullptr ||
+                is_backed_up_at_target(topology, link, replica))
+                continue;
             judgement.find(
                 link.from.mark,
                 "link " + link.name.value,
-                "it leaves out the topics for which " + standby + " is the primary",
-                "add a backup link from " + standby
+                "it leaves out the topics for which " + replica.to.value + " is the primary",
+                replica.pair.empty() ? "add a backup link from " + replica.to.value
+                                     : "back up the pair, with `from: " + replica.pair + "`"
             );
+        }
     }
     for (const BackupStore& store : topology.stores) {
         const std::string where = "store " + store.name.value;
-        if (topology.find_backup(store.name.value) == nullptr)
+        const BackupLink* const link = topology.find_backup(store.name.value);
+        if (link != nullptr && store_as_written(*link) != store.name.value) continue;
+        if (link == nullptr)
             judgement.find(
                 store.name.mark, where, "no link writes to it", "add a link with `kind: backup`"
             );

@@ -100,9 +100,8 @@ void judge_unknown_names(Judgement& judgement) {
     }
     const Known stores{"store", names_of(topology.stores)};
     for (const BackupLink& link : topology.backups) {
-        // A pair has a finding of its own.
-        if (topology.find_pair(link.from.value) == nullptr)
-            clusters.check(judgement, "link " + link.name.value, link.from);
+        // The pair's own finding names an unknown cluster.
+        if (link.pair.empty()) clusters.check(judgement, "link " + link.name.value, link.from);
         stores.check(judgement, "link " + link.name.value, link.to);
     }
 }

@@ -466,11 +466,10 @@ constexpr std::array kRules{
         "T049",
         kError,
         "a backup that cannot work",
-        "A store holds the backup of one cluster, written by one link. A restore point is taken "
-        "once "
-        "in each `interval`, so no shorter RPO can be met. A mirror's pod has no volume for a "
-        "folder.",
-        "Give each backup link one cluster and a store of its own, in S3 on Kubernetes.",
+        "A store holds the backup of one cluster or pair, written by one link. A restore point is "
+        "taken once in each `interval`, so no shorter RPO can be met. A mirror's pod has no volume "
+        "for a folder.",
+        "Give each backup link a store of its own, in S3 on Kubernetes.",
         judge_impossible_backups
     },
     Rule{
@@ -480,8 +479,8 @@ constexpr std::array kRules{
         "A backup leaves out the topics for which its cluster is the standby, so it stops covering "
         "them after a failover. Records that go to S3 without a key and without TLS can be read on "
         "the way.",
-        "Back up both clusters, each to its own store. Give the store a `key`, or an https "
-        "endpoint.",
+        "Name the pair in `from`, or back up both clusters, each to its own store. Give the store "
+        "a `key`, or an https endpoint.",
         judge_weak_backups
     },
 };

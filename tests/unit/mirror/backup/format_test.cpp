@@ -135,6 +135,20 @@ TEST(RestorePlan, APartialRestoreGrantsNothingOnOtherTopics) {
     );
 }
 
+TEST(RestorePlan, APairsGroupKeepsItsPrefixOnlyWhereItExists) {
+    const auto at = [](std::string topic, std::int64_t offset) {
+        return backup::SavedOffset{std::move(topic), PartitionId(0), Offset(offset), ""};
+    };
+    const std::vector<backup::SavedGroup> saved{
+        {"pair:shop:zoo", {at("orders", 9)}}, {"zoo", {at("local", 2), at("orders", 1)}}
+    };
+    EXPECT_EQ(backup::groups_for_target(saved, {"pair:shop:zoo"}), saved);
+    EXPECT_EQ(
+        backup::groups_for_target(saved, {}),
+        (std::vector<backup::SavedGroup>{{"zoo", {at("local", 2), at("orders", 9)}}})
+    );
+}
+
 // Every later release must restore golden/format-1. To add the backup of a new format, run this
 // test with SEALANE_WRITE_GOLDEN=FOLDER.
 TEST(GoldenBackup, Format1IsRestored) {

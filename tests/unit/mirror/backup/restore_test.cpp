@@ -58,6 +58,27 @@ TEST(Restore, ADeletedTopicComesBackWithItsGroupAndSettings) {
     });
 }
 
+TEST(Restore, ADeletedTopicThatALinkOwnsNeedsAnotherName) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 1);
+        const WallTime time = co_await b.backed_up();
+        kafka::AlterMirrorLinkRequest request;
+        request.link_name = "edge";
+        request.kind = kafka::kAggregateLink;
+        request.source_cluster_id = "edge";
+        must(co_await b.cluster(kSpare).send_any(request, b.soon()));
+        request.operation = kafka::kLinkPinTopics;
+        request.topics = {{"log", b.world().random_uuid(), "log"}};
+        must(co_await b.cluster(kSpare).send_any(request, b.soon()));
+        EXPECT_THAT(
+            error_text(co_await b.restore(kSpare, time)),
+            HasSubstr("the link edge still owns that name")
+        );
+        must(co_await b.restore(kSpare, time, kAsCopy));
+    });
+}
+
 TEST(Restore, AclsComeBackUnderTheNewName) {
     BackupBench b;
     b.secure_with("admin", "User:CN=admin");

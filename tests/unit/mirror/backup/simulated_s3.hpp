@@ -26,6 +26,7 @@ struct Bucket {
     std::uint64_t faulty_one_in = 0;
     bool ignores_conditions = false;
     std::optional<std::pair<int, std::string>> refusal;  // the status and code of every response
+    std::string refused_prefix;                          // limits that to these keys
 
     void add(const std::string& key, Version version) {
         objects[key][++versions] = std::move(version);
@@ -114,10 +115,11 @@ class SimulatedS3 final : public simulation::Program {
             stream.close();
             co_await world_.sleep(std::chrono::milliseconds(world_.rng().below(3000)));
         }
-        const Response response = bucket_.refusal
-                                      ? error(bucket_.refusal->first, bucket_.refusal->second)
-                                  : fault == kThrottled ? error(503, "SlowDown")
-                                                        : respond(*request);
+        const Response response =
+            bucket_.refusal && request->key.starts_with(bucket_.refused_prefix)
+                ? error(bucket_.refusal->first, bucket_.refusal->second)
+            : fault == kThrottled ? error(503, "SlowDown")
+                                  : respond(*request);
         if (fault == kLost || fault == kLate) co_return false;
         const std::string text = concat(
             "HTTP/1.1 ",

@@ -78,6 +78,45 @@ TEST(BackupFaults, DeleteMarkersNewerVersionsAndJunkHideNothing) {
     });
 }
 
+// The intruder has the key too, and adds a version of a pack that is as valid as the first.
+TEST(BackupFaults, APackThatIsForgedWithTheKeyIsNotRestored) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        const WallTime time = (co_await back_up_twice(b)).second;
+        const auto keys = must(backup::parse_backup_keys(kBenchKey));
+        for (const std::string& key : b.bucket.keys("data/")) {
+            const std::string place = key + "@0";
+            const auto content = must(
+                backup::open_envelope(BufferSlice::copy_of(*b.bucket.current(key)), place, keys)
+            );
+            auto section = must(kafka::decode<backup::Section>(content, 0));
+            std::string batches(section.runs.at(0).batches.text());
+            batches.back() ^= 1;
+            section.runs.at(0).batches = BufferSlice::copy_of(batches);
+            const auto forged = must(kafka::encode(section, 0));
+            const auto sealed = must(backup::seal_envelope(forged.view(), place, keys, {}, true));
+            b.bucket.add(key, std::string(sealed.text()));
+        }
+        must(co_await b.restore(kSpare, time));
+        EXPECT_EQ(co_await b.records(kSpare, kLog0), co_await b.records(kLive, kLog0));
+    });
+}
+
+TEST(BackupFaults, NoManifestNamesAPackThatTheStoreHasRefused) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await back_up_twice(b);
+        b.bucket.refusal = {507, "StorageFull"};
+        b.bucket.refused_prefix = "data/";
+        must(co_await b.produce(kLive, kLog0, "c", 5));
+        co_await b.sleep(5s);
+        co_await b.set_running(b.mirror(), false);
+        b.bucket.refusal.reset();
+        must(co_await b.restore(kSpare, std::nullopt));
+        EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 10U);
+    });
+}
+
 TEST(BackupFaults, AWrongKeyStopsWriterAndReaderAndARotatedOneDoesNot) {
     BackupBench b;
     b.play([&]() -> Task<void> {
@@ -220,6 +259,12 @@ TEST(BackupExpiry, AFolderStopsGrowingAndKeepsEveryPointOfItsPeriod) {
             backup::expired_generations(all, {now.ms + to_ms(365 * 24h)}, 20s),
             backup::expired_generations(all, now, 20s)
         );
+        // Nor does a mirror that has started with such a clock, and has added a generation.
+        std::vector<backup::Generation> ahead = all;
+        ahead.push_back(all.back());
+        const WallTime later{now.ms + to_ms(365 * 24h)};
+        ahead.back().first_point = ahead.back().last_point = later;
+        EXPECT_EQ(backup::expired_generations(ahead, later, 20s, 4).size(), ahead.size() - 4);
     });
 }
 

@@ -41,6 +41,17 @@ TEST(DemoTopology, CanFailOverByItself) {
     EXPECT_EQ(topology->find_link(topology->drills.at(0).link.value)->pair, "shop");
 }
 
+TEST(DemoTopology, BacksUpBothClustersAndThePairWithoutAWarning) {
+    const auto text =
+        complete_topology(with_demo_backups(shipped_topology()), "shipped", DemoHome("/demo"));
+    ASSERT_TRUE(text) << text.error().to_string();
+    const auto topology = parse_topology(*text, "completed");
+    ASSERT_TRUE(topology) << topology.error().to_string();
+    EXPECT_EQ(topology->backups.size(), 4U);
+    for (const auto& finding : judge(*topology))
+        EXPECT_FALSE(to_string(finding, "demo").contains("vault")) << to_string(finding, "demo");
+}
+
 TEST(DemoTopology, GivesTheDefaultListenerAnAddress) {
     const std::string file =
         "version: 1\nname: one\ndomains: [{name: d}]\nclusters: [{name: c, domain: d, brokers: "

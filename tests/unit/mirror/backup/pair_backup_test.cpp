@@ -1,0 +1,163 @@
+// The backup of a pair follows its primary through switchovers, failovers and a split brain.
+
+#include "common/backup/pair_backup.hpp"
+
+#include "common/backup/restore.hpp"
+#include "tests/unit/mirror/backup/simulated_s3.hpp"
+#include "tests/unit/topology/pair/listening_pair.hpp"
+
+#include <gmock/gmock.h>
+
+namespace sealane::topology::testing {
+namespace {
+
+// The bench's second mirror runs the two backup links, so that they outlive the pair's own mirror.
+class BackedUpPair : public ListeningPair {
+ public:
+    BackedUpPair()
+        : s3_(bench.simulator(), bench.network(), "s3", [this](simulation::SimWorld& world) {
+              return std::make_unique<mirror::testing::SimulatedS3>(world, bucket);
+          }) {
+        const mirror::MirrorConfig of_pair = bench.mirror_config();
+        bench.mirror_config().halves.clear();
+        for (const std::size_t i : {0U, 1U}) {
+            mirror::BackupConfig& link = bench.mirror_config().backups.emplace_back();
+            link.cluster = i == 0 ? "source" : "target";
+            link.link = link.cluster + "->vault";
+            link.store = store_of(i);
+            link.topics_include = {"orders*"};
+            link.groups_include = {"billing"};
+            link.schedule.interval = 1s;
+            link.pair_links = {"link", "back"};
+            link.is_first_of_pair = i == 0;
+        }
+        s3_.start();
+        bench.second().start();
+        bench.simulator().run_for(100ms);
+        bench.mirror_config() = of_pair;
+    }
+
+    Task<WallTime> backed_up() {
+        co_await bench.sleep(3s);
+        co_return world().wall();
+    }
+
+    // Restores "orders" under another name, as it was at the primary of that time.
+    Task<Texts> restore(std::string into, WallTime time, std::string as) {
+        const std::array archives{open(0), open(1)};
+        found = must(co_await backup::find_pair_point(
+            {backup::NamedArchive{"source", archives[0].get()}, {"target", archives[1].get()}}, time
+        ));
+        const auto plan = must(backup::plan_restore(found.found, {{"orders"}, as}));
+        const auto keep_going = [](std::int64_t) { return Status{}; };
+        const auto refused = must(co_await backup::run_restore(
+            *archives.at(found.cluster), bench.cluster(into), plan, keep_going
+        ));
+        EXPECT_THAT(refused, ::testing::IsEmpty());
+        co_return co_await read(into, {as, PartitionId(0)});
+    }
+
+    [[nodiscard]] std::unique_ptr<backup::Archive> open(std::size_t cluster) {
+        return must(backup::Archive::open(world(), store_of(cluster), 10s));
+    }
+
+    mirror::testing::Bucket bucket;
+    backup::PairPoint found;  // by the last restore
+
+ private:
+    static config::StoreAccess store_of(std::size_t cluster) {
+        config::StoreAccess access{"s3://bucket"};
+        access.endpoint = "http://s3";
+        access.credentials = "aws_access_key_id = id\naws_secret_access_key = secret";
+        return config::pair_cluster_store(access, cluster);
+    }
+
+    simulation::SimProcess s3_;
+};
+
+TEST(PairBackup, FollowsSwitchoversWithoutCopyingAgain) {
+    BackedUpPair p;
+    p.play([&](ListeningPair&) -> Task<void> {
+        co_await p.write("source", kOrders, {"a"});
+        must(co_await client::commit_offsets(
+            *p.clients, "billing", {{kOrders, {Offset(1), {}, ""}}}, {}, p.soon()
+        ));
+        const WallTime first = co_await p.backed_up();
+        const auto packs = p.bucket.keys("cluster-2/data/");
+        EXPECT_FALSE(packs.empty());
+        co_await p.switch_over("link");
+        const WallTime switched = co_await p.backed_up();
+        EXPECT_EQ(p.bucket.keys("cluster-2/data/"), packs);
+        co_await p.write("target", kOrders, {"b"});
+        const WallTime second = co_await p.backed_up();
+        co_await p.switch_over("back");
+        co_await p.write("source", kOrders, {"c"});
+        const WallTime third = co_await p.backed_up();
+        EXPECT_EQ(p.bucket.keys("cluster-1/data/").size(), 3U);
+
+        EXPECT_EQ(co_await p.restore("target", first, "first"), Texts{"a"});
+        EXPECT_EQ(co_await p.restore("target", second, "second"), (Texts{"a", "b"}));
+        EXPECT_EQ(co_await p.restore("source", third, "third"), (Texts{"a", "b", "c"}));
+        EXPECT_EQ(co_await p.restore("source", switched, "orders.old"), Texts{"a"});
+        EXPECT_EQ(p.found.cluster, 1U);
+
+        // The pair's applications find their offsets, and so do those of a cluster on its own.
+        const TopicPartition old{"orders.old", PartitionId(0)};
+        auto offsets =
+            must(co_await client::fetch_committed(*p.clients, "billing", std::nullopt, p.soon()));
+        EXPECT_EQ(offsets[old].offset, Offset(1));
+        offsets = must(co_await client::fetch_committed(
+            p.bench.cluster("target"), "billing", std::nullopt, p.soon()
+        ));
+        const TopicPartition alone{"second", PartitionId(0)};
+        EXPECT_EQ(offsets[alone].offset, Offset(1));
+
+        const auto at_standby = must(backup::plan_restore(p.found.found, {{}, "orders.new"}));
+        const auto refused =
+            co_await backup::check_restore_target(p.bench.cluster("target"), at_standby, p.soon());
+        EXPECT_THAT(
+            refused ? "" : refused.error().detail(), ::testing::HasSubstr("is the standby")
+        );
+
+        const auto archive = p.open(0);
+        Texts changes;
+        for (const auto& event : must(co_await backup::inspect_archive(*archive)).events)
+            if (event.topic == "orders") changes.push_back(event.change);
+        EXPECT_EQ(
+            changes, (Texts{"created", "primary until this point", "primary after this point"})
+        );
+    });
+}
+
+TEST(PairBackup, PrefersTheNewPrimaryToLaterPointsOfTheOldOne) {
+    BackedUpPair p;
+    p.play([&](ListeningPair&) -> Task<void> {
+        co_await p.write("source", kOrders, {"a"});
+        co_await p.stop_mirror();
+        co_await p.write("source", kOrders, {"unreplicated"});
+        const WallTime before = co_await p.backed_up();
+        co_await p.lose_primary();
+        co_await p.write("target", kOrders, {"b"});
+        co_await p.stop_mirror();
+        // Without the pair's mirror, the old primary does not learn of the failover.
+        co_await p.restart("source");
+        co_await p.write("source", kOrders, {"diverged"});
+        const WallTime split = co_await p.backed_up();
+        co_await p.set_running(p.bench.mirror(), true);
+        co_await p.replicate();
+        co_await p.rejoin();
+        co_await p.switch_over("back");
+        co_await p.write("source", kOrders, {"c"});
+        const WallTime failed_back = co_await p.backed_up();
+
+        EXPECT_EQ(co_await p.restore("source", before, "before"), (Texts{"a", "unreplicated"}));
+        EXPECT_EQ(co_await p.restore("source", split, "split"), (Texts{"a", "b"}));
+        EXPECT_TRUE(p.found.diverged_point);
+        // The rejoin has truncated the log that the old primary's backup had copied.
+        EXPECT_EQ(co_await p.restore("source", failed_back, "after"), (Texts{"a", "b", "c"}));
+        EXPECT_EQ(p.found.cluster, 0U);
+    });
+}
+
+}  // namespace
+}  // namespace sealane::topology::testing
