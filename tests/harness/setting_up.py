@@ -165,5 +165,14 @@ def cargo_install(name, version, needs):
     return once(name, [], make, version) / "bin" / name
 
 
+def from_conda_forge(name, *packages):
+    def make(folder):
+        need_command("micromamba")
+        create = ["micromamba", "create", "-y", "-q", "-p", str(folder / "env"), "-c", "conda-forge", *packages]
+        need(sh(create, timeout=DOWNLOAD_SECONDS), "micromamba")
+
+    return once(name, [], make, " ".join(packages)) / "env/bin"
+
+
 def in_ci():
     return os.environ.get("CI") == "true"

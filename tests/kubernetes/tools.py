@@ -3,22 +3,13 @@ import os
 import pathlib
 import shutil
 
-from harness.setting_up import DOWNLOAD_SECONDS, LONG_BUILD_SECONDS, ROOT, CannotSetUp, need, need_command, once, sh
+from harness.setting_up import LONG_BUILD_SECONDS, ROOT, CannotSetUp, from_conda_forge, need, need_command, once, sh
 
 CHART = ROOT / "ops/helm/sealane"
 HELM_VERSION = "4.2.0"
 NODE_PACKAGES = ("kubernetes-server=1.34", "kubernetes-node=1.34", "kubernetes-client=1.34", "etcd=3.4", "coredns=1.8")
 NODE_PROGRAMS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kubectl", "etcd", "coredns")
 CNI_PLUGINS = pathlib.Path("/usr/lib/cni")
-
-
-def from_conda_forge(name, *packages):
-    def make(folder):
-        need_command("micromamba")
-        create = ["micromamba", "create", "-y", "-q", "-p", str(folder / "env"), "-c", "conda-forge", *packages]
-        need(sh(create, timeout=DOWNLOAD_SECONDS), "micromamba")
-
-    return once(name, [], make, " ".join(packages)) / "env/bin"
 
 
 def helm():
