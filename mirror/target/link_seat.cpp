@@ -37,7 +37,9 @@ Task<void> LinkSeat::loop(runtime::TaskGroup& tasks) {
         if (!done && done.error().is_stopped()) co_return;
         const bool passes = done || done.error().code() == ErrorCode::kRebalanceInProgress;
         trouble_ = passes ? std::nullopt : std::optional(done.error());
-        if (done) backoff.reset();
+        // The coordinator keeps a new member id for one session only, so a long pause before the
+        // second step of a join would make every join fail.
+        if (passes) backoff.reset();
         const Duration beat_every = session_timeout_ / kBeatsPerSession;
         if (!co_await tasks.sleep(done ? beat_every : backoff.next(cluster_.world().rng())))
             co_return;

@@ -461,6 +461,47 @@ TEST(AutomaticFailover, AHoldSurvivesTheLossOfTheWitnessDisk) {
     });
 }
 
+// The pauses between their attempts must not outlast the 1 s for which a new member ID is kept.
+TEST(AutomaticFailover, BothMirrorsJoinAgainAfterALongOutageOfTheirCluster) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("tokyo-1", &SiteProcess::crash);
+        co_await sites.apply("tokyo-m", &SiteProcess::crash);
+        co_await sites.apply("tokyo-m", &SiteProcess::start);
+        co_await sites.sleep(240s);
+        co_await sites.apply("tokyo-1", &SiteProcess::start);
+        co_await sites.becomes_protected("korea");
+    });
+}
+
+TEST(AutomaticFailover, AnAggregateTakesNoUnconfirmedRecordFromTheFencedPrimary) {
+    const std::string link = "links: [{from: shop, to: region, kind: aggregate, topics: [orders]}]";
+    ThreeSites(1, 1, link).play([](ThreeSites& sites) -> Task<void> {
+        client::Producer producer(sites.cluster("korea"), {.idempotent = false, .acks = 1});
+        const auto write = [&](std::string text) -> Task<void> {
+            const auto record = kafka::text_record(std::nullopt, text, sites.world().wall());
+            must(co_await producer.send("orders", PartitionId(0), record, sites.soon()));
+        };
+        co_await write("confirmed");
+        co_await sites.sleep(5s);
+        // The aggregate's mirror cannot learn of the failover from the new primary.
+        co_await sites.apply("tokyo-m", &SiteProcess::crash);
+        co_await write("unconfirmed");
+        kafka::AlterMirrorLinkRequest fence;
+        fence.link_name = "korea->tokyo";
+        fence.operation = kafka::kLinkFence;
+        fence.authority_epoch = 1;
+        fence.writer_cluster_id = "tokyo";
+        fence.scope.patterns = {{{"orders*"}, {}}};
+        must(co_await send_link_order(sites.cluster("korea"), fence, sites.soon()));
+        co_await sites.sleep(10s);
+        EXPECT_THAT(
+            co_await values_at(sites, "korea", kOrders), ElementsAre("confirmed", "unconfirmed")
+        );
+        EXPECT_THAT(co_await values_at(sites, "region", kOrders), ElementsAre("confirmed"));
+        co_await producer.stop();
+    });
+}
+
 TEST(AutomaticFailover, APartitionWithoutALeaderIsNamedBeforeAndDuringAnOperatorsFailover) {
     ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
         client::Admin admin(sites.cluster("korea"));

@@ -16,8 +16,9 @@ class ThreeSites {
     using Process = simulation::SimProcess;
 
     // The hosts of a site are korea-1, korea-2, ... and korea-m1, korea-m2.
-    explicit ThreeSites(int brokers = 1, std::uint64_t seed = 1)
-        : topology(must(parse_topology(file(brokers), "sites.yaml"))),
+    // `more` is appended to the topology file.
+    explicit ThreeSites(int brokers = 1, std::uint64_t seed = 1, const std::string& more = "")
+        : topology(must(parse_topology(file(brokers) + more, "sites.yaml"))),
           simulator_(seed, std::getenv("SEALANE_TRACE") != nullptr),
           network_(simulator_) {
         for (const Cluster& cluster : topology.clusters) {
