@@ -1,5 +1,6 @@
 #include "tests/simulation/scenario/transactional_clients.hpp"
 
+#include "broker/transactions/drawn_producer_id.hpp"
 #include "common/client/consumer.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/messages/groups.hpp"
@@ -309,7 +310,11 @@ class TransactionalWriter final : public Program {
                 co_await ask_coordinator(kTransactionKey, plan_.name, request, version);
             const ErrorCode error = answer ? answer->error_code : ErrorCode::kNetworkException;
             look_again(kTransactionKey, error);
-            const Next next = judge(error);
+            // After a failover with a loss, a pair's coordinator refuses the commit of an older
+            // client in this way. Kafka's clients then abort and initialize again.
+            const bool is_forgotten =
+                error == ErrorCode::kUnknownProducerId && broker::is_drawn(producer_);
+            const Next next = is_forgotten ? Next::kAbort : judge(error);
             if (next == Next::kAgain) {
                 doubtful = true;
                 co_await world_.sleep(kPause);
