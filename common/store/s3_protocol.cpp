@@ -16,6 +16,8 @@
 namespace sealane::store {
 namespace {
 
+constexpr std::string_view kCredentialsByteOrderMark = "\xEF\xBB\xBF";
+
 bool is_unreserved(char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
            c == '_' || c == '.' || c == '~';
@@ -138,10 +140,16 @@ Result<S3Address> s3_address_of(const StoreAccess& access) {
 
 Result<S3Credentials> parse_s3_credentials(std::string_view text) {
     S3Credentials credentials;
+    if (text.starts_with(kCredentialsByteOrderMark))
+        text.remove_prefix(kCredentialsByteOrderMark.size());
     for (const std::string& line : words_of(text, '\n')) {
         const std::size_t equals = line.find('=');
         if (equals == std::string::npos) continue;
-        const std::string_view name = trimmed(std::string_view(line).substr(0, equals));
+        // The lines may also be those of a shell: export AWS_ACCESS_KEY_ID="..."
+        std::string name(trimmed(std::string_view(line).substr(0, equals)));
+        if (name.starts_with("export ")) name = name.substr(name.rfind(' ') + 1);
+        for (char& c : name)
+            if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
         std::string* const value = name == "aws_access_key_id"       ? &credentials.access_key
                                    : name == "aws_secret_access_key" ? &credentials.secret_key
                                    : name == "aws_session_token"     ? &credentials.session_token
@@ -150,6 +158,9 @@ Result<S3Credentials> parse_s3_credentials(std::string_view text) {
         if (!value->empty())
             return fail(ErrorCode::kBadConfig, concat(name, " is set twice; keep one profile"));
         *value = trimmed(std::string_view(line).substr(equals + 1));
+        if (value->size() > 1 && value->front() == value->back() &&
+            (value->front() == '"' || value->front() == '\''))
+            *value = value->substr(1, value->size() - 2);
         if (std::ranges::any_of(*value, [](char c) { return c <= ' ' || c > '~'; }))
             return fail(ErrorCode::kBadConfig, concat(name, " has a blank or a control character"));
     }

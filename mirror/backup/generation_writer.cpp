@@ -139,7 +139,9 @@ Task<Result<backup::RestorePoint>> GenerationWriter::find_point(Instant until) {
         if (failure_ || world.now() + pause >= until || !co_await tasks_.sleep(pause)) {
             if (!met_commit) co_return fail(tried.error());
             co_return fail(
-                code, "transactions were committed during every attempt to take a point"
+                code,
+                "every attempt to take a point met a commit; in the last one, " +
+                    tried.error().detail()
             );
         }
         tried = met_commit ? Status{} : co_await survey();
@@ -220,7 +222,9 @@ Status GenerationWriter::check_exact() const {
     for (const auto& [id, saved] : candidate_->partitions) {
         const CopiedLog& log = copier_.logs().at(id);
         if (log.transactions.has_commit_in_range() && !SEALANE_MUTANT("backup-ignores-markers"))
-            return fail(ErrorCode::kConcurrentTransactions);
+            return fail(
+                ErrorCode::kConcurrentTransactions, id.to_string() + " got a commit marker"
+            );
         if (log.compacted_below > saved.end)
             return fail(
                 ErrorCode::kOffsetNotAvailable, id.to_string() + " was compacted while it was read"

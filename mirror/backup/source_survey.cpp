@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace sealane::mirror {
 
@@ -24,6 +25,8 @@ namespace {
 
 constexpr Duration kSurveyTimeout = 10s;
 constexpr std::int16_t kOffsetFetchOfManyGroups = 8;
+// Apache Kafka 3 applies a transaction's offsets in the background, after the commit has completed.
+constexpr Duration kOffsetsAppliedWithin = 1s;
 
 // They decide which records a topic keeps or accepts, so they are saved even if the topic takes
 // them from its cluster.
@@ -44,6 +47,19 @@ bool is_coordinator_log(std::string_view topic) {
 
 std::unexpected<Error> commit_in_progress() {
     return fail(ErrorCode::kConcurrentTransactions, "a transaction was being committed");
+}
+
+std::unexpected<Error> offsets_in_transaction(const std::string& group) {
+    return fail(
+        ErrorCode::kConcurrentTransactions, "group " + group + " had offsets in a transaction"
+    );
+}
+
+backup::SavedGroup group_among(
+    const std::map<std::string, backup::SavedGroup>& groups, const std::string& name
+) {
+    const auto found = groups.find(name);
+    return found == groups.end() ? backup::SavedGroup{} : found->second;
 }
 
 std::unexpected<Error> roles_have_changed() {
@@ -106,7 +122,8 @@ Task<Result<SourceSurvey>> BackupSource::survey() {
     if (!with_acls_) co_return found;
     const auto acls = co_await client::read_acls(cluster_, identity::ResourceType::kAny, soon());
     if (!acls && acls.error().code() == ErrorCode::kSecurityDisabled) co_return found;
-    if (!acls) co_return fail(acls.error().in("ACLs"));
+    if (!acls)
+        co_return fail(acls.error().in("the mirror needs DESCRIBE on the cluster to read ACLs"));
     for (const identity::AclEntry& acl : *acls)
         if (acl.resource_type == identity::ResourceType::kTopic ||
             acl.resource_type == identity::ResourceType::kGroup ||
@@ -119,6 +136,7 @@ SourceRoles BackupSource::roles_in(
     const kafka::MirrorLinksResponse& response, const SourceSurvey& survey
 ) const {
     SourceRoles roles;
+    roles.is_sealane = true;
     const auto add = [&](std::set<std::string>& topics, const std::string& topic) {
         if (takes(topic) && survey.layout.contains(topic)) topics.insert(topic);
     };
@@ -253,31 +271,18 @@ Task<Status> BackupSource::check_no_commit(const SourceSurvey& survey) {
     co_return commit_in_progress();
 }
 
-// A broker lists the groups that it coordinates.
-Task<Status> BackupSource::read_groups_at(
-    BrokerId broker, const SourceSurvey& survey, Groups& groups
+Task<Result<BackupSource::FetchedGroups>> BackupSource::fetch_groups(
+    BrokerId broker, const SourceSurvey& survey, std::vector<std::string> names, bool stable
 ) {
-    SEALANE_CO_TRY(
-        const auto listed,
-        co_await cluster_.send_to(
-            broker, client::Lane::kControl, kafka::ListGroupsRequest{}, soon()
-        )
-    );
-    if (listed.error_code != ErrorCode::kNone) co_return fail(listed.error_code, "list groups");
+    FetchedGroups fetched;
+    if (names.empty()) co_return fetched;
     kafka::OffsetFetchRequest request;
-    // Apache Kafka may apply a transaction's offsets a moment after the commit has completed.
-    request.require_stable = true;
-    for (const auto& group : listed.groups) {
-        const bool has_offsets = group.protocol_type.empty() || group.protocol_type == "consumer" ||
-                                 group.protocol_type == "streams";
-        // Patterns name a pair's groups as its applications do.
-        const auto of_pair = config::PairKey::parse(group.group_id);
-        if (!has_offsets || !groups_.takes(of_pair ? of_pair->key : group.group_id)) continue;
+    request.require_stable = stable;
+    for (std::string& name : names) {
         auto& asked = request.groups.emplace_back();
-        asked.group_id = group.group_id;
+        asked.group_id = std::move(name);
         asked.topics = std::nullopt;
     }
-    if (request.groups.empty()) co_return Status{};
     // The response can wait for a pair's standby, and would hold up leases on the control lane.
     SEALANE_CO_TRY(
         const client::RawAnswer raw,
@@ -294,7 +299,10 @@ Task<Status> BackupSource::read_groups_at(
         const ErrorCode code = group.error_code != ErrorCode::kNone
                                    ? group.error_code
                                    : client::error_in(group.topics);
-        if (code == ErrorCode::kUnstableOffsetCommit) co_return commit_in_progress();
+        if (code == ErrorCode::kUnstableOffsetCommit) {
+            fetched.unstable.push_back(group.group_id);
+            continue;
+        }
         if (code != ErrorCode::kNone) co_return fail(code, "offsets of group " + group.group_id);
         backup::SavedGroup saved{group.group_id, {}};
         for (const auto& [id, committed] : client::committed_in(group.topics))
@@ -302,7 +310,75 @@ Task<Status> BackupSource::read_groups_at(
                 saved.offsets.push_back(
                     {id.topic, id.partition, committed.offset, committed.metadata}
                 );
-        if (!saved.offsets.empty()) groups[group.group_id] = std::move(saved);
+        if (!saved.offsets.empty()) fetched.groups[group.group_id] = std::move(saved);
+    }
+    co_return fetched;
+}
+
+// A broker lists the groups that it coordinates.
+Task<Status> BackupSource::read_groups_at(
+    BrokerId broker, const SourceSurvey& survey, Groups& groups, std::vector<std::string>& unstable
+) {
+    SEALANE_CO_TRY(
+        const auto listed,
+        co_await cluster_.send_to(
+            broker, client::Lane::kControl, kafka::ListGroupsRequest{}, soon()
+        )
+    );
+    if (listed.error_code != ErrorCode::kNone) co_return fail(listed.error_code, "list groups");
+    std::vector<std::string> names;
+    for (const auto& group : listed.groups) {
+        const bool has_offsets = group.protocol_type.empty() || group.protocol_type == "consumer" ||
+                                 group.protocol_type == "streams";
+        // Patterns name a pair's groups as its applications do.
+        const auto of_pair = config::PairKey::parse(group.group_id);
+        if (has_offsets && groups_.takes(of_pair ? of_pair->key : group.group_id))
+            names.push_back(group.group_id);
+    }
+    // Sealane applies a transaction's offsets before the commit completes. The offsets of an open
+    // transaction then do no harm.
+    SEALANE_CO_TRY(
+        FetchedGroups fetched,
+        co_await fetch_groups(broker, survey, std::move(names), !survey.roles.is_sealane)
+    );
+    groups.merge(fetched.groups);
+    unstable = std::move(fetched.unstable);
+    SEALANE_CO_TRY(fetched, co_await fetch_groups(broker, survey, unstable, false));
+    groups.merge(fetched.groups);
+    co_return Status{};
+}
+
+// Waiting for check_unchanged() pays only if the transactions are likely to stay open, as that of a
+// crashed application does. Otherwise the next round comes sooner.
+Status BackupSource::check_long_open(const UnstableGroups& unstable, const Groups& groups) {
+    const Instant now = cluster_.world().now();
+    const auto earlier = std::exchange(unstable_since_, {});
+    Status all;
+    for (const auto& [broker, names] : unstable) {
+        for (const std::string& name : names) {
+            backup::SavedGroup group = group_among(groups, name);
+            const auto seen = earlier.find(name);
+            const Instant since =
+                seen != earlier.end() && seen->second.first == group ? seen->second.second : now;
+            unstable_since_[name] = {std::move(group), since};
+            if (now - since < kOffsetsAppliedWithin) all = offsets_in_transaction(name);
+        }
+    }
+    return all;
+}
+
+// If a commit had completed before the round, its offsets would have been applied by now.
+Task<Status> BackupSource::check_unchanged(
+    const SourceSurvey& survey, const UnstableGroups& unstable, const Groups& groups
+) {
+    if (std::ranges::all_of(unstable, [](const auto& entry) { return entry.second.empty(); }))
+        co_return Status{};
+    if (!co_await cluster_.pause(kOffsetsAppliedWithin)) co_return fail(Error::stopped());
+    for (const auto& [broker, names] : unstable) {
+        SEALANE_CO_TRY(const auto now, co_await fetch_groups(broker, survey, names, false));
+        for (const std::string& name : names)
+            if (group_among(now.groups, name) != group_among(groups, name))
+                co_return offsets_in_transaction(name);
     }
     co_return Status{};
 }
@@ -323,11 +399,13 @@ Task<Result<SourceRound>> BackupSource::round(const SourceSurvey& survey) {
         round.first_ends[id] = extent->end;
     }
     SEALANE_CO_CHECK(co_await check_no_commit(survey));
+    UnstableGroups unstable;
     if (!groups_.takes_nothing()) {
         const auto read = [&](BrokerId broker) {
-            return read_groups_at(broker, survey, round.groups);
+            return read_groups_at(broker, survey, round.groups, unstable[broker]);
         };
         SEALANE_CO_CHECK(co_await at_each_broker(survey, read));
+        SEALANE_CO_CHECK(check_long_open(unstable, round.groups));
         SEALANE_CO_CHECK(co_await check_no_commit(survey));
     }
     for (const auto& [id, extent] : co_await extents(survey)) {
@@ -335,6 +413,7 @@ Task<Result<SourceRound>> BackupSource::round(const SourceSurvey& survey) {
         round.extents[id] = *extent;
     }
     round.time = cluster_.world().wall();
+    SEALANE_CO_CHECK(co_await check_unchanged(survey, unstable, round.groups));
     co_return round;
 }
 

@@ -25,6 +25,7 @@ struct SourceRoles {
     std::set<std::string> replicas;
     std::set<std::string> being_restored;  // are not copied
     std::int32_t pair_epoch = backup::kNotPairPrimary;
+    bool is_sealane = false;  // the source serves the private API
     friend bool operator==(const SourceRoles&, const SourceRoles&) = default;
 };
 
@@ -78,8 +79,26 @@ class BackupSource {
     ) const;
     [[nodiscard]] runtime::Task<Status> read_settings(SourceSurvey& survey);
     [[nodiscard]] runtime::Task<Status> check_no_commit(const SourceSurvey& survey);
+    // The offsets of these groups. With `stable`, those of a group that has offsets in a
+    // transaction are left out, and its name is added to `unstable`.
+    struct FetchedGroups {
+        Groups groups;
+        std::vector<std::string> unstable;
+    };
+    [[nodiscard]] runtime::Task<Result<FetchedGroups>> fetch_groups(
+        BrokerId broker, const SourceSurvey& survey, std::vector<std::string> names, bool stable
+    );
+    // `unstable` gets the groups of this broker that had offsets in a transaction.
     [[nodiscard]] runtime::Task<Status> read_groups_at(
-        BrokerId broker, const SourceSurvey& survey, Groups& groups
+        BrokerId broker,
+        const SourceSurvey& survey,
+        Groups& groups,
+        std::vector<std::string>& unstable
+    );
+    using UnstableGroups = std::map<BrokerId, std::vector<std::string>>;
+    [[nodiscard]] Status check_long_open(const UnstableGroups& unstable, const Groups& groups);
+    [[nodiscard]] runtime::Task<Status> check_unchanged(
+        const SourceSurvey& survey, const UnstableGroups& unstable, const Groups& groups
     );
     // Runs `body` for all brokers at once, and returns an error of any of them.
     [[nodiscard]] runtime::Task<Status> at_each_broker(
@@ -92,6 +111,8 @@ class BackupSource {
     bool with_acls_;
     std::vector<std::string> pair_links_;
     bool is_first_of_pair_;
+    // For each group that was unstable in the last round: its offsets, and since when it has them.
+    std::map<std::string, std::pair<backup::SavedGroup, Instant>> unstable_since_;
 };
 
 }  // namespace sealane::mirror

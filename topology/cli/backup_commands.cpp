@@ -98,7 +98,8 @@ Task<ExitCode> init_backup(CommandContext context) {
 
 std::string_view generation_state(const backup::GenerationReport& one) {
     if (one.is_expired) return "expired";
-    if (!one.problems.empty()) return "damaged";
+    if (!one.problems.empty())
+        return one.problems.front().code() == ErrorCode::kCorrupt ? "damaged" : "unreadable";
     return one.points == 0 ? "copying" : "ok";
 }
 
@@ -163,7 +164,7 @@ std::string generations_text(const backup::ArchiveReport& report) {
 
 ExitCode exit_code_of_archive(const backup::ArchiveReport& report) {
     for (const backup::GenerationReport& one : report.generations)
-        if (!one.problems.empty()) return ExitCode::kBadData;
+        if (!one.problems.empty()) return exit_code_for(one.problems.front());
     return ExitCode::kOk;
 }
 
@@ -233,7 +234,11 @@ Task<Result<ExitCode>> verify_backup(const CommandContext& context, const OpenBa
         co_await inspect_backups(backups, byte_progress(context, progress, "verifying"))
     );
     const ExitCode code = exit_code_of_archive(report);
-    progress.done(code == ExitCode::kOk ? "every object is intact" : "the backup is damaged");
+    progress.done(
+        code == ExitCode::kOk        ? "every object is intact"
+        : code == ExitCode::kBadData ? "the backup is damaged"
+                                     : "some objects cannot be read"
+    );
     if (context.invocation.json())
         print_json(archive_json(report, false));
     else
@@ -253,6 +258,7 @@ Task<Result<ExitCode>> expire_backup(const CommandContext& context, const OpenBa
                           ? config::parse_duration(context.invocation.text("keep"))
                           : chosen.link->schedule.keep;
     if (!keep) co_return fail(ErrorCode::kBadConfig, "--keep: " + keep.error().detail());
+    if (*keep < 10s) co_return fail(ErrorCode::kBadConfig, "--keep must be at least 10s");
     std::vector<std::pair<const OpenBackup*, std::int64_t>> expired;
     for (const OpenBackup& one : backups) {
         SEALANE_CO_TRY(const auto all, co_await one.archive->generations());

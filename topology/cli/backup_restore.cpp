@@ -2,6 +2,7 @@
 
 #include "common/backup/pair_backup.hpp"
 #include "common/backup/restore.hpp"
+#include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
 #include "topology/backup/backup_drill.hpp"
@@ -21,7 +22,7 @@ using runtime::Task;
 Result<std::optional<WallTime>> wanted_point_time(const CommandContext& context) {
     if (!context.invocation.has("time")) return std::nullopt;
     const std::string text = context.invocation.text("time");
-    if (const auto ago = config::parse_duration(text))
+    if (const auto ago = config::parse_duration(text.substr(text.starts_with('-') ? 1 : 0)))
         return WallTime{context.world.wall().ms - to_ms(*ago)};
     const auto time = config::parse_time(text);
     if (time) return *time;
@@ -82,14 +83,14 @@ std::string restore_plan_text(
     text += table.text() + "\n";
     text += future_point_warning(plan.time, session.context.world.wall());
     for (const backup::SavedGroup& group : target.groups)
-        text += "set the offsets of group " + group.name + "\n";
+        text += "set the offsets of group " + printable(group.name) + "\n";
     for (const identity::AclEntry& acl : target.missing_acls)
-        text += "add the ACL: " + restored_acl_text(acl) + "\n";
+        text += "add the ACL: " + printable(restored_acl_text(acl)) + "\n";
     if (!target.missing_acls.empty())
         text +=
             "The cluster lacks these ACLs now. If they were revoked on purpose, add --skip-acls.\n";
     for (const std::string& group : target.active_groups)
-        text += "warning: group " + group +
+        text += "warning: group " + printable(group) +
                 " has members, so its offsets will not be set; stop its consumers first\n";
     return text;
 }
@@ -200,7 +201,7 @@ Task<Result<ExitCode>> restore_into(
         plan.topics.size() == 1 ? " topic in " : " topics in ",
         duration_text(took)
     ));
-    for (const std::string& sentence : *left) print("warning: " + sentence + "\n");
+    for (const std::string& sentence : *left) print("warning: " + printable(sentence) + "\n");
     print(retention_advice(session, plan));
     document["restored"] = true;
     document["duration_ms"] = to_ms(took);
@@ -248,6 +249,17 @@ Task<Result<ExitCode>> plan_and_restore(const CommandContext& context, const Ope
     if (asked.has("topics") && choice.topics.empty())
         co_return fail(ErrorCode::kBadConfig, "--topics is empty");
     SEALANE_CO_TRY(const backup::PairPoint point, co_await find_point_in(backups, time));
+    // A local time that was typed as UTC would select the newest point, with the damage in it.
+    if (const WallTime latest = std::max(context.world.wall(), point.found.point.time);
+        time && time->ms - latest.ms > to_ms(1min))
+        co_return fail(
+            ErrorCode::kBadConfig,
+            concat(
+                "--time is in the future, as it is now ",
+                point_time_text(context.world.wall()),
+                "; check its time zone, or omit it for the newest point"
+            )
+        );
     SEALANE_CO_TRY(const backup::RestorePlan plan, backup::plan_restore(point.found, choice));
     co_return co_await with_cluster(context, [&](ClusterSession& session) {
         return restore_into(session, *backups.at(point.cluster).archive, plan);

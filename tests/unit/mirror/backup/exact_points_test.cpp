@@ -39,6 +39,15 @@ class LedgerApplication {
         (void)co_await begin();
     }
 
+    // Commits one transaction, and crashes in the second one after it has sent its offsets.
+    Task<void> crash_before_commit() {
+        must(co_await begin());
+        must(co_await write("committed"));
+        must(co_await producer_.commit(b_.soon()));
+        co_await b_.sleep(100ms);
+        must(co_await write("open"));
+    }
+
     std::map<std::string, WallTime> commit_sent;
     std::map<std::string, WallTime> acknowledged;
 
@@ -246,6 +255,27 @@ TEST(ExactPoints, TearNoCommitWhileTheMirrorStutters) {
         });
         co_await check_ledger_points(b, all, 50);
     });
+}
+
+TEST(ExactPoints, ContinueWhileAnOpenTransactionHasOffsets) {
+    for (const Target source : {Target::kSealane, Target::kForeign}) {
+        BackupBench b;
+        b.change_target(source);
+        b.broker(kLive).crash();
+        b.broker(kLive).start();
+        b.play([&]() -> Task<void> {
+            co_await b.sleep(3s);
+            co_await b.create(kLive, "log", kLedgerPartitions);
+            LedgerApplication application(b, "app");
+            co_await application.crash_before_commit();
+            const Instant crashed = b.world().now();
+            const WallTime time = co_await b.backed_up();
+            EXPECT_LT(b.world().now() - crashed, 6s) << "the transaction times out after 10 s";
+            must(co_await b.restore(kSpare, time));
+            EXPECT_EQ(co_await b.records(kSpare, kLog0), (BackupBench::Records{{0, "committed"}}));
+            EXPECT_EQ((co_await b.committed(kSpare, "app", kLog0)).metadata, "committed");
+        });
+    }
 }
 
 // SEALANE_BACKUP_APPLICATIONS=40 measures with more.

@@ -86,6 +86,16 @@ TEST(S3Protocol, ChoosesTheAddressingStyle) {
     EXPECT_THAT(target("s3://acme", "https://host/path"), HasSubstr("is not an endpoint"));
 }
 
+TEST(S3Protocol, ReadsCredentialsOfAProfileOrAShell) {
+    for (const char* text :
+         {"\xEF\xBB\xBF"
+          "aws_access_key_id = id\r\naws_secret_access_key = a=b\r\n",
+          "export AWS_ACCESS_KEY_ID=\"id\"\nAWS_SECRET_ACCESS_KEY='a=b'\n"}) {
+        const auto read = must(store::parse_s3_credentials(text));
+        EXPECT_EQ(read.access_key + " " + read.secret_key, "id a=b");
+    }
+}
+
 TEST(S3Protocol, RefusesAListingThatIsCutShort) {
     const std::string whole =
         "<ListBucketResult><Contents><Key>a&amp;b</Key><Size>7</Size></Contents></"
