@@ -259,6 +259,7 @@ TEST(BackupExpiry, AFolderStopsGrowingAndKeepsEveryPointOfItsPeriod) {
             backup::expired_generations(all, {now.ms + to_ms(365 * 24h)}, 20s),
             backup::expired_generations(all, now, 20s)
         );
+        EXPECT_THAT(backup::expired_generations(all, now, 1h), ::testing::IsEmpty());
         // Nor does a mirror that has started with such a clock, and has added a generation.
         std::vector<backup::Generation> ahead = all;
         ahead.push_back(all.back());
