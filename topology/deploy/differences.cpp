@@ -110,6 +110,9 @@ Task<Status> find_changed_settings(
     );
     for (const auto& [setting, brokers] : changed) {
         const auto& [key, value] = setting;
+        // A broker also shows a changed duration under its names with coarser units.
+        const bool is_coarser = key.ends_with(".hours") || key.ends_with(".minutes");
+        if (is_coarser && !for_all.contains(key)) continue;
         const SuggestedCommand unset{
             "cluster config set", {}, {{"unset", key}, {"cluster", cluster.name.value}}
         };
