@@ -24,6 +24,10 @@ PairIdentities::PairIdentities(runtime::World& world, Pair& pair, const Listener
       log_(world.log("broker.pair")),
       other_view_arrived_(world.waits()) {}
 
+bool PairIdentities::is_primary() {
+    return pair_.serves();
+}
+
 BufferSlice PairIdentities::bytes_in(const Image& image) const {
     const Image::Extensions& sets = image.extensions(kPairIdentityFamily);
     const auto found = sets.find(pair_.config().name);

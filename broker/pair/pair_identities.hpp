@@ -17,6 +17,7 @@ class PairIdentities final : public PairSecurity {
     PairIdentities(runtime::World& world, Pair& pair, const ListenerConfig& listener);
 
     [[nodiscard]] const ListenerConfig& listener() const override { return listener_; }
+    [[nodiscard]] bool is_primary() override;
     [[nodiscard]] const Image& image() override { return current().set.image; }
     // Also waits up to 3 s for the standby to store the change, if the standby is connected.
     [[nodiscard]] runtime::Task<Status> change(MetadataStore::Decider decide) override;

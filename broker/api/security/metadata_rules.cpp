@@ -30,6 +30,22 @@ bool may_make(const Services& services, const Asker& asker, const std::string& n
            asker.topic(AclOperation::kCreate, name);
 }
 
+// A pair's standby may lack a topic that the primary has, so it must not deny the topic for want of
+// CREATE: clients take that as final. It only makes sure that the request creates nothing.
+void withhold_creation_at_standby(
+    const Services& services, const RequestContext& context, MetadataRequest& request
+) {
+    if (context.pair == nullptr || services.access.pairs().at(context.pair->name)->is_primary())
+        return;
+    const Asker asker(services, context);
+    if (asker.sees(AclOperation::kCreate, ResourceType::kCluster, identity::kClusterName)) return;
+    for (const AskedTopic& topic : *request.topics) {
+        if (topic.name && services.metadata.image()->topic(*topic.name) == nullptr &&
+            !asker.sees(AclOperation::kCreate, ResourceType::kTopic, *topic.name))
+            request.allow_auto_topic_creation = false;
+    }
+}
+
 bool may_ask(
     const Services& services,
     const Asker& asker,
@@ -78,6 +94,7 @@ AccessVerdict metadata_rule(
     amendment.with_topics = request.include_topic_authorized_operations;
     amendment.all = !request.topics || (context.api_version == 0 && request.topics->empty());
     if (!amendment.all) {
+        withhold_creation_at_standby(services, context, request);
         const Asker asker(services, context);
         amendment.denied = take_denied(*request.topics, [&](const AskedTopic& topic) {
             return may_ask(services, asker, request, topic);

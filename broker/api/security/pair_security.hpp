@@ -11,6 +11,8 @@ class PairSecurity {
  public:
     virtual ~PairSecurity() = default;
     [[nodiscard]] virtual const ListenerConfig& listener() const = 0;
+    // Whether this cluster serves the pair's clients, so that its topics are the pair's.
+    [[nodiscard]] virtual bool is_primary() = 0;
     // An image that holds nothing else, so that the cluster's deciders apply to it. The reference
     // is valid until the caller waits.
     [[nodiscard]] virtual const Image& image() = 0;

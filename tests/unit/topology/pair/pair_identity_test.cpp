@@ -284,6 +284,24 @@ TEST(PairIdentity, AStandbyThatIsBehindGivesNoResponseThatAClientTakesAsFinal) {
     });
 }
 
+TEST(PairIdentity, OnlyThePrimaryDeniesAMissingTopicForWantOfCreate) {
+    GuardedPair().play([](GuardedPair& pair) -> Task<void> {
+        must(co_await client::set_scram_password(pair.admin("source"), "app", "one", pair.soon()));
+        const std::vector acls{allow("app", ResourceType::kTopic, "*", AclOperation::kWrite)};
+        must(co_await client::add_acls(pair.admin("source"), acls, pair.soon()));
+        kafka::MetadataRequest request;
+        request.topics.emplace().emplace_back().name = "orders.new";
+        request.allow_auto_topic_creation = true;
+        const auto code_at = [&pair, &request](std::string host) -> Task<ErrorCode> {
+            client::ClusterClient& app = pair.log_in(pair_address(host), "app", "one");
+            const auto response = co_await app.send_any(request, pair.soon());
+            co_return response ? response->topics.at(0).error_code : response.error().code();
+        };
+        EXPECT_EQ(co_await code_at("source"), ErrorCode::kTopicAuthorizationFailed);
+        EXPECT_EQ(co_await code_at("target"), ErrorCode::kUnknownTopicOrPartition);
+    });
+}
+
 TEST(PairIdentity, TheUsersOfThePairAndOfEachClusterAreSeparate) {
     GuardedPair().play([](GuardedPair& pair) -> Task<void> {
         client::ClusterClient& target = pair.bench.cluster("target");
