@@ -192,22 +192,18 @@ class ProduceCall {
         return partition;
     }
 
-    [[nodiscard]] std::vector<PartitionPtr> admitted() const {
-        std::vector<PartitionPtr> partitions;
-        for (const auto& topic : request_.topic_data) {
-            const TopicName name{topic.name, topic.topic_id};
-            for (const auto& data : topic.partition_data) {
-                if (auto found = admit(name, data.index)) partitions.push_back(*std::move(found));
-            }
-        }
-        return partitions;
+    Task<void> prepare_logs() {
+        const auto written = [this](const auto& topic, const auto& data) {
+            return admit({topic.name, topic.topic_id}, data.index).value_or(nullptr);
+        };
+        constexpr auto kEntries = &ProduceRequest::TopicProduceData::partition_data;
+        return first_writes_.prepare(services_.world, request_.topic_data, kEntries, written);
     }
 
     Task<Status> append_one(const TopicName& name, ProduceRequest::PartitionProduceData& data) {
         SEALANE_CO_TRY(const PartitionPtr partition, admit(name, data.index));
         if (!data.records) co_return fail(ErrorCode::kInvalidRecord, "no records");
-        if (awaits_first_write(*partition) && !std::exchange(prepared_, true))
-            co_await prepare_first_writes(services_.world, admitted());
+        if (first_writes_.is_due(*partition)) co_await prepare_logs();
         const auto rules =
             rules_for(partition->config(), services_.world.wall(), context_.api_version);
         SEALANE_CO_TRY(
@@ -265,7 +261,7 @@ class ProduceCall {
     std::vector<Waiting> waiting_;
     std::set<BrokerId> leaders_;  // of partitions that are led elsewhere
     bool failed_ = false;
-    bool prepared_ = false;  // the logs that had not been written to
+    FirstWrites first_writes_;
 };
 
 }  // namespace

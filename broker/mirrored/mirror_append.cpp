@@ -180,11 +180,25 @@ struct Appended {
     Response::Partition answer;
 };
 
+Task<void> prepare_mirrored_logs(
+    MirrorServices& mirror, const Request& request, FirstWrites& first_writes
+) {
+    const auto written = [&mirror](const Request::Topic& topic, const Request::Partition& asked) {
+        return asked.runs.empty() ? nullptr
+                                  : mirror.led(topic.name, asked.partition_index).value_or(nullptr);
+    };
+    return first_writes.prepare(
+        mirror.broker.world, request.topics, &Request::Topic::partitions, written
+    );
+}
+
 Task<Appended> append_partition(
     MirrorServices& mirror,
     const LinkState& link,
     std::string topic,
-    const Request::Partition& asked
+    const Request::Partition& asked,
+    const Request& request,
+    FirstWrites& first_writes
 ) {
     Appended result;
     result.answer.partition_index = asked.partition_index;
@@ -194,6 +208,8 @@ Task<Appended> append_partition(
         refuse(result.answer, done.error().code(), done.error().detail());
         co_return result;
     }
+    if (!asked.runs.empty() && first_writes.is_due(**led))
+        co_await prepare_mirrored_logs(mirror, request, first_writes);
     const Target target{mirror, link, *led, (*led)->reign()};
     // The partitions before this one took time: a promotion may have begun meanwhile.
     if (done = target.check(); !done) {
@@ -288,18 +304,6 @@ Task<Result<Response>> when_durable(std::shared_ptr<Pending> pending, Instant de
     co_return std::move(pending->response);
 }
 
-std::vector<PartitionPtr> first_written_by(MirrorServices& mirror, const Request& request) {
-    std::vector<PartitionPtr> partitions;
-    for (const Request::Topic& topic : request.topics) {
-        for (const Request::Partition& asked : topic.partitions) {
-            if (asked.runs.empty()) continue;
-            auto led = mirror.led(topic.name, asked.partition_index);
-            if (led && awaits_first_write(**led)) partitions.push_back(*std::move(led));
-        }
-    }
-    return partitions;
-}
-
 }  // namespace
 
 Task<Reply<Response>> mirror_append(MirrorServices& mirror, Request request) {
@@ -311,8 +315,7 @@ Task<Reply<Response>> mirror_append(MirrorServices& mirror, Request request) {
     if (found->epoch != request.link_epoch)
         co_return refused(&*found, ErrorCode::kFencedStateEpoch, "the link's epoch moved on");
     const LinkState& link = *found;
-    if (auto first = first_written_by(mirror, request); first.size() > 1)
-        co_await prepare_first_writes(mirror.broker.world, std::move(first));
+    FirstWrites first_writes;
     auto pending = std::make_shared<Pending>();
     pending->response.link_state = link.state;
     pending->response.link_epoch = link.epoch;
@@ -323,7 +326,9 @@ Task<Reply<Response>> mirror_append(MirrorServices& mirror, Request request) {
         auto& appended = pending->appended.emplace_back();
         appended.reserve(topic.partitions.size());
         for (const Request::Partition& partition : topic.partitions) {
-            Appended one = co_await append_partition(mirror, link, topic.name, partition);
+            Appended one = co_await append_partition(
+                mirror, link, topic.name, partition, request, first_writes
+            );
             appended.push_back(std::move(one));
         }
     }

@@ -14,7 +14,7 @@ Task<void> prepare_one(PartitionPtr partition) {
 
 }  // namespace
 
-Task<void> prepare_first_writes(runtime::World& world, std::vector<PartitionPtr> partitions) {
+Task<void> FirstWrites::prepare_all(runtime::World& world, std::vector<PartitionPtr> partitions) {
     return runtime::for_each_at_once<PartitionPtr>(world, std::move(partitions), prepare_one);
 }
 

@@ -1,6 +1,7 @@
 #pragma once
-// A log that has been idle since the start replaces a file before its first record. Whoever is
-// about to write to many logs, one after the other, has them do that side by side.
+// A log that has been idle since the start replaces a file before its first record. A request that
+// writes to many logs, one after the other, has them all do that side by side when it meets the
+// first such log. A request that meets none pays nothing.
 
 #include "broker/replication/partition_table.hpp"
 
@@ -12,9 +13,38 @@ namespace sealane::broker {
     return !partition.closed() && !partition.log().is_ready_for_writes();
 }
 
-// What fails here is tried again by the append, and reported there.
-[[nodiscard]] runtime::Task<void> prepare_first_writes(
-    runtime::World& world, std::vector<PartitionPtr> partitions
-);
+// One for each request.
+class FirstWrites {
+ public:
+    // Whether to call prepare() before writing to this partition.
+    [[nodiscard]] bool is_due(Partition& partition) const {
+        return !is_prepared_ && awaits_first_write(partition);
+    }
+
+    // `entries` names the member that lists a topic's partitions, and `written(topic, entry)`
+    // returns the partition that an entry writes to, or null. What fails here is tried again by the
+    // append, and reported there.
+    template <class Topic, class Entry, class Written>
+    [[nodiscard]] runtime::Task<void> prepare(
+        runtime::World& world,
+        const std::vector<Topic>& topics,
+        std::vector<Entry> Topic::* entries,
+        Written written
+    ) {
+        is_prepared_ = true;
+        std::vector<PartitionPtr> partitions;
+        for (const Topic& topic : topics)
+            for (const Entry& entry : topic.*entries)
+                if (PartitionPtr one = written(topic, entry)) partitions.push_back(std::move(one));
+        return prepare_all(world, std::move(partitions));
+    }
+
+ private:
+    static runtime::Task<void> prepare_all(
+        runtime::World& world, std::vector<PartitionPtr> partitions
+    );
+
+    bool is_prepared_ = false;
+};
 
 }  // namespace sealane::broker

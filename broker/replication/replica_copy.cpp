@@ -35,36 +35,36 @@ LeaderAnswer answer_of(const FetchResponse::PartitionData& data) {
 
 }  // namespace
 
-std::vector<PartitionPtr> ReplicaFetcher::first_written_by(const FetchResponse& response) {
-    std::vector<PartitionPtr> partitions;
-    for (const auto& topic : response.responses) {
-        for (const auto& data : topic.partitions) {
-            if (!data.records || data.records->empty()) continue;
-            const Followed* followed = find({topic.topic_id, data.partition_index});
-            if (followed != nullptr && awaits_first_write(*followed->partition))
-                partitions.push_back(followed->partition);
-        }
-    }
-    return partitions;
-}
-
 Task<void> ReplicaFetcher::take(FetchResponse response) {
     out_of_range_.clear();
-    if (auto first = first_written_by(response); first.size() > 1)
-        co_await prepare_first_writes(context_.world, std::move(first));
+    const auto writes = [](const PartitionData& data) {
+        return data.records && !data.records->empty();
+    };
+    using Topic = FetchResponse::FetchableTopicResponse;
+    const auto written = [this, writes](const Topic& topic, const PartitionData& data) {
+        const Followed* followed = find({topic.topic_id, data.partition_index});
+        return followed != nullptr && writes(data) ? followed->partition : nullptr;
+    };
+    FirstWrites first_writes;
     for (auto& topic : response.responses) {
         for (auto& data : topic.partitions) {
             if (tasks_.stopping()) co_return;
             const Key key{topic.topic_id, data.partition_index};
-            co_await take_one(key, std::move(data));
+            Followed* followed = find(key);
+            if (followed != nullptr && writes(data) && first_writes.is_due(*followed->partition)) {
+                co_await first_writes.prepare(
+                    context_.world, response.responses, &Topic::partitions, written
+                );
+                followed = find(key);
+            }
+            co_await take_one(key, followed, std::move(data));
         }
     }
     if (!out_of_range_.empty()) co_await ask_bounds(out_of_range_);
 }
 
 // Assignments may change at every await: entries are looked up again after each.
-Task<void> ReplicaFetcher::take_one(Key key, PartitionData data) {
-    Followed* followed = find(key);
+Task<void> ReplicaFetcher::take_one(Key key, Followed* followed, PartitionData data) {
     if (followed == nullptr || followed->partition->closed()) co_return;
     awake_.emplace(key, followed);
     const PartitionPtr partition = followed->partition;

@@ -128,9 +128,8 @@ class ReplicaFetcher {
         return context_.throttle.free_at(now, context_.config.throttle_bytes);
     }
     [[nodiscard]] Instant next_try(Instant now) const;
-    [[nodiscard]] std::vector<PartitionPtr> first_written_by(const kafka::FetchResponse& response);
     [[nodiscard]] runtime::Task<void> take(kafka::FetchResponse response);
-    [[nodiscard]] runtime::Task<void> take_one(Key key, PartitionData data);
+    [[nodiscard]] runtime::Task<void> take_one(Key key, Followed* followed, PartitionData data);
     [[nodiscard]] runtime::Task<Status> append(Followed& followed, PartitionData data);
     [[nodiscard]] runtime::Task<Status> step(PartitionPtr partition, FollowerStep step);
     [[nodiscard]] static bool needs_bounds(const Followed& followed);
