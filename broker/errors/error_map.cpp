@@ -140,6 +140,14 @@ ErrorCode verification_code(ErrorCode answer, ApiKey api, std::int16_t version) 
     }
 }
 
+ErrorCode commit_code(ErrorCode code, std::string_view client_id) {
+    if (code != kTransactionAbortable && code != kUnknownProducerId) return code;
+    // Streams appends both parts to the application's client.id.
+    const bool is_streams =
+        client_id.contains("-StreamThread-") && client_id.ends_with("-producer");
+    return is_streams ? kInvalidProducerEpoch : code;
+}
+
 std::optional<std::string> wire_message(const Error& error) {
     if (error.detail().empty()) return std::nullopt;
     return error.detail();

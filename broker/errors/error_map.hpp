@@ -8,6 +8,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace sealane::broker {
 
@@ -38,6 +39,10 @@ namespace sealane::broker {
 [[nodiscard]] constexpr bool adds_partitions(kafka::ApiKey api, std::int16_t version) {
     return version >= (api == kafka::ApiKey::kProduce ? 12 : 5);
 }
+
+// For the requests of a commit. A producer that comes from another cluster is told to abort, but
+// Kafka Streams stops on that. It restarts its tasks if its producer is fenced, so it is told that.
+[[nodiscard]] ErrorCode commit_code(ErrorCode code, std::string_view client_id);
 
 // The words for an error_message field; none when there are none.
 [[nodiscard]] std::optional<std::string> wire_message(const Error& error);

@@ -71,8 +71,9 @@ Task<ErrorCode> verify(
 }
 
 Task<Reply<TxnOffsetCommitResponse>> txn_offset_commit(
-    GroupServicesPtr services, std::int16_t version, TxnOffsetCommitRequest wire
+    GroupServicesPtr services, RequestContext context, TxnOffsetCommitRequest wire
 ) {
+    const std::int16_t version = context.api_version;
     ErrorCode all = ErrorCode::kNone;
     Result<groups::CommitReply> reply;
     if (wire.group_id.empty()) all = ErrorCode::kInvalidGroupId;
@@ -80,7 +81,8 @@ Task<Reply<TxnOffsetCommitResponse>> txn_offset_commit(
         const Status migrated = co_await migrate_group(services, wire.group_id);
         if (!migrated) all = wire_code(migrated.error());
     }
-    if (all == ErrorCode::kNone) all = co_await verify(services, version, wire);
+    if (all == ErrorCode::kNone)
+        all = commit_code(co_await verify(services, version, wire), context.client_id);
     if (all == ErrorCode::kNone) {
         groups::CommitRequest request;
         request.group_id = wire.group_id;
@@ -118,7 +120,7 @@ void add_txn_offset_commit(ApiRegistry& registry, GroupCoordinatorsPtr all) {
             const auto services = all->route(context, request.group_id);
             // A transaction of the cluster's own coordinator cannot include a pair's group.
             if (services != all->of_listener(context)) request.group_id.clear();
-            return txn_offset_commit(services, context.api_version, std::move(request));
+            return txn_offset_commit(services, std::move(context), std::move(request));
         }
     );
 }

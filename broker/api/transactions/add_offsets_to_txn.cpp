@@ -42,8 +42,11 @@ void add_offsets_to_txn(ApiRegistry& registry, TransactionCoordinatorsPtr all) {
         ) -> Task<Reply<AddOffsetsToTxnResponse>> {
             AddOffsetsToTxnResponse response;
             const ErrorCode error = co_await add(all->of_listener(context), std::move(request));
-            response.error_code =
-                wire_code(error, kafka::ApiKey::kAddOffsetsToTxn, context.api_version);
+            response.error_code = wire_code(
+                commit_code(error, context.client_id),
+                kafka::ApiKey::kAddOffsetsToTxn,
+                context.api_version
+            );
             co_return response;
         }
     );

@@ -30,8 +30,9 @@ Task<bool> may_commit(TransactionServicesPtr services, std::string id) {
 }
 
 Task<Reply<EndTxnResponse>> end_txn(
-    TransactionServicesPtr services, std::int16_t version, EndTxnRequest wire
+    TransactionServicesPtr services, RequestContext context, EndTxnRequest wire
 ) {
+    const std::int16_t version = context.api_version;
     transactions::EndRequest request;
     request.id = wire.transactional_id;
     request.producer = {wire.producer_id, wire.producer_epoch};
@@ -47,7 +48,8 @@ Task<Reply<EndTxnResponse>> end_txn(
     const auto reply = co_await services->coordinator.end(std::move(request));
     const ErrorCode error = reply ? reply->error : wire_code(reply.error());
     EndTxnResponse response;
-    response.error_code = wire_code(error, kafka::ApiKey::kEndTxn, version);
+    response.error_code =
+        wire_code(commit_code(error, context.client_id), kafka::ApiKey::kEndTxn, version);
     if (error == ErrorCode::kNone) {
         response.producer_id = reply->producer.id;
         response.producer_epoch = reply->producer.epoch;
@@ -61,7 +63,8 @@ void add_end_txn(ApiRegistry& registry, TransactionCoordinatorsPtr all) {
     registry.add_waiting<EndTxnRequest>(
         {0, 5},
         [all](RequestContext context, EndTxnRequest request) -> Task<Reply<EndTxnResponse>> {
-            return end_txn(all->of_listener(context), context.api_version, std::move(request));
+            auto services = all->of_listener(context);
+            return end_txn(std::move(services), std::move(context), std::move(request));
         }
     );
 }

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.streams.KafkaStreams;
@@ -38,11 +37,6 @@ public class SteadyStreams {
             if (before == KafkaStreams.State.RUNNING) System.out.println("streams error " + state);
         });
         streams.setUncaughtExceptionHandler(error -> {
-            // What the manual advises for a failover that may have lost records.
-            if (error.getCause() instanceof TransactionAbortableException) {
-                System.out.println("streams error " + error.getCause());
-                return StreamThreadExceptionResponse.REPLACE_THREAD;
-            }
             System.out.println("streams fatal " + error + ", caused by " + error.getCause());
             return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         });

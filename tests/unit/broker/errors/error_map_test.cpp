@@ -56,6 +56,16 @@ TEST(ErrorMap, WhatTheTransactionCoordinatorSaysIsToldInTheTermsOfTheAsker) {
     EXPECT_EQ(produce(ErrorCode::kNone, 12), ErrorCode::kNone);
 }
 
+TEST(ErrorMap, OnlyKafkaStreamsIsFencedWhereOthersAbort) {
+    const std::string streams = "billing-4f1c-StreamThread-2-producer";
+    for (const ErrorCode code : {ErrorCode::kTransactionAbortable, ErrorCode::kUnknownProducerId}) {
+        EXPECT_EQ(commit_code(code, streams), ErrorCode::kInvalidProducerEpoch);
+        EXPECT_EQ(commit_code(code, "billing-producer"), code);
+    }
+    for (const ErrorCode code : {ErrorCode::kNone, ErrorCode::kConcurrentTransactions})
+        EXPECT_EQ(commit_code(code, streams), code);
+}
+
 TEST(ErrorMap, ClientsOfCoordinatorsAskAgainOrElsewhere) {
     EXPECT_EQ(coordinator_code(ErrorCode::kNoSpace), ErrorCode::kCoordinatorNotAvailable);
     EXPECT_EQ(coordinator_code(ErrorCode::kFencedLeaderEpoch), ErrorCode::kNotCoordinator);
