@@ -84,7 +84,9 @@ std::string pair_client_config(const Topology& topology, const Pair& pair, Clien
     if (pair.sasl) out += client_login_lines(pair, library);
     out += "# A client leaves a site whose packets vanish only when these timeouts have passed.\n";
     if (library == ClientLibrary::kLibrdkafka)
-        return out + "socket.timeout.ms=5000\nsocket.connection.setup.timeout.ms=2000\n";
+        return out +
+               "socket.timeout.ms=5000\nsocket.connection.setup.timeout.ms=2000\n"
+               "reconnect.backoff.max.ms=1000\n";
     return out +
            "request.timeout.ms=5000\nsocket.connection.setup.timeout.ms=1000\n"
            "socket.connection.setup.timeout.max.ms=2000\n";

@@ -76,6 +76,7 @@ class Application:
         self.label = name if role in name else f"{name} {role}"
         self.progress = []  # when a record was acknowledged, or read for the first time
         self.acknowledged, self.failed, self.read = set(), set(), set()
+        self.last_read = {}  # partition -> when
         self.reread = 0
         self.errors = []
         self.fatal = None
@@ -89,6 +90,7 @@ class Application:
                 self.reread += 1
                 return
             self.read.add(place)
+            self.last_read[place[0]] = time.monotonic()
         elif event == "fatal":
             self.fatal = details
         else:
@@ -99,9 +101,11 @@ class Application:
             self.progress.append(time.monotonic())
 
     def works_since(self, moment):
-        """Returns whether it has made progress for a second, which is longer than it could on buffered records."""
+        """Returns whether it has made progress for a second, which is longer than it could on buffered records.
+
+        A consumer must have read from each of its partitions."""
         later = self.progress_after(moment)
-        return len(later) >= 10 and later[-1] - later[0] >= 1
+        return len(later) >= 10 and later[-1] - later[0] >= 1 and all(at > moment for at in self.last_read.copy().values())
 
     def progress_after(self, moment):
         return self.progress[bisect.bisect(self.progress, moment):]
