@@ -38,7 +38,8 @@ MutableByteView FrameReader::space() {
     const std::size_t room = capacity_ - end_;
     if (!fits && whole > shared_size_) {
         if (room == 0 || pending() < kLengthBytes * 2) {
-            relocate(std::min(whole, std::max(shared_size_, pending() * kGrowth)));
+            relocate(std::min(whole, std::max({shared_size_, pending() * kGrowth, last_frame_ * 2}))
+            );
         }
     } else if (!fits && room < kMinRoom) {
         relocate(std::max(shared_size_, pending() + kMinRoom));
@@ -72,13 +73,14 @@ Result<std::optional<BufferSlice>> FrameReader::next() {
     if (pending() < kLengthBytes + size) return std::nullopt;
     BufferSlice frame(block_, ByteView(block_.get() + begin_ + kLengthBytes, size));
     begin_ += kLengthBytes + size;
+    last_frame_ = size;
     return frame;
 }
 
 void FrameReader::release_if_empty() {
     if (!holds_unused_block()) return;
     block_.reset();
-    capacity_ = begin_ = end_ = 0;
+    capacity_ = begin_ = end_ = last_frame_ = 0;
     shared_size_ = kMinBlock;
 }
 

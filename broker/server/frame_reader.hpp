@@ -2,7 +2,7 @@
 // FrameReader: bytes in, whole Kafka frames out (int32 length, content). A decider: the
 // connection reads from its stream into space(). Memory is taken in proportion to what has really
 // arrived, never by the announced length; a frame that lies whole in the block is cut from it
-// without a copy, and a growing one is copied at most a third of its size in all.
+// without a copy. A frame grows in steps, unless the one before it was at least half as large.
 
 #include "broker/config/limits.hpp"
 #include "common/base/buffer.hpp"
@@ -57,6 +57,7 @@ class FrameReader {
     std::size_t end_ = 0;
     std::size_t shared_size_ = kMinBlock;  // grows when reads fill the block
     std::size_t offered_ = 0;
+    std::size_t last_frame_ = 0;  // its size; 0 once the connection has fallen idle
 };
 
 // How long a frame may take of which `arrived` bytes are there, from its first byte on. Who drips

@@ -77,6 +77,18 @@ TEST(FrameReader, TakesMemoryForWhatArrivedNotForWhatIsAnnounced) {
     EXPECT_EQ(arrived, wire.size());
 }
 
+TEST(FrameReader, ABlockGrowsAtOnceToTwiceTheFrameBefore) {
+    FrameReader reader(kMax);
+    const auto feed_all = [&reader](std::string_view bytes) {
+        while (!bytes.empty()) bytes.remove_prefix(feed(reader, bytes, bytes.size()));
+    };
+    feed_all(frame_of(std::string(4 << 20, 'x')));
+    const auto in_use = reader.next();
+    ASSERT_TRUE(in_use && *in_use);
+    feed_all(frame_of(std::string(20 << 20, 'x')).substr(0, 300'000));
+    EXPECT_EQ(reader.block_size(), 8U << 20U);
+}
+
 TEST(FrameReader, CutFramesStayWhenTheReaderGoesOn) {
     FrameReader reader(kMax);
     Rng rng(3);
