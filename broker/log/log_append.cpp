@@ -13,16 +13,18 @@ using runtime::Task;
 
 namespace {
 
-// All batches of `bytes` into `into`; kCorruptMessage unless they fill it exactly.
-Status split(const BufferSlice& bytes, std::vector<kafka::RecordBatchView>& into) {
+// All batches of `slices` into `into`; kCorruptMessage unless they fill each slice exactly.
+Status split(std::span<const BufferSlice> slices, std::vector<kafka::RecordBatchView>& into) {
     into.clear();
-    for (std::size_t at = 0; at < bytes.size();) {
-        const auto batch = kafka::RecordBatchView::parse(bytes.view().subspan(at));
-        if (!batch) {
-            return fail(ErrorCode::kCorruptMessage, batch.error().detail());
+    for (const BufferSlice& bytes : slices) {
+        for (std::size_t at = 0; at < bytes.size();) {
+            const auto batch = kafka::RecordBatchView::parse(bytes.view().subspan(at));
+            if (!batch) {
+                return fail(ErrorCode::kCorruptMessage, batch.error().detail());
+            }
+            into.push_back(*batch);
+            at += batch->size();
         }
-        into.push_back(*batch);
-        at += batch->size();
     }
     if (into.empty()) return fail(ErrorCode::kCorruptMessage, "no batch to append");
     return {};
@@ -70,11 +72,11 @@ Result<std::optional<DuplicateAppend>> PartitionLog::Inner::admit(AppendOrigin o
 }
 
 Task<Result<AppendOutcome>> PartitionLog::Inner::append(
-    BufferSlice bytes, LeaderEpoch epoch, AppendOrigin origin
+    BufferChain bytes, LeaderEpoch epoch, AppendOrigin origin
 ) {
     const auto turn = co_await turns.take();
     SEALANE_CO_CHECK(check_usable());
-    SEALANE_CO_CHECK(split(bytes, batches));
+    SEALANE_CO_CHECK(split(bytes.slices(), batches));
     SEALANE_CO_TRY(const auto duplicate, admit(origin));
     AppendOutcome outcome;
     outcome.log_start_offset = log_start;
@@ -107,7 +109,7 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append(
     outcome.last_offset = next - 1;
     outcome.append_time = now;
     SEALANE_CO_CHECK(co_await write(bytes));
-    note_appended(bytes, origin);
+    note_appended(bytes.slices(), origin);
     outcome.expected = end;
     co_return outcome;
 }
@@ -117,7 +119,7 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append_as_is(
 ) {
     const auto turn = co_await turns.take();
     SEALANE_CO_CHECK(check_usable());
-    SEALANE_CO_CHECK(split(bytes, batches));
+    SEALANE_CO_CHECK(split(std::span(&bytes, 1), batches));
     Offset next = end;
     for (const auto& batch : batches) {
         SEALANE_CO_CHECK(batch.check_crc());
@@ -144,7 +146,7 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append_as_is(
     outcome.last_offset = next - 1;
     outcome.log_start_offset = log_start;
     SEALANE_CO_CHECK(co_await write(bytes));
-    note_appended(bytes, AppendOrigin::kAsIs);
+    note_appended(std::span(&bytes, 1), AppendOrigin::kAsIs);
     outcome.expected = end;
     co_return outcome;
 }
@@ -205,7 +207,7 @@ Task<Status> PartitionLog::Inner::roll_now(OldIndexes indexes) {
     co_return Status{};
 }
 
-Task<Status> PartitionLog::Inner::write(BufferSlice bytes) {
+Task<Status> PartitionLog::Inner::write(BufferChain bytes) {
     if (epochs_deferred) {
         if (const Status saved = co_await save_deferred_epochs(); !saved)
             co_return refuse_write(saved.error(), true);
@@ -218,7 +220,7 @@ Task<Status> PartitionLog::Inner::write(BufferSlice bytes) {
     SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
     const bool notes = segment->log_file.verified().is_worth_noting(bytes.size());
     if (notes) segment->log_file.verified().look(file->stamp());
-    const auto written = co_await file->write_at(segment->size, bytes);
+    const auto written = co_await file->write_at(segment->size, std::move(bytes));
     if (written) {
         if (notes) note_written(*segment, file->stamp());
         co_return Status{};
@@ -251,9 +253,8 @@ void PartitionLog::Inner::note_written(Segment& segment, const runtime::FileStam
     segment.log_file.verified().add(std::move(run));
 }
 
-void PartitionLog::Inner::note_appended(const BufferSlice& bytes, AppendOrigin origin) {
+void PartitionLog::Inner::note_appended(std::span<const BufferSlice> slices, AppendOrigin origin) {
     Segment& segment = active();
-    const Offset base = batches.front().base_offset();
     for (const auto& batch : batches) {
         if (batch.leader_epoch() > epochs.latest()) {
             epochs_dirty |= epochs.assign(batch.leader_epoch(), batch.base_offset());
@@ -263,12 +264,17 @@ void PartitionLog::Inner::note_appended(const BufferSlice& bytes, AppendOrigin o
         for (LogState* state : opening.states) state->apply(batch, origin);
         end = batch.next_offset();
     }
-    tail.add(base, end, bytes);
+    auto next = batches.begin();
+    for (const BufferSlice& bytes : slices) {
+        const Offset base = next->base_offset();
+        for (std::size_t at = 0; at < bytes.size(); ++next) at += next->size();
+        tail.add(base, std::prev(next)->next_offset(), bytes);
+        figures.appended_bytes += bytes.size();
+        last_snapshot.bytes_above += bytes.size();
+    }
     ++figures.appends;
     figures.appended_batches += batches.size();
-    figures.appended_bytes += bytes.size();
     batches.clear();
-    last_snapshot.bytes_above += bytes.size();
     if (snapshot_need(opening.limits, snapshot_facts()) == SnapshotNeed::kNow) snapshot_end();
     kick_sync();
 }

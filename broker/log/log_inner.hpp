@@ -97,7 +97,7 @@ struct PartitionLog::Inner {
 
     // log_append.cpp
     runtime::Task<Result<AppendOutcome>> append(
-        BufferSlice batches, LeaderEpoch epoch, AppendOrigin origin
+        BufferChain batches, LeaderEpoch epoch, AppendOrigin origin
     );
     runtime::Task<Result<AppendOutcome>> append_as_is(
         BufferSlice batches, OffsetGaps gaps, ReserveAccess access
@@ -112,10 +112,10 @@ struct PartitionLog::Inner {
     );
     enum class OldIndexes : std::uint8_t { kFinish, kAbandon };
     runtime::Task<Status> roll_now(OldIndexes indexes = OldIndexes::kFinish);
-    runtime::Task<Status> write(BufferSlice batches);
+    runtime::Task<Status> write(BufferChain batches);
     Status refuse_write(const Error& cause, bool is_undone);
     void note_written(Segment& segment, const runtime::FileStamp& after);
-    void note_appended(const BufferSlice& batches, AppendOrigin origin);
+    void note_appended(std::span<const BufferSlice> slices, AppendOrigin origin);
     Status check_usable() const;
     AppendOutcome refused_position() const;
 

@@ -22,7 +22,7 @@ Task<Result<std::unique_ptr<PartitionLog>>> PartitionLog::open(
 }
 
 Task<Result<AppendOutcome>> PartitionLog::append(
-    BufferSlice batches, LeaderEpoch epoch, AppendOrigin origin
+    BufferChain batches, LeaderEpoch epoch, AppendOrigin origin
 ) {
     const Inner::Use use(*inner_);
     co_return co_await inner_->append(std::move(batches), epoch, origin);

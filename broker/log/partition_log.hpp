@@ -154,12 +154,13 @@ class PartitionLog {
     PartitionLog(const PartitionLog&) = delete;
     PartitionLog& operator=(const PartitionLog&) = delete;
 
-    // Appends one or more validated batches; all or none. The caller gives the bytes away: base
-    // offset, leader epoch and, with LogAppendTime, the timestamps are written into them.
-    // Errors: kRecordListTooLarge (a batch of more than segment.bytes), kNoSpace,
-    // kKafkaStorageError (offline), kStopped, and what LogState::admit refuses with.
+    // Appends one or more validated batches; all or none. Each slice holds whole batches. The
+    // caller gives the bytes away: base offset, leader epoch and, with LogAppendTime, the
+    // timestamps are written into them. Errors: kRecordListTooLarge (a batch of more than
+    // segment.bytes), kNoSpace, kKafkaStorageError (offline), kStopped, and what LogState::admit
+    // refuses with.
     [[nodiscard]] runtime::Task<Result<AppendOutcome>> append(
-        BufferSlice batches, LeaderEpoch epoch, AppendOrigin origin
+        BufferChain batches, LeaderEpoch epoch, AppendOrigin origin
     );
     // Appends batches that have their offsets and leader epochs. The first must start at the log
     // end (later with kAllowed), else the outcome is kUnexpectedPosition. Checks length, magic, CRC

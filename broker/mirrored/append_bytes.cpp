@@ -10,6 +10,9 @@ namespace {
 
 using Run = kafka::MirrorAppendRequest::Run;
 
+// Smaller pieces cost the log more one by one than it costs to copy them together.
+constexpr std::size_t kWorthASlice = 16U << 10U;
+
 Status check_batch(const kafka::RecordBatchView& batch, std::size_t max_batch_bytes) {
     if (batch.size() > max_batch_bytes)
         return fail(
@@ -58,7 +61,7 @@ Status append_run(
     const AggregateAppend& append,
     const Run& run,
     kafka::MirrorRunRecord& announced,
-    ByteWriter& all
+    BufferChain& all
 ) {
     const bool moves = run.expected_source_offset != run.source_base_offset;
     if (run.records.empty() && (moves || run.hole_reason == kafka::kRestated)) {
@@ -68,19 +71,15 @@ Status append_run(
         SEALANE_CHECK(prepare_run(append, run, announced));
     }
     SEALANE_TRY(const auto control, kafka::build_run_batch(announced, append.now));
-    all.append(control.bytes().view());
-    all.append(run.records.view());
+    all.append(control.bytes());
+    all.append(run.records);
     return {};
 }
 
 }  // namespace
 
-Result<BufferSlice> aggregate_bytes(const AggregateAppend& append) {
-    std::size_t expected_size = 0;
-    // With room for the announcements, so that the bytes are not moved again.
-    for (const Run& run : append.partition.runs)
-        expected_size += run.records.size() + run.records.size() / 16 + 512;
-    ByteWriter all(expected_size);
+Result<BufferChain> aggregate_bytes(const AggregateAppend& append) {
+    BufferChain all;
     std::optional<Offset> next;
     for (const Run& run : append.partition.runs) {
         const bool first = run.expected_source_offset == kNoOffset && !next;
@@ -106,8 +105,9 @@ Result<BufferSlice> aggregate_bytes(const AggregateAppend& append) {
         SEALANE_CHECK(append_run(append, run, announced, all));
         next = announced.source_last_offset + 1;
     }
-    if (all.size() == 0) return fail(ErrorCode::kInvalidRequest, "no runs");
-    return std::move(all).freeze();
+    if (all.empty()) return fail(ErrorCode::kInvalidRequest, "no runs");
+    if (all.size() < all.slices().size() * kWorthASlice) return all.joined();
+    return all;
 }
 
 Result<Offset> check_replica_run(const Run& run, std::size_t max_batch_bytes) {

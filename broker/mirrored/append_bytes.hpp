@@ -18,7 +18,7 @@ struct AggregateAppend {
 // kMessageTooLarge, kCorruptMessage (also: a checksum does not match), kInvalidRequest (runs or
 // batches that do not follow one another, control or transactional batches). The producer fields
 // are cleared in the request's own bytes.
-[[nodiscard]] Result<BufferSlice> aggregate_bytes(const AggregateAppend& append);
+[[nodiscard]] Result<BufferChain> aggregate_bytes(const AggregateAppend& append);
 
 // Checks the batches of one replica run without changing them: sizes, checksums, and that they go
 // on from `source_base_offset` without overlap. Returns one past the last offset.

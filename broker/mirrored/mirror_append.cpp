@@ -91,7 +91,7 @@ Task<Status> append_aggregate(const Target& target, const Request::Partition& as
     AggregateAppend append{
         target.link.name, asked, target.mirror.broker.world.wall(), target.max_batch()
     };
-    SEALANE_CO_TRY(BufferSlice bytes, aggregate_bytes(append));
+    SEALANE_CO_TRY(BufferChain bytes, aggregate_bytes(append));
     SEALANE_CO_CHECK(target.check());
     SEALANE_CO_CHECK(check_primary(target));
     auto outcome = co_await target.partition->append(std::move(bytes), AppendOrigin::kCoordinator);

@@ -185,7 +185,7 @@ Error Partition::refusal(Error cause) {
     return not_leader(id_).error();
 }
 
-Task<Result<AppendOutcome>> Partition::append(BufferSlice batches, AppendOrigin origin) {
+Task<Result<AppendOutcome>> Partition::append(BufferChain batches, AppendOrigin origin) {
     SEALANE_CO_CHECK(check_appends());
     const std::size_t bytes = batches.size();
     auto outcome = co_await log_->append(std::move(batches), leader_epoch_, origin);

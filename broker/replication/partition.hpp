@@ -178,7 +178,7 @@ class Partition final : public LogListener {
     // are given away. Errors as PartitionLog::append; kNotLeaderOrFollower, also when the disk does
     // not take it and another member of the in-sync set can.
     [[nodiscard]] runtime::Task<Result<AppendOutcome>> append(
-        BufferSlice batches, AppendOrigin origin
+        BufferChain batches, AppendOrigin origin
     );
     // Appends batches that have their offsets and epochs (replica links), as the leader.
     [[nodiscard]] runtime::Task<Result<AppendOutcome>> append_as_is(

@@ -35,6 +35,30 @@ TEST(PartitionLog, AssignsOffsetsAndEpochAndServesWhatWasAppended) {
     EXPECT_EQ(*records, expected);
 }
 
+TEST(PartitionLog, AnAppendOfSeveralSlicesIsReadFromEveryOffset) {
+    LogBench bench;
+    ASSERT_TRUE(bench.open());
+    BufferChain two(make_batch("b", 1));
+    two.append(make_batch("c", 1));
+    BufferChain slices(make_batch("a", 2));
+    slices.append(two.joined());
+    slices.append(make_batch("d", 1));
+    const auto appended =
+        bench.world.run(bench.log->append(slices, LeaderEpoch(1), AppendOrigin::kClient));
+    ASSERT_TRUE(appended) << appended.error().to_string();
+    EXPECT_EQ(appended->last_offset, Offset(4));
+    EXPECT_EQ(bench.log->figures().appended_bytes, slices.size());
+    const std::vector<StoredRecord> expected{
+        {Offset(0), "a#0"},
+        {Offset(1), "a#1"},
+        {Offset(2), "b#0"},
+        {Offset(3), "c#0"},
+        {Offset(4), "d#0"}
+    };
+    EXPECT_EQ(bench.all().value(), expected);
+    EXPECT_EQ(bench.all(1).value(), expected);
+}
+
 TEST(PartitionLog, AppendsThatOverlapKeepTheirOrder) {
     LogBench bench;
     ASSERT_TRUE(bench.open());

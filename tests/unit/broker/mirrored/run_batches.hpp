@@ -67,7 +67,7 @@ inline BufferSlice append_bytes_of(
     partition.runs = std::move(runs);
     const auto bytes = aggregate_bytes({"seoul->korea", partition, WallTime{5}, 1U << 20U});
     EXPECT_TRUE(bytes.has_value()) << bytes.error().to_string();
-    return *bytes;
+    return bytes->joined();
 }
 
 // `bytes` with offsets from `base` on, batch by batch: what the log makes of an append.
