@@ -179,7 +179,7 @@ class Application {
             context_,
             planned_.topology.reach,
             one.process.host,
-            change_script(one.process.unit, one.there, one.changed(), one.action()),
+            change_script(one.process.unit, one.data_dir, one.there, one.changed(), one.action()),
             limit()
         );
         if (!done) co_return fail(done.error().in(one.name + " on " + one.process.host));

@@ -185,6 +185,7 @@ Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
         if (folder.in_pod) continue;
         PlannedProcess& one = all.emplace_back();
         one.name = folder.name;
+        one.data_dir = folder.data_dir;
         one.process = processes[i];
         one.wanted.push_back({folder.configuration.name, folder.configuration.content});
         for (const CopiedFile& key : folder.keys) {

@@ -19,6 +19,7 @@ struct PlannedProcess {
     std::string name;  // "korea-1", "mirror-korea"
     HostProcess process;
     std::vector<WantedFile> wanted;
+    std::string data_dir;
     ServiceState there;
     std::optional<Error> trouble;  // the host did not say how it stands
     // A mirror of the file that no link needs. `wanted` only names its configuration.

@@ -180,6 +180,7 @@ Result<std::vector<HostFolder>> host_folders(
             folder.configuration = {"broker.yaml", std::move(text)};
             folder.domain = cluster.domain.value;
             folder.in_pod = kubernetes_of(topology, cluster) != nullptr;
+            folder.data_dir = hosts.data_dir_of(cluster, broker);
             folder.keys = broker_keys(topology, hosts, cluster, broker);
         }
     }
@@ -192,7 +193,8 @@ Result<std::vector<HostFolder>> host_folders(
                  {"mirror/" + domain + ".yaml", std::move(text)},
                  mirror_keys(topology, hosts, domain, options),
                  domain,
-                 i < described.size() && kubernetes_of_mirror(topology, *described[i]) != nullptr}
+                 i < described.size() && kubernetes_of_mirror(topology, *described[i]) != nullptr,
+                 mirror_data_dir(hosts, domain, i)}
             );
         }
     }

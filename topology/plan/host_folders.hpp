@@ -23,6 +23,7 @@ struct HostFolder {
     std::vector<CopiedFile> keys;
     std::string domain;   // whose keys they are
     bool in_pod = false;  // Helm installs it (chart_values.hpp), and no host has it
+    std::string data_dir;
 };
 
 // Brokers of Sealane clusters, then mirrors. Addresses must be known (kBadConfig otherwise).

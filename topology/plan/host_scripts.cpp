@@ -52,6 +52,11 @@ put() {
     mv -f "$d/$1.new" "$d/$1"
     sync "$(dirname "$d/$1")"
 }
+folder() {
+    [ ! -e "$1" ] && [ ! -L "$1" ] && [ -d "$(dirname "$1")" ] || return 0
+    mkdir -m 0750 "$1"
+    chown sealane: "$1"
+}
 )sh";
 
 // The next line, without its end.
@@ -123,6 +128,7 @@ Result<ServiceState> parse_look(std::string_view answer) {
 
 std::string change_script(
     std::string_view unit,
+    std::string_view data_dir,
     const ServiceState& seen,
     const std::vector<const WantedFile*>& changed,
     ServiceAction action
@@ -160,6 +166,7 @@ std::string change_script(
                 script += "rm -f \"$d\"/" + shell_word(path) + "\n";
             return whole(script);
     }
+    if (data_dir.starts_with('/')) script += "folder " + shell_word(data_dir) + "\n";
     const std::string service = shell_word(unit) + "\n";
     return whole(script + "systemctl enable --quiet " + service + "systemctl " + command + service);
 }

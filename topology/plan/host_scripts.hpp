@@ -42,9 +42,10 @@ enum class ServiceAction : std::uint8_t { kNone, kStart, kReload, kRestart, kRem
 
 // Writes `changed`, then does `action`. Ends without a change when a file is not as `seen` any
 // more: somebody else is at it. A broker that starts is not waited for, because a cluster needs
-// several.
+// several. A missing `data_dir` is created for the service's user, who may not write to its parent.
 [[nodiscard]] std::string change_script(
     std::string_view unit,
+    std::string_view data_dir,
     const ServiceState& seen,
     const std::vector<const WantedFile*>& changed,
     ServiceAction action

@@ -601,9 +601,7 @@ Result<std::string> render_mirror(
     const auto processes = topology.mirrors_of(domain);
     const bool described = index < processes.size();
     const MirrorProcess* const process = described ? processes[index] : nullptr;
-    const std::string data = described && process->data_dir
-                                 ? process->data_dir->value
-                                 : topology.paths.data + "/" + mirror_name(domain, index);
+    const std::string data = mirror_data_dir(topology, domain, index);
     const HostPort admin =
         described ? process->admin.value_or(HostPort{"127.0.0.1", 0}) : HostPort{"127.0.0.1", 0};
     std::string out = "# Mirror of domain " + owner->name.value + ". Rendered from topology " +
@@ -632,6 +630,13 @@ Result<std::string> render_mirror(
 // '+' is no letter of names, so the second mirror's name is no other domain's.
 std::string mirror_name(std::string_view domain, std::size_t index) {
     return "mirror-" + std::string(domain) + (index == 0 ? "" : "+" + std::to_string(index + 1));
+}
+
+std::string mirror_data_dir(const Topology& topology, std::string_view domain, std::size_t index) {
+    const auto processes = topology.mirrors_of(domain);
+    if (index < processes.size() && processes[index]->data_dir)
+        return processes[index]->data_dir->value;
+    return topology.paths.data + "/" + mirror_name(domain, index);
 }
 
 std::size_t mirror_count(const Topology& topology, std::string_view domain) {

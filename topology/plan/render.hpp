@@ -52,6 +52,9 @@ struct RenderedFile {
 );
 // "mirror-korea", and "mirror-korea+2" for the second one.
 [[nodiscard]] std::string mirror_name(std::string_view domain, std::size_t index);
+[[nodiscard]] std::string mirror_data_dir(
+    const Topology& topology, std::string_view domain, std::size_t index
+);
 // How many mirror processes the domain runs if it needs any.
 [[nodiscard]] std::size_t mirror_count(const Topology& topology, std::string_view domain);
 // With whose mirrors on other hosts that of `domain` has links.
