@@ -1,6 +1,7 @@
 // What leaders serve, on a pair listener. Outside the primary every partition has
-// NOT_LEADER_OR_FOLLOWER, without a leader hint: a standby's leader epochs can be above the
-// primary's, and a client that has seen one ignores the primary's metadata from then on.
+// NOT_LEADER_OR_FOLLOWER, and never a hint of this cluster's own leaders: a standby's leader epochs
+// can be above the primary's, and a client that has seen one ignores the primary's metadata from
+// then on.
 
 #include "broker/pair/pair_apis.hpp"
 #include "common/kafka/messages/fetch.hpp"
@@ -15,6 +16,7 @@ namespace {
 using runtime::Task;
 
 constexpr ErrorCode kLedElsewhere = ErrorCode::kNotLeaderOrFollower;
+constexpr std::int16_t kProduceHintsSince = 10;  // KIP-951
 
 kafka::ProduceResponse produce_elsewhere(const kafka::ProduceRequest& request) {
     kafka::ProduceResponse response;
@@ -30,6 +32,33 @@ kafka::ProduceResponse produce_elsewhere(const kafka::ProduceRequest& request) {
         }
     }
     return response;
+}
+
+void hint_at_leaders(const kafka::PairView& primary, kafka::ProduceResponse& response) {
+    for (auto& topic : response.responses) {
+        const auto* known = topic.topic_id.is_zero() ? topic_in(primary, topic.name)
+                                                     : topic_in(primary, topic.topic_id);
+        if (known == nullptr) continue;
+        for (auto& partition : topic.partition_responses) {
+            const auto index = static_cast<std::size_t>(partition.index.value);
+            if (index >= known->partitions.size() || known->partitions[index].leader == kNoBroker)
+                continue;
+            partition.current_leader.leader_id = known->partitions[index].leader;
+            partition.current_leader.leader_epoch = known->partitions[index].leader_epoch;
+        }
+    }
+    for (const auto& one : primary.brokers)
+        response.node_endpoints.push_back({one.node_id, one.host, one.port, one.rack});
+}
+
+// Waits out a switchover and names the primary's leaders. franz-go follows such a hint at once, but
+// asks for metadata only every 5 s.
+Task<Result<AnyMessage>> redirect_produce(
+    Pair& pair, Instant received, kafka::ProduceResponse response
+) {
+    if (co_await pair.await_route(received) == PairRoute::kRedirect)
+        hint_at_leaders(pair.other_view(), response);
+    co_return AnyMessage(std::move(response));
 }
 
 // Acknowledgements stay as they are: the ordinary handler has checked the fence for each.
@@ -53,7 +82,12 @@ Task<PairReply> pair_produce(
 ) {
     if (!pair.serves()) {
         if (request.acks == 0) return reply_now(pair.turn_away());
-        return reply_now(produce_elsewhere(request));
+        if (context.api_version < kProduceHintsSince) return reply_now(produce_elsewhere(request));
+        return reply_now(PairReply::later(
+            [&pair, received = context.received, refusal = produce_elsewhere(request)] {
+                return redirect_produce(pair, received, refusal);
+            }
+        ));
     }
     return amended(
         ordinary.decoded(std::move(context), std::move(request)),

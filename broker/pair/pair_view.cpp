@@ -94,8 +94,7 @@ ShownTopic show_requested(
         unknown.name = asked.name.value_or("");
         unknown.error_code = ErrorCode::kInvalidRequest;
     } else {
-        const auto topic = std::ranges::find(view.topics, asked.topic_id, &PairView::Topic::id);
-        if (topic != view.topics.end()) return show_topic(view, *topic);
+        if (const auto* topic = topic_in(view, asked.topic_id)) return show_topic(view, *topic);
         unknown.error_code = ErrorCode::kUnknownTopicId;
     }
     return unknown;
@@ -167,6 +166,11 @@ const PairView::Topic* topic_in(const PairView& view, std::string_view name) {
     const auto found =
         std::ranges::lower_bound(view.topics, name, std::less{}, &PairView::Topic::name);
     return found != view.topics.end() && found->name == name ? &*found : nullptr;
+}
+
+const PairView::Topic* topic_in(const PairView& view, const Uuid& id) {
+    const auto found = std::ranges::find(view.topics, id, &PairView::Topic::id);
+    return found == view.topics.end() ? nullptr : &*found;
 }
 
 const PairView::Broker* coordinator_in(

@@ -30,6 +30,7 @@ namespace sealane::broker {
 [[nodiscard]] const kafka::PairView::Topic* topic_in(
     const kafka::PairView& view, std::string_view name
 );
+[[nodiscard]] const kafka::PairView::Topic* topic_in(const kafka::PairView& view, const Uuid& id);
 // `coordinators` is one of the view's two lists.
 [[nodiscard]] const kafka::PairView::Broker* coordinator_in(
     const kafka::PairView& view, std::span<const BrokerId> coordinators, std::string_view key

@@ -303,7 +303,7 @@ TEST(PairListener, APrimaryWithoutItsLeaseTurnsClientsAway) {
     });
 }
 
-TEST(PairListener, TheStandbySendsRequestsElsewhereWithoutAHint) {
+TEST(PairListener, TheStandbySendsRequestsElsewhereAndHintsOnlyAtThePrimary) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
         const Uuid id = must(co_await pair.metadata("source")).topics.at(0).topic_id;
         kafka::FetchRequest fetch;
@@ -332,7 +332,10 @@ TEST(PairListener, TheStandbySendsRequestsElsewhereWithoutAHint) {
         const auto produced = must(co_await pair.ask("source", produce));
         const auto& refused = produced.responses.at(0).partition_responses.at(0);
         EXPECT_EQ(refused.error_code, ErrorCode::kNotLeaderOrFollower);
-        EXPECT_EQ(refused.current_leader.leader_epoch, kNoLeaderEpoch);
+        const auto leader = must(co_await pair.metadata("target")).topics.at(0).partitions.at(0);
+        EXPECT_EQ(refused.current_leader.leader_id, leader.leader_id);
+        EXPECT_EQ(refused.current_leader.leader_epoch, leader.leader_epoch);
+        EXPECT_EQ(produced.node_endpoints.at(0).node_id, leader.leader_id);
         kafka::HeartbeatRequest heartbeat;
         heartbeat.group_id = "billing";
         EXPECT_EQ(
