@@ -333,7 +333,7 @@ constexpr Mutant kMutants[] = {
      "a mistake that a backup invites",
      "a round does not ask the coordinators for commits in progress",
      "mirror/backup/source_survey.cpp: check_no_commit",
-     "mirror_backup_test --gtest_filter=ExactPoints.TearNoSlow*"},
+     "mirror_backup_test --gtest_filter=ExactPoints.TearNoCommitWhose*"},
     {"backup-ignores-markers",
      "a mistake that a backup invites",
      "a round is accepted although a commit marker lies between its high watermarks",

@@ -48,6 +48,12 @@ class LedgerApplication {
         must(co_await write("open"));
     }
 
+    Task<void> open_transaction(std::string value) {
+        must(co_await begin());
+        must(co_await write(std::move(value)));
+    }
+    Task<Status> commit() { return producer_.commit(b_.soon()); }
+
     std::map<std::string, WallTime> commit_sent;
     std::map<std::string, WallTime> acknowledged;
 
@@ -236,6 +242,49 @@ TEST(ExactPoints, TearNoSlowCommit) {
         LedgerApplications all;
         co_await run_ledger_applications(b, all, 2, 100ms, [&] { return b.sleep(30s); });
         co_await check_ledger_points(b, all, 50);
+    });
+}
+
+// The coordinator writes the marker of its own partition, and cannot reach the other two. No marker
+// then falls into a round, so only the coordinator knows of the commit. Its logs have one replica,
+// because its responses would otherwise wait for the unreachable brokers too.
+TEST(ExactPoints, TearNoCommitWhoseMarkersAreHeldUp) {
+    const std::array<std::string, 3> hosts{"target", "target-2", "target-3"};
+    BackupBench b(1, 3);
+    b.link().schedule.interval = 100ms;
+    b.configure_brokers([](const std::string&, broker::BrokerConfig& config) {
+        config.offsets_topic_replication_factor = 1;
+        config.transactions_topic_replication_factor = 1;
+    });
+    for (const std::string& host : hosts) {
+        b.broker(host).crash();
+        b.broker(host).start();
+    }
+    b.play([&]() -> Task<void> {
+        co_await b.sleep(20s);
+        co_await b.create(kLive, "log", kLedgerPartitions);
+        LedgerApplication application(b, "app");
+        co_await application.open_transaction("held");
+        co_await b.backed_up();
+        const auto partitions_with_it = [&b](std::string host, std::string topic) -> Task<int> {
+            int count = 0;
+            for (std::int32_t i = 0; i < kLedgerPartitions; ++i)
+                if (!(co_await b.records(host, {topic, PartitionId(i)})).empty()) ++count;
+            co_return count;
+        };
+        for (const std::string& from : hosts)
+            for (const std::string& to : hosts)
+                if (from != to) b.network().cut(from, to);
+        must(co_await application.commit());
+        co_await b.sleep(600ms);
+        EXPECT_EQ(co_await partitions_with_it(kLive, "log"), 1);
+        const WallTime during = b.world().wall();
+        b.network().heal_all();
+        const WallTime after = co_await b.backed_up();
+        must(co_await b.restore(kSpare, during, {{}, "during"}));
+        EXPECT_EQ(co_await partitions_with_it(kSpare, "during"), 0) << "a transaction is torn";
+        must(co_await b.restore(kSpare, after, {{}, "after"}));
+        EXPECT_EQ(co_await partitions_with_it(kSpare, "after"), kLedgerPartitions);
     });
 }
 
