@@ -181,6 +181,8 @@ runtime::Task<Result<HttpResponse>> http_get(
             const std::size_t used = parser.put(boost::asio::buffer(pending), error);
             pending.erase(0, used);
         } else if (read.error().code() == ErrorCode::kEndOfStream) {
+            // The parser asserts that it has seen bytes. A stopping server may close without any.
+            if (!parser.got_some()) co_return fail(read.error().in("no HTTP response"));
             parser.put_eof(error);
             if (!error && !parser.is_done()) error = http::error::partial_message;
         } else {

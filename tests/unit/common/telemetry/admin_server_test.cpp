@@ -239,6 +239,25 @@ TEST_F(AdminServerTest, FeedsUntilThereIsNothingMoreToTell) {
     ));
 }
 
+TEST_F(AdminServerTest, AClientReportsAServerThatClosesWithoutAResponse) {
+    start();
+    run([&]() -> Task<void> {
+        const runtime::Endpoint silent{"server", 1, ""};
+        const auto listener = co_await server_world_.network().listen(silent, std::nullopt);
+        runtime::TaskGroup serving(server_world_);
+        serving.spawn([&]() -> Task<void> {
+            const auto stream = co_await listener.value()->accept();
+            MutableBuffer block(4096);
+            EXPECT_TRUE(co_await stream.value()->read_some(block.view(), Instant::never()));
+            stream.value()->close();
+        });
+        const auto got =
+            co_await http_get(client_world_.network(), silent, "/", client_world_.now() + 10s);
+        EXPECT_TRUE(!got && got.error().code() == ErrorCode::kEndOfStream);
+        co_await serving.join();
+    });
+}
+
 TEST_F(AdminServerTest, SaysWhenItsAddressIsTaken) {
     start();
     AdminOptions same;
