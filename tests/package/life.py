@@ -50,7 +50,7 @@ def installs(machine, packages):
     expect_text(machine.run(f"systemctl show {UNIT} --property=StatusText"), "serving clients")
     for program in ("sealane version", "sealane-broker --version", "sealane-mirror --version"):
         machine.run(program)
-    expect_text(machine.run(f"stat -c '%U:%a' {DATA}/broker {DATA}/mirror"), "sealane:750\nsealane:750")
+    expect_text(machine.run(f"stat -c '%U:%a' {DATA}/broker {DATA}/mirror {DATA}/backups"), "sealane:750\nsealane:750\nsealane:750")
     expect_text(machine.run("exec 3<>/dev/tcp/127.0.0.1/9644; printf 'GET /readyz HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3"), "200")
 
 

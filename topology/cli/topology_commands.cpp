@@ -45,8 +45,8 @@ Task<ExitCode> validate(CommandContext context) {
         if (findings.empty()) {
             print(
                 topology->file + ": " + std::to_string(topology->clusters.size()) + " clusters, " +
-                std::to_string(topology->links.size()) + " links, no findings by " +
-                std::to_string(all_rules().size()) + " rules\n"
+                std::to_string(topology->links.size() + topology->backups.size()) +
+                " links, no findings by " + std::to_string(all_rules().size()) + " rules\n"
             );
         } else {
             print("more on a rule: sealane topology explain " + findings.front().rule + "\n");

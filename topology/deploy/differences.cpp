@@ -71,7 +71,9 @@ void find_strange_links(
         const boost::json::object* const one = value.if_object();
         if (one == nullptr || text_of(*one, "role") != "producer") continue;
         const std::string name = text_of(*one, "link");
-        if (topology.find_link(name) != nullptr) continue;
+        const auto is_it = [&name](const BackupLink& link) { return link.name.value == name; };
+        if (topology.find_link(name) != nullptr || std::ranges::any_of(topology.backups, is_it))
+            continue;
         found.push_back(
             {"the mirror of domain " + domain + " runs link " + name +
                  ", which is not in the topology file",

@@ -191,6 +191,14 @@ Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
         for (const CopiedFile& key : folder.keys) {
             auto content = read_copied(key);
             const bool is_issued = key.to.ends_with(".crt") || key.to.ends_with(".key");
+            if (!content &&
+                std::filesystem::path(key.to).filename().string().starts_with("store-") &&
+                key.to.ends_with(".key"))
+                return fail(
+                    ErrorCode::kNotFound,
+                    content.error().detail() + "; create a new store's key with: " +
+                        SuggestedCommand{"backup init", {"STORE"}}.text()
+                );
             if (!content && !is_issued) return fail(content.error().in(folder.name));
             if (!content) {
                 // A pair listener's keys are of the clients' domain, in pki/DOMAIN/ like all

@@ -152,7 +152,11 @@ void place_on_kubernetes(Topology& topology, config::Problems& problems) {
                    topology.domain_of(link.to.value) == domain.name.value;
         });
         const KubernetesPlace* place = place_of_domain(topology, domain.name.value);
-        if (has_links && place != nullptr) place_mirrors(topology, domain.name, *place, problems);
+        const bool backs_up = std::ranges::any_of(topology.backups, [&](const BackupLink& link) {
+            return topology.domain_of(link.from.value) == domain.name.value;
+        });
+        if ((has_links || backs_up) && place != nullptr)
+            place_mirrors(topology, domain.name, *place, problems);
     }
 }
 

@@ -86,6 +86,34 @@ TEST(BackupRender, BothMirrorsOfAPairWriteToTheirOwnPartOfTheStore) {
     );
 }
 
+TEST(BackupRender, AMirrorWithOnlyABackupLinkRunsOnKubernetesToo) {
+    const std::string head = R"(version: 1
+name: t
+domains: [{name: east}]
+datacenters: [{name: pods, kubernetes: {namespace: kafka}}]
+clusters: [{name: e, domain: east, datacenter: pods, brokers: [{id: 1}]}]
+links: [{kind: backup, from: e, to: vault, topics: ['*']}]
+)";
+    const Topology topology =
+        parse_topology(
+            head +
+                "stores: [{name: vault, url: 's3://b/e', credentials: s3.txt, key: vault.key}]\n",
+            "t.yaml"
+        )
+            .value();
+    const auto releases = chart_releases(topology, host_folders(topology).value());
+    const auto release = std::ranges::find(releases, "mirror-east", &ChartRelease::name);
+    ASSERT_TRUE(release != releases.end());
+    const std::vector<CopiedFile>& mounted = release->secrets.at(0).files;
+    for (const std::string file : {"vault.key", "s3.txt"})
+        EXPECT_EQ(std::ranges::count(mounted, std::vector{file}, &CopiedFile::from), 1) << file;
+    EXPECT_THAT(
+        findings_about_backups(parse_topology(head + "stores: [{name: vault}]\n", "t.yaml").value()
+        ),
+        testing::HasSubstr("its mirror runs in a pod")
+    );
+}
+
 TEST(BackupRender, APairIsBackedUpAsAWholeAndWithoutOtherTopics) {
     const auto wider = pair_with_backup("from: orders, topics: [orders.eu, 'logs*']");
     ASSERT_FALSE(wider);
