@@ -18,6 +18,7 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kObjectsAtOnce = 32;
+constexpr int kClosingAttempts = 100;
 
 // -1 if it is none.
 std::int64_t number_in_key(std::string_view digits) {
@@ -33,6 +34,14 @@ Task<void> for_each_index(
     std::vector<std::size_t> indexes(count);
     std::iota(indexes.begin(), indexes.end(), 0);
     return runtime::for_each_at_once(world, std::move(indexes), std::move(body), kObjectsAtOnce);
+}
+
+Status check_section_entry(const SectionEntry& entry) {
+    if (entry.position < 0 || entry.digest.empty() ||
+        entry.size < std::ssize(entry.digest.view()) || !entry.pack.starts_with("data/") ||
+        entry.pack.contains(".."))
+        return fail(ErrorCode::kCorrupt, "a manifest names the section " + section_place(entry));
+    return {};
 }
 
 Result<Section> open_section(
@@ -113,6 +122,7 @@ Task<Status> Archive::summarize(Generation& generation) {
         generation.began = WallTime{manifest->began_ms};
         generation.first_point = WallTime{manifest->first_point_ms};
         generation.last_point = WallTime{manifest->last_point_ms};
+        generation.is_closed = manifest->is_last;
         low = at + 1;
     }
     co_return Status{};
@@ -172,9 +182,7 @@ Task<Status> Archive::walk(const Generation& generation, std::int64_t first, Vis
 }
 
 Task<Result<Section>> Archive::read_version(const SectionEntry& entry, std::string version) {
-    if (entry.position < 0 || entry.size <= 0 || !entry.pack.starts_with("data/") ||
-        entry.pack.contains(".."))
-        co_return fail(ErrorCode::kCorrupt, "a manifest names the section " + section_place(entry));
+    SEALANE_CO_CHECK(check_section_entry(entry));
     const store::ByteRange range{
         static_cast<std::uint64_t>(entry.position), static_cast<std::uint64_t>(entry.size)
     };
@@ -206,6 +214,70 @@ Task<std::vector<Result<Section>>> Archive::read_sections(std::vector<SectionEnt
         sections[i] = co_await read_section(entries[i]);
     });
     co_return sections;
+}
+
+Task<Status> Archive::check_beginning(
+    std::int64_t generation, std::optional<SectionEntry> first_section
+) {
+    const std::string key = manifest_key(generation, 0);
+    if (const auto read = co_await store_->read({key}, store::ByteRange{0, 1}); !read) {
+        if (read.error().code() != ErrorCode::kNotFound) co_return fail(read.error());
+        SEALANE_CO_TRY(const auto versions, co_await store_->list(key));
+        if (std::ranges::all_of(versions, &store::StoredObject::is_delete_marker))
+            co_return fail(ErrorCode::kCorrupt, key + " is missing");
+    }
+    if (!first_section) co_return Status{};
+    const SectionEntry& entry = *first_section;
+    SEALANE_CO_CHECK(check_section_entry(entry));
+    const std::uint64_t end =
+        static_cast<std::uint64_t>(entry.position) + static_cast<std::uint64_t>(entry.size);
+    const store::ByteRange tail{end - entry.digest.size(), entry.digest.size()};
+    const auto digest = co_await store_->read({entry.pack}, tail);
+    // An older version may still be intact.
+    if (!digest || *digest != entry.digest) SEALANE_CO_CHECK(co_await read_section(entry));
+    co_return Status{};
+}
+
+Task<Result<std::string>> Archive::close_newest_generation() {
+    SEALANE_CO_TRY(const auto all, co_await generations());
+    if (all.empty()) co_return fail(ErrorCode::kResourceNotFound, "the store holds no backup");
+    const Generation& newest = all.back();
+    // With a wrong key, the closing manifest would be unreadable for the mirror.
+    if (newest.problem && newest.problem->code() != ErrorCode::kCorrupt)
+        co_return fail(*newest.problem);
+    Manifest closing;
+    closing.source_cluster_id = newest.source_cluster_id;
+    closing.began_ms = newest.began.ms;
+    closing.first_point_ms = newest.first_point.ms;
+    closing.last_point_ms = newest.last_point.ms;
+    closing.is_last = true;
+    // The mirror may take the next number first. The manifest then follows the mirror's.
+    std::int64_t last = newest.last_manifest();
+    for (int attempt = 0; attempt < kClosingAttempts; ++attempt, ++last) {
+        const std::string last_key = manifest_key(newest.number, last);
+        const auto bytes = last == newest.last_manifest()
+                               ? co_await fetch_manifest(newest, last)
+                               : co_await store_->read({last_key}, std::nullopt);
+        if (!bytes) co_return fail(bytes.error());
+        closing.previous = envelope_digest(*bytes);
+        if (const auto before = open_manifest(*bytes, last_key)) {
+            if (before->is_last) co_return std::string();
+            closing.first_point_ms = before->first_point_ms;
+            closing.last_point_ms = before->last_point_ms;
+        }
+        const std::string key = manifest_key(newest.number, last + 1);
+        SEALANE_CO_TRY(const BufferSlice content, kafka::encode(closing, 0));
+        SEALANE_CO_TRY(
+            const BufferSlice envelope,
+            seal_envelope(content.view(), key, keys_, world_.random_uuid(), true)
+        );
+        const Status created = co_await store_->create(key, envelope);
+        if (created) co_return key;
+        if (created.error().code() != ErrorCode::kAlreadyExists) co_return fail(created.error());
+    }
+    co_return fail(
+        ErrorCode::kBusy, "the mirror wrote each next manifest first; rerun the command"
+    );
 }
 
 Task<Result<std::uint64_t>> Archive::remove(std::int64_t generation) {

@@ -24,6 +24,7 @@ struct Generation {
     WallTime first_point;
     WallTime last_point;
     std::optional<Error> problem;  // why its last manifest cannot be read
+    bool is_closed = false;        // the mirror must not continue it
 
     [[nodiscard]] std::int64_t last_manifest() const { return versions.rbegin()->first; }
     [[nodiscard]] bool has_points() const { return first_point.ms >= 0; }
@@ -72,6 +73,15 @@ class Archive {
     [[nodiscard]] runtime::Task<std::vector<Result<Section>>> read_sections(
         std::vector<SectionEntry> entries
     );
+    // Checks with two small reads that a generation still has its first manifest, and its first
+    // section if it has one. Deleting by age or wholesale takes those too. kCorrupt names the
+    // object.
+    [[nodiscard]] runtime::Task<Status> check_beginning(
+        std::int64_t generation, std::optional<SectionEntry> first_section
+    );
+    // Ends the newest generation with a manifest that fences its writer, which then begins a full
+    // copy. Returns the key of that manifest, or an empty one if the generation was closed already.
+    [[nodiscard]] runtime::Task<Result<std::string>> close_newest_generation();
     // Deletes every version of a generation's objects, and returns their size in bytes.
     [[nodiscard]] runtime::Task<Result<std::uint64_t>> remove(std::int64_t generation);
 

@@ -51,6 +51,11 @@ Result<const Generation*> generation_for(const std::vector<Generation>& all, Wal
         if (one.last_point >= time && one.has_beginning()) break;
     }
     if (unreadable == nullptr && chosen != nullptr) return chosen;
+    if (unreadable == nullptr && std::ranges::none_of(all, &Generation::has_points))
+        return fail(
+            ErrorCode::kNotFound,
+            "the backup has no restore point yet; `sealane link status` says why"
+        );
     if (unreadable == nullptr)
         return fail(ErrorCode::kNotFound, "the backup has no restore point for that time");
     const Error& why = *unreadable->problem;

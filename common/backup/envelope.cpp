@@ -135,6 +135,8 @@ Result<BufferSlice> decrypt_payload(
 
 Result<BackupKeys> parse_backup_keys(std::string_view text) {
     BackupKeys keys;
+    constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+    if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
     for (const std::string& line : words_of(text, '\n')) {
         if (line.starts_with('#')) continue;
         auto key = decode_base64(line);

@@ -14,8 +14,13 @@ using kafka::MirrorAppendRequest;
 using runtime::Task;
 
 constexpr std::size_t kLoadRequestBytes = 8U << 20U;
+// The partitions are divided among so many connections to each leader, so that it receives the
+// records of some while it flushes those of others.
+constexpr std::size_t kLoadLanes = 3;
 constexpr Duration kLoadRequestTimeout = 30s;
 constexpr Duration kLoadWithoutProgress = 60s;
+// After that, a link that a broker does not know has been deleted.
+constexpr Duration kLoadLinkKnownWithin = 5s;
 
 struct LoadedPartition {
     TopicPartition id;  // in the target
@@ -45,6 +50,11 @@ Result<BufferSlice> batches_between(const BufferSlice& bytes, Offset from, Offse
     return bytes.slice(first, end - first);
 }
 
+struct LoadLane {
+    client::Lane lane;
+    std::vector<LoadedPartition*> partitions;
+};
+
 class LogLoader {
  public:
     LogLoader(
@@ -60,8 +70,10 @@ class LogLoader {
           plan_(plan),
           link_(std::move(link)),
           progress_(std::move(progress)),
-          appends_(world_),
-          lane_(target.own_lane(client::Lane::kProduce)) {}
+          appends_(world_) {
+        for (std::size_t i = 0; i < kLoadLanes; ++i)
+            lanes_.push_back({target.own_lane(client::Lane::kProduce), {}});
+    }
 
     Task<Status> run() {
         Status done = co_await find_positions();
@@ -73,7 +85,7 @@ class LogLoader {
         if (done) done = co_await archive_.walk(plan_.generation, 0, visit);
         if (done) done = co_await load_window();
         co_await appends_.join();
-        target_.close_lane(lane_);
+        for (const LoadLane& one : lanes_) target_.close_lane(one.lane);
         SEALANE_CO_CHECK(done);
         SEALANE_CO_CHECK(appended_);
         for (const auto& [log, partition] : partitions_) {
@@ -109,6 +121,7 @@ class LogLoader {
                 if (!partitions_.emplace(saved.log, LoadedPartition{id, origin, saved, saved.start})
                          .second)
                     co_return fail(ErrorCode::kCorrupt, "the point gives two partitions one log");
+                lanes_[asked.size() % kLoadLanes].partitions.push_back(&partitions_.at(saved.log));
                 asked[id] = client::StartAt::latest();
             }
         }
@@ -150,7 +163,10 @@ class LogLoader {
             if (!sections[i]) co_return fail(sections[i].error());
             SEALANE_CO_CHECK(queue(entries[i], *sections[i]));
         }
-        appends_.spawn([this]() -> Task<void> { appended_ = co_await append_waiting(); });
+        for (const LoadLane& one : lanes_)
+            appends_.spawn([this, &one]() -> Task<void> {
+                if (Status done = co_await append_waiting(one); !done) appended_ = std::move(done);
+            });
         co_return Status{};
     }
 
@@ -182,37 +198,43 @@ class LogLoader {
         return {};
     }
 
-    Task<Status> append_waiting() {
+    Task<Status> append_waiting(const LoadLane& own) {
         Instant deadline = world_.now() + kLoadWithoutProgress;
+        Instant link_known_by = Instant::never();
         client::Backoff backoff = target_.retry_backoff();
         while (true) {
             std::map<BrokerId, std::vector<LoadedPartition*>> by_leader;
-            for (auto& [log, partition] : partitions_) {
-                if (!partition.has_work()) continue;
+            for (LoadedPartition* const partition : own.partitions) {
+                if (!partition->has_work()) continue;
                 SEALANE_CO_TRY(
-                    const client::Leader leader, co_await target_.leader(partition.id, deadline)
+                    const client::Leader leader, co_await target_.leader(partition->id, deadline)
                 );
-                by_leader[leader.broker].push_back(&partition);
+                by_leader[leader.broker].push_back(partition);
             }
             if (by_leader.empty()) co_return Status{};
             Status sent;
             runtime::TaskGroup requests(world_);
             for (const auto& [leader, partitions] : by_leader)
                 requests.spawn([&]() -> Task<void> {
-                    if (Status one = co_await append_at(leader, partitions); !one)
+                    if (Status one = co_await append_at(leader, own.lane, partitions); !one)
                         sent = std::move(one);
                 });
             co_await requests.join();
             if (sent) {
                 deadline = world_.now() + kLoadWithoutProgress;
+                link_known_by = Instant::never();
                 backoff.reset();
                 continue;
             }
             // A broker may not know the link's topics yet, or may hold more than was confirmed.
             const ErrorCode code = sent.error().code();
-            const bool is_transient = is_retriable(code) || code == ErrorCode::kNotFound ||
-                                      code == ErrorCode::kResourceNotFound ||
-                                      code == ErrorCode::kOutOfOrderSequenceNumber;
+            link_known_by = code == ErrorCode::kResourceNotFound
+                                ? std::min(link_known_by, world_.now() + kLoadLinkKnownWithin)
+                                : Instant::never();
+            const bool is_transient =
+                is_retriable(code) || code == ErrorCode::kNotFound ||
+                code == ErrorCode::kOutOfOrderSequenceNumber ||
+                (code == ErrorCode::kResourceNotFound && world_.now() < link_known_by);
             if (!is_transient || world_.now() >= deadline) co_return sent;
             if (!co_await target_.pause(backoff.next(world_.rng())))
                 co_return fail(Error::stopped());
@@ -239,7 +261,9 @@ class LogLoader {
         return run;
     }
 
-    Task<Status> append_at(BrokerId leader, std::vector<LoadedPartition*> partitions) {
+    Task<Status> append_at(
+        BrokerId leader, client::Lane lane, std::vector<LoadedPartition*> partitions
+    ) {
         MirrorAppendRequest request;
         request.link_name = link_.name;
         request.link_epoch = link_.epoch;
@@ -257,7 +281,7 @@ class LogLoader {
             asked[partition->id] = partition;
         }
         const auto response = co_await target_.send_to(
-            leader, lane_, std::move(request), world_.now() + kLoadRequestTimeout
+            leader, lane, std::move(request), world_.now() + kLoadRequestTimeout
         );
         if (!response) {
             for (const auto& [id, partition] : asked) target_.leader_changed(id);
@@ -302,7 +326,7 @@ class LogLoader {
     kafka::MirrorLinksResponse::Link link_;
     ByteProgress progress_;
     runtime::TaskGroup appends_;
-    client::Lane lane_;
+    std::vector<LoadLane> lanes_;
     Status appended_;
     std::map<Uuid, LoadedPartition> partitions_;  // by log
     SectionWindow window_;

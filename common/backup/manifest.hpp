@@ -219,6 +219,7 @@ struct Manifest {
     bool has_point = false;          // true: `point` is a new one, at `last_point_ms`
     PointChanges point;
     std::int32_t pair_epoch = kNotPairPrimary;  // of that point, as in RestorePoint
+    bool is_last = false;                       // an operator has closed the generation
     static void fields(auto& io, auto& m) {
         io.field("Previous", m.previous, kafka::Since{0});
         io.field("SourceClusterId", m.source_cluster_id, kafka::Since{0});
@@ -230,6 +231,7 @@ struct Manifest {
         io.field("HasPoint", m.has_point, kafka::Since{0});
         io.field("Point", m.point, kafka::Since{0});
         io.field("PairEpoch", m.pair_epoch, kafka::Since{0}, kafka::Tagged{0});
+        io.field("IsLast", m.is_last, kafka::Since{0}, kafka::Tagged{1});
     }
     friend bool operator==(const Manifest&, const Manifest&) = default;
 };

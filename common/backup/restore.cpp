@@ -20,6 +20,7 @@ using client::ClusterClient;
 using ReportedLink = kafka::MirrorLinksResponse::Link;
 
 constexpr Duration kRestoreStepTimeout = 60s;
+constexpr Duration kRestoreDiagnosisTimeout = 3s;
 
 // While a topic is filled, nothing may delete or compact it, and every stored batch must fit.
 const std::map<std::string, std::string>& settings_while_loading() {
@@ -89,7 +90,11 @@ class Restoration {
             SEALANE_CO_CHECK(co_await client::add_acls(
                 target_, {found.missing_acls.begin(), found.missing_acls.end()}, soon()
             ));
+        for (const ReportedLink& aggregate : found.aggregates)
+            SEALANE_CO_CHECK(co_await release_names(aggregate));
         SEALANE_CO_TRY(ReportedLink link, co_await open_link());
+        if (link.state == kafka::kLinkPromoted)
+            SEALANE_CO_CHECK(co_await target_.refresh_all(soon()));
         const auto exists = [this](const PlannedTopic& topic) {
             return target_.metadata().topic(topic.name) != nullptr;
         };
@@ -104,6 +109,7 @@ class Restoration {
             );
             SEALANE_CO_CHECK(co_await restore_groups(found.groups));
         }
+        has_asked_promotion_ = true;
         SEALANE_CO_CHECK(co_await alter_restore_link(target_, plan_.link, kafka::kLinkPromote));
         SEALANE_CO_CHECK(co_await wait_for_aborts());
         SEALANE_CO_CHECK(co_await finish_topics());
@@ -112,8 +118,50 @@ class Restoration {
         co_return refused_;
     }
 
+    // Two runs of one plan share their link, so the quicker one takes it away from the other.
+    Task<Error> explain(Error error) {
+        if (!has_link_ || error.is_stopped() || error.code() == ErrorCode::kCorrupt)
+            co_return error;
+        const Instant deadline = target_.world().now() + kRestoreDiagnosisTimeout;
+        const auto links = co_await links_of_target(target_, deadline);
+        if (!links || !co_await target_.refresh_all(deadline)) co_return error;
+        const auto link = std::ranges::find(*links, plan_.link, &ReportedLink::name);
+        const bool is_gone = link == links->end();
+        // This run has created the link again after the other one deleted it.
+        if (!is_gone && link->topics.empty() && error.code() == ErrorCode::kTopicAlreadyExists) {
+            UnfinishedRestores empty{{plan_.link, {}}};
+            (void)co_await abort_restores(target_, std::move(empty));
+        }
+        const bool was_promoted =
+            !is_gone && !has_asked_promotion_ &&
+            (link->state == kafka::kLinkPromoting || link->state == kafka::kLinkPromoted);
+        if (!is_gone && !was_promoted) co_return error;
+        const bool has_topics = std::ranges::all_of(plan_.topics, [this](const PlannedTopic& one) {
+            return target_.metadata().topic(one.name) != nullptr;
+        });
+        co_return Error(
+            ErrorCode::kAlreadyExists,
+            has_topics
+                ? "another run of the same restore was quicker and has restored all records; "
+                  "its output says how it ended"
+                : "another command has aborted this restore"
+        );
+    }
+
  private:
     [[nodiscard]] Instant soon() { return restore_step_deadline(target_); }
+
+    // The link pins the topics again when it is resumed, which the broker refuses until they are
+    // complete. It then continues from the origins in the restored logs.
+    Task<Status> release_names(const ReportedLink& aggregate) {
+        kafka::AlterMirrorLinkRequest request;
+        request.expected_epoch = aggregate.epoch;
+        request.topics = aggregate.topics;
+        const auto released =
+            co_await alter_restore_link(target_, aggregate.name, kafka::kLinkUnpinTopics, request);
+        if (!released) co_return fail(released.error().in("link " + aggregate.name));
+        co_return Status{};
+    }
 
     Task<Result<ReportedLink>> open_link() {
         // Promotion needs a source cluster id that is not the target's own.
@@ -123,6 +171,7 @@ class Restoration {
             auto response,
             co_await alter_restore_link(target_, plan_.link, kafka::kLinkUpsert, upsert)
         );
+        has_link_ = true;
         ReportedLink link;
         link.name = plan_.link;
         link.source_cluster_id = upsert.source_cluster_id;
@@ -305,18 +354,20 @@ class Restoration {
     const RestorePlan& plan_;
     std::map<TopicPartition, Result<client::ListedOffset>> starts_;
     std::vector<std::string> refused_;
+    bool has_link_ = false;
+    bool has_asked_promotion_ = false;
 };
 
 // A standby refuses to create the topics of its primary, but would create them for the restore's
 // link. So it is asked before that link exists.
 Task<Status> check_creation_allowed(
-    ClusterClient& target, std::vector<std::string> topics, Instant deadline
+    ClusterClient& target, std::set<std::string> topics, Instant deadline
 ) {
     kafka::CreateTopicsRequest request;
     request.validate_only = true;
-    for (std::string& name : topics) {
+    for (const std::string& name : topics) {
         auto& topic = request.topics.emplace_back();
-        topic.name = std::move(name);
+        topic.name = name;
         topic.num_partitions = 1;
         topic.replication_factor = 1;
     }
@@ -333,24 +384,47 @@ Task<Status> check_creation_allowed(
     co_return Status{};
 }
 
-Status check_name_is_free(const std::string& topic, bool exists, const std::string& link) {
-    if (link.starts_with(kRestoreLinkPrefix))
-        return fail(
-            ErrorCode::kTopicAlreadyExists,
-            topic +
-                " belongs to an unfinished restore of another point or other topics; "
-                "rerun that one with its --time, or discard it with --abort"
+// `owners` are the links that have pinned the name.
+Status check_name_is_free(
+    const std::string& topic, bool exists, const std::vector<const ReportedLink*>& owners
+) {
+    std::string advice = "; choose another name with --as='{topic}.restored'";
+    std::string pauses;
+    const ReportedLink* replica = nullptr;
+    for (const ReportedLink* const link : owners) {
+        if (link->name.starts_with(kRestoreLinkPrefix))
+            return fail(
+                ErrorCode::kTopicAlreadyExists,
+                topic +
+                    " belongs to an unfinished restore of another point or other topics; "
+                    "rerun that one with its --time, or discard it with --abort"
+            );
+        if (link->kind == kafka::kReplicaLink) replica = link;
+        if (link->kind == kafka::kAggregateLink && link->state != kafka::kLinkPaused)
+            pauses += concat("\n  sealane link pause '", link->name, "'");
+    }
+    if (replica == nullptr && !pauses.empty())
+        advice += concat(
+            ".\nTo restore it in its place, ",
+            exists ? "delete it after you have paused" : "first pause",
+            " the aggregate links that fill it:",
+            pauses
         );
-    const std::string advice = "; choose another name with --as='{topic}.restored'";
     if (exists)
         return fail(
             ErrorCode::kTopicAlreadyExists,
             topic + " exists, and a restore overwrites nothing" + advice
         );
-    if (link.empty()) return {};
+    if (replica == nullptr && pauses.empty()) return {};
     return fail(
         ErrorCode::kPolicyViolation,
-        concat(topic, " is deleted, but the link ", link, " still owns that name", advice)
+        concat(
+            topic,
+            " is deleted, but ",
+            replica != nullptr ? "the link " + replica->name + " still owns that name"
+                               : "a running link would recreate it",
+            advice
+        )
     );
 }
 
@@ -378,21 +452,31 @@ Task<Result<RestoreTarget>> check_restore_target(
 ) {
     SEALANE_CO_TRY(const auto links, co_await links_of_target(target, deadline));
     SEALANE_CO_CHECK(co_await target.refresh_all(deadline));
-    std::map<std::string, std::string> filled_by;
+    std::map<std::string, std::vector<const ReportedLink*>> filled_by;
+    std::set<std::string> resumed_topics;
     RestoreTarget found;
     for (const ReportedLink& link : links) {
         found.is_resumed = found.is_resumed || link.name == plan.link;
-        if (link.name != plan.link && link.state == kafka::kLinkPromoted) continue;
-        for (const kafka::MirrorLinkTopic& pin : link.topics)
-            filled_by[pin.target_topic] = link.name;
+        for (const kafka::MirrorLinkTopic& pin : link.topics) {
+            if (link.name == plan.link)
+                resumed_topics.insert(pin.target_topic);
+            else if (link.state != kafka::kLinkPromoted)
+                filled_by[pin.target_topic].push_back(&link);
+        }
     }
-    std::vector<std::string> new_topics;
+    std::set<std::string> new_topics;
     for (const PlannedTopic& topic : plan.topics) {
-        const std::string& link = filled_by[topic.name];
-        if (link == plan.link) continue;
+        if (resumed_topics.contains(topic.name)) continue;
         const bool exists = target.metadata().topic(topic.name) != nullptr;
-        SEALANE_CO_CHECK(check_name_is_free(topic.name, exists, link));
-        new_topics.push_back(topic.name);
+        SEALANE_CO_CHECK(check_name_is_free(topic.name, exists, filled_by[topic.name]));
+        new_topics.insert(topic.name);
+    }
+    for (ReportedLink link : links) {
+        std::erase_if(link.topics, [&new_topics](const kafka::MirrorLinkTopic& pin) {
+            return !new_topics.contains(pin.target_topic);
+        });
+        if (link.state == kafka::kLinkPaused && !link.topics.empty())
+            found.aggregates.push_back(std::move(link));
     }
     SEALANE_CO_CHECK(co_await check_creation_allowed(target, std::move(new_topics), deadline));
     SEALANE_CO_TRY(found.missing_acls, co_await acls_to_add(target, plan, deadline));
@@ -415,7 +499,9 @@ Task<Result<std::vector<std::string>>> run_restore(
     Archive& archive, ClusterClient& target, const RestorePlan& plan, ByteProgress progress
 ) {
     Restoration restoration(target, plan);
-    co_return co_await restoration.run(archive, std::move(progress));
+    auto refused = co_await restoration.run(archive, std::move(progress));
+    if (!refused) co_return fail(co_await restoration.explain(refused.error()));
+    co_return refused;
 }
 
 Task<Result<UnfinishedRestores>> unfinished_restores(ClusterClient& target, Instant deadline) {

@@ -5,6 +5,7 @@
 
 #include "common/backup/restore_plan.hpp"
 #include "common/client/cluster_client.hpp"
+#include "common/kafka/messages/mirror.hpp"
 
 #include <string>
 #include <vector>
@@ -17,16 +18,19 @@ struct RestoreTarget {
     std::set<identity::AclEntry> missing_acls;  // which the restore adds
     std::vector<SavedGroup> groups;             // under the names that they get in the target
     std::vector<std::string> active_groups;     // have members, so their offsets cannot be set
+    // The paused aggregate links that filled the topics, each with only its pins for them.
+    std::vector<kafka::MirrorLinksResponse::Link> aggregates;
 };
 // kTopicAlreadyExists: a restore never overwrites a topic. kPolicyViolation: the target is a
-// standby for a topic, or a link owns its name. kUnsupportedVersion: the target is not
-// a Sealane cluster, or the principal may not use its mirror API.
+// standby for a topic, or a link owns its name and is no paused aggregate link.
+// kUnsupportedVersion: the target is not a Sealane cluster, or the principal may not use its mirror
+// API.
 [[nodiscard]] runtime::Task<Result<RestoreTarget>> check_restore_target(
     client::ClusterClient& target, const RestorePlan& plan, Instant deadline
 );
 
 // Returns one sentence for each group or setting that the target refused. All records are restored
-// even so.
+// even so. kAlreadyExists: another command has completed or aborted the same restore meanwhile.
 [[nodiscard]] runtime::Task<Result<std::vector<std::string>>> run_restore(
     Archive& archive, client::ClusterClient& target, const RestorePlan& plan, ByteProgress progress
 );

@@ -18,6 +18,8 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kS3ConnectTimeout = 5s;
+// A server that has never responded is more likely misspelled than restarting.
+constexpr Duration kS3FirstContactWithin = 3s;
 constexpr Duration kS3Silence = 30s;
 // Servers close idle connections, AWS after about 20 s.
 constexpr Duration kS3IdleConnection = 15s;
@@ -143,15 +145,19 @@ class S3Store final : public Store {
         co_await run_on_spare_shard(world_, 16 * request.body.size(), [&request] {
             add_body_digests(request);
         });
-        const Instant deadline = world_.now() + retry_for_;
+        const Instant began = world_.now();
         client::Backoff backoff(50ms, 2s);
         while (true) {
             auto reply = co_await attempt(request, body_limit);
+            has_responded_ = has_responded_ || reply.has_value();
             if (reply && (reply->status / 100 == 2 || reply->status == 416)) co_return reply;
             if (waits_.stopping()) co_return fail(Error::stopped());
             const Error error =
                 reply ? s3_error_of(reply->status, reply->body.text()) : reply.error();
-            if (!is_transient_s3_error(error.code()) || world_.now() >= deadline)
+            const bool is_absent = !has_responded_ && error.code() == ErrorCode::kConnectionRefused;
+            const Duration limit =
+                is_absent ? std::min(retry_for_, kS3FirstContactWithin) : retry_for_;
+            if (!is_transient_s3_error(error.code()) || world_.now() - began >= limit)
                 co_return fail(error.in(concat(request.method, " ", address_.host, request.path)));
             (void)co_await waits_.sleep(backoff.next(world_.rng()));
         }
@@ -219,6 +225,7 @@ class S3Store final : public Store {
     std::vector<IdleConnection> idle_;
     std::map<std::uint64_t, runtime::Stream*> busy_;
     std::uint64_t exchanges_ = 0;
+    bool has_responded_ = false;
 };
 
 }  // namespace

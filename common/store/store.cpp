@@ -24,7 +24,7 @@ Task<Status> probe_conditional_writes(runtime::World& world, Store& store) {
     // The first write may succeed because the key is new. The second one must not.
     for (int attempt = 0; attempt < 2; ++attempt) {
         const auto unique = BufferSlice::copy_of(world.random_uuid().to_string());
-        Status created = co_await store.create("probe", unique);
+        Status created = co_await store.create(std::string(kStoreProbeKey), unique);
         if (created) continue;
         co_return created.error().code() == ErrorCode::kAlreadyExists ? Status{} : created;
     }

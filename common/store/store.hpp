@@ -57,6 +57,8 @@ class Store {
 [[nodiscard]] Result<std::unique_ptr<Store>> open_store(
     runtime::World& world, const StoreAccess& access, Duration retry_for
 );
+// The object that probe_conditional_writes() leaves in the store.
+inline constexpr std::string_view kStoreProbeKey = "probe";
 // kUnsupported: the store lets one writer replace another's object, so it cannot fence.
 [[nodiscard]] runtime::Task<Status> probe_conditional_writes(runtime::World& world, Store& store);
 

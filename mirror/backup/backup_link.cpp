@@ -17,6 +17,11 @@ namespace {
 // Short, so that the status names an error soon. The link itself retries for ever.
 constexpr Duration kStoreRetriesFor = 3s;
 constexpr Duration kBackupReopenAfter = 2s;
+// How often the link checks that the store still has the beginning of its generation. Requests to
+// S3 are billed.
+constexpr Duration kFolderAuditEvery = 2s;
+constexpr Duration kBucketAuditEvery = 1h;
+constexpr Duration kDamageShownFor = 24h;
 
 HalfContext named_after(HalfContext process, const std::string& link) {
     process.half.link = link;
@@ -79,6 +84,8 @@ class BackupLink::Impl {
             status.warnings.push_back(
                 "the full copy has taken more than a day: " + writers_.back()->obstacle()
             );
+        if (!damage_.empty() && world_.now() - damage_found_ < kDamageShownFor)
+            status.warnings.push_back(damage_);
         if (expiry_error_)
             status.warnings.push_back(
                 "cannot delete expired objects: " + expiry_error_->to_string()
@@ -94,8 +101,13 @@ class BackupLink::Impl {
             if (ran) broken_.reset();
             const bool had_claimed = ran.has_value();
             while (ran && co_await tasks_.sleep(200ms)) ran = co_await rotate();
+            const bool is_closed = !ran && co_await has_met_closing_manifest();
             while (!writers_.empty()) co_await retire_oldest();
             if (ran || tasks_.stopping()) co_return;
+            if (is_closed) {
+                log_.info("an operator has closed the generation", {{"link", config_.link}});
+                continue;
+            }
             if (had_claimed || ran.error().code() == ErrorCode::kAlreadyExists)
                 log_.warning(
                     "the writer has failed", {{"link", config_.link}, {"error", ran.error()}}
@@ -108,6 +120,76 @@ class BackupLink::Impl {
             );
             co_return;
         } while (co_await tasks_.sleep(kBackupReopenAfter));
+    }
+
+    // Whether `sealane backup renew` has fenced a writer, and not another mirror.
+    Task<bool> has_met_closing_manifest() {
+        for (const auto& writer : writers_) {
+            if (!writer->failure() || writer->failure()->code() != ErrorCode::kAlreadyExists)
+                continue;
+            const ChainEnd& end = writer->end();
+            while (true) {
+                const auto there =
+                    co_await context_.archive->read_manifest(end.generation, end.next_number);
+                if (there) co_return there->is_last;
+                const ErrorCode code = there.error().code();
+                if (!means_unreachable(code) && code != ErrorCode::kBusy) co_return false;
+                context_.note_store(there);
+                if (!co_await tasks_.sleep(1s)) co_return false;
+            }
+        }
+        co_return false;
+    }
+
+    void note_damage(std::int64_t generation, const Error& error) {
+        log_.error(
+            "a generation of the backup is damaged, so a new full copy replaces it; run sealane "
+            "backup verify",
+            {{"link", config_.link}, {"generation", generation}, {"error", error}}
+        );
+        damage_ = concat(
+            "generation ",
+            generation,
+            " is damaged (",
+            error.detail(),
+            "), so the link began a new one; `sealane backup verify` shows what is lost"
+        );
+        damage_found_ = world_.now();
+    }
+
+    // kCorrupt: a generation that is being written has lost objects.
+    Task<Status> audit() {
+        if (world_.now() < next_audit_) co_return Status{};
+        Status all;
+        std::int64_t generation = 0;
+        for (std::size_t i = 0; all && i < writers_.size(); ++i) {
+            generation = writers_[i]->end().generation;
+            all = co_await context_.archive->check_beginning(
+                generation, writers_[i]->end().first_section
+            );
+        }
+        // A new backup in the place of a volume that is not mounted would fill the wrong disk.
+        if (!all && all.error().code() == ErrorCode::kCorrupt && co_await has_folder_vanished())
+            all = fail(
+                ErrorCode::kNotFound,
+                "the folder has vanished or was emptied; put it back, or restart the mirror to "
+                "begin a new backup"
+            );
+        const bool is_damaged = !all && all.error().code() == ErrorCode::kCorrupt;
+        audit_error_.note(is_damaged ? Status{} : all, world_.now());
+        next_audit_ =
+            world_.now() + (all && config_.store.is_s3() ? kBucketAuditEvery : kFolderAuditEvery);
+        if (!is_damaged) co_return Status{};
+        note_damage(generation, all.error());
+        co_return all;
+    }
+
+    Task<bool> has_folder_vanished() {
+        if (config_.store.is_s3()) co_return false;
+        const auto probe = co_await context_.archive->store().read(
+            {std::string(store::kStoreProbeKey)}, std::nullopt
+        );
+        co_return !probe && probe.error().code() == ErrorCode::kNotFound;
     }
 
     void break_with(std::string cause) {
@@ -177,27 +259,24 @@ class BackupLink::Impl {
         context_.newest_point_generation = 0;
         for (std::size_t i = first; i < all->size(); ++i)
             SEALANE_CO_CHECK(co_await resume((*all)[i]));
-        const std::int64_t newest = all->empty() ? 0 : all->back().number;
+        // A generation that has lost all its manifests is not listed, but its number stays taken.
+        const std::int64_t newest =
+            std::max(all->empty() ? 0 : all->back().number, highest_claimed_);
         if (!writers_.empty() && writers_.back()->end().generation == newest) co_return Status{};
         co_return co_await begin_generation(newest + 1, cluster_id, last_point);
     }
 
-    // A damaged generation is left as it is.
+    // A closed or damaged generation is left as it is.
     Task<Status> resume(const backup::Generation& generation) {
-        auto end = generation.is_intact()
-                       ? co_await read_chain_end(*context_.archive, generation)
-                       : fail(ErrorCode::kCorrupt, "a manifest is missing or damaged");
+        if (generation.is_closed) co_return Status{};
+        auto end = co_await read_chain_end(*context_.archive, generation);
         if (end) co_return co_await add_writer(*std::move(end));
         const ErrorCode code = end.error().code();
         if (code != ErrorCode::kCorrupt) {
             context_.note_store(end);
             co_return fail(end.error());
         }
-        log_.error(
-            "a generation of the backup is damaged, so a new full copy replaces it; run sealane "
-            "backup verify",
-            {{"link", config_.link}, {"generation", generation.number}, {"error", end.error()}}
-        );
+        note_damage(generation.number, end.error());
         co_return Status{};
     }
 
@@ -225,6 +304,7 @@ class BackupLink::Impl {
             };
         writers_.push_back(std::make_unique<GenerationWriter>(context_, std::move(end), on_stored));
         SEALANE_CO_CHECK(co_await writers_.back()->claim());
+        highest_claimed_ = std::max(highest_claimed_, generation);
         writers_.back()->start();
         co_return Status{};
     }
@@ -238,6 +318,7 @@ class BackupLink::Impl {
     Task<Status> rotate() {
         for (const auto& writer : writers_)
             if (writer->failure()) co_return fail(*writer->failure());
+        SEALANE_CO_CHECK(co_await audit());
         const ChainEnd& newest = writers_.back()->end();
         if (newest.first_point.ms < 0) co_return Status{};
         if (writers_.size() > 1) co_await retire_oldest();
@@ -284,6 +365,8 @@ class BackupLink::Impl {
         const WallTime as_of =
             writer.current_as_of().ms < 0 ? writer.end().began : writer.current_as_of();
         lag.ms = std::max<std::int64_t>(0, world_.wall().ms - as_of.ms);
+        // An idle writer does not notice that its points are gone.
+        if (audit_error_.error) lag.ms = std::max(lag.ms, to_ms(world_.now() - audit_error_.since));
         for (const auto& [id, log] : writer.copier().logs()) {
             PartitionStatus& one = status.partitions.emplace_back();
             const auto stored = writer.end().cursors.find({log.cursor.topic_id, id.partition});
@@ -344,6 +427,7 @@ class BackupLink::Impl {
         };
         blame(context_.source_error, "source " + config_.cluster, Verdict::kSourceLost);
         blame(context_.store_error, "store " + config_.store.url, Verdict::kTargetLost);
+        blame(audit_error_, "store " + config_.store.url, Verdict::kTargetLost);
         if (!broken_) return;
         status.verdict = Verdict::kBroken;
         status.cause = *broken_;
@@ -362,6 +446,11 @@ class BackupLink::Impl {
     std::optional<std::string> broken_;
     std::optional<Error> expiry_error_;
     bool is_expiring_ = false;
+    std::int64_t highest_claimed_ = 0;  // generation
+    Instant next_audit_;
+    LastingError audit_error_;
+    std::string damage_;  // a warning
+    Instant damage_found_;
 };
 
 BackupLink::BackupLink(HalfContext process, BackupConfig config, GapLedger& ledger)

@@ -41,6 +41,8 @@ void extend_chain(ChainEnd& end, const backup::ChainedManifest& next) {
     end.began = WallTime{next.manifest.began_ms};
     end.first_point = WallTime{next.manifest.first_point_ms};
     end.last_point = WallTime{next.manifest.last_point_ms};
+    if (!end.first_section && !next.manifest.sections.empty())
+        end.first_section = next.manifest.sections.front();
     if (next.number % backup::kAllCursorsEvery == 0) end.cursors.clear();
     for (const backup::LogCursor& cursor : next.manifest.cursors)
         end.cursors[{cursor.topic_id, cursor.partition}] = cursor;
@@ -51,7 +53,15 @@ void extend_chain(ChainEnd& end, const backup::ChainedManifest& next) {
 Task<Result<ChainEnd>> read_chain_end(
     backup::Archive& archive, const backup::Generation& generation
 ) {
+    if (!generation.is_intact())
+        co_return fail(ErrorCode::kCorrupt, "a manifest is missing or damaged");
     ChainEnd end{generation.number};
+    const auto find_first = [&end](const backup::ChainedManifest& next) -> Task<Result<bool>> {
+        if (!next.manifest.sections.empty()) end.first_section = next.manifest.sections.front();
+        co_return !end.first_section;
+    };
+    SEALANE_CO_CHECK(co_await archive.walk(generation, 0, find_first));
+    SEALANE_CO_CHECK(co_await archive.check_beginning(generation.number, end.first_section));
     const std::int64_t last = generation.last_manifest();
     const auto visit = [&end](const backup::ChainedManifest& next) -> Task<Result<bool>> {
         extend_chain(end, next);

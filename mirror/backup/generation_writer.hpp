@@ -25,7 +25,9 @@ struct ChainEnd {
     WallTime first_point = {};
     WallTime last_point = {};
     std::map<std::pair<Uuid, PartitionId>, backup::LogCursor> cursors = {};
+    std::optional<backup::SectionEntry> first_section = {};  // of the whole chain
 };
+// kCorrupt: the generation has lost objects, so it must not be continued.
 [[nodiscard]] runtime::Task<Result<ChainEnd>> read_chain_end(
     backup::Archive& archive, const backup::Generation& generation
 );

@@ -1,4 +1,4 @@
-// sealane backup init, list, verify, expire, and the rows of restore and drill.
+// sealane backup init, list, verify, renew, expire, and the rows of restore and drill.
 
 #include "common/backup/pair_backup.hpp"
 #include "common/base/text.hpp"
@@ -13,7 +13,13 @@
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 
+#include <cerrno>
+#include <cstring>
 #include <filesystem>
+#include <map>
+#include <set>
+#include <sys/stat.h>
+#include <unistd.h>
 
 namespace sealane::topology {
 namespace {
@@ -100,7 +106,8 @@ std::string_view generation_state(const backup::GenerationReport& one) {
     if (one.is_expired) return "expired";
     if (!one.problems.empty())
         return one.problems.front().code() == ErrorCode::kCorrupt ? "damaged" : "unreadable";
-    return one.points == 0 ? "copying" : "ok";
+    if (one.points > 0) return "ok";
+    return one.generation.is_closed ? "abandoned" : "copying";
 }
 
 boost::json::object archive_json(const backup::ArchiveReport& report, bool with_points) {
@@ -182,6 +189,40 @@ Task<Result<backup::ArchiveReport>> inspect_backups(
     co_return pair;
 }
 
+// What to do about the damage in a report. It is empty if there is none.
+std::string damage_advice(const Invocation& asked, const backup::ArchiveReport& report) {
+    std::map<std::string, const backup::GenerationReport*> newest;  // by the part of the store
+    std::set<std::string> damaged;
+    for (const backup::GenerationReport& one : report.generations) {
+        newest[one.store] = &one;
+        if (generation_state(one) == "damaged") damaged.insert(one.store);
+    }
+    std::string text;
+    for (const std::string& part : damaged) {
+        const backup::GenerationReport& last = *newest.at(part);
+        const std::string name =
+            concat(part, part.empty() ? "" : ": ", "Generation ", last.generation.number);
+        if (last.generation.is_closed) {
+            text += name + " is closed, and the mirror has not begun the next one yet.\n";
+        } else if (last.problems.empty()) {
+            text += name + " needs nothing of the damaged ones, which stay until they expire.\n";
+        } else {
+            Invocation renewal = asked;
+            renewal.words = "backup renew";
+            if (!part.empty()) renewal.arguments = {part};
+            for (const char* const flag : {"topics", "points", "output"}) renewal.flags.erase(flag);
+            text += concat(
+                name,
+                " is damaged, and its new restore points would be too. To begin a new full copy:\n "
+                " ",
+                renewal.command_line(),
+                "\n"
+            );
+        }
+    }
+    return text;
+}
+
 Task<Result<ExitCode>> list_backup(const CommandContext& context, const OpenBackups& backups) {
     const Invocation& asked = context.invocation;
     SEALANE_CO_TRY(backup::ArchiveReport report, co_await inspect_backups(backups, nullptr));
@@ -197,7 +238,7 @@ Task<Result<ExitCode>> list_backup(const CommandContext& context, const OpenBack
     } else if (asked.enabled("points")) {
         for (const WallTime time : report.points) print(point_time_text(time) + "\n");
     } else {
-        print(generations_text(report));
+        print(generations_text(report) + damage_advice(asked, report));
         const backup::RestorePoint& newest = report.newest;
         if (newest.time.ms >= 0)
             print(concat(
@@ -242,10 +283,42 @@ Task<Result<ExitCode>> verify_backup(const CommandContext& context, const OpenBa
     if (context.invocation.json())
         print_json(archive_json(report, false));
     else
-        print(generations_text(report));
+        print(generations_text(report) + damage_advice(context.invocation, report));
     if (code == ExitCode::kOk && report.points.empty())
         co_return fail(ErrorCode::kNotFound, "the backup has no restore point yet");
     co_return code;
+}
+
+// The mirror could not read a file that root has created in its folder.
+Status give_to_folder_owner(const std::filesystem::path& file) {
+    struct stat folder{};
+    if (geteuid() != 0 || (stat(file.parent_path().c_str(), &folder) == 0 &&
+                           lchown(file.c_str(), folder.st_uid, folder.st_gid) == 0))
+        return {};
+    return fail(
+        ErrorCode::kIo,
+        concat("cannot give ", file.string(), " to the mirror's user: ", std::strerror(errno))
+    );
+}
+
+Task<Result<ExitCode>> renew_backup(const CommandContext& context, const OpenBackups& backups) {
+    for (const OpenBackup& one : backups) {
+        SEALANE_CO_TRY(const auto all, co_await one.archive->generations());
+        if (all.empty()) co_return fail(ErrorCode::kResourceNotFound, "the store holds no backup");
+        print(concat("close generation ", all.back().number, " of ", one.store.name, "\n"));
+    }
+    print("Nothing is deleted. There is no new restore point until the full copy is complete.\n");
+    if (const auto ended = co_await confirm(context, "Begin a new generation?")) co_return *ended;
+    for (const OpenBackup& one : backups) {
+        SEALANE_CO_TRY(const std::string key, co_await one.archive->close_newest_generation());
+        if (!key.empty() && !one.store.access.is_s3())
+            SEALANE_CO_CHECK(give_to_folder_owner(one.store.access.url + "/" + key));
+    }
+    print(
+        "closed; the mirror begins the full copy in its next interval, or within 5 minutes if the "
+        "source is idle\n"
+    );
+    co_return ExitCode::kOk;
 }
 
 Task<Result<ExitCode>> expire_backup(const CommandContext& context, const OpenBackups& backups) {
@@ -371,6 +444,15 @@ std::vector<CommandSpec> backup_commands() {
             "It needs no cluster. The exit code is 65 if an object is missing or damaged.",
             {"topology"},
             on_archive(verify_backup)
+        ),
+        backup_row(
+            "renew",
+            "Begin a new generation of a backup, with a full copy of the source",
+            "Run it when `backup verify` finds the newest generation damaged. It deletes nothing, "
+            "and needs the\nmirror's permissions at the store. There is no new restore point until "
+            "the full copy is complete.",
+            {"topology", "yes"},
+            on_archive(renew_backup)
         ),
         backup_row(
             "expire",

@@ -19,17 +19,39 @@ namespace {
 using backup::point_time_text;
 using runtime::Task;
 
+// Smaller numbers are more likely a duration without its unit, or seconds.
+constexpr std::int64_t kEarliestEpochMilliseconds = 1'000'000'000'000;
+
+// "10m", or several parts such as "1h30m".
+std::optional<std::int64_t> milliseconds_in_duration(std::string_view text) {
+    constexpr std::string_view kNumber = "0123456789.";
+    std::int64_t sum = 0;
+    do {
+        const std::size_t end =
+            std::min(text.find_first_of(kNumber, text.find_first_not_of(kNumber)), text.size());
+        const auto part = config::parse_duration(text.substr(0, end));
+        if (!part || *part < 0ms) return std::nullopt;
+        sum += to_ms(*part);
+        text.remove_prefix(end);
+    } while (!text.empty());
+    return sum;
+}
+
 Result<std::optional<WallTime>> wanted_point_time(const CommandContext& context) {
     if (!context.invocation.has("time")) return std::nullopt;
     const std::string text = context.invocation.text("time");
-    if (const auto ago = config::parse_duration(text.substr(text.starts_with('-') ? 1 : 0)))
-        return WallTime{context.world.wall().ms - to_ms(*ago)};
-    const auto time = config::parse_time(text);
-    if (time) return *time;
+    if (const auto ago = milliseconds_in_duration(text.substr(text.starts_with('-') ? 1 : 0)))
+        return WallTime{context.world.wall().ms - *ago};
+    if (const auto time = config::parse_time(text)) return *time;
+    if (const std::int64_t ms = config::parse_int(text).value_or(0);
+        ms >= kEarliestEpochMilliseconds)
+        return WallTime{ms};
     return fail(
         ErrorCode::kBadConfig,
         "--time='" + text +
-            "' is neither a time such as 2027-03-01T09:59:00Z nor a duration such as 10m"
+            (config::parse_time(text + "Z")
+                 ? "' has no time zone; append Z for UTC, or an offset such as +09:00"
+                 : "' is neither a time such as 2027-03-01T09:59:00Z nor a duration such as 10m")
     );
 }
 
@@ -89,6 +111,10 @@ std::string restore_plan_text(
     if (!target.missing_acls.empty())
         text +=
             "The cluster lacks these ACLs now. If they were revoked on purpose, add --skip-acls.\n";
+    for (const auto& link : target.aggregates)
+        text +=
+            "the paused link " + printable(link.name) +
+            " will replicate again what came after the point, as far as its source still has it\n";
     for (const std::string& group : target.active_groups)
         text += "warning: group " + printable(group) +
                 " has members, so its offsets will not be set; stop its consumers first\n";
@@ -165,7 +191,7 @@ Task<Result<ExitCode>> abort_unfinished_restores(ClusterSession& session) {
 }
 
 Task<Result<ExitCode>> restore_into(
-    ClusterSession& session, backup::Archive& archive, const backup::RestorePlan& plan
+    ClusterSession& session, const OpenBackup& source, const backup::RestorePlan& plan
 ) {
     const CommandContext& context = session.context;
     SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
@@ -185,13 +211,23 @@ Task<Result<ExitCode>> restore_into(
     const Instant begun = context.world.now();
     Progress progress(context.invocation.enabled("quiet"));
     const auto left = co_await backup::run_restore(
-        archive, session.cluster, plan, byte_progress(context, progress, "restoring")
+        *source.archive, session.cluster, plan, byte_progress(context, progress, "restoring")
     );
-    if (!left) {
+    if (!left && left.error().code() == ErrorCode::kCorrupt) {
         note(
-            "The restore is unfinished. To resume, rerun:\n  " + pinned.command_line() +
-            "\nTo delete its incomplete topics, add --abort."
+            "The backup is damaged, so this restore cannot finish. Add --abort to delete its "
+            "incomplete topics.\nThen try an earlier --time or other --topics; `sealane backup "
+            "verify` lists all damage."
         );
+        co_return refused(left.error().in(source.store.name));
+    }
+    if (!left) {
+        const ErrorCode code = left.error().code();
+        if (code != ErrorCode::kAlreadyExists && code != ErrorCode::kTopicAlreadyExists)
+            note(
+                "The restore is unfinished. To resume, rerun:\n  " + pinned.command_line() +
+                "\nTo delete its incomplete topics, add --abort."
+            );
         co_return fail(left.error());
     }
     const Duration took = context.world.now() - begun;
@@ -203,6 +239,9 @@ Task<Result<ExitCode>> restore_into(
     ));
     for (const std::string& sentence : *left) print("warning: " + printable(sentence) + "\n");
     print(retention_advice(session, plan));
+    if (!target.aggregates.empty()) print("Resume the links that fill the restored topics:\n");
+    for (const auto& link : target.aggregates)
+        print("  " + SuggestedCommand{"link resume", {link.name}}.text() + "\n");
     document["restored"] = true;
     document["duration_ms"] = to_ms(took);
     document["warnings"] = boost::json::array(left->begin(), left->end());
@@ -262,7 +301,7 @@ Task<Result<ExitCode>> plan_and_restore(const CommandContext& context, const Ope
         );
     SEALANE_CO_TRY(const backup::RestorePlan plan, backup::plan_restore(point.found, choice));
     co_return co_await with_cluster(context, [&](ClusterSession& session) {
-        return restore_into(session, *backups.at(point.cluster).archive, plan);
+        return restore_into(session, backups.at(point.cluster), plan);
     });
 }
 

@@ -58,24 +58,108 @@ TEST(Restore, ADeletedTopicComesBackWithItsGroupAndSettings) {
     });
 }
 
-TEST(Restore, ADeletedTopicThatALinkOwnsNeedsAnotherName) {
+TEST(Restore, ADeletedTopicThatAReplicaLinkOwnsNeedsAnotherName) {
     BackupBench b;
     b.play([&]() -> Task<void> {
         co_await b.create(kLive, "log", 1);
         const WallTime time = co_await b.backed_up();
         kafka::AlterMirrorLinkRequest request;
         request.link_name = "edge";
-        request.kind = kafka::kAggregateLink;
         request.source_cluster_id = "edge";
         must(co_await b.cluster(kSpare).send_any(request, b.soon()));
         request.operation = kafka::kLinkPinTopics;
         request.topics = {{"log", b.world().random_uuid(), "log"}};
+        must(co_await b.cluster(kSpare).send_any(request, b.soon()));
+        request.operation = kafka::kLinkPause;
         must(co_await b.cluster(kSpare).send_any(request, b.soon()));
         EXPECT_THAT(
             error_text(co_await b.restore(kSpare, time)),
             HasSubstr("the link edge still owns that name")
         );
         must(co_await b.restore(kSpare, time, kAsCopy));
+    });
+}
+
+// The second mirror runs an aggregate link from the spare cluster, which is the edge here.
+TEST(Restore, AnAggregateLinkContinuesWhereItsRestoredTargetEnds) {
+    BackupBench b;
+    const MirrorConfig backing_up = b.mirror_config();
+    b.mirror_config() = LinkBench(LinkKind::kAggregate).mirror_config();
+    for (HalfConfig& half : b.mirror_config().halves) half.link = "edge";
+    b.second().start();
+    b.simulator().run_for(1s);
+    b.mirror_config() = backing_up;
+    const auto alter = [&b](std::int8_t operation) -> Task<void> {
+        kafka::AlterMirrorLinkRequest request;
+        request.link_name = "edge";
+        request.operation = operation;
+        const auto response = must(co_await b.cluster(kLive).send_any(request, b.soon()));
+        EXPECT_EQ(response.error_code, ErrorCode::kNone);
+    };
+    b.play([&]() -> Task<void> {
+        co_await b.create(kSpare, "log", 1);
+        must(co_await b.produce(kSpare, kLog0, "old", 5));
+        co_await b.sleep(5s);
+        const WallTime time = co_await b.backed_up();
+        must(co_await b.produce(kSpare, kLog0, "later", 3));
+        EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
+        std::vector<std::string> all = co_await b.read(kSpare, kLog0);
+        must(co_await client::Admin(b.cluster(kSpare)).delete_records(kLog0, Offset(4), b.soon()));
+        EXPECT_THAT(error_text(co_await b.restore(kLive, time)), HasSubstr("link pause 'edge'"));
+        co_await alter(kafka::kLinkPause);
+        co_await b.sleep(2s);
+        must(co_await client::Admin(b.cluster(kLive)).delete_topic("log", b.soon()));
+
+        // A link that is resumed too early must not write to the incomplete topic.
+        const auto archive = b.archive();
+        const auto interrupt = [](std::int64_t) -> Status { return fail(Error::stopped()); };
+        const auto plan = must(co_await b.plan(time));
+        EXPECT_EQ(
+            error_text(co_await backup::run_restore(*archive, b.cluster(kLive), plan, interrupt)),
+            Error::stopped().to_string()
+        );
+        co_await alter(kafka::kLinkResume);
+        co_await b.sleep(5s);
+        EXPECT_THAT(co_await b.read(kLive, kLog0), ::testing::IsEmpty());
+
+        must(co_await b.restore(kLive, time));
+        must(co_await b.produce(kSpare, kLog0, "new", 1));
+        all.emplace_back("new0");
+        co_await b.sleep(15s);
+        EXPECT_EQ(co_await b.read(kLive, kLog0), all);
+        EXPECT_EQ(LinkBench::status_of(b.second()).verdict, Verdict::kOk);
+    });
+}
+
+TEST(Restore, TheSlowerOfTwoIdenticalRestoresNamesTheOther) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 2);
+        must(co_await b.produce(kLive, kLog0, "a", 20, 100'000));
+        const WallTime time = co_await b.backed_up();
+        int overtaken = 0;
+        for (int delay_ms = 0; delay_ms < 200; delay_ms += 10) {
+            const backup::RestoreChoice choice{{"log"}, concat("copy", delay_ms)};
+            runtime::TaskGroup both(b.world());
+            int completed = 0;
+            for (const int wait_ms : {0, delay_ms})
+                both.spawn([&, wait_ms]() -> Task<void> {
+                    co_await b.sleep(std::chrono::milliseconds(wait_ms));
+                    const Status done = co_await b.restore(kSpare, time, choice);
+                    if (done) ++completed;
+                    if (done || done.error().code() == ErrorCode::kTopicAlreadyExists) co_return;
+                    EXPECT_THAT(error_text(done), HasSubstr("the same restore was quicker"));
+                    ++overtaken;
+                });
+            co_await both.join();
+            EXPECT_GT(completed, 0);
+            EXPECT_EQ((co_await b.records(kSpare, {choice.rename, PartitionId(0)})).size(), 20U);
+        }
+        EXPECT_GT(overtaken, 0);
+        EXPECT_THAT(
+            must(co_await backup::unfinished_restores(b.cluster(kSpare), b.soon())),
+            ::testing::IsEmpty()
+        );
     });
 }
 

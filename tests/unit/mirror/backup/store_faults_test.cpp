@@ -59,6 +59,52 @@ TEST(BackupFaults, ADamagedChainIsReplacedByAFullCopy) {
     });
 }
 
+TEST(BackupFaults, AGenerationThatLostItsPacksIsReplacedAtTheNextStart) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await back_up_twice(b);
+        for (const std::string& key : b.bucket.keys("data/")) b.bucket.add(key, std::nullopt);
+        co_await b.restart_mirror();
+        co_await b.backed_up();
+        EXPECT_EQ((co_await b.verify()).generations.size(), 1U) << "delete markers lose nothing";
+        for (const std::string& key : b.bucket.keys("data/")) b.bucket.objects.erase(key);
+        co_await b.restart_mirror();
+        must(co_await b.restore(kSpare, co_await b.backed_up()));
+        EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 10U);
+        EXPECT_THAT(b.status().warnings, ::testing::Contains(HasSubstr("generation 1 is damaged")));
+    });
+}
+
+TEST(BackupFaults, AClosedGenerationStaysIntactAndIsFollowedByAFullCopy) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        const WallTime first = (co_await back_up_twice(b)).first;
+        const auto archive = b.archive();
+        for (const bool is_running : {true, false}) {
+            if (!is_running) co_await b.set_running(b.mirror(), false);
+            EXPECT_NE(must(co_await archive->close_newest_generation()), "");
+            EXPECT_EQ(must(co_await archive->close_newest_generation()), "");
+            if (!is_running) co_await b.set_running(b.mirror(), true);
+            must(co_await b.produce(kLive, kLog0, "c", 1));
+            co_await b.backed_up();
+        }
+        const backup::ArchiveReport report = co_await b.verify();
+        EXPECT_EQ(report.generations.size(), 3U);
+        for (const auto& one : report.generations) EXPECT_TRUE(one.problems.empty());
+        must(co_await b.restore(kSpare, first, {{}, "early"}));
+        EXPECT_EQ((co_await b.records(kSpare, {"early", PartitionId(0)})).size(), 5U);
+        for (const std::string& key : b.bucket.keys("data/00000001/")) b.bucket.objects.erase(key);
+        must(co_await b.restore(kSpare, std::nullopt));
+        EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 12U);
+        b.link().store.key = kOtherBenchKey;
+        const auto stranger = b.archive();
+        EXPECT_THAT(
+            error_text(co_await stranger->close_newest_generation()),
+            HasSubstr("is encrypted with the key")
+        );
+    });
+}
+
 TEST(BackupFaults, DeleteMarkersNewerVersionsAndJunkHideNothing) {
     BackupBench b;
     b.play([&]() -> Task<void> {
