@@ -397,6 +397,23 @@ CommandBody on_archive(ArchiveBody body) {
     };
 }
 
+CommandSpec backup_restore_row() {
+    return backup_row(
+        "restore",
+        "Restore topics to a point in time, with their groups, settings and ACLs",
+        "Shows a plan and asks for confirmation. Records keep their offsets, and no "
+        "transaction is restored in\n"
+        "part. It overwrites no topic, and turns retention off. The exit code is 3 if a group "
+        "had members or\n"
+        "a setting was refused. Rerun an interrupted restore with the same --time to resume "
+        "it.",
+        with_access(
+            {"time", "topics", "as", "skip-groups", "skip-acls", "keep-retention", "yes", "abort"}
+        ),
+        backup_restore_command
+    );
+}
+
 }  // namespace
 
 std::vector<CommandSpec> backup_commands() {
@@ -417,27 +434,7 @@ std::vector<CommandSpec> backup_commands() {
             {"topology", "topics", "points"},
             on_archive(list_backup)
         ),
-        backup_row(
-            "restore",
-            "Restore topics to a point in time, with their groups, settings and ACLs",
-            "Shows a plan and asks for confirmation. Records keep their offsets, and no "
-            "transaction is restored in\n"
-            "part. It overwrites no topic, and turns retention off. The exit code is 3 if a group "
-            "had members or\n"
-            "a setting was refused. Rerun an interrupted restore with the same --time to resume "
-            "it.",
-            with_access(
-                {"time",
-                 "topics",
-                 "as",
-                 "skip-groups",
-                 "skip-acls",
-                 "keep-retention",
-                 "yes",
-                 "abort"}
-            ),
-            backup_restore_command
-        ),
+        backup_restore_row(),
         backup_row(
             "verify",
             "Read a whole backup and check every object",
