@@ -43,7 +43,9 @@ class Network:
     def _adopt(router, place):
         """Makes one end of a Distance a router, which sends what it cannot deliver itself to the other end."""
         handle = pathlib.Path("/run/netns") / router
-        handle.touch()
+        # The first `ip netns add` mounts the folder over itself, which would hide a mount made before and keep it busy.
+        ip("netns", "add", router)
+        subprocess.run(["umount", handle], check=True)
         subprocess.run(["mount", "--no-canonicalize", "--bind", place.network, handle], check=True)
         ip("-n", router, "route", "add", "10.77.0.0/16", "dev", "far")
 

@@ -63,7 +63,7 @@ def run_tool(main, *words, patience=60):
 class KafkaNode(Daemon):
     stop_seconds = 120  # a clean shutdown with many partitions is slow
 
-    def __init__(self, directory, number, ports, domain, hosts=None):
+    def __init__(self, directory, number, ports, domain, hosts=None, more_settings=None):
         """`ports`: of plain clients, of TLS clients and of the controller, for each node. `hosts` are on loopback by default."""
         hosts = hosts or ["127.0.0.1"] * len(ports)
         super().__init__("kafka", None, directory)
@@ -92,7 +92,7 @@ class KafkaNode(Daemon):
             "transaction.state.log.min.isr": max(1, replicas - 1), "default.replication.factor": replicas,
             "min.insync.replicas": max(1, replicas - 1), "group.initial.rebalance.delay.ms": 0,
             "file.delete.delay.ms": 1000,
-        }
+        } | (more_settings or {})
         self.properties = f"{directory}/server.properties"
         with open(self.properties, "w", encoding="utf-8") as file:
             file.writelines(f"{key}={value}\n" for key, value in settings.items())
@@ -105,12 +105,13 @@ class KafkaNode(Daemon):
 
 class KafkaPeer(BrokerPeer):
     name = "kafka"
+    warm_ups = 4  # a new JVM compiles during its first loads
 
-    def __init__(self, bench, brokers, hosts=None):
+    def __init__(self, bench, brokers, hosts=None, more_settings=None):
         directory = tempfile.mkdtemp(prefix="kafka-", dir=bench.directory)
         free = free_ports(3 * brokers)
         ports = list(zip(free[:brokers], free[brokers:2 * brokers], free[2 * brokers:]))
-        nodes = [KafkaNode(f"{directory}/{n}", n, ports, bench.domain, hosts) for n in range(1, brokers + 1)]
+        nodes = [KafkaNode(f"{directory}/{n}", n, ports, bench.domain, hosts, more_settings) for n in range(1, brokers + 1)]
         super().__init__(directory, nodes, bench.domain)
 
     def sized_for(self, partitions):

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 PIECE = bytes(4 << 20)
 AHEAD = 0.1  # seconds of use that are free before they are needed
 LOOK = AHEAD / 2
+WRITE_MB_PER_S = 2500  # about as fast as the page cache takes writes
 
 
 def warm(directory, mb):
@@ -25,7 +26,7 @@ def _free_bytes() -> int:
 
 
 @contextlib.contextmanager
-def reserve(mb: int, mb_per_s: float) -> Iterator[None]:
+def reserve(mb: int, mb_per_s: float = WRITE_MB_PER_S) -> Iterator[None]:
     """For a measurement that begins late or is slow: Linux offers the host what has been free for two seconds.
     So the memory is held here, and let go piece by piece as others take as much, at most at about that speed."""
     size = (mb * 1_000_000 // len(PIECE) + 1) * len(PIECE)

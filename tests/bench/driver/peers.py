@@ -50,6 +50,7 @@ class Absent:
 
     name: str
     cause: str = ""
+    warm_ups: int = 1
 
     def mend(self):
         return ""
@@ -170,7 +171,9 @@ def run_workload(bench, workload, peers, described, say):
     if workload.warm:
         for peer in peers:
             say(f"{workload.name}: warming up, {peer.name}")
-            once(peer, max(20, bench.options.mb // 4), [])
+            for _ in range(peer.warm_ups):
+                once(peer, bench.options.mb, [])
+            peer.warm_ups = 1
     for number in range(bench.options.rounds):
         for peer in peers if number % 2 == 0 else reversed(peers):
             if len(errors[peer.name]) < GIVEN_UP:
