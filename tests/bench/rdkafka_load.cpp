@@ -6,7 +6,10 @@
 #include "tests/bench/rdkafka_client.hpp"
 #include "tests/bench/report.hpp"
 
+#include <algorithm>
 #include <cstdio>
+#include <filesystem>
+#include <fstream>
 
 DEFINE_int32(acks, -1, "-1 (all), 1");
 DEFINE_int64(total_mb, 256, "produce: megabytes of values");
@@ -63,12 +66,36 @@ int produce() {
     return 0;
 }
 
+// Adds the CPU time of each kind of thread: the application's, and librdkafka's broker threads,
+// which receive and parse the responses. A thread whose time is near `seconds` is the bottleneck.
+void add_thread_cpu(Report& report) {
+    double application = 0;
+    double broker_threads = 0;
+    double busiest = 0;
+    for (const auto& task : std::filesystem::directory_iterator("/proc/self/task")) {
+        std::string name;
+        double nanoseconds = 0;
+        std::ifstream(task.path() / "comm") >> name;
+        std::ifstream(task.path() / "schedstat") >> nanoseconds;
+        const double seconds = nanoseconds / 1e9;
+        if (name.starts_with("rdk:broker")) broker_threads += seconds;
+        if (!name.starts_with("rdk:")) application += seconds;
+        busiest = std::max(busiest, seconds);
+    }
+    report.add("application_thread_cpu_s", application);
+    report.add("broker_threads_cpu_s", broker_threads);
+    report.add("busiest_thread_cpu_s", busiest);
+}
+
 // All partitions from the start, in batches of messages.
 int consume() {
     rd_kafka_conf_t* conf = common_configuration();
     set(conf, "group.id", "bench");
     set(conf, "fetch.message.max.bytes", "4194304");
-    set(conf, "queued.max.messages.kbytes", "131072");
+    // When its queue is full, by default at 100,000 records, librdkafka stops fetching for up to
+    // 1 s, however soon the queue is empty again. The largest limits keep those pauses out.
+    set(conf, "queued.min.messages", "10000000");
+    set(conf, "queued.max.messages.kbytes", "2097151");
     const Handle client = create(RD_KAFKA_CONSUMER, conf);
     rd_kafka_topic_partition_list_t* all = rd_kafka_topic_partition_list_new(FLAGS_partitions);
     for (std::int32_t i = 0; i < FLAGS_partitions; ++i) {
@@ -84,8 +111,10 @@ int consume() {
     std::int64_t records = 0;
     std::int64_t bytes = 0;
     while (records < FLAGS_records && now_seconds() - start < 120) {
-        const auto count =
-            rd_kafka_consume_batch_queue(queue, 100, messages.data(), messages.size());
+        // Asking for more than are left would wait for the timeout.
+        const auto wanted =
+            std::min(messages.size(), static_cast<std::size_t>(FLAGS_records - records));
+        const auto count = rd_kafka_consume_batch_queue(queue, 100, messages.data(), wanted);
         for (ssize_t i = 0; i < count; ++i) {
             rd_kafka_message_t* message = messages[static_cast<std::size_t>(i)];
             if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR) {
@@ -98,6 +127,7 @@ int consume() {
     Report report;
     report.add_throughput(bytes, records, now_seconds() - start);
     report.add("client_cpu_s", own_cpu_seconds() - cpu_before);
+    add_thread_cpu(report);
     rd_kafka_queue_destroy(queue);
     (void)rd_kafka_consumer_close(client.get());
     if (records < FLAGS_records) {
