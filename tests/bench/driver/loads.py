@@ -7,6 +7,7 @@ import os
 from driver import kafka_tools, memory
 from driver.daemons import PARTITIONS
 from driver.peers import FULL, QUICK, USUAL, Cost, Shown, Topic, Workload
+from harness.failures import check
 
 CLIENTS = {"rdkafka": "librdkafka", "java": "Kafka's own", "native": "prebuilt batches"}
 CLIENT_MB = 600  # of memory: a JVM with its heap
@@ -15,7 +16,9 @@ COLD_MB_PER_S = 1000
 
 def _produce(client, record_bytes, acks, replicas, **topic_is):
     def measure(bench, peer, mb):
-        with Topic(bench, peer, PARTITIONS, replicas, **topic_is) as topic, Cost(peer) as cost:
+        # The slower system would otherwise write into memory that the hypervisor has taken back.
+        there = memory.reserve(mb * replicas + CLIENT_MB)
+        with Topic(bench, peer, PARTITIONS, replicas, **topic_is) as topic, there, Cost(peer) as cost:
             if client == "java":
                 found = kafka_tools.producer_performance(peer.bootstrap(), topic.name, mb * 1_000_000 // record_bytes,
                                                          record_bytes, acks)
@@ -32,9 +35,11 @@ def _produce(client, record_bytes, acks, replicas, **topic_is):
 def _produce_synced(record_bytes, replicas):
     """For a fixed time: the peers are too far apart for the same megabytes."""
     def measure(bench, peer, _mb):
-        with Topic(bench, peer, PARTITIONS, replicas, synced=True) as topic, Cost(peer) as cost:
+        there = memory.reserve(bench.options.mb * replicas + CLIENT_MB)
+        with Topic(bench, peer, PARTITIONS, replicas, synced=True) as topic, there, Cost(peer) as cost:
             found = bench.run("rdkafka", [*topic.flags, f"--record_bytes={record_bytes}", "--total_mb=100000",
                                           f"--seconds={bench.options.seconds}"], "produce")
+        check(found["bytes"] > 0, f"nothing was acknowledged within {bench.options.seconds:g} s")
         return cost.add_to(found)
 
     return measure

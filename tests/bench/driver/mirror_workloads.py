@@ -1,15 +1,17 @@
 """Records carried between clusters by sealane-mirror and by MirrorMaker 2: a backlog drained, near and far, from
 one cluster and from four; a steady stream. Targets are fresh for each round; a backlog serves all rounds of both."""
 
+import contextlib
 import functools
 import os
 import time
 
-from driver import memory, peers
+from driver import limits, memory, peers
 from driver.daemons import PARTITIONS
 from driver.leaders import records_in
-from driver.mirror_tools import DISTANT_CONSUMER, TOPIC, Tool, Work
+from driver.mirror_tools import DISTANT_CONSUMER, HEAP_GB, TOPIC, Tool, Work
 from driver.peers import FULL, QUICK, USUAL, Shown, Workload
+from driver.processes import Tree
 from harness import distance, programs
 from harness.failures import Failed
 
@@ -21,19 +23,21 @@ WARM = 20  # seconds that do not count, or half of the backlog: a JVM gets faste
 MOST = 10  # seconds that count; what came until then is enough to know the speed
 STEADY_MB_PER_S = 20
 WARM_MB = 500  # carried before the steady stream
+OWN_MB = {"sealane": 300, "kafka": 1200 * HEAP_GB}  # the memory that a tool takes for each source
 SETTLED = 3  # seconds of it that do not count
 
 
 class Cost:
-    """CPU seconds of a tool and of the target's broker from now on."""
+    """CPU seconds of a tool and of the brokers on both sides from now on."""
 
-    def __init__(self, tool, target):
-        self.trees = {"mirror": tool.tree(), "target": target.tree()}
+    def __init__(self, tool, sources, target):
+        source = Tree(pid for one in sources for pid in one.tree().roots)
+        self.trees = {"mirror": tool.tree(), "source": source, "target": target.tree()}
         self.before = {name: tree.cpu_seconds() for name, tree in self.trees.items()}
 
     def so_far(self, gigabytes):
         spent = {name: tree.cpu_seconds() - self.before[name] for name, tree in self.trees.items()}
-        return {"mirror_cpu_s_per_gb": spent["mirror"] / gigabytes, "target_cpu_s_per_gb": spent["target"] / gigabytes,
+        return {**{f"{name}_cpu_s_per_gb": seconds / gigabytes for name, seconds in spent.items()},
                 "peak_mb": self.trees["mirror"].peak_bytes() / 1e6}
 
 
@@ -54,6 +58,14 @@ def _settle(bench, mb):
     memory.warm(bench.directory, mb)
 
 
+@contextlib.contextmanager
+def _prepared(mb):
+    """Works as _settle does for a drain, which begins too late and lasts too long for memory that was freed at once."""
+    os.sync()
+    with memory.reserve(mb):
+        yield
+
+
 def _wait(arrived, enough, seconds):
     """Until enough records have arrived, or so many seconds have passed; how many there are."""
     deadline = time.monotonic() + seconds
@@ -67,18 +79,24 @@ def _drained(bench, peer, work, partitions, records, record_bytes):
     def arrived():
         return records_in(work.target, TOPIC, partitions)
 
-    _settle(bench, records * record_bytes // 1_000_000)
-    with Tool(bench, peer.name, work) as tool:
+    needed_mb = records * record_bytes // 1_000_000 + OWN_MB[peer.name] * len(work.sources)
+    with _prepared(needed_mb), Tool(bench, peer.name, work) as tool:
         if _wait(arrived, 1, START) == 0:
             raise Failed(f"nothing arrived within {START} s: {tool.last_words()}")
         first = _wait(arrived, records / 2, WARM)
-        cost, began = Cost(tool, work.target), time.monotonic()
+        cost, began = Cost(tool, work.sources, work.target), time.monotonic()
         last = _wait(arrived, records, MOST)
         seconds = time.monotonic() - began
         gigabytes = (last - first) * record_bytes / 1e9
         if not gigabytes:
             raise Failed(f"nothing more arrived after {first:,.0f} of {records:,.0f} records: {tool.last_words()}")
         return {"mb_per_s": gigabytes * 1e3 / seconds, "seconds": seconds, **cost.so_far(gigabytes)}
+
+
+def _plain_copy(bench, mb, tls):
+    """What the machine allows a mirror: as many bytes from a socket into a file, after the same preparation."""
+    with _prepared(mb + OWN_MB["sealane"]):
+        return limits.socket_to_file(bench.programs, bench.directory, mb, tls)
 
 
 def _drain(mb, kind="sealane", record_bytes=1024, clusters=1, **work_is):
@@ -96,7 +114,9 @@ def _drain(mb, kind="sealane", record_bytes=1024, clusters=1, **work_is):
         sources, records = backlog(bench)
         with peers.SealanePeer(bench, 1) as target:
             _create(target, PARTITIONS)
-            return _drained(bench, peer, Work(sources, target, **work_is), PARTITIONS, records, record_bytes)
+            found = _drained(bench, peer, Work(sources, target, **work_is), PARTITIONS, records, record_bytes)
+        has_copy = peer.name == peers.SealanePeer.name and not work_is.get("lz4")
+        return found | (_plain_copy(bench, mb, work_is.get("tls", False)) if has_copy else {})
 
     return measure
 
@@ -132,7 +152,7 @@ def _steady(seconds, tls, linger_ms=None):
                 if _wait(lambda: records_in(target, TOPIC), before, START) < before:
                     raise Failed(f"the backlog did not arrive within {START} s: {tool.last_words()}")
                 _settle(bench, round(2 * STEADY_MB_PER_S * (SETTLED + seconds)))  # source and target write
-                cost = Cost(tool, target)
+                cost = Cost(tool, [source], target)
                 flags = [*source.flags(), f"--target_bootstrap={target.bootstrap()}", f"--partitions={PARTITIONS}",
                          "--record_bytes=1000", f"--rate={STEADY_MB_PER_S * 1000}", f"--warm_up_seconds={SETTLED}",
                          f"--seconds={seconds}"]
@@ -149,6 +169,7 @@ def _line_mb_per_s():
 
 COSTS = [Shown("mirror_cpu_s_per_gb", "mirror's CPU", "s/GB", False),
          Shown("peak_mb", "mirror's memory at most", "MB", False),
+         Shown("source_cpu_s_per_gb", "source brokers' CPU", "s/GB", False),
          Shown("target_cpu_s_per_gb", "target broker's CPU", "s/GB", False)]
 
 
@@ -156,8 +177,9 @@ def _shown(limit):
     return [Shown("mb_per_s", "values", "MB/s", True, limit), *COSTS]
 
 
-LOCAL = _shown(lambda found: min(found["write_mb_per_s"], found["loopback_mb_per_s"]))
-OVER_TLS = _shown(lambda found: min(found["write_mb_per_s"], found["tls_mb_per_s"]))
+COPY = Shown("socket_to_file_mb_per_s", "a plain copy from a socket to a file", "MB/s", True)
+LOCAL = _shown(lambda found: min(found["write_mb_per_s"], found["loopback_mb_per_s"])) + [COPY]
+OVER_TLS = _shown(lambda found: min(found["write_mb_per_s"], found["tls_mb_per_s"])) + [COPY]
 COMPRESSED = _shown(None)  # values count, and fewer bytes are moved
 FAR = _shown(lambda _: _line_mb_per_s())
 LATENCIES = [Shown("p50_ms", "end to end, p50", "ms", False), Shown("p99_ms", "end to end, p99", "ms", False),

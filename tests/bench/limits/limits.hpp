@@ -5,7 +5,9 @@
 
 #include "tests/bench/report.hpp"
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 
@@ -20,11 +22,20 @@ inline constexpr std::size_t kAppend = 64U << 10U;
 // large pieces (1 MiB) make the most of.
 void measure_file(Report& report, const std::string& directory, std::int64_t bytes);
 
+// Takes what a stream delivers, in pieces of kStreamPiece. It must not throw.
+using StreamSink = std::function<void(std::span<const std::byte>)>;
+
 // One direction of a connection over loopback, a thread at each end.
-void measure_loopback(Report& report, std::int64_t bytes);
-void measure_tls(Report& report, std::int64_t bytes);
+void measure_loopback(Report& report, std::int64_t bytes, const StreamSink& sink = {});
+void measure_tls(Report& report, std::int64_t bytes, const StreamSink& sink = {});
 // The same with sendfile, out of a file in `directory` that is in the page cache.
 void measure_sendfile(Report& report, const std::string& directory, std::int64_t bytes);
+
+// Appends such a stream to a new file in `directory`, without a sync. Only the second half is
+// timed, as in a mirror's catch-up.
+void measure_socket_to_file(
+    Report& report, const std::string& directory, std::int64_t bytes, bool over_tls
+);
 
 // 100 bytes there and back, a thread at each end.
 void measure_round_trips(Report& report, int count);

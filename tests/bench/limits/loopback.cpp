@@ -71,7 +71,11 @@ Loopback connect_loopback() {
 }
 
 void measure_stream(
-    Report& report, const std::string& prefix, std::int64_t bytes, const Stream& stream
+    Report& report,
+    const std::string& prefix,
+    std::int64_t bytes,
+    const Stream& stream,
+    const StreamSink& sink
 ) {
     Block block = noise(kStreamPiece);
     const std::span<const std::byte> piece = block.bytes();
@@ -86,8 +90,13 @@ void measure_stream(
         stream.close();
         (void)::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &sending);
     });
-    while (const std::size_t count = stream.read(into.bytes()))
+    std::size_t filled = 0;
+    while (const std::size_t count = stream.read(into.bytes().subspan(filled))) {
         got += static_cast<std::int64_t>(count);
+        if (!sink) continue;
+        filled = (filled + count) % kStreamPiece;
+        if (filled == 0) sink(into.bytes());
+    }
     writer.join();
     check(got >= bytes, "the stream broke off");
     watch.add_to(report, prefix, got);
@@ -96,7 +105,7 @@ void measure_stream(
     report.add(prefix + "sender_cpu_s_per_gb", ns / static_cast<double>(got));
 }
 
-void measure_loopback(Report& report, std::int64_t bytes) {
+void measure_loopback(Report& report, std::int64_t bytes, const StreamSink& sink) {
     Loopback ends = connect_loopback();
     measure_stream(
         report,
@@ -104,7 +113,8 @@ void measure_loopback(Report& report, std::int64_t bytes) {
         bytes,
         {[&](auto piece) { return write_all(ends.near, piece); },
          [&](auto into) { return read_some(ends.far, into); },
-         [&] { ends.near.close(); }}
+         [&] { ends.near.close(); }},
+        sink
     );
 }
 

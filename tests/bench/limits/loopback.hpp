@@ -1,6 +1,7 @@
 #pragma once
 // Two ends of one connection over loopback, and how fast they carry a stream.
 
+#include "tests/bench/limits/limits.hpp"
 #include "tests/bench/limits/system.hpp"
 
 #include <functional>
@@ -25,7 +26,11 @@ struct Stream {
 };
 // Adds PREFIXsender_cpu_s_per_gb to what a Stopwatch does.
 void measure_stream(
-    Report& report, const std::string& prefix, std::int64_t bytes, const Stream& stream
+    Report& report,
+    const std::string& prefix,
+    std::int64_t bytes,
+    const Stream& stream,
+    const StreamSink& sink = {}
 );
 
 }  // namespace sealane::bench

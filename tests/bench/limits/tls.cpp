@@ -72,7 +72,7 @@ std::size_t read_some(SSL& session, std::span<std::byte> into) {
 
 }  // namespace
 
-void measure_tls(Report& report, std::int64_t bytes) {
+void measure_tls(Report& report, std::int64_t bytes, const StreamSink& sink) {
     Loopback ends = connect_loopback();
     const Context server = make_context(TLS_server_method());
     const Context client = make_context(TLS_client_method());
@@ -88,7 +88,8 @@ void measure_tls(Report& report, std::int64_t bytes) {
         bytes,
         {[&](auto piece) { return write_all(*near, piece); },
          [&](auto into) { return read_some(*far, into); },
-         [&] { (void)SSL_shutdown(near.get()); }}
+         [&] { (void)SSL_shutdown(near.get()); }},
+        sink
     );
 }
 
