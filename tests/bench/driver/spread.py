@@ -10,10 +10,8 @@ def number(value):
     if value is None:
         return "-"
     size = abs(value)
-    if size >= 10_000:
-        return f"{value:,.0f}"
     if size >= 100:
-        return f"{value:.0f}"
+        return f"{value:,.0f}"
     return f"{value:.1f}" if size >= 10 else f"{value:.2f}" if size >= 0.1 else f"{value:.3f}"
 
 

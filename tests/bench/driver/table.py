@@ -2,6 +2,11 @@
 
 import dataclasses
 import os
+import platform
+import re
+import subprocess
+
+from harness.programs import ROOT
 
 
 @dataclasses.dataclass
@@ -56,3 +61,17 @@ def machine():
         congestion = file.read().strip()
     return {"cores": os.cpu_count(), "memory_gib": total, "congestion_control": congestion,
             "loadavg": list(os.getloadavg())}
+
+
+def versions(kafka_version):
+    java = subprocess.run(["java", "-version"], capture_output=True, text=True, check=False).stderr
+    commit = subprocess.run(["git", "-C", ROOT, "describe", "--always", "--dirty"], capture_output=True, text=True,
+                            check=False).stdout.strip()
+    return {"kafka": kafka_version, "java": java.split('"')[1] if '"' in java else "unknown", "commit": commit}
+
+
+def described_machine():
+    found = machine()
+    with open("/proc/cpuinfo", encoding="utf-8") as file:
+        name = re.search(r"model name\s*: (.*)", file.read())
+    return {**found, "processor": name.group(1) if name else platform.machine(), "kernel": platform.release()}
