@@ -106,7 +106,7 @@ def headlines(run):
     return "\n\n".join([*(f"**{warning}**" for warning in warnings(run)), table])
 
 
-LEFT, WIDE, RIGHT, PITCH = 310, 440, 110, 20
+LEFT, WIDE, RIGHT, PITCH = 400, 380, 110, 20
 
 
 def _extremes(line):
