@@ -4,6 +4,7 @@
 #include "broker/errors/error_map.hpp"
 #include "common/base/mutants.hpp"
 #include "common/kafka/messages/pair_sync.hpp"
+#include "common/kafka/records/record_batch.hpp"
 
 #include <algorithm>
 
@@ -55,6 +56,59 @@ void add_aborted(const Partition& partition, Offset from, Offset end, PartitionD
     data.aborted_transactions.emplace();
     for (const AbortedTransaction& aborted : partition.producers().aborted(from, end))
         data.aborted_transactions->push_back({aborted.producer, aborted.first});
+}
+
+// Compaction leaves empty batches, which are a header and nothing else.
+constexpr std::size_t kEmptyBatchBytes = kafka::batch_layout::kHeaderSize;
+
+bool has_size_of_empty_batches(const BufferChain& batches) {
+    return !batches.empty() && batches.size() % kEmptyBatchBytes == 0;
+}
+
+bool holds_only_empty_batches(const BufferChain& batches) {
+    if (!has_size_of_empty_batches(batches)) return false;
+    for (const BufferSlice& slice : batches.slices()) {
+        for (std::size_t at = 0; at < slice.size(); at += kEmptyBatchBytes) {
+            const auto size = kafka::announced_batch_size(slice.view().subspan(at));
+            if (!size || *size != kEmptyBatchBytes) return false;
+        }
+    }
+    return true;
+}
+
+// librdkafka takes a response without a record for a batch that is too large: it doubles its fetch
+// size, and from 1 GiB on reports MSG_SIZE_TOO_LARGE. So a read that finds only empty batches
+// continues, also into later segments, until it has a record. The empty batches stay in the
+// response, because a mirror replicates them, and they do not count for `at_least_one`.
+Task<Result<ReadResult>> read_past_empty_batches(
+    PartitionPtr partition,
+    Offset from,
+    std::size_t max_bytes,
+    bool at_least_one,
+    Partition::UpTo up_to
+) {
+    BufferChain batches;
+    for (;;) {
+        const std::size_t left = max_bytes - batches.size();
+        SEALANE_CO_TRY(ReadResult read, co_await partition->read(from, left, at_least_one, up_to));
+        const bool has_record = !read.records.empty() && !holds_only_empty_batches(read.records);
+        if (!read.records.empty()) from = read.next_offset;
+        batches.append(read.records);
+        if (!has_record && !read.records.empty() && batches.size() < max_bytes) continue;
+        const Offset end =
+            up_to == Partition::UpTo::kLastStable ? read.last_stable : read.high_watermark;
+        // The next record does not fit. The partition waits for a response in which it is first.
+        if (!has_record && from < end && !at_least_one) batches = {};
+        read.next_offset = batches.empty() ? kNoOffset : from;
+        read.records = std::move(batches);
+        co_return read;
+    }
+}
+
+// What is sent from the file cannot be examined here, but only a compacted range has empty batches.
+bool may_hold_no_record(const Partition& partition, Offset from, const BufferChain& batches) {
+    if (!batches.has_stretches()) return holds_only_empty_batches(batches);
+    return has_size_of_empty_batches(batches) && from < partition.log().rewritten_end();
 }
 
 }  // namespace
@@ -174,12 +228,13 @@ Task<PartitionData> FetchReader::read(
             co_return data;
         }
     }
-    const auto wanted = static_cast<std::size_t>(std::max(target.max_bytes, 0));
+    limit = std::min(limit, static_cast<std::size_t>(std::max(target.max_bytes, 0)));
     data.read_from = target.read_from;
     const Offset from = std::max(target.offset, target.read_from);
     const bool to_be_sent = asker_.context->connection != 0;  // else this process asks itself
-    auto read =
-        co_await partition->read(from, std::min(wanted, limit), at_least_one, up_to, to_be_sent);
+    auto read = co_await partition->read(from, limit, at_least_one, up_to, to_be_sent);
+    if (read && !by_replica() && may_hold_no_record(*partition, from, read->records))
+        read = co_await read_past_empty_batches(partition, from, limit, at_least_one, up_to);
     if (!read) co_return failure(target, read.error());
     next_offset_ = read->next_offset;
     data.high_watermark = read->high_watermark;
