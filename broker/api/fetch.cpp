@@ -31,7 +31,7 @@ constexpr std::int16_t kErrorOfAllSince = 7;
 constexpr std::int8_t kReadUncommitted = 0;
 constexpr std::int8_t kReadCommitted = 1;
 constexpr Duration kNewsDelay = 50ms;
-constexpr Duration kLongestRound = 500ms;
+constexpr Duration kConsumerRound = 500ms;
 
 bool asks_metadata_log(const FetchRequest& request) {
     return !request.topics.empty() && std::ranges::all_of(request.topics, [](const auto& topic) {
@@ -87,11 +87,10 @@ FetchAsker asker_of(const RequestContext& context, const FetchRequest& request) 
     return asker;
 }
 
-// A follower counts as caught up with a resting partition as of the last visit, which may be a
-// round and a long poll ago: far less than it may lag.
-Duration round_of_visits(const ClusterConfig& cluster) {
-    const Duration spare = cluster.replica_lag_time_max - cluster.replica_fetch_wait;
-    return std::clamp<Duration>(spare / 8, Duration::zero(), kLongestRound);
+// A visit makes a follower count as caught up with a resting partition for replica.lag.time.max.ms.
+// The next visit comes at most a round and a long poll later.
+Duration replica_round_of(const ClusterConfig& cluster) {
+    return std::max(cluster.replica_lag_time_max - cluster.replica_fetch_wait, Duration::zero());
 }
 
 // What all fetches of a broker share.
@@ -383,7 +382,8 @@ void add_fetch(ApiRegistry& registry, Services& services) {
         FetchSessions(
             static_cast<std::size_t>(services.config.fetch_session_slots),
             services.world.rng().next(),
-            round_of_visits(services.config.cluster)
+            kConsumerRound,
+            replica_round_of(services.config.cluster)
         ),
         ReplicaPolls{},
     });

@@ -251,7 +251,9 @@ bool FetchReader::has_all(const FetchTarget& target) const {
     if (partition_ == nullptr || partition_->closed()) return false;
     const Partition& partition = *partition_;
     if (!by_replica()) return target.offset == visible_end(partition, asker_);
-    return target.offset == partition.log_end() && partition.leadership().is_insync(asker_.replica);
+    // A follower outside the ISR may hold the high watermark back. Fetches notice when that ends.
+    return target.offset == partition.log_end() && target.offset == partition.high_watermark() &&
+           partition.leadership().is_insync(asker_.replica);
 }
 
 // The throttle never holds back an in-sync replica.

@@ -102,10 +102,11 @@ void FetchSessions::add_to(FetchPlan& plan, const Entry& entry) {
 void FetchSessions::visit(Session& session, Duration passed, FetchPlan& plan) const {
     const std::size_t all = session.entries.size();
     if (session.line.size() == all) return;
+    const Duration round = session.by_replica ? replica_round_ : consumer_round_;
     const std::size_t due =
-        passed >= round_
+        passed >= round
             ? all
-            : static_cast<std::size_t>(passed * static_cast<std::int64_t>(all) / round_) + 1;
+            : static_cast<std::size_t>(passed * static_cast<std::int64_t>(all) / round) + 1;
     auto next = session.entries.upper_bound(session.visited);
     for (std::size_t i = 0; i < due; ++i, ++next) {
         if (next == session.entries.end()) next = session.entries.begin();

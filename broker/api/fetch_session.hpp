@@ -69,9 +69,17 @@ class FetchSessions {
     static constexpr Duration kIdle = std::chrono::seconds(120);
     static constexpr unsigned kQuietAnswers = 3;  // until a partition rests
 
-    // `round`: while fetches come, all resting partitions are visited within so long.
-    FetchSessions(std::size_t slots, std::uint64_t seed, Duration round = {})
-        : slots_(slots), rng_(seed), round_(round) {}
+    // While fetches come, all resting partitions of a session are visited within its round.
+    FetchSessions(
+        std::size_t slots,
+        std::uint64_t seed,
+        Duration consumer_round = {},
+        Duration replica_round = {}
+    )
+        : slots_(slots),
+          rng_(seed),
+          consumer_round_(consumer_round),
+          replica_round_(replica_round) {}
 
     // kFetchSessionIdNotFound, kInvalidFetchSessionEpoch, kFetchSessionTopicIdError: answered at
     // the top of the response.
@@ -135,7 +143,8 @@ class FetchSessions {
 
     std::size_t slots_;
     Rng rng_;
-    Duration round_;
+    Duration consumer_round_;
+    Duration replica_round_;
     std::uint64_t evictions_ = 0;
     std::map<std::int32_t, Session> sessions_;
 };

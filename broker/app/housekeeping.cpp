@@ -3,6 +3,7 @@
 #include "broker/log/disk_space.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace sealane::broker {
 
@@ -54,16 +55,35 @@ Task<void> Housekeeping::run_once() {
     }
 }
 
+const std::vector<TopicPartition>& Housekeeping::under_replicated() {
+    const auto& image = partitions_.image();
+    if (examined_.lock() == image) return under_replicated_;
+    examined_ = image;
+    under_replicated_.clear();
+    for (const auto& [name, topic] : image->topics()) {
+        std::int32_t index = 0;
+        for (const PartitionState& state : topic->partitions) {
+            if (state.leader == config_.node_id && state.isr.size() < state.replicas.size())
+                under_replicated_.push_back({name, PartitionId(index)});
+            ++index;
+        }
+    }
+    return under_replicated_;
+}
+
 // Failures are left to run_once() to log, which does not repeat them every second.
 Task<void> Housekeeping::free_space() {
     const bool full = partitions_.context().disk_full;
     std::vector<PartitionPtr> urgent;
-    for (const auto& [id, partition] : partitions_.all()) {
-        const bool lacks_follower =
-            partition->leads() && partition->leadership().isr().size() < partition->replica_count();
-        if (full || lacks_follower) urgent.push_back(partition);
+    if (full) {
+        for (const auto& [id, partition] : partitions_.all()) urgent.push_back(partition);
+        co_await hold_.look_at_disk();
+    } else {
+        for (const TopicPartition& id : under_replicated()) {
+            if (PartitionPtr partition = partitions_.find(id))
+                urgent.push_back(std::move(partition));
+        }
     }
-    if (full) co_await hold_.look_at_disk();
     for (const PartitionPtr& partition : urgent) {
         if (tasks_.stopping()) co_return;
         (void)co_await expire(partition, world_.wall());

@@ -9,6 +9,9 @@
 #include "broker/replication/partition_table.hpp"
 #include "common/runtime/task_group.hpp"
 
+#include <memory>
+#include <vector>
+
 namespace sealane::broker {
 
 class Housekeeping {
@@ -26,6 +29,8 @@ class Housekeeping {
 
  private:
     [[nodiscard]] runtime::Task<void> free_space();
+    // The partitions that this node leads with a replica out of sync.
+    [[nodiscard]] const std::vector<TopicPartition>& under_replicated();
     // Logs what was deleted. A partition that has been closed is no failure.
     [[nodiscard]] runtime::Task<Status> expire(PartitionPtr partition, WallTime now);
 
@@ -33,6 +38,8 @@ class Housekeeping {
     const BrokerConfig& config_;
     PartitionTable& partitions_;
     RetentionHold& hold_;
+    std::weak_ptr<const Image> examined_;
+    std::vector<TopicPartition> under_replicated_;  // in that image
     runtime::Log log_;
     runtime::TaskGroup tasks_;
 };

@@ -1,6 +1,7 @@
 #pragma once
 // DiskSpace: observes the disk of a data directory for its DiskBudget, and refuses the appends that
-// the budget does not admit.
+// the budget does not admit. It also counts changes of what is durable there, so that the data
+// directory need not ask thousands of idle logs.
 
 #include "broker/log/disk_budget.hpp"
 #include "common/runtime/metrics.hpp"
@@ -22,6 +23,10 @@ class DiskSpace {
     // Keeps the last observation when the file system does not answer.
     [[nodiscard]] runtime::Task<void> observe();
 
+    // A log has joined or left the directory, or its durable offset has moved.
+    void note_durable_change() { ++durable_changes_; }
+    [[nodiscard]] std::uint64_t durable_changes() const { return durable_changes_; }
+
     [[nodiscard]] const DiskBudget& budget() const { return budget_; }
     // The state and its figures, for people: "/data is full: 1.0 MiB of 16.0 MiB are free ...".
     [[nodiscard]] std::string describe() const;
@@ -31,6 +36,7 @@ class DiskSpace {
     runtime::World& world_;
     std::string path_;
     DiskBudget budget_;
+    std::uint64_t durable_changes_ = 0;
 };
 
 // "512 B", "1.5 MiB".

@@ -92,6 +92,7 @@ Task<Status> PartitionLog::Inner::truncate_active(Offset to) {
     SEALANE_CO_CHECK(co_await file->sync());
     last->synced_size = last->size;
     durable = std::min(durable, end);
+    note_durable_change();
     sync_requested = std::min(sync_requested, end);
     SEALANE_CO_CHECK(co_await remove_snapshots_above(end));
     SEALANE_CO_CHECK(co_await remove_segment_files(last->base));
@@ -143,6 +144,7 @@ Task<Status> PartitionLog::Inner::restart_at(Offset start) {
     hints.fill({});
     auto done = co_await drop_last_segments(0);
     end = durable = log_start = start;
+    note_durable_change();
     rewritten_to = written_point = start;
     trust_to(start);
     sync_requested = start;

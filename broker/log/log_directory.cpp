@@ -84,6 +84,7 @@ Task<Result<PartitionLog*>> LogDirectory::create(
     if (in.closed) co_return fail(Error::stopped());
     PartitionLog* created = log->get();
     in.logs.emplace(std::move(partition), *std::move(log));
+    in.disk.note_durable_change();
     co_return created;
 }
 
@@ -104,6 +105,7 @@ Task<Result<PartitionLog*>> LogDirectory::reopen(TopicPartition partition, LogSe
     in.failed.erase(partition);
     PartitionLog* opened = log->get();
     in.logs.emplace(std::move(partition), *std::move(log));
+    in.disk.note_durable_change();
     co_return opened;
 }
 

@@ -55,6 +55,7 @@ Task<Status> LogDirectory::Inner::write_checkpoint(OffsetCheckpoint points) {
 Task<Status> LogDirectory::Inner::write_high_watermarks() {
     if (!current_high_watermarks) co_return Status{};
     OffsetCheckpoint marks = current_high_watermarks();
+    if (marks == high_watermarks) co_return Status{};
     // A partition that is not loaded yet keeps what the file had. Only forget() removes an entry.
     marks.insert(high_watermarks.begin(), high_watermarks.end());
     co_return co_await write_offsets(kHighWatermarksFile, std::move(marks), high_watermarks);
@@ -67,6 +68,7 @@ Task<Status> LogDirectory::Inner::read_high_watermarks() {
 
 // The promise about their records goes: a log that is made again under such a name is empty.
 Task<Status> LogDirectory::Inner::forget(std::vector<TopicPartition> partitions) {
+    disk.note_durable_change();
     OffsetCheckpoint marks = high_watermarks;
     OffsetCheckpoint points = recovery_points;
     for (const TopicPartition& partition : partitions) {
@@ -167,6 +169,10 @@ Task<Status> LogDirectory::Inner::checkpoint(Pace pace) {
 Task<Status> LogDirectory::Inner::write_points() {
     const auto turn = co_await turns.take();
     if (closed) co_return fail(Error::stopped());
+    const std::uint64_t changes = disk.durable_changes();
+    if (prepared_points.empty() && checkpointed_changes == changes)
+        co_return co_await write_high_watermarks();
+    checkpointed_changes.reset();
     OffsetCheckpoint points = prepared_points;
     // Offline or unchanged: what was promised stays promised.
     for (const auto& known : recovery_points) {
@@ -179,6 +185,7 @@ Task<Status> LogDirectory::Inner::write_points() {
     for (const auto& [partition, partition_log] : logs) {
         SEALANE_CO_CHECK(co_await partition_log->note_checkpointed());
     }
+    checkpointed_changes = changes;
     co_return co_await write_high_watermarks();
 }
 

@@ -11,6 +11,7 @@
 #include "broker/log/twin_file.hpp"
 
 #include <map>
+#include <optional>
 #include <set>
 
 namespace sealane::broker {
@@ -98,6 +99,9 @@ struct LogDirectory::Inner {
     OffsetCheckpoint high_watermarks;  // as in the file
     OffsetCheckpoint promises;         // as in its file: durable offsets
     TwinFile promise_file;
+    // DiskSpace::durable_changes() when that file, and when all of a checkpoint, was last right.
+    std::optional<std::uint64_t> promised_changes;
+    std::optional<std::uint64_t> checkpointed_changes;
     std::function<HighWatermarks()> current_high_watermarks;
     bool clean_stop = false;
     std::int64_t previous_broker_epoch = -1;  // of the clean stop

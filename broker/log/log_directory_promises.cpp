@@ -25,32 +25,28 @@ Task<Status> LogDirectory::Inner::read_promises() {
 
 Task<Status> LogDirectory::Inner::write_promises() {
     const auto turn = co_await promise_turns.take();
+    const std::uint64_t changes = disk.durable_changes();
     OffsetCheckpoint next;
     for (const auto& [partition, partition_log] : logs) {
-        next.emplace(partition, partition_log->durable_offset());
+        next.emplace_hint(next.end(), partition, partition_log->durable_offset());
     }
     // They are not open, and what was promised of them stays promised.
     for (const auto& [partition, cause] : failed) {
         const auto known = promises.find(partition);
         if (known != promises.end()) next.insert(*known);
     }
-    if (next == promises) co_return Status{};
-    SEALANE_CO_CHECK(co_await promise_file.write(encode_offset_checkpoint(next)));
-    promises = std::move(next);
+    if (next != promises) {
+        SEALANE_CO_CHECK(co_await promise_file.write(encode_offset_checkpoint(next)));
+        promises = std::move(next);
+    }
+    promised_changes = changes;
     co_return Status{};
 }
 
 Task<void> LogDirectory::Inner::keep_promising() {
-    std::uint64_t seen = 0;
     while (co_await tasks.sleep(config.promise_interval)) {
-        // Ten thousand idle logs cost a walk, not a file.
-        std::uint64_t now = 0;
-        for (const auto& [partition, partition_log] : logs) {
-            now = now * 31 + static_cast<std::uint64_t>(partition_log->durable_offset().value);
-        }
-        if (now == seen) continue;
-        // A full disk: what was promised before stays true.
-        if (const auto written = co_await write_promises(); written) seen = now;
+        // On a full disk, what was promised before stays true.
+        if (promised_changes != disk.durable_changes()) (void)co_await write_promises();
     }
 }
 

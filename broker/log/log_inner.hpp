@@ -128,6 +128,7 @@ struct PartitionLog::Inner {
     runtime::Task<Status> wait_synced(Offset offset, Instant deadline);
     runtime::Task<void> wait_sync_idle();
     void advance_durable(Offset to);
+    void note_durable_change() const;
     void go_offline(Error cause);
     void trust_to(Offset to) {
         trusted_to = std::max(trusted_to, to);

@@ -359,13 +359,17 @@ Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
     log_start = std::min(log_start, end);
     // The log start is durable before the epochs below it are gone from their file.
     if (epochs.truncate_from_start(log_start)) epochs_dirty = true;
+    const bool limited = bounds.recovery_point_limit != kNoOffset;
     if (!clean) {
         trusted_to = Offset(0);
         // Scanning began a little earlier, and trusted what it found.
         trust_to(std::max(std::min(opening.recovery_point, scanned_from), log_start));
-        // What survived a crash of the process may be in the page cache only; not what ends at the
-        // recovery point, and ten thousand idle partitions do not wait for as many syncs.
-        if (directory_dirty || unsynced || end != std::max(opening.recovery_point, log_start)) {
+        // What survived a crash of the process may be in the page cache only, unless a checkpoint
+        // says otherwise. With sealane.flush=os it may stay there, as it did before the crash.
+        const Offset known = std::max({opening.recovery_point, opening.promised, log_start});
+        const bool must_sync = end != known && opening.config.flush == FlushMode::kSynced;
+        // The crash may have interrupted a truncation, which sets the limit first.
+        if (directory_dirty || unsynced || must_sync || limited) {
             if (unsynced) SEALANE_CO_CHECK(co_await write_again());
             directory_dirty = true;
             durable = Offset(0);
@@ -375,14 +379,17 @@ Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
             if (unsynced)
                 SEALANE_CO_CHECK(co_await shared.world.files().remove(path(kUnsyncedFile)));
             unsynced = false;
+            durable = end;
+        } else {
+            durable = std::min(known, end);
+            // The name of a segment is durable once one of its records is.
+            directory_dirty = durable <= active().base;
         }
-        durable = end;
         SEALANE_CO_CHECK(co_await save_epochs());
     }
     SEALANE_CO_CHECK(co_await remove_snapshots_above(end));
     SEALANE_CO_CHECK(co_await restore_states(std::max(scanned_from, opening.recovery_point)));
     // With a limit the checkpoint says more than is true: it has to be written again.
-    const bool limited = bounds.recovery_point_limit != kNoOffset;
     checkpointed_point = limited ? kNoOffset : opening.recovery_point;
     written_point = std::min(opening.recovery_point, end);
     opened_clean = clean && !epochs_dirty;

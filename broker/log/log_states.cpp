@@ -137,7 +137,7 @@ void PartitionLog::Inner::snapshot_end() {
 }
 
 SnapshotFacts PartitionLog::Inner::snapshot_facts() const {
-    if (offline || !snapshots_to_write.empty()) return {};
+    if (last_snapshot.bytes_above == 0 || offline || !snapshots_to_write.empty()) return {};
     return {
         .bytes_above = last_snapshot.bytes_above,
         .size = last_snapshot.size,

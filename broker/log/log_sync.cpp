@@ -1,5 +1,6 @@
 // Group commit: one sync in flight, covering every append that ended before it began.
 
+#include "broker/log/disk_space.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/base/mutants.hpp"
@@ -81,8 +82,13 @@ void PartitionLog::Inner::advance_durable(Offset to) {
     SEALANE_ASSERT(to <= end);
     if (to <= durable) return;
     durable = to;
+    note_durable_change();
     changed.notify_all();
     if (listener != nullptr) listener->on_durable(durable);
+}
+
+void PartitionLog::Inner::note_durable_change() const {
+    if (shared.disk != nullptr) shared.disk->note_durable_change();
 }
 
 void PartitionLog::Inner::go_offline(Error cause) {

@@ -73,15 +73,21 @@ BufferChain SegmentFiles::unsaved_digest(const Segment& segment) const {
 Task<Status> SegmentFiles::keep_digest(Segment& segment, std::uint64_t size) const {
     ActiveParts& active = *segment.active;
     const BufferChain unsaved = unsaved_digest(segment);
-    if (size != active.saved_digest + unsaved.size()) co_return Status{};
+    // The file may lack the last entries, which are written at checkpoints.
+    const std::uint64_t whole = active.saved_digest + unsaved.size();
+    if (size <= active.saved_digest || size > whole) co_return Status{};
+    const std::uint64_t missing = whole - size;
+    if (missing > active.pending_digest.size() || missing % DigestEntry::kSize != 0)
+        co_return Status{};
+    const BufferSlice expected = unsaved.joined().slice(0, unsaved.size() - missing);
     const std::string name = path(segment.base, kDigestSuffix);
     SEALANE_CO_TRY(
         const auto file, co_await cache_->use(active.digest_file, name, OpenMode::kCreate)
     );
-    SEALANE_CO_TRY(const auto stored, co_await file->read_at(active.saved_digest, unsaved.size()));
-    if (stored != unsaved.joined()) co_return Status{};
+    SEALANE_CO_TRY(const auto stored, co_await file->read_at(active.saved_digest, expected.size()));
+    if (stored != expected) co_return Status{};
     active.saved_digest = size;
-    active.pending_digest.clear();
+    active.pending_digest.erase(0, active.pending_digest.size() - missing);
     co_return Status{};
 }
 

@@ -90,7 +90,7 @@ class SegmentFiles {
     // Makes the index and digest files of the active segment end with their last saved entry:
     // nothing stale may follow when new entries are written.
     [[nodiscard]] runtime::Task<Status> trim_files(Segment& segment, IndexSizes known = {}) const;
-    // Where the digest file, of that size, ends with just the entries that are not saved, they are.
+    // Unsaved entries count as saved if the digest file, of that size, ends with the first of them.
     [[nodiscard]] runtime::Task<Status> keep_digest(Segment& segment, std::uint64_t size) const;
 
     // A position at or before the batch that holds `offset`.

@@ -22,6 +22,8 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kPreferredAtOnce = 1000;
+// After a restart of all brokers. Each change makes every broker go through all its replicas.
+constexpr std::size_t kPreferredAfterRestart = 10'000;
 constexpr Duration kFenceAgain = 200ms;  // after a change that the disk refused
 constexpr Duration kProbeAgain = 50ms;
 // How long a broker counts as just restarted, and how long changes of in-sync replicas are
@@ -97,7 +99,9 @@ Task<void> Controller::lead() {
         if (now >= rebalance) {
             rebalance = now + settings_.leader_imbalance_check_interval;
             (void)co_await metadata_.change([this](const Image& image) {
-                return Result<Records>(prefer_leaders(image, policy(image), kPreferredAtOnce));
+                const std::size_t most =
+                    all_brokers_restarted(image) ? kPreferredAfterRestart : kPreferredAtOnce;
+                return Result<Records>(prefer_leaders(image, policy(image), most));
             });
             continue;
         }

@@ -25,6 +25,26 @@ LeaderTerms terms_of(PartitionState state) {
     return terms;
 }
 
+// Called before the log grows. A follower that holds the whole log has been caught up until now,
+// although its fetch session repeats its position only once in `lag_max`. A follower that has been
+// silent for longer gets no more time than that.
+void repeat_resting_fetches(
+    PartitionLeader& leadership, const ReplicaContext& context, Offset log_end
+) {
+    for (const PartitionLeader::Follower& follower : leadership.followers()) {
+        if (!follower.insync || follower.log_end != log_end || follower.disk_full) continue;
+        const FollowerFetch same{
+            .replica = follower.id,
+            .broker_epoch = follower.broker_epoch,
+            .offset = follower.log_end,
+            .log_start = follower.log_start,
+            .eligible = follower.eligible,
+        };
+        const Instant at = std::min(context.world.now(), follower.fetched + context.lag_max);
+        (void)leadership.on_fetch(at, same, log_end);
+    }
+}
+
 }  // namespace
 
 std::vector<LogState*> PartitionStates::all() {
@@ -188,6 +208,7 @@ Error Partition::refusal(Error cause) {
 Task<Result<AppendOutcome>> Partition::append(BufferChain batches, AppendOrigin origin) {
     SEALANE_CO_CHECK(check_appends());
     const std::size_t bytes = batches.size();
+    repeat_resting_fetches(leadership_, context_, log_->end_offset());
     auto outcome = co_await log_->append(std::move(batches), leader_epoch_, origin);
     appended();
     if (!outcome) co_return fail(refusal(std::move(outcome).error()));
@@ -198,6 +219,7 @@ Task<Result<AppendOutcome>> Partition::append(BufferChain batches, AppendOrigin 
 Task<Result<AppendOutcome>> Partition::append_as_is(BufferSlice batches, OffsetGaps gaps) {
     SEALANE_CO_CHECK(check_appends());
     const std::size_t bytes = batches.size();
+    repeat_resting_fetches(leadership_, context_, log_->end_offset());
     auto outcome = co_await log_->append_as_is(std::move(batches), gaps);
     appended();
     if (!outcome) co_return fail(refusal(std::move(outcome).error()));
@@ -323,6 +345,7 @@ Task<Status> Partition::truncate_to(Offset end) {
 
 Task<Status> Partition::restart_at(Offset start) {
     SEALANE_CO_CHECK(check_leads());
+    repeat_resting_fetches(leadership_, context_, log_->end_offset());
     SEALANE_CO_CHECK(co_await log_->restart_at(start));
     if (closed_) co_return not_leader(id_);
     high_watermark_ = start;

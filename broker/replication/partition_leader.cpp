@@ -249,6 +249,10 @@ std::optional<IsrProposal> PartitionLeader::propose(
         open_->waits_for_metadata = false;
     }
     if (!open_) {
+        const auto stays = [&](const Follower& follower) {
+            return follower.insync && !is_behind(follower, now, position.log_end, lag_max);
+        };
+        if (!recovering_ && std::ranges::all_of(followers_, stays)) return std::nullopt;
         const std::size_t committed = isr().size();
         std::vector<IsrMember> next = shrunk(now, position, lag_max);
         if (next.size() == committed) next = grown(now, position, lag_max, epoch_of);

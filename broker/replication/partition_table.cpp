@@ -52,7 +52,8 @@ PartitionTable::~PartitionTable() {
 LogDirectory::HighWatermarks PartitionTable::high_watermarks() const {
     LogDirectory::HighWatermarks all;
     for (const auto& [id, partition] : partitions_) {
-        if (partition->replica_count() > 1) all.emplace(id, partition->high_watermark());
+        if (partition->replica_count() > 1)
+            all.emplace_hint(all.end(), id, partition->high_watermark());
     }
     return all;
 }
@@ -64,6 +65,8 @@ LogSettings PartitionTable::settings_for(const TopicPartition& partition) {
     }
     LogSettings settings;
     settings.config = log_config(defaults_);
+    // The topic's settings are not known yet. open() syncs the log if they ask for that.
+    settings.config.flush = FlushMode::kOs;
     settings.states = states->all();
     made_states_.insert_or_assign(partition, std::move(states));
     return settings;
@@ -204,6 +207,9 @@ Task<Status> PartitionTable::open(const Change& change) {
             );
         }
     }
+    // A failure takes the log offline, which damaged() reports.
+    if (change.config.flush == FlushMode::kSynced && log->durable_offset() < log->end_offset())
+        (void)co_await log->sync();
     auto states = made_states_.extract(change.id);
     SEALANE_ASSERT(!states.empty());
     // One replica has only itself to ask. Of several, nobody knows more than was kept.

@@ -37,7 +37,7 @@ Task<void> Rebuilds::run() {
         }
         if (tasks_.stopping()) co_return;
         // Also what was found meanwhile.
-        damaged_ = table_.damaged().size();
+        if (!all.empty()) damaged_ = table_.damaged().size();
         const bool left = damaged_ != 0;
         (void)co_await table_.context().damaged.wait_until(
             left ? world_.now() + kRetryPause : Instant::never()

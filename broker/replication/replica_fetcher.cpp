@@ -206,17 +206,22 @@ ReplicaFetcher::Portions ReplicaFetcher::shape(
     std::size_t insync = followed_.size() - awake().size();
     std::size_t behind = 0;
     std::size_t throttled = 0;
+    const ReplicationConfig& config = context_.config;
+    // The long poll ends when a partition that it leaves out may continue.
+    Duration wait = config.fetch_wait;
     for (const auto& [key, followed] : awake_) {
         if (followed->throttled) ++throttled;
-        if (ready(*followed, now, reading)) ++(followed->insync ? insync : behind);
+        if (followed->retry_at > now)
+            wait = std::min(wait, std::max(followed->retry_at - now, kShortestPause));
+        if (!ready(*followed, now, reading)) continue;
+        ++(followed->insync ? insync : behind);
+        if (needs_bounds(*followed)) wait = std::min(wait, kShortestPause);
     }
-    const ReplicationConfig& config = context_.config;
     const bool small = insync != 0 && behind != 0;
     request.max_bytes = config.fetch_response_max_bytes;
     if (small) request.max_bytes = std::min(kSmallAnswer, request.max_bytes);
-    // The long poll of the other partitions ends when the throttled ones may continue.
     const Duration held = throttled == 0 ? Duration{} : throttled_until(now) - now;
-    const Duration wait = held > Duration{} ? std::min(held, config.fetch_wait) : config.fetch_wait;
+    if (held > Duration{}) wait = std::min(wait, held);
     request.max_wait_ms = static_cast<std::int32_t>(to_ms(wait));
     const std::int32_t most =
         small ? std::min(kSmallPartition, config.fetch_max_bytes) : config.fetch_max_bytes;

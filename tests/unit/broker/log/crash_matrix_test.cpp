@@ -73,7 +73,8 @@ void check(LogBench& bench, const Script& script, const std::string& where) {
     const auto end = static_cast<std::size_t>(bench.log->end_offset().value);
     EXPECT_GE(end, script.durable) << where;
     EXPECT_LE(end, script.appended.size()) << where;
-    EXPECT_EQ(bench.log->durable_offset(), bench.log->end_offset()) << where;
+    if (bench.config.flush == FlushMode::kSynced)
+        EXPECT_EQ(bench.log->durable_offset(), bench.log->end_offset()) << where;
     const auto start = static_cast<std::size_t>(bench.log->log_start_offset().value);
     EXPECT_LE(start, std::max(script.log_start, std::size_t{0})) << where;
     const auto records = bench.all();
@@ -163,6 +164,32 @@ TEST(CrashMatrix, KillAtEveryOperationLosesNothingAppended) {
         }
         check(bench, script, where);
         if (HasFatalFailure()) return;
+    }
+}
+
+TEST(CrashMatrix, WhatIsCalledDurableAfterAKillSurvivesAPowerLoss) {
+    for (const bool synced_later : {false, true}) {
+        bool died = true;
+        for (std::uint64_t step = 1; died && !HasFailure(); ++step) {
+            LogBench bench(tiny_segments());
+            bench.config.flush = FlushMode::kOs;
+            bench.world.files().die_at(step);
+            Script script;
+            if (bench.open()) (void)bench.world.run(play(bench, script));
+            died = bench.world.files().dead();
+            bench.drop();
+            bench.world.files().kill();
+            const std::string where = "step " + std::to_string(step);
+            ASSERT_TRUE(bench.open(script.checkpoint)) << where;
+            if (synced_later) ASSERT_TRUE(bench.sync()) << where;
+            const auto durable = static_cast<std::size_t>(bench.log->durable_offset().value);
+            script.durable = std::max(script.durable, durable);
+            bench.drop();
+            Rng rng(step);
+            bench.world.files().crash(rng);
+            ASSERT_TRUE(bench.open(script.checkpoint)) << where;
+            check(bench, script, where);
+        }
     }
 }
 

@@ -120,6 +120,39 @@ TEST(LogDirectory, AnIdleLogSavesItsNewEpochBeforeItsFirstRecord) {
     EXPECT_EQ(saved(), "0\n2\n0 0\n7 1\n");
 }
 
+TEST(LogDirectory, RecoverySyncsOnlyWhatIsNotKnownToBeDurable) {
+    DirectoryBench bench;
+    ASSERT_TRUE(bench.open());
+    for (const int number : {0, 1}) {
+        ASSERT_TRUE(bench.create(number));
+        ASSERT_TRUE(bench.append(number, "x"));
+    }
+    bench.world.settle();
+    bench.world.advance(bench.config.promise_interval);
+    ASSERT_TRUE(bench.append(1, "later"));
+    ASSERT_TRUE(bench.open());
+    for (const auto& [partition, log] : bench.directory->logs()) {
+        const std::int32_t number = partition.partition.value;
+        EXPECT_EQ(log->durable_offset(), Offset(number + 1));
+        EXPECT_EQ(log->figures().syncs, static_cast<std::uint64_t>(number));
+    }
+}
+
+TEST(LogDirectory, ATruncationLowersWhatIsKnownToBeDurable) {
+    DirectoryBench bench;
+    ASSERT_TRUE(bench.open());
+    PartitionLog& log = *bench.create(0).value();
+    for (int i = 0; i < 3; ++i) ASSERT_TRUE(bench.append(0, "x"));
+    for (int i = 0; i < 3; ++i) bench.world.advance(bench.config.checkpoint_interval);
+    const auto says = [&](std::string_view line) {
+        return bench.world.files().content("/data/durable-offset-checkpoint").contains(line);
+    };
+    EXPECT_TRUE(says("topic 0 3\n"));
+    ASSERT_TRUE(bench.world.run(log.truncate_to(Offset(1))));
+    bench.world.advance(bench.config.promise_interval);
+    EXPECT_TRUE(says("topic 0 1\n"));
+}
+
 TEST(LogDirectory, RefusesADirectoryThatIsHeldOrForeign) {
     DirectoryBench bench;
     ASSERT_TRUE(bench.open());

@@ -284,8 +284,10 @@ class AllDisksFull : public SmallDisks {
     }
     void expect_retention_frees_all() {
         set_topic_config("retention.ms", "1000");
-        ASSERT_TRUE(run_until([&] { return all_freed() && in_sync() == 3 && all_ready(); }, 60s));
+        ASSERT_TRUE(run_until([&] { return in_sync() == 3 && all_ready(); }, 30s));
         EXPECT_EQ(produce(leader()), ErrorCode::kNone);
+        // A disk that has space again keeps deleted files for file.delete.delay.ms.
+        EXPECT_TRUE(run_until([&] { return all_freed(); }, 70s));
     }
 
     const TopicPartition orders_{kTopic, PartitionId(0)};

@@ -215,6 +215,23 @@ TEST_F(ReplicationTest, WhatComesAfterALongRestIsCopiedAndReadAtOnce) {
     stop_asking();
 }
 
+TEST_F(ReplicationTest, AFollowerHasItsWholeLagTimeAfterALongRest) {
+    start_all(3);
+    create_topic({}, 200);
+    write(1);
+    const std::size_t at = leader();
+    const std::int32_t epoch = state(at, kTopic)->partition_epoch;
+    const std::size_t slow = 3 - at - (controller() == at ? follower() : controller());
+    for (int i = 0; i < 10; ++i) {
+        simulator_.run_for(20s + i * 700ms);
+        nodes_[slow]->disk.faults.sync_latency = 4s;
+        write(1);
+        nodes_[slow]->disk.faults.sync_latency = 1ms;
+    }
+    EXPECT_EQ(state(at, kTopic)->partition_epoch, epoch) << "the ISR has changed";
+    stop_asking();
+}
+
 // Compaction keeps the last batch of each segment, if need be without records.
 class EmptyBatches : public ReplicationTest {
  protected:
@@ -285,6 +302,45 @@ TEST_F(EmptyBatches, DoNotTakeTheLastBytesOfAResponse) {
     EXPECT_TRUE(has_record(batches_for(request)));
     request.max_bytes = 4 * kEmptyBytes;
     EXPECT_EQ(batches_for(request), Batches{});
+}
+
+TEST_F(ReplicationTest, AfterACrashOnlyTopicsThatAskForItAreSynced) {
+    start_all(3);
+    create_topic({{"sealane.flush", "os"}});
+    write(3);
+    const std::size_t victim = follower();
+    const auto durable_after_crash = [&] {
+        wait_serving(victim);
+        EXPECT_EQ(replica(victim)->log_end(), Offset(3));
+        return replica(victim)->log().durable_offset();
+    };
+    const auto crash_process = [&] {
+        drop(*nodes_[victim]);
+        network_.reset_host(host(victim));
+    };
+    crash_process();
+    start(victim);
+    EXPECT_EQ(durable_after_crash(), Offset(0));
+    ASSERT_TRUE(run_until([&] { return in_sync(leader()) == 3 && !replica(victim)->compares(); }));
+
+    crash_process();
+    run([&]() -> Task<void> {
+        client::ClusterClient cluster(client_world_, client_options());
+        client::Admin admin(cluster);
+        const Status done = co_await admin.alter_configs(
+            {.name = kTopic},
+            {{.key = "sealane.flush", .value = "synced"}},
+            client_world_.now() + 30s
+        );
+        EXPECT_TRUE(done);
+        co_await cluster.stop();
+    });
+    start(victim);
+    EXPECT_EQ(durable_after_crash(), Offset(3));
+    kill(victim);
+    start(victim);
+    EXPECT_EQ(durable_after_crash(), Offset(3));
+    stop_asking();
 }
 
 TEST_F(ReplicationTest, ATopicThatTakesTheControllerLongIsAskedForOnce) {
