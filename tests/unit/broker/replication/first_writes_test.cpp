@@ -13,12 +13,12 @@ namespace {
 
 using runtime::Task;
 
-constexpr const char* kTopic = "orders";
-constexpr std::int32_t kPartitions = 192;
-constexpr Duration kSync = 10ms;
-
 class FirstWrites : public BrokerCluster {
  protected:
+    static constexpr const char* kTopic = "orders";
+    static constexpr std::int32_t kPartitions = 192;
+    static constexpr Duration kSync = 10ms;
+
     void create_topic() {
         run([&]() -> Task<void> {
             client::ClusterClient cluster(client_world_, client_options());
