@@ -279,7 +279,7 @@ FetchRequest ReplicaFetcher::make_request(Instant now, Reading reading) {
         }
         followed.in_session = true;
         followed.told = asked;
-        topic_in(request.topics, key, name).push_back(std::move(asked));
+        topic_in(request.topics, key, name).push_back(asked);
     }
     return request;
 }
