@@ -15,9 +15,10 @@ namespace sealane::topology {
 namespace {
 
 // The roles that the topology uses, and every other certificate in the folder that has its key.
-std::set<std::string> credential_names(const Topology& topology, const Domain& domain) {
+std::set<std::string> credential_names(
+    const Topology& topology, const Domain& domain, const std::vector<std::string>& mirrored
+) {
     const std::string& name = domain.name.value;
-    const std::vector<std::string> mirrored = mirror_domains(topology);
     std::set<std::string> names;
     if (!peer_domains(topology, name).empty()) names.insert(links_identity(domain).common_name);
     for (const Cluster& cluster : topology.clusters) {
@@ -54,10 +55,11 @@ std::string obstacle_to_trying(const IdentityFiles& files, WallTime now) {
 std::vector<TrialCredential> trial_credentials(
     const Topology& topology, std::string_view only_domain, WallTime now
 ) {
+    const std::vector<std::string> mirrored = mirror_domains(topology);
     std::vector<TrialCredential> all;
     for (const Domain& domain : topology.domains) {
         if (!only_domain.empty() && domain.name.value != only_domain) continue;
-        for (const std::string& name : credential_names(topology, domain)) {
+        for (const std::string& name : credential_names(topology, domain, mirrored)) {
             const IdentityFiles files = role_identity(domain, name);
             all.push_back(
                 {domain.name.value,
@@ -166,9 +168,10 @@ TrialTarget link_port_target(
     target.address = {address.host, address.port, ""};
     target.server_name = address.host;
     target.ca_file = client_identity(domain).ca;
+    const std::vector<Link> meetings = topology.meetings_at(target.domain);
     for (TrialCredential credential : credentials) {
         if (credential.domain == target.domain) continue;
-        for (const Link& flow : topology.meetings()) {
+        for (const Link& flow : meetings) {
             const bool is_its_own = credential.name == links_identity(domain).common_name &&
                                     topology.crosses_hosts(flow) &&
                                     topology.domain_of(flow.from.value) == target.domain &&

@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace sealane::topology {
 
@@ -145,18 +146,11 @@ void place_on_kubernetes(Topology& topology, config::Problems& problems) {
         if (const KubernetesPlace* place = kubernetes_of(topology, cluster))
             place_cluster(cluster, *place, problems);
     }
-    const std::vector<Link> meetings = topology.meetings();
+    const std::set<std::string> linked = topology.mirrored_domains();
     for (const Domain& domain : topology.domains) {
-        const bool has_links = std::ranges::any_of(meetings, [&](const Link& link) {
-            return topology.domain_of(link.from.value) == domain.name.value ||
-                   topology.domain_of(link.to.value) == domain.name.value;
-        });
+        if (!linked.contains(domain.name.value)) continue;
         const KubernetesPlace* place = place_of_domain(topology, domain.name.value);
-        const bool backs_up = std::ranges::any_of(topology.backups, [&](const BackupLink& link) {
-            return topology.domain_of(link.from.value) == domain.name.value;
-        });
-        if ((has_links || backs_up) && place != nullptr)
-            place_mirrors(topology, domain.name, *place, problems);
+        if (place != nullptr) place_mirrors(topology, domain.name, *place, problems);
     }
 }
 

@@ -1,8 +1,9 @@
 #include "topology/model/name_sets.hpp"
 
 #include <algorithm>
-#include <bitset>
+#include <cstdint>
 #include <deque>
+#include <map>
 #include <set>
 
 namespace sealane::topology {
@@ -14,88 +15,114 @@ constexpr std::size_t kLongestName = 249;  // Kafka's bound on topic names
 constexpr std::size_t kStatesMax = 20'000;
 constexpr std::string_view kTopicPlace = "{topic}";
 
-using Positions = std::bitset<kLongestGlob + 1>;
-
-// One glob as an automaton: bit i means that its first i characters can have matched.
-class Glob {
+// Globs as one automaton, which steps all of them at once. Each glob has a run of bits in a state:
+// its bit i means that its first i characters can have matched.
+class Globs {
  public:
-    explicit Glob(std::string pattern) : pattern_(std::move(pattern)) {}
-    [[nodiscard]] Positions start() const {
-        Positions at;
-        if (pattern_.size() > kLongestGlob) return at;
-        at.set(0);
-        return over_stars(at);
-    }
-    [[nodiscard]] Positions step(const Positions& at, char c) const {
-        Positions next;
-        for (std::size_t i = 0; i < std::min(pattern_.size(), kLongestGlob); ++i) {
-            if (!at.test(i)) continue;
-            if (pattern_[i] == '*') {
-                next.set(i);
-            } else if (pattern_[i] == '?' || pattern_[i] == c) {
-                next.set(i + 1);
-            }
+    using State = std::vector<std::uint64_t>;
+
+    explicit Globs(const std::vector<std::string_view>& patterns) {
+        std::size_t bits = 0;
+        for (const std::string_view pattern : patterns)
+            bits += std::min(pattern.size(), kLongestGlob) + 1;
+        start_ = stars_ = any_ = State(bits / kWordBits + 1);
+        std::size_t first = 0;
+        for (const std::string_view pattern : patterns) {
+            const std::size_t length = std::min(pattern.size(), kLongestGlob);
+            if (length == pattern.size()) set(start_, first);
+            for (std::size_t i = 0; i < length; ++i) set(mask_of(pattern[i]), first + i);
+            runs_.push_back({first, first + length});
+            first += length + 1;
         }
-        return over_stars(next);
+        pass_stars(start_);
     }
-    [[nodiscard]] bool accepts(const Positions& at) const {
-        return pattern_.size() <= kLongestGlob && at.test(pattern_.size());
+    [[nodiscard]] const State& start() const { return start_; }
+    void step(const State& at, char c, State& next) const {
+        const auto literal = literals_.find(c);
+        next.resize(at.size());
+        std::uint64_t carry = 0;
+        for (std::size_t i = 0; i < at.size(); ++i) {
+            const std::uint64_t named = literal == literals_.end() ? 0 : literal->second[i];
+            const std::uint64_t matched = at[i] & (any_[i] | named);
+            next[i] = (matched << 1U) | carry | (at[i] & stars_[i]);
+            carry = matched >> (kWordBits - 1);
+        }
+        pass_stars(next);
+    }
+    [[nodiscard]] bool has_matched(const State& at, std::size_t glob, std::size_t length) const {
+        return test(at, runs_[glob].first + length);
+    }
+    [[nodiscard]] bool accepts(const State& at, std::size_t glob) const {
+        return test(at, runs_[glob].last);
+    }
+    // Sets all bits of a glob in `mask`.
+    void mark(State& mask, std::size_t glob) const {
+        for (std::size_t bit = runs_[glob].first; bit <= runs_[glob].last; ++bit) set(mask, bit);
     }
 
  private:
-    // A star may stand for nothing.
-    [[nodiscard]] Positions over_stars(Positions at) const {
-        for (std::size_t i = 0; i < std::min(pattern_.size(), kLongestGlob); ++i) {
-            if (at.test(i) && pattern_[i] == '*') at.set(i + 1);
-        }
-        return at;
+    static constexpr std::size_t kWordBits = 64;
+    struct Bits {
+        std::size_t first;
+        std::size_t last;
+    };
+    static void set(State& state, std::size_t bit) {
+        state[bit / kWordBits] |= std::uint64_t{1} << (bit % kWordBits);
     }
-    std::string pattern_;
+    static bool test(const State& state, std::size_t bit) {
+        return ((state[bit / kWordBits] >> (bit % kWordBits)) & 1U) != 0;
+    }
+    State& mask_of(char c) {
+        if (c == '*') return stars_;
+        return c == '?' ? any_ : literals_.try_emplace(c, start_.size()).first->second;
+    }
+    // A star may stand for nothing.
+    void pass_stars(State& at) const {
+        std::uint64_t carry = 0;
+        for (std::size_t i = 0; i < at.size(); ++i) {
+            at[i] |= carry;
+            while ((((at[i] & stars_[i]) << 1U) & ~at[i]) != 0) at[i] |= (at[i] & stars_[i]) << 1U;
+            carry = (at[i] & stars_[i]) >> (kWordBits - 1);
+        }
+    }
+
+    std::vector<Bits> runs_;
+    State start_;
+    State stars_;
+    State any_;
+    std::map<char, State> literals_;
 };
 
-// All globs of a question, run side by side.
+// All sets of a question, run side by side. They outlive it.
 class Machine {
  public:
-    using State = std::vector<Positions>;
+    using State = Globs::State;
 
-    Machine(const std::vector<NameSet>& in, const std::vector<NameSet>& out) : inside_(in.size()) {
-        for (const std::vector<NameSet>* sets : {&in, &out}) {
-            for (const NameSet& set : *sets) {
-                std::vector<Span>& spans = sets_.emplace_back();
-                spans.push_back(add_globs(set));
-                for (const NameSet& other : set.alternatives) spans.push_back(add_globs(other));
-            }
+    Machine(const std::vector<NameSet>& in, const std::vector<NameSet>& out)
+        : globs_(add_sets(in, out)) {
+        for (std::size_t i = 0; i < in.size(); ++i) {
+            State& mask = includes_.emplace_back(globs_.start().size());
+            for (const Span& span : sets_[i])
+                for (std::size_t k = 0; k < span.includes; ++k) globs_.mark(mask, span.first + k);
         }
     }
     // The characters that the patterns name.
     [[nodiscard]] const std::set<char>& characters() const { return characters_; }
-    [[nodiscard]] State start() const {
-        State state;
-        for (const Glob& glob : globs_) state.push_back(glob.start());
-        return state;
-    }
-    [[nodiscard]] State step(const State& state, char c) const {
-        State next(state.size());
-        for (std::size_t i = 0; i < globs_.size(); ++i) next[i] = globs_[i].step(state[i], c);
-        return next;
-    }
+    [[nodiscard]] const Globs& globs() const { return globs_; }
     [[nodiscard]] bool accepts(const State& state) const {
         const auto holds_name = [&](const Span& span) { return holds(state, span); };
         for (std::size_t i = 0; i < sets_.size(); ++i) {
-            if (std::ranges::any_of(sets_[i], holds_name) != (i < inside_)) return false;
+            if (std::ranges::any_of(sets_[i], holds_name) != (i < includes_.size())) return false;
         }
         return true;
     }
-    // False when no longer name can be in all the sets that it must be in.
+    // False when neither this name nor a longer one can be in all the sets that it must be in.
     [[nodiscard]] bool alive(const State& state) const {
-        for (std::size_t i = 0; i < inside_; ++i) {
-            bool any = false;
-            for (const Span& span : sets_[i])
-                for (std::size_t k = 0; k < span.includes; ++k)
-                    any = any || state[span.first + k].any();
-            if (!any) return false;
-        }
-        return true;
+        return std::ranges::all_of(includes_, [&state](const State& mask) {
+            for (std::size_t i = 0; i < state.size(); ++i)
+                if ((state[i] & mask[i]) != 0) return true;
+            return false;
+        });
     }
 
  private:
@@ -104,11 +131,24 @@ class Machine {
         std::size_t includes;
         std::size_t excludes;
     };
-    Span add_globs(const NameSet& set) {
-        const Span span{globs_.size(), set.include.size(), set.exclude.size()};
+    using Patterns = std::vector<std::string_view>;
+    Patterns add_sets(const std::vector<NameSet>& in, const std::vector<NameSet>& out) {
+        Patterns all;
+        for (const std::vector<NameSet>* sets : {&in, &out}) {
+            for (const NameSet& set : *sets) {
+                std::vector<Span>& spans = sets_.emplace_back();
+                spans.push_back(add_globs(set, all));
+                for (const NameSet& other : set.alternatives)
+                    spans.push_back(add_globs(other, all));
+            }
+        }
+        return all;
+    }
+    Span add_globs(const NameSet& set, Patterns& all) {
+        const Span span{all.size(), set.include.size(), set.exclude.size()};
         for (const std::vector<std::string>* patterns : {&set.include, &set.exclude}) {
             for (const std::string& pattern : *patterns) {
-                globs_.emplace_back(pattern);
+                all.emplace_back(pattern);
                 characters_.insert(pattern.begin(), pattern.end());
             }
         }
@@ -117,22 +157,28 @@ class Machine {
     [[nodiscard]] bool holds(const State& state, const Span& span) const {
         bool included = false;
         for (std::size_t k = 0; k < span.includes + span.excludes; ++k) {
-            if (!globs_[span.first + k].accepts(state[span.first + k])) continue;
+            if (!globs_.accepts(state, span.first + k)) continue;
             if (k >= span.includes) return false;
             included = true;
         }
         return included;
     }
-    std::size_t inside_;
-    std::vector<Glob> globs_;
     std::vector<std::vector<Span>> sets_;  // each with its alternatives
     std::set<char> characters_;
+    Globs globs_;                  // after the two that add_sets() fills
+    std::vector<State> includes_;  // of each set that a name must be in: its include patterns' bits
 };
 
-std::string key_of(const Machine::State& state) {
-    std::string key;
-    for (const Positions& positions : state) key += positions.to_string();
-    return key;
+bool is_legal_example(std::string_view name) {
+    return !name.empty() && name != "." && name != "..";
+}
+
+// Whether two globs name different characters before the first star of either.
+template <class Iterator>
+bool globs_begin_apart(Iterator one, Iterator one_end, Iterator other, Iterator other_end) {
+    for (; one != one_end && other != other_end && *one != '*' && *other != '*'; ++one, ++other)
+        if (*one != *other && *one != '?' && *other != '?') return true;
+    return false;
 }
 
 // The characters that patterns name, and one that none does: more would tell nothing new.
@@ -160,14 +206,14 @@ std::string name_like(const NameSet& set) {
 // Globs for what follows `prefix` in the names that `pattern` matches.
 std::vector<std::string> after_prefix(const std::string& pattern, std::string_view prefix) {
     if (prefix.empty()) return {pattern};
-    const Glob glob(pattern);
-    Positions at = glob.start();
-    for (const char c : prefix) at = glob.step(at, c);
+    const Globs glob({pattern});
+    Globs::State at = glob.start();
+    for (const char c : prefix) glob.step(Globs::State(at), c, at);
     std::vector<std::string> rests;
     for (std::size_t i = 0; i <= std::min(pattern.size(), kLongestGlob); ++i) {
         // A star that is reached covers the position behind it.
-        const bool is_covered = i > 0 && pattern[i - 1] == '*' && at.test(i - 1);
-        if (at.test(i) && !is_covered) rests.push_back(pattern.substr(i));
+        const bool is_covered = i > 0 && pattern[i - 1] == '*' && glob.has_matched(at, 0, i - 1);
+        if (glob.has_matched(at, 0, i) && !is_covered) rests.push_back(pattern.substr(i));
     }
     return rests;
 }
@@ -210,24 +256,38 @@ std::optional<std::string> find_name(
         std::string name;
     };
     std::deque<Reached> frontier;
-    std::set<std::string> seen;
-    frontier.push_back({machine.start(), {}});
+    std::set<Machine::State> seen;
+    Machine::State next;
+    frontier.push_back({machine.globs().start(), {}});
     while (!frontier.empty()) {
         const Reached reached = std::move(frontier.front());
         frontier.pop_front();
-        const bool legal = !reached.name.empty() && reached.name != "." && reached.name != "..";
-        if (legal && machine.accepts(reached.state)) return reached.name;
-        if (reached.name.size() >= kLongestName || !machine.alive(reached.state)) continue;
+        if (is_legal_example(reached.name) && machine.accepts(reached.state)) return reached.name;
+        if (reached.name.size() >= kLongestName) continue;
         if (seen.size() > kStatesMax) return name_like(in.empty() ? NameSet{} : in.front());
         for (const char c : alphabet) {
-            Machine::State next = machine.step(reached.state, c);
-            // "." and ".." are no names, so states reached by short names are not merged.
-            const std::string key =
-                key_of(next) + (reached.name.size() < 2 ? reached.name + c : std::string());
-            if (seen.insert(key).second) frontier.push_back({std::move(next), reached.name + c});
+            machine.globs().step(reached.state, c, next);
+            if (!machine.alive(next)) continue;
+            std::string name = reached.name + c;
+            // "." and ".." are no names, so they do not stand for others that reach their states.
+            if (!is_legal_example(name) || seen.insert(next).second)
+                frontier.push_back({next, std::move(name)});
         }
     }
     return std::nullopt;
+}
+
+bool may_overlap(const NameSet& one, const NameSet& other) {
+    for (const std::string& a : one.include)
+        for (const std::string& b : other.include)
+            if (!globs_begin_apart(a.begin(), a.end(), b.begin(), b.end()) &&
+                !globs_begin_apart(a.rbegin(), a.rend(), b.rbegin(), b.rend()))
+                return true;
+    for (const NameSet& part : one.alternatives)
+        if (may_overlap(part, other)) return true;
+    return std::ranges::any_of(other.alternatives, [&one](const NameSet& part) {
+        return may_overlap(one, part);
+    });
 }
 
 NameSet renamed(const NameSet& set, const std::string& target_topic) {

@@ -62,8 +62,12 @@ std::vector<PairSide> all_pair_sides(const Topology& topology) {
 
 std::vector<PairSide> pair_sides_of(const Topology& topology, const Cluster& cluster) {
     std::vector<PairSide> sides;
-    for (const PairSide& side : all_pair_sides(topology))
-        if (side.cluster.name.value == cluster.name.value) sides.push_back(side);
+    for (const Pair& pair : topology.pairs) {
+        if (pair.clusters[0] != cluster.name.value && pair.clusters[1] != cluster.name.value)
+            continue;
+        for (const PairSide& side : sides_of(topology, pair))
+            if (side.cluster.name.value == cluster.name.value) sides.push_back(side);
+    }
     return sides;
 }
 

@@ -738,6 +738,15 @@ void read_parts(ObjectReader& r, Topology& topology) {
     r.each("drills", [&](ObjectReader& item) { topology.drills.push_back(read_drill(item)); });
 }
 
+void refuse_too_many(ObjectReader& r, const std::string& key, std::size_t count, std::size_t most) {
+    if (count <= most) return;
+    r.wrong(
+        key,
+        "there are " + std::to_string(count) + ", and the limit is " + std::to_string(most),
+        "split the topology into several files"
+    );
+}
+
 }  // namespace
 
 Topology parse_topology(std::string_view text, config::Problems& problems) {
@@ -764,6 +773,9 @@ Topology parse_topology(std::string_view text, config::Problems& problems) {
         }
     }
     r.finish();
+    refuse_too_many(r, "clusters", topology.clusters.size(), kTopologyClustersMax);
+    refuse_too_many(r, "links", topology.links.size() + topology.backups.size(), kTopologyLinksMax);
+    topology.index_names();
     if (problems.empty()) place_on_kubernetes(topology, problems);
     return topology;
 }

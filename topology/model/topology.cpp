@@ -17,6 +17,66 @@ auto* find_named(Things& things, std::string_view name) {
     return found == things.end() ? nullptr : &*found;
 }
 
+template <class Things>
+auto* find_named(Things& things, const NamePositions::ByName& positions, std::string_view name) {
+    const auto known = positions.find(name);
+    const bool is_there = known != positions.end() && known->second < things.size() &&
+                          things[known->second].name == name;
+    return is_there ? &things[known->second] : find_named(things, name);
+}
+
+template <class Things>
+NamePositions::ByName positions_by_name(const Things& things) {
+    NamePositions::ByName positions;
+    for (std::size_t i = 0; i < things.size(); ++i) positions.emplace(things[i].name.value, i);
+    return positions;
+}
+
+std::vector<const Link*> every_link_of(const Topology& topology) {
+    std::vector<const Link*> all;
+    all.reserve(topology.links.size());
+    for (const Link& link : topology.links) all.push_back(&link);
+    return all;
+}
+
+std::vector<const Link*> links_touching(const Topology& topology, std::string_view domain) {
+    std::set<std::string_view> clusters;
+    for (const Cluster& cluster : topology.clusters)
+        if (cluster.domain == domain) clusters.insert(cluster.name.value);
+    const auto is_here = [&clusters](const std::optional<Text>& name) {
+        return name && clusters.contains(name->value);
+    };
+    std::vector<const Link*> touching;
+    for (const Link& link : topology.links)
+        if (clusters.contains(link.from.value) || clusters.contains(link.to.value) ||
+            is_here(link.or_from) || is_here(link.or_to) || is_here(link.witness))
+            touching.push_back(&link);
+    return touching;
+}
+
+std::vector<Link> flows_of_links(const std::vector<const Link*>& links) {
+    std::vector<Link> flows;
+    for (const Link* link : links) {
+        for (Link& flow : link->per_target()) {
+            flows.push_back(flow);
+            if (!flow.or_from) continue;
+            std::swap(flow.from, *flow.or_from);
+            flows.push_back(std::move(flow));
+        }
+    }
+    return flows;
+}
+
+std::vector<Link> meetings_of_links(const std::vector<const Link*>& links) {
+    std::vector<Link> all = flows_of_links(links);
+    for (const Link* link : links) {
+        if (!link->witness) continue;
+        all.push_back(link->call_of_witness(link->from));
+        all.push_back(link->call_of_witness(link->to));
+    }
+    return all;
+}
+
 }  // namespace
 
 bool Selection::selects(std::string_view name) const {
@@ -45,29 +105,37 @@ bool Cluster::has_tls_listener() const {
     });
 }
 
+void Topology::index_names() {
+    positions = {
+        positions_by_name(domains),
+        positions_by_name(datacenters),
+        positions_by_name(clusters),
+        positions_by_name(links),
+        positions_by_name(stores)
+    };
+}
+
 const Domain* Topology::find_domain(std::string_view domain) const {
-    return find_named(domains, domain);
+    return find_named(domains, positions.domains, domain);
 }
 const Datacenter* Topology::find_datacenter(std::string_view datacenter) const {
-    return find_named(datacenters, datacenter);
+    return find_named(datacenters, positions.datacenters, datacenter);
 }
 const Cluster* Topology::find_cluster(std::string_view cluster) const {
-    return find_named(clusters, cluster);
+    return find_named(clusters, positions.clusters, cluster);
 }
 Cluster* Topology::find_cluster(std::string_view cluster) {
-    return find_named(clusters, cluster);
+    return find_named(clusters, positions.clusters, cluster);
 }
 const Link* Topology::find_link(std::string_view link) const {
-    return find_named(links, link);
+    return find_named(links, positions.links, link);
 }
 const Pair* Topology::find_pair(std::string_view pair) const {
     return find_named(pairs, pair);
 }
 
 const BackupStore* Topology::find_store(std::string_view store) const {
-    for (const BackupStore& one : stores)
-        if (one.name.value == store) return &one;
-    return nullptr;
+    return find_named(stores, positions.stores, store);
 }
 const BackupLink* Topology::find_backup(std::string_view store) const {
     for (const BackupLink& one : backups)
@@ -76,16 +144,11 @@ const BackupLink* Topology::find_backup(std::string_view store) const {
 }
 
 std::vector<Link> Topology::flows() const {
-    std::vector<Link> flows;
-    for (const Link& link : links) {
-        for (Link flow : link.per_target()) {
-            flows.push_back(flow);
-            if (!flow.or_from) continue;
-            std::swap(flow.from, *flow.or_from);
-            flows.push_back(std::move(flow));
-        }
-    }
-    return flows;
+    return flows_of_links(every_link_of(*this));
+}
+
+std::vector<Link> Topology::flows_at(std::string_view domain) const {
+    return flows_of_links(links_touching(*this, domain));
 }
 
 std::vector<Text> Link::sources() const {
@@ -108,13 +171,21 @@ Link Link::call_of_witness(const Text& end) const {
 }
 
 std::vector<Link> Topology::meetings() const {
-    std::vector<Link> all = flows();
-    for (const Link& link : links) {
-        if (!link.witness) continue;
-        all.push_back(link.call_of_witness(link.from));
-        all.push_back(link.call_of_witness(link.to));
+    return meetings_of_links(every_link_of(*this));
+}
+
+std::vector<Link> Topology::meetings_at(std::string_view domain) const {
+    return meetings_of_links(links_touching(*this, domain));
+}
+
+std::set<std::string> Topology::mirrored_domains() const {
+    std::set<std::string> met;
+    for (const Link& meeting : meetings()) {
+        met.emplace(domain_of(meeting.from.value));
+        met.emplace(domain_of(meeting.to.value));
     }
-    return all;
+    for (const BackupLink& link : backups) met.emplace(domain_of(link.from.value));
+    return met;
 }
 
 std::vector<const Link*> Topology::pair_links(const Link& link) const {
@@ -125,9 +196,10 @@ std::vector<const Link*> Topology::pair_links(const Link& link) const {
 std::vector<const Link*> Topology::replicas_between(const Text& one, const Text& other) const {
     std::vector<const Link*> between;
     for (const Link& each : links) {
+        if (each.kind != LinkKind::kReplica) continue;
         const bool there = each.from == one.value && each.to == other.value;
         const bool back = each.from == other.value && each.to == one.value;
-        if (each.kind == LinkKind::kReplica && (there || back)) between.push_back(&each);
+        if (there || back) between.push_back(&each);
     }
     return between;
 }

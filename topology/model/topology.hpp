@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -295,6 +296,21 @@ struct MirrorProcess {
     return {"ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "root@{host}"};
 }
 
+// The parser refuses larger topologies. Each pair counts as two links.
+inline constexpr std::size_t kTopologyClustersMax = 2000;
+inline constexpr std::size_t kTopologyLinksMax = 5000;
+
+// Where names were in the lists of a topology when it was read. A lookup checks the position, and
+// searches the list if that has changed since.
+struct NamePositions {
+    using ByName = std::map<std::string, std::size_t, std::less<>>;
+    ByName domains;
+    ByName datacenters;
+    ByName clusters;
+    ByName links;
+    ByName stores;
+};
+
 struct Topology {
     std::string file;  // as given; for messages
     Text name;
@@ -310,7 +326,10 @@ struct Topology {
     std::vector<Drill> drills;
     std::vector<BackupStore> stores;
     std::vector<BackupLink> backups;
+    NamePositions positions;
 
+    // Fills `positions`. It makes lookups quicker, and changes none of their results.
+    void index_names();
     // Null when there is none of that name.
     [[nodiscard]] const Domain* find_domain(std::string_view domain) const;
     [[nodiscard]] const Datacenter* find_datacenter(std::string_view datacenter) const;
@@ -326,6 +345,11 @@ struct Topology {
     // Whose mirrors meet, the one of `to` calling that of `from`: the flows, and each link with a
     // witness once for either end, with the witness as its `from`.
     [[nodiscard]] std::vector<Link> meetings() const;
+    // The same two, of only the links that have an end or their witness in `domain`.
+    [[nodiscard]] std::vector<Link> flows_at(std::string_view domain) const;
+    [[nodiscard]] std::vector<Link> meetings_at(std::string_view domain) const;
+    // The domains at either end of any of meetings(), and those with a backup link.
+    [[nodiscard]] std::set<std::string> mirrored_domains() const;
     // The replica links between the two clusters that a link reads from.
     [[nodiscard]] std::vector<const Link*> pair_links(const Link& link) const;
     // The replica links between two clusters, in both directions.

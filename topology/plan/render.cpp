@@ -494,7 +494,7 @@ struct Halves {
 Result<Halves> halves_of(
     const Topology& topology, std::string_view domain, const RenderOptions& options
 ) {
-    for (const Link& link : topology.meetings()) {
+    for (const Link& link : topology.meetings_at(domain)) {
         if (link_socket(topology, link, options).size() > kUnixPathMax + 5) {
             return fail(
                 ErrorCode::kBadConfig,
@@ -511,7 +511,7 @@ Result<Halves> halves_of(
             halves.clusters.push_back(cluster);
         return true;
     };
-    for (const Link& link : topology.flows()) {
+    for (const Link& link : topology.flows_at(domain)) {
         const bool is_second =
             link.or_from && topology.find_link(link.name.value)->from.value != link.from.value;
         for (const Role role : {Role::kConsumer, Role::kProducer}) {
@@ -566,7 +566,7 @@ Result<std::vector<RenderedFile>> render_brokers(
 
 std::set<std::string> peer_domains(const Topology& topology, std::string_view domain) {
     std::set<std::string> peers;
-    for (const Link& flow : topology.meetings()) {
+    for (const Link& flow : topology.meetings_at(domain)) {
         if (!topology.crosses_hosts(flow)) continue;
         const std::string_view from = topology.domain_of(flow.from.value);
         const std::string_view to = topology.domain_of(flow.to.value);
@@ -644,17 +644,10 @@ std::size_t mirror_count(const Topology& topology, std::string_view domain) {
 }
 
 std::vector<std::string> mirror_domains(const Topology& topology) {
+    const std::set<std::string> mirrored = topology.mirrored_domains();
     std::vector<std::string> domains;
-    for (const Domain& domain : topology.domains) {
-        const bool touched = std::ranges::any_of(topology.meetings(), [&](const Link& link) {
-            return topology.domain_of(link.from.value) == domain.name.value ||
-                   topology.domain_of(link.to.value) == domain.name.value;
-        });
-        const bool backs_up = std::ranges::any_of(topology.backups, [&](const BackupLink& link) {
-            return topology.domain_of(link.from.value) == domain.name.value;
-        });
-        if (touched || backs_up) domains.push_back(domain.name.value);
-    }
+    for (const Domain& domain : topology.domains)
+        if (mirrored.contains(domain.name.value)) domains.push_back(domain.name.value);
     return domains;
 }
 

@@ -3,6 +3,9 @@
 #include "topology/model/name_sets.hpp"
 #include "topology/rules/rule_functions.hpp"
 
+#include <algorithm>
+#include <map>
+
 namespace sealane::topology {
 
 namespace {
@@ -11,6 +14,7 @@ namespace {
 struct Passage {
     std::string_view from;
     std::string_view to;
+    friend auto operator<=>(const Passage&, const Passage&) = default;
 };
 std::optional<Passage> passage_of(const Topology& topology, const Link& link) {
     const Cluster* source = topology.find_cluster(link.from.value);
@@ -25,13 +29,13 @@ std::optional<Passage> passage_of(const Topology& topology, const Link& link) {
 
 enum class Carried { kRecords, kRightsToo, kUsersToo };
 
-std::vector<NameSet> allowed(const Topology& topology, const Passage& passage, Carried what) {
-    std::vector<NameSet> sets;
+// The topics of the crossings that allow `what`, for each passage.
+std::map<Passage, std::vector<NameSet>> allowed(const Topology& topology, Carried what) {
+    std::map<Passage, std::vector<NameSet>> sets;
     for (const Crossing& crossing : topology.crossings) {
         if (what == Carried::kRightsToo && !crossing.acls) continue;
         if (what == Carried::kUsersToo && !crossing.users) continue;
-        if (crossing.from == passage.from && crossing.to == passage.to)
-            sets.push_back(NameSet::of(crossing.topics));
+        sets[{crossing.from.value, crossing.to.value}].push_back(NameSet::of(crossing.topics));
     }
     return sets;
 }
@@ -44,10 +48,11 @@ std::string between(const Passage& passage) {
 
 void judge_permissions(Judgement& judgement) {
     const Topology& topology = judgement.topology();
+    auto permitted = allowed(topology, Carried::kRecords);
     for (const Link& link : topology.flows()) {
         const auto passage = passage_of(topology, link);
         if (!passage || link.topics.include.empty()) continue;
-        const std::vector<NameSet> crossings = allowed(topology, *passage, Carried::kRecords);
+        const std::vector<NameSet>& crossings = permitted[*passage];
         const auto slipping = find_name({source_topics(link)}, crossings);
         if (!slipping) continue;
         if (crossings.empty()) {
@@ -71,15 +76,18 @@ void judge_permissions(Judgement& judgement) {
 
 void judge_unused_crossings(Judgement& judgement) {
     const Topology& topology = judgement.topology();
+    std::map<Passage, std::vector<NameSet>> replicated;
+    for (const Link& link : topology.flows())
+        replicated[{topology.domain_of(link.from.value), topology.domain_of(link.to.value)}]
+            .push_back(source_topics(link));
     for (const Crossing& crossing : topology.crossings) {
         if (crossing.from.value == crossing.to.value) continue;  // another rule's
-        bool used = false;
-        for (const Link& link : topology.flows()) {
-            used = used || (topology.domain_of(link.from.value) == crossing.from.value &&
-                            topology.domain_of(link.to.value) == crossing.to.value &&
-                            find_name({source_topics(link), NameSet::of(crossing.topics)}));
-        }
-        if (used) continue;
+        const NameSet permitted = NameSet::of(crossing.topics);
+        const auto uses_it = [&permitted](const NameSet& topics) {
+            return may_overlap(topics, permitted) && find_name({topics, permitted});
+        };
+        if (std::ranges::any_of(replicated[{crossing.from.value, crossing.to.value}], uses_it))
+            continue;
         judgement.find(
             crossing.mark,
             "crossing " + crossing.from.value + "->" + crossing.to.value,
@@ -120,13 +128,13 @@ void judge_plain_between_domains(Judgement& judgement) {
 
 void judge_rights_between_domains(Judgement& judgement) {
     const Topology& topology = judgement.topology();
+    auto permitted = allowed(topology, Carried::kRightsToo);
     for (const Link& link : topology.flows()) {
         const auto passage = passage_of(topology, link);
         const Pair* const pair = topology.find_pair(link.pair);
         const bool has_acls = link.acls || (pair != nullptr && pair->acls);
         if (!has_acls || !passage || link.topics.include.empty()) continue;
-        const auto slipping =
-            find_name({source_topics(link)}, allowed(topology, *passage, Carried::kRightsToo));
+        const auto slipping = find_name({source_topics(link)}, permitted[*passage]);
         if (!slipping) continue;
         judgement.find(
             link.acls_mark,
@@ -141,12 +149,12 @@ void judge_rights_between_domains(Judgement& judgement) {
 
 void judge_users_between_domains(Judgement& judgement) {
     const Topology& topology = judgement.topology();
+    auto permitted = allowed(topology, Carried::kUsersToo);
     for (const Link& link : topology.links) {
         const Pair* const pair = topology.find_pair(link.pair);
         const auto passage = passage_of(topology, link);
         if (pair == nullptr || !pair->sasl || !pair->sasl->offers_scram() || !passage) continue;
-        if (!find_name({source_topics(link)}, allowed(topology, *passage, Carried::kUsersToo)))
-            continue;
+        if (!find_name({source_topics(link)}, permitted[*passage])) continue;
         judgement.find(
             pair->sasl->mark,
             "pair " + pair->name.value,

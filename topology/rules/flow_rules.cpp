@@ -1,6 +1,7 @@
 // Where topics and groups flow: circles, second owners, and links that carry nothing.
 
 #include "topology/model/name_sets.hpp"
+#include "topology/rules/circle_groups.hpp"
 #include "topology/rules/rule_functions.hpp"
 
 #include <algorithm>
@@ -30,11 +31,18 @@ std::optional<std::string> name_at_target(const Link& link, const std::string& t
 class CircleSearch {
  public:
     explicit CircleSearch(Judgement& judgement)
-        : judgement_(judgement), links_(judgement.topology().flows()) {}
+        : judgement_(judgement), links_(judgement.topology().flows()) {
+        const auto groups = circle_groups(links_);
+        for (const Link& link : links_) topics_.push_back(source_topics(link));
+        for (std::size_t i = 0; i < links_.size(); ++i)
+            if (groups.at(links_[i].from.value) == groups.at(links_[i].to.value))
+                leaving_[links_[i].from.value].insert(i);
+    }
 
     void run() {
         for (std::size_t i = 0; i < links_.size(); ++i) {
             if (links_[i].from.value == links_[i].to.value) continue;  // another rule's
+            if (!leaving_[links_[i].from.value].contains(i)) continue;
             path_ = {i};
             for (const Flow& flow : carried_over(links_[i], {})) follow(flow);
             if (steps_ <= kStepsMax) continue;
@@ -67,21 +75,9 @@ class CircleSearch {
         return passed;
     }
 
-    // The clusters from which links lead to `cluster`, and that cluster itself.
-    const std::set<std::string>& leading_to(const std::string& cluster) {
-        const auto [found, is_new] = leading_to_.try_emplace(cluster, std::set{cluster});
-        std::set<std::string>& clusters = found->second;
-        for (bool has_grown = is_new; std::exchange(has_grown, false);)
-            for (const Link& link : links_)
-                if (clusters.contains(link.to.value) && clusters.insert(link.from.value).second)
-                    has_grown = true;
-        return clusters;
-    }
-
     void follow(const Flow& flow) {
         const Link& first = links_[path_.front()];
         const Link& last = links_[path_.back()];
-        if (!leading_to(first.from.value).contains(last.to.value)) return;
         if (++steps_ > kStepsMax) return;
         if (last.to.value == first.from.value) {
             Flow again = flow;
@@ -89,8 +85,14 @@ class CircleSearch {
             if (const auto name = find_name(again)) report(*name);
             return;
         }
-        for (std::size_t next = path_.front() + 1; next < links_.size(); ++next) {
-            if (links_[next].from.value != last.to.value || visits(links_[next].to.value)) continue;
+        const std::set<std::size_t>& onward = leaving_[last.to.value];
+        for (auto step = onward.upper_bound(path_.front()); step != onward.end(); ++step) {
+            const std::size_t next = *step;
+            const auto may_pass = [&](const NameSet& set) {
+                return may_overlap(set, topics_[next]);
+            };
+            if (steps_ > kStepsMax) return;
+            if (!std::ranges::all_of(flow, may_pass) || visits(links_[next].to.value)) continue;
             path_.push_back(next);
             for (const Flow& passed : carried_over(links_[next], flow)) follow(passed);
             path_.pop_back();
@@ -142,8 +144,10 @@ class CircleSearch {
 
     Judgement& judgement_;
     std::vector<Link> links_;
+    std::vector<NameSet> topics_;  // of each of links_, at its source
     std::vector<std::size_t> path_;
-    std::map<std::string, std::set<std::string>> leading_to_;
+    // By cluster: the links from it that are part of some circle of links.
+    std::map<std::string, std::set<std::size_t>> leaving_;
     std::set<std::vector<std::size_t>> reported_;
     std::size_t steps_ = 0;
 };
@@ -155,32 +159,65 @@ bool joins_targets_of(const Link& replica, const Link& aggregate) {
            replica.from.value == aggregate.or_to->value;
 }
 
-// The two links with a cluster that both write to as their `to`, if there is one.
-std::optional<std::pair<Link, Link>> into_one_cluster(const Link& earlier, const Link& later) {
-    for (const Link& one : earlier.per_target())
-        for (const Link& other : later.per_target())
+// A link with one of its targets as its `to`, and the names that it writes there.
+struct Inflow : Link {
+    explicit Inflow(Link link)
+        : Link(std::move(link)),
+          topics_there(target_topics(*this)),
+          groups_there(target_groups(*this)) {}
+    NameSet topics_there;
+    NameSet groups_there;
+};
+
+// The first cluster that both links write to, as an inflow of each; nulls if there is none.
+std::pair<const Inflow*, const Inflow*> into_one_cluster(
+    const std::vector<Inflow>& earlier, const std::vector<Inflow>& later
+) {
+    for (const Inflow& one : earlier)
+        for (const Inflow& other : later)
             if (one.to.value == other.to.value && !joins_targets_of(one, other) &&
                 !joins_targets_of(other, one))
-                return std::pair{one, other};
-    return std::nullopt;
+                return {&one, &other};
+    return {nullptr, nullptr};
 }
 
-// Calls `body(earlier, later)` for every pair of links into one cluster, in file order.
-template <class Body>
-void each_pair_into_one_cluster(const Topology& topology, const Body& body) {
-    for (std::size_t later = 0; later < topology.links.size(); ++later) {
-        for (std::size_t earlier = 0; earlier < later; ++earlier) {
-            const auto both = into_one_cluster(topology.links[earlier], topology.links[later]);
-            if (both) body(both->first, both->second);
+// Calls `body(earlier, later)` once for every two links that may write the same topic of one
+// cluster. It leaves out links that `concerns` refuses.
+template <class Concerns, class Body>
+void each_pair_into_one_cluster(
+    const Topology& topology, const Concerns& concerns, const Body& body
+) {
+    std::vector<std::vector<Inflow>> links;
+    std::map<std::string, std::vector<std::size_t>> by_target;
+    std::vector<std::size_t> last_met;  // for each of `links`: the last one that it was paired with
+    for (const Link& link : topology.links) {
+        if (!concerns(link)) continue;
+        const std::size_t later = links.size();
+        links.emplace_back();
+        last_met.push_back(later);
+        for (Link& flow : link.per_target()) links[later].emplace_back(std::move(flow));
+        for (const Inflow& inflow : links[later]) {
+            std::vector<std::size_t>& writers = by_target[inflow.to.value];
+            for (const std::size_t earlier : writers) {
+                if (std::exchange(last_met[earlier], later) == later) continue;
+                const auto [one, other] = into_one_cluster(links[earlier], links[later]);
+                if (one != nullptr && may_overlap(one->topics_there, other->topics_there))
+                    body(*one, *other);
+            }
+            writers.push_back(later);
         }
     }
 }
 
+bool is_any_link(const Link& /*link*/) {
+    return true;
+}
+
 bool share_a_source(const Link& one, const Link& other) {
-    const auto theirs = other.sources();
-    return std::ranges::any_of(one.sources(), [&theirs](const Text& cluster) {
-        return std::ranges::find(theirs, cluster.value, &Text::value) != theirs.end();
-    });
+    const auto is_source = [&other](const Text& cluster) {
+        return other.from == cluster.value || (other.or_from && *other.or_from == cluster.value);
+    };
+    return is_source(one.from) || (one.or_from && is_source(*one.or_from));
 }
 
 // An aggregate link that collides with a reverse link usually ought to follow the failover.
@@ -212,9 +249,15 @@ bool names_topic(const Topology& topology, const Link& link, const std::string& 
 // The topics of schema registries that two aggregate links merge into one topic.
 void find_merged_registries(Judgement& judgement, bool named) {
     const Topology& topology = judgement.topology();
-    each_pair_into_one_cluster(topology, [&](const Link& earlier, const Link& later) {
-        const bool replica = earlier.kind == LinkKind::kReplica || later.kind == LinkKind::kReplica;
-        if (replica || share_a_source(earlier, later)) return;  // T008
+    const auto concerns = [&topology, named](const Link& link) {
+        const auto is_replicated = [&](const std::string& topic) {
+            return link.topics.selects(topic) && (!named || names_topic(topology, link, topic));
+        };
+        return link.kind != LinkKind::kReplica &&
+               std::ranges::any_of(kRegistryTopics, is_replicated);
+    };
+    each_pair_into_one_cluster(topology, concerns, [&](const Link& earlier, const Link& later) {
+        if (share_a_source(earlier, later)) return;  // T008, which also covers replica links
         const auto is_merged = [&](const std::string& topic) {
             const auto name = name_at_target(later, topic);
             return name && name == name_at_target(earlier, topic);
@@ -297,16 +340,13 @@ void judge_loops(Judgement& judgement) {
 }
 
 void judge_two_owners(Judgement& judgement) {
-    each_pair_into_one_cluster(judgement.topology(), [&](const Link& earlier, const Link& later) {
+    const auto judge_two = [&](const Inflow& earlier, const Inflow& later) {
         const bool replica = earlier.kind == LinkKind::kReplica || later.kind == LinkKind::kReplica;
         const bool same_source = share_a_source(earlier, later);
         if (!replica && !same_source) return;
-        std::optional<std::string> name = find_name({target_topics(earlier), target_topics(later)});
-        if (!replica) {
-            // Two aggregates from one cluster may meet in one topic, not carry one topic twice.
-            if (!name || !(name = find_name({source_topics(earlier), source_topics(later)})))
-                return;
-        }
+        std::optional<std::string> name = find_name({earlier.topics_there, later.topics_there});
+        // Two aggregates from one cluster may meet in one topic, not replicate one topic twice.
+        if (name && !replica) name = find_name({source_topics(earlier), source_topics(later)});
         if (!name) return;
         judgement.find(
             later.topics.mark,
@@ -317,16 +357,18 @@ void judge_two_owners(Judgement& judgement) {
                 earlier.name.value,
             advice_on_two_owners(judgement.topology(), earlier, later)
         );
-    });
+    };
+    each_pair_into_one_cluster(judgement.topology(), is_any_link, judge_two);
 }
 
 void judge_overwritten_groups(Judgement& judgement) {
-    each_pair_into_one_cluster(judgement.topology(), [&](const Link& earlier, const Link& later) {
-        if (earlier.groups.include.empty() || later.groups.include.empty()) return;
-        const auto name = find_name({target_groups(earlier), target_groups(later)});
+    const auto has_groups = [](const Link& link) { return !link.groups.include.empty(); };
+    const auto judge_two = [&](const Inflow& earlier, const Inflow& later) {
+        if (!may_overlap(earlier.groups_there, later.groups_there)) return;
+        const auto name = find_name({earlier.groups_there, later.groups_there});
         if (!name) return;
         // Positions of different topics do not touch each other.
-        if (!find_name({target_topics(earlier), target_topics(later)})) return;
+        if (!find_name({earlier.topics_there, later.topics_there})) return;
         judgement.find(
             later.groups.mark,
             "link " + later.name.value,
@@ -334,7 +376,8 @@ void judge_overwritten_groups(Judgement& judgement) {
                 " by link " + earlier.name.value,
             "give one of the links a group_prefix, or exclude the groups on one"
         );
-    });
+    };
+    each_pair_into_one_cluster(judgement.topology(), has_groups, judge_two);
 }
 
 void judge_replicas_in_kafka(Judgement& judgement) {
@@ -354,9 +397,9 @@ void judge_replicas_in_kafka(Judgement& judgement) {
 }
 
 void judge_rights_to_others(Judgement& judgement) {
-    each_pair_into_one_cluster(judgement.topology(), [&](const Link& earlier, const Link& later) {
+    const auto judge_two = [&](const Inflow& earlier, const Inflow& later) {
         if (!earlier.acls && !later.acls) return;
-        const auto name = find_name({target_topics(earlier), target_topics(later)});
+        const auto name = find_name({earlier.topics_there, later.topics_there});
         if (!name) return;
         const Link& link = later.acls ? later : earlier;
         const Link& other = later.acls ? earlier : later;
@@ -367,19 +410,20 @@ void judge_rights_to_others(Judgement& judgement) {
                 " would also read what link " + other.name.value + " replicates",
             "separate them with target_topic, or remove acls"
         );
-    });
+    };
+    each_pair_into_one_cluster(judgement.topology(), is_any_link, judge_two);
 }
 
 // The mirror restores an override only after some seconds, in which a shorter retention deletes.
 void judge_contested_settings(Judgement& judgement) {
-    const auto check = [&judgement](const Link& link, const Link& other, bool is_later) {
+    const auto check = [&judgement](const Inflow& link, const Inflow& other, bool is_later) {
         for (const auto& [key, value] : link.topic_policy.overrides) {
             const auto theirs = other.topic_policy.overrides.find(key);
             const bool overrides = theirs != other.topic_policy.overrides.end();
             const bool conflicts = overrides ? is_later && theirs->second != value
                                              : other.topic_policy.replicates(key);
             if (!conflicts) continue;
-            const auto name = find_name({target_topics(link), target_topics(other)});
+            const auto name = find_name({link.topics_there, other.topics_there});
             if (!name) return;
             judgement.find(
                 link.topic_config_mark,
@@ -392,11 +436,12 @@ void judge_contested_settings(Judgement& judgement) {
             );
         }
     };
-    each_pair_into_one_cluster(judgement.topology(), [&](const Link& earlier, const Link& later) {
-        if (earlier.kind == LinkKind::kReplica || later.kind == LinkKind::kReplica) return;
+    const auto is_aggregate = [](const Link& link) { return link.kind != LinkKind::kReplica; };
+    const auto judge_two = [&](const Inflow& earlier, const Inflow& later) {
         check(earlier, later, false);
         check(later, earlier, true);
-    });
+    };
+    each_pair_into_one_cluster(judgement.topology(), is_aggregate, judge_two);
     judge_overrides_of_listed_topics(judgement);
 }
 

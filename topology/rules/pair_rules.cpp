@@ -5,14 +5,17 @@
 #include "topology/rules/rule_functions.hpp"
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 namespace sealane::topology {
 namespace {
 
 bool share_a_target(const Link& one, const Link& other) {
-    return std::ranges::any_of(one.per_target(), [&other](const Link& flow) {
-        return flow.to.value == other.to.value || (other.or_to && *other.or_to == flow.to.value);
-    });
+    const auto is_target = [&other](const Text& cluster) {
+        return other.to == cluster.value || (other.or_to && *other.or_to == cluster.value);
+    };
+    return is_target(one.to) || (one.or_to && is_target(*one.or_to));
 }
 
 void judge_target_pair(Judgement& judgement, const Link& link) {
@@ -76,8 +79,16 @@ std::optional<std::string> carried_twice(
 void judge_split_pairs(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     const std::vector<Link>& links = topology.links;
+    std::map<std::string_view, std::set<std::string_view>> replicas;  // in either direction
+    for (const Link& link : links) {
+        if (link.kind != LinkKind::kReplica) continue;
+        replicas[link.from.value].insert(link.to.value);
+        replicas[link.to.value].insert(link.from.value);
+    }
+    std::map<std::string_view, std::vector<std::size_t>> from_replicas_of;
     for (std::size_t later = 0; later < links.size(); ++later) {
-        for (std::size_t earlier = 0; earlier < later; ++earlier) {
+        if (links[later].kind != LinkKind::kAggregate) continue;
+        for (const std::size_t earlier : from_replicas_of[links[later].from.value]) {
             const auto name = carried_twice(topology, links[earlier], links[later]);
             if (!name) continue;
             const std::string& one = links[earlier].from.value;
@@ -91,6 +102,8 @@ void judge_split_pairs(Judgement& judgement) {
                 "keep one of the two links, with from: [" + one + ", " + other + "]"
             );
         }
+        for (const std::string_view replica : replicas[links[later].from.value])
+            from_replicas_of[replica].push_back(later);
     }
 }
 

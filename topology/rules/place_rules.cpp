@@ -4,6 +4,9 @@
 #include "topology/rules/file_paths.hpp"
 #include "topology/rules/rule_functions.hpp"
 
+#include <algorithm>
+#include <map>
+
 namespace sealane::topology {
 
 namespace {
@@ -19,21 +22,56 @@ bool is_any(const std::string& host) {
     return host == "0.0.0.0" || host == "::";
 }
 
+// Both have the same port.
 bool collide(const HostPort& a, const HostPort& b) {
-    if (a.port == 0 || a.port != b.port) return false;
     if (a.host == b.host) return true;
     // A wildcard takes the port on its own machine; only loopback is surely that machine's.
     return (is_any(a.host) && (is_any(b.host) || is_loopback(b.host))) ||
            (is_any(b.host) && is_loopback(a.host));
 }
 
-// Every machine has a loopback and a wildcard address of its own.
-bool is_on_other_machine(const Claim& one, const Claim& other) {
-    const auto is_named = [](const Claim& claim) {
-        return !claim.what.empty() && !is_loopback(claim.what);
-    };
-    const bool is_local = is_any(one.address.host) || is_loopback(one.address.host);
-    return is_local && is_named(one) && is_named(other) && one.what != other.what;
+// Claims of one port, sorted by which others they can collide with. Every machine has a loopback
+// and a wildcard address of its own.
+class PortClaims {
+ public:
+    [[nodiscard]] std::vector<const std::vector<std::size_t>*> rivals_of(const Claim& claim) {
+        if (!is_local(claim)) return {&by_host_[claim.address.host]};
+        if (machine_named_by(claim).empty()) return {&local_};
+        return {&by_machine_[""], &by_machine_[machine_named_by(claim)]};
+    }
+    void add(const Claim& claim, std::size_t number) {
+        if (!is_local(claim)) return by_host_[claim.address.host].push_back(number);
+        local_.push_back(number);
+        by_machine_[machine_named_by(claim)].push_back(number);
+    }
+
+ private:
+    static bool is_local(const Claim& claim) {
+        return is_any(claim.address.host) || is_loopback(claim.address.host);
+    }
+    // Empty if the claim may be on any machine.
+    static std::string machine_named_by(const Claim& claim) {
+        return is_loopback(claim.what) ? "" : claim.what;
+    }
+    std::map<std::string, std::vector<std::size_t>> by_host_;
+    std::vector<std::size_t> local_;
+    std::map<std::string, std::vector<std::size_t>> by_machine_;  // the same claims as local_
+};
+
+// The first of `claims` that is in one of the ascending `lists` and conflicts; null if none does.
+template <class Conflicts>
+const Claim* first_rival(
+    const std::vector<Claim>& claims,
+    const std::vector<const std::vector<std::size_t>*>& lists,
+    const Conflicts& conflicts
+) {
+    std::size_t first = claims.size();
+    for (const std::vector<std::size_t>* list : lists) {
+        const auto found =
+            std::ranges::find_if(*list, [&](std::size_t i) { return conflicts(claims[i]); });
+        if (found != list->end()) first = std::min(first, *found);
+    }
+    return first < claims.size() ? &claims[first] : nullptr;
 }
 
 std::string name_of_broker(const Cluster& cluster, const Broker& broker) {
@@ -124,39 +162,42 @@ std::vector<Claim> claimed_folders(const Topology& topology) {
 
 void judge_addresses(Judgement& judgement) {
     const std::vector<Claim> claims = claimed_addresses(judgement.topology());
-    for (std::size_t later = 0; later < claims.size(); ++later) {
-        for (std::size_t earlier = 0; earlier < later; ++earlier) {
-            if (!collide(claims[later].address, claims[earlier].address)) continue;
-            if (is_on_other_machine(claims[later], claims[earlier])) continue;
-            judgement.find(
-                claims[later].mark,
-                claims[later].who,
-                claims[later].address.to_string() + " is taken by " + claims[earlier].who,
-                "choose another port"
-            );
-            break;
-        }
+    std::map<std::uint16_t, PortClaims> ports;
+    for (std::size_t i = 0; i < claims.size(); ++i) {
+        const Claim& here = claims[i];
+        if (here.address.port == 0) continue;
+        PortClaims& port = ports[here.address.port];
+        const Claim* there = first_rival(claims, port.rivals_of(here), [&here](const Claim& other) {
+            return collide(here.address, other.address);
+        });
+        port.add(here, i);
+        if (there == nullptr) continue;
+        judgement.find(
+            here.mark,
+            here.who,
+            here.address.to_string() + " is taken by " + there->who,
+            "choose another port"
+        );
     }
 }
 
 void judge_data_dirs(Judgement& judgement) {
     const std::vector<Claim> claims = claimed_folders(judgement.topology());
-    for (std::size_t later = 0; later < claims.size(); ++later) {
-        for (std::size_t earlier = 0; earlier < later; ++earlier) {
-            const Claim& here = claims[later];
-            const Claim& there = claims[earlier];
-            if (!lies_within(here.what, there.what) && !lies_within(there.what, here.what))
-                continue;
-            if (here.who == there.who) continue;  // a repeated id, another rule's
-            judgement.find(
-                here.mark,
-                here.who,
-                "its data folder " + here.what + " overlaps with that of " + there.what + " of " +
-                    there.who,
-                "give each a folder of its own"
-            );
-            break;
-        }
+    PathIndex folders;
+    for (std::size_t i = 0; i < claims.size(); ++i) {
+        const Claim& here = claims[i];
+        // A repeated id is another rule's.
+        const auto is_another = [&here](const Claim& other) { return other.who != here.who; };
+        const Claim* there = first_rival(claims, folders.overlapping(here.what), is_another);
+        folders.add(here.what, i);
+        if (there == nullptr) continue;
+        judgement.find(
+            here.mark,
+            here.who,
+            "its data folder " + here.what + " overlaps with that of " + there->what + " of " +
+                there->who,
+            "give each a folder of its own"
+        );
     }
 }
 

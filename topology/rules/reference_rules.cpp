@@ -22,10 +22,11 @@ std::vector<std::string_view> names_of(const Things& things) {
 struct Known {
     std::string kind;
     std::vector<std::string_view> names;
+    std::set<std::string_view> sorted{names.begin(), names.end()};
 
     void check(Judgement& judgement, const std::string& where, const Text& reference) const {
         // An empty reference is a problem of reading, said there.
-        if (reference.value.empty() || std::ranges::count(names, reference.value) > 0) return;
+        if (reference.value.empty() || sorted.contains(reference.value)) return;
         judgement.find(
             reference.mark,
             where,
@@ -156,19 +157,13 @@ void judge_unused_parts(Judgement& judgement) {
     const Topology& topology = judgement.topology();
     std::set<std::string_view> domains;
     std::set<std::string_view> datacenters;
-    std::set<std::string_view> mirrored;
+    const std::set<std::string> mirrored = topology.mirrored_domains();
     for (const Cluster& cluster : topology.clusters) {
         domains.insert(cluster.domain.value);
         datacenters.insert(cluster.datacenter.value);
     }
     for (const Pair& pair : topology.pairs)
         if (pair.client_domain) domains.insert(pair.client_domain->value);
-    for (const Link& link : topology.meetings()) {
-        mirrored.insert(topology.domain_of(link.from.value));
-        mirrored.insert(topology.domain_of(link.to.value));
-    }
-    for (const BackupLink& link : topology.backups)
-        mirrored.insert(topology.domain_of(link.from.value));
     for (const Domain& domain : topology.domains) {
         if (domains.contains(domain.name.value)) continue;
         judgement.find(

@@ -27,20 +27,24 @@ void judge_shared_authorities(Judgement& judgement) {
 
 void judge_shared_keys(Judgement& judgement) {
     const std::vector<Domain>& domains = judgement.topology().domains;
+    std::vector<std::string> folders;
+    folders.reserve(domains.size());
+    for (const Domain& domain : domains) folders.push_back(normal_path(domain.secrets.value));
+    PathIndex index;
     for (std::size_t later = 0; later < domains.size(); ++later) {
-        for (std::size_t earlier = 0; earlier < later; ++earlier) {
-            const std::string here = normal_path(domains[later].secrets.value);
-            const std::string there = normal_path(domains[earlier].secrets.value);
-            if (domains[later].name.value == domains[earlier].name.value) continue;
-            if (!lies_within(here, there) && !lies_within(there, here)) continue;
-            judgement.find(
-                domains[later].secrets.mark,
-                "domain " + domains[later].name.value,
-                "its secrets in " + here + " and those of domain " + domains[earlier].name.value +
-                    " in " + there + " overlap",
-                "give each domain a folder of its own"
-            );
+        for (const std::vector<std::size_t>* overlapping : index.overlapping(folders[later])) {
+            for (const std::size_t earlier : *overlapping) {
+                if (domains[later].name.value == domains[earlier].name.value) continue;
+                judgement.find(
+                    domains[later].secrets.mark,
+                    "domain " + domains[later].name.value,
+                    "its secrets in " + folders[later] + " and those of domain " +
+                        domains[earlier].name.value + " in " + folders[earlier] + " overlap",
+                    "give each domain a folder of its own"
+                );
+            }
         }
+        index.add(folders[later], later);
     }
 }
 

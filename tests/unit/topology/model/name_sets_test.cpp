@@ -97,6 +97,7 @@ TEST(NameSets, AgreeWithTryingEveryName) {
         const NameSet not_this = draw();
         const auto found = find_name({one, two}, {not_this});
         if (found) {
+            EXPECT_TRUE(may_overlap(one, two));
             EXPECT_TRUE(
                 contains(one, *found) && contains(two, *found) && !contains(not_this, *found)
             );
@@ -108,6 +109,21 @@ TEST(NameSets, AgreeWithTryingEveryName) {
             }
         }
     }
+}
+
+TEST(NameSets, DoNotDependOnWhereAPatternIsInTheAutomaton) {
+    for (std::size_t length = 1; length < 140; ++length) {
+        const std::string prefix(length, 'a');
+        EXPECT_EQ(
+            find_name({NameSet::just(prefix + "***b*"), NameSet::just("*?c")}), prefix + "bc"
+        );
+    }
+}
+
+TEST(NameSets, AreToldApartByHowPatternsBeginAndEnd) {
+    EXPECT_FALSE(may_overlap(NameSet::just("edge1.*"), NameSet::just("edge10.*")));
+    EXPECT_FALSE(may_overlap(NameSet::just("*.edge1"), NameSet::just("*.edge2")));
+    EXPECT_TRUE(may_overlap(NameSet::just("a?c*"), NameSet{{}, {}, {NameSet::just("abc")}}));
 }
 
 }  // namespace

@@ -315,5 +315,29 @@ TEST(TopologyFile, AnEmptyFileIsNoTopology) {
     EXPECT_EQ(t.error().detail(), "t.yaml: no topology could be read; see the example in ops/demo");
 }
 
+TEST(TopologyLimits, RefuseMoreClustersOrLinks) {
+    const auto problems_with = [](std::size_t clusters, std::size_t links) {
+        std::string text = "version: 1\nname: t\ndomains: [{name: d}]\nclusters:\n";
+        for (std::size_t i = 0; i < clusters; ++i)
+            text += "  - {name: c" + std::to_string(i) + ", domain: d, brokers: [{id: 1}]}\n";
+        text += "links:\n";
+        for (std::size_t i = 0; i < links; ++i)
+            text += "  - {from: c0, to: c1, kind: aggregate, topics: [a]}\n";
+        const auto topology = parse_topology(text, "t.yaml");
+        return topology ? std::string() : topology.error().detail();
+    };
+    EXPECT_EQ(problems_with(kTopologyClustersMax, 1), "");
+    EXPECT_TRUE(problems_with(2001, 1).contains("clusters: there are 2001, and the limit is 2000"));
+    EXPECT_TRUE(problems_with(2, 5001).contains("links: there are 5001, and the limit is 5000"));
+}
+
+TEST(TopologyLookups, FollowChangesAfterParsing) {
+    Topology topology = *parse_topology(kFull, "t.yaml");
+    const std::string second = topology.clusters.at(1).name.value;
+    topology.clusters.erase(topology.clusters.begin());
+    EXPECT_EQ(topology.find_cluster("ams"), nullptr);
+    EXPECT_EQ(topology.find_cluster(second), &topology.clusters.front());
+}
+
 }  // namespace
 }  // namespace sealane::topology

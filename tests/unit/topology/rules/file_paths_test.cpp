@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+
 namespace sealane::topology {
 namespace {
 
@@ -18,6 +20,35 @@ TEST(FilePaths, AreComparedInNormalForm) {
     EXPECT_TRUE(lies_within("a/b", "."));
     EXPECT_FALSE(lies_within("/a", "."));
     EXPECT_TRUE(lies_within("/a", "/"));
+}
+
+TEST(PathIndex, FindsEachOverlappingPathOnce) {
+    const std::vector<std::string> paths{
+        "/",
+        ".",
+        "..",
+        "../a",
+        "../..",
+        "..a",
+        "a",
+        "a/b",
+        "ab",
+        "/a",
+        "/a/b",
+        "/a/b/c",
+        "/a-b",
+        "/a"
+    };
+    PathIndex index;
+    for (std::size_t i = 0; i < paths.size(); ++i) index.add(paths[i], i);
+    for (const std::string& path : paths) {
+        std::multiset<std::size_t> expected;
+        for (std::size_t i = 0; i < paths.size(); ++i)
+            if (lies_within(path, paths[i]) || lies_within(paths[i], path)) expected.insert(i);
+        std::multiset<std::size_t> found;
+        for (const auto* list : index.overlapping(path)) found.insert(list->begin(), list->end());
+        EXPECT_EQ(found, expected) << path;
+    }
 }
 
 }  // namespace
