@@ -131,7 +131,7 @@ Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) 
             return !verdicts && verdicts.error().code() == ErrorCode::kUnknownTopicOrPartition;
         };
         do {
-            verdicts = co_await verify_links(pool, all, run.progress, deadline);
+            verdicts = co_await verify_links(pool, all, run.progress, deadline, VerifyBy::kRecords);
             if (is_coming()) co_await run.context.world.sleep(200ms);
         } while (is_coming() && run.context.world.now() < deadline && !run.context.interrupted());
     }

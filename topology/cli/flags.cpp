@@ -58,6 +58,7 @@ DEFINE_string(topics, "", "PATTERN,...: only the topics that match; default: all
 DEFINE_string(
     as, "{topic}", "NAME: the name of each restored topic; {topic} stands for its old name"
 );
+DEFINE_bool(records, false, "read every record, also where the brokers' digests are equal");
 DEFINE_bool(skip_groups, false, "restore no group offsets");
 DEFINE_bool(skip_acls, false, "restore no ACLs");
 DEFINE_bool(
@@ -277,6 +278,7 @@ constexpr std::array kNames = {
     "time",
     "topics",
     "as",
+    "records",
     "skip_groups",
     "skip_acls",
     "keep_retention",

@@ -128,7 +128,9 @@ Task<ExitCode> verify(CommandContext context) {
     Progress progress(context.invocation.enabled("quiet"));
     ClusterPool pool = open_pool(context, *topology);
     if (links.empty()) links = co_await links_in_use(pool, *deadline);
-    const auto verdicts = co_await verify_links(pool, links, progress, *deadline);
+    const auto method =
+        context.invocation.enabled("records") ? VerifyBy::kRecords : VerifyBy::kSize;
+    const auto verdicts = co_await verify_links(pool, links, progress, *deadline, method);
     co_await pool.stop();
     if (!verdicts) co_return refused(verdicts.error());
     if (context.invocation.json()) {
@@ -264,13 +266,15 @@ std::vector<CommandSpec> link_commands() {
          .body = status},
         {.words = "link verify",
          .arguments = "[LINK ...]",
-         .summary = "Compare source and target record by record",
+         .summary = "Compare the records of source and target",
          .details = "Replica links are compared at equal offsets, and aggregate links through "
                     "their exact offset map.\n"
+                    "A large replica link is compared by the brokers' digests, and read only where "
+                    "those are not equal.\n"
                     "The exit code is 65 if anything differs. Records that the target does not "
                     "have yet count as\n"
                     "behind, not as different. --timeout limits only the time without progress.",
-         .flags = {"topology"},
+         .flags = {"topology", "records"},
          .arguments_min = 0,
          .arguments_max = 100,
          .body = verify},

@@ -1,7 +1,7 @@
 #include "topology/recovery/compare_aggregate.hpp"
 
 #include "common/kafka/messages/mirror.hpp"
-#include "topology/recovery/record_stream.hpp"
+#include "topology/recovery/record_cursor.hpp"
 
 #include <algorithm>
 
@@ -10,8 +10,6 @@ namespace {
 
 using runtime::Task;
 using Run = kafka::MirrorRunsResponse::Run;
-
-constexpr std::int64_t kTellEvery = 2000;
 
 // The runs of one origin in a target partition, by target offset.
 struct OriginRuns {
@@ -30,13 +28,33 @@ struct OriginRuns {
     [[nodiscard]] Offset next_source() const {
         return runs.empty() ? Offset(0) : runs.back().source_end_offset;
     }
-    // Whether the mirror knowingly left [from, to) out: markers, compaction, or its ledger.
-    [[nodiscard]] bool explains_hole(Offset from, Offset to) const {
-        return std::ranges::any_of(runs, [&](const Run& run) {
-            return run.hole_reason != kafka::kNoHole && run.hole_base_offset <= from &&
-                   to <= run.source_base_offset;
-        });
+    // From the first run to the end of the last one.
+    [[nodiscard]] LogExtent target_extent() const {
+        if (runs.empty()) return {};
+        const Run& last = runs.back();
+        const std::int64_t count = last.source_end_offset - last.source_base_offset;
+        return {runs.front().target_base_offset, last.target_base_offset + count};
     }
+};
+
+// The source offsets that the mirror knowingly left out: markers, compaction, or its ledger.
+class ExplainedHoles {
+ public:
+    explicit ExplainedHoles(const OriginRuns& origin) {
+        for (const Run& run : origin.runs)
+            if (run.hole_reason != kafka::kNoHole)
+                holes_.push_back({run.hole_base_offset, run.source_base_offset});
+        std::ranges::sort(holes_, {}, &LogExtent::start);
+    }
+    // Offsets must be asked for in ascending order.
+    [[nodiscard]] bool contain(Offset at) {
+        while (next_ < holes_.size() && holes_[next_].end <= at) ++next_;
+        return next_ < holes_.size() && holes_[next_].start <= at;
+    }
+
+ private:
+    std::vector<LogExtent> holes_;
+    std::size_t next_ = 0;
 };
 
 bool is_origin(
@@ -125,114 +143,114 @@ Task<OriginRuns> runs_from_target(ComparedSides sides, const PartitionVerdict& v
     co_return runs.value_or(OriginRuns{});
 }
 
-// Walks the target's records of the origin and the source's records side by side.
+// Judges the target's records of the origin and the source's records, each in their order.
 class SideBySide {
  public:
     SideBySide(
-        RecordStream& source,
         const OriginRuns& runs,
         const OriginRuns& from_target,
         PartitionVerdict& verdict,
         const ComparedSides& sides
     )
-        : source_(source),
-          runs_(runs),
+        : runs_(runs),
+          holes_(runs),
           from_target_(from_target),
           verdict_(verdict),
           source_extent_(sides.source_extent),
           target_has_expired_(sides.target_extent.start > Offset(0)),
           compacted_(sides.compacted) {}
 
-    Task<Status> take(const kafka::Record& ours, Offset wanted, Duration timeout) {
-        if (wanted < source_extent_.start) {
+    // Takes one record from either cursor, or from both. False: both have ended.
+    [[nodiscard]] bool step(RecordCursor& source, RecordCursor& target) {
+        const kafka::Record* const theirs = source.front();
+        const kafka::Record* const ours = target.front();
+        if (ours == nullptr) {
+            if (theirs == nullptr) return false;
+            after_the_target(theirs->offset);
+            source.pop();
+            return true;
+        }
+        const auto wanted = runs_.source_of(ours->offset);
+        if (!wanted) {
+            target.pop();
+        } else if (*wanted < source_extent_.start) {
             ++verdict_.only_at_target;
-            co_return Status{};
+            target.pop();
+        } else if (theirs == nullptr || theirs->offset > *wanted) {
+            missing_at_source(ours->offset, *wanted);
+            target.pop();
+        } else if (theirs->offset < *wanted) {
+            missing_at_target(theirs->offset);
+            source.pop();
+        } else {
+            compare(*theirs, *ours);
+            source.pop();
+            target.pop();
         }
-        while (true) {
-            SEALANE_CO_CHECK(co_await fill(timeout));
-            if ((!theirs_ || theirs_->record.offset > wanted) && compacted_) {
-                ++verdict_.superseded;
-                co_return Status{};
-            }
-            if (!theirs_ || theirs_->record.offset > wanted) {
-                verdict_.differs(
-                    "target offset " + std::to_string(ours.offset.value) +
-                    " maps to source offset " + std::to_string(wanted.value) +
-                    ", which does not exist or was mapped before"
-                );
-                co_return Status{};
-            }
-            if (theirs_->record.offset == wanted) break;
-            missing_at_target();
-        }
-        const std::string what = difference_of(theirs_->record, ours);
+        return true;
+    }
+
+ private:
+    void compare(const kafka::Record& theirs, const kafka::Record& ours) {
+        const std::string_view what = difference_of(theirs, ours);
         if (what.empty()) {
             ++verdict_.compared;
         } else {
             verdict_.differs(
-                "source offset " + std::to_string(wanted.value) + ": " + what + " differs"
+                "source offset " + std::to_string(theirs.offset.value) + ": " + std::string(what) +
+                " differs"
             );
         }
-        theirs_.reset();
-        co_return Status{};
     }
     // What is left of the source: behind if the mirror has not been there yet, else missing.
-    Task<Status> finish(Duration timeout) {
-        while (true) {
-            SEALANE_CO_CHECK(co_await fill(timeout));
-            if (!theirs_) co_return Status{};
-            if (theirs_->record.offset < runs_.next_source()) {
-                missing_at_target();
-            } else {
-                if (!from_target_.source_of(theirs_->record.offset)) ++verdict_.behind;
-                theirs_.reset();
-            }
+    void after_the_target(Offset at) {
+        if (at < runs_.next_source()) {
+            missing_at_target(at);
+        } else if (!from_target_.source_of(at)) {
+            ++verdict_.behind;
         }
     }
-
- private:
-    Task<Status> fill(Duration timeout) {
-        if (!theirs_) {
-            SEALANE_CO_TRY(theirs_, co_await source_.next(timeout));
+    void missing_at_source(Offset at, Offset wanted) {
+        if (compacted_) {
+            ++verdict_.superseded;
+            return;
         }
-        co_return Status{};
+        verdict_.differs(
+            "target offset " + std::to_string(at.value) + " maps to source offset " +
+            std::to_string(wanted.value) + ", which does not exist or was mapped before"
+        );
     }
-    void missing_at_target() {
-        const Offset at = theirs_->record.offset;
+    void missing_at_target(Offset at) {
         const bool expired = target_has_expired_ && at < runs_.first_source();
         if (compacted_) {
             ++verdict_.superseded;
-        } else if (!expired && !runs_.explains_hole(at, at + 1) && !from_target_.source_of(at)) {
+        } else if (!expired && !holes_.contain(at) && !from_target_.source_of(at)) {
             verdict_.differs("source offset " + std::to_string(at.value) + " is not at the target");
         }
-        theirs_.reset();
     }
 
-    RecordStream& source_;
     const OriginRuns& runs_;
+    ExplainedHoles holes_;
     const OriginRuns& from_target_;
     PartitionVerdict& verdict_;
     LogExtent source_extent_;
     bool target_has_expired_;
     bool compacted_;
-    std::optional<client::ConsumerRecord> theirs_;
 };
 
-Task<Status> walk(
-    RecordStream& target,
+Task<Status> walk_side_by_side(
+    RecordCursor& source,
+    RecordCursor& target,
     SideBySide& sides,
-    const OriginRuns& runs,
-    PartitionVerdict& verdict,
-    std::function<void(std::int64_t)> progress,
-    Duration timeout
+    const PartitionVerdict& verdict,
+    std::function<void(std::int64_t)> progress
 ) {
     while (true) {
-        SEALANE_CO_TRY(const auto ours, co_await target.next(timeout));
-        if (!ours) co_return co_await sides.finish(timeout);
-        const auto wanted = runs.source_of(ours->record.offset);
-        if (!wanted) continue;
-        SEALANE_CO_CHECK(co_await sides.take(ours->record, *wanted, timeout));
-        if (verdict.compared % kTellEvery == 0) progress(verdict.compared);
+        progress(verdict.compared);
+        SEALANE_CO_CHECK(co_await source.fill());
+        SEALANE_CO_CHECK(co_await target.fill());
+        while (source.is_ready() && target.is_ready())
+            if (!sides.step(source, target)) co_return Status{};
     }
 }
 
@@ -243,18 +261,20 @@ Task<Status> compare_aggregate(
 ) {
     SEALANE_CO_TRY(const OriginRuns runs, co_await replicated_runs(sides, verdict));
     const OriginRuns from_target = co_await runs_from_target(sides, verdict);
-    RecordStream source(
+    RecordCursor source(
         sides.source,
         verdict.source,
         sides.source_extent.start,
         sides.source_extent.end,
+        sides.timeout,
         client::Isolation::kReadCommitted
     );
-    RecordStream target(
-        sides.target, verdict.target, sides.target_extent.start, sides.target_extent.end
+    const LogExtent replicated = runs.target_extent();
+    RecordCursor target(
+        sides.target, verdict.target, replicated.start, replicated.end, sides.timeout
     );
-    SideBySide both(source, runs, from_target, verdict, sides);
-    const Status status = co_await walk(target, both, runs, verdict, progress, sides.timeout);
+    SideBySide both(runs, from_target, verdict, sides);
+    const Status status = co_await walk_side_by_side(source, target, both, verdict, progress);
     co_await source.stop();
     co_await target.stop();
     co_return status;

@@ -1,7 +1,7 @@
 #include "topology/recovery/compare_contents.hpp"
 
 #include "topology/recovery/content_match.hpp"
-#include "topology/recovery/record_stream.hpp"
+#include "topology/recovery/record_cursor.hpp"
 
 #include <algorithm>
 
@@ -9,8 +9,6 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-
-constexpr std::int64_t kTellEvery = 2000;
 
 // The first record that both sides still have and whose places are known.
 struct Beginning {
@@ -96,41 +94,34 @@ class Comparison {
     PartitionVerdict& verdict_;
 };
 
-// Reads the source as far ahead as the comparison wants it; false: it has ended.
-Task<Result<bool>> read_ahead(RecordStream& source, ContentMatch& match, Duration timeout) {
-    while (match.wants_source()) {
-        SEALANE_CO_TRY(const auto theirs, co_await source.next(timeout));
-        if (!theirs) co_return false;
-        match.at_source(theirs->record);
-    }
-    co_return true;
-}
-
-Task<Status> walk(
-    RecordStream& source,
-    RecordStream& target,
+Task<Status> walk_by_contents(
+    RecordCursor& source,
+    RecordCursor& target,
     Comparison& both,
     const PartitionVerdict& verdict,
-    std::function<void(std::int64_t)> progress,
-    Duration timeout
+    std::function<void(std::int64_t)> progress
 ) {
-    bool more = true;
     while (true) {
-        if (more) {
-            SEALANE_CO_TRY(more, co_await read_ahead(source, both.match(), timeout));
+        if (!source.is_ready() || !target.is_ready()) {
+            progress(verdict.compared);
+            SEALANE_CO_CHECK(co_await source.fill());
+            SEALANE_CO_CHECK(co_await target.fill());
         }
-        SEALANE_CO_TRY(const auto ours, co_await target.next(timeout));
-        if (!ours) break;
-        both.take(ours->record);
-        if (verdict.compared % kTellEvery == 0) progress(verdict.compared);
+        if (target.front() == nullptr) break;
+        if (source.front() != nullptr && both.match().wants_source()) {
+            both.match().at_source(*source.front());
+            source.pop();
+        } else {
+            both.take(*target.front());
+            target.pop();
+        }
     }
     for (const Offset offset : both.match().left()) both.rest(offset);
-    while (more) {
-        SEALANE_CO_TRY(const auto theirs, co_await source.next(timeout));
-        more = theirs.has_value();
-        if (theirs) both.rest(theirs->record.offset);
+    for (;; source.pop()) {
+        if (!source.is_ready()) SEALANE_CO_CHECK(co_await source.fill());
+        if (source.front() == nullptr) co_return Status{};
+        both.rest(source.front()->offset);
     }
-    co_return Status{};
 }
 
 }  // namespace
@@ -145,23 +136,25 @@ Task<Status> compare_contents(
     const Offset carried_to = carried == nullptr ? Offset(0) : carried->next;
     if (from) verdict.not_compared = from->unknown;
     const Offset first = from ? from->source : std::max(carried_to, sides.source_extent.start);
-    RecordStream source(
+    RecordCursor source(
         sides.source,
         verdict.source,
         first,
         sides.source_extent.end,
+        sides.timeout,
         client::Isolation::kReadCommitted
     );
-    RecordStream target(
+    RecordCursor target(
         sides.target,
         verdict.target,
         from ? from->target : sides.target_extent.end,
         sides.target_extent.end,
+        sides.timeout,
         client::Isolation::kReadCommitted
     );
     Comparison both(sides, carried_to, verdict);
     const Status status =
-        co_await walk(source, target, both, verdict, std::move(progress), sides.timeout);
+        co_await walk_by_contents(source, target, both, verdict, std::move(progress));
     co_await source.stop();
     co_await target.stop();
     co_return status;

@@ -1,7 +1,7 @@
 #include "topology/recovery/compare_replica.hpp"
 
 #include "topology/recovery/latest_values.hpp"
-#include "topology/recovery/record_stream.hpp"
+#include "topology/recovery/record_cursor.hpp"
 
 #include <algorithm>
 
@@ -10,91 +10,103 @@ namespace {
 
 using runtime::Task;
 
-constexpr std::int64_t kTellEvery = 2000;
-
 void compare_pair(
     const kafka::Record& theirs, const kafka::Record& ours, PartitionVerdict& verdict
 ) {
-    const std::string what = difference_of(theirs, ours);
+    const std::string_view what = difference_of(theirs, ours);
     if (what.empty()) {
         ++verdict.compared;
     } else {
-        verdict.differs("offset " + std::to_string(ours.offset.value) + ": " + what + " differs");
+        verdict.differs(
+            "offset " + std::to_string(ours.offset.value) + ": " + std::string(what) + " differs"
+        );
     }
 }
 
+Task<Status> fill_both_cursors(RecordCursor& source, RecordCursor& target) {
+    SEALANE_CO_CHECK(co_await source.fill());
+    co_return co_await target.fill();
+}
+
 Task<Status> compare_streams(
-    RecordStream& source,
-    RecordStream& target,
+    RecordCursor& source,
+    RecordCursor& target,
     PartitionVerdict& verdict,
-    std::function<void(std::int64_t)> progress,
-    Duration timeout
+    std::function<void(std::int64_t)> progress
 ) {
-    while (true) {
-        SEALANE_CO_TRY(const auto theirs, co_await source.next(timeout));
-        SEALANE_CO_TRY(const auto ours, co_await target.next(timeout));
-        if (!theirs && !ours) co_return Status{};
-        if (!theirs || !ours || theirs->record.offset != ours->record.offset) {
-            const auto at = theirs ? theirs->record.offset : ours->record.offset;
+    for (;; source.pop(), target.pop()) {
+        if (!source.is_ready() || !target.is_ready()) {
+            progress(verdict.compared);
+            SEALANE_CO_CHECK(co_await fill_both_cursors(source, target));
+        }
+        const kafka::Record* const theirs = source.front();
+        const kafka::Record* const ours = target.front();
+        if (theirs == nullptr && ours == nullptr) co_return Status{};
+        const bool has_both = theirs != nullptr && ours != nullptr;
+        if (!has_both || theirs->offset != ours->offset) {
+            const auto at = theirs != nullptr ? theirs->offset : ours->offset;
             const auto other =
-                theirs && ours ? "offset " + std::to_string(ours->record.offset.value) : "nothing";
+                has_both ? "offset " + std::to_string(ours->offset.value) : "nothing";
             verdict.differs(
                 "offset " + std::to_string(at.value) + " of one side meets " + other +
                 " of the other"
             );
             co_return Status{};  // from here on nothing is comparable
         }
-        compare_pair(theirs->record, ours->record, verdict);
-        if (verdict.compared % kTellEvery == 0) progress(verdict.compared);
+        compare_pair(*theirs, *ours, verdict);
     }
 }
 
 // Both sides to their ends: what supersedes a record that one side lacks may be there.
 Task<Status> compare_compacted(
-    RecordStream& source,
-    RecordStream& target,
+    RecordCursor& source,
+    RecordCursor& target,
     PartitionVerdict& verdict,
     Offset common_end,
-    std::function<void(std::int64_t)> progress,
-    Duration timeout
+    std::function<void(std::int64_t)> progress
 ) {
     LatestValues latest;
-    SEALANE_CO_TRY(auto theirs, co_await source.next(timeout));
-    SEALANE_CO_TRY(auto ours, co_await target.next(timeout));
-    while (theirs || ours) {
-        const bool only_theirs = !ours || (theirs && theirs->record.offset < ours->record.offset);
-        const bool only_ours = !theirs || (ours && ours->record.offset < theirs->record.offset);
-        if (!only_ours) SEALANE_CO_CHECK(latest.at_source(theirs->record));
-        if (!only_theirs) SEALANE_CO_CHECK(latest.at_target(ours->record));
-        if (!only_ours && !only_theirs) {
-            compare_pair(theirs->record, ours->record, verdict);
-            if (verdict.compared % kTellEvery == 0) progress(verdict.compared);
-        } else if ((only_theirs ? theirs : ours)->record.offset < common_end) {
+    while (true) {
+        if (!source.is_ready() || !target.is_ready()) {
+            progress(verdict.compared);
+            SEALANE_CO_CHECK(co_await fill_both_cursors(source, target));
+        }
+        const kafka::Record* theirs = source.front();
+        const kafka::Record* ours = target.front();
+        if (theirs == nullptr && ours == nullptr) break;
+        if (theirs != nullptr && ours != nullptr && theirs->offset != ours->offset)
+            (theirs->offset < ours->offset ? ours : theirs) = nullptr;  // the later one waits
+        if (theirs != nullptr) SEALANE_CO_CHECK(latest.at_source(*theirs));
+        if (ours != nullptr) SEALANE_CO_CHECK(latest.at_target(*ours));
+        if (theirs != nullptr && ours != nullptr) {
+            compare_pair(*theirs, *ours, verdict);
+        } else if ((theirs != nullptr ? theirs : ours)->offset < common_end) {
             ++verdict.superseded;
         }
-        if (!only_ours) {
-            SEALANE_CO_TRY(theirs, co_await source.next(timeout));
-        }
-        if (!only_theirs) {
-            SEALANE_CO_TRY(ours, co_await target.next(timeout));
-        }
+        if (theirs != nullptr) source.pop();
+        if (ours != nullptr) target.pop();
     }
     for (std::string& what : latest.judge(common_end).differences) verdict.differs(std::move(what));
     co_return Status{};
 }
 
-Task<Status> compare_to_the_ends(
+Task<Status> read_replica_range(
     ComparedSides sides,
+    LogExtent range,
     PartitionVerdict& verdict,
-    Offset from,
     std::function<void(std::int64_t)> progress
 ) {
-    const Offset end = std::min(sides.source_extent.end, sides.target_extent.end);
-    RecordStream source(sides.source, verdict.source, from, sides.source_extent.end);
-    RecordStream target(sides.target, verdict.target, from, sides.target_extent.end);
-    const Status status = co_await compare_compacted(
-        source, target, verdict, end, std::move(progress), sides.timeout
-    );
+    if (range.start >= range.end) co_return Status{};
+    const Offset source_end = sides.compacted ? sides.source_extent.end : range.end;
+    const Offset target_end = sides.compacted ? sides.target_extent.end : range.end;
+    RecordCursor source(sides.source, verdict.source, range.start, source_end, sides.timeout);
+    RecordCursor target(sides.target, verdict.target, range.start, target_end, sides.timeout);
+    Status status;
+    if (sides.compacted) {
+        status = co_await compare_compacted(source, target, verdict, range.end, progress);
+    } else {
+        status = co_await compare_streams(source, target, verdict, progress);
+    }
     co_await source.stop();
     co_await target.stop();
     co_return status;
@@ -102,7 +114,12 @@ Task<Status> compare_to_the_ends(
 
 }  // namespace
 
-std::string difference_of(const kafka::Record& a, const kafka::Record& b) {
+void PartitionVerdict::differs(std::string what) {
+    ++different;
+    if (differences.size() < kDifferencesKept) differences.push_back(std::move(what));
+}
+
+std::string_view difference_of(const kafka::Record& a, const kafka::Record& b) {
     if (a.key != b.key) return "key";
     if (a.value != b.value) return "value";
     if (a.headers != b.headers) return "headers";
@@ -111,22 +128,23 @@ std::string difference_of(const kafka::Record& a, const kafka::Record& b) {
 }
 
 Task<Status> compare_replica(
-    ComparedSides sides, PartitionVerdict& verdict, std::function<void(std::int64_t)> progress
+    ComparedSides sides,
+    EqualBatches known,
+    PartitionVerdict& verdict,
+    std::function<void(std::int64_t)> progress
 ) {
-    const Offset from = std::max(sides.source_extent.start, sides.target_extent.start);
-    const Offset end = std::min(sides.source_extent.end, sides.target_extent.end);
+    const LogExtent common = sides.common_extent();
     verdict.behind = std::max<std::int64_t>(0, sides.source_extent.end - sides.target_extent.end);
     verdict.only_at_target =
         std::max<std::int64_t>(0, sides.source_extent.start - sides.target_extent.start);
-    if (from >= end) co_return Status{};
-    if (sides.compacted) co_return co_await compare_to_the_ends(sides, verdict, from, progress);
-    RecordStream source(sides.source, verdict.source, from, end);
-    RecordStream target(sides.target, verdict.target, from, end);
-    const Status status =
-        co_await compare_streams(source, target, verdict, progress, sides.timeout);
-    co_await source.stop();
-    co_await target.stop();
-    co_return status;
+    if (common.start >= common.end) co_return Status{};
+    if (sides.compacted && !known.covers(common)) known = {};
+    const Offset first = std::clamp(known.start, common.start, common.end);
+    const Offset end = std::clamp(known.end, first, common.end);
+    verdict.compared = verdict.by_digest = end - first;
+    if (first == end) co_return co_await read_replica_range(sides, common, verdict, progress);
+    SEALANE_CO_CHECK(co_await read_replica_range(sides, {common.start, first}, verdict, progress));
+    co_return co_await read_replica_range(sides, {end, common.end}, verdict, progress);
 }
 
 }  // namespace sealane::topology

@@ -6,7 +6,9 @@
 #include "common/kafka/records/record.hpp"
 #include "topology/recovery/link_verifier.hpp"
 
+#include <algorithm>
 #include <optional>
+#include <string_view>
 
 namespace sealane::topology {
 
@@ -26,13 +28,36 @@ struct ComparedSides {
     bool wants_new_times = false;  // the link overrides the target's with LogAppendTime
     // Of a source that is a pair: as the target knows the topic, whichever of the two is read.
     std::optional<kafka::MirrorOrigin> origin = std::nullopt;
+    // The offsets that both sides have. If there are none, it does not end above its start.
+    [[nodiscard]] LogExtent common_extent() const {
+        return {
+            std::max(source_extent.start, target_extent.start),
+            std::min(source_extent.end, target_extent.end)
+        };
+    }
 };
 
+// Offsets at which both sides are known to have the same batches.
+struct EqualBatches {
+    Offset start{0};
+    Offset end{0};
+    std::int64_t bytes = 0;
+    [[nodiscard]] std::int64_t count() const { return end - start; }
+    [[nodiscard]] bool covers(LogExtent extent) const {
+        return extent.start >= extent.end || (start <= extent.start && extent.end <= end);
+    }
+};
+
+// Reads what `known` leaves out. It reads all of a compacted topic unless `known` covers it, since
+// any record may supersede any earlier one.
 [[nodiscard]] runtime::Task<Status> compare_replica(
-    ComparedSides sides, PartitionVerdict& verdict, std::function<void(std::int64_t)> progress
+    ComparedSides sides,
+    EqualBatches known,
+    PartitionVerdict& verdict,
+    std::function<void(std::int64_t)> progress
 );
 
 // What differs between two records besides their offsets ("value", "timestamp"); empty: nothing.
-[[nodiscard]] std::string difference_of(const kafka::Record& a, const kafka::Record& b);
+[[nodiscard]] std::string_view difference_of(const kafka::Record& a, const kafka::Record& b);
 
 }  // namespace sealane::topology

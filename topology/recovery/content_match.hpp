@@ -10,7 +10,6 @@
 
 #include <cstdint>
 #include <deque>
-#include <set>
 #include <unordered_map>
 #include <vector>
 
@@ -44,17 +43,24 @@ class ContentMatch {
         Offset offset;
         std::uint64_t print = 0;
         WallTime timestamp;
+        std::uint64_t next_equal = 0;  // the number of the next one with this print, if any waits
+    };
+    // The source records with one print. Records are numbered in the order of at_source().
+    struct Alike {
+        std::uint64_t first = 0;  // the first and last number of those that wait
+        std::uint64_t last = 0;
+        std::uint32_t waiting = 0;
+        std::uint32_t found = 0;  // how often the print is in found_
     };
     [[nodiscard]] std::uint64_t print_of(const kafka::Record& record) const;
-    void remember(std::uint64_t print);
-    void take_first();
+    void forget_oldest_found();
+    void take_first(Alike& alike);
 
     bool times_;
     std::deque<Waiting> waiting_;
-    std::uint64_t taken_ = 0;  // of the source's, before those that wait
-    std::unordered_map<std::uint64_t, std::set<std::uint64_t>> places_;  // print -> numbers
-    std::deque<std::uint64_t> found_;
-    std::unordered_map<std::uint64_t, std::size_t> found_prints_;
+    std::uint64_t taken_ = 0;          // of the source's, before those that wait
+    std::deque<std::uint64_t> found_;  // the prints of the latest that were found
+    std::unordered_map<std::uint64_t, Alike> by_print_;
 };
 
 }  // namespace sealane::topology

@@ -1,15 +1,20 @@
 #include "topology/recovery/link_verifier.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/client/list_offsets.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/runtime/at_once.hpp"
 #include "topology/links/link_topics.hpp"
 #include "topology/recovery/compare_aggregate.hpp"
 #include "topology/recovery/compare_contents.hpp"
+#include "topology/recovery/compare_digests.hpp"
 #include "topology/recovery/compare_replica.hpp"
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <utility>
 
 namespace sealane::topology {
 namespace {
@@ -24,88 +29,62 @@ std::int64_t sum(
     return total;
 }
 
-Task<Result<LogExtent>> extent_of(
+using LogExtents = std::map<TopicPartition, LogExtent>;
+
+Task<Result<LogExtents>> extents_of(
     client::ClusterClient& cluster,
-    TopicPartition partition,
-    client::Isolation isolation,
-    Instant deadline
+    std::vector<TopicPartition> partitions,
+    bool committed,
+    Duration timeout
 ) {
-    const bool committed = isolation == client::Isolation::kReadCommitted;
-    SEALANE_CO_TRY(
-        const auto start,
-        co_await client::list_offset(cluster, partition, client::StartAt::earliest(), deadline)
-    );
-    SEALANE_CO_TRY(
-        const auto end,
-        co_await client::list_offset(
-            cluster, partition, client::StartAt::latest(), deadline, committed
-        )
-    );
-    co_return LogExtent{start.offset, end.offset};
+    LogExtents extents;
+    for (const bool at_end : {false, true}) {
+        std::map<TopicPartition, client::StartAt> asked;
+        for (const TopicPartition& partition : partitions)
+            asked[partition] = at_end ? client::StartAt::latest() : client::StartAt::earliest();
+        const auto listed = co_await client::list_offsets(
+            cluster, std::move(asked), committed && at_end, cluster.world().now() + timeout
+        );
+        for (const auto& [partition, found] : listed) {
+            if (!found) co_return fail(found.error());
+            (at_end ? extents[partition].end : extents[partition].start) = found->offset;
+        }
+    }
+    co_return extents;
 }
 
-// Whoever may not see the configuration of a topic compares it as an ordinary one.
-Task<bool> has_setting(
-    client::ClusterClient& cluster,
-    std::string topic,
-    std::string key,
-    std::string word,
-    Instant deadline
-) {
-    const auto read = co_await client::read_topic_settings(cluster, {topic}, {key}, deadline);
-    if (!read || !read->contains(topic)) co_return false;
-    const auto& settings = read->at(topic);
-    const auto found = settings.find(key);
-    co_return found != settings.end() && found->second.value.contains(word);
-}
+// The settings that change how topics are compared. A topic whose configuration the caller may not
+// read is compared as an ordinary one.
+struct ComparedSettings {
+    std::map<std::string, client::TopicSettings> by_topic;
 
-Task<bool> compacts(client::ClusterClient& cluster, std::string topic, Instant deadline) {
-    return has_setting(cluster, std::move(topic), "cleanup.policy", "compact", deadline);
-}
-
-Task<bool> has_append_times(client::ClusterClient& cluster, std::string topic, Instant deadline) {
-    return has_setting(
-        cluster, std::move(topic), "message.timestamp.type", "LogAppendTime", deadline
-    );
-}
+    static Task<ComparedSettings> read(
+        client::ClusterClient& cluster, std::vector<std::string> topics, Duration timeout
+    ) {
+        if (topics.empty()) co_return ComparedSettings{};
+        const std::vector<std::string> keys{"cleanup.policy", "message.timestamp.type"};
+        auto settings = co_await client::read_topic_settings(
+            cluster, std::move(topics), keys, cluster.world().now() + timeout
+        );
+        co_return settings ? ComparedSettings{*std::move(settings)} : ComparedSettings{};
+    }
+    [[nodiscard]] bool compacts(const std::string& topic) const {
+        return has(topic, "cleanup.policy", "compact");
+    }
+    [[nodiscard]] bool has_append_times(const std::string& topic) const {
+        return has(topic, "message.timestamp.type", "LogAppendTime");
+    }
+    [[nodiscard]] bool has(const std::string& topic, const char* key, const char* word) const {
+        const auto settings = by_topic.find(topic);
+        if (settings == by_topic.end()) return false;
+        const auto found = settings->second.find(key);
+        return found != settings->second.end() && found->second.value.contains(word);
+    }
+};
 
 bool wants_new_times(const Link& link) {
     const auto type = link.topic_policy.overrides.find("message.timestamp.type");
     return type != link.topic_policy.overrides.end() && type->second == "LogAppendTime";
-}
-
-// Retention or compaction may take a record from one side while it is compared, and what supersedes
-// it come after the side's end was looked up: what differs is looked at again, with the ends as
-// they are then.
-constexpr int kLooks = 3;
-
-Task<Status> verify_partition(
-    ComparedSides sides,
-    const Link& link,
-    const std::optional<kafka::LinkPositions>& kept,
-    PartitionVerdict& verdict,
-    std::function<void(std::int64_t)> progress
-) {
-    const Instant deadline = sides.source.world().now() + sides.timeout;
-    // The target first: what the mirror copies meanwhile is then behind, never unexplained.
-    const auto everything = client::Isolation::kReadUncommitted;
-    const auto carried =
-        link.kind == LinkKind::kReplica ? everything : client::Isolation::kReadCommitted;
-    SEALANE_CO_TRY(
-        sides.target_extent,
-        co_await extent_of(sides.target, verdict.target, kept ? carried : everything, deadline)
-    );
-    SEALANE_CO_TRY(
-        sides.source_extent, co_await extent_of(sides.source, verdict.source, carried, deadline)
-    );
-    if (link.kind == LinkKind::kReplica)
-        co_return co_await compare_replica(sides, verdict, progress);
-    if (kept) {
-        const std::string& id = sides.source.metadata().cluster_id();
-        const auto* position = kept->position_of(id, verdict.source, verdict.target.topic);
-        co_return co_await compare_contents(sides, position, verdict, progress);
-    }
-    co_return co_await compare_aggregate(sides, verdict, progress);
 }
 
 // By source topic, of a link that reads from a pair.
@@ -125,15 +104,226 @@ Task<Result<std::map<std::string, kafka::MirrorOrigin>>> known_origins(
     co_return origins;
 }
 
-}  // namespace
+// Retention or compaction may take a record from one side while it is compared, and what supersedes
+// it come after the side's end was looked up: what differs is looked at again, with the ends as
+// they are then.
+constexpr int kLooks = 3;
+constexpr std::size_t kPartitionsReadAtOnce = 8;
+// Reading proves more than digests do. Up to these limits it takes only a moment.
+constexpr std::int64_t kSmallLinkBytes = 16 << 20;
+constexpr std::size_t kSmallLinkPartitions = 64;  // that hold records
 
-void PartitionVerdict::differs(std::string what) {
-    ++different;
-    if (differences.size() < kDifferencesKept) differences.push_back(std::move(what));
-}
+// One run over the partitions of one link.
+class LinkVerification {
+ public:
+    LinkVerification(
+        client::ClusterClient& source,
+        client::ClusterClient& target,
+        const Link& link,
+        std::function<void(std::int64_t)> progress,
+        Duration timeout
+    )
+        : source_(source),
+          target_(target),
+          link_(link),
+          progress_(std::move(progress)),
+          timeout_(timeout) {}
+
+    Task<Result<LinkVerdict>> run(VerifyBy method) {
+        // First: whatever is replicated meanwhile is behind it.
+        SEALANE_CO_TRY(kept_, co_await positions_kept_by(target_, link_, deadline()));
+        SEALANE_CO_TRY(const auto topics, co_await selected_topics());
+        SEALANE_CO_CHECK(co_await list_partitions(topics));
+        if (link_.kind == LinkKind::kReplica && method != VerifyBy::kRecords) {
+            SEALANE_CO_CHECK(co_await compare_all_digests());
+            if (method == VerifyBy::kSize && is_small())
+                for (Job& job : jobs_) job.known = EqualBatches{};
+        }
+        // A compacted replica keeps all its keys in memory, so only one is read at a time.
+        std::vector<Job*> together;
+        std::vector<Job*> alone;
+        for (Job& job : jobs_)
+            (job.sides.compacted && link_.kind == LinkKind::kReplica ? alone : together)
+                .push_back(&job);
+        const auto verify_one = [this](Job* job) { return verify(*job); };
+        co_await runtime::for_each_at_once<Job*>(
+            source_.world(), together, verify_one, kPartitionsReadAtOnce
+        );
+        for (Job* job : alone) co_await verify(*job);
+        if (error_) co_return fail(*error_);
+        LinkVerdict verdict{link_.name.value, {}};
+        for (Job& job : jobs_) verdict.partitions.push_back(std::move(job.verdict));
+        co_return verdict;
+    }
+
+ private:
+    struct Job {
+        ComparedSides sides;
+        PartitionVerdict verdict;
+        std::optional<EqualBatches> known = std::nullopt;  // by digests, within `sides`
+        std::int64_t reported = 0;                         // its share of reported_
+    };
+
+    [[nodiscard]] Instant deadline() const { return source_.world().now() + timeout_; }
+
+    [[nodiscard]] std::function<void(std::int64_t)> progress_of(Job& job) {
+        return [this, &job](std::int64_t compared) {
+            reported_ += compared - std::exchange(job.reported, compared);
+            progress_(reported_);
+        };
+    }
+
+    Task<Result<std::vector<client::TopicInfo>>> selected_topics() {
+        client::Admin admin(source_);
+        SEALANE_CO_TRY(auto topics, co_await admin.list_topics(deadline()));
+        std::erase_if(topics, [this](const client::TopicInfo& topic) {
+            const bool is_selected = !topic.internal && !topic.name.starts_with("__") &&
+                                     link_.topics.selects(topic.name);
+            return !is_selected && !config::is_log_of_pair(topic.name, link_.pair);
+        });
+        SEALANE_CO_CHECK(co_await target_.refresh({}, deadline()));
+        const std::string id = source_.metadata().cluster_id();
+        if (!id.empty() && id == target_.metadata().cluster_id())
+            co_return fail(
+                ErrorCode::kBadConfig,
+                "source and target are the same cluster, with the ID " + id +
+                    "; check their addresses in the topology"
+            );
+        co_return topics;
+    }
+
+    Task<Status> list_partitions(std::vector<client::TopicInfo> topics) {
+        SEALANE_CO_TRY(const auto origins, co_await known_origins(target_, link_, deadline()));
+        std::vector<std::string> source_names;
+        std::set<std::string> target_names;
+        for (const client::TopicInfo& topic : topics) {
+            source_names.push_back(topic.name);
+            target_names.insert(target_topic_of(link_, topic.name));
+        }
+        if (!topics.empty()) SEALANE_CO_CHECK(co_await target_.refresh(target_names, deadline()));
+        for (const std::string& name : target_names)
+            SEALANE_CO_CHECK(co_await target_.topic(name, deadline()));
+        const auto at_source = co_await ComparedSettings::read(source_, source_names, timeout_);
+        const std::vector<std::string> distinct(target_names.begin(), target_names.end());
+        const auto at_target = co_await ComparedSettings::read(target_, distinct, timeout_);
+        for (const client::TopicInfo& topic : topics) {
+            const std::string name = target_topic_of(link_, topic.name);
+            ComparedSides sides{source_, target_, {}, {}, timeout_};
+            sides.compacted = at_source.compacts(topic.name) || at_target.compacts(name);
+            // Earlier versions copied that setting, so older records may have been stamped again.
+            sides.stamps_times = kept_ && (at_target.has_append_times(name) ||
+                                           at_source.has_append_times(topic.name));
+            sides.wants_new_times = wants_new_times(link_);
+            if (const auto known = origins.find(topic.name); known != origins.end())
+                sides.origin = known->second;
+            for (const client::PartitionInfo& partition : topic.partitions) {
+                PartitionVerdict verdict;
+                verdict.source = {topic.name, partition.id};
+                verdict.target = {name, partition.id};
+                jobs_.push_back({sides, std::move(verdict)});
+            }
+        }
+        co_return Status{};
+    }
+
+    Task<Status> look_up_extents(std::vector<Job*> jobs) {
+        std::vector<TopicPartition> sources;
+        std::vector<TopicPartition> targets;
+        for (const Job* job : jobs) {
+            sources.push_back(job->verdict.source);
+            targets.push_back(job->verdict.target);
+        }
+        const bool committed = link_.kind != LinkKind::kReplica;
+        // The target first: what the mirror copies meanwhile is then behind, never unexplained.
+        SEALANE_CO_TRY(
+            const auto at_target,
+            co_await extents_of(target_, targets, committed && kept_, timeout_)
+        );
+        SEALANE_CO_TRY(
+            const auto at_source, co_await extents_of(source_, sources, committed, timeout_)
+        );
+        for (Job* job : jobs) {
+            job->sides.source_extent = at_source.at(job->verdict.source);
+            job->sides.target_extent = at_target.at(job->verdict.target);
+        }
+        co_return Status{};
+    }
+
+    Task<Status> compare_all_digests() {
+        std::vector<Job*> all;
+        all.reserve(jobs_.size());
+        for (Job& job : jobs_) all.push_back(&job);
+        SEALANE_CO_CHECK(co_await look_up_extents(all));
+        co_await runtime::for_each_at_once<Job*>(
+            source_.world(),
+            all,
+            [this](Job* job) -> Task<void> {
+                job->known = co_await compare_digests(
+                    job->sides, job->verdict.source, job->verdict.target, progress_of(*job)
+                );
+            }
+        );
+        co_return Status{};
+    }
+
+    [[nodiscard]] bool is_small() const {
+        std::int64_t bytes = 0;
+        std::size_t partitions = 0;
+        for (const Job& job : jobs_) {
+            if (!job.known || job.known->count() == 0) continue;
+            bytes += job.known->bytes;
+            ++partitions;
+        }
+        return bytes <= kSmallLinkBytes && partitions <= kSmallLinkPartitions;
+    }
+
+    Task<Status> look_at(Job& job) {
+        const EqualBatches known = job.known.value_or(EqualBatches{});
+        const auto progress = progress_of(job);
+        // What has to be read is looked up again, because retention may have moved on.
+        if (!job.known || !known.covers(job.sides.common_extent()))
+            SEALANE_CO_CHECK(co_await look_up_extents(std::vector<Job*>(1, &job)));
+        if (link_.kind == LinkKind::kReplica)
+            co_return co_await compare_replica(job.sides, known, job.verdict, progress);
+        if (!kept_) co_return co_await compare_aggregate(job.sides, job.verdict, progress);
+        const auto* position = kept_->position_of(
+            source_.metadata().cluster_id(), job.verdict.source, job.verdict.target.topic
+        );
+        co_return co_await compare_contents(job.sides, position, job.verdict, progress);
+    }
+
+    Task<void> verify(Job& job) {
+        const PartitionVerdict fresh = job.verdict;
+        Status status;
+        for (int i = 0; i < kLooks && !error_; ++i) {
+            job.verdict = fresh;
+            status = co_await look_at(job);
+            const bool has_expired =
+                !status && status.error().code() == ErrorCode::kOffsetOutOfRange;
+            if (status ? job.verdict.different == 0 : !has_expired) break;
+        }
+        if (!status && !error_) error_ = status.error().in(fresh.target.to_string());
+        progress_of(job)(job.verdict.compared);
+    }
+
+    client::ClusterClient& source_;
+    client::ClusterClient& target_;
+    const Link& link_;
+    std::function<void(std::int64_t)> progress_;
+    Duration timeout_;
+    std::optional<kafka::LinkPositions> kept_;
+    std::vector<Job> jobs_;
+    std::int64_t reported_ = 0;
+    std::optional<Error> error_;  // the first one; no partition is begun after it
+};
+
+}  // namespace
 
 std::int64_t LinkVerdict::compared() const {
     return sum(partitions, &PartitionVerdict::compared);
+}
+std::int64_t LinkVerdict::by_digest() const {
+    return sum(partitions, &PartitionVerdict::by_digest);
 }
 std::int64_t LinkVerdict::behind() const {
     return sum(partitions, &PartitionVerdict::behind);
@@ -147,60 +337,12 @@ Task<Result<LinkVerdict>> verify_link(
     client::ClusterClient& target,
     const Link& link,
     std::function<void(std::int64_t)> progress,
-    Instant deadline
+    Instant deadline,
+    VerifyBy method
 ) {
-    LinkVerdict verdict{link.name.value, {}};
     const Duration timeout = deadline - source.world().now();
-    // First: whatever is carried meanwhile is behind it.
-    SEALANE_CO_TRY(const auto kept, co_await positions_kept_by(target, link, deadline));
-    client::Admin admin(source);
-    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
-    SEALANE_CO_CHECK(co_await target.refresh({}, deadline));
-    const std::string id = source.metadata().cluster_id();
-    if (!id.empty() && id == target.metadata().cluster_id())
-        co_return fail(
-            ErrorCode::kBadConfig,
-            "source and target are the same cluster, with the ID " + id +
-                "; check their addresses in the topology"
-        );
-    SEALANE_CO_TRY(const auto origins, co_await known_origins(target, link, deadline));
-    for (const client::TopicInfo& topic : topics) {
-        const bool is_selected =
-            !topic.internal && !topic.name.starts_with("__") && link.topics.selects(topic.name);
-        if (!is_selected && !config::is_log_of_pair(topic.name, link.pair)) continue;
-        deadline = source.world().now() + timeout;
-        const std::string target_name = target_topic_of(link, topic.name);
-        SEALANE_CO_CHECK(co_await target.topic(target_name, deadline));
-        bool compacted = co_await compacts(source, topic.name, deadline);
-        if (!compacted) compacted = co_await compacts(target, target_name, deadline);
-        bool stamps = kept && co_await has_append_times(target, target_name, deadline);
-        // Earlier versions copied that setting, so older records may have been stamped again.
-        if (kept && !stamps) stamps = co_await has_append_times(source, topic.name, deadline);
-        for (const client::PartitionInfo& partition : topic.partitions) {
-            PartitionVerdict one;
-            one.source = {topic.name, partition.id};
-            one.target = {target_name, partition.id};
-            const std::int64_t before = verdict.compared();
-            const auto told = [&progress, before](std::int64_t compared) {
-                progress(before + compared);
-            };
-            ComparedSides sides{
-                source, target, {}, {}, timeout, compacted, stamps, wants_new_times(link)
-            };
-            if (const auto known = origins.find(topic.name); known != origins.end())
-                sides.origin = known->second;
-            PartitionVerdict looked = one;
-            Status status = co_await verify_partition(sides, link, kept, looked, told);
-            for (int i = 1; status && looked.different > 0 && i < kLooks; ++i) {
-                looked = one;
-                status = co_await verify_partition(sides, link, kept, looked, told);
-            }
-            one = std::move(looked);
-            if (!status) co_return fail(status.error().in(one.target.to_string()));
-            verdict.partitions.push_back(std::move(one));
-        }
-    }
-    co_return verdict;
+    LinkVerification verification(source, target, link, std::move(progress), timeout);
+    co_return co_await verification.run(method);
 }
 
 }  // namespace sealane::topology

@@ -3,7 +3,8 @@
 // headers and timestamp, in the same order, each exactly once. Replica links compare equal offsets;
 // aggregate links go through the target's exact offset map, or, where it keeps none (Apache Kafka),
 // by the records' contents. Where a side is compacted, records that both have are compared, and of
-// replicas every key's latest value.
+// replicas every key's latest value. Large replica links are compared by the brokers' digests as
+// far as those are equal.
 
 #include "common/client/cluster_client.hpp"
 #include "topology/model/topology.hpp"
@@ -18,6 +19,7 @@ struct PartitionVerdict {
     TopicPartition source;
     TopicPartition target;
     std::int64_t compared = 0;        // records found equal on both sides
+    std::int64_t by_digest = 0;       // of `compared`: offsets that were not read, markers included
     std::int64_t behind = 0;          // source records that the target does not have yet
     std::int64_t only_at_target = 0;  // the source has expired them: nothing to compare with
     std::int64_t different = 0;
@@ -34,8 +36,16 @@ struct LinkVerdict {
     std::string link;
     std::vector<PartitionVerdict> partitions;
     [[nodiscard]] std::int64_t compared() const;
+    [[nodiscard]] std::int64_t by_digest() const;
     [[nodiscard]] std::int64_t behind() const;
     [[nodiscard]] std::int64_t different() const;
+};
+
+// How a replica link is compared. Other links are always read.
+enum class VerifyBy : std::uint8_t {
+    kSize,     // as kRecords if that takes only a moment, else as kDigests
+    kDigests,  // reads only what equal digests do not cover
+    kRecords,
 };
 
 // Compares everything that is below both high watermarks when it starts. `progress` is told how
@@ -46,7 +56,8 @@ struct LinkVerdict {
     client::ClusterClient& target,
     const Link& link,
     std::function<void(std::int64_t)> progress,
-    Instant deadline
+    Instant deadline,
+    VerifyBy method = VerifyBy::kSize
 );
 
 }  // namespace sealane::topology

@@ -43,7 +43,11 @@ runtime::Task<std::optional<std::int64_t>> offsets_to_verify(
 }  // namespace
 
 runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
-    ClusterPool& pool, std::vector<const Link*> links, ProgressSink& progress, Instant deadline
+    ClusterPool& pool,
+    std::vector<const Link*> links,
+    ProgressSink& progress,
+    Instant deadline,
+    VerifyBy method
 ) {
     std::vector<LinkVerdict> verdicts;
     runtime::World& world = pool.world();
@@ -61,7 +65,8 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
         const auto told = [&meter, &world](std::int64_t compared) {
             meter.update(compared, world.now());
         };
-        auto verdict = co_await verify_link(*source, *target, *link, told, world.now() + timeout);
+        auto verdict =
+            co_await verify_link(*source, *target, *link, told, world.now() + timeout, method);
         if (!verdict) co_return fail(verdict.error().in("verifying " + name));
         progress.done(
             "verified " + name + ": " + count_text(verdict->compared()) + " records equal, " +
@@ -75,7 +80,7 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
 std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
     Table table({"LINK", "SOURCE", "TARGET", "EQUAL", "DIFFERENT", "BEHIND"});
     std::string differences;
-    std::string unknown;
+    std::string notes;
     for (const LinkVerdict& verdict : verdicts) {
         for (const PartitionVerdict& one : verdict.partitions) {
             table.row(
@@ -89,12 +94,16 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
             for (const std::string& what : one.differences)
                 differences += "  " + one.target.to_string() + ": " + what + "\n";
             if (one.not_compared > 0)
-                unknown +=
+                notes +=
                     one.target.to_string() + ": " + count_text(one.not_compared) +
                     " records were not compared: the link no longer knows their target offsets\n";
         }
+        if (verdict.by_digest() > 0)
+            notes += verdict.link + ": " + count_text(verdict.by_digest()) +
+                     " offsets, including any transaction markers, have equal digests and were "
+                     "not read; --records reads them\n";
     }
-    return table.text() + unknown + (differences.empty() ? "" : "differences\n" + differences);
+    return table.text() + notes + (differences.empty() ? "" : "differences\n" + differences);
 }
 
 boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) {
@@ -109,6 +118,7 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
                 {"source", one.source.to_string()},
                 {"target", one.target.to_string()},
                 {"equal", one.compared},
+                {"by_digest", one.by_digest},
                 {"different", one.different},
                 {"behind", one.behind},
                 {"only_at_target", one.only_at_target},
@@ -120,6 +130,7 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
         rows.push_back(boost::json::object{
             {"link", verdict.link},
             {"equal", verdict.compared()},
+            {"by_digest", verdict.by_digest()},
             {"different", verdict.different()},
             {"behind", verdict.behind()},
             {"partitions", std::move(partitions)}

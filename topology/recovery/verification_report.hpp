@@ -10,7 +10,11 @@
 namespace sealane::topology {
 
 [[nodiscard]] runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
-    ClusterPool& pool, std::vector<const Link*> links, ProgressSink& progress, Instant deadline
+    ClusterPool& pool,
+    std::vector<const Link*> links,
+    ProgressSink& progress,
+    Instant deadline,
+    VerifyBy method = VerifyBy::kSize
 );
 [[nodiscard]] std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts);
 [[nodiscard]] boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts);
