@@ -26,3 +26,8 @@ add_dependencies(sealane_commit sealane_find_commit)
 sealane_program(sealane
     SOURCES main.cpp
     DEPS sealane_commit sealane_topology_cli sealane_runtime_asio sealane_telemetry)
+# The linker keeps the first copy of an inline function, such as a destructor. Objects come before all libraries, so
+# the optimised code calls its own copies, and not those of the unoptimised units.
+foreach(optimized IN ITEMS comparison model rules)
+    target_sources(sealane PRIVATE $<TARGET_OBJECTS:sealane_topology_${optimized}>)
+endforeach()
