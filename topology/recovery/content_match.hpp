@@ -8,9 +8,10 @@
 
 #include "common/kafka/records/record.hpp"
 
+#include <boost/unordered/unordered_flat_map.hpp>
+
 #include <cstdint>
 #include <deque>
-#include <unordered_map>
 #include <vector>
 
 namespace sealane::topology {
@@ -60,7 +61,7 @@ class ContentMatch {
     std::deque<Waiting> waiting_;
     std::uint64_t taken_ = 0;          // of the source's, before those that wait
     std::deque<std::uint64_t> found_;  // the prints of the latest that were found
-    std::unordered_map<std::uint64_t, Alike> by_print_;
+    boost::unordered_flat_map<std::uint64_t, Alike> by_print_;
 };
 
 }  // namespace sealane::topology
