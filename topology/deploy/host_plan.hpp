@@ -19,11 +19,11 @@ struct PlannedProcess {
     std::string name;  // "korea-1", "mirror-korea"
     HostProcess process;
     std::vector<WantedFile> wanted;
-    std::string data_dir;
     ServiceState there;
     std::optional<Error> trouble;  // the host did not say how it stands
     // A mirror of the file that no link needs. `wanted` only names its configuration.
     bool is_idle = false;
+    std::string data_dir = {};
 
     [[nodiscard]] std::vector<const WantedFile*> changed() const;
     // Changed keys and certificates are read anew without a restart.
