@@ -64,6 +64,7 @@ class GuardedPair : public PairBench {
         EXPECT_NE(::mkdtemp(folder_.data()), nullptr);
         bench.configure_brokers([this, clusters](const std::string& host, auto& config) {
             add_listeners(host, config);
+            config.auto_create_topics = true;
             if (clusters == Clusters::kOpen) return;
             config.authorizer.allow_without_acl = false;
             config.mirror_principals = {"User:CN=mirror"};
