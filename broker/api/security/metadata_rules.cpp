@@ -38,7 +38,6 @@ void withhold_creation_at_standby(
     if (context.pair == nullptr || services.access.pairs().at(context.pair->name)->is_primary())
         return;
     const Asker asker(services, context);
-    if (asker.sees(AclOperation::kCreate, ResourceType::kCluster, identity::kClusterName)) return;
     for (const AskedTopic& topic : *request.topics) {
         if (topic.name && services.metadata.image()->topic(*topic.name) == nullptr &&
             !asker.sees(AclOperation::kCreate, ResourceType::kTopic, *topic.name))
