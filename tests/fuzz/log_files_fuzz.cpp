@@ -29,7 +29,9 @@ void decode_all(ByteView bytes) {
         SEALANE_ASSERT(*decode_offset_checkpoint(encode_offset_checkpoint(*points)) == *points);
     }
     if (const auto cache = decode_epoch_checkpoint(text)) {
-        SEALANE_ASSERT(encode_epoch_checkpoint(*cache) == text || text.back() != '\n');
+        // The text may differ: a number can have leading zeros, and the last line can lack its LF.
+        const auto again = decode_epoch_checkpoint(encode_epoch_checkpoint(*cache));
+        SEALANE_ASSERT(again && again->entries() == cache->entries());
     }
     (void)decode_partition_metadata(text);
     (void)decode_log_bounds(text);

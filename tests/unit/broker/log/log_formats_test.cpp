@@ -189,6 +189,7 @@ TEST(CheckpointText, EpochsMustIncrease) {
     const std::string text = encode_epoch_checkpoint(cache);
     EXPECT_EQ(text, "0\n2\n1 0\n4 10\n");
     EXPECT_EQ(decode_epoch_checkpoint(text)->entries(), cache.entries());
+    EXPECT_TRUE(decode_epoch_checkpoint("0\n00\n")) << "leading zeros are no damage";
     EXPECT_FALSE(decode_epoch_checkpoint("0\n2\n4 0\n1 10\n"));
     EXPECT_FALSE(decode_epoch_checkpoint("0\n2\n1 10\n4 10\n"));
 }
