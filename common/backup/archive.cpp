@@ -18,6 +18,7 @@ using runtime::Task;
 namespace {
 
 constexpr std::size_t kObjectsAtOnce = 32;
+constexpr std::uint64_t kLargeManifestBytes = 4U << 20U;
 constexpr int kClosingAttempts = 100;
 
 // -1 if it is none.
@@ -96,8 +97,15 @@ Task<Result<std::vector<Generation>>> Archive::generations() {
         if (all.empty() || all.back().number != generation) all.emplace_back().number = generation;
         if (SEALANE_MUTANT("backup-reads-newest-version")) all.back().versions.erase(number);
         all.back().versions.emplace(number, object.version);
+        if (object.size > kLargeManifestBytes) all.back().large.insert(number);
     }
     for (Generation& generation : all) SEALANE_CO_CHECK(co_await summarize(generation));
+    // If nothing can be read, damage to the newest generation must not hide that the key is wrong.
+    const auto is_unread = [](const Generation& one) { return one.source_cluster_id.empty(); };
+    if (std::ranges::all_of(all, is_unread))
+        for (const Generation& one : all)
+            if (one.problem && one.problem->code() != ErrorCode::kCorrupt)
+                all.back().problem = one.problem;
     co_return all;
 }
 
@@ -114,7 +122,9 @@ Task<Status> Archive::summarize(Generation& generation) {
         const std::string key = manifest_key(generation.number, numbers[at]);
         const auto manifest = bytes ? open_manifest(*bytes, key) : fail(bytes.error());
         if (!manifest) {
-            if (!generation.problem) generation.problem = manifest.error();
+            // With a wrong key no manifest opens, and a damaged one must not hide that.
+            const bool is_wrong_key = at == 0 && manifest.error().code() != ErrorCode::kCorrupt;
+            if (!generation.problem || is_wrong_key) generation.problem = manifest.error();
             high = at;
             continue;
         }
@@ -135,6 +145,8 @@ Task<Result<BufferSlice>> Archive::fetch_manifest(
     if (const auto version = generation.versions.find(number);
         version != generation.versions.end()) {
         auto bytes = co_await store_->read({key, version->second}, std::nullopt);
+        if (!bytes && bytes.error().code() == ErrorCode::kOutOfBounds)
+            co_return fail(ErrorCode::kCorrupt, key + " is damaged: it is too large");
         if (bytes || bytes.error().code() != ErrorCode::kNotFound) co_return bytes;
     }
     co_return fail(ErrorCode::kCorrupt, key + " is missing");
@@ -157,7 +169,10 @@ Task<Status> Archive::walk(const Generation& generation, std::int64_t first, Vis
     std::optional<BufferSlice> previous;
     std::int64_t last_point_ms = -1;
     for (std::int64_t number = first; number <= generation.last_manifest();) {
-        const auto left = static_cast<std::size_t>(generation.last_manifest() + 1 - number);
+        const auto large = generation.large.lower_bound(number);
+        const std::int64_t last =
+            large == generation.large.end() ? generation.last_manifest() : *large;
+        const auto left = static_cast<std::size_t>(last + 1 - number);
         std::vector<Result<BufferSlice>> window(std::min(left, kObjectsAtOnce));
         co_await for_each_index(world_, window.size(), [&](std::size_t i) -> Task<void> {
             window[i] = co_await fetch_manifest(generation, number + static_cast<std::int64_t>(i));

@@ -12,12 +12,14 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 
 namespace sealane::backup {
 
 struct Generation {
     std::int64_t number = 0;
     std::map<std::int64_t, std::string> versions;  // of its manifests, by their numbers
+    std::set<std::int64_t> large = {};             // a walk holds only one of these at a time
     // As its last readable manifest says. Empty or -1 if it has none.
     std::string source_cluster_id;
     WallTime began;

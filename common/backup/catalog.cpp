@@ -29,36 +29,58 @@ Task<Result<std::vector<Generation>>> existing_generations(Archive& archive) {
     co_return all;
 }
 
+// Generations are numbered consecutively, and expire oldest first.
+std::optional<Error> missing_between(const Generation& earlier, const Generation& later) {
+    const std::int64_t first = earlier.number + 1;
+    if (later.number == first || !earlier.has_beginning()) return std::nullopt;
+    return Error(
+        ErrorCode::kCorrupt,
+        later.number == first + 1
+            ? concat("generation ", first, " is missing")
+            : concat("generations ", first, " to ", later.number - 1, " are missing")
+    );
+}
+
+bool is_replaced(const std::vector<Generation>& all, const Generation& old, WallTime oldest_kept) {
+    return std::ranges::any_of(all, [&](const Generation& one) {
+        return one.number > old.number && one.has_points() && one.first_point <= oldest_kept;
+    });
+}
+
 // The oldest generation that reaches the time serves it, so nothing written later can replace a
 // point.
 Result<const Generation*> generation_for(const std::vector<Generation>& all, WallTime time) {
     const Generation* chosen = nullptr;
-    const Generation* unreadable = nullptr;
+    std::optional<Error> unreadable;  // a generation after the chosen one, which may have the point
+    bool has_passed_time = false;
     for (const Generation& one : all) {
+        if (&one != &all.front() && !unreadable && !has_passed_time)
+            unreadable = missing_between(*std::prev(&one), one);
         if (one.has_points() && one.first_point > time) {
-            if (chosen != nullptr || unreadable != nullptr || !one.has_beginning()) continue;
+            has_passed_time = true;
+            if (chosen != nullptr || unreadable || !one.has_beginning()) continue;
             return fail(
                 ErrorCode::kNotFound,
                 "the oldest restore point is " + point_time_text(one.first_point)
             );
         }
         if (!one.has_points()) {
-            if (one.problem) unreadable = &one;
+            if (one.problem) unreadable = one.problem;
             continue;
         }
         chosen = &one;
-        unreadable = nullptr;
+        unreadable.reset();
         if (one.last_point >= time && one.has_beginning()) break;
     }
-    if (unreadable == nullptr && chosen != nullptr) return chosen;
-    if (unreadable == nullptr && std::ranges::none_of(all, &Generation::has_points))
+    if (!unreadable && chosen != nullptr) return chosen;
+    if (!unreadable && std::ranges::none_of(all, &Generation::has_points))
         return fail(
             ErrorCode::kNotFound,
             "the backup has no restore point yet; `sealane link status` says why"
         );
-    if (unreadable == nullptr)
+    if (!unreadable)
         return fail(ErrorCode::kNotFound, "the backup has no restore point for that time");
-    const Error& why = *unreadable->problem;
+    const Error& why = *unreadable;
     if (chosen == nullptr) return fail(why);
     return fail(
         why.code(),
@@ -226,15 +248,26 @@ Task<Result<FoundPoint>> find_point(Archive& archive, std::optional<WallTime> ti
     co_return fail(walked.error().code(), std::move(detail));
 }
 
-Task<Result<ArchiveReport>> inspect_archive(Archive& archive, ByteProgress progress) {
+Task<Result<ArchiveReport>> inspect_archive(
+    Archive& archive, ByteProgress progress, std::optional<Duration> keep
+) {
     SEALANE_CO_TRY(const auto all, co_await existing_generations(archive));
     ArchiveReport report;
     std::int64_t bytes_read = 0;
+    const WallTime oldest_kept{archive.world().wall().ms - to_ms(keep.value_or(0s))};
     for (const Generation& generation : all) {
+        if (&generation != &all.front()) {
+            const Generation& before = *std::prev(&generation);
+            if (auto missing = missing_between(before, generation)) {
+                GenerationReport& absent = report.generations.emplace_back();
+                absent.generation.number = before.number + 1;
+                absent.problems.push_back(*std::move(missing));
+            }
+        }
         // Only the oldest generations can have expired, and a later one must have replaced them.
         const bool may_have_expired =
             std::ranges::all_of(report.generations, &GenerationReport::is_expired) &&
-            &generation != &all.back();
+            &generation != &all.back() && (!keep || is_replaced(all, generation, oldest_kept));
         GenerationReport& one = report.generations.emplace_back();
         one.generation = generation;
         one.is_expired = may_have_expired && !generation.has_beginning();

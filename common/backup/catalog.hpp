@@ -56,9 +56,10 @@ struct ArchiveReport {
     RestorePoint newest;
 };
 // Reads all manifests. With `progress` it also reads all records, and checks that every point has
-// all of its records. Damage is reported in the result.
+// all of its records. Damage is reported in the result. With `keep`, a generation that has lost its
+// beginning counts as expired only if no point of that period needs it.
 [[nodiscard]] runtime::Task<Result<ArchiveReport>> inspect_archive(
-    Archive& archive, ByteProgress progress = nullptr
+    Archive& archive, ByteProgress progress = nullptr, std::optional<Duration> keep = std::nullopt
 );
 
 // Collects sections until they are worth reading together, with bounded memory.

@@ -107,8 +107,8 @@ class Restoration {
             SEALANE_CO_CHECK(co_await create_topics());
             SEALANE_CO_CHECK(co_await load_logs(archive, target_, plan_, link, std::move(progress))
             );
-            SEALANE_CO_CHECK(co_await restore_groups(found.groups));
         }
+        SEALANE_CO_CHECK(co_await restore_groups(found.groups, link.state != kafka::kLinkRunning));
         has_asked_promotion_ = true;
         SEALANE_CO_CHECK(co_await alter_restore_link(target_, plan_.link, kafka::kLinkPromote));
         SEALANE_CO_CHECK(co_await wait_for_aborts());
@@ -239,7 +239,21 @@ class Restoration {
         return all;
     }
 
-    Task<Status> restore_groups(std::vector<SavedGroup> groups) {
+    Task<Result<bool>> has_offsets(
+        std::string group, std::map<TopicPartition, client::CommittedOffset> offsets
+    ) {
+        SEALANE_CO_TRY(
+            const auto committed,
+            co_await client::fetch_committed(target_, std::move(group), std::nullopt, soon())
+        );
+        co_return std::ranges::all_of(offsets, [&committed](const auto& wanted) {
+            const auto found = committed.find(wanted.first);
+            return found != committed.end() && found->second.offset == wanted.second.offset;
+        });
+    }
+
+    // After the promotion, consumers may have moved on, so their offsets are only checked.
+    Task<Status> restore_groups(std::vector<SavedGroup> groups, bool is_promoted) {
         const auto starts = co_await offsets_at(client::StartAt::earliest());
         for (const auto& [id, start] : starts) SEALANE_CO_CHECK(start);
         const auto partitions = saved_partitions();
@@ -257,6 +271,19 @@ class Restoration {
                     std::min(std::max(saved.offset, start), partition->second.end);
                 offsets[partition->first] = {offset, kNoLeaderEpoch, saved.metadata};
                 listed += concat(" ", partition->first.to_string(), "=", offset.value);
+            }
+            if (is_promoted) {
+                const auto same = co_await has_offsets(group.name, offsets);
+                if (!same) all = fail(same.error());
+                if (same && !*same)
+                    refused_.push_back(concat(
+                        "group ",
+                        group.name,
+                        " keeps other offsets than the point's, because an earlier run has "
+                        "opened the topics to clients; the point has",
+                        listed
+                    ));
+                co_return;
             }
             const Status done =
                 co_await client::commit_offsets(target_, group.name, offsets, {}, soon());

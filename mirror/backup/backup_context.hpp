@@ -2,8 +2,8 @@
 // What the parts of a backup link share.
 
 #include "common/backup/archive.hpp"
+#include "mirror/backup/point_coverage.hpp"
 #include "mirror/backup/source_survey.hpp"
-#include "mirror/ledger/gap_ledger.hpp"
 
 #include <optional>
 
@@ -27,7 +27,7 @@ struct BackupContext {
     runtime::World& world;
     const BackupConfig& config;
     client::ClusterClient& cluster;
-    GapLedger& ledger;
+    PointCoverage coverage;
     BackupSource source;
     std::unique_ptr<backup::Archive> archive = nullptr;
     LastingError source_error = {};
@@ -35,7 +35,6 @@ struct BackupContext {
     // The newest point that any writer has begun to store, and its generation.
     WallTime newest_point = {};
     std::int64_t newest_point_generation = 0;
-    std::int64_t gaps = 0;
     std::int64_t stored_records = 0;
     std::int64_t stored_bytes = 0;
 

@@ -44,7 +44,11 @@ class BackupLink::Impl {
           world_(process_.world),
           log_(world_.log("mirror.backup")),
           context_{
-              world_, config_, process_.cluster, ledger, BackupSource(process_.cluster, config_)
+              world_,
+              config_,
+              process_.cluster,
+              PointCoverage(world_, ledger, config_.link, config_.schedule.interval),
+              BackupSource(process_.cluster, config_)
           },
           hold_(
               process_, [this](const std::string& topic) { return context_.source.takes(topic); }
@@ -77,7 +81,7 @@ class BackupLink::Impl {
         status.link_state = broken_ ? kafka::kLinkBroken : kafka::kLinkRunning;
         status.copied_records = context_.stored_records;
         status.copied_bytes = context_.stored_bytes;
-        status.gaps = context_.gaps;
+        status.gaps = context_.coverage.gaps();
         status.lag.age_ms = to_ms(world_.now() - started_);
         if (!writers_.empty()) describe(*writers_.front(), status);
         if (writers_.size() > 1 && world_.wall().ms - writers_.back()->end().began.ms > to_ms(24h))
@@ -268,8 +272,9 @@ class BackupLink::Impl {
 
     // A closed or damaged generation is left as it is.
     Task<Status> resume(const backup::Generation& generation) {
-        if (generation.is_closed) co_return Status{};
         auto end = co_await read_chain_end(*context_.archive, generation);
+        if (end) context_.coverage.resume(end->cursors, end->last_point);
+        if (generation.is_closed) co_return Status{};
         if (end) co_return co_await add_writer(*std::move(end));
         const ErrorCode code = end.error().code();
         if (code != ErrorCode::kCorrupt) {
@@ -295,12 +300,10 @@ class BackupLink::Impl {
         if (tasks_.stopping()) co_return fail(Error::stopped());
         const std::int64_t generation = end.generation;
         const auto on_stored =
-            [this, generation](const TopicPartition& id, const backup::LogCursor& cursor) {
+            [this, generation](const TopicPartition& id, const Uuid& topic_id, Offset offset) {
                 if (generation != writers_.front()->end().generation) return;
-                Offset& held =
-                    held_.try_emplace({cursor.topic_id, id.partition}, kNoOffset).first->second;
-                if (std::exchange(held, cursor.next) != cursor.next)
-                    hold_.carried(id, cursor.topic_id, cursor.next);
+                Offset& held = held_.try_emplace({topic_id, id.partition}, kNoOffset).first->second;
+                if (std::exchange(held, offset) != offset) hold_.carried(id, topic_id, offset);
             };
         writers_.push_back(std::make_unique<GenerationWriter>(context_, std::move(end), on_stored));
         SEALANE_CO_CHECK(co_await writers_.back()->claim());

@@ -43,7 +43,7 @@ void extend_chain(ChainEnd& end, const backup::ChainedManifest& next) {
     end.last_point = WallTime{next.manifest.last_point_ms};
     if (!end.first_section && !next.manifest.sections.empty())
         end.first_section = next.manifest.sections.front();
-    if (next.number % backup::kAllCursorsEvery == 0) end.cursors.clear();
+    if (next.number % backup::kAllCursorsEvery == 0 && !next.manifest.is_last) end.cursors.clear();
     for (const backup::LogCursor& cursor : next.manifest.cursors)
         end.cursors[{cursor.topic_id, cursor.partition}] = cursor;
 }
@@ -62,7 +62,9 @@ Task<Result<ChainEnd>> read_chain_end(
     };
     SEALANE_CO_CHECK(co_await archive.walk(generation, 0, find_first));
     SEALANE_CO_CHECK(co_await archive.check_beginning(generation.number, end.first_section));
-    const std::int64_t last = generation.last_manifest();
+    // A closing manifest has no cursors.
+    const std::int64_t last =
+        std::max<std::int64_t>(0, generation.last_manifest() - (generation.is_closed ? 1 : 0));
     const auto visit = [&end](const backup::ChainedManifest& next) -> Task<Result<bool>> {
         extend_chain(end, next);
         co_return true;
@@ -294,8 +296,27 @@ bool GenerationWriter::reserve(WallTime point) {
     return true;
 }
 
+// The next point begins at the source's log start, so the source must keep even stored records
+// until a point has them. Only a replica, or a backup without any point, has nothing to lose.
+void GenerationWriter::release_stored(const backup::RestorePoint* point) {
+    for (auto& [id, log] : copier_.logs()) {
+        const auto stored = end_.cursors.find({log.cursor.topic_id, id.partition});
+        if (stored == end_.cursors.end()) continue;
+        log.is_in_a_point = log.is_in_a_point || point != nullptr;
+        const auto index = static_cast<std::size_t>(id.partition.value);
+        if (point != nullptr && point->topics.contains(id.topic)) {
+            const auto& partitions = point->topics.at(id.topic).partitions;
+            if (index < partitions.size() && partitions[index].log == log.cursor.log)
+                on_stored_(id, log.cursor.topic_id, partitions[index].end);
+        } else if (context_.newest_point.ms < 0 || replicas().contains(id.topic)) {
+            on_stored_(id, log.cursor.topic_id, stored->second.next);
+        }
+    }
+}
+
 Task<Status> GenerationWriter::commit(std::optional<backup::RestorePoint> point) {
     if (point && !reserve(point->time)) point.reset();
+    if (point) SEALANE_CO_CHECK(co_await context_.coverage.note_gaps_before(*point));
     SEALANE_CO_TRY(LogCopier::Flushed flushed, co_await copier_.flush());
     backup::ChainedManifest next{end_.next_number, {}, {}};
     backup::Manifest& manifest = next.manifest;
@@ -347,13 +368,9 @@ Task<Status> GenerationWriter::commit(std::optional<backup::RestorePoint> point)
                 context_.stored_bytes += run.bytes;
             }
         }
-        for (auto& [id, log] : copier_.logs()) {
-            const auto stored = end_.cursors.find({log.cursor.topic_id, id.partition});
-            if (stored == end_.cursors.end()) continue;
-            log.is_in_a_point = log.is_in_a_point || point.has_value();
-            on_stored_(id, stored->second);
-        }
+        release_stored(point ? &*point : nullptr);
     }
+    if (point) context_.coverage.advance_to(*point);
     if (point) current_as_of_ = point->time;
     if (point) stored_point_ = std::move(point);
     co_return Status{};

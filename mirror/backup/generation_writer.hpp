@@ -24,7 +24,7 @@ struct ChainEnd {
     WallTime began = {};
     WallTime first_point = {};
     WallTime last_point = {};
-    std::map<std::pair<Uuid, PartitionId>, backup::LogCursor> cursors = {};
+    LogCursors cursors = {};
     std::optional<backup::SectionEntry> first_section = {};  // of the whole chain
 };
 // kCorrupt: the generation has lost objects, so it must not be continued.
@@ -34,8 +34,8 @@ struct ChainEnd {
 
 class GenerationWriter {
  public:
-    // Called for each log after each manifest, with the offset below which it is stored.
-    using OnStored = std::function<void(const TopicPartition&, const backup::LogCursor&)>;
+    // Called after a manifest, with the offset below which the source may delete a log's records.
+    using OnStored = std::function<void(const TopicPartition&, const Uuid& topic_id, Offset)>;
     GenerationWriter(BackupContext& context, ChainEnd end, OnStored on_stored);
 
     // Writes a manifest, which fences any other writer. kAlreadyExists: another one was quicker.
@@ -72,6 +72,7 @@ class GenerationWriter {
     [[nodiscard]] Status check_exact() const;
     [[nodiscard]] Status check_clock(WallTime now) const;
     [[nodiscard]] bool reserve(WallTime point);
+    void release_stored(const backup::RestorePoint* point);
     [[nodiscard]] runtime::Task<Status> commit(std::optional<backup::RestorePoint> point);
 
     BackupContext& context_;

@@ -3,7 +3,6 @@
 #include "common/base/mutants.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/sha256.hpp"
-#include "mirror/transport/frames.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -195,30 +194,17 @@ Task<Status> LogCopier::follow_log(
     co_return Status{};
 }
 
-// Records that the source deleted before they were read are in no point. The points themselves
-// stay exact, because each begins at the source's log start.
+// The points themselves stay exact, because each begins at the source's log start.
 Task<Status> LogCopier::note_gap(const TopicPartition& id, client::LogExtent extent) {
     const backup::LogCursor cursor = logs_.at(id).cursor;
-    const bool has_expired = cursor.next < extent.start;
+    if (cursor.next < extent.start)
+        co_return co_await context_.coverage.note_unread(id, cursor, extent.start);
     context_.world.log("mirror.backup")
         .warning(
-            has_expired ? "the source deleted records before they were backed up"
-                        : "the source's log has changed; backing it up again",
+            "the source's log has changed; backing it up again",
             {{"link", context_.config.link}, {"partition", id.to_string()}, {"offset", cursor.next}}
         );
-    if (!has_expired) co_return Status{};
-    ++context_.gaps;
-    co_return co_await context_.ledger.add(
-        {context_.config.link,
-         id.topic,
-         cursor.topic_id,
-         id.partition,
-         cursor.next,
-         extent.start,
-         std::string(name_of(Cause::kExpired)),
-         "the source deleted these records before they were backed up",
-         context_.world.wall()}
-    );
+    co_return Status{};
 }
 
 // No point needs what has not been flushed yet.

@@ -178,11 +178,16 @@ ExitCode exit_code_of_archive(const backup::ArchiveReport& report) {
 Task<Result<backup::ArchiveReport>> inspect_backups(
     const OpenBackups& backups, backup::ByteProgress progress
 ) {
-    if (backups.size() == 1)
-        co_return co_await backup::inspect_archive(*backups.front().archive, std::move(progress));
+    const auto inspect = [&progress](const OpenBackup& one) {
+        const auto& link = one.store.link;
+        return backup::inspect_archive(
+            *one.archive, progress, link ? std::optional(link->schedule.keep) : std::nullopt
+        );
+    };
+    if (backups.size() == 1) co_return co_await inspect(backups.front());
     backup::ArchiveReport pair;
     for (const OpenBackup& one : backups) {
-        auto report = co_await backup::inspect_archive(*one.archive, progress);
+        auto report = co_await inspect(one);
         if (!report) co_return fail(with_pair_advice(report.error().in(one.store.name), backups));
         backup::add_to_pair_report(pair, *std::move(report), one.store.name);
     }

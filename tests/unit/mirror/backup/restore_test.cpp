@@ -314,6 +314,29 @@ TEST(Restore, AnInterruptedRestoreRefusesProducersAndResumesOrAborts) {
     });
 }
 
+TEST(Restore, ARunThatResumesAfterThePromotionNamesGroupsWithOtherOffsets) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 1);
+        must(co_await client::commit_offsets(
+            b.cluster(kLive), "readers", {{kLog0, {Offset(0), {}, ""}}}, {}, b.soon()
+        ));
+        const auto plan = must(co_await b.plan(co_await b.backed_up()));
+        const auto archive = b.archive();
+        client::ClusterClient& spare = b.cluster(kSpare);
+        const auto interrupt = [](std::int64_t) -> Status { return fail(Error::stopped()); };
+        EXPECT_FALSE(co_await backup::run_restore(*archive, spare, plan, interrupt));
+        kafka::AlterMirrorLinkRequest promotion;
+        promotion.link_name = plan.link;
+        promotion.operation = kafka::kLinkPromote;
+        EXPECT_EQ(must(co_await spare.send_any(promotion, b.soon())).error_code, ErrorCode::kNone);
+        EXPECT_THAT(
+            must(co_await backup::run_restore(*archive, spare, plan, interrupt)),
+            ::testing::ElementsAre(HasSubstr("group readers keeps other offsets"))
+        );
+    });
+}
+
 TEST(Restore, SurvivesCrashesOfTheTarget) {
     for (std::uint64_t seed = 1; seed <= 6; ++seed) {
         SCOPED_TRACE(seed);

@@ -105,6 +105,118 @@ TEST(BackupFaults, AClosedGenerationStaysIntactAndIsFollowedByAFullCopy) {
     });
 }
 
+TEST(BackupFaults, AGenerationThatIsMissingOrExpiredTooEarlyIsDamage) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        std::vector<WallTime> times{(co_await back_up_twice(b)).second};
+        const auto archive = b.archive();
+        for (int i = 0; i < 2; ++i) {
+            must(co_await archive->close_newest_generation());
+            must(co_await b.produce(kLive, kLog0, "c", 1));
+            times.push_back(co_await b.backed_up());
+        }
+        co_await b.set_running(b.mirror(), false);
+        const auto intact = b.bucket.objects;
+        for (const std::string& key : b.bucket.keys("log/00000002/")) b.bucket.objects.erase(key);
+        EXPECT_EQ(
+            (co_await b.verify()).generations.at(1).problems.at(0).detail(),
+            "generation 2 is missing"
+        );
+        EXPECT_THAT(error_text(co_await b.plan(times[1])), HasSubstr("generation 2 is missing"));
+        must(co_await b.plan(times[2]));
+
+        b.bucket.objects = intact;
+        b.bucket.objects.erase(backup::manifest_key(1, 0));
+        co_await b.sleep(20s);
+        for (const Duration keep : {Duration(10s), Duration(1h)}) {
+            const auto report = must(co_await backup::inspect_archive(*archive, nullptr, keep));
+            EXPECT_EQ(report.generations.at(0).is_expired, keep == 10s);
+            EXPECT_EQ(report.generations.at(0).problems.empty(), keep == 10s);
+        }
+    });
+}
+
+TEST(BackupFaults, ADamagedManifestDoesNotHideAWrongKey) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await back_up_twice(b);
+        co_await b.set_running(b.mirror(), false);
+        b.bucket.objects[b.bucket.keys("log/").back()].begin()->second = "damaged";
+        b.link().store.key = "";
+        const auto without_key = b.archive();
+        for (const bool has_later_generation : {false, true}) {
+            if (has_later_generation) b.bucket.add(backup::manifest_key(2, 0), "damaged");
+            EXPECT_THAT(
+                error_text(co_await without_key->close_newest_generation()),
+                HasSubstr("no key file was given")
+            );
+        }
+    });
+}
+
+// Fails to read one object, as a store does above kLargestObjectRead.
+class StoreWithHugeObject final : public store::Store {
+ public:
+    StoreWithHugeObject(store::Store& others, std::string huge)
+        : others_(others), huge_(std::move(huge)) {}
+    Task<Status> create(std::string key, BufferSlice bytes) override {
+        return others_.create(std::move(key), std::move(bytes));
+    }
+    Task<Result<BufferSlice>> read(
+        store::StoredObject object, std::optional<store::ByteRange> range
+    ) override {
+        if (object.key == huge_) co_return fail(ErrorCode::kOutOfBounds, huge_);
+        co_return co_await others_.read(std::move(object), range);
+    }
+    Task<Result<std::vector<store::StoredObject>>> list(std::string prefix) override {
+        return others_.list(std::move(prefix));
+    }
+    Task<Status> remove(store::StoredObject object) override {
+        return others_.remove(std::move(object));
+    }
+
+ private:
+    store::Store& others_;
+    std::string huge_;
+};
+
+TEST(BackupFaults, AnObjectThatIsTooLargeToReadHidesNoPoint) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        const WallTime first = (co_await back_up_twice(b)).first;
+        const std::string huge = backup::manifest_key(99'999'999, 0);
+        b.bucket.add(huge, "junk");
+        const auto ordinary = b.archive();
+        backup::Archive archive(
+            b.world(),
+            std::make_unique<StoreWithHugeObject>(ordinary->store(), huge),
+            ordinary->keys()
+        );
+        EXPECT_LE(must(co_await backup::find_point(archive, first)).point.time, first);
+        const auto report = must(co_await backup::inspect_archive(archive));
+        EXPECT_THAT(report.generations.back().problems.at(0).detail(), HasSubstr("too large"));
+    });
+}
+
+TEST(BackupFaults, RecordsThatAreDeletedBeforeTheNextGenerationAreInTheLedger) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await back_up_twice(b);
+        co_await b.set_running(b.mirror(), false);
+        const auto archive = b.archive();
+        must(co_await archive->close_newest_generation());
+        must(co_await b.produce(kLive, kLog0, "c", 10));
+        client::Admin admin(b.cluster(kLive));
+        must(co_await admin.delete_records(kLog0, Offset(15), b.soon()));
+        co_await b.sleep(5s);
+        co_await b.set_running(b.mirror(), true);
+        co_await b.backed_up();
+        EXPECT_EQ(b.gaps().size(), 1U);
+        for (const GapEntry& gap : b.gaps())
+            EXPECT_EQ(std::pair(gap.from, gap.to), std::pair(Offset(10), Offset(15)));
+    });
+}
+
 TEST(BackupFaults, DeleteMarkersNewerVersionsAndJunkHideNothing) {
     BackupBench b;
     b.play([&]() -> Task<void> {
@@ -254,6 +366,29 @@ TEST(BackupFaults, AClockThatIsOffMakesNoPoints) {
         b.mirror().clock().ahead_ms = 0;
         must(co_await b.restore(kSpare, co_await b.backed_up()));
         EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 12U);
+    });
+}
+
+TEST(BackupFaults, RecordsThatAreCopiedWithoutAPointAreHeldOrInTheLedger) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await back_up_twice(b);
+        b.mirror().clock().ahead_ms = to_ms(-1h);
+        co_await b.expect_verdict(Verdict::kLagging, "correct the clock");
+        must(co_await b.produce(kLive, kLog0, "c", 10));
+        co_await b.sleep(70s);
+        EXPECT_EQ(b.partition("log", 0).position, Offset(20));
+        const auto links =
+            must(co_await b.cluster(kLive).send_any(kafka::MirrorLinksRequest{}, b.soon()));
+        EXPECT_EQ(links.holds.at(0).partitions.at(0).carried, Offset(10));
+
+        client::Admin admin(b.cluster(kLive));
+        must(co_await admin.delete_records(kLog0, Offset(15), b.soon()));
+        b.mirror().clock().ahead_ms = 0;
+        co_await b.backed_up();
+        EXPECT_EQ(b.gaps().size(), 1U);
+        for (const GapEntry& gap : b.gaps())
+            EXPECT_EQ(std::pair(gap.from, gap.to), std::pair(Offset(10), Offset(15)));
     });
 }
 
