@@ -103,9 +103,10 @@ Task<ExitCode> status(CommandContext context) {
 }
 
 // Of a replica link and its reverse link, the idle one has nothing to compare.
-Task<std::vector<const Link*>> links_in_use(ClusterPool& pool, Instant deadline) {
+Task<std::vector<const Link*>> links_in_use(ClusterPool& pool, const Pair* only, Instant deadline) {
     std::vector<const Link*> links;
     for (const Link& link : pool.topology().links) {
+        if (only != nullptr && link.pair != only->name.value) continue;
         if (link.kind == LinkKind::kReplica && reverse_link(pool.topology(), link) != nullptr) {
             const LinkStatus status = co_await link_status(pool, link, deadline);
             if (status.rests || !status.followed_over.empty()) continue;
@@ -120,14 +121,25 @@ Task<ExitCode> verify(CommandContext context) {
     const auto deadline = command_deadline(context);
     if (!topology || !deadline) co_return refused(!topology ? topology.error() : deadline.error());
     std::vector<const Link*> links;
+    std::vector<const Pair*> pairs;
     for (const std::string& name : context.invocation.arguments) {
+        if (const Pair* pair = topology->find_pair(name)) {
+            pairs.push_back(pair);
+            continue;
+        }
         const auto link = named_link(*topology, name);
         if (!link) co_return refused(link.error());
         links.push_back(*link);
     }
     Progress progress(context.invocation.enabled("quiet"));
     ClusterPool pool = open_pool(context, *topology);
-    if (links.empty()) links = co_await links_in_use(pool, *deadline);
+    if (context.invocation.arguments.empty())
+        links = co_await links_in_use(pool, nullptr, *deadline);
+    for (const Pair* pair : pairs) {
+        const auto in_use = co_await links_in_use(pool, pair, *deadline);
+        // A pair without a primary has two idle links. Either one shows how its clusters differ.
+        links.push_back(in_use.empty() ? topology->find_link(pair->links[0].value) : in_use[0]);
+    }
     const auto method =
         context.invocation.enabled("records") ? VerifyBy::kRecords : VerifyBy::kSize;
     const auto verdicts = co_await verify_links(pool, links, progress, *deadline, method);
@@ -265,7 +277,7 @@ std::vector<CommandSpec> link_commands() {
          .flags = {"topology", "link", "watch", "exit-code"},
          .body = status},
         {.words = "link verify",
-         .arguments = "[LINK ...]",
+         .arguments = "[LINK | PAIR ...]",
          .summary = "Compare the records of source and target",
          .details = "Replica links are compared at equal offsets, and aggregate links through "
                     "their exact offset map.\n"

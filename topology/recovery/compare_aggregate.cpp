@@ -1,6 +1,7 @@
 #include "topology/recovery/compare_aggregate.hpp"
 
 #include "common/kafka/messages/mirror.hpp"
+#include "topology/recovery/deleted_records.hpp"
 #include "topology/recovery/record_cursor.hpp"
 
 #include <algorithm>
@@ -14,6 +15,7 @@ using Run = kafka::MirrorRunsResponse::Run;
 // The runs of one origin in a target partition, by target offset.
 struct OriginRuns {
     std::vector<Run> runs;
+    Offset position{0};  // where the origin continues, which the target knows without any run
     // The source offset behind a target offset; nothing when another origin wrote it.
     [[nodiscard]] std::optional<Offset> source_of(Offset target) const {
         const auto after = std::ranges::upper_bound(runs, target, {}, &Run::target_base_offset);
@@ -23,10 +25,10 @@ struct OriginRuns {
         return source < run.source_end_offset ? std::optional(source) : std::nullopt;
     }
     [[nodiscard]] Offset first_source() const {
-        return runs.empty() ? Offset(0) : runs.front().source_base_offset;
+        return runs.empty() ? position : runs.front().source_base_offset;
     }
     [[nodiscard]] Offset next_source() const {
-        return runs.empty() ? Offset(0) : runs.back().source_end_offset;
+        return runs.empty() ? position : runs.back().source_end_offset;
     }
     // From the first run to the end of the last one.
     [[nodiscard]] LogExtent target_extent() const {
@@ -152,13 +154,7 @@ class SideBySide {
         PartitionVerdict& verdict,
         const ComparedSides& sides
     )
-        : runs_(runs),
-          holes_(runs),
-          from_target_(from_target),
-          verdict_(verdict),
-          source_extent_(sides.source_extent),
-          target_has_expired_(sides.target_extent.start > Offset(0)),
-          compacted_(sides.compacted) {}
+        : runs_(runs), holes_(runs), from_target_(from_target), verdict_(verdict), sides_(sides) {}
 
     // Takes one record from either cursor, or from both. False: both have ended.
     [[nodiscard]] bool step(RecordCursor& source, RecordCursor& target) {
@@ -173,7 +169,7 @@ class SideBySide {
         const auto wanted = runs_.source_of(ours->offset);
         if (!wanted) {
             target.pop();
-        } else if (*wanted < source_extent_.start) {
+        } else if (*wanted < sides_.source_extent.start) {
             ++verdict_.only_at_target;
             target.pop();
         } else if (theirs == nullptr || theirs->offset > *wanted) {
@@ -211,7 +207,7 @@ class SideBySide {
         }
     }
     void missing_at_source(Offset at, Offset wanted) {
-        if (compacted_) {
+        if (sides_.compacted) {
             ++verdict_.superseded;
             return;
         }
@@ -221,10 +217,13 @@ class SideBySide {
         );
     }
     void missing_at_target(Offset at) {
-        const bool expired = target_has_expired_ && at < runs_.first_source();
-        if (compacted_) {
+        const bool is_expected = !holes_.contain(at) && !from_target_.source_of(at);
+        const bool is_deleted = sides_.target_extent.start > Offset(0) && at < runs_.first_source();
+        if (is_expected && is_deleted) {
+            count_deleted(sides_, {at, at + 1}, verdict_);
+        } else if (sides_.compacted) {
             ++verdict_.superseded;
-        } else if (!expired && !holes_.contain(at) && !from_target_.source_of(at)) {
+        } else if (is_expected) {
             verdict_.differs("source offset " + std::to_string(at.value) + " is not at the target");
         }
     }
@@ -233,9 +232,7 @@ class SideBySide {
     ExplainedHoles holes_;
     const OriginRuns& from_target_;
     PartitionVerdict& verdict_;
-    LogExtent source_extent_;
-    bool target_has_expired_;
-    bool compacted_;
+    const ComparedSides& sides_;
 };
 
 Task<Status> walk_side_by_side(
@@ -257,9 +254,13 @@ Task<Status> walk_side_by_side(
 }  // namespace
 
 Task<Status> compare_aggregate(
-    ComparedSides sides, PartitionVerdict& verdict, std::function<void(std::int64_t)> progress
+    ComparedSides sides,
+    Offset position,
+    PartitionVerdict& verdict,
+    std::function<void(std::int64_t)> progress
 ) {
-    SEALANE_CO_TRY(const OriginRuns runs, co_await replicated_runs(sides, verdict));
+    SEALANE_CO_TRY(OriginRuns runs, co_await replicated_runs(sides, verdict));
+    if (sides.target_extent.start > Offset(0)) runs.position = position;
     const OriginRuns from_target = co_await runs_from_target(sides, verdict);
     RecordCursor source(
         sides.source,

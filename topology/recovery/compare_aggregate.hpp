@@ -6,8 +6,12 @@
 
 namespace sealane::topology {
 
+// `position`: the source offset at which the target continued before the extents were looked up.
 [[nodiscard]] runtime::Task<Status> compare_aggregate(
-    ComparedSides sides, PartitionVerdict& verdict, std::function<void(std::int64_t)> progress
+    ComparedSides sides,
+    Offset position,
+    PartitionVerdict& verdict,
+    std::function<void(std::int64_t)> progress
 );
 
 }  // namespace sealane::topology

@@ -1,6 +1,7 @@
 #include "topology/recovery/compare_contents.hpp"
 
 #include "topology/recovery/content_match.hpp"
+#include "topology/recovery/deleted_records.hpp"
 #include "topology/recovery/record_cursor.hpp"
 
 #include <algorithm>
@@ -124,6 +125,31 @@ Task<Status> walk_by_contents(
     }
 }
 
+// Reads the source, because markers and aborted records were never replicated.
+Task<Status> count_deleted_contents(
+    ComparedSides sides, LogExtent offsets, PartitionVerdict& verdict
+) {
+    if (offsets.start >= offsets.end) co_return Status{};
+    const Offset first = std::clamp(sides.first_required, offsets.start, offsets.end);
+    count_deleted(sides, {offsets.start, first}, verdict);
+    RecordCursor source(
+        sides.source,
+        verdict.source,
+        first,
+        offsets.end,
+        sides.timeout,
+        client::Isolation::kReadCommitted
+    );
+    Status status = co_await source.fill();
+    while (status && source.front() != nullptr) {
+        count_deleted(sides, {source.front()->offset, source.front()->offset + 1}, verdict);
+        source.pop();
+        if (!source.is_ready()) status = co_await source.fill();
+    }
+    co_await source.stop();
+    co_return status;
+}
+
 }  // namespace
 
 Task<Status> compare_contents(
@@ -136,6 +162,13 @@ Task<Status> compare_contents(
     const Offset carried_to = carried == nullptr ? Offset(0) : carried->next;
     if (from) verdict.not_compared = from->unknown;
     const Offset first = from ? from->source : std::max(carried_to, sides.source_extent.start);
+    if (carried != nullptr && !carried->ranges.empty() && sides.target_extent.start > Offset(0)) {
+        const LogExtent deleted{
+            std::max(carried->ranges.front().source, sides.source_extent.start),
+            std::min(Offset(first.value - verdict.not_compared), sides.source_extent.end)
+        };
+        SEALANE_CO_CHECK(co_await count_deleted_contents(sides, deleted, verdict));
+    }
     RecordCursor source(
         sides.source,
         verdict.source,

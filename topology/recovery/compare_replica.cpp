@@ -1,5 +1,6 @@
 #include "topology/recovery/compare_replica.hpp"
 
+#include "topology/recovery/deleted_records.hpp"
 #include "topology/recovery/latest_values.hpp"
 #include "topology/recovery/record_cursor.hpp"
 
@@ -114,8 +115,8 @@ Task<Status> read_replica_range(
 
 }  // namespace
 
-void PartitionVerdict::differs(std::string what) {
-    ++different;
+void PartitionVerdict::differs(std::string what, std::int64_t records) {
+    different += records;
     if (differences.size() < kDifferencesKept) differences.push_back(std::move(what));
 }
 
@@ -134,9 +135,13 @@ Task<Status> compare_replica(
     std::function<void(std::int64_t)> progress
 ) {
     const LogExtent common = sides.common_extent();
-    verdict.behind = std::max<std::int64_t>(0, sides.source_extent.end - sides.target_extent.end);
-    verdict.only_at_target =
-        std::max<std::int64_t>(0, sides.source_extent.start - sides.target_extent.start);
+    const LogExtent source = sides.source_extent;
+    verdict.behind =
+        std::max<std::int64_t>(0, source.end - std::max(source.start, sides.target_extent.end));
+    verdict.only_at_target = std::max<std::int64_t>(
+        0, std::min(source.start, sides.target_extent.end) - sides.target_extent.start
+    );
+    count_deleted(sides, {source.start, std::min(sides.target_extent.start, source.end)}, verdict);
     if (common.start >= common.end) co_return Status{};
     if (sides.compacted && !known.covers(common)) known = {};
     const Offset first = std::clamp(known.start, common.start, common.end);

@@ -5,11 +5,13 @@
 #include "common/client/topic_settings.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/runtime/at_once.hpp"
+#include "topology/links/link_lag.hpp"
 #include "topology/links/link_topics.hpp"
 #include "topology/recovery/compare_aggregate.hpp"
 #include "topology/recovery/compare_contents.hpp"
 #include "topology/recovery/compare_digests.hpp"
 #include "topology/recovery/compare_replica.hpp"
+#include "topology/recovery/deleted_records.hpp"
 
 #include <algorithm>
 #include <map>
@@ -62,7 +64,9 @@ struct ComparedSettings {
         client::ClusterClient& cluster, std::vector<std::string> topics, Duration timeout
     ) {
         if (topics.empty()) co_return ComparedSettings{};
-        const std::vector<std::string> keys{"cleanup.policy", "message.timestamp.type"};
+        const std::vector<std::string> keys{
+            "cleanup.policy", "message.timestamp.type", "retention.bytes", "retention.ms"
+        };
         auto settings = co_await client::read_topic_settings(
             cluster, std::move(topics), keys, cluster.world().now() + timeout
         );
@@ -75,10 +79,14 @@ struct ComparedSettings {
         return has(topic, "message.timestamp.type", "LogAppendTime");
     }
     [[nodiscard]] bool has(const std::string& topic, const char* key, const char* word) const {
-        const auto settings = by_topic.find(topic);
-        if (settings == by_topic.end()) return false;
-        const auto found = settings->second.find(key);
-        return found != settings->second.end() && found->second.value.contains(word);
+        const client::TopicSettings* const settings = of(topic);
+        if (settings == nullptr) return false;
+        const auto found = settings->find(key);
+        return found != settings->end() && found->second.value.contains(word);
+    }
+    [[nodiscard]] const client::TopicSettings* of(const std::string& topic) const {
+        const auto found = by_topic.find(topic);
+        return found == by_topic.end() ? nullptr : &found->second;
     }
 };
 
@@ -134,6 +142,8 @@ class LinkVerification {
         SEALANE_CO_TRY(kept_, co_await positions_kept_by(target_, link_, deadline()));
         SEALANE_CO_TRY(const auto topics, co_await selected_topics());
         SEALANE_CO_CHECK(co_await list_partitions(topics));
+        if (link_.kind == LinkKind::kAggregate && !kept_)
+            SEALANE_CO_CHECK(co_await read_positions(topics));
         if (link_.kind == LinkKind::kReplica && method != VerifyBy::kRecords) {
             SEALANE_CO_CHECK(co_await compare_all_digests());
             if (method == VerifyBy::kSize && is_small())
@@ -160,6 +170,8 @@ class LinkVerification {
     struct Job {
         ComparedSides sides;
         PartitionVerdict verdict;
+        std::optional<WallTime> required_since;
+        Offset position{0};  // of an aggregate link into Sealane, before any end was looked up
         std::optional<EqualBatches> known = std::nullopt;  // by digests, within `sides`
         std::int64_t reported = 0;                         // its share of reported_
     };
@@ -201,8 +213,10 @@ class LinkVerification {
             target_names.insert(target_topic_of(link_, topic.name));
         }
         if (!topics.empty()) SEALANE_CO_CHECK(co_await target_.refresh(target_names, deadline()));
-        for (const std::string& name : target_names)
-            SEALANE_CO_CHECK(co_await target_.topic(name, deadline()));
+        std::map<std::string, std::size_t> partitions_at_target;
+        for (const std::string& name : target_names) {
+            SEALANE_CO_TRY(partitions_at_target[name], co_await count_target_partitions(name));
+        }
         const auto at_source = co_await ComparedSettings::read(source_, source_names, timeout_);
         const std::vector<std::string> distinct(target_names.begin(), target_names.end());
         const auto at_target = co_await ComparedSettings::read(target_, distinct, timeout_);
@@ -216,13 +230,44 @@ class LinkVerification {
             sides.wants_new_times = wants_new_times(link_);
             if (const auto known = origins.find(topic.name); known != origins.end())
                 sides.origin = known->second;
+            const auto since = required_since(link_, at_target.of(name), source_.world().wall());
             for (const client::PartitionInfo& partition : topic.partitions) {
                 PartitionVerdict verdict;
                 verdict.source = {topic.name, partition.id};
                 verdict.target = {name, partition.id};
-                jobs_.push_back({sides, std::move(verdict)});
+                verdict.target_exists =
+                    std::cmp_less(partition.id.value, partitions_at_target[name]);
+                jobs_.push_back({sides, std::move(verdict), since});
             }
         }
+        co_return Status{};
+    }
+
+    // A topic that the target lacks has none.
+    Task<Result<std::size_t>> count_target_partitions(std::string name) {
+        if (target_.metadata().topic(name) == nullptr &&
+            target_.metadata().topic_error(name) == ErrorCode::kUnknownTopicOrPartition)
+            co_return 0;
+        SEALANE_CO_TRY(const auto topic, co_await target_.topic(name, deadline()));
+        co_return topic.partitions.size();
+    }
+
+    Task<Status> read_positions(std::vector<client::TopicInfo> topics) {
+        if (topics.empty()) co_return Status{};
+        std::map<TopicPartition, Job*> by_source;
+        for (Job& job : jobs_) by_source[job.verdict.source] = &job;
+        for (client::TopicInfo& topic : topics) {
+            const auto job = by_source.find({topic.name, PartitionId(0)});
+            if (job == by_source.end()) continue;
+            if (const auto& origin = job->second->sides.origin) topic.id = origin->topic_id;
+        }
+        const LinkStatus into_sealane;
+        SEALANE_CO_TRY(
+            const auto partitions,
+            co_await read_partitions(source_, target_, link_, topics, into_sealane, deadline())
+        );
+        for (const LinkPartitionStatus& one : partitions)
+            by_source.at(one.source)->position = one.next;
         co_return Status{};
     }
 
@@ -231,7 +276,7 @@ class LinkVerification {
         std::vector<TopicPartition> targets;
         for (const Job* job : jobs) {
             sources.push_back(job->verdict.source);
-            targets.push_back(job->verdict.target);
+            if (job->verdict.target_exists) targets.push_back(job->verdict.target);
         }
         const bool committed = link_.kind != LinkKind::kReplica;
         // The target first: what the mirror copies meanwhile is then behind, never unexplained.
@@ -244,7 +289,9 @@ class LinkVerification {
         );
         for (Job* job : jobs) {
             job->sides.source_extent = at_source.at(job->verdict.source);
-            job->sides.target_extent = at_target.at(job->verdict.target);
+            job->sides.target_extent = job->verdict.target_exists
+                                           ? at_target.at(job->verdict.target)
+                                           : LogExtent{Offset(0), Offset(0)};
         }
         co_return Status{};
     }
@@ -277,15 +324,23 @@ class LinkVerification {
         return bytes <= kSmallLinkBytes && partitions <= kSmallLinkPartitions;
     }
 
-    Task<Status> look_at(Job& job) {
+    Task<Status> look_at(Job& job, bool is_repeated) {
         const EqualBatches known = job.known.value_or(EqualBatches{});
         const auto progress = progress_of(job);
         // What has to be read is looked up again, because retention may have moved on.
-        if (!job.known || !known.covers(job.sides.common_extent()))
+        if (is_repeated || !job.known || !known.covers(job.sides.common_extent()))
             SEALANE_CO_CHECK(co_await look_up_extents(std::vector<Job*>(1, &job)));
-        if (link_.kind == LinkKind::kReplica)
-            co_return co_await compare_replica(job.sides, known, job.verdict, progress);
-        if (!kept_) co_return co_await compare_aggregate(job.sides, job.verdict, progress);
+        const bool is_replica = link_.kind == LinkKind::kReplica;
+        const Offset complete_from = is_replica ? job.sides.source_extent.start : Offset(0);
+        if (job.sides.target_extent.start > complete_from) {
+            SEALANE_CO_TRY(
+                job.sides.first_required,
+                co_await first_required_offset(job.sides, job.verdict.source, job.required_since)
+            );
+        }
+        if (is_replica) co_return co_await compare_replica(job.sides, known, job.verdict, progress);
+        if (!kept_)
+            co_return co_await compare_aggregate(job.sides, job.position, job.verdict, progress);
         const auto* position = kept_->position_of(
             source_.metadata().cluster_id(), job.verdict.source, job.verdict.target.topic
         );
@@ -297,7 +352,7 @@ class LinkVerification {
         Status status;
         for (int i = 0; i < kLooks && !error_; ++i) {
             job.verdict = fresh;
-            status = co_await look_at(job);
+            status = co_await look_at(job, i > 0);
             const bool has_expired =
                 !status && status.error().code() == ErrorCode::kOffsetOutOfRange;
             if (status ? job.verdict.different == 0 : !has_expired) break;

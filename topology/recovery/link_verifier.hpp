@@ -22,14 +22,17 @@ struct PartitionVerdict {
     std::int64_t by_digest = 0;       // of `compared`: offsets that were not read, markers included
     std::int64_t behind = 0;          // source records that the target does not have yet
     std::int64_t only_at_target = 0;  // the source has expired them: nothing to compare with
+    // Offsets before the target's log start that its retention or the link's `begin` explains.
+    std::int64_t only_at_source = 0;
     std::int64_t different = 0;
+    bool target_exists = true;  // false: the link has not created the partition yet
     // Compacted topics: records that one side has and compaction has taken from the other.
     std::int64_t superseded = 0;
     // Targets that keep no offset map: carried, but retention has taken what told where it lies.
     std::int64_t not_compared = 0;
     std::vector<std::string> differences;  // the first kDifferencesKept, in words
     static constexpr std::size_t kDifferencesKept = 10;
-    void differs(std::string what);
+    void differs(std::string what, std::int64_t records = 1);
 };
 
 struct LinkVerdict {

@@ -93,6 +93,12 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
             );
             for (const std::string& what : one.differences)
                 differences += "  " + one.target.to_string() + ": " + what + "\n";
+            if (!one.target_exists)
+                notes += one.target.to_string() + ": the target does not have this partition\n";
+            if (one.only_at_source > 0)
+                notes += one.target.to_string() + ": " + count_text(one.only_at_source) +
+                         " offsets were not compared: they precede the target's log, as its "
+                         "retention or the link's start position allows\n";
             if (one.not_compared > 0)
                 notes +=
                     one.target.to_string() + ": " + count_text(one.not_compared) +
@@ -122,6 +128,8 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
                 {"different", one.different},
                 {"behind", one.behind},
                 {"only_at_target", one.only_at_target},
+                {"only_at_source", one.only_at_source},
+                {"target_exists", one.target_exists},
                 {"superseded", one.superseded},
                 {"not_compared", one.not_compared},
                 {"differences", std::move(differences)}

@@ -5,7 +5,7 @@ sealane_test(topology_recovery_test
     DEPS sealane_topology_recovery)
 # The scenario's processes are compiled here too: its library also drags in its main program.
 sealane_test(topology_verify_test
-    SOURCES failover_days_test.cpp verify_under_writes_test.cpp verify_digests_test.cpp
+    SOURCES failover_days_test.cpp verify_under_writes_test.cpp verify_digests_test.cpp verify_deleted_test.cpp
             ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
     DEPS sealane_topology_recovery sealane_topology_parse sealane_broker sealane_mirror sealane_simulation_world)
 sealane_test(topology_rejoin_test
