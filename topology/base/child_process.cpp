@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <cstring>
 #include <fcntl.h>
+#include <filesystem>
 #include <grp.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -97,7 +98,11 @@ Result<std::string> sibling_program(const std::string& name) {
             ErrorCode::kNotFound, path + " is not there; build it: ops/build release " + name
         );
     }
-    return path;
+    // is_running() compares it with /proc/PID/exe, which has no symbolic links.
+    std::error_code failure;
+    const std::filesystem::path resolved = std::filesystem::canonical(path, failure);
+    if (failure) return fail(ErrorCode::kIo, path + ": " + failure.message());
+    return resolved.string();
 }
 
 std::uint64_t resident_bytes(pid_t pid) {
