@@ -20,6 +20,7 @@ struct NameSet {
     std::vector<NameSet> alternatives = {};
     [[nodiscard]] static NameSet of(const Selection& selection);
     [[nodiscard]] static NameSet just(std::string name) { return {{std::move(name)}, {}}; }
+    friend bool operator==(const NameSet&, const NameSet&) = default;
 };
 
 // The shortest legal topic name (the first of them in byte order) that is in all of `in` and in

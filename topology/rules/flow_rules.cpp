@@ -34,15 +34,18 @@ class CircleSearch {
         : judgement_(judgement), links_(judgement.topology().flows()) {
         const auto groups = circle_groups(links_);
         for (const Link& link : links_) topics_.push_back(source_topics(link));
-        for (std::size_t i = 0; i < links_.size(); ++i)
-            if (groups.at(links_[i].from.value) == groups.at(links_[i].to.value))
-                leaving_[links_[i].from.value].insert(i);
+        for (std::size_t i = 0; i < links_.size(); ++i) {
+            if (groups.at(links_[i].from.value) != groups.at(links_[i].to.value)) continue;
+            leaving_[links_[i].from.value].insert(i);
+            last_entering_[links_[i].to.value] = i;
+        }
     }
 
     void run() {
         for (std::size_t i = 0; i < links_.size(); ++i) {
             if (links_[i].from.value == links_[i].to.value) continue;  // another rule's
             if (!leaving_[links_[i].from.value].contains(i)) continue;
+            if (last_entering_[links_[i].from.value] < i) continue;  // no later link closes it
             path_ = {i};
             for (const Flow& flow : carried_over(links_[i], {})) follow(flow);
             if (steps_ <= kStepsMax) continue;
@@ -62,7 +65,8 @@ class CircleSearch {
 
     // What `link` makes of `flow`, once for each of its naming rules that lets something pass.
     [[nodiscard]] static std::vector<Flow> carried_over(const Link& link, Flow flow) {
-        flow.push_back(source_topics(link));
+        if (NameSet topics = source_topics(link); std::ranges::find(flow, topics) == flow.end())
+            flow.push_back(std::move(topics));
         const config::TopicNaming naming = link.naming();
         std::vector<Flow> passed;
         for (std::size_t rule = 0; rule < naming.rules().size(); ++rule) {
@@ -148,6 +152,7 @@ class CircleSearch {
     std::vector<std::size_t> path_;
     // By cluster: the links from it that are part of some circle of links.
     std::map<std::string, std::set<std::size_t>> leaving_;
+    std::map<std::string, std::size_t> last_entering_;  // likewise: the last link to it
     std::set<std::vector<std::size_t>> reported_;
     std::size_t steps_ = 0;
 };
