@@ -144,6 +144,9 @@ Task<Result<BufferSlice>> LinuxFile::read_at(std::uint64_t at, std::size_t count
 }
 
 Task<Status> LinuxFile::write_at(std::uint64_t at, BufferChain bytes) {
+    const bool is_first = file_->unsynced_begin == file_->unsynced_end;
+    file_->unsynced_begin = is_first ? at : std::min(at, file_->unsynced_begin);
+    file_->unsynced_end = std::max(at + bytes.size(), is_first ? 0 : file_->unsynced_end);
     if (const auto helper = shards_.helper_for(bytes.size()); helper != runtime::kOwnerShard) {
         const auto file = file_;
         int failure = 0;

@@ -20,6 +20,9 @@ struct OpenFile {
 
     const int fd;
     const std::string path;
+    // Encloses the writes since the last sync. Only the owner's thread uses it.
+    std::uint64_t unsynced_begin = 0;
+    std::uint64_t unsynced_end = 0;
 };
 
 // Blocks. Creates with mode 0640.

@@ -15,6 +15,20 @@
 namespace sealane::asio_runtime {
 namespace {
 
+constexpr std::uint64_t kWriteBackPiece = 4U << 20U;
+constexpr std::uint64_t kLargeBacklog = 32U << 20U;
+// Appends continue meanwhile, perhaps faster than the disk takes them.
+constexpr std::uint64_t kBacklogsPerSync = 3;
+
+// The call reports a failed write only once, so its error must count as that of the sync.
+int write_back_piece(int fd, std::uint64_t at) {
+    constexpr unsigned kFlags =
+        SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+    if (::sync_file_range(fd, static_cast<off_t>(at), kWriteBackPiece, kFlags) == 0) return 0;
+    const bool is_unavailable = errno == ENOSYS || errno == EPERM || errno == EOPNOTSUPP;
+    return is_unavailable ? 0 : errno;
+}
+
 int sync_alone(const OpenFile& file, SyncQueue::Of what) {
     const int failed = what == SyncQueue::Of::kFile ? ::fdatasync(file.fd) : ::fsync(file.fd);
     return failed == 0 ? 0 : errno;
@@ -48,7 +62,23 @@ void sync_together(std::vector<SyncQueue::Request>& requests) {
 
 }  // namespace
 
+runtime::Task<int> SyncQueue::write_back(std::shared_ptr<OpenFile> file) {
+    const std::uint64_t backlog = file->unsynced_end - file->unsynced_begin;
+    const std::uint64_t pieces =
+        backlog < kLargeBacklog ? 0 : kBacklogsPerSync * backlog / kWriteBackPiece;
+    int failure = 0;
+    for (std::uint64_t i = 0; i < pieces && failure == 0; ++i) {
+        if (file->unsynced_end - file->unsynced_begin < kWriteBackPiece) break;
+        const std::uint64_t at = file->unsynced_begin;
+        file->unsynced_begin += kWriteBackPiece;
+        failure = co_await pool_.run([file, at] { return write_back_piece(file->fd, at); });
+    }
+    file->unsynced_begin = file->unsynced_end;
+    co_return failure;
+}
+
 runtime::Task<int> SyncQueue::sync(std::shared_ptr<OpenFile> file, Of what) {
+    if (const int failure = co_await write_back(file); failure != 0) co_return failure;
     if (gathers_) {
         const std::shared_ptr<Round> round = next_;
         const std::size_t mine = round->requests.size();

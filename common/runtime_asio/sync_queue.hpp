@@ -1,6 +1,10 @@
 #pragma once
 // SyncQueue: syncs of files and directories. Each is a call on the pool, unless they are gathered:
 // then all that wait are served by one syncfs(2), and thousands of small files cost one flush.
+//
+// A large backlog is written back in pieces before its sync. All at once, it would fill the disk's
+// queue for seconds. Every read waits behind that queue, including those of ext4's block allocator,
+// which holds a lock that appends to the file need: the event loop would stop for as long.
 
 #include "common/runtime/event.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
@@ -32,6 +36,8 @@ class SyncQueue {
         std::vector<Request> requests;
         bool over = false;
     };
+
+    [[nodiscard]] runtime::Task<int> write_back(std::shared_ptr<OpenFile> file);
 
     BlockingPool& pool_;
     bool gathers_ = false;

@@ -2,6 +2,7 @@
 
 #include "common/runtime/at_once.hpp"
 #include "common/runtime/file_time.hpp"
+#include "common/runtime/task_group.hpp"
 #include "common/runtime_asio/error_map.hpp"
 #include "tests/unit/common/runtime_asio/world_fixture.hpp"
 
@@ -36,6 +37,31 @@ TEST_F(Files, GatheredSyncsEachGetTheirOwnAnswer) {
         files().gather_syncs(true);
         co_await runtime::for_each_at_once<std::string>(world_, names, write, 20);
         EXPECT_EQ(refused, std::vector<std::string>{"/dev/null"}) << "which cannot be synced";
+    });
+}
+
+// The appends outrun the disk, so a sync that followed them would never end.
+TEST_F(Files, TheSyncOfALargeBacklogEndsWhileAppendsContinue) {
+    run([this]() -> Task<void> {
+        const auto file = *co_await files().open(path("large"), OpenMode::kCreate);
+        const BufferSlice byte = BufferSlice::copy_of("x");
+        constexpr std::uint64_t kStride = 40U << 20U;
+        constexpr std::uint64_t kMostAppends = 20'000;
+        std::uint64_t appends = 0;
+        for (; appends < 2; ++appends)
+            EXPECT_TRUE(co_await file->write_at(appends * kStride, byte));
+        bool is_synced = false;
+        runtime::TaskGroup syncs(world_);
+        syncs.spawn([&]() -> Task<void> {
+            EXPECT_TRUE(co_await file->sync());
+            is_synced = true;
+        });
+        for (; !is_synced && appends < kMostAppends; ++appends) {
+            EXPECT_TRUE(co_await file->write_at(appends * kStride, byte));
+            co_await world_.sleep(1ms);
+        }
+        EXPECT_TRUE(is_synced);
+        co_await syncs.join();
     });
 }
 
