@@ -5,7 +5,6 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
-#include <fmt/format.h>
 
 #include <cerrno>
 #include <cstdio>
@@ -37,8 +36,13 @@ std::error_code& first_output_error() {
     return error;
 }
 
+// A failure is ignored, because there is nowhere left to report it.
+void write_to_stderr(std::string_view bytes) {
+    (void)std::fwrite(bytes.data(), 1, bytes.size(), stderr);
+}
+
 void print_to_stderr(std::string_view text) {
-    fmt::print(stderr, "{}\n", printable(text, Layout::kKept));
+    write_to_stderr(printable(text, Layout::kKept) + "\n");
 }
 
 void indent_json(std::string& out, const boost::json::value& value, std::size_t depth) {
@@ -182,14 +186,14 @@ Progress::~Progress() {
 
 void Progress::update(std::string_view text) {
     if (quiet_ || !terminal_) return;
-    fmt::print(stderr, "\r\x1b[K  {}", printable(text));
+    write_to_stderr("\r\x1b[K  " + printable(text));
     std::fflush(stderr);
     open_ = true;
 }
 
 void Progress::done(std::string_view text) {
     if (quiet_) return;
-    fmt::print(stderr, "{}  {}\n", open_ ? "\r\x1b[K" : "", printable(text, Layout::kKept));
+    write_to_stderr((open_ ? "\r\x1b[K  " : "  ") + printable(text, Layout::kKept) + "\n");
     open_ = false;
 }
 
