@@ -128,7 +128,11 @@ Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) 
             if (carries((*links)[i])) all.push_back(&run.topology.links[i]);
         // Mirrors look for new topics every few seconds: the newest may not be at the last one yet.
         const auto is_coming = [&verdicts] {
-            return !verdicts && verdicts.error().code() == ErrorCode::kUnknownTopicOrPartition;
+            return verdicts && std::ranges::any_of(*verdicts, [](const LinkVerdict& verdict) {
+                       return !std::ranges::all_of(
+                           verdict.partitions, &PartitionVerdict::target_exists
+                       );
+                   });
         };
         do {
             verdicts = co_await verify_links(pool, all, run.progress, deadline, VerifyBy::kRecords);

@@ -34,6 +34,18 @@ Result<const Link*> named_link(const Topology& topology, const std::string& name
             return fail(
                 ErrorCode::kBadConfig, name + " is a backup link; see: sealane help backup"
             );
+    if (const Pair* pair = topology.find_pair(name))
+        return fail(
+            ErrorCode::kBadConfig,
+            concat(
+                name,
+                " is a pair; its links are '",
+                pair->links[0].value,
+                "' and '",
+                pair->links[1].value,
+                "'. See also: sealane help pair"
+            )
+        );
     std::string names;
     std::vector<std::string_view> known;
     for (const Link& link : topology.links) {

@@ -102,16 +102,12 @@ Task<ExitCode> status(CommandContext context) {
     }
 }
 
-// Of a replica link and its reverse link, the idle one has nothing to compare.
+// An idle link has nothing to compare. `only` limits the links to those of one pair.
 Task<std::vector<const Link*>> links_in_use(ClusterPool& pool, const Pair* only, Instant deadline) {
     std::vector<const Link*> links;
     for (const Link& link : pool.topology().links) {
         if (only != nullptr && link.pair != only->name.value) continue;
-        if (link.kind == LinkKind::kReplica && reverse_link(pool.topology(), link) != nullptr) {
-            const LinkStatus status = co_await link_status(pool, link, deadline);
-            if (status.rests || !status.followed_over.empty()) continue;
-        }
-        links.push_back(&link);
+        if (!co_await is_idle_link(pool, link, deadline)) links.push_back(&link);
     }
     co_return links;
 }

@@ -218,7 +218,7 @@ class SideBySide {
     }
     void missing_at_target(Offset at) {
         const bool is_expected = !holes_.contain(at) && !from_target_.source_of(at);
-        const bool is_deleted = sides_.target_extent.start > Offset(0) && at < runs_.first_source();
+        const bool is_deleted = sides_.first_required != kNoOffset && at < runs_.first_source();
         if (is_expected && is_deleted) {
             count_deleted(sides_, {at, at + 1}, verdict_);
         } else if (sides_.compacted) {
@@ -260,7 +260,7 @@ Task<Status> compare_aggregate(
     std::function<void(std::int64_t)> progress
 ) {
     SEALANE_CO_TRY(OriginRuns runs, co_await replicated_runs(sides, verdict));
-    if (sides.target_extent.start > Offset(0)) runs.position = position;
+    if (sides.first_required != kNoOffset) runs.position = position;
     const OriginRuns from_target = co_await runs_from_target(sides, verdict);
     RecordCursor source(
         sides.source,

@@ -1,5 +1,6 @@
 #include "topology/recovery/compare_replica.hpp"
 
+#include "common/base/text.hpp"
 #include "topology/recovery/deleted_records.hpp"
 #include "topology/recovery/latest_values.hpp"
 #include "topology/recovery/record_cursor.hpp"
@@ -142,6 +143,22 @@ Task<Status> compare_replica(
         0, std::min(source.start, sides.target_extent.end) - sides.target_extent.start
     );
     count_deleted(sides, {source.start, std::min(sides.target_extent.start, source.end)}, verdict);
+    const Offset target_end = sides.target_extent.end;
+    if (target_end > Offset(0))
+        verdict.never_replicated = std::max<std::int64_t>(0, source.start - target_end);
+    if (const std::int64_t ahead = target_end - source.end; ahead > 0 && sides.is_idle) {
+        verdict.only_at_target += ahead;
+    } else if (ahead > 0) {
+        verdict.differs(
+            concat(
+                "the target ends at offset ",
+                target_end.value,
+                ", but the source at ",
+                source.end.value
+            ),
+            ahead
+        );
+    }
     if (common.start >= common.end) co_return Status{};
     if (sides.compacted && !known.covers(common)) known = {};
     const Offset first = std::clamp(known.start, common.start, common.end);

@@ -28,7 +28,9 @@ struct ComparedSides {
     bool wants_new_times = false;  // the link overrides the target's with LogAppendTime
     // Of a source that is a pair: as the target knows the topic, whichever of the two is read.
     std::optional<kafka::MirrorOrigin> origin = std::nullopt;
-    // The target may lack the source's records below this offset at the start of its log.
+    bool is_idle = false;  // the target is the primary
+    // The target may lack the source's records below this offset at the start of its log. It is
+    // kNoOffset if the target has deleted nothing, and the link began at the source's start.
     Offset first_required = kNoOffset;
     // The offsets that both sides have. If there are none, it does not end above its start.
     [[nodiscard]] LogExtent common_extent() const {

@@ -116,6 +116,7 @@ Task<Result<std::map<std::string, kafka::MirrorOrigin>>> known_origins(
 // it come after the side's end was looked up: what differs is looked at again, with the ends as
 // they are then.
 constexpr int kLooks = 3;
+constexpr Duration kConfirmationTimeout = 1s;
 constexpr std::size_t kPartitionsReadAtOnce = 8;
 // Reading proves more than digests do. Up to these limits it takes only a moment.
 constexpr std::int64_t kSmallLinkBytes = 16 << 20;
@@ -129,13 +130,15 @@ class LinkVerification {
         client::ClusterClient& target,
         const Link& link,
         std::function<void(std::int64_t)> progress,
-        Duration timeout
+        Duration timeout,
+        IdleTest is_idle
     )
         : source_(source),
           target_(target),
           link_(link),
           progress_(std::move(progress)),
-          timeout_(timeout) {}
+          timeout_(timeout),
+          test_idle_(std::move(is_idle)) {}
 
     Task<Result<LinkVerdict>> run(VerifyBy method) {
         // First: whatever is replicated meanwhile is behind it.
@@ -324,6 +327,25 @@ class LinkVerification {
         return bytes <= kSmallLinkBytes && partitions <= kSmallLinkPartitions;
     }
 
+    // A synchronous topic's records are visible at the standby before its primary has heard so.
+    Task<Status> await_confirmation(Job& job) {
+        if (link_.synchronous.include.empty()) co_return Status{};
+        const Instant until = source_.world().now() + kConfirmationTimeout;
+        Offset& end = job.sides.source_extent.end;
+        while (end < job.sides.target_extent.end && source_.world().now() < until) {
+            if (!co_await source_.pause(kConfirmationTimeout / 20))
+                co_return fail(Error::stopped());
+            SEALANE_CO_TRY(
+                const auto listed,
+                co_await client::list_offset(
+                    source_, job.verdict.source, client::StartAt::latest(), deadline()
+                )
+            );
+            end = listed.offset;
+        }
+        co_return Status{};
+    }
+
     Task<Status> look_at(Job& job, bool is_repeated) {
         const EqualBatches known = job.known.value_or(EqualBatches{});
         const auto progress = progress_of(job);
@@ -331,8 +353,14 @@ class LinkVerification {
         if (is_repeated || !job.known || !known.covers(job.sides.common_extent()))
             SEALANE_CO_CHECK(co_await look_up_extents(std::vector<Job*>(1, &job)));
         const bool is_replica = link_.kind == LinkKind::kReplica;
+        if (is_replica && job.sides.target_extent.end > job.sides.source_extent.end) {
+            if (!is_idle_) is_idle_ = test_idle_ && co_await test_idle_();
+            job.sides.is_idle = *is_idle_;
+            if (!job.sides.is_idle) SEALANE_CO_CHECK(co_await await_confirmation(job));
+        }
         const Offset complete_from = is_replica ? job.sides.source_extent.start : Offset(0);
-        if (job.sides.target_extent.start > complete_from) {
+        const bool began_later = !is_replica && link_.begin != "earliest";
+        if (began_later || job.sides.target_extent.start > complete_from) {
             SEALANE_CO_TRY(
                 job.sides.first_required,
                 co_await first_required_offset(job.sides, job.verdict.source, job.required_since)
@@ -366,6 +394,8 @@ class LinkVerification {
     const Link& link_;
     std::function<void(std::int64_t)> progress_;
     Duration timeout_;
+    IdleTest test_idle_;
+    std::optional<bool> is_idle_;
     std::optional<kafka::LinkPositions> kept_;
     std::vector<Job> jobs_;
     std::int64_t reported_ = 0;
@@ -393,10 +423,13 @@ Task<Result<LinkVerdict>> verify_link(
     const Link& link,
     std::function<void(std::int64_t)> progress,
     Instant deadline,
-    VerifyBy method
+    VerifyBy method,
+    IdleTest is_idle
 ) {
     const Duration timeout = deadline - source.world().now();
-    LinkVerification verification(source, target, link, std::move(progress), timeout);
+    LinkVerification verification(
+        source, target, link, std::move(progress), timeout, std::move(is_idle)
+    );
     co_return co_await verification.run(method);
 }
 

@@ -22,6 +22,8 @@ struct PartitionVerdict {
     std::int64_t by_digest = 0;       // of `compared`: offsets that were not read, markers included
     std::int64_t behind = 0;          // source records that the target does not have yet
     std::int64_t only_at_target = 0;  // the source has expired them: nothing to compare with
+    // Of a replica: offsets that the source has deleted before the target got them.
+    std::int64_t never_replicated = 0;
     // Offsets before the target's log start that its retention or the link's `begin` explains.
     std::int64_t only_at_source = 0;
     std::int64_t different = 0;
@@ -51,6 +53,9 @@ enum class VerifyBy : std::uint8_t {
     kRecords,
 };
 
+// Whether the link is idle: its target is the primary then, and may be ahead of its source.
+using IdleTest = std::function<runtime::Task<bool>()>;
+
 // Compares everything that is below both high watermarks when it starts. `progress` is told how
 // many records were compared so far. The time until `deadline` is the longest that it waits
 // without progress.
@@ -60,7 +65,8 @@ enum class VerifyBy : std::uint8_t {
     const Link& link,
     std::function<void(std::int64_t)> progress,
     Instant deadline,
-    VerifyBy method = VerifyBy::kSize
+    VerifyBy method = VerifyBy::kSize,
+    IdleTest is_idle = nullptr
 );
 
 }  // namespace sealane::topology

@@ -5,6 +5,7 @@
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/written_side.hpp"
+#include "topology/model/reverse_link.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -42,6 +43,13 @@ runtime::Task<std::optional<std::int64_t>> offsets_to_verify(
 
 }  // namespace
 
+runtime::Task<bool> is_idle_link(ClusterPool& pool, const Link& link, Instant deadline) {
+    if (link.kind != LinkKind::kReplica || reverse_link(pool.topology(), link) == nullptr)
+        co_return false;
+    const LinkStatus status = co_await link_status(pool, link, deadline);
+    co_return status.rests || !status.followed_over.empty();
+}
+
 runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     ClusterPool& pool,
     std::vector<const Link*> links,
@@ -65,8 +73,10 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
         const auto told = [&meter, &world](std::int64_t compared) {
             meter.update(compared, world.now());
         };
-        auto verdict =
-            co_await verify_link(*source, *target, *link, told, world.now() + timeout, method);
+        const auto is_idle = [&] { return is_idle_link(pool, *asked, world.now() + timeout); };
+        auto verdict = co_await verify_link(
+            *source, *target, *link, told, world.now() + timeout, method, is_idle
+        );
         if (!verdict) co_return fail(verdict.error().in("verifying " + name));
         progress.done(
             "verified " + name + ": " + count_text(verdict->compared()) + " records equal, " +
@@ -95,6 +105,10 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
                 differences += "  " + one.target.to_string() + ": " + what + "\n";
             if (!one.target_exists)
                 notes += one.target.to_string() + ": the target does not have this partition\n";
+            if (one.never_replicated > 0)
+                notes += one.target.to_string() + ": the source has deleted " +
+                         count_text(one.never_replicated) +
+                         " offsets before they were replicated; see sealane link status\n";
             if (one.only_at_source > 0)
                 notes += one.target.to_string() + ": " + count_text(one.only_at_source) +
                          " offsets were not compared: they precede the target's log, as its "
@@ -129,6 +143,7 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
                 {"behind", one.behind},
                 {"only_at_target", one.only_at_target},
                 {"only_at_source", one.only_at_source},
+                {"never_replicated", one.never_replicated},
                 {"target_exists", one.target_exists},
                 {"superseded", one.superseded},
                 {"not_compared", one.not_compared},

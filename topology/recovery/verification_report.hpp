@@ -9,6 +9,10 @@
 
 namespace sealane::topology {
 
+// Whether it is a replica link that waits while its reverse link replicates.
+[[nodiscard]] runtime::Task<bool> is_idle_link(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
 [[nodiscard]] runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     ClusterPool& pool,
     std::vector<const Link*> links,

@@ -184,9 +184,16 @@ Task<Result<ExitCode>> trim_topic(ClusterSession& session) {
     boost::json::array rows;
     for (const auto& [partition, offset] : wanted) {
         SEALANE_CO_TRY(const Instant deadline, command_deadline(session.context));
-        SEALANE_CO_TRY(
-            const Offset start, co_await admin.delete_records(partition, offset, deadline)
-        );
+        const auto deleted = co_await admin.delete_records(partition, offset, deadline);
+        // Kafka's response has no room for the reason.
+        if (!deleted && deleted.error().code() == ErrorCode::kPolicyViolation)
+            co_return fail(
+                ErrorCode::kPolicyViolation,
+                partition.to_string() +
+                    " was not trimmed: either it is a replica, which follows a trim at the "
+                    "primary, or its cleanup.policy has no delete"
+            );
+        SEALANE_CO_TRY(const Offset start, deleted);
         rows.push_back(boost::json::object{
             {"partition", partition.partition.value},
             {"old_start", starts.at(partition).value},

@@ -88,6 +88,22 @@ TEST_P(VerifyDeleted, RecordsThatOnlyTheTargetHasDeletedAreDifferent) {
     });
 }
 
+TEST_P(VerifyDeleted, RecordsBeforeTheStartPositionAreNoDifference) {
+    run([](LinkBench& b) -> Task<void> {
+        for (mirror::HalfConfig& half : b.mirror_config().halves)
+            half.begin = {.place = mirror::BeginAt::Place::kTime, .time = WallTime{2'000'000}};
+        b.crash_soon(b.mirror(), 0ms, 10s);
+        co_await b.create("source", kTrimmed.topic, 1, {{"retention.ms", "-1"}});
+        EXPECT_TRUE(co_await b.produce("source", kTrimmed, "early", 20));
+        co_await b.sleep(20s);
+        EXPECT_TRUE(co_await b.produce("source", kTrimmed, "late", 5));
+        co_await b.sleep(15s);
+        const LinkVerdict verdict = co_await verify(b, "1970-01-01T00:33:20Z");
+        EXPECT_EQ(verdict.compared(), 5);
+        EXPECT_EQ(verdict.different() + verdict.behind(), 0);
+    });
+}
+
 TEST_P(VerifyDeleted, PartitionsThatTheTargetLacksAreBehind) {
     run([](LinkBench& b) -> Task<void> {
         b.crash_soon(b.mirror(), 0ms, 3600s);

@@ -117,6 +117,23 @@ TEST(VerifyByDigests, ReadsFromTheFirstDigestThatDiffers) {
     });
 }
 
+TEST(VerifyByDigests, ReportsATargetThatEndsAfterOrBeforeAllOfTheSource) {
+    LinkBench(mirror::LinkKind::kReplica).run([](LinkBench& b) -> Task<void> {
+        co_await create_without_mirror(b);
+        co_await append_to_both(b, uniform_batch(10, "v"));
+        co_await append_batch(b, "target", uniform_batch(4, "own"));
+        LinkVerdict verdict = co_await verify_replica(b, VerifyBy::kDigests);
+        EXPECT_EQ(verdict.compared(), 10);
+        EXPECT_EQ(verdict.different(), 4);
+        co_await append_batch(b, "source", uniform_batch(10, "v"), 2);
+        client::Admin admin(b.cluster("source"));
+        EXPECT_TRUE(co_await admin.delete_records(kDigested, Offset(20), b.soon()));
+        verdict = co_await verify_replica(b, VerifyBy::kDigests);
+        EXPECT_EQ(verdict.partitions[0].never_replicated, 6);
+        EXPECT_EQ(verdict.behind(), 10);
+    });
+}
+
 TEST(VerifyByDigests, ReadsTheBatchInWhichALogStarts) {
     LinkBench(mirror::LinkKind::kReplica).run([](LinkBench& b) -> Task<void> {
         co_await create_without_mirror(b);
