@@ -12,10 +12,12 @@ from driver.cluster import MeasuredCluster
 from driver.daemons import TRUSTED
 from driver.leaders import wait_led
 from harness import questions
+from harness.cluster import TOPIC_ALREADY_EXISTS
 from harness.failures import Failed
 from harness.processes import free_ports
 from harness.wire import Wire
 
+NOT_CONTROLLER = 41
 GIVEN_UP = 2  # failures of a peer in one workload
 FAILURES = (Failed, OSError, subprocess.SubprocessError, RuntimeError)
 
@@ -59,7 +61,12 @@ class Absent:
 def create_topic(peer, name, partitions, replicas, synced=False):
     """Made, and served by every leader."""
     with Wire(peer.bootstrap().split(",")[0], timeout=60) as wire:
-        if error := questions.create_topic(wire, name, partitions, replicas, peer.durability(synced)):
+        error = questions.create_topic(wire, name, partitions, replicas, peer.durability(synced))
+        # Admin clients retry after a change of the controller, which may have created the topic.
+        if error == NOT_CONTROLLER:
+            error = questions.create_topic(wire, name, partitions, replicas, peer.durability(synced))
+            error = 0 if error == TOPIC_ALREADY_EXISTS else error
+        if error:
             raise Failed(f"{name} was not created: error {error}")
     wait_led(peer, name, partitions)
 
