@@ -117,6 +117,19 @@ std::string failback_steps(const Topology& topology, const std::vector<LinkStatu
     return text;
 }
 
+// `link verify` counts a partition that the target lacks as behind, but the demo must have them
+// all.
+Result<std::vector<LinkVerdict>> with_all_target_partitions(std::vector<LinkVerdict> verdicts) {
+    for (const LinkVerdict& verdict : verdicts)
+        for (const PartitionVerdict& one : verdict.partitions)
+            if (!one.target_exists)
+                return fail(
+                    ErrorCode::kUnknownTopicOrPartition,
+                    "link " + verdict.link + ": the target lacks " + one.target.to_string()
+                );
+    return verdicts;
+}
+
 Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) {
     ClusterPool pool(run.context.world, run.topology);
     const auto links = co_await wait_until_equal(run, pool, deadline);
@@ -128,14 +141,11 @@ Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) 
             if (carries((*links)[i])) all.push_back(&run.topology.links[i]);
         // Mirrors look for new topics every few seconds: the newest may not be at the last one yet.
         const auto is_coming = [&verdicts] {
-            return verdicts && std::ranges::any_of(*verdicts, [](const LinkVerdict& verdict) {
-                       return !std::ranges::all_of(
-                           verdict.partitions, &PartitionVerdict::target_exists
-                       );
-                   });
+            return !verdicts && verdicts.error().code() == ErrorCode::kUnknownTopicOrPartition;
         };
         do {
             verdicts = co_await verify_links(pool, all, run.progress, deadline, VerifyBy::kRecords);
+            if (verdicts) verdicts = with_all_target_partitions(*std::move(verdicts));
             if (is_coming()) co_await run.context.world.sleep(200ms);
         } while (is_coming() && run.context.world.now() < deadline && !run.context.interrupted());
     }
