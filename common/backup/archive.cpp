@@ -101,8 +101,7 @@ Task<Result<std::vector<Generation>>> Archive::generations() {
     }
     for (Generation& generation : all) SEALANE_CO_CHECK(co_await summarize(generation));
     // If nothing can be read, damage to the newest generation must not hide that the key is wrong.
-    const auto is_unread = [](const Generation& one) { return one.source_cluster_id.empty(); };
-    if (std::ranges::all_of(all, is_unread))
+    if (std::ranges::all_of(all, &Generation::is_unreadable))
         for (const Generation& one : all)
             if (one.problem && one.problem->code() != ErrorCode::kCorrupt)
                 all.back().problem = one.problem;

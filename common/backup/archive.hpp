@@ -29,6 +29,8 @@ struct Generation {
     bool is_closed = false;        // the mirror must not continue it
 
     [[nodiscard]] std::int64_t last_manifest() const { return versions.rbegin()->first; }
+    // No manifest of it could be read.
+    [[nodiscard]] bool is_unreadable() const { return source_cluster_id.empty(); }
     [[nodiscard]] bool has_points() const { return first_point.ms >= 0; }
     // Expiry deletes the first manifest first, by a lifecycle rule as well.
     [[nodiscard]] bool has_beginning() const { return versions.contains(0); }

@@ -23,8 +23,7 @@ Task<Result<std::vector<Generation>>> existing_generations(Archive& archive) {
             ErrorCode::kResourceNotFound,
             "the store holds no backup; check its URL and `sealane link status`"
         );
-    const auto is_unreadable = [](const Generation& one) { return one.source_cluster_id.empty(); };
-    if (std::ranges::all_of(all, is_unreadable) && all.back().problem)
+    if (std::ranges::all_of(all, &Generation::is_unreadable) && all.back().problem)
         co_return fail(*all.back().problem);
     co_return all;
 }

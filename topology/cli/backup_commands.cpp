@@ -118,6 +118,7 @@ boost::json::object archive_json(const backup::ArchiveReport& report, bool with_
         generations.push_back(boost::json::object{
             {"generation", one.generation.number},
             {"state", generation_state(one)},
+            {"closed", one.generation.is_closed},
             {"source_cluster_id", one.generation.source_cluster_id},
             {"first_point_ms", one.generation.first_point.ms},
             {"last_point_ms", one.generation.last_point.ms},
@@ -194,8 +195,8 @@ Task<Result<backup::ArchiveReport>> inspect_backups(
     co_return pair;
 }
 
-// What to do about the damage in a report. It is empty if there is none.
-std::string damage_advice(const Invocation& asked, const backup::ArchiveReport& report) {
+// Says if the newest generation is closed, and what to do about damage. It is usually empty.
+std::string generation_advice(const Invocation& asked, const backup::ArchiveReport& report) {
     std::map<std::string, const backup::GenerationReport*> newest;  // by the part of the store
     std::set<std::string> damaged;
     for (const backup::GenerationReport& one : report.generations) {
@@ -203,8 +204,9 @@ std::string damage_advice(const Invocation& asked, const backup::ArchiveReport& 
         if (generation_state(one) == "damaged") damaged.insert(one.store);
     }
     std::string text;
-    for (const std::string& part : damaged) {
-        const backup::GenerationReport& last = *newest.at(part);
+    for (const auto& [part, generation] : newest) {
+        const backup::GenerationReport& last = *generation;
+        if (!last.generation.is_closed && !damaged.contains(part)) continue;
         const std::string name =
             concat(part, part.empty() ? "" : ": ", "Generation ", last.generation.number);
         if (last.generation.is_closed) {
@@ -243,7 +245,7 @@ Task<Result<ExitCode>> list_backup(const CommandContext& context, const OpenBack
     } else if (asked.enabled("points")) {
         for (const WallTime time : report.points) print(point_time_text(time) + "\n");
     } else {
-        print(generations_text(report) + damage_advice(asked, report));
+        print(generations_text(report) + generation_advice(asked, report));
         const backup::RestorePoint& newest = report.newest;
         if (newest.time.ms >= 0)
             print(concat(
@@ -288,7 +290,7 @@ Task<Result<ExitCode>> verify_backup(const CommandContext& context, const OpenBa
     if (context.invocation.json())
         print_json(archive_json(report, false));
     else
-        print(generations_text(report) + damage_advice(context.invocation, report));
+        print(generations_text(report) + generation_advice(context.invocation, report));
     if (code == ExitCode::kOk && report.points.empty())
         co_return fail(ErrorCode::kNotFound, "the backup has no restore point yet");
     co_return code;
