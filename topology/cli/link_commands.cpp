@@ -102,14 +102,16 @@ Task<ExitCode> status(CommandContext context) {
     }
 }
 
-// An idle link has nothing to compare. `only` limits the links to those of one pair.
+// `only` limits the links to those of one pair.
 Task<std::vector<const Link*>> links_in_use(ClusterPool& pool, const Pair* only, Instant deadline) {
     std::vector<const Link*> links;
+    std::set<const Link*> idle;
     for (const Link& link : pool.topology().links) {
         if (only != nullptr && link.pair != only->name.value) continue;
-        if (!co_await is_idle_link(pool, link, deadline)) links.push_back(&link);
+        links.push_back(&link);
+        if (co_await is_idle_link(pool, link, deadline)) idle.insert(&link);
     }
-    co_return links;
+    co_return links_to_verify(pool.topology(), std::move(links), idle);
 }
 
 Task<ExitCode> verify(CommandContext context) {
@@ -133,8 +135,7 @@ Task<ExitCode> verify(CommandContext context) {
         links = co_await links_in_use(pool, nullptr, *deadline);
     for (const Pair* pair : pairs) {
         const auto in_use = co_await links_in_use(pool, pair, *deadline);
-        // A pair without a primary has two idle links. Either one shows how its clusters differ.
-        links.push_back(in_use.empty() ? topology->find_link(pair->links[0].value) : in_use[0]);
+        links.insert(links.end(), in_use.begin(), in_use.end());
     }
     const auto method =
         context.invocation.enabled("records") ? VerifyBy::kRecords : VerifyBy::kSize;

@@ -50,6 +50,15 @@ runtime::Task<bool> is_idle_link(ClusterPool& pool, const Link& link, Instant de
     co_return status.rests || !status.followed_over.empty();
 }
 
+std::vector<const Link*> links_to_verify(
+    const Topology& topology, std::vector<const Link*> links, const std::set<const Link*>& idle
+) {
+    std::erase_if(links, [&](const Link* link) {
+        return idle.contains(link) && !idle.contains(reverse_link(topology, *link));
+    });
+    return links;
+}
+
 runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     ClusterPool& pool,
     std::vector<const Link*> links,

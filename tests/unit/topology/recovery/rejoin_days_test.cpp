@@ -451,6 +451,17 @@ TEST(LinkStatus, IsBrokenIfTheMirrorMissesATopicThatExists) {
     });
 }
 
+TEST(LinkVerifier, SkipsAnIdleLinkUnlessItsReverseIsIdleToo) {
+    const Link* const link = &PairOperator::link("link");
+    const Link* const back = &PairOperator::link("back");
+    const auto chosen = [&](const std::set<const Link*>& idle) {
+        return links_to_verify(pair_topology(), {link, back}, idle);
+    };
+    EXPECT_THAT(chosen({back}), ElementsAre(link));
+    EXPECT_THAT(chosen({link}), ElementsAre(back));
+    EXPECT_THAT(chosen({link, back}), ElementsAre(link, back));
+}
+
 TEST(LinkVerifier, TimesOutOnlyWithoutProgress) {
     with_pair([](PairOperator& at) -> Task<void> {
         co_await at.b.create("source", "wide", 60);
