@@ -70,9 +70,10 @@ def _string(text):
     return struct.pack(">h", len(text)) + text.encode()
 
 
-def metadata(wire):
-    """(controller, numbers of the brokers, every partition) as the asked broker sees them."""
-    answer = Reader(wire.request(METADATA, 7, struct.pack(">ib", -1, 0)))
+def metadata(wire, only=None):
+    """(controller, numbers of the brokers, every partition) as the asked broker sees them. `only` names one topic."""
+    topics = struct.pack(">i", -1) if only is None else struct.pack(">i", 1) + _string(only)
+    answer = Reader(wire.request(METADATA, 7, topics + struct.pack(">b", 0)))
     answer.take("i")
     brokers = answer.array(
         lambda: (answer.take("i"), answer.text(), answer.take("i"), answer.text())[0]

@@ -20,7 +20,7 @@ def _led_by(peer, topic, partitions):
     if len(peer.nodes) == 1:
         return {peer.nodes[0].bootstrap: range(partitions)}
     with Wire(peer.running()[0].bootstrap, timeout=5) as wire:
-        found = [part for part in questions.metadata(wire)[2] if part.topic == topic]
+        found = questions.metadata(wire, only=topic)[2]
     led = {}
     for part in found:
         led.setdefault(peer.nodes[part.leader - 1].bootstrap if part.leader > 0 else "", []).append(part.number)
