@@ -83,6 +83,8 @@ def _many(partitions, brokers, mb):
                      "kib_each": (full - empty) / 1024 / partitions,
                      "idle_cpu_percent": share * 100, "restart_s": _restart(fresh, topics)}
             _wait_in_sync(fresh, topics, patience=300)
+            if fresh.name == "sealane":
+                _wait_spread(fresh, topics)
             for name, (count, _) in topics.items():
                 topics[name] = (count, _fill(bench, fresh, name, count, 1, 100, 1 << 10))
             create_topic(fresh, "large", PARTITIONS, brokers)
@@ -140,6 +142,17 @@ def _wait_in_sync(peer, topics, patience=60):
         return f"{len(behind)} partitions, {behind[0]}" if behind else ""
 
     wait_resolved("in sync", missing, patience)
+
+
+def _wait_spread(peer, topics):
+    """Soon after a restart of all brokers, Sealane elects the preferred leaders. The writer does not retry."""
+    def misplaced():
+        return next((part.name for part in _ask(peer, questions.metadata)[2]
+                     if part.topic in topics and part.leader != part.replicas[0]), "")
+
+    wait_resolved("led by the preferred replicas", misplaced, 300)
+    for name, (count, _) in topics.items():
+        wait_led(peer, name, count)
 
 
 def _fail_over(bench, peer, _mb):
