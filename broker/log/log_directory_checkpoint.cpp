@@ -149,20 +149,13 @@ Task<Status> LogDirectory::Inner::prepare_one_by_one(std::vector<TopicPartition>
     co_return Status{};
 }
 
-Task<Status> LogDirectory::Inner::checkpoint(Pace pace) {
+Task<Status> LogDirectory::Inner::checkpoint() {
     const auto one_at_a_time = co_await checkpoint_turns.take();
     std::vector<TopicPartition> due;
     for (const auto& [partition, partition_log] : logs) {
         if (partition_log->needs_checkpoint()) due.push_back(partition);
     }
-    if (pace == Pace::kAllAtOnce) {
-        const auto turn = co_await turns.take();
-        co_await for_all_logs(std::move(due), [this](TopicPartition partition) {
-            return prepare_point(std::move(partition));
-        });
-    } else {
-        SEALANE_CO_CHECK(co_await prepare_one_by_one(std::move(due)));
-    }
+    SEALANE_CO_CHECK(co_await prepare_one_by_one(std::move(due)));
     co_return co_await write_points();
 }
 

@@ -33,9 +33,8 @@ struct LogDirectory::Inner {
         std::function<runtime::Task<void>(TopicPartition)> body
     );
     runtime::Task<void> open_one(TopicPartition partition, const LogSettingsOf& settings_of);
-    enum class Pace : std::uint8_t { kOneByOne, kAllAtOnce };
     // These take the turn themselves.
-    runtime::Task<Status> checkpoint(Pace pace = Pace::kOneByOne);
+    runtime::Task<Status> checkpoint();
     runtime::Task<Status> prepare_one_by_one(std::vector<TopicPartition> due);
     runtime::Task<Status> checkpoint_fast_logs();
     runtime::Task<void> snapshot_slow_logs();

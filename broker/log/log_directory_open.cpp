@@ -169,11 +169,7 @@ Task<Status> LogDirectory::Inner::open_all(LogSettingsOf settings_of) {
     co_await for_all_logs(std::move(to_open), [this, &settings_of](TopicPartition partition) {
         return open_one(std::move(partition), settings_of);
     });
-    if (clean_stop) co_return Status{};
-    // Recovery has moved the recovery points: keep that, another crash may come soon.
-    const Status saved = co_await checkpoint(Pace::kAllAtOnce);
-    // On a full disk the old checkpoint stays true.
-    co_return saved || saved.error().code() == ErrorCode::kNoSpace ? Status{} : saved;
+    co_return Status{};
 }
 
 Task<void> LogDirectory::Inner::for_all_logs(

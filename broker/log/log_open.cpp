@@ -230,8 +230,10 @@ Task<Status> PartitionLog::Inner::save_deferred_epochs() {
 // A log that has been idle since the start may stay so, and thousands of them need not replace a
 // file each. Any other one spares its next writer the wait.
 Task<Status> PartitionLog::Inner::note_empty_epochs(bool have_changed) {
-    (end == opened_end ? epochs_deferred : epochs_dirty) |= have_changed;
-    return save_epochs();
+    const bool is_idle = end == opened_end;
+    (is_idle ? epochs_deferred : epochs_dirty) |= have_changed;
+    if (is_idle) co_return Status{};
+    co_return co_await save_epochs();
 }
 
 Task<Status> PartitionLog::Inner::save_bounds(LogBounds next) {

@@ -385,7 +385,9 @@ Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
             // The name of a segment is durable once one of its records is.
             directory_dirty = durable <= active().base;
         }
-        SEALANE_CO_CHECK(co_await save_epochs());
+        // Epochs that only the scan has found are saved before the recovery point passes them, as
+        // they would have been without the crash. Until then, every recovery finds them again.
+        if (rescan_all) SEALANE_CO_CHECK(co_await save_epochs());
     }
     SEALANE_CO_CHECK(co_await remove_snapshots_above(end));
     SEALANE_CO_CHECK(co_await restore_states(std::max(scanned_from, opening.recovery_point)));

@@ -202,7 +202,7 @@ class PartitionLog {
     // written.
     [[nodiscard]] runtime::Task<Status> start_epoch(LeaderEpoch epoch);
     // Forgets epochs that began at the log end: nothing of them is in the log. For a replica that
-    // stops leading (durable when it returns).
+    // stops leading. That is durable before the next record is written.
     [[nodiscard]] runtime::Task<Status> forget_empty_epochs();
     // Until it is ready, an append first waits for prepare_for_writes(), which saves the epochs.
     [[nodiscard]] bool is_ready_for_writes() const;

@@ -120,6 +120,27 @@ TEST(LogDirectory, AnIdleLogSavesItsNewEpochBeforeItsFirstRecord) {
     EXPECT_EQ(saved(), "0\n2\n0 0\n7 1\n");
 }
 
+TEST(LogDirectory, EpochsThatRecoveryFindsAreSavedByTheNextCheckpoint) {
+    DirectoryBench bench;
+    ASSERT_TRUE(bench.open());
+    ASSERT_TRUE(bench.create(0));
+    // Like a follower, the log learns of the epoch from the batch alone.
+    ASSERT_TRUE(bench.append(0, "x"));
+    const auto log = [&bench] { return bench.directory->find({"topic", PartitionId(0)}); };
+    const std::string file = "/data/topic-0/leader-epoch-checkpoint";
+    for (int crashes = 0; crashes < 2; ++crashes) {
+        ASSERT_TRUE(bench.open());
+        ASSERT_TRUE(bench.world.run(log()->forget_empty_epochs()));
+        EXPECT_EQ(log()->epochs().epoch_at(Offset(0)), LeaderEpoch(0));
+        EXPECT_FALSE(bench.world.run(runtime::read_file(bench.world.files(), file, 100)));
+    }
+    log()->trust_to(log()->end_offset());
+    for (int i = 0; i < 2; ++i) bench.world.advance(bench.config.checkpoint_interval);
+    EXPECT_EQ(bench.world.files().content(file), "0\n1\n0 0\n");
+    ASSERT_TRUE(bench.open());
+    EXPECT_EQ(log()->epochs().epoch_at(Offset(0)), LeaderEpoch(0));
+}
+
 TEST(LogDirectory, RecoverySyncsOnlyWhatIsNotKnownToBeDurable) {
     DirectoryBench bench;
     ASSERT_TRUE(bench.open());
