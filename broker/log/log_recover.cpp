@@ -93,12 +93,18 @@ Task<Status> PartitionLog::Inner::recover() {
             SEALANE_CO_CHECK(co_await handle_damage(last, segments[last]->size, why));
             co_return co_await settle_opened(false);
         }
-        log.warning(
-            "log does not end where the clean stop left it: checking it",
-            {{"partition", opening.topic_partition.to_string()},
-             {"end_offset", end},
-             {"expected", recovered}}
-        );
+        const runtime::Log::Fields fields = {
+            {"partition", opening.topic_partition.to_string()},
+            {"end_offset", end},
+            {"expected", recovered},
+        };
+        // A clean stop notes the trusted end, which is lower until a leader has confirmed a
+        // recovery.
+        if (why.empty() && end > recovered) {
+            log.info("continuing the recovery of a log", fields);
+        } else {
+            log.warning("log does not end where the clean stop left it: checking it", fields);
+        }
         SEALANE_CO_TRY(const auto file, co_await files.log(*segments[last]));
         SEALANE_CO_TRY(segments[last]->size, file->size());
     }
