@@ -335,7 +335,7 @@ class Broker::Impl {
 
     Task<Status> open_quorum() {
         const auto failed = directory_.failed().find(metadata_partition());
-        if (failed != directory_.failed().end()) {
+        if (failed != directory_.failed().end() && !directory_.is_missing(failed->first)) {
             co_return fail(failed->second.in("metadata log"));
         }
         PartitionLog* log = directory_.find(metadata_partition());

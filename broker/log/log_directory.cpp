@@ -58,6 +58,7 @@ Task<Result<PartitionLog*>> LogDirectory::create(
                     found->second->topic_id().to_string()
             );
         }
+        if (is_missing(partition)) in.failed.erase(partition);
         if (const auto found = in.failed.find(partition); found != in.failed.end()) {
             co_return fail(found->second);
         }
@@ -95,6 +96,8 @@ Task<Result<PartitionLog*>> LogDirectory::reopen(TopicPartition partition, LogSe
     if (!in.failed.contains(partition)) {
         co_return fail(ErrorCode::kUnknownTopicOrPartition, partition.to_string());
     }
+    // Files that have appeared since may be half of a copy.
+    if (is_missing(partition)) co_return fail(in.failed.at(partition));
     LogOpening opening = in.opening_of(partition, std::move(settings));
     opening.clean_stop = false;  // the attempt before may have changed something
     auto log = co_await PartitionLog::open(in.shared(), std::move(opening));
@@ -172,6 +175,10 @@ const Uuid& LogDirectory::directory_id() const {
 }
 const std::map<TopicPartition, std::unique_ptr<PartitionLog>>& LogDirectory::logs() const {
     return inner_->logs;
+}
+bool LogDirectory::is_missing(const TopicPartition& partition) const {
+    const auto found = inner_->failed.find(partition);
+    return found != inner_->failed.end() && found->second.code() == ErrorCode::kLogDirNotFound;
 }
 const std::map<TopicPartition, Error>& LogDirectory::failed() const {
     return inner_->failed;

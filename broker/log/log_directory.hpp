@@ -46,12 +46,12 @@ class LogDirectory : public runtime::MetricSource {
 
     // Locks, checks and opens everything there. kLocked: another process has it. kBadConfig: it
     // belongs to another cluster or node (the text says which and how to mend it). One log that
-    // cannot be opened does not fail the others: failed() lists it.
+    // cannot be opened does not fail the others: failed() lists it, as it does a missing log.
     [[nodiscard]] runtime::Task<Status> open(LogSettingsOf settings_of);
     // The log of a partition; null when it is not here.
     [[nodiscard]] PartitionLog* find(const TopicPartition& partition);
     // Makes the directory and an empty log. kAlreadyExists when it is here with another topic id;
-    // the existing log when it is here with the same.
+    // the existing log when it is here with the same. For a missing log, this accepts the loss.
     [[nodiscard]] runtime::Task<Result<PartitionLog*>> create(
         TopicPartition partition, Uuid topic_id, LogSettings settings
     );
@@ -76,7 +76,8 @@ class LogDirectory : public runtime::MetricSource {
     bool close_idle_file();
     [[nodiscard]] DiskSpace& disk();
     // Takes a damaged log out of use: its directory is kept as `<topic>-<p>.<id>-damaged`, and
-    // create() may make an empty one. Returns where it is now. kUnknownTopicOrPartition.
+    // create() may make an empty one. Returns where it is now, which is empty if there was no
+    // directory. kUnknownTopicOrPartition.
     [[nodiscard]] runtime::Task<Result<std::string>> set_aside(TopicPartition partition);
     // High watermarks to keep with the checkpoints (Kafka's replication-offset-checkpoint); asked
     // whenever one is written. Without it, or while it says nothing, no such file is written.
@@ -99,6 +100,8 @@ class LogDirectory : public runtime::MetricSource {
     [[nodiscard]] const Uuid& directory_id() const;
     [[nodiscard]] const std::map<TopicPartition, std::unique_ptr<PartitionLog>>& logs() const;
     [[nodiscard]] const std::map<TopicPartition, Error>& failed() const;
+    // The checkpoints name the log, but its directory was gone when the broker started.
+    [[nodiscard]] bool is_missing(const TopicPartition& partition) const;
     [[nodiscard]] std::uint64_t size_bytes() const;
     void collect(runtime::MetricSink& sink) const override;
 

@@ -27,6 +27,7 @@ struct LogDirectory::Inner {
     runtime::Task<Status> check_identity();
     runtime::Task<Status> read_checkpoint();
     runtime::Task<Status> open_all(LogSettingsOf settings_of);
+    void note_missing_logs();
     // At the start and the end, when nobody is served: many logs at once, and their syncs together.
     runtime::Task<void> for_all_logs(
         std::vector<TopicPartition> partitions,

@@ -169,7 +169,24 @@ Task<Status> LogDirectory::Inner::open_all(LogSettingsOf settings_of) {
     co_await for_all_logs(std::move(to_open), [this, &settings_of](TopicPartition partition) {
         return open_one(std::move(partition), settings_of);
     });
+    note_missing_logs();
     co_return Status{};
+}
+
+// A log enters the checkpoints after its directory is durable, and leaves them before it is
+// removed. So one that they name without a directory has lost its records.
+void LogDirectory::Inner::note_missing_logs() {
+    for (const OffsetCheckpoint* named : {&recovery_points, &promises}) {
+        for (const auto& [partition, offset] : *named) {
+            if (logs.contains(partition)) continue;
+            failed.try_emplace(
+                partition,
+                ErrorCode::kLogDirNotFound,
+                path(partition.to_string()) + " held a log when the broker last ran, but the " +
+                    "directory or its partition.metadata is gone"
+            );
+        }
+    }
 }
 
 Task<void> LogDirectory::Inner::for_all_logs(
@@ -191,7 +208,8 @@ Task<void> LogDirectory::Inner::open_one(
     const std::string name = path(partition.to_string()) + "/partition.metadata";
     const auto text = co_await runtime::read_file(world.files(), name, kMaxTextFile);
     if (!text && text.error().code() == ErrorCode::kNotFound) {
-        // A crash while it was made: it holds nothing, create() will make it.
+        // A crash while it was made: it holds nothing, create() will make it. Or see
+        // note_missing_logs().
         co_return;
     }
     const auto topic_id =

@@ -108,13 +108,11 @@ Task<Result<std::string>> LogDirectory::set_aside(TopicPartition partition) {
     // Still failed until it is out of the way: nobody may open it again.
     in.failed.insert_or_assign(partition, Error(ErrorCode::kCorrupt, "being moved aside"));
     SEALANE_CO_CHECK(co_await in.forget({partition}));
-    SEALANE_CO_TRY(
-        std::string kept,
-        co_await in.rename_aside(in.path(partition.to_string()), kDamagedDirectorySuffix)
-    );
+    auto kept = co_await in.rename_aside(in.path(partition.to_string()), kDamagedDirectorySuffix);
+    if (!kept && kept.error().code() != ErrorCode::kNotFound) co_return kept;
     SEALANE_CO_CHECK(co_await in.world.files().sync_directory(in.config.path));
     in.failed.erase(partition);
-    co_return kept;
+    co_return kept.value_or("");
 }
 
 Task<Result<std::string>> LogDirectory::Inner::rename_aside(

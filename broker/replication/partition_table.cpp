@@ -194,7 +194,15 @@ Task<Status> PartitionTable::open(const Change& change) {
     PartitionLog* log = directory_.find(change.id);
     if (log == nullptr) {
         const auto failed = directory_.failed().find(change.id);
-        const bool is_there = failed != directory_.failed().end();
+        bool is_there = failed != directory_.failed().end();
+        // No other replica could restore it, and removing a damaged log is how operators go on.
+        if (directory_.is_missing(change.id) && change.state.replicas.size() == 1) {
+            log_lines_.error(
+                "the only replica of a partition is gone; it begins anew",
+                {{"partition", change.id.to_string()}, {"cause", failed->second}}
+            );
+            is_there = false;
+        }
         // Room may have been made since.
         if (is_there && !runtime::is_shortage(failed->second)) co_return fail(failed->second);
         LogSettings settings = settings_for(change.id);
@@ -249,17 +257,21 @@ void PartitionTable::tell(const PartitionPtr& partition, ReplicaRole role) const
 
 // Replicas whose topic is gone, whose name means another topic now, or that moved to other nodes.
 std::vector<TopicPartition> PartitionTable::gone(const Image* before, const Image& after) const {
-    const auto stays = [&](const TopicPartition& id, const Uuid& topic_id) {
+    // Of a log that is not open, only the name is known.
+    const auto stays = [&](const TopicPartition& id, std::optional<Uuid> topic_id) {
         if (id.topic == kMetadataTopic) return true;
         const Image::TopicPtr topic = after.topic(id.topic);
         const auto index = static_cast<std::size_t>(id.partition.value);
-        return topic != nullptr && topic->id == topic_id && index < topic->partitions.size() &&
-               is_here(topic->partitions[index]);
+        return topic != nullptr && topic->id == topic_id.value_or(topic->id) &&
+               index < topic->partitions.size() && is_here(topic->partitions[index]);
     };
     std::vector<TopicPartition> all;
     if (before == nullptr) {
         for (const auto& [id, log] : directory_.logs()) {
             if (!stays(id, log->topic_id())) all.push_back(id);
+        }
+        for (const auto& [id, cause] : directory_.failed()) {
+            if (!stays(id, std::nullopt)) all.push_back(id);
         }
         return all;
     }
@@ -389,9 +401,11 @@ Task<Status> PartitionTable::rebuild(TopicPartition id) {
     if (closed_) co_return fail(Error::stopped());
     SEALANE_CO_TRY(Change change, change_here(id));
     const PartitionState& state = change.state;
-    const bool needed = state.leader == kNoBroker || state.leader == node_ ||
-                        holds(state.isr, node_) || holds(state.elr, node_);
-    if (needed) {
+    const bool is_counted_on = state.leader == node_ || holds(state.isr, node_) ||
+                               holds(state.elr, node_) || holds(state.last_known_elr, node_);
+    // A missing log has nothing to preserve, and an unclean election may need an empty one.
+    const bool may_be_last_copy = state.leader == kNoBroker && !directory_.is_missing(id);
+    if (is_counted_on || may_be_last_copy) {
         co_return fail(
             ErrorCode::kReplicaNotAvailable, id.to_string() + ": no other replica has taken over"
         );
@@ -409,7 +423,8 @@ Task<Status> PartitionTable::rebuild(TopicPartition id) {
     }
     made_states_.erase(id);
     log_lines_.warning(
-        "damaged log moved aside; the replica begins anew",
+        kept->empty() ? "missing log replaced; the replica begins anew"
+                      : "damaged log moved aside; the replica begins anew",
         {{"topic", id.topic}, {"partition", id.partition}, {"kept", *kept}}
     );
     Status done = co_await apply(std::move(change));

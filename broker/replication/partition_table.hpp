@@ -89,7 +89,8 @@ class PartitionTable {
     // Roles were given or taken.
     [[nodiscard]] runtime::Event& changed() { return changed_; }
 
-    // Replicas of this node whose logs do not open, are offline, or were found damaged.
+    // Replicas of this node whose logs are missing, do not open, are offline, or were found
+    // damaged.
     struct Damaged {
         TopicPartition id;
         Uuid topic_id;
@@ -101,7 +102,8 @@ class PartitionTable {
     [[nodiscard]] runtime::Task<Status> reopen(TopicPartition id);
     // Moves the damaged log aside (kept as `*-damaged`) and begins an empty one that follows the
     // leader. Only when the image has another leader and this node in no in-sync set: else
-    // kReplicaNotAvailable, nothing changes, and the log is read as far as it goes.
+    // kReplicaNotAvailable, nothing changes, and the log is read as far as it goes. A missing log
+    // does not wait for a leader.
     [[nodiscard]] runtime::Task<Status> rebuild(TopicPartition id);
 
  private:

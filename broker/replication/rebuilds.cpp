@@ -82,7 +82,10 @@ Task<bool> Rebuilds::mend(PartitionTable::Damaged damaged) {
     }
     reported_.erase(damaged.id);
     ++rebuilt_;
-    co_await found(damaged);
+    // Without a leader, the empty replica stays marked as lost until it joins the ISR, so that an
+    // unclean election prefers any other replica.
+    const PartitionState* now = table_.image()->partition(damaged.id);
+    if (now != nullptr && now->leader != kNoBroker) co_await found(damaged);
     co_return true;
 }
 

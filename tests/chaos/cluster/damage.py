@@ -232,6 +232,11 @@ def missing_active(place):
     return f"{log.name} is gone"
 
 
+def missing_directory(place):
+    shutil.rmtree(place.directory)
+    return f"{place.directory.name} is gone"
+
+
 def rollback(place):
     """The whole data directory as it was half-way."""
     for path in place.data.iterdir():
@@ -325,6 +330,7 @@ KINDS = [
     Kind("swapped segments", swapped_segments),
     Kind("missing middle", missing_middle),
     Kind("missing active", missing_active),
+    Kind("missing directory", missing_directory),
     Kind("directory rolled back", rollback, may_refuse=True),
     Kind("offset index flip", flip_in_file("*.index")),
     Kind("time index flip", flip_in_file("*.timeindex")),

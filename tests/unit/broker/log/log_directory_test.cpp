@@ -141,6 +141,26 @@ TEST(LogDirectory, EpochsThatRecoveryFindsAreSavedByTheNextCheckpoint) {
     EXPECT_EQ(log()->epochs().epoch_at(Offset(0)), LeaderEpoch(0));
 }
 
+TEST(LogDirectory, ALogWithoutItsDirectoryIsMissingUntilItIsCreated) {
+    DirectoryBench bench;
+    ASSERT_TRUE(bench.open());
+    ASSERT_TRUE(bench.create(0));
+    ASSERT_TRUE(bench.append(0, "x"));
+    ASSERT_TRUE(bench.world.run(bench.directory->close()));
+    ASSERT_TRUE(bench.world.run(bench.world.files().remove_tree("/data/topic-0")));
+    const TopicPartition partition{"topic", PartitionId(0)};
+    for (int starts = 0; starts < 2; ++starts) {
+        ASSERT_TRUE(bench.open());
+        EXPECT_TRUE(bench.directory->is_missing(partition));
+        EXPECT_FALSE(bench.world.run(bench.directory->reopen(partition, {})));
+        ASSERT_TRUE(bench.world.run(bench.directory->checkpoint()));
+    }
+    ASSERT_TRUE(bench.create(0));
+    ASSERT_TRUE(bench.open());
+    EXPECT_TRUE(bench.directory->failed().empty());
+    EXPECT_EQ(bench.directory->find(partition)->end_offset(), Offset(0));
+}
+
 TEST(LogDirectory, RecoverySyncsOnlyWhatIsNotKnownToBeDurable) {
     DirectoryBench bench;
     ASSERT_TRUE(bench.open());

@@ -5,6 +5,7 @@
 #include "common/kafka/messages/configs.hpp"
 #include "common/kafka/messages/fetch.hpp"
 #include "common/kafka/messages/produce.hpp"
+#include "common/kafka/messages/reassignments.hpp"
 #include "common/kafka/messages/topics.hpp"
 #include "tests/unit/broker/replication/replication_fixture.hpp"
 
@@ -359,6 +360,64 @@ TEST_F(ReplicationTest, AReplicaWhoseRecordsRotIsCopiedAnew) {
     });
     write(3);
     expect_equal_logs();
+    stop_asking();
+}
+
+// It stopped last and starts first, so it is the first choice for the leadership.
+TEST_F(ReplicationTest, AReplicaWhoseDirectoryIsGoneDoesNotEraseTheOthers) {
+    start_all(3);
+    create_topic();
+    write(20);
+    for (std::size_t i = 0; i < 3; ++i) stop(i);
+    nodes_[2]->disk.remove_tree("/data/orders-0");
+    start(2);
+    start(0);
+    wait_serving(2);
+    wait_serving(0);
+    simulator_.run_for(10s);
+    start(1);
+    ASSERT_TRUE(run_until([&] { return leader() < 3 && in_sync(leader()) == 3; }));
+    EXPECT_EQ(replica(leader())->log_end(), Offset(20));
+    expect_equal_logs();
+    stop_asking();
+}
+
+TEST_F(ReplicationTest, APartitionThatIsGoneEverywhereWaitsForAnUncleanElection) {
+    start_all(3);
+    create_topic();
+    write(20);
+    for (std::size_t i = 0; i < 3; ++i) stop(i);
+    for (const auto& node : nodes_) node->disk.remove_tree("/data/orders-0");
+    for (std::size_t i = 0; i < 3; ++i) start(i);
+    ASSERT_TRUE(run_until([&] { return replica(0) && replica(1) && replica(2); }));
+    simulator_.run_for(10s);
+    EXPECT_EQ(leader(), 3U);
+    run([&]() -> Task<void> {
+        kafka::ElectLeadersRequest unclean;
+        unclean.election_type = 1;
+        unclean.topic_partitions = {{kTopic, {PartitionId(0)}}};
+        EXPECT_EQ((co_await ask(controller(), unclean)).error_code, ErrorCode::kNone);
+    });
+    ASSERT_TRUE(run_until([&] { return leader() < 3 && in_sync(leader()) == 3; }));
+    write(1);
+    EXPECT_EQ(replica(leader())->log_end(), Offset(1));
+    stop_asking();
+}
+
+TEST_F(ReplicationTest, AMissingDirectoryOfADeletedTopicIsForgotten) {
+    start_all(3);
+    create_topic();
+    stop(2);
+    nodes_[2]->disk.remove_tree("/data/orders-0");
+    run([&]() -> Task<void> {
+        client::ClusterClient cluster(client_world_, client_options());
+        client::Admin admin(cluster);
+        EXPECT_TRUE(co_await admin.delete_topic(kTopic, client_world_.now() + 20s));
+        co_await cluster.stop();
+    });
+    start(2);
+    wait_serving(2);
+    EXPECT_TRUE(services(2).partitions.directory().failed().empty());
     stop_asking();
 }
 
