@@ -26,8 +26,9 @@ std::optional<std::string> name_at_target(const Link& link, const std::string& t
 }
 
 // Looks for circles through links by depth first search. Each circle is found from its first link
-// in file order, so it is reported once. What flows is carried along as sets of names that a record
-// has to be in, renamed as the links rename.
+// in file order, and each link reports one circle at most: a mesh has more than anyone can read.
+// What flows is carried along as sets of names that a record has to be in, renamed as the links
+// rename.
 class CircleSearch {
  public:
     explicit CircleSearch(Judgement& judgement)
@@ -82,7 +83,7 @@ class CircleSearch {
     void follow(const Flow& flow) {
         const Link& first = links_[path_.front()];
         const Link& last = links_[path_.back()];
-        if (++steps_ > kStepsMax) return;
+        if (reported_ == path_.front() || ++steps_ > kStepsMax) return;
         if (last.to.value == first.from.value) {
             Flow again = flow;
             again.push_back(source_topics(first));
@@ -95,7 +96,7 @@ class CircleSearch {
             const auto may_pass = [&](const NameSet& set) {
                 return may_overlap(set, topics_[next]);
             };
-            if (steps_ > kStepsMax) return;
+            if (reported_ == path_.front() || steps_ > kStepsMax) return;
             if (!std::ranges::all_of(flow, may_pass) || visits(links_[next].to.value)) continue;
             path_.push_back(next);
             for (const Flow& passed : carried_over(links_[next], flow)) follow(passed);
@@ -134,7 +135,8 @@ class CircleSearch {
     }
 
     void report(const std::string& name) {
-        if (is_way_back() || is_active_active(name) || !reported_.insert(path_).second) return;
+        if (is_way_back() || is_active_active(name)) return;
+        reported_ = path_.front();
         const Link& first = links_[path_.front()];
         std::string circle = first.from.value;
         for (const std::size_t step : path_) circle += " -> " + links_[step].to.value;
@@ -153,7 +155,7 @@ class CircleSearch {
     // By cluster: the links from it that are part of some circle of links.
     std::map<std::string, std::set<std::size_t>> leaving_;
     std::map<std::string, std::size_t> last_entering_;  // likewise: the last link to it
-    std::set<std::vector<std::size_t>> reported_;
+    std::optional<std::size_t> reported_;               // the first link of the latest finding
     std::size_t steps_ = 0;
 };
 
@@ -187,16 +189,18 @@ std::pair<const Inflow*, const Inflow*> into_one_cluster(
 }
 
 // Calls `body(earlier, later)` once for every two links that may write the same topic of one
-// cluster. It leaves out links that `concerns` refuses.
+// cluster. It leaves out links that `concerns` refuses. After a finding it goes on to the next
+// later link, so that the findings grow with the links and not with their pairs.
 template <class Concerns, class Body>
 void each_pair_into_one_cluster(
-    const Topology& topology, const Concerns& concerns, const Body& body
+    const Judgement& judgement, const Concerns& concerns, const Body& body
 ) {
     std::vector<std::vector<Inflow>> links;
     std::map<std::string, std::vector<std::size_t>> by_target;
     std::vector<std::size_t> last_met;  // for each of `links`: the last one that it was paired with
-    for (const Link& link : topology.links) {
+    for (const Link& link : judgement.topology().links) {
         if (!concerns(link)) continue;
+        const std::size_t found_before = judgement.finding_count();
         const std::size_t later = links.size();
         links.emplace_back();
         last_met.push_back(later);
@@ -204,6 +208,7 @@ void each_pair_into_one_cluster(
         for (const Inflow& inflow : links[later]) {
             std::vector<std::size_t>& writers = by_target[inflow.to.value];
             for (const std::size_t earlier : writers) {
+                if (judgement.finding_count() > found_before) break;
                 if (std::exchange(last_met[earlier], later) == later) continue;
                 const auto [one, other] = into_one_cluster(links[earlier], links[later]);
                 if (one != nullptr && may_overlap(one->topics_there, other->topics_there))
@@ -261,7 +266,7 @@ void find_merged_registries(Judgement& judgement, bool named) {
         return link.kind != LinkKind::kReplica &&
                std::ranges::any_of(kRegistryTopics, is_replicated);
     };
-    each_pair_into_one_cluster(topology, concerns, [&](const Link& earlier, const Link& later) {
+    each_pair_into_one_cluster(judgement, concerns, [&](const Link& earlier, const Link& later) {
         if (share_a_source(earlier, later)) return;  // T008, which also covers replica links
         const auto is_merged = [&](const std::string& topic) {
             const auto name = name_at_target(later, topic);
@@ -363,7 +368,7 @@ void judge_two_owners(Judgement& judgement) {
             advice_on_two_owners(judgement.topology(), earlier, later)
         );
     };
-    each_pair_into_one_cluster(judgement.topology(), is_any_link, judge_two);
+    each_pair_into_one_cluster(judgement, is_any_link, judge_two);
 }
 
 void judge_overwritten_groups(Judgement& judgement) {
@@ -382,7 +387,7 @@ void judge_overwritten_groups(Judgement& judgement) {
             "give one of the links a group_prefix, or exclude the groups on one"
         );
     };
-    each_pair_into_one_cluster(judgement.topology(), has_groups, judge_two);
+    each_pair_into_one_cluster(judgement, has_groups, judge_two);
 }
 
 void judge_replicas_in_kafka(Judgement& judgement) {
@@ -416,7 +421,7 @@ void judge_rights_to_others(Judgement& judgement) {
             "separate them with target_topic, or remove acls"
         );
     };
-    each_pair_into_one_cluster(judgement.topology(), is_any_link, judge_two);
+    each_pair_into_one_cluster(judgement, is_any_link, judge_two);
 }
 
 // The mirror restores an override only after some seconds, in which a shorter retention deletes.
@@ -446,7 +451,7 @@ void judge_contested_settings(Judgement& judgement) {
         check(earlier, later, false);
         check(later, earlier, true);
     };
-    each_pair_into_one_cluster(judgement.topology(), is_aggregate, judge_two);
+    each_pair_into_one_cluster(judgement, is_aggregate, judge_two);
     judge_overrides_of_listed_topics(judgement);
 }
 

@@ -15,6 +15,7 @@ class Judgement {
     Judgement(const Topology& topology, std::string_view rule, Severity severity, Findings& out)
         : topology_(topology), rule_(rule), severity_(severity), out_(out) {}
     [[nodiscard]] const Topology& topology() const { return topology_; }
+    [[nodiscard]] std::size_t finding_count() const { return out_.size(); }
     void find(config::Mark mark, std::string where, std::string what, std::string mend) {
         out_.push_back(
             {std::string(rule_), severity_, mark, std::move(where), std::move(what), std::move(mend)

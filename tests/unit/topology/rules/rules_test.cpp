@@ -687,6 +687,31 @@ TEST(Rules, FindALoopBehindManyLinksOrSayThatTheyGaveUp) {
     EXPECT_FALSE(has_errors(unknown));
 }
 
+TEST(Rules, ReportEachLinkOfAMeshOnce) {
+    constexpr int kClusters = 8;
+    std::string clusters;
+    std::string links;
+    for (int i = 0; i < kClusters; ++i) {
+        const std::string name = "c" + std::to_string(i);
+        clusters += "  - {name: " + name + ", domain: d, brokers: [{id: 1}]}\n";
+        for (int j = 0; j < kClusters; ++j) {
+            if (i == j) continue;
+            links += "  - {from: " + name + ", to: c" + std::to_string(j) +
+                     ", kind: aggregate, topics: ['*']}\n";
+        }
+    }
+    const Findings findings = all_findings(
+        "version: 1\nname: t\ndomains: [{name: d}]\nclusters:\n" + clusters + "links:\n" + links
+    );
+    for (const std::string rule : {"T007", "T040"}) {
+        std::set<std::string> reported;
+        for (const Finding& finding : findings)
+            if (finding.rule == rule)
+                EXPECT_TRUE(reported.insert(finding.where).second) << finding.what;
+        EXPECT_FALSE(reported.empty()) << rule;
+    }
+}
+
 TEST(Rules, StandFilesWithHolesInThem) {
     config::Problems problems("t.yaml");
     const Topology topology = parse_topology(
