@@ -387,7 +387,9 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
         text = old + " has nothing that " + now + " never got.\n";
     if (offsets > 0)
         text +=
-            "These counts include transaction markers and aborted records, which are not saved.\n";
+            "These counts include transaction markers and aborted records, which are not saved.\n"
+            "A transaction that only " +
+            old + " has committed is saved whole, so it may add more.\n";
     if (plan.refetched > 0)
         text +=
             count_text(plan.refetched) +
