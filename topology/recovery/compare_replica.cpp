@@ -1,6 +1,7 @@
 #include "topology/recovery/compare_replica.hpp"
 
 #include "common/base/text.hpp"
+#include "common/kafka/records/control_record.hpp"
 #include "topology/recovery/deleted_records.hpp"
 #include "topology/recovery/latest_values.hpp"
 #include "topology/recovery/record_cursor.hpp"
@@ -25,6 +26,32 @@ void compare_pair(
     }
 }
 
+// Moves past a transaction marker if one comes next, and returns whether it did. Equal records are
+// not the same to a consumer if only one side has committed them.
+bool pass_marker(RecordCursor& source, RecordCursor& target, PartitionVerdict& verdict) {
+    const auto is_next = [](const RecordCursor& one, const RecordCursor& other) {
+        return one.is_at_marker() &&
+               (other.front() == nullptr || one.front()->offset <= other.front()->offset);
+    };
+    const auto commits = [](const RecordCursor& cursor) {
+        const auto type = kafka::control_type_of(*cursor.front());
+        return type && *type == kafka::ControlType::kCommit;
+    };
+    const bool at_source = is_next(source, target);
+    const bool at_target = is_next(target, source);
+    if (at_source && at_target && commits(source) != commits(target)) {
+        verdict.differs(concat(
+            "offset ",
+            source.front()->offset.value,
+            ": a transaction is committed only at the ",
+            commits(source) ? "source" : "target"
+        ));
+    }
+    if (at_source) source.pop();
+    if (at_target) target.pop();
+    return at_source || at_target;
+}
+
 Task<Status> fill_both_cursors(RecordCursor& source, RecordCursor& target) {
     SEALANE_CO_CHECK(co_await source.fill());
     co_return co_await target.fill();
@@ -36,11 +63,12 @@ Task<Status> compare_streams(
     PartitionVerdict& verdict,
     std::function<void(std::int64_t)> progress
 ) {
-    for (;; source.pop(), target.pop()) {
+    while (true) {
         if (!source.is_ready() || !target.is_ready()) {
             progress(verdict.compared);
             SEALANE_CO_CHECK(co_await fill_both_cursors(source, target));
         }
+        if (pass_marker(source, target, verdict)) continue;
         const kafka::Record* const theirs = source.front();
         const kafka::Record* const ours = target.front();
         if (theirs == nullptr && ours == nullptr) co_return Status{};
@@ -56,6 +84,8 @@ Task<Status> compare_streams(
             co_return Status{};  // from here on nothing is comparable
         }
         compare_pair(*theirs, *ours, verdict);
+        source.pop();
+        target.pop();
     }
 }
 
@@ -73,6 +103,7 @@ Task<Status> compare_compacted(
             progress(verdict.compared);
             SEALANE_CO_CHECK(co_await fill_both_cursors(source, target));
         }
+        if (pass_marker(source, target, verdict)) continue;
         const kafka::Record* theirs = source.front();
         const kafka::Record* ours = target.front();
         if (theirs == nullptr && ours == nullptr) break;
@@ -103,6 +134,8 @@ Task<Status> read_replica_range(
     const Offset target_end = sides.compacted ? sides.target_extent.end : range.end;
     RecordCursor source(sides.source, verdict.source, range.start, source_end, sides.timeout);
     RecordCursor target(sides.target, verdict.target, range.start, target_end, sides.timeout);
+    source.include_markers();
+    target.include_markers();
     Status status;
     if (sides.compacted) {
         status = co_await compare_compacted(source, target, verdict, range.end, progress);

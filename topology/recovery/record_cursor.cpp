@@ -78,8 +78,9 @@ void RecordCursor::pop() {
 bool RecordCursor::open_next_batch() {
     while (next_batch_ < batches_.size()) {
         const kafka::RecordBatch& batch = batches_[next_batch_++];
-        if (batch->is_control() || std::ranges::binary_search(aborted_, batch->base_offset()))
-            continue;
+        is_control_ = batch->is_control();
+        if (is_control_ && !includes_markers_) continue;
+        if (std::ranges::binary_search(aborted_, batch->base_offset())) continue;
         auto reader = kafka::RecordReader::open(batch);
         if (reader) {
             reader_ = *std::move(reader);

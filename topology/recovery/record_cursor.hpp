@@ -23,6 +23,9 @@ class RecordCursor {
         Duration timeout,
         client::Isolation isolation = client::Isolation::kReadUncommitted
     );
+    // Call before fill(). The cursor then stops at transaction markers too.
+    void include_markers() { includes_markers_ = true; }
+    [[nodiscard]] bool is_at_marker() const { return record_ && is_control_; }
     // Whether front() may be called. It may after a successful fill().
     [[nodiscard]] bool is_ready() const { return record_ || has_ended_; }
     [[nodiscard]] runtime::Task<Status> fill();
@@ -51,6 +54,8 @@ class RecordCursor {
     std::optional<kafka::Record> record_;
     std::optional<Error> error_;  // fill() returns it
     bool has_ended_;
+    bool includes_markers_ = false;
+    bool is_control_ = false;  // of the batch that reader_ reads
 };
 
 }  // namespace sealane::topology

@@ -47,6 +47,13 @@ runtime::Task<bool> is_idle_link(ClusterPool& pool, const Link& link, Instant de
     if (link.kind != LinkKind::kReplica || reverse_link(pool.topology(), link) == nullptr)
         co_return false;
     const LinkStatus status = co_await link_status(pool, link, deadline);
+    // A pair's direction changes with the failover, even if the old primary has not rejoined.
+    if (!link.pair.empty()) {
+        if (status.writes_at_target()) co_return true;
+        const Link& reverse = *reverse_link(pool.topology(), link);
+        const auto other = co_await link_state(pool, reverse, deadline);
+        if (other && other->writes_at_target()) co_return false;
+    }
     co_return status.rests || !status.followed_over.empty();
 }
 

@@ -462,6 +462,21 @@ TEST(LinkVerifier, SkipsAnIdleLinkUnlessItsReverseIsIdleToo) {
     EXPECT_THAT(chosen({link, back}), ElementsAre(link, back));
 }
 
+TEST(LinkVerifier, ReadsAPairFromItsNewPrimaryBeforeTheRejoin) {
+    with_pair([](PairOperator& at) -> Task<void> {
+        const auto is_idle = [&at](std::string name) -> Task<bool> {
+            Link link = PairOperator::link(name);
+            link.pair = "pair";
+            co_return co_await is_idle_link(at.pool, link, at.b.soon());
+        };
+        EXPECT_FALSE(co_await is_idle("link"));
+        EXPECT_TRUE(co_await is_idle("back"));
+        (void)co_await at.fail_over("link");
+        EXPECT_TRUE(co_await is_idle("link"));
+        EXPECT_FALSE(co_await is_idle("back"));
+    });
+}
+
 TEST(LinkVerifier, TimesOutOnlyWithoutProgress) {
     with_pair([](PairOperator& at) -> Task<void> {
         co_await at.b.create("source", "wide", 60);
@@ -527,6 +542,13 @@ TEST(Failover, CountsATransactionWhoseCommitWasNotReplicated) {
         co_await at.interrupt_replication();
         EXPECT_TRUE(co_await producer.commit(at.b.soon()));
         EXPECT_EQ(co_await at.fail_over("link"), 4) << "three records and their marker";
+        ProgressSink unseen;
+        const std::vector<const Link*> links{&PairOperator::link("link")};
+        const auto verdicts = co_await verify_links(at.pool, links, unseen, at.b.soon());
+        EXPECT_THAT(
+            link_verdicts_text(verdicts.value()),
+            HasSubstr("offset 5: a transaction is committed only at the source")
+        );
     });
 }
 
