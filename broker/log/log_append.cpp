@@ -13,6 +13,11 @@ using runtime::Task;
 
 namespace {
 
+// Someone has deleted the log's files while it was open. Trying again cannot help.
+bool is_removed(const Error& error) {
+    return error.code() == ErrorCode::kNotFound;
+}
+
 // All batches of `slices` into `into`; kCorruptMessage unless they fill each slice exactly.
 Status split(std::span<const BufferSlice> slices, std::vector<kafka::RecordBatchView>& into) {
     into.clear();
@@ -186,7 +191,9 @@ Task<Status> PartitionLog::Inner::prepare_append(
     const AppendFacts append{bytes, last, max_timestamp, shared.world.wall()};
     if (!must_roll(opening.config, facts, append)) co_return Status{};
     const Status rolled = co_await roll_now();
-    co_return rolled ? rolled : fail(runtime::read_only_as_no_space(rolled.error()));
+    if (rolled) co_return rolled;
+    if (is_removed(rolled.error())) co_return refuse_write(rolled.error(), true);
+    co_return fail(runtime::read_only_as_no_space(rolled.error()));
 }
 
 Task<Status> PartitionLog::Inner::roll_now(OldIndexes indexes) {
@@ -217,7 +224,9 @@ Task<Status> PartitionLog::Inner::write(BufferChain bytes) {
     while (!segment->log_file.is_open() && !shared.file_cache.make_room())
         co_await shared.world.sleep(1ms);
     segment->log_file.pin(opening.config.flush == FlushMode::kSynced);
-    SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
+    auto opened = co_await files.log(*segment);
+    if (!opened && is_removed(opened.error())) co_return refuse_write(opened.error(), true);
+    SEALANE_CO_TRY(const auto file, std::move(opened));
     const bool notes = segment->log_file.verified().is_worth_noting(bytes.size());
     if (notes) segment->log_file.verified().look(file->stamp());
     const auto written = co_await file->write_at(segment->size, std::move(bytes));
