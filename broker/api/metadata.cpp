@@ -85,7 +85,8 @@ class MetadataAnswer {
         partition.leader_epoch = state.leader_epoch;
         partition.leader_id = kNoBroker;
         for (const BrokerId replica : state.replicas) {
-            if (!is_alive(image, replica)) partition.offline_replicas.push_back(replica);
+            if (!is_alive(image, replica) || state.has_lost_log(replica))
+                partition.offline_replicas.push_back(replica);
         }
         const TopicPartition id{topic, partition.partition_index};
         const bool opening = state.leader == services_.config.node_id &&

@@ -86,15 +86,8 @@ std::optional<kafka::PartitionChangeRecord> PartitionChange::build(
     return record;
 }
 
-bool PartitionChange::has_lost_log(BrokerId replica) const {
-    for (std::size_t i = 0; i < next_.directories.size() && i < next_.replicas.size(); ++i) {
-        if (next_.replicas[i] == replica) return next_.directories[i] == kLostDirectory;
-    }
-    return false;
-}
-
 bool PartitionChange::can_lead(BrokerId replica) const {
-    return has(next_.replicas, replica) && active_.contain(replica) && !has_lost_log(replica);
+    return has(next_.replicas, replica) && active_.contain(replica) && !next_.has_lost_log(replica);
 }
 
 BrokerId PartitionChange::first_that_can_lead(const BrokerIds& among) const {
@@ -177,7 +170,7 @@ void PartitionChange::settle_elr() {
     const BrokerIds candidates = joined(next_.elr, now_.isr);
     BrokerIds elr;
     for (const BrokerId replica : next_.replicas) {
-        const bool keeps_log = !has(unsynced_, replica) && !has_lost_log(replica);
+        const bool keeps_log = !has(unsynced_, replica) && !next_.has_lost_log(replica);
         if (has(candidates, replica) && !has(next_.isr, replica) && keeps_log) {
             elr.push_back(replica);
         }

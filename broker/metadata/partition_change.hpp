@@ -73,7 +73,6 @@ class PartitionChange {
 
  private:
     [[nodiscard]] bool can_lead(BrokerId replica) const;
-    [[nodiscard]] bool has_lost_log(BrokerId replica) const;
     [[nodiscard]] BrokerId first_that_can_lead(const std::vector<BrokerId>& among) const;
     void finish_reassignment();
     void choose_leader();

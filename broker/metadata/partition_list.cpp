@@ -6,6 +6,13 @@
 
 namespace sealane::broker {
 
+bool PartitionState::has_lost_log(BrokerId replica) const {
+    for (std::size_t i = 0; i < directories.size() && i < replicas.size(); ++i) {
+        if (replicas[i] == replica) return directories[i] == kLostDirectory;
+    }
+    return false;
+}
+
 std::int32_t min_insync_replicas(std::int32_t set, std::size_t replicas) {
     constexpr std::int32_t kUsual = 2;
     const auto count = static_cast<std::int32_t>(std::min<std::size_t>(replicas, INT16_MAX));

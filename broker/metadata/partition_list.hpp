@@ -32,6 +32,7 @@ struct PartitionState {
     std::vector<Uuid> directories;     // of the replicas, same order; zero or reserved: unknown
 
     [[nodiscard]] bool is_reassigning() const { return !adding.empty() || !removing.empty(); }
+    [[nodiscard]] bool has_lost_log(BrokerId replica) const;
     friend bool operator==(const PartitionState&, const PartitionState&) = default;
 };
 

@@ -82,10 +82,9 @@ Task<bool> Rebuilds::mend(PartitionTable::Damaged damaged) {
     }
     reported_.erase(damaged.id);
     ++rebuilt_;
-    // Without a leader, the empty replica stays marked as lost until it joins the ISR, so that an
+    // The replacement of a missing log stays marked as lost until it joins the ISR, so that an
     // unclean election prefers any other replica.
-    const PartitionState* now = table_.image()->partition(damaged.id);
-    if (now != nullptr && now->leader != kNoBroker) co_await found(damaged);
+    if (damaged.cause.code() != ErrorCode::kLogDirNotFound) co_await found(damaged);
     co_return true;
 }
 

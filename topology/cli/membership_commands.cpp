@@ -1,5 +1,6 @@
 // sealane cluster remove, voter add, voter remove, elect: who belongs to a cluster and who leads.
 
+#include "common/base/text.hpp"
 #include "common/client/admin_cluster.hpp"
 #include "topology/cli/cluster_command.hpp"
 #include "topology/cli/output.hpp"
@@ -232,15 +233,19 @@ std::string loss_text(
                        brokers_named(partition.in_sync) + ", eligible " +
                        brokers_named(partition.eligible) + "\n";
     const std::string candidate = std::to_string(election.candidate.value);
-    const auto disk = disks.find(election.candidate);
-    const auto size = disk == disks.end() ? std::int64_t{-1}
-                      : disk->second.sizes.contains(partition.id)
-                          ? disk->second.sizes.at(partition.id)
-                          : std::int64_t{0};
-    text +=
-        "candidate  broker " + candidate +
-        (size < 0 ? std::string() : ", whose log has " + bytes_text(static_cast<double>(size))) +
-        "\n";
+    const auto replica_text = [&](BrokerId id) {
+        const auto disk = disks.find(id);
+        if (disk == disks.end()) return concat("broker ", id.value, "\n");
+        const auto size = disk->second.sizes.find(partition.id);
+        const auto bytes = size == disk->second.sizes.end() ? 0 : size->second;
+        return concat(
+            "broker ", id.value, ", whose log has ", bytes_text(static_cast<double>(bytes)), "\n"
+        );
+    };
+    text += "candidate  " + replica_text(election.candidate);
+    for (const BrokerId id : partition.replicas)
+        if (id != election.candidate && disks.contains(id))
+            text += "other      " + replica_text(id);
     if (election.safe) {
         return text + "loss       none: it has every acknowledged record\n";
     }
@@ -248,7 +253,7 @@ std::string loss_text(
            " left the in-sync replicas, permanently; consumers\n"
            "           past the new end are reset to it. " +
            (election.may_have_more.empty()
-                ? "No broker has a complete log\n"
+                ? "No log is known to be complete\n"
                 : "Complete logs are on broker(s) " + brokers_named(election.may_have_more) +
                       ": start one of them, and nothing is lost\n");
 }

@@ -182,9 +182,12 @@ class Judge {
     // What to do about the brokers whose replicas of these partitions are missing.
     [[nodiscard]] std::string advice_for(const std::vector<TopicPartition>& which) const {
         std::set<BrokerId> missing;
+        bool needs_election = false;
         for (const TopicPartition& id : which) {
             const ClusterPartition* partition = state_.partition(id);
             if (partition == nullptr) continue;
+            needs_election |= partition->leader == kNoBroker && partition->in_sync.empty() &&
+                              partition->eligible.empty();
             for (const BrokerId replica : partition->replicas) {
                 if (partition->leader == kNoBroker || !contains(partition->in_sync, replica))
                     missing.insert(replica);
@@ -215,7 +218,13 @@ class Judge {
         add("start ", down, "");
         add("fix the storage of running ", blocked, "");
         add("fix the advertised address that isolates running ", isolated, "");
-        add("wait for running ", behind, " to catch up");
+        if (needs_election) {
+            advice +=
+                "where no replica is in sync or eligible and all brokers run, review "
+                "`sealane cluster elect --unclean`; ";
+        } else {
+            add("wait for running ", behind, " to catch up");
+        }
         return advice + "see";
     }
 

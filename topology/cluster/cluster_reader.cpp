@@ -72,6 +72,7 @@ Task<Status> read_partitions(client::ClusterAdmin& admin, ClusterState& state, I
         to.replicas = std::move(from.replicas);
         to.in_sync = std::move(from.in_sync);
         to.eligible = std::move(from.eligible);
+        to.offline = std::move(from.offline);
     }
     SEALANE_CO_TRY(
         const auto minima,

@@ -37,6 +37,7 @@ struct ClusterPartition {
     std::vector<BrokerId> replicas;  // the first is the preferred leader
     std::vector<BrokerId> in_sync;
     std::vector<BrokerId> eligible;  // may lead without loss though not in sync
+    std::vector<BrokerId> offline;   // their brokers are down, or their logs are damaged or missing
     // A reassignment under way: these come, those go; `replicas` has both.
     std::vector<BrokerId> adding;
     std::vector<BrokerId> removing;

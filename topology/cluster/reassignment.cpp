@@ -83,13 +83,16 @@ UncleanElection foresee_unclean_election(
     const auto complete = [&](BrokerId id) {
         return contains(partition.in_sync, id) || contains(partition.eligible, id);
     };
+    // The controller takes the first of those that rank highest.
+    const auto rank = [&](BrokerId id) {
+        return std::pair(complete(id), !contains(partition.offline, id));
+    };
     for (const BrokerId id : partition.replicas) {
         const ClusterBroker* broker = state.broker(id);
         const bool alive = broker != nullptr && !broker->fenced;
         if (!alive && complete(id)) election.may_have_more.push_back(id);
         if (!alive) continue;
-        // A complete one is preferred to an earlier one that is not, as the controller does.
-        if (election.candidate == kNoBroker || (!election.safe && complete(id))) {
+        if (election.candidate == kNoBroker || rank(id) > rank(election.candidate)) {
             election.candidate = id;
             election.safe = complete(id);
         }

@@ -31,7 +31,8 @@ Row partition_row(const Image& image, const PartitionState& state, std::size_t i
     row.eligible_leader_replicas = state.elr;
     row.last_known_elr = state.last_known_elr;
     for (const BrokerId replica : state.replicas) {
-        if (!is_alive(image, replica)) row.offline_replicas.push_back(replica);
+        if (!is_alive(image, replica) || state.has_lost_log(replica))
+            row.offline_replicas.push_back(replica);
     }
     return row;
 }

@@ -9,6 +9,8 @@
 #include "common/kafka/messages/topics.hpp"
 #include "tests/unit/broker/replication/replication_fixture.hpp"
 
+#include <ranges>
+
 namespace sealane::broker {
 namespace {
 
@@ -382,26 +384,42 @@ TEST_F(ReplicationTest, AReplicaWhoseDirectoryIsGoneDoesNotEraseTheOthers) {
     stop_asking();
 }
 
-TEST_F(ReplicationTest, APartitionThatIsGoneEverywhereWaitsForAnUncleanElection) {
-    start_all(3);
-    create_topic();
-    write(20);
-    for (std::size_t i = 0; i < 3; ++i) stop(i);
-    for (const auto& node : nodes_) node->disk.remove_tree("/data/orders-0");
-    for (std::size_t i = 0; i < 3; ++i) start(i);
-    ASSERT_TRUE(run_until([&] { return replica(0) && replica(1) && replica(2); }));
-    simulator_.run_for(10s);
-    EXPECT_EQ(leader(), 3U);
-    run([&]() -> Task<void> {
-        kafka::ElectLeadersRequest unclean;
-        unclean.election_type = 1;
-        unclean.topic_partitions = {{kTopic, {PartitionId(0)}}};
-        EXPECT_EQ((co_await ask(controller(), unclean)).error_code, ErrorCode::kNone);
-    });
-    ASSERT_TRUE(run_until([&] { return leader() < 3 && in_sync(leader()) == 3; }));
-    write(1);
-    EXPECT_EQ(replica(leader())->log_end(), Offset(1));
-    stop_asking();
+class LostReplicasTest : public ReplicationTest {
+ protected:
+    // Restarts all brokers without the directories of the last `count` to stop, which leaves no
+    // eligible replica. Returns the log end after an unclean election.
+    Offset elect_after_losing(std::size_t count) {
+        start_all(3);
+        create_topic();
+        write(20);
+        std::vector<std::size_t> order;  // the replica list, backwards
+        for (const BrokerId id : state(0, kTopic)->replicas)
+            order.insert(order.begin(), static_cast<std::size_t>(id.value - 1));
+        for (const std::size_t i : order) stop(i);
+        for (const std::size_t i : order | std::views::drop(3 - count))
+            nodes_[i]->disk.remove_tree("/data/orders-0");
+        for (const std::size_t i : order) start(i);
+        EXPECT_TRUE(run_until([&] { return replica(0) && replica(1) && replica(2); }));
+        simulator_.run_for(10s);
+        EXPECT_EQ(leader(), 3U);
+        run([&]() -> Task<void> {
+            kafka::ElectLeadersRequest unclean;
+            unclean.election_type = 1;
+            unclean.topic_partitions = {{kTopic, {PartitionId(0)}}};
+            EXPECT_EQ((co_await ask(controller(), unclean)).error_code, ErrorCode::kNone);
+        });
+        const bool is_led = run_until([&] { return leader() < 3 && in_sync(leader()) == 3; });
+        stop_asking();
+        return is_led ? replica(leader())->log_end() : kNoOffset;
+    }
+};
+
+TEST_F(LostReplicasTest, AnUncleanElectionPrefersAReplicaThatKeptItsDirectory) {
+    EXPECT_EQ(elect_after_losing(2), Offset(20));
+}
+
+TEST_F(LostReplicasTest, APartitionThatIsGoneEverywhereBeginsAnewWithAnUncleanElection) {
+    EXPECT_EQ(elect_after_losing(3), Offset(0));
 }
 
 TEST_F(ReplicationTest, AMissingDirectoryOfADeletedTopicIsForgotten) {

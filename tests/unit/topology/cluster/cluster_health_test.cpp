@@ -188,6 +188,15 @@ TEST(ClusterHealth, TellsStoppedBrokersFromThoseThatCatchUp) {
     );
 }
 
+TEST(ClusterHealth, DoesNotAdviseWaitingIfNoReplicaMayLead) {
+    StateBuilder cluster = three();
+    cluster.at("t", 0).leader = kNoBroker;
+    cluster.at("t", 0).in_sync = {};
+    const std::string advice = judge_health(cluster.state()).findings[0].next;
+    EXPECT_TRUE(advice.contains("elect --unclean")) << advice;
+    EXPECT_FALSE(advice.contains("wait")) << advice;
+}
+
 TEST(ClusterHealth, AnOfflineLogIsUnavailableWhereItLeads) {
     StateBuilder cluster = three();
     cluster.state().brokers[0].conditions = {{"log-offline", "IO: sync failed", {named("t", 1)}}};

@@ -73,6 +73,11 @@ TEST(UncleanElection, PrefersACompleteReplicaAndNamesWhoMayHaveMore) {
     EXPECT_EQ(election.candidate, BrokerId(2));
     EXPECT_FALSE(election.safe);
     EXPECT_EQ(election.may_have_more, ids({1}));
+    partition.offline = ids({1, 2});
+    EXPECT_EQ(foresee_unclean_election(cluster.state(), partition).candidate, BrokerId(3));
+    partition.offline = ids({1, 2, 3});
+    EXPECT_EQ(foresee_unclean_election(cluster.state(), partition).candidate, BrokerId(2));
+    partition.offline = ids({1});
     partition.eligible = ids({3});
     election = foresee_unclean_election(cluster.state(), partition);
     EXPECT_EQ(election.candidate, BrokerId(3));
