@@ -94,8 +94,11 @@ Task<Result<ExitCode>> health(ClusterSession& session) {
     while (true) {
         // A watcher asks again rather than wait long for one answer.
         const Instant limit = watch || wait ? context.world.now() + 10s : session.deadline;
+        // The last question gets time too, or a wait would always end in "no broker answers".
+        const Instant end =
+            wait ? std::max(session.deadline, context.world.now() + 2s) : session.deadline;
         const HealthAnswer answer =
-            co_await ask_health(session, bounded ? std::min(limit, session.deadline) : limit);
+            co_await ask_health(session, bounded ? std::min(limit, end) : limit);
         const bool last = !watch && !wait;
         const bool healthy = answer.code == ExitCode::kOk;
         const bool late = wait && context.world.now() >= session.deadline;

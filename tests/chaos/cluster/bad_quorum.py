@@ -43,6 +43,10 @@ def minority(cluster, report):
         saw(f"a produce by hand answers {code}")
     with report.case(PART, "the majority meanwhile", "goes on without it"):
         ledger.write(3, seconds=20)
+    with report.case(PART, "a wait for health runs out", "it ends with the cluster's verdict") as saw:
+        code, out = cluster.sealane("cluster", "health", "--exit-when-healthy", "--timeout=3s", of=cluster.nodes[2])
+        check(code == 10 and "no broker answers" not in out, f"cluster health answers {code}: {out}")
+        saw(line_with(out, "DEGRADED|UNAVAILABLE"))
     with report.case(PART, "a minority asked to administrate", "topic create at broker 1") as saw:
         # Otherwise the command finds the majority by itself.
         for peer in (2, 3):
