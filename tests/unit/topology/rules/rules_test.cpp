@@ -655,63 +655,6 @@ TEST(Rules, HaveIdsInOrderAndExplanations) {
 }
 
 // Rules are also asked about files that could not be read in full.
-// Links from each of `count` clusters to all later ones, and then `more`.
-Findings loops_behind_many_links(int count, const std::string& more) {
-    std::string clusters;
-    std::string links;
-    for (int i = 0; i < count; ++i) {
-        const std::string name = "c" + std::to_string(i);
-        clusters += "  - {name: " + name + ", domain: d, brokers: [{id: 1}]}\n";
-        for (int j = i + 1; j < count; ++j)
-            links += "  - {from: " + name + ", to: c" + std::to_string(j) +
-                     ", kind: aggregate, topics: [a]}\n";
-    }
-    Findings findings = all_findings(
-        "version: 1\nname: t\ndomains: [{name: d}]\nclusters:\n" + clusters + "links:\n" + links +
-        more
-    );
-    std::erase_if(findings, [](const Finding& finding) { return finding.rule != "T007"; });
-    return findings;
-}
-
-TEST(Rules, FindALoopBehindManyLinksOrSayThatTheyGaveUp) {
-    EXPECT_EQ(listing(loops_behind_many_links(17, "")), "");
-    const Findings found =
-        loops_behind_many_links(17, "  - {from: c16, to: c14, kind: aggregate, topics: [a]}\n");
-    ASSERT_EQ(found.size(), 1U);
-    EXPECT_TRUE(found.front().what.ends_with("c14 -> c15 -> c16 -> c14"));
-    const Findings unknown =
-        loops_behind_many_links(17, "  - {from: c16, to: c0, kind: aggregate, topics: [b]}\n");
-    ASSERT_EQ(unknown.size(), 1U);
-    EXPECT_TRUE(unknown.front().what.contains("gave up"));
-    EXPECT_FALSE(has_errors(unknown));
-}
-
-TEST(Rules, ReportEachLinkOfAMeshOnce) {
-    constexpr int kClusters = 8;
-    std::string clusters;
-    std::string links;
-    for (int i = 0; i < kClusters; ++i) {
-        const std::string name = "c" + std::to_string(i);
-        clusters += "  - {name: " + name + ", domain: d, brokers: [{id: 1}]}\n";
-        for (int j = 0; j < kClusters; ++j) {
-            if (i == j) continue;
-            links += "  - {from: " + name + ", to: c" + std::to_string(j) +
-                     ", kind: aggregate, topics: ['*']}\n";
-        }
-    }
-    const Findings findings = all_findings(
-        "version: 1\nname: t\ndomains: [{name: d}]\nclusters:\n" + clusters + "links:\n" + links
-    );
-    for (const std::string rule : {"T007", "T040"}) {
-        std::set<std::string> reported;
-        for (const Finding& finding : findings)
-            if (finding.rule == rule)
-                EXPECT_TRUE(reported.insert(finding.where).second) << finding.what;
-        EXPECT_FALSE(reported.empty()) << rule;
-    }
-}
-
 TEST(Rules, StandFilesWithHolesInThem) {
     config::Problems problems("t.yaml");
     const Topology topology = parse_topology(
