@@ -2,22 +2,13 @@
 reaches the other by its address, and waits for packets as over a real line."""
 
 import contextlib
-import ctypes
-import os
 import socket
 import subprocess
 import threading
 import time
 
 from .failures import Failed
-
-CLONE_NEWNET = 0x40000000  # of setns(2)
-
-
-def _enter(network):
-    libc = ctypes.CDLL(None, use_errno=True)
-    if libc.setns(network, CLONE_NEWNET) != 0:
-        raise Failed(f"entering a network namespace: {os.strerror(ctypes.get_errno())}")
+from .namespaces import in_network
 
 
 class Place:
@@ -27,14 +18,8 @@ class Place:
     @contextlib.contextmanager
     def inside(self):
         """This thread is there meanwhile; processes that it starts and sockets that it opens stay there."""
-        home, there = (os.open(path, os.O_RDONLY) for path in ("/proc/thread-self/ns/net", self.network))
-        try:
-            _enter(there)
+        with in_network(self.network):
             yield self
-        finally:
-            _enter(home)
-            os.close(home)
-            os.close(there)
 
 
 class Distance:

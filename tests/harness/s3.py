@@ -22,7 +22,7 @@ SERVERS = {"minio": ("minio", "minio-server=2025.01.20.14.49.07"), "seaweedfs": 
 
 
 def set_up_server(kind):
-    """Returns the server's program. One in the PATH is used; otherwise it is fetched once into .build/interop."""
+    """Returns the server's program. One in the PATH is used; otherwise it is fetched once into the cache."""
     program, package = SERVERS[kind]
     return shutil.which(program) or from_conda_forge(kind, package) / program
 

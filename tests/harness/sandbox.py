@@ -1,6 +1,7 @@
 """A private corner of this machine: namespaces of network, mounts and processes of our own. Whatever
 is started, mounted or configured in it ends with the run, also after SIGKILL: the kernel sees to it."""
 import ctypes
+import functools
 import os
 import pathlib
 import shutil
@@ -13,6 +14,7 @@ INSIDE = "SEALANE_CHAOS_INSIDE"
 UNSHARE = ["unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
 
 
+@functools.cache
 def missing():
     """Why this machine cannot run it, in words; empty when it can."""
     if os.geteuid() != 0:
@@ -33,7 +35,7 @@ def is_inside():
 def enter():
     """Runs this program again inside; returns only there. Signals reach it, and it cleans up."""
     if is_inside():
-        return _settle()
+        return settle()
     why = missing()
     if why:
         print(f"SKIPPED: {why}", file=sys.stderr)
@@ -73,7 +75,8 @@ def _interrupt_inside(unshare):
             os.kill(int(pid), signal.SIGINT)
 
 
-def _settle():
+def settle():
+    """Prepares namespaces that were just created."""
     # The first process of a process namespace has no default actions: SIGINT must be asked for.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     subprocess.run(["mount", "-t", "tmpfs", "none", "/run"], check=True)

@@ -1,4 +1,7 @@
-"""Fetches and builds what the tests run: once, into .build/interop, every version pinned."""
+"""Fetches and builds what the tests run: once, into a cache outside the clone, every version pinned."""
+import contextlib
+import fcntl
+import hashlib
 import os
 import pathlib
 import shutil
@@ -6,10 +9,13 @@ import subprocess
 import sys
 import time
 
+from .namespaces import online
 from .programs import ROOT
 
 CLIENTS = ROOT / "tests/interop/clients"
-TOOLS = ROOT / ".build" / "interop"
+CLIENT_REQUIREMENTS = CLIENTS / "requirements.txt"
+CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "sealane").resolve()
+TOOLS = ROOT / ".build" / "tools"
 DOWNLOAD_SECONDS = 900
 LONG_BUILD_SECONDS = 3600
 # Kafka Streams' word count needs the same jars as the client.
@@ -42,39 +48,61 @@ def need_command(name):
 
 
 def once(name, sources, make, version=""):
-    """Calls make(folder) unless .build/interop/<name> was made from these very sources or version."""
-    folder, stamp = TOOLS / name, TOOLS / f"{name}.stamp"
-    wanted = version + "".join(pathlib.Path(source).read_text() for source in sources)
-    if stamp.exists() and stamp.read_text() == wanted:
-        return folder
-    folder.mkdir(parents=True, exist_ok=True)
-    stamp.unlink(missing_ok=True)
-    print(f"      fetching and building {name} into {folder.relative_to(ROOT)} ...", flush=True)
+    """Returns the folder of the cache that `make(folder)` has filled for these sources and this version.
+
+    All clones share the cache. TOOLS/<name> links to the folder that this clone uses."""
+    recipe = version + "".join(pathlib.Path(source).read_text() for source in sources)
+    folder = CACHE / "tools" / f"{name}-{hashlib.sha256(recipe.encode()).hexdigest()[:12]}"
+    stamp, link = folder / ".complete", TOOLS / name
+    for parent in folder.parent, TOOLS:
+        parent.mkdir(parents=True, exist_ok=True)
+    with _locked(folder.parent / f"{name}.lock"):
+        if not stamp.exists():
+            _fill(name, folder, make)
+            stamp.touch()
+        if link.resolve() != folder:
+            link.unlink(missing_ok=True)
+            link.symlink_to(folder)
+    return folder
+
+
+@contextlib.contextmanager
+def _locked(path):
+    with path.open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
+def _fill(name, folder, make):
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
+    print(f"      fetching and building {name} into {folder} ...", flush=True)
     begin = time.monotonic()
     try:
-        make(folder)
+        with online():
+            make(folder)
     except (OSError, subprocess.TimeoutExpired) as why:
         raise CannotSetUp(f"{name}: {why}") from why
     print(f"      {name} is there after {time.monotonic() - begin:.0f} s", flush=True)
-    stamp.write_text(wanted)
-    return folder
+
+
+def _run_maven(folder, *arguments):
+    """Runs one Maven at a time, because Maven 3.8 does not lock its local repository."""
+    need_command("mvn")
+    with _locked(CACHE / "maven.lock"):
+        need(sh(["mvn", "-q", "-B", *arguments], cwd=folder, timeout=DOWNLOAD_SECONDS), "maven")
 
 
 def copy_jars(folder, pom):
     """The jars that `pom` names, with what they need, into folder/jars."""
-    need_command("mvn")
     shutil.copy(pom, folder / "pom.xml")
-    shutil.rmtree(folder / "jars", ignore_errors=True)
-    copy = ["mvn", "-q", "-B", "dependency:copy-dependencies", f"-DoutputDirectory={folder}/jars"]
-    need(sh(copy, cwd=folder, timeout=DOWNLOAD_SECONDS), "maven")
+    _run_maven(folder, "dependency:copy-dependencies", f"-DoutputDirectory={folder}/jars")
 
 
 def unpacked(name, artifact):
     """The folder of a Maven artifact that is an archive, group:artifact:version:type:classifier."""
     def make(folder):
-        need_command("mvn")
-        copy = ["mvn", "-q", "-B", "dependency:copy", f"-Dartifact={artifact}", f"-DoutputDirectory={folder}"]
-        need(sh(copy, cwd=folder, timeout=DOWNLOAD_SECONDS), "maven")
+        _run_maven(folder, "dependency:copy", f"-Dartifact={artifact}", f"-DoutputDirectory={folder}")
         for archive in folder.glob("*.tar.gz"):
             need(sh(["tar", "xzf", str(archive)], cwd=folder), "tar")
             archive.unlink()
@@ -104,15 +132,16 @@ def maven(name, *java):
     return once(name, [pom, *java], make)
 
 
-def python(name="venv", requirements=CLIENTS / "requirements.txt"):
-    """The interpreter of an environment with these packages."""
+def python(name="venv", *requirements):
+    """The interpreter of an environment with the packages of these files, or else with the Python clients."""
+    requirements = requirements or [CLIENT_REQUIREMENTS]
 
     def make(folder):
         need(sh([sys.executable, "-m", "venv", "--clear", str(folder)]), "venv")
-        pip = [str(folder / "bin/pip"), "install", "-q", "-r", str(requirements)]
+        pip = [str(folder / "bin/pip"), "install", "-q", *(f"--requirement={file}" for file in requirements)]
         need(sh(pip, timeout=DOWNLOAD_SECONDS), "pip")
 
-    return once(name, [requirements], make) / "bin" / "python"
+    return once(name, requirements, make, sys.version) / "bin" / "python"
 
 
 def npm(name):

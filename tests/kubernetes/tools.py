@@ -1,4 +1,4 @@
-"""Helm and the programs of Kubernetes. Those in PATH are used; others are fetched once into .build/interop."""
+"""Helm and the programs of Kubernetes. Those in PATH are used; others are fetched once into the cache."""
 import os
 import pathlib
 import shutil

@@ -21,7 +21,7 @@ def set_up_asking() -> None:
 
     def make(folder: pathlib.Path) -> None:
         (folder / "jars").unlink(missing_ok=True)
-        (folder / "jars").symlink_to(TOOLS / "kafka-tools4" / "jars")
+        (folder / "jars").symlink_to((TOOLS / "kafka-tools4" / "jars").resolve())
         compile_java(folder, [SOURCE])
 
     once("ask", [SOURCE], make)

@@ -1,0 +1,78 @@
+"""The fixtures and hooks of conftest.py, tested by running small tests in a second pytest."""
+import fcntl
+import os
+import re
+import shutil
+import subprocess
+import sys
+import textwrap
+
+import pytest
+
+from harness.programs import ROOT
+from harness.waiting import wait_for
+
+IMPORTS = "import os, socket, pytest\nfrom harness import disk, namespaces, network\nfrom harness.scripts import run_script\n"
+
+
+@pytest.fixture
+def outcome(work, binaries):
+    """A function that runs the tests in a source text, and returns pytest's output."""
+
+    def run(source, **environment):
+        shutil.copy(ROOT / "tests/conftest.py", work)
+        (work / "test_inner.py").write_text(IMPORTS + textwrap.dedent(source))
+        environment |= {"PYTHONPATH": str(ROOT / "tests"), "TMPDIR": str(work), "SEALANE_PROGRAMS": str(binaries)}
+        command = [sys.executable, "-m", "pytest", "-q", "--tb=short"]
+        return subprocess.run(command, cwd=work, env=os.environ | environment, stdout=subprocess.PIPE, text=True, check=False).stdout
+
+    return run
+
+
+def test_a_failed_check_fails_the_test_and_shows_the_logs(outcome):
+    output = outcome("""
+        def test(stage, cluster):
+            stage.checks.equal("brokers", len(cluster.running), 4)
+    """)
+    assert "1 failed" in output
+    assert "found 3, not 4" in output
+    assert re.search(r"==> cluster1/broker3.log\n.+ INFO ", output)
+
+
+@pytest.mark.parametrize(("in_ci", "expected"), [("", "1 failed, 1 passed, 1 skipped"), ("true", "2 failed, 1 passed")])
+def test_the_exit_code_of_a_script_is_its_result(outcome, in_ci, expected):
+    source = """
+        @pytest.mark.parametrize("code", [0, 1, 77])
+        def test(code):
+            run_script("sh", "-c", f"exit {code}")
+    """
+    assert expected in outcome(source, CI=in_ci)
+
+
+@pytest.mark.root
+def test_a_timeout_ends_all_processes_of_a_script(outcome, work):
+    output = outcome(f"""
+        @pytest.mark.timeout(3, func_only=True)
+        def test():
+            run_script("sh", "-c", "setsid flock {work}/held sleep 600 & sleep 600")
+    """)
+    assert "Timeout" in output
+    with (work / "held").open("a") as held:
+        wait_for("the daemon has released its lock", lambda: fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB) is None)
+
+
+@pytest.mark.root
+def test_tests_share_neither_ports_nor_hosts_nor_mounts(outcome, work):
+    output = outcome(f"""
+        listeners = []
+
+        @pytest.mark.parametrize("repetition", range(2))
+        def test(sandboxed, work, repetition):
+            listeners.append(socket.create_server(("127.0.0.1", 9092)))
+            network.Network([1])
+            disk.Disk(work / "disk", 1)
+            with namespaces.online():
+                assert os.readlink("/proc/self/ns/net") == {os.readlink("/proc/self/ns/net")!r}
+    """)
+    assert "2 passed" in output
+    assert not list(work.glob("sealane-*"))
