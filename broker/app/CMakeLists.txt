@@ -17,4 +17,3 @@ sealane_program(sealane-broker
     SOURCES main.cpp
     DEPS sealane_broker sealane_broker_config_file sealane_broker_named_files sealane_telemetry
          sealane_runtime_asio gflags)
-target_compile_definitions(sealane-broker PRIVATE SEALANE_VERSION="${PROJECT_VERSION}")

@@ -7,6 +7,7 @@
 #include "broker/app/named_files.hpp"
 #include "broker/app/node_health.hpp"
 #include "broker/config/settings.hpp"
+#include "common/base/version.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
 #include "common/runtime_asio/cgroup_limits.hpp"
@@ -51,7 +52,6 @@ using runtime::Task;
 constexpr int kStopped = 0;
 constexpr int kFailed = 1;
 constexpr int kWrongUse = 2;
-constexpr const char* kVersion = SEALANE_VERSION;
 // Blocks of large requests come and go: give them back to the system rarely.
 constexpr int kKeepBytes = 256 * 1024 * 1024;
 
@@ -168,7 +168,7 @@ Task<int> serve(
 ) {
     broker::Broker broker(world, config);
     telemetry::MetricRegistry metrics;
-    const telemetry::ProcessMetrics process({"sealane-broker", kVersion, ""});
+    const telemetry::ProcessMetrics process({"sealane-broker", release_version(), ""});
     metrics.add(process);
     if (!FLAGS_config.empty()) metrics.add(file);
     metrics.add(world.shards());
@@ -253,7 +253,7 @@ int main(int argc, char** argv) {
         "one Kafka-compatible broker\n  sealane-broker --config=FILE [--override KEY=VALUE]...\n  "
         "sealane-broker --config_from_env"
     );
-    gflags::SetVersionString(kVersion);
+    gflags::SetVersionString(sealane::release_version());
     const auto overlay = overrides_among({argv, static_cast<std::size_t>(argc)});
     gflags::ParseCommandLineNonHelpFlags(&argc, &argv, true);
     if (FLAGS_help) {

@@ -16,5 +16,4 @@ sealane_client_library(sealane_client_admin
     DEPS sealane_client)
 sealane_seldom(sealane_client_admin)
 # They call each other, and whoever links one has both.
-target_compile_definitions(sealane_client PRIVATE SEALANE_VERSION="${PROJECT_VERSION}")
 target_link_libraries(sealane_client PUBLIC sealane_client_admin)

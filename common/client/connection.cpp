@@ -2,6 +2,7 @@
 
 #include "common/base/endian.hpp"
 #include "common/base/text.hpp"
+#include "common/base/version.hpp"
 #include "common/kafka/messages/frame.hpp"
 #include "common/runtime/peer_checks.hpp"
 
@@ -71,7 +72,7 @@ Task<Result<std::shared_ptr<Connection>>> Connection::open(
 Task<Status> Connection::negotiate(Instant deadline) {
     kafka::ApiVersionsRequest request;
     request.client_software_name = "sealane";
-    request.client_software_version = SEALANE_VERSION;
+    request.client_software_version = release_version();
     constexpr const kafka::MessageSchema& kSchema = kafka::ApiVersionsRequest::kSchema;
     for (const std::int16_t version : {kFirstApiVersions, std::int16_t{0}}) {
         SEALANE_CO_TRY(BufferChain body, kafka::encode_chain(request, version));

@@ -14,4 +14,3 @@ sealane_program(sealane-mirror
     SOURCES main.cpp
     DEPS sealane_mirror sealane_mirror_config_file sealane_mirror_named_files sealane_telemetry
          sealane_runtime_asio gflags)
-target_compile_definitions(sealane-mirror PRIVATE SEALANE_VERSION="${PROJECT_VERSION}")

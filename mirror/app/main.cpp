@@ -2,6 +2,7 @@
 // security domain until it is asked to stop. Exit codes: 0 stopped as asked, 1 could not start, 2
 // wrong flags or configuration.
 
+#include "common/base/version.hpp"
 #include "common/identity/file_stamp.hpp"
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
@@ -38,7 +39,6 @@ using runtime::Task;
 constexpr int kStopped = 0;
 constexpr int kFailed = 1;
 constexpr int kWrongUse = 2;
-constexpr const char* kVersion = SEALANE_VERSION;
 // Blocks of large fetches and frames come and go: give them back to the system rarely.
 constexpr int kKeepBytes = 256 * 1024 * 1024;
 
@@ -114,7 +114,7 @@ Task<int> serve(
 ) {
     mirror::Mirror mirror(world, config);
     telemetry::MetricRegistry metrics;
-    const telemetry::ProcessMetrics process({"sealane-mirror", kVersion, ""});
+    const telemetry::ProcessMetrics process({"sealane-mirror", release_version(), ""});
     metrics.add(process);
     metrics.add(file);
     metrics.add(world.shards());
@@ -155,7 +155,7 @@ Task<int> serve(
 
 int main(int argc, char** argv) {
     gflags::SetUsageMessage("the link halves of one domain\n  sealane-mirror --config=FILE");
-    gflags::SetVersionString(kVersion);
+    gflags::SetVersionString(sealane::release_version());
     gflags::ParseCommandLineNonHelpFlags(&argc, &argv, true);
     if (FLAGS_help) {
         gflags::ShowUsageWithFlagsRestrict(argv[0], "mirror/app/main");

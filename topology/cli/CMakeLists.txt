@@ -13,7 +13,6 @@ sealane_client_library(sealane_topology_cli
             everyday/setting_changes.cpp everyday/setting_commands.cpp everyday/topic_removal.cpp
             backup_commands.cpp backup_restore.cpp backup_store.cpp
     DEPS sealane_topology_backup sealane_topology_console gflags)
-target_compile_definitions(sealane_topology_cli PRIVATE SEALANE_VERSION="${PROJECT_VERSION}")
 
 # A library of its own that only the program links: a new commit compiles one function, and relinks no test.
 set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/build_commit.cpp)

@@ -1,5 +1,6 @@
 // The command table as sealane(1), in the macros of man(7).
 
+#include "common/base/version.hpp"
 #include "topology/cli/command.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/help.hpp"
@@ -58,7 +59,7 @@ std::string command_section(const CommandSpec& command) {
 
 std::string manual_page() {
     std::string text =
-        ".TH SEALANE 1 \"\" \"sealane " SEALANE_VERSION
+        ".TH SEALANE 1 \"\" \"sealane " + std::string(release_version()) +
         "\" \"Sealane\"\n"
         ".SH NAME\n"
         "sealane \\- manage clusters, replication between them, and disaster recovery\n"

@@ -1,5 +1,6 @@
 // sealane completion, reference, version: what the shell and the documentation ask for.
 
+#include "common/base/version.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/completion.hpp"
 #include "topology/cli/help.hpp"
@@ -35,10 +36,11 @@ runtime::Task<ExitCode> version(CommandContext context) {
     const std::string commit(context.commit);
     if (context.invocation.json()) {
         const auto known = commit.empty() ? boost::json::value() : boost::json::value(commit);
-        print_json({{"name", "sealane"}, {"version", SEALANE_VERSION}, {"commit", known}});
+        print_json({{"name", "sealane"}, {"version", release_version()}, {"commit", known}});
     } else {
         print(
-            "sealane " SEALANE_VERSION + (commit.empty() ? "" : " (commit " + commit + ")") + "\n"
+            "sealane " + std::string(release_version()) +
+            (commit.empty() ? "" : " (commit " + commit + ")") + "\n"
         );
     }
     co_return ExitCode::kOk;

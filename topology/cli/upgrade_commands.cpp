@@ -1,5 +1,6 @@
 // sealane cluster upgrade status, finish: what a cluster may use once all its brokers are new.
 
+#include "common/base/version.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/cluster.hpp"
 #include "topology/cli/cluster_command.hpp"
@@ -36,7 +37,7 @@ Task<Result<Upgrade>> read_upgrade(ClusterSession& session) {
     for (const ClusterBroker& broker : state.brokers) {
         kafka::ApiVersionsRequest request;
         request.client_software_name = "sealane";
-        request.client_software_version = SEALANE_VERSION;
+        request.client_software_version = release_version();
         const Instant deadline =
             std::min(session.deadline, session.context.world.now() + kBrokerPatience);
         BrokerFeatures& features = brokers.emplace_back(BrokerFeatures{.broker = broker.id});
