@@ -6,6 +6,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_L
         "run ops/setup, then cmake --preset release.")
 endif()
 
+include(ops/cmake/Conda.cmake)
 include(ops/cmake/Targets.cmake)
 include(ops/cmake/Dependencies.cmake)
 include(ops/cmake/Precompiled.cmake)

@@ -1,4 +1,4 @@
-# Packages of Debian 12 and 13 only; ops/packages.txt lists them and ops/setup installs them.
+# ops/packages.txt names these libraries for apt, and ops/environment.yml for conda-forge.
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED)

@@ -4,7 +4,11 @@ set(programs sealane sealane-broker sealane-mirror)
 
 # Libraries whose names change from one Debian to the next come along, so that a package made on one
 # serves on the next. DT_RPATH instead of DT_RUNPATH: it counts for what these libraries need, too.
-set(carried "lib(boost_|fmt|spdlog|yaml-cpp|prometheus-cpp|re2|absl_)")
+set(bundled PRE_INCLUDE_REGEXES "lib(boost_|fmt|spdlog|yaml-cpp|prometheus-cpp|re2|absl_)" PRE_EXCLUDE_REGEXES ".*")
+if(SEALANE_CONDA)
+    # The host provides only glibc.
+    set(bundled PRE_EXCLUDE_REGEXES "^lib(c|m|dl|rt|pthread)[.]so" "^ld-linux")
+endif()
 set_target_properties(${programs} PROPERTIES INSTALL_RPATH "\$ORIGIN/../lib/sealane")
 foreach(program IN LISTS programs)
     target_link_options(${program} PRIVATE -Wl,--disable-new-dtags)
@@ -14,7 +18,7 @@ if(CMAKE_CROSSCOMPILING)
     return()
 endif()
 install(TARGETS ${programs}
-    RUNTIME_DEPENDENCIES PRE_INCLUDE_REGEXES ${carried} PRE_EXCLUDE_REGEXES ".*"
+    RUNTIME_DEPENDENCIES ${bundled}
     RUNTIME DESTINATION bin
     LIBRARY DESTINATION lib/sealane)
 

@@ -44,7 +44,13 @@ target_compile_options(sealane_options INTERFACE
     -Wold-style-cast -Wcast-qual -Wundef -Wimplicit-fallthrough -Woverloaded-virtual -Werror)
 # Assertions name files from the top of the tree: programs do not tell where they were built, and clones share ccache.
 target_compile_options(sealane_options INTERFACE -fmacro-prefix-map=${CMAKE_SOURCE_DIR}/=)
-target_link_options(sealane_options INTERFACE -fuse-ld=lld-19)
+# Only Debian and its derivatives put the version into the linker's name.
+find_program(SEALANE_VERSIONED_LLD ld.lld-19)
+if(SEALANE_VERSIONED_LLD AND NOT SEALANE_CONDA)
+    target_link_options(sealane_options INTERFACE -fuse-ld=lld-19)
+else()
+    target_link_options(sealane_options INTERFACE -fuse-ld=lld)
+endif()
 # Only what is small is inlined, and instructions are chosen the quick way.
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
     set(SEALANE_LIGHTLY "SHELL:-mllvm -inline-threshold=25 -mllvm -fast-isel")

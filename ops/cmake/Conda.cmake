@@ -1,0 +1,13 @@
+# If the compiler belongs to a conda environment (ops/environment.yml), SEALANE_CONDA is its prefix. Libraries then come
+# only from there, because the host's are built for another glibc.
+get_filename_component(compiler_prefix ${CMAKE_CXX_COMPILER}/../.. ABSOLUTE)
+if(EXISTS ${compiler_prefix}/conda-meta)
+    set(SEALANE_CONDA ${compiler_prefix})
+    list(PREPEND CMAKE_PREFIX_PATH ${SEALANE_CONDA})
+    set(CMAKE_IGNORE_PREFIX_PATH / /usr /usr/local)
+    set(ENV{PKG_CONFIG_LIBDIR} ${SEALANE_CONDA}/lib/pkgconfig)
+    set(CMAKE_BUILD_RPATH ${SEALANE_CONDA}/lib)
+    include_directories(SYSTEM ${SEALANE_CONDA}/include)
+    # Before glibc 2.34, threads are a library of their own.
+    link_libraries(pthread)
+endif()
