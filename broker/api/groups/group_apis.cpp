@@ -3,6 +3,8 @@
 #include "broker/api/groups/group_handlers.hpp"
 #include "common/base/assert.hpp"
 
+#include <algorithm>
+
 namespace sealane::broker {
 namespace {
 
@@ -26,6 +28,8 @@ groups::GroupConfig group_config(const BrokerConfig& config) {
     made.max_size = config.group_max_size;
     made.offset_metadata_max_bytes = config.offset_metadata_max_bytes;
     made.offsets_retention_ms = config.offsets_retention_ms;
+    made.retention_check_ms =
+        std::clamp<std::int64_t>(made.offsets_retention_ms, 1000, made.retention_check_ms);
     made.offsets_topic_partitions = config.offsets_topic_partitions;
     const ConsumerGroupOptions& consumer = config.group_consumer;
     made.consumer.session_timeout_ms = consumer.session_timeout_ms;

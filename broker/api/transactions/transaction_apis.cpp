@@ -6,6 +6,8 @@
 #include "broker/transactions/drawn_producer_id.hpp"
 #include "common/kafka/messages/producers.hpp"
 
+#include <algorithm>
+
 namespace sealane::broker {
 namespace {
 
@@ -38,6 +40,8 @@ transactions::TransactionConfig transaction_config(const BrokerConfig& config) {
     transactions::TransactionConfig made;
     made.max_timeout_ms = config.transaction_max_timeout_ms;
     made.id_expiration_ms = config.transactional_id_expiration_ms;
+    made.expiry_check_ms =
+        std::clamp<std::int64_t>(made.id_expiration_ms, 1000, made.expiry_check_ms);
     made.topic_partitions = config.transactions_topic_partitions;
     return made;
 }
