@@ -82,6 +82,7 @@ FetchAsker asker_of(const RequestContext& context, const FetchRequest& request) 
     asker.replica_epoch = request.replica_state.replica_epoch;
     asker.committed_only = request.isolation_level == kReadCommitted;
     asker.context = &context;
+    asker.copies_log = asker.replica.value >= 0 || request.copies_log;
     asker.sees_unconfirmed =
         asker.replica.value >= 0 || (!asker.committed_only && is_pair_link(context));
     return asker;

@@ -58,6 +58,14 @@ void add_aborted(const Partition& partition, Offset from, Offset end, PartitionD
         data.aborted_transactions->push_back({aborted.producer, aborted.first});
 }
 
+// Called after the read, so that the purge offset covers whatever the records lack.
+void add_compaction(Partition& partition, Offset from, PartitionData& data) {
+    PartitionLog& log = partition.log();
+    log.note_copy_read(from);
+    if (log.purged_to() > from) data.purged_to = log.purged_to();
+    if (log.first_dirty_offset() > from) data.compacted_to = log.first_dirty_offset();
+}
+
 // Compaction leaves empty batches, which are a header and nothing else.
 constexpr std::size_t kEmptyBatchBytes = kafka::batch_layout::kHeaderSize;
 
@@ -241,6 +249,7 @@ Task<PartitionData> FetchReader::read(
     data.last_stable_offset = read->last_stable;
     data.log_start_offset = read->log_start;
     data.records = std::move(read->records);
+    if (asker_.copies_log) add_compaction(*partition, from, data);
     if (throttled) throttle_.spend(services_.world.now(), data.records->size(), rate);
     if (up_to == Partition::UpTo::kLastStable && !SEALANE_MUTANT("aborted-not-listed"))
         add_aborted(*partition, target.offset, std::max(target.offset, next_offset_), data);

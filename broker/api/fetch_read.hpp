@@ -22,6 +22,7 @@ struct FetchAsker {
     bool committed_only = false;              // isolation level read_committed
     const RequestContext* context = nullptr;  // whose rights count; outlives the reader
     bool sees_unconfirmed = false;            // a replica, or the link of a pair
+    bool copies_log = false;                  // a replica, or any link
 
     [[nodiscard]] Offset high_watermark(const Partition& partition) const {
         return sees_unconfirmed ? partition.high_watermark() : partition.readable_end();

@@ -67,7 +67,7 @@ Task<bool> LogCleaner::clean_one() {
     order.bound = partition->readable_stable();
     order.map_bytes = static_cast<std::size_t>(config_.dedupe_buffer_bytes);
     order.pace = [this](std::uint64_t bytes) { return pace(bytes); };
-    order.hold_ms = hold_.longer_ms(*partition);
+    order.holds = hold_.purge_holds(*partition);
     const auto done = co_await partition->log().clean(std::move(order));
     if (!done) {
         note_failure(partition, done.error());

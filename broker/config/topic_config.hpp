@@ -38,8 +38,9 @@ struct TopicConfig {
     std::int64_t min_compaction_lag_ms = 0;
     std::int64_t max_compaction_lag_ms = INT64_MAX;
     std::int64_t delete_retention_ms = 24LL * 3600 * 1000;
-    std::int64_t hold_ms = 24LL * 3600 * 1000;  // sealane.mirror.hold.ms, 0: nothing waits
-    std::int64_t hold_bytes = 10LL << 30U;      // sealane.mirror.hold.bytes
+    std::int64_t hold_ms = 24LL * 3600 * 1000;          // sealane.mirror.hold.ms, 0: nothing waits
+    std::int64_t hold_bytes = 10LL << 30U;              // sealane.mirror.hold.bytes
+    std::int64_t replica_hold_ms = 24LL * 3600 * 1000;  // sealane.replica.hold.ms
     // Kept for those who ask: batches stay as producers made them, files grow as they need.
     std::string compression_type = "producer";
     std::int32_t gzip_level = -1;

@@ -123,6 +123,13 @@ constexpr auto kTopicRows = std::to_array<Setting>({
      .unit = kBytes,
      .meaning = "How much of a partition stays at most only because a link has not carried it.",
      .place = kOfTopic<&T::hold_bytes>},
+    {.topic = "sealane.replica.hold.ms",
+     .broker = {{{"sealane.replica.hold.ms"}}},
+     .type = Type::kLong,
+     .unit = kMillis,
+     .meaning = "How much longer than delete.retention.ms tombstones and transaction markers stay "
+                "while a replica is out of sync. A replica that misses one is copied again.",
+     .place = kOfTopic<&T::replica_hold_ms>},
     {.topic = "min.cleanable.dirty.ratio",
      .broker = {{{"log.cleaner.min.cleanable.ratio"}}},
      .type = Type::kDouble,

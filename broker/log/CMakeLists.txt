@@ -1,7 +1,7 @@
 # Deciders: formats and policies, without I/O.
 sealane_core_library(sealane_broker_log_core
     SOURCES batch_cleaner.cpp batch_time.cpp checkpoint_plan.cpp checkpoint_text.cpp cleaning_plan.cpp digest_chain.cpp disk_budget.cpp epoch_cache.cpp key_map.cpp
-            offset_index.cpp retention_plan.cpp roll_policy.cpp segment_name.cpp stored_record.cpp time_index.cpp
+            offset_index.cpp purge_hold.cpp retention_plan.cpp roll_policy.cpp segment_name.cpp stored_record.cpp time_index.cpp
             transaction_remains.cpp verified_runs.cpp epoch_turns.cpp
     DEPS sealane_base sealane_kafka_records PkgConfig::XXHASH)
 
@@ -12,5 +12,5 @@ sealane_library(sealane_broker_log
             partition_log.cpp segment.cpp segment_search.cpp segment_times.cpp tail_cache.cpp
     SELDOM disk_space.cpp log_clean_swap.cpp log_cut.cpp log_directory.cpp log_directory_checkpoint.cpp log_directory_open.cpp
            log_directory_promises.cpp log_directory_remove.cpp log_metrics.cpp log_open.cpp log_search.cpp log_states.cpp log_verify.cpp
-           twin_file.cpp
+           log_purge.cpp twin_file.cpp
     DEPS sealane_broker_log_core sealane_runtime)

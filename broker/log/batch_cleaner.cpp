@@ -144,9 +144,16 @@ Result<CleanedBatch> BatchCleaner::clean(const kafka::RecordBatch& batch) {
     const bool aborted = transactions_.is_aborted(batch.view());
     const auto count = static_cast<std::uint64_t>(batch->record_count());
     if (aborted || count == 0) return nothing_left(batch, count);
-    const bool keep_deletes =
-        !batch->attributes().has_delete_horizon() || rules_.now < batch->base_timestamp();
-    return thin_out(batch, keep_deletes);
+    return thin_out(batch);
+}
+
+bool BatchCleaner::try_purge(const kafka::RecordBatchView& batch) {
+    const PurgeVerdict verdict =
+        decide_purge(batch.next_offset(), batch.base_timestamp(), rules_.now, rules_.holds);
+    if (verdict == PurgeVerdict::kKeep) return false;
+    purges_.end = batch.next_offset();
+    purges_.after_hold = purges_.after_hold || verdict == PurgeVerdict::kPurgeAfterHold;
+    return true;
 }
 
 Result<CleanedBatch> BatchCleaner::clean_control(const kafka::RecordBatch& batch) {
@@ -156,7 +163,7 @@ Result<CleanedBatch> BatchCleaner::clean_control(const kafka::RecordBatch& batch
     const bool idle = transactions_.ends_nothing(batch.view(), *type == kafka::ControlType::kAbort);
     if (!idle) return CleanedBatch{batch.bytes(), 0};
     if (batch->attributes().has_delete_horizon()) {
-        if (rules_.now < batch->base_timestamp()) return CleanedBatch{batch.bytes(), 0};
+        if (!try_purge(batch.view())) return CleanedBatch{batch.bytes(), 0};
         return nothing_left(batch, 1);
     }
     Remains remains;
@@ -175,7 +182,9 @@ WallTime BatchCleaner::horizon() const {
     };
 }
 
-Result<CleanedBatch> BatchCleaner::thin_out(const kafka::RecordBatch& batch, bool keep_deletes) {
+Result<CleanedBatch> BatchCleaner::thin_out(const kafka::RecordBatch& batch) {
+    const bool has_horizon =
+        batch->attributes().has_delete_horizon() && batch->base_offset() < rules_.first_dirty;
     Remains remains;
     SEALANE_TRY(remains.plain, plain_records(batch));
     ByteView left = remains.plain.view();
@@ -184,7 +193,7 @@ Result<CleanedBatch> BatchCleaner::thin_out(const kafka::RecordBatch& batch, boo
         left = left.subspan(record.bytes.size());
         const Offset offset = batch->base_offset() + record.offset_delta;
         const bool latest = record.key && rules_.latest.latest(*record.key) <= offset;
-        if (!latest || (!record.has_value && !keep_deletes)) {
+        if (!latest || (!record.has_value && has_horizon && try_purge(batch.view()))) {
             ++remains.dropped;
             continue;
         }
@@ -199,7 +208,7 @@ Result<CleanedBatch> BatchCleaner::thin_out(const kafka::RecordBatch& batch, boo
         );
     }
     if (remains.records.empty()) return nothing_left(batch, remains.dropped);
-    const bool begins_horizon = remains.has_deletes && !batch->attributes().has_delete_horizon();
+    const bool begins_horizon = remains.has_deletes && !has_horizon;
     if (remains.dropped == 0 && !begins_horizon) return CleanedBatch{batch.bytes(), 0};
     const std::optional<WallTime> new_horizon =
         begins_horizon ? std::optional(horizon()) : std::nullopt;

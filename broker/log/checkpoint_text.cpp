@@ -121,7 +121,8 @@ std::string encode_log_bounds(const LogBounds& bounds) {
     return "version: 0\nlog_start: " + std::to_string(bounds.log_start.value) +
            "\nrecovery_point_limit: " + std::to_string(bounds.recovery_point_limit.value) +
            "\nfirst_dirty: " + std::to_string(bounds.first_dirty.value) +
-           "\nrewritten_to: " + std::to_string(bounds.rewritten_to.value) + "\n";
+           "\nrewritten_to: " + std::to_string(bounds.rewritten_to.value) +
+           "\npurged_to: " + std::to_string(bounds.purged_to.value) + "\n";
 }
 
 Result<LogBounds> decode_log_bounds(std::string_view text) {
@@ -145,6 +146,11 @@ Result<LogBounds> decode_log_bounds(std::string_view text) {
     if (!rewritten) return damaged("log-bounds", 5);
     bounds.first_dirty = Offset(*dirty);
     bounds.rewritten_to = Offset(*rewritten);
+    if (text.empty()) return bounds;
+    const auto purged_text = value_of(next_line(text), "purged_to: ");
+    const auto purged = purged_text ? parse_decimal(*purged_text) : std::nullopt;
+    if (!purged) return damaged("log-bounds", 6);
+    bounds.purged_to = Offset(*purged);
     return bounds;
 }
 

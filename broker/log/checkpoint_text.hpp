@@ -26,8 +26,9 @@ using OffsetCheckpoint = std::map<TopicPartition, Offset>;
 [[nodiscard]] Result<Uuid> decode_partition_metadata(std::string_view text);
 
 // log-bounds, ours, beside the segments: `version: 0`, `log_start: <offset>`,
-// `recovery_point_limit: <offset or -1>`, `first_dirty: <offset>` and `rewritten_to: <offset>`; the
-// last two may be missing. Absent: log start is the first segment's base offset.
+// `recovery_point_limit: <offset or -1>`, `first_dirty: <offset>`, `rewritten_to: <offset>` and
+// `purged_to: <offset>`; the last three may be missing. Absent: log start is the first segment's
+// base offset.
 struct LogBounds {
     Offset log_start{0};
     // Written before a truncation: the recovery point in the data directory's checkpoint counts
@@ -37,6 +38,8 @@ struct LogBounds {
     Offset first_dirty{0};
     // Batches below may not be those that were produced. Written before one; never too low.
     Offset rewritten_to{0};
+    // Tombstones and transaction markers below may be missing. Written before they are.
+    Offset purged_to{0};
     friend bool operator==(const LogBounds&, const LogBounds&) = default;
 };
 [[nodiscard]] std::string encode_log_bounds(const LogBounds& bounds);

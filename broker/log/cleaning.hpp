@@ -1,6 +1,7 @@
 #pragma once
 // What a log is told of a cleaning (compaction), and what it tells of one. Plain data.
 
+#include "broker/log/purge_hold.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/time.hpp"
 #include "common/runtime/task.hpp"
@@ -8,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <vector>
 
 namespace sealane::broker {
 
@@ -19,9 +21,7 @@ struct CleaningOrder {
     Offset bound;  // the last stable offset: nothing at or above it is touched
     std::size_t map_bytes = std::size_t{128} << 20U;  // log.cleaner.dedupe.buffer.size
     LogPace pace;
-    // Somebody has not seen all of the log: tombstones and markers that are met first stay so much
-    // longer than delete.retention.ms.
-    std::int64_t hold_ms = 0;
+    std::vector<PurgeHold> holds = {};
 };
 
 // How much there is to clean.

@@ -77,6 +77,7 @@ Task<Result<CleaningResult>> PartitionLog::Inner::clean(CleaningOrder order) {
         );
         work->facts = std::move(facts);
         work->cuts = cuts;
+        work->purged_before = bounds.purged_to;
         cleaning = true;
     }
     const Status done = co_await clean_groups(*work);
@@ -122,8 +123,10 @@ Task<Status> PartitionLog::Inner::clean_groups(Cleaning& work) {
         SEALANE_CO_CHECK(co_await save_bounds(next));
     }
     CleaningRules rules{work.map, work.mapped_to, work.order.now, {}, {}};
-    const std::int64_t usual = opening.config.delete_retention_ms;
-    rules.delete_retention_ms = usual + std::min(work.order.hold_ms, INT64_MAX - usual);
+    rules.delete_retention_ms = opening.config.delete_retention_ms;
+    rules.holds = work.order.holds;
+    rules.first_dirty = work.range.from;
+    if (const auto hold = copy_in_progress.hold(shared.world.now())) rules.holds.push_back(*hold);
     rules.keeps_header = [this](const kafka::RecordBatchView& batch) {
         return std::ranges::any_of(opening.states, [&batch](const LogState* state) {
             return state->keeps_header(batch);
@@ -207,6 +210,9 @@ Task<Status> PartitionLog::Inner::write_group(Cleaning& work, std::size_t at, st
     );
     work.changed = false;
     work.last_dropped.reset();
+    const Offset wanted = work.facts[at + count - 1].next_base;
+    const std::vector<Offset> aborts = abort_markers_in(base, wanted);
+    work.unwritten_aborts = {aborts.begin(), aborts.end()};
     SEALANE_CO_CHECK(co_await work.out->begin());
     WallTime written;
     for (std::size_t i = at; i < at + count; ++i) {
@@ -219,7 +225,6 @@ Task<Status> PartitionLog::Inner::write_group(Cleaning& work, std::size_t at, st
         work.changed = work.changed || work.last_dropped->view().record_count() > 0;
         SEALANE_CO_CHECK(co_await work.out->add(emptied_batch(work.last_dropped->view())));
     }
-    const Offset wanted = work.facts[at + count - 1].next_base;
     if (work.out->end() != wanted) {
         co_return fail(
             ErrorCode::kCorrupt,
@@ -251,6 +256,8 @@ Task<Status> PartitionLog::Inner::write_segment(Cleaning& work, SegmentPtr segme
         }
         work.last_dropped.reset();
         const std::uint64_t size = cleaned.bytes.size();
+        if (size > kafka::batch_layout::kHeaderSize)
+            work.unwritten_aborts.erase((*batch)->view().base_offset());
         SEALANE_CO_CHECK(co_await work.out->add(std::move(cleaned.bytes)));
         work.result.written_bytes += size;
         SEALANE_CO_CHECK(co_await pace_cleaning(work, size));

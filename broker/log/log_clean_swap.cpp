@@ -51,6 +51,7 @@ Task<Status> PartitionLog::Inner::put_in_place(Cleaning& work, std::size_t at, s
     const auto turn = co_await turns.take();
     co_await wait_sync_idle();
     SEALANE_CO_CHECK(goes_on(work));
+    SEALANE_CO_CHECK(co_await save_purges(work));
     const Offset base = work.facts[at].base;
     const Offset group_end = work.facts[at + count - 1].next_base;
     const std::string name = cleaned_name(base, group_end);
@@ -65,6 +66,9 @@ Task<Status> PartitionLog::Inner::put_in_place(Cleaning& work, std::size_t at, s
         shared.file_cache.forget(segment->log_file);
     }
     const Status swapped = co_await swap_files(name, old);
+    // No record of these transactions is in the old segments either.
+    const std::vector<Offset> purged(work.unwritten_aborts.begin(), work.unwritten_aborts.end());
+    for (LogState* state : opening.states) state->forget_aborted(purged);
     if (swapped) {
         const auto from = segments.begin() + static_cast<std::ptrdiff_t>(segment_index(base));
         *from = work.out->sealed();
@@ -78,6 +82,7 @@ Task<Status> PartitionLog::Inner::put_in_place(Cleaning& work, std::size_t at, s
     swapping = false;
     changed.notify_all();
     if (!swapped) co_return fail(ErrorCode::kKafkaStorageError, offline->to_string());
+    co_await rewrite_segment_files(base, group_end);
     co_return Status{};
 }
 

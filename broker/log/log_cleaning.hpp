@@ -7,6 +7,7 @@
 #include "broker/log/log_inner.hpp"
 
 #include <optional>
+#include <set>
 
 namespace sealane::broker {
 
@@ -24,6 +25,7 @@ struct PartitionLog::Inner::Cleaning {
     std::uint64_t cuts = 0;              // what the log's is while nobody else changes it
     KeyMap map;
     Offset mapped_to;
+    Offset purged_before;  // the purge offset when the cleaning began
     std::optional<BatchCleaner> cleaner;
     CleaningResult result;
     std::uint64_t unpaced = 0;
@@ -31,6 +33,7 @@ struct PartitionLog::Inner::Cleaning {
     // Of the group that is being written.
     std::unique_ptr<CleanedSegment> out;
     std::optional<kafka::RecordBatch> last_dropped;
+    std::set<Offset> unwritten_aborts;  // abort markers; in the end, those that were purged
     bool changed = false;
 };
 

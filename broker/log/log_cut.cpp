@@ -64,6 +64,10 @@ Task<Status> PartitionLog::Inner::truncate_to(Offset to) {
         next.recovery_point_limit = end;
         cut = co_await save_bounds(next);
     }
+    if (cut && bounds.purged_to > end) {
+        next.purged_to = end;
+        cut = co_await save_bounds(next);
+    }
     trust_to(trusted_to);
     rewritten_to = std::min(rewritten_to, end);
     if (!cut) {
@@ -156,6 +160,7 @@ Task<Status> PartitionLog::Inner::restart_at(Offset start) {
     }
     if (done) {
         next.log_start = next.first_dirty = next.rewritten_to = start;
+        next.purged_to = Offset(0);
         done = co_await save_bounds(next);
     }
     if (done) done = co_await add_segment(start);

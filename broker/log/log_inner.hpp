@@ -94,6 +94,7 @@ struct PartitionLog::Inner {
     runtime::Task<void> write_snapshot();
     runtime::Task<Status> remove_snapshots_above(Offset end);
     runtime::Task<Status> remove_segment_files(Offset base);
+    runtime::Task<void> rewrite_segment_files(Offset base, Offset segment_end);
 
     // log_append.cpp
     runtime::Task<Result<AppendOutcome>> append(
@@ -223,6 +224,18 @@ struct PartitionLog::Inner {
         const;
     [[nodiscard]] std::vector<AbortedRange> aborted_in(Offset from, Offset to) const;
 
+    // log_purge.cpp
+    runtime::Task<Status> follow_purges(Offset source_purged_to);
+    // Raises the purge offset for the group that was just written. kStopped: a copy has begun to
+    // read meanwhile, and needs what the group lacks.
+    runtime::Task<Status> save_purges(Cleaning& work);
+    // The offsets in [from, to) at which the states expect an abort marker, ascending.
+    [[nodiscard]] std::vector<Offset> abort_markers_in(Offset from, Offset to) const;
+    runtime::Task<Status> forget_purged_aborts();
+    runtime::Task<Result<std::vector<Offset>>> find_purged(
+        SegmentPtr segment, std::vector<Offset> markers
+    );
+
     // log_clean_swap.cpp
     runtime::Task<Status> put_in_place(Cleaning& work, std::size_t at, std::size_t count);
     runtime::Task<Status> swap_files(std::string name, std::span<const SegmentPtr> old);
@@ -324,6 +337,7 @@ struct PartitionLog::Inner {
     std::optional<TimestampOffset> future_record;
     LogListener* listener = nullptr;
     LogFigures figures;
+    CopyInProgress copy_in_progress;
 
     // Of the append under way, kept to save allocations.
     std::vector<kafka::RecordBatchView> batches;

@@ -84,6 +84,9 @@ class LogState {
         (void)to;
         return {};
     }
+    // Compaction has purged the abort markers at these offsets, which ascend.
+    virtual void forget_aborted(std::span<const Offset> markers) { (void)markers; }
+    [[nodiscard]] virtual bool has_open_transaction() const { return false; }
     // What Kafka keeps in a file for each segment, for its tools to read: never read back, the
     // snapshot says everything. Nothing: no such file, or not for this segment [base, end).
     [[nodiscard]] virtual std::string_view segment_suffix() const { return {}; }

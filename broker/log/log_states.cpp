@@ -54,7 +54,7 @@ Task<Status> PartitionLog::Inner::restore_states(Offset checked_from) {
             }
         }
     }
-    co_return Status{};
+    co_return co_await forget_purged_aborts();
 }
 
 // One wrong bit of a producer's id is a transaction that never ends. The log stays in use, for
@@ -90,6 +90,10 @@ Task<Offset> PartitionLog::Inner::load_newest_snapshot(
         const std::string name = files.path(at, state.suffix());
         auto bytes = co_await runtime::read_file(shared.world.files(), name, kMaxSnapshot);
         const auto loaded = bytes ? state.load(*std::move(bytes)) : Status(fail(bytes.error()));
+        // The replay might not find the marker that ended the transaction.
+        const bool is_in_compacted_range =
+            at < std::min(std::max(bounds.first_dirty, bounds.purged_to), end);
+        if (loaded && is_in_compacted_range && state.has_open_transaction()) continue;
         if (loaded) co_return std::max(at, segments.front()->base);
         log.warning("ignoring a snapshot", {{"file", name}, {"reason", loaded.error()}});
     }
@@ -210,6 +214,18 @@ Task<Status> PartitionLog::Inner::remove_segment_files(Offset base) {
         if (!removed && removed.error().code() != ErrorCode::kNotFound) co_return removed;
     }
     co_return Status{};
+}
+
+// Only Kafka's tools read these files, so a failure does not end the cleaning.
+Task<void> PartitionLog::Inner::rewrite_segment_files(Offset base, Offset segment_end) {
+    Status done = co_await remove_segment_files(base);
+    for (const LogState* state : opening.states) {
+        const BufferSlice file = state->segment_file(base, segment_end);
+        if (!done || file.empty()) continue;
+        const std::string name = files.path(base, state->segment_suffix());
+        done = co_await runtime::write_file_atomically(shared.world.files(), name, file);
+    }
+    if (!done) log.warning("cannot rewrite a transaction index", {{"cause", done.error()}});
 }
 
 }  // namespace sealane::broker

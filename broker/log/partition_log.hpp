@@ -197,6 +197,13 @@ class PartitionLog {
     // nothing is changed), kOutOfBounds (one batch has more keys than the map holds), the disk's; a
     // failure between old and new takes the log offline, and the next opening completes it.
     [[nodiscard]] runtime::Task<Result<CleaningResult>> clean(CleaningOrder order);
+    // The purge offset (common/kafka/records/purge_offset.hpp).
+    [[nodiscard]] Offset purged_to() const;
+    // Call this before appending batches that were read from a log with this purge offset. An empty
+    // log adopts it. kOffsetOutOfRange: this log has missed a purge, and must be copied again.
+    [[nodiscard]] runtime::Task<Status> follow_purges(Offset source_purged_to);
+    // A replica or a link reads from this offset. Nothing ahead of it is purged while it continues.
+    void note_copy_read(Offset from);
 
     // A new leadership writes from the log end on; that is durable before its first record is
     // written.

@@ -21,7 +21,7 @@ std::optional<MirrorHold> read(const BufferSlice& value) {
 void move_on(MirrorHold& hold, const MirrorHold& told) {
     hold.topic = told.topic;
     for (const MirrorHold::Partition& moved : told.partitions)
-        partition_of(hold, moved.partition_index).carried = moved.carried;
+        partition_of(hold, moved.partition_index) = moved;
 }
 
 }  // namespace

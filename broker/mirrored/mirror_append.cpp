@@ -127,6 +127,31 @@ Task<Status> follow_log_start(const Target& target, const Request::Run& run) {
     );
 }
 
+// A replica that has missed a purge is emptied. The mirror then finds no position, and copies the
+// partition from the source's log start. Without compaction here, that would discard old values.
+Task<Status> follow_source_purges(const Target& target, Offset purged_to) {
+    Partition& partition = *target.partition;
+    const Status followed = co_await partition.log().follow_purges(purged_to);
+    SEALANE_CO_CHECK(target.check());
+    if (followed || followed.error().code() != ErrorCode::kOffsetOutOfRange) co_return followed;
+    const std::string& why = followed.error().detail();
+    if (!partition.config().cleanup_compact) {
+        co_return fail(
+            ErrorCode::kPolicyViolation,
+            why +
+                ". The target topic is not compacted, so it may have records that the source "
+                "lacks. To copy it again, delete it at the target"
+        );
+    }
+    target.mirror.broker.world.log("broker.mirrored")
+        .warning(
+            "compaction at the source has overtaken the link; the partition is copied again",
+            {{"link", target.link.name}, {"partition", partition.id().to_string()}, {"cause", why}}
+        );
+    SEALANE_CO_CHECK(co_await partition.restart_at(Offset(0)));
+    co_return fail(ErrorCode::kOutOfOrderSequenceNumber, why);
+}
+
 Task<Status> append_replica_run(const Target& target, const Request::Run& run) {
     const PartitionPtr& partition = target.partition;
     if (run.records.empty() && run.expected_source_offset == kNoOffset &&
@@ -156,6 +181,8 @@ Task<Status> append_replica_run(const Target& target, const Request::Run& run) {
         SEALANE_CO_CHECK(co_await partition->restart_at(run.source_base_offset));
         SEALANE_CO_CHECK(target.check());
     }
+    if (run.source_purged_to > Offset(0))
+        SEALANE_CO_CHECK(co_await follow_source_purges(target, run.source_purged_to));
     const auto outcome = co_await partition->append_as_is(run.records, OffsetGaps::kAllowed);
     if (!outcome) co_return fail(outcome.error());
     if (outcome->kind == AppendOutcome::Kind::kUnexpectedPosition)

@@ -54,8 +54,16 @@ Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime
     co_return gone;
 }
 
-std::int64_t RetentionHold::longer_ms(const Partition& partition) const {
-    return carried(partition) ? partition.config().hold_ms : 0;
+// Any replica may lead later, so both holds come from the metadata, which followers have too. It
+// does not say how far a replica outside the ISR has got.
+std::vector<PurgeHold> RetentionHold::purge_holds(const Partition& partition) const {
+    std::vector<PurgeHold> holds;
+    if (const auto from = carried(partition)) holds.push_back({*from, partition.config().hold_ms});
+    const auto image = broker_.metadata.image();
+    const PartitionState* state = image->partition(partition.id());
+    if (state != nullptr && state->isr.size() < state->replicas.size())
+        holds.push_back({Offset(0), partition.config().replica_hold_ms});
+    return holds;
 }
 
 void RetentionHold::collect(runtime::MetricSink& sink) const {

@@ -16,8 +16,8 @@ class RetentionHold final : public runtime::MetricSource {
     [[nodiscard]] runtime::Task<void> look_at_disk();
     // Partition::apply_retention; how many segments went.
     [[nodiscard]] runtime::Task<Result<std::size_t>> expire(PartitionPtr partition, WallTime now);
-    // How much longer tombstones and markers of the partition stay.
-    [[nodiscard]] std::int64_t longer_ms(const Partition& partition) const;
+    // The holds on tombstones and markers, for links and for replicas outside the ISR.
+    [[nodiscard]] std::vector<PurgeHold> purge_holds(const Partition& partition) const;
     void collect(runtime::MetricSink& sink) const override;
 
  private:

@@ -33,6 +33,15 @@ LeaderAnswer answer_of(const FetchResponse::PartitionData& data) {
     return answer;
 }
 
+// A replica that has missed a purge is rebuilt like a damaged one.
+Task<Status> follow_leaders_purges(PartitionPtr partition, Offset purged_to) {
+    if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+    const Status followed = co_await partition->log().follow_purges(purged_to);
+    if (!followed && followed.error().code() == ErrorCode::kOffsetOutOfRange)
+        partition->note_damage(followed.error());
+    co_return followed;
+}
+
 }  // namespace
 
 Task<void> ReplicaFetcher::take(FetchResponse response) {
@@ -133,6 +142,8 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
         );
     }
     if (data.records && !data.records->empty()) {
+        if (data.purged_to > Offset(0))
+            SEALANE_CO_CHECK(co_await follow_leaders_purges(partition, data.purged_to));
         SEALANE_CO_TRY(
             const AppendOutcome outcome,
             co_await partition->append_fetched(data.records->joined(), epoch, access)

@@ -21,6 +21,13 @@ void AbortedTransactions::log_starts_at(Offset start) {
     all_.erase(all_.begin(), kept);
 }
 
+void AbortedTransactions::forget(std::span<const Offset> markers) {
+    if (markers.empty()) return;
+    std::erase_if(all_, [markers](const AbortedTransaction& aborted) {
+        return std::ranges::binary_search(markers, aborted.last);
+    });
+}
+
 std::vector<AbortedTransaction> AbortedTransactions::overlapping(Offset from, Offset to) const {
     std::vector<AbortedTransaction> found;
     auto at = std::ranges::lower_bound(all_, from, {}, &AbortedTransaction::last);

@@ -10,6 +10,7 @@
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
 
+#include <span>
 #include <vector>
 
 namespace sealane::broker {
@@ -27,6 +28,8 @@ class AbortedTransactions {
     // Markers come in offset order.
     void add(const AbortedTransaction& aborted);
     void log_starts_at(Offset start);
+    // Removes the transactions with a marker at these offsets, which ascend.
+    void forget(std::span<const Offset> markers);
     void clear() { all_.clear(); }
     // Those with an offset in [from, to), in the order of their markers, which for one producer is
     // that of its transactions.

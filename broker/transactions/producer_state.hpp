@@ -64,6 +64,8 @@ class ProducerState final : public LogState {
     [[nodiscard]] bool keeps_header(const kafka::RecordBatchView& batch) const override;
     [[nodiscard]] std::vector<AbortedRange> aborted_in(Offset from, Offset to) const override;
     void log_starts_at(Offset start) override { aborted_.log_starts_at(start); }
+    void forget_aborted(std::span<const Offset> markers) override { aborted_.forget(markers); }
+    [[nodiscard]] bool has_open_transaction() const override { return !open_.empty(); }
     void clear() override;
     [[nodiscard]] BufferSlice snapshot(Offset end) const override;
     [[nodiscard]] Status load(BufferSlice bytes) override;

@@ -40,6 +40,7 @@ struct ConsumerOptions {
     // connection of its own: what they hold comes on top of buffer_bytes. 1: never more than one.
     std::size_t ranges = 16;
     std::string rack = {};
+    bool copies_log = false;  // as in FetchRequest
 };
 
 struct CommittedOffset {

@@ -55,6 +55,7 @@ kafka::FetchRequest Consumer::request_for(
     request.max_bytes = options_.fetch_bytes;
     request.isolation_level = static_cast<std::int8_t>(options_.isolation);
     request.rack_id = options_.rack;
+    request.copies_log = options_.copies_log;
     for (const auto& [one, topic_id] : wanted) {
         if (request.topics.empty() || request.topics.back().topic != one.partition.topic) {
             auto& topic = request.topics.emplace_back();

@@ -198,6 +198,8 @@ std::optional<FetchedPartition> FetchPositions::take(
     fetched.high_watermark = answer.high_watermark;
     fetched.last_stable_offset = answer.last_stable_offset;
     fetched.log_start_offset = answer.log_start_offset;
+    fetched.purged_to = answer.purged_to;
+    fetched.compacted_to = answer.compacted_to;
     if (answer.aborted_transactions)
         fetched.aborted = still_open(*answer.aborted_transactions, records, asked.offset);
     fetched.bytes = records.size();

@@ -59,6 +59,9 @@ struct FetchedPartition {
     Offset log_start_offset = kNoOffset;
     std::vector<kafka::FetchResponse::AbortedTransaction> aborted;
     std::size_t bytes = 0;
+    // These two are as in FetchResponse.
+    Offset purged_to{0};
+    Offset compacted_to{0};
 };
 
 class FetchPositions {

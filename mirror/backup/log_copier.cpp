@@ -3,6 +3,7 @@
 #include "common/base/mutants.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/sha256.hpp"
+#include "common/kafka/records/purge_offset.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -22,6 +23,7 @@ client::ConsumerOptions backup_reading() {
     options.fetch_bytes = 8 << 20;
     options.buffer_bytes = 8U << 20U;
     options.ranges = 1;
+    options.copies_log = true;
     return options;
 }
 
@@ -94,16 +96,21 @@ void LogCopier::take(client::FetchedPartition& fetched) {
         return pause({ErrorCode::kInconsistentTopicId, "the topic was recreated"});
     log.error.reset();
     log.source_end = fetched.high_watermark;
+    const auto restart = [&] {
+        log.must_restart = true;
+        pause({ErrorCode::kOffsetOutOfRange, "compaction has overtaken the backup"});
+    };
+    if (log.cursor.epoch == kNoLeaderEpoch) log.purge_baseline = fetched.purged_to;  // first read
+    if (kafka::has_missed_purge(log.cursor.next, log.purge_baseline, fetched.purged_to))
+        return restart();
     for (const kafka::RecordBatch& batch : fetched.batches) {
         if (batch->next_offset() <= log.cursor.next) continue;
         if (batch->base_offset() > log.cursor.next ||
             batch->record_count() <= batch->last_offset_delta()) {
             log.compacted_below = fetched.high_watermark;
             const std::chrono::milliseconds away(context_.world.wall().ms - last_point_.ms);
-            log.must_restart =
-                log.is_in_a_point && log.tombstone_retention && away > *log.tombstone_retention;
-            if (log.must_restart)
-                return pause({ErrorCode::kOffsetOutOfRange, "compaction has overtaken the backup"});
+            if (log.is_in_a_point && log.tombstone_retention && away > *log.tombstone_retention)
+                return restart();
         }
         log.transactions.add(batch.view());
         log.unpacked.append(batch.bytes().view());

@@ -22,6 +22,8 @@ struct CopiedLog {
     Offset compacted_below = kNoOffset;
     // Tombstones expire, so a reader that was away for longer may have missed some.
     std::optional<Duration> tombstone_retention;
+    // A Sealane source reports what it has purged (purge_offset.hpp). A resumed log starts from 0.
+    Offset purge_baseline{0};
     bool is_in_a_point = false;  // for a replica: a point was taken since it began
     bool is_assigned = false;
     bool has_diverged = false;  // the source no longer has what was read

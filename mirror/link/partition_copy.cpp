@@ -146,6 +146,7 @@ void PartitionCopy::on_data(Instant now, const Data& data) {
     arrived_ = now;
     std::int64_t kept = 0;
     for (SourceRun& run : outcome.runs) {
+        run.purged_to = data.purged_to;
         kept += static_cast<std::int64_t>(run.records.size());
         queue_.push_back(std::move(run));
     }
@@ -309,7 +310,11 @@ bool PartitionCopy::gap_to_ledger() const {
 
 void PartitionCopy::resume_after_gap() {
     SEALANE_ASSERT(gap_to_ledger());
-    gap_end_ = cause_->resume;
+    if (cause_->cause == Cause::kPurged) {
+        accepted_purges_ = cause_->resume;  // the records that are left in the range are still read
+    } else {
+        gap_end_ = cause_->resume;
+    }
     forgive();
 }
 

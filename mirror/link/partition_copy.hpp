@@ -97,6 +97,7 @@ class PartitionCopy {
     // it is durable, resume_after_gap() goes on behind it.
     [[nodiscard]] bool gap_to_ledger() const;
     void resume_after_gap();
+    [[nodiscard]] Offset accepted_purges() const { return accepted_purges_; }  // as in Assign
     [[nodiscard]] const std::optional<StopCause>& cause() const { return cause_ ? cause_ : doubt_; }
     // Trouble that passes by itself, newest; for status pages.
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
@@ -152,6 +153,7 @@ class PartitionCopy {
     std::optional<Offset> began_;    // where, if not at the log start
     bool can_begin_ = true;          // the target knows runs without records
     std::optional<Offset> gap_end_;  // ledgered: read from here although the position is before
+    Offset accepted_purges_{0};
     std::optional<RunSplitter> splitter_;
     std::deque<SourceRun> queue_;
     std::size_t queued_bytes_ = 0;

@@ -26,6 +26,7 @@ struct SourceRun {
     LeaderEpoch last_epoch = kNoLeaderEpoch;  // before `end`
     bool torn = false;                        // a transaction goes on behind it
     kafka::SourceMark mark = {};              // of topics without an id
+    Offset purged_to{0};                      // as in the fetch of the records
     friend bool operator==(const SourceRun&, const SourceRun&) = default;
 };
 

@@ -58,7 +58,7 @@ Task<void> SourceHold::loop(runtime::TaskGroup& tasks) {
     while (co_await tasks.sleep(1s)) {
         // What the source has not heard of yet, it does not keep.
         const bool is_new = std::ranges::any_of(changed_, [this](const auto& entry) {
-            return !held_.contains(entry.first);
+            return !held_.contains(entry.first) || raised_.contains(entry.first);
         });
         if (!is_new && begun_.empty() && context_.world.now() < next) continue;
         next =
@@ -76,12 +76,36 @@ Task<void> SourceHold::loop(runtime::TaskGroup& tasks) {
     }
 }
 
+std::optional<Offset> SourceHold::purge_baseline(const PartitionKey& key) const {
+    const auto found = baselines_.find(key);
+    return found == baselines_.end() ? std::nullopt : std::optional(found->second);
+}
+
+void SourceHold::raise_purge_baseline(const PartitionKey& key, Offset baseline) {
+    Offset& known = baselines_.try_emplace(key, 0).first->second;
+    if (baseline <= known) return;
+    known = baseline;
+    raised_.insert(key.first);
+}
+
+Task<Status> SourceHold::load() {
+    if (asked_) co_return Status{};
+    const Status found = co_await find_known();
+    if (found) co_return found;
+    const ErrorCode code = found.error().code();
+    co_return keeps_nothing(code) || code == ErrorCode::kClusterAuthorizationFailed ? Status{}
+                                                                                    : found;
+}
+
 Task<Status> SourceHold::find_known() {
     const kafka::MirrorLinksRequest request;
     const Instant deadline = context_.world.now() + kPatience;
     SEALANE_CO_TRY(const auto answer, co_await context_.cluster.send_any(request, deadline));
+    if (asked_) co_return Status{};
     for (const MirrorHold& hold : answer.holds) {
         if (hold.link == name_) {
+            for (const MirrorHold::Partition& one : hold.partitions)
+                raise_purge_baseline({hold.topic_id, one.partition_index}, one.purge_baseline);
             held_[hold.topic_id] = hold.topic;
         } else if (hold.link != other_name_ && kafka::is_hold_of(hold.link, context_.half.link)) {
             former_.push_back({hold.link, hold.topic, hold.topic_id, {}});
@@ -158,7 +182,11 @@ Task<Status> SourceHold::tell() {
     std::vector<MirrorHold> holds = released();
     if (target_writes_) changed_.clear();
     const auto told = changed_;
-    for (const auto& [id, hold] : told) holds.push_back(hold);
+    for (const auto& [id, hold] : told) {
+        for (MirrorHold::Partition& one : holds.emplace_back(hold).partitions)
+            one.purge_baseline = purge_baseline({id, one.partition_index}).value_or(Offset(0));
+        raised_.erase(id);
+    }
     SEALANE_CO_CHECK(co_await send(name_, holds));
     for (const MirrorHold& hold : holds) {
         if (hold.partitions.empty())

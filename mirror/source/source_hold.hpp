@@ -8,7 +8,10 @@
 
 #include <functional>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
+#include <utility>
 
 namespace sealane::mirror {
 
@@ -25,6 +28,14 @@ class SourceHold {
     void hear(const AuthorityWord& word);
     // Until the group stops, or the source has said that it keeps nothing for links.
     [[nodiscard]] runtime::Task<void> loop(runtime::TaskGroup& tasks);
+
+    // The hold also stores an aggregate's purge baselines (purge_offset.hpp). load() reads them,
+    // unless that was done or the source keeps no holds for this mirror.
+    using PartitionKey = std::pair<Uuid, PartitionId>;
+    [[nodiscard]] runtime::Task<Status> load();
+    // Empty if the partition has no hold and has not been read in this session.
+    [[nodiscard]] std::optional<Offset> purge_baseline(const PartitionKey& key) const;
+    void raise_purge_baseline(const PartitionKey& key, Offset baseline);
 
  private:
     [[nodiscard]] runtime::Task<Status> find_known();
@@ -48,6 +59,8 @@ class SourceHold {
     std::map<Uuid, kafka::MirrorHold> changed_;  // not told yet
     std::map<Uuid, kafka::MirrorHold> begun_;    // for the other target, not told yet
     std::vector<kafka::MirrorHold> former_;      // for targets that the link no longer has
+    std::map<PartitionKey, Offset> baselines_;
+    std::set<Uuid> raised_;  // topics with a baseline that the source does not have yet
 };
 
 }  // namespace sealane::mirror

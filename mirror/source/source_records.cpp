@@ -2,6 +2,7 @@
 // the target side's credit let them go. They wait outside the frame stream, so pings, lease votes
 // and reports never queue behind them.
 
+#include "common/kafka/records/purge_offset.hpp"
 #include "mirror/source/source_session.hpp"
 
 #include <algorithm>
@@ -48,6 +49,7 @@ std::unique_ptr<client::Consumer> SourceSession::make_consumer() const {
     client::ConsumerOptions options;
     if (reads_committed()) options.isolation = client::Isolation::kReadCommitted;
     options.max_wait = 250ms;
+    options.copies_log = true;
     options.quiet_wait = 1s;
     options.gather = context_.half.linger;
     // Writers wait for these records, also in a partition that has just been assigned.
@@ -201,10 +203,46 @@ bool SourceSession::accept_fetch(const Fetched& fetched, Assigned& assigned) {
     return fetched.aborted.has_value();
 }
 
+// An aggregate has other sources too, so it cannot be emptied and copied again like a replica.
+// It needs no markers, and no tombstone of the range that was compacted when it began.
+Task<bool> SourceSession::accept_purges(const Fetched& fetched) {
+    const client::FetchedPartition& data = fetched.data;
+    Status loaded;
+    if (data.purged_to > data.from) loaded = co_await hold_.load();
+    Assigned* assigned = current(data.partition, fetched.assignment);
+    if (assigned == nullptr) co_return false;
+    if (!loaded) {
+        log_.warning(
+            "cannot read the retention hold, reconnecting",
+            {{"link", context_.half.link}, {"error", loaded.error()}}
+        );
+        stream_->close();
+        tasks_.stop();
+        co_return false;
+    }
+    const Assign& what = assigned->what;
+    const SourceHold::PartitionKey key{what.topic_id, what.partition};
+    Offset baseline = hold_.purge_baseline(key).value_or(data.purged_to);
+    if (what.offset == kNoOffset) baseline = std::max(data.purged_to, data.compacted_to);
+    baseline = std::max(baseline, what.accepted_purges);
+    hold_.raise_purge_baseline(key, baseline);
+    if (!kafka::has_missed_purge(data.from, baseline, data.purged_to)) co_return true;
+    const std::string detail =
+        "compaction at the source may have removed tombstones between offsets " +
+        std::to_string(data.from.value) + " and " + std::to_string(data.purged_to.value) +
+        " before they were replicated, so the target may keep deleted keys. Delete the target "
+        "topic to copy it again, or set on_gap: ledger to continue";
+    stop_assignment(fetched.assignment, stopped(Cause::kPurged, detail, data.from, data.purged_to));
+    co_return false;
+}
+
 Task<std::int64_t> SourceSession::send_frame(Fetched& fetched) {
     const client::FetchedPartition& source = fetched.data;
     Assigned* assigned = current(source.partition, fetched.assignment);
     if (assigned == nullptr || !assigned->started || !accept_fetch(fetched, *assigned)) co_return 0;
+    const bool checks_purges =
+        assigned->what.accepted_purges != kNoOffset && fetched.sent_batches == 0;
+    if (checks_purges && !co_await accept_purges(fetched)) co_return 0;
     const std::int64_t limit = limiter_.limit();
     const auto most = static_cast<std::size_t>(
         limit == 0 ? kDataFrameBytes : std::min(kDataFrameBytes, limit / kLimitedFramesPerSecond)
@@ -228,6 +266,7 @@ Task<std::int64_t> SourceSession::send_frame(Fetched& fetched) {
     data.records = one_slice(std::move(records));
     data.decided = reads_committed();
     data.aborted = *fetched.aborted;
+    data.purged_to = source.purged_to;
     const kafka::RecordBatch& last = source.batches[next - 1];
     if (assigned->what.topic_id.is_zero()) data.mark = {last->base_offset(), last->crc()};
     stream_->send(std::move(data));

@@ -123,6 +123,8 @@ class SourceSession {
     [[nodiscard]] runtime::Task<std::int64_t> send_frame(Fetched& fetched);
     // False: the fetch has stopped or restarted the assignment instead of bringing records.
     [[nodiscard]] bool accept_fetch(const Fetched& fetched, Assigned& assigned);
+    // False: the assignment or the session has ended, and the records must not be sent.
+    [[nodiscard]] runtime::Task<bool> accept_purges(const Fetched& fetched);
     [[nodiscard]] runtime::Task<bool> wait_for_credit(std::int64_t assignment, std::int64_t bytes);
     [[nodiscard]] runtime::Task<void> ping_loop();
     // Says at once when clients begin or cease to write at this cluster of a pair.

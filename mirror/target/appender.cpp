@@ -28,6 +28,7 @@ Run request_of(SourceRun run) {
     sent.expected_source_offset = run.expected;
     sent.source_base_offset = run.base;
     sent.hole_reason = run.hole_reason;
+    sent.source_purged_to = run.purged_to;
     sent.origin_chain = std::move(run.origin_chain);
     if (run.records.empty()) sent.source_epoch = run.last_epoch;
     sent.records = std::move(run.records);
@@ -38,7 +39,8 @@ bool joins(const SourceRun& before, const SourceRun& next, std::size_t joined_by
     const bool follows = next.expected == before.end && next.base == before.end;
     const bool small = joined_bytes + next.records.size() <= kSmallRun;
     return follows && small && !before.records.empty() && !next.records.empty() &&
-           next.hole_reason == kafka::kNoHole && next.origin_chain == before.origin_chain;
+           next.hole_reason == kafka::kNoHole && next.origin_chain == before.origin_chain &&
+           next.purged_to == before.purged_to;
 }
 
 std::vector<Run> requests_of(std::vector<SourceRun> runs) {

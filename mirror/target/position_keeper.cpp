@@ -325,6 +325,9 @@ void PositionKeeper::begin(
     assign.partition = key.second;
     assign.offset = copy.read_from();
     assign.begin = *place;
+    // For a replica link, the target's broker checks for missed purges.
+    if (board_.context.half.kind == LinkKind::kAggregate)
+        assign.accepted_purges = copy.accepted_purges();
     // Behind a gap nothing is known about the epochs before it.
     if (copy.read_from() == copy.target_position().next) assign.last_epoch = copy.last_epoch();
     if (board_.foreign != nullptr) assign.mark = board_.foreign->mark_of(carried);

@@ -78,6 +78,8 @@ std::string_view name_of(Cause cause) {
             return "DIVERGED";
         case Cause::kPartitionGone:
             return "PARTITION_GONE";
+        case Cause::kPurged:
+            return "COMPACTED_AHEAD";
     }
     return "UNKNOWN";
 }

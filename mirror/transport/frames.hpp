@@ -65,6 +65,7 @@ enum class Cause : std::int8_t {
     kTargetRefused = 10,  // the target refuses the append
     kDiverged = 11,       // the target holds something else at this position
     kPartitionGone = 12,  // the source has fewer partitions than before
+    kPurged = 13,         // compaction at the source removed tombstones ahead of an aggregate
 };
 [[nodiscard]] std::string_view name_of(Cause cause);
 
@@ -206,6 +207,8 @@ struct Assign {
     LeaderEpoch last_epoch = kNoLeaderEpoch;  // of the record before offset, to find truncation
     std::int64_t begin = kBeginEarliest;
     kafka::SourceMark mark = {};  // carried before `offset`, of topics without an id
+    // The gap ledger covers purges below this offset. -1: never stop with Cause::kPurged.
+    Offset accepted_purges = kNoOffset;
     static void fields(auto& io, auto& m) {
         io.field("Assignment", m.assignment, kafka::Since{0});
         io.field("Topic", m.topic, kafka::Since{0});
@@ -215,6 +218,7 @@ struct Assign {
         io.field("LastEpoch", m.last_epoch, kafka::Since{0});
         io.field("Begin", m.begin, kafka::Since{0}, kafka::Tagged{0});
         io.field("Mark", m.mark, kafka::Since{0}, kafka::Tagged{1});
+        io.field("AcceptedPurges", m.accepted_purges, kafka::Since{0}, kafka::Tagged{2});
     }
     friend bool operator==(const Assign&, const Assign&) = default;
 };
@@ -316,6 +320,7 @@ struct Data {
     bool decided = false;
     std::vector<Offset> aborted = {};
     kafka::SourceMark mark = {};  // the last of the batches, of topics without an id
+    Offset purged_to{0};          // as in the fetch of the records
     static void fields(auto& io, auto& m) {
         io.field("Assignment", m.assignment, kafka::Since{0});
         io.field("LogStart", m.log_start, kafka::Since{0});
@@ -324,6 +329,7 @@ struct Data {
         io.field("Decided", m.decided, kafka::Since{0}, kafka::Tagged{0});
         io.field("Aborted", m.aborted, kafka::Since{0}, kafka::Tagged{1});
         io.field("Mark", m.mark, kafka::Since{0}, kafka::Tagged{2});
+        io.field("PurgedTo", m.purged_to, kafka::Since{0}, kafka::Tagged{3});
     }
     friend bool operator==(const Data&, const Data&) = default;
 };

@@ -98,6 +98,8 @@ struct FetchRequest {
     // FetchOffset, which still says what the replica holds. So a fetch is on its way while the
     // answer to the one before is.
     bool read_on = false;
+    // Sealane's own: the client keeps a copy of the logs, and wants PurgedTo and CompactedTo.
+    bool copies_log = false;
 
     static void fields(auto& io, auto& m) {
         io.field("ClusterId", m.cluster_id, Since{12}, NullableSince{12}, Tagged{0}, kIgnorable);
@@ -113,6 +115,7 @@ struct FetchRequest {
         io.field("ForgottenTopicsData", m.forgotten_topics_data, Since{7});
         io.field("RackId", m.rack_id, Since{11}, kIgnorable);
         io.field("ReadOn", m.read_on, Since{12}, Tagged{kPrivateTag}, kIgnorable);
+        io.field("CopiesLog", m.copies_log, Since{12}, Tagged{kPrivateTag + 10}, kIgnorable);
     }
     friend bool operator==(const FetchRequest&, const FetchRequest&) = default;
 };
@@ -178,6 +181,10 @@ struct FetchResponse {
         std::optional<BufferChain> records{std::in_place};
         // Sealane's own, with ReadOn: where the reading began.
         Offset read_from = kNoOffset;
+        // Sealane's own, for replicas and with CopiesLog: the purge offset (purge_offset.hpp) and
+        // the end of the compacted range. Each is 0 unless it lies above the fetch offset.
+        Offset purged_to{0};
+        Offset compacted_to{0};
 
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
@@ -192,6 +199,10 @@ struct FetchResponse {
             io.field("PreferredReadReplica", m.preferred_read_replica, Since{11});
             io.field("Records", m.records, Since{0}, NullableSince{0}, kRecords);
             io.field("ReadFrom", m.read_from, Since{12}, Tagged{kPrivateTag}, kIgnorable);
+            io.field("PurgedTo", m.purged_to, Since{12}, Tagged{kPrivateTag + 10}, kIgnorable);
+            io.field(
+                "CompactedTo", m.compacted_to, Since{12}, Tagged{kPrivateTag + 11}, kIgnorable
+            );
         }
         friend bool operator==(const PartitionData&, const PartitionData&) = default;
     };

@@ -187,6 +187,7 @@ struct MirrorAppendRequest {
         // nothing before it is to come. A replica can only begin so, and an aggregate also go back.
         BufferSlice records;
         LeaderEpoch source_epoch = kNoLeaderEpoch;  // before SourceBaseOffset, without records
+        Offset source_purged_to{0};                 // as in the fetch of the records
         static void fields(auto& io, auto& m) {
             io.field("ExpectedSourceOffset", m.expected_source_offset, Since{0});
             io.field("SourceBaseOffset", m.source_base_offset, Since{0});
@@ -194,6 +195,7 @@ struct MirrorAppendRequest {
             io.field("OriginChain", m.origin_chain, Since{0});
             io.field("Records", m.records, Since{0}, Records{});
             io.field("SourceEpoch", m.source_epoch, Since{0}, Tagged{0});
+            io.field("SourcePurgedTo", m.source_purged_to, Since{0}, Tagged{1});
         }
         friend bool operator==(const Run&, const Run&) = default;
     };
@@ -318,9 +320,11 @@ struct MirrorHold {
     struct Partition {
         PartitionId partition_index{};
         Offset carried = kNoOffset;  // everything below is at the target
+        Offset purge_baseline{0};    // of an aggregate (purge_offset.hpp)
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
             io.field("Carried", m.carried, Since{0});
+            io.field("PurgeBaseline", m.purge_baseline, Since{0}, Tagged{0});
         }
         friend bool operator==(const Partition&, const Partition&) = default;
     };

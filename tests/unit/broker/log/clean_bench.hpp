@@ -65,7 +65,7 @@ class CleanBench : public LogBench {
         return clean_below(log->end_offset(), map_bytes);
     }
     Result<CleaningResult> clean_below(Offset bound, std::size_t map_bytes = 1U << 20U) {
-        CleaningOrder order{world.wall(), bound, map_bytes, {}};
+        CleaningOrder order{world.wall(), bound, map_bytes, {}, holds};
         order.pace = [this](std::uint64_t) -> runtime::Task<bool> {
             co_await world.sleep(Duration::zero());
             co_return !stop;
@@ -139,6 +139,7 @@ class CleanBench : public LogBench {
 
     std::vector<KeyedRecord> produced;
     bool stop = false;
+    std::vector<PurgeHold> holds;
     Offset point{0};  // the recovery point last written
 };
 

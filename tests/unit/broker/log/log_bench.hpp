@@ -85,6 +85,7 @@ class LogBench {
         opening.clean_stop = clean;
         opening.limits.snapshot_bytes = snapshot_bytes;
         opening.states = {&state};
+        if (other_state != nullptr) opening.states = {other_state};
         auto opened =
             world.run(PartitionLog::open({world, *file_cache, *tail_cache}, std::move(opening)));
         if (!opened) return fail(opened.error());
@@ -162,6 +163,7 @@ class LogBench {
     LogConfig config;
     std::uint64_t snapshot_bytes = UINT64_MAX;
     CountingState state;
+    LogState* other_state = nullptr;  // replaces `state`
     std::unique_ptr<FileCache> file_cache;
     std::unique_ptr<TailCache> tail_cache;
     std::unique_ptr<PartitionLog> log;

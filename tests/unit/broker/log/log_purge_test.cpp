@@ -1,0 +1,182 @@
+// What depends on the tombstones and transaction markers that compaction removes.
+
+#include "broker/log/checkpoint_text.hpp"
+#include "broker/log/segment_name.hpp"
+#include "broker/transactions/producer_state.hpp"
+#include "common/kafka/records/control_record.hpp"
+#include "tests/unit/broker/log/clean_bench.hpp"
+
+namespace sealane::broker {
+namespace {
+
+class LogPurge : public ::testing::Test {
+ protected:
+    void SetUp() override {
+        bench.config.min_cleanable_dirty_ratio = 0;
+        bench.other_state = &producers;
+        ASSERT_TRUE(bench.open());
+    }
+    static kafka::BatchOptions of_producer() {
+        kafka::BatchOptions options;
+        options.producer_id = ProducerId(7);
+        options.producer_epoch = ProducerEpoch(0);
+        return options;
+    }
+    void write_in_transaction(const std::string& key) {
+        kafka::BatchOptions options = of_producer();
+        options.transactional = true;
+        options.base_sequence = sequence++;
+        const auto token =
+            producers.begin_verification(options.producer_id, options.producer_epoch);
+        ASSERT_TRUE(producers.confirm(options.producer_id, options.producer_epoch, token));
+        ASSERT_TRUE(bench.produce({{key, "value"}}, options));
+    }
+    void end_transaction(kafka::ControlType type) {
+        const auto marker =
+            kafka::build_transaction_marker(of_producer(), type, bench.world.wall(), 0);
+        const BufferSlice bytes = BufferSlice::copy_of(marker.value().bytes().view());
+        ASSERT_TRUE(
+            bench.world.run(bench.log->append(bytes, LeaderEpoch(1), AppendOrigin::kCoordinator))
+        );
+    }
+    void transaction(const std::string& key, kafka::ControlType type) {
+        write_in_transaction(key);
+        end_transaction(type);
+    }
+    void clean_after(Duration time, int cleanings = 1) {
+        for (int i = 0; i < cleanings; ++i) {
+            bench.world.advance(time);
+            ASSERT_TRUE(bench.produce("filler", "x"));
+            ASSERT_TRUE(bench.clean_all().value().finished);
+        }
+    }
+    std::size_t aborted_count() const {
+        return producers.aborted(Offset(0), bench.log->end_offset()).size();
+    }
+    bool has_key(const std::string& key) {
+        const auto records = bench.everything().value();
+        return std::ranges::find(records, key, &KeyedRecord::key) != records.end();
+    }
+    void replace_snapshot(Offset at, const BufferSlice& bytes) {
+        const std::string name = bench.path(segment_file_name(at, "snapshot"));
+        ASSERT_TRUE(bench.world.run(runtime::write_file_atomically(bench.world.files(), name, bytes)
+        ));
+    }
+
+    ProducerState producers;
+    CleanBench bench{compacted_log(8U << 20U)};
+    std::int32_t sequence = 0;
+};
+
+TEST_F(LogPurge, AnAbortedTransactionIsListedAsLongAsItsMarkerExists) {
+    transaction("aborted", kafka::ControlType::kAbort);
+    transaction("committed", kafka::ControlType::kCommit);
+    clean_after(2s, 2);
+    EXPECT_EQ(aborted_count(), 1U);
+    clean_after(2s);
+    EXPECT_EQ(aborted_count(), 0U);
+    EXPECT_EQ(bench.log->purged_to(), Offset(2));
+    EXPECT_TRUE(has_key("committed"));
+}
+
+TEST_F(LogPurge, OpeningCorrectsASnapshotThatListsPurgedMarkers) {
+    // The markers are so far apart that the index is used to find them.
+    for (int i = 0; i < 3; ++i) {
+        for (int k = 0; k < 300; ++k)
+            ASSERT_TRUE(bench.produce(std::to_string((i * 300) + k), std::string(2000, 'v')));
+        transaction("aborted", kafka::ControlType::kAbort);
+    }
+    clean_after(2s, 2);
+    const BufferSlice stale = producers.snapshot(bench.log->end_offset());
+    clean_after(2s);
+    ASSERT_EQ(aborted_count(), 1U)
+        << "the producer's last batch keeps its header, and so its marker";
+    replace_snapshot(bench.log->end_offset(), stale);
+    ASSERT_TRUE(bench.open(bench.point));
+    ASSERT_EQ(aborted_count(), 1U);
+    EXPECT_EQ(producers.aborted(Offset(0), bench.log->end_offset()).front().last, Offset(905));
+}
+
+TEST_F(LogPurge, AnOldSnapshotDoesNotReopenATransactionWhoseMarkerIsPurged) {
+    write_in_transaction("aborted");
+    const BufferSlice while_open = producers.snapshot(Offset(1));
+    end_transaction(kafka::ControlType::kAbort);
+    producers.expire(WallTime{INT64_MAX}, bench.world.wall());
+    clean_after(2s, 3);
+    replace_snapshot(Offset(1), while_open);
+    replace_snapshot(bench.log->end_offset(), BufferSlice::copy_of("damaged"));
+    ASSERT_TRUE(bench.open(bench.point));
+    EXPECT_EQ(producers.last_stable(bench.log->end_offset()), bench.log->end_offset());
+}
+
+TEST_F(LogPurge, AHoldKeepsOnlyWhatTheCopyLacksAndOnlyForItsTime) {
+    ASSERT_TRUE(bench.produce("copied", std::nullopt));
+    ASSERT_TRUE(bench.produce("lacking", std::nullopt));
+    clean_after(0s);
+    bench.holds = {{Offset(1), 10'000}};
+    clean_after(10s);
+    EXPECT_FALSE(has_key("copied"));
+    EXPECT_TRUE(has_key("lacking"));
+    EXPECT_EQ(bench.log->purged_to(), Offset(1));
+    clean_after(2s);
+    EXPECT_FALSE(has_key("lacking"));
+    ASSERT_TRUE(bench.open(bench.point));
+    EXPECT_EQ(bench.log->purged_to(), Offset(2));
+}
+
+TEST_F(LogPurge, NothingIsPurgedAheadOfACopyThatKeepsReading) {
+    ASSERT_TRUE(bench.produce("deleted", std::nullopt));
+    clean_after(0s);
+    for (int i = 0; i < 5; ++i) {
+        bench.log->note_copy_read(Offset(0));
+        clean_after(40s);
+    }
+    EXPECT_TRUE(has_key("deleted"));
+    clean_after(40s);
+    EXPECT_FALSE(has_key("deleted"));
+}
+
+TEST_F(LogPurge, ACopyToleratesOnlyPurgesFromBeforeItBegan) {
+    const auto follow = [this](std::int64_t purged_to) {
+        return bench.world.run(bench.log->follow_purges(Offset(purged_to)));
+    };
+    EXPECT_TRUE(follow(50));
+    ASSERT_TRUE(bench.produce("key", "value"));
+    ASSERT_TRUE(bench.checkpoint());
+    ASSERT_TRUE(bench.open(bench.point));
+    EXPECT_TRUE(follow(50));
+    const Status overtaken = follow(51);
+    ASSERT_FALSE(overtaken);
+    EXPECT_EQ(overtaken.error().code(), ErrorCode::kOffsetOutOfRange);
+    ASSERT_TRUE(bench.world.run(bench.log->restart_at(Offset(0))));
+    EXPECT_EQ(bench.log->purged_to(), Offset(0));
+    EXPECT_TRUE(follow(51));
+}
+
+TEST_F(LogPurge, ACopiedTombstoneGetsItsWholeRetentionInTheCopy) {
+    CleanBench source(compacted_log());
+    ASSERT_TRUE(source.open());
+    ASSERT_TRUE(source.produce("deleted", std::nullopt));
+    ASSERT_TRUE(source.clean_all());
+    const BufferSlice batches = source.read(Offset(0)).value().records.joined();
+    ASSERT_TRUE(bench.world.run(bench.log->append_as_is(batches, OffsetGaps::kAllowed)));
+    clean_after(1h);
+    EXPECT_TRUE(has_key("deleted"));
+    clean_after(2s);
+    EXPECT_FALSE(has_key("deleted"));
+}
+
+TEST(PurgeOffset, RisesWhenAnEarlyMarkerOutlastsAHold) {
+    EXPECT_EQ(next_purge_offset(Offset(50), {Offset(10), false}, Offset(99)), Offset(50));
+    EXPECT_EQ(next_purge_offset(Offset(50), {Offset(10), true}, Offset(99)), Offset(51));
+}
+
+TEST(PurgeOffset, IsZeroInTheFileOfAnEarlierRelease) {
+    const auto bounds = decode_log_bounds(
+        "version: 0\nlog_start: 1\nrecovery_point_limit: -1\nfirst_dirty: 5\nrewritten_to: 6\n"
+    );
+    EXPECT_EQ(bounds.value(), (LogBounds{Offset(1), kNoOffset, Offset(5), Offset(6), Offset(0)}));
+}
+
+}  // namespace
+}  // namespace sealane::broker
