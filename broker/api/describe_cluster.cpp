@@ -5,8 +5,10 @@
 #include "broker/api/security/access.hpp"
 #include "broker/api/services.hpp"
 #include "broker/errors/error_map.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/cluster.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace sealane::broker {
@@ -89,13 +91,20 @@ Task<Reply<DescribeLogDirsResponse>> describe_log_dirs(
 ) {
     DescribeLogDirsResponse response;
     const std::string path = services.config.log_dir;
-    const auto total = co_await services.world.files().total_bytes(path);
-    const auto free = co_await services.world.files().free_bytes(path);
     auto& directory = response.results.emplace_back();
     directory.log_dir = path;
-    if (total) directory.total_bytes = static_cast<std::int64_t>(*total);
-    if (free) directory.usable_bytes = static_cast<std::int64_t>(*free);
     if (services.conditions) response.conditions = services.conditions();
+    // The report of a stalled disk must not wait for that disk.
+    const bool is_stalled = std::ranges::any_of(response.conditions, [&](const auto& condition) {
+        return condition.kind == kafka::condition::kDiskStalled &&
+               condition.message.starts_with(kafka::condition::about(services.config.node_id));
+    });
+    if (!is_stalled) {
+        const auto total = co_await services.world.files().total_bytes(path);
+        const auto free = co_await services.world.files().free_bytes(path);
+        if (total) directory.total_bytes = static_cast<std::int64_t>(*total);
+        if (free) directory.usable_bytes = static_cast<std::int64_t>(*free);
+    }
     const std::set<TopicPartition> wanted = wanted_partitions(request);
     for (const auto& [id, partition] : services.partitions.all()) {
         if (request.topics && !wanted.contains(id)) continue;

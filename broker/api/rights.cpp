@@ -27,6 +27,7 @@ bool is_served_by_controllers(const ApiEntry& api, std::int16_t key) {
         case kDescribeConfigs:
         case kDescribeUserScramCredentials:
         case kFetch:
+        case kNodeStatus:
         case kSaslAuthenticate:
         case kSaslHandshake:
             return true;

@@ -25,6 +25,7 @@
 #include "broker/replication/replication.hpp"
 #include "broker/replication/topic_traffic.hpp"
 #include "broker/server/server.hpp"
+#include "broker/stepdown/step_down.hpp"
 
 #include <algorithm>
 
@@ -63,11 +64,7 @@ class Broker::Impl {
               replication_config(config_)
           ),
           replication_(
-              world,
-              partitions_,
-              peers_,
-              replication_config(config_),
-              ports_.replication(controller_, directory_)
+              world, partitions_, peers_, replication_config(config_), replication_ports()
           ),
           tasks_(world),
           live_(world, config_, metadata_, [this] { take_live_settings(); }),
@@ -98,7 +95,8 @@ class Broker::Impl {
           cleaner_(world, config_.cleaner, partitions_, hold_),
           disk_watch_(world, partitions_, quorum_),
           addresses_(world, metadata_, config_.node_id, peer_options(config_)),
-          health_(services_, world, limits_, addresses_, health_ports()) {
+          step_down_(services_, world.disk_timer(), peer_options(config_), step_down_ports()),
+          health_(services_, world, limits_, addresses_, step_down_, health_ports()) {
         world.on_no_descriptor([this] { return directory_.close_idle_file(); });
         register_apis();
     }
@@ -118,6 +116,7 @@ class Broker::Impl {
         ports_.start();
         disk_watch_.start();
         if (config_.cluster.has(NodeRole::kBroker)) SEALANE_CO_CHECK(co_await join_cluster());
+        step_down_.start(inter_broker_listener_name());
         admission_.open();
         serving_ = true;
         co_return Status{};
@@ -133,6 +132,7 @@ class Broker::Impl {
         serving_ = false;
         admission_.close();
         co_await lifecycle_.stop();
+        co_await step_down_.stop();
         co_await addresses_.stop();
         co_await disk_watch_.stop();
         co_await controller_duties_.stop();
@@ -148,6 +148,7 @@ class Broker::Impl {
         co_await ports_.stop();
         co_await live_.stop();
         co_await metadata_.stop();
+        co_await step_down_.join();
         co_await peers_.stop();
         if (!opened_) co_return;
         directory_.set_broker_epoch(lifecycle_.epoch());
@@ -170,6 +171,7 @@ class Broker::Impl {
     void collect(runtime::MetricSink& sink) const {
         server_.collect(sink);
         health_.collect(sink);
+        step_down_.collect(sink);
         directory_.collect(sink);
         replication_.collect(sink);
         cleaner_.collect(sink);
@@ -192,6 +194,7 @@ class Broker::Impl {
         register_mirror_apis(registry_, services_);
         register_security_apis(registry_, services_);
         pairs_.register_apis(registry_);
+        step_down_.register_api(registry_);
         guard_apis(registry_, services_);
         registry_.set_meter(&quotas_);
         add_envelope(
@@ -257,6 +260,26 @@ class Broker::Impl {
         return std::ranges::any_of(partitions_.all(), [](const auto& entry) {
             return entry.second->leads() && entry.second->leadership().has_successor();
         });
+    }
+
+    ReplicationPorts replication_ports() {
+        ReplicationPorts ports = ports_.replication(controller_, directory_);
+        ports.alter_partition = [this,
+                                 send = ports.alter_partition](kafka::AlterPartitionRequest request
+                                ) -> Task<Result<kafka::AlterPartitionResponse>> {
+            co_await step_down_.delay_isr_change();
+            co_return co_await send(std::move(request));
+        };
+        return ports;
+    }
+
+    StepDown::Ports step_down_ports() {
+        return {
+            .set_wants_fence = [this](bool wanted) { lifecycle_.set_wants_fence(wanted); },
+            .set_refuses_clients = [this](bool refuses) { server_.set_refuses_clients(refuses); },
+            .disconnect_clients = [this] { server_.disconnect_clients(); },
+            .disconnect_blocked_producers = [this] { server_.disconnect_blocked_producers(); },
+        };
     }
 
     NodeHealth::Ports health_ports() {
@@ -459,6 +482,7 @@ class Broker::Impl {
     LogCleaner cleaner_;
     DiskWatch disk_watch_;
     AddressCheck addresses_;
+    StepDown step_down_;
     NodeHealth health_;
     std::function<void(const std::string&)> told_ = [](const std::string&) {};
     bool opened_ = false;

@@ -157,8 +157,9 @@ Task<void> BrokerLifecycle::heartbeat() {
     request.broker_id = config_.node_id;
     request.broker_epoch = epoch_;
     request.current_metadata_offset = metadata_.applied();
-    request.want_fence = !live_;
+    request.want_fence = !live_ || wants_fence_;
     request.want_shut_down = wants_shutdown_;
+    const bool asks_for_fence = wants_fence_;
     const Duration patience = config_.cluster.session_timeout;
     const Instant begun = world_.now();
     const auto answer = co_await controller_.send(
@@ -177,7 +178,8 @@ Task<void> BrokerLifecycle::heartbeat() {
         co_return;
     }
     if (answer->error_code == ErrorCode::kNone) {
-        const bool was_away = begun - answered_ >= shortest_session(config_.cluster);
+        const bool was_away =
+            asks_for_fence || begun - answered_ >= shortest_session(config_.cluster);
         if (was_away && answered_ != Instant()) back_since_ = world_.now();
         answered_ = begun;
         answered_here_ = metadata_.is_active();
@@ -188,6 +190,7 @@ Task<void> BrokerLifecycle::heartbeat() {
 bool BrokerLifecycle::is_in_touch() {
     // Nobody takes over from the only broker; others that are fenced may be back by now, and lead.
     if (metadata_.image()->brokers().size() <= 1) return true;
+    if (wants_fence_) return false;
     // A controller that this node was cannot vouch for it any longer: the next one may be there.
     if (answered_here_ && !metadata_.is_active()) return false;
     if (back_since_ && knows_of_(*back_since_)) back_since_.reset();

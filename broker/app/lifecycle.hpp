@@ -12,6 +12,7 @@
 
 #include <functional>
 #include <optional>
+#include <utility>
 
 namespace sealane::broker {
 
@@ -47,6 +48,10 @@ class BrokerLifecycle {
     [[nodiscard]] runtime::Task<void> stop();
     // There is another active controller: it shall hear of this broker now.
     void beat_now() { beat_.notify_all(); }
+    // While this is set, heartbeats ask the controller to fence this broker.
+    void set_wants_fence(bool wanted) {
+        if (std::exchange(wants_fence_, wanted) != wanted) beat_now();
+    }
     // Asked while join() cannot register: a reason that no later try can mend.
     void set_obstacle(std::function<std::optional<Error>()> obstacle) {
         obstacle_ = std::move(obstacle);
@@ -85,6 +90,7 @@ class BrokerLifecycle {
     // When the controller answered again after a silence in which it may have fenced this node.
     // Nothing: this node knows what has become of its leaderships.
     std::optional<Instant> back_since_;
+    bool wants_fence_ = false;
     bool wants_shutdown_ = false;
     bool may_shut_down_ = false;
     runtime::Event beat_;  // send a heartbeat now

@@ -147,6 +147,7 @@ void add_probes(telemetry::AdminServer& admin, broker::Broker& broker, const std
     admin.add_readiness_check("replicas", [&health] { return health.check_replicas(); });
     admin.add_readiness_check("disk", [&health] { return health.check_disk(); });
     admin.add_readiness_check("address", [&health] { return health.check_address(); });
+    admin.add_readiness_check("commit", [&health] { return health.check_commit(); });
     admin.handle_late(
         "/safe-to-restart",
         [&health](telemetry::HttpRequest) -> Task<telemetry::HttpResponse> {

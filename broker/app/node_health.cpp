@@ -121,7 +121,8 @@ Status NodeHealth::check_disk() const {
 }
 
 bool NodeHealth::is_ready() const {
-    return check_alive() && check_quorum() && check_disk() && check_address() && check_replicas();
+    return check_alive() && check_quorum() && check_disk() && check_address() && check_replicas() &&
+           check_commit();
 }
 
 Task<Result<kafka::DescribeQuorumResponse::PartitionData>> NodeHealth::describe_quorum() {
@@ -182,6 +183,7 @@ std::vector<NodeHealth::Condition> NodeHealth::conditions() const {
     add_log_conditions(all);
     add_process_conditions(all);
     addresses_.add_conditions(all);
+    step_down_.add_conditions(all);
     return all;
 }
 

@@ -10,6 +10,7 @@
 #include "broker/api/services.hpp"
 #include "broker/app/address_check.hpp"
 #include "broker/app/retrying_world.hpp"
+#include "broker/stepdown/step_down.hpp"
 
 #include <functional>
 #include <string>
@@ -30,21 +31,24 @@ class NodeHealth {
         RetryingWorld& world,
         const runtime::ProcessLimits& limits,
         const AddressCheck& addresses,
+        const StepDown& step_down,
         Ports ports
     )
         : services_(services),
           world_(world),
           limits_(limits),
           addresses_(addresses),
+          step_down_(step_down),
           ports_(std::move(ports)) {}
 
     // Each check fails with the cause, for people.
     [[nodiscard]] Status check_alive() const;
-    // Readiness is serving and these four.
+    // Readiness is serving and these five.
     [[nodiscard]] Status check_quorum() const;
     [[nodiscard]] Status check_replicas() const;
     [[nodiscard]] Status check_disk() const;
     [[nodiscard]] Status check_address() const { return addresses_.check(); }
+    [[nodiscard]] Status check_commit() const { return step_down_.check(); }
     [[nodiscard]] bool is_ready() const;
 
     // Asks the active controller, and fails when it cannot tell. On success the text names the
@@ -67,6 +71,7 @@ class NodeHealth {
     RetryingWorld& world_;
     runtime::ProcessLimits limits_;
     const AddressCheck& addresses_;
+    const StepDown& step_down_;
     Ports ports_;
     // When a check first found this bootstrap server missing from the voters.
     mutable Instant without_vote_since_ = Instant::never();

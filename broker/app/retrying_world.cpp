@@ -1,5 +1,7 @@
 #include "broker/app/retrying_world.hpp"
 
+#include "broker/stepdown/timed_file.hpp"
+
 #include <algorithm>
 
 namespace sealane::broker {
@@ -36,14 +38,16 @@ Task<Result<T>> RetryingWorld::retry(std::function<Task<Result<T>>()> operation)
 Task<Result<std::unique_ptr<runtime::File>>> RetryingWorld::open(
     std::string path, runtime::OpenMode mode
 ) {
-    return retry<std::unique_ptr<runtime::File>>([this, path = std::move(path), mode] {
-        return inner_.files().open(path, mode);
+    auto file = co_await retry<std::unique_ptr<runtime::File>>([this, &path, mode] {
+        return timed_operation(inner_, disk_timer_, inner_.files().open(path, mode));
     });
+    if (!file) co_return file;
+    co_return timed_file(inner_, disk_timer_, *std::move(file));
 }
 
 Task<Status> RetryingWorld::rename(std::string from, std::string to) {
     return retry<void>([this, from = std::move(from), to = std::move(to)] {
-        return inner_.files().rename(from, to);
+        return timed_operation(inner_, disk_timer_, inner_.files().rename(from, to));
     });
 }
 
@@ -57,14 +61,14 @@ Task<Status> RetryingWorld::remove_tree(std::string path) {
 
 Task<Status> RetryingWorld::make_directories(std::string path) {
     return retry<void>([this, path = std::move(path)] {
-        return inner_.files().make_directories(path);
+        return timed_operation(inner_, disk_timer_, inner_.files().make_directories(path));
     });
 }
 
 // kBusy comes from opening the directory, so no failed sync is ever repeated.
 Task<Status> RetryingWorld::sync_directory(std::string path) {
     return retry<void>([this, path = std::move(path)] {
-        return inner_.files().sync_directory(path);
+        return timed_operation(inner_, disk_timer_, inner_.files().sync_directory(path));
     });
 }
 

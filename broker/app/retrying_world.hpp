@@ -5,7 +5,10 @@
 // - An operation that finds no free file descriptor closes idle log files, and then waits for one.
 //   It fails with kBusy only after 20 s.
 // - A read-only disk answers kNoSpace, so that everything waits for it as for a full one.
+//
+// It also times the operations that commits wait for, so that a stalled disk is noticed.
 
+#include "broker/stepdown/disk_timer.hpp"
 #include "common/runtime/resources.hpp"
 #include "common/runtime/world.hpp"
 
@@ -29,6 +32,7 @@ class RetryingWorld final : public runtime::World,
     // How many operations had to wait for a descriptor, and when the last one did.
     [[nodiscard]] std::uint64_t descriptor_waits() const { return descriptor_waits_; }
     [[nodiscard]] std::optional<Instant> last_descriptor_wait() const { return last_wait_; }
+    [[nodiscard]] const DiskTimer& disk_timer() const { return disk_timer_; }
 
     [[nodiscard]] Instant now() const override { return inner_.now(); }
     [[nodiscard]] WallTime wall() const override { return inner_.wall(); }
@@ -65,6 +69,7 @@ class RetryingWorld final : public runtime::World,
     runtime::Task<Result<T>> retry(std::function<runtime::Task<Result<T>>()> operation);
 
     runtime::World& inner_;
+    DiskTimer disk_timer_;
     std::function<bool()> close_idle_file_ = [] { return false; };
     Instant last_deadline_ = Instant::never();
     std::uint64_t descriptor_waits_ = 0;

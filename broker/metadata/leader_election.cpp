@@ -1,5 +1,7 @@
 #include "broker/metadata/leader_election.hpp"
 
+#include "broker/metadata/demoted_brokers.hpp"
+
 #include <set>
 
 namespace sealane::broker {
@@ -33,6 +35,10 @@ Answer elect_preferred(const ActiveBrokers& active, const ElectionPartition& at)
     const BrokerId preferred = at.state.replicas.empty() ? kNoBroker : at.state.replicas.front();
     if (at.state.leader != kNoBroker && at.state.leader == preferred) {
         return {ErrorCode::kElectionNotNeeded, "the preferred replica leads", {}};
+    }
+    if (const auto cause = demotion_cause(active.image, preferred)) {
+        const std::string who = "broker " + std::to_string(preferred.value);
+        return {ErrorCode::kPreferredLeaderNotAvailable, who + " is demoted: " + *cause, {}};
     }
     PartitionChange change(at.state, at.rules, active);
     change.elect(ElectionMode::kPreferred);

@@ -73,6 +73,11 @@ Task<void> Quorum::stop() {
     return inner_->stop();
 }
 
+Task<void> Quorum::resign() {
+    const Inner::Use use(*inner_);
+    (void)co_await inner_->step([](Raft& core, Instant now, Effects& fx) { core.resign(now, fx); });
+}
+
 bool Quorum::is_leader() const {
     return inner_->raft && inner_->raft->is_leader() && !inner_->figures.failed;
 }

@@ -87,6 +87,8 @@ class Quorum {
     void start();
     // A leader resigns (EndQuorumEpoch, briefly awaited). Parked calls end, tasks are joined.
     [[nodiscard]] runtime::Task<void> stop();
+    // A leader asks the other voters to elect a successor. This needs no write to its disk.
+    [[nodiscard]] runtime::Task<void> resign();
 
     [[nodiscard]] bool is_leader() const;
     // The epoch of this node's log and votes; as leader, the one to append in.

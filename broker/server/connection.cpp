@@ -15,6 +15,7 @@ constexpr std::size_t kWriteBytes = 4 * 1024 * 1024;
 // Who sends nothing for so long holds no memory for what it may send next.
 constexpr Duration kQuiet = 500ms;
 constexpr std::int32_t kBeforeHandshake = 8 * 1024;
+constexpr auto kProduceApiKey = static_cast<std::int16_t>(kafka::ApiKey::kProduce);
 constexpr std::size_t kHeaderPeek = 4;  // key and version
 
 bool flexible_header(std::int16_t key, std::int16_t version) {
@@ -422,8 +423,25 @@ Task<bool> Connection::serve(BufferSlice frame) {
     context.client_id = std::move(header->client_id).value_or("");
     // On a plaintext listener, clients may have the same principal as the nodes.
     of_node_ |= rights_.node && (claims_node_ || context.client_id.starts_with("broker-"));
+    if (!is_introduced_ && !co_await admit_peer(context.client_id)) co_return false;
+    if (request.key == kProduceApiKey && pending_produces_++ == 0)
+        produce_progress_at_ = request.began;
     RawReply reply = co_await api->handler(std::move(context), std::move(frame));
     co_return take_answer(request, std::move(reply));
+}
+
+Task<bool> Connection::admit_peer(std::string client_id) {
+    is_introduced_ = true;
+    const bool names_node = claims_node_ || client_id.starts_with("broker-");
+    of_client_ = !serves_controller_ && !(names_node && shared_.config.is_node_listener(listener_));
+    if (!of_client_) co_return true;
+    const Instant until = shared_.delays_clients_until;
+    while (!closed_ && shared_.world.now() < until) (void)co_await drained_.wait_until(until);
+    co_return !closed_ && !shared_.refuses_clients;
+}
+
+Duration Connection::produce_wait() const {
+    return pending_produces_ == 0 ? Duration{} : shared_.world.now() - produce_progress_at_;
 }
 
 bool Connection::take_answer(const Answering& request, RawReply reply) {
@@ -456,7 +474,12 @@ bool Connection::take_answer(const Answering& request, RawReply reply) {
 }
 
 void Connection::answer(const Answering& request, BufferChain reply) {
-    answered_[request.key].add(shared_.world.now() - request.began);
+    const Instant now = shared_.world.now();
+    answered_[request.key].add(now - request.began);
+    if (request.key == kProduceApiKey) {
+        --pending_produces_;
+        produce_progress_at_ = now;
+    }
     fill(request.place, std::move(reply));
 }
 

@@ -49,6 +49,8 @@ struct ConnectionShared {
     ByteBudget& budget;
     ServerFigures& figures;
     runtime::TaskGroup& tasks;  // parked replies run here
+    bool refuses_clients = false;
+    Instant delays_clients_until = {};  // applies to the first request of a connection
 };
 
 class Connection : public std::enable_shared_from_this<Connection> {
@@ -73,6 +75,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] const std::string& listener() const { return listener_; }
     // Whether another node of the cluster has sent a request on it.
     [[nodiscard]] bool is_of_node() const { return of_node_; }
+    // Whether the peer has introduced itself, and not as a node. This is known before it logs in.
+    [[nodiscard]] bool is_of_client() const { return of_client_; }
+    // How long Produce requests have waited without any response; zero if none waits.
+    [[nodiscard]] Duration produce_wait() const;
     // Breaks the connection if its certificate has been revoked since it was let in.
     void close_unless_trusted();
 
@@ -83,6 +89,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] runtime::Task<bool> read_more();
     [[nodiscard]] runtime::Task<bool> admit(std::size_t frame_bytes);
     [[nodiscard]] runtime::Task<bool> serve(BufferSlice frame);
+    [[nodiscard]] runtime::Task<bool> admit_peer(std::string client_id);
     [[nodiscard]] bool take_identity();
     void take_principal(std::string principal, Proof proof);
     void grant_node_rights();
@@ -138,8 +145,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
     Instant frame_started_;
     std::size_t block_charge_ = 0;  // of the budget, for a frame that is not whole yet
     Rights rights_;
+    std::size_t pending_produces_ = 0;
+    Instant produce_progress_at_;
     bool served_any_ = false;
     bool of_node_ = false;
+    bool is_introduced_ = false;
+    bool of_client_ = false;
     bool closed_ = false;
     bool draining_ = false;   // what is ready still leaves
     bool finishing_ = false;  // what was asked still gets its answer

@@ -8,6 +8,8 @@ namespace {
 constexpr std::size_t kMostDelayed = 1000;
 constexpr Duration kLongestDelay = 10s;
 constexpr Duration kProvisionalTime = 2s;
+constexpr Duration kBlockedProduceTime = 2s;
+constexpr Duration kClientReturnDelay = 500ms;
 constexpr Duration kTrustCheck = 2s;
 constexpr Duration kSecondAddressCheck = 200ms;
 constexpr std::size_t kTrustAtOnce = 10;
@@ -245,6 +247,27 @@ void Server::admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream) 
         if (const auto count = per_ip_.find(ip); --count->second == 0) per_ip_.erase(count);
         closed_one_.notify_all();
     });
+}
+
+void Server::set_refuses_clients(bool refuses) {
+    if (!std::exchange(shared_.refuses_clients, refuses) && refuses) disconnect_clients();
+}
+
+void Server::disconnect_clients() {
+    for (const auto& [number, connection] : connections_) {
+        if (connection->is_of_client()) disconnect(*connection);
+    }
+}
+
+void Server::disconnect_blocked_producers() {
+    for (const auto& [number, connection] : connections_) {
+        if (connection->produce_wait() >= kBlockedProduceTime) disconnect(*connection);
+    }
+}
+
+void Server::disconnect(Connection& connection) {
+    connection.close();
+    shared_.delays_clients_until = world_.now() + kClientReturnDelay;
 }
 
 Task<void> Server::drain(Duration grace) {

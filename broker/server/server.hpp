@@ -41,6 +41,13 @@ class Server final : public runtime::MetricSource {
     // Closes everything and joins all tasks. Handlers must be able to end (partitions closed).
     [[nodiscard]] runtime::Task<void> stop();
 
+    // While this is set, the server closes the connections of clients, but serves other nodes.
+    void set_refuses_clients(bool refuses);
+    // These two close connections once. Clients that reconnect at once wait for a moment, so that
+    // another broker can answer their next Metadata request first.
+    void disconnect_clients();
+    void disconnect_blocked_producers();
+
     // Told the number (RequestContext::connection) of each connection that has ended.
     void on_connection_closed(std::function<void(std::uint64_t connection)> listener) {
         closed_ = std::move(listener);
@@ -63,6 +70,7 @@ class Server final : public runtime::MetricSource {
     // Listens at one of a pair listener's second addresses whenever the pair asks for it.
     [[nodiscard]] runtime::Task<void> keep_second_address(Bound* bound);
     void close_listeners();
+    void disconnect(Connection& connection);
     void admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream);
     [[nodiscard]] std::size_t descriptors() const { return connections_.size() + delayed_; }
     // Closes the oldest provisional client if all descriptors are taken. False: there is none.

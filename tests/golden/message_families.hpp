@@ -22,6 +22,7 @@
 #include "common/kafka/messages/metadata_security_records.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
+#include "common/kafka/messages/node_status.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/produce.hpp"
@@ -272,6 +273,8 @@ using Mirror = MessageList<
     MirrorLeaseResponse,
     AlterMirrorLeaseRequest,
     AlterMirrorLeaseResponse,
+    NodeStatusRequest,
+    NodeStatusResponse,
     PairView,
     PairIdentityRecords,
     DescribePairRequest,

@@ -51,6 +51,7 @@ folders:
   broker/groups: {allow: [common/base, common/kafka, common/runtime, broker/coordinator], external: [boost]}
   broker/server: {allow: [common/base, common/identity, common/kafka, common/runtime, common/telemetry, broker/config, broker/api], external: [boost]}
   broker/api: {allow: [broker/errors, common/base, common/config, common/identity, common/kafka, common/runtime, broker/config, broker/quotas, broker/log, broker/transactions, broker/replication, broker/metadata, broker/coordinator, broker/groups, broker/peers, broker/quorum], external: [boost]}
+  broker/stepdown: {allow: [common/base, common/kafka, common/runtime, broker/api, broker/metadata, broker/peers], external: [boost]}
   broker/app: {allow: [common, broker], external: [boost, gflags, posix]}
   mirror/config: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/runtime]}
   mirror/transport: {allow: [common/base, common/identity, common/kafka, common/link, common/runtime, mirror/config], external: [boost]}

@@ -31,6 +31,7 @@ class Judge {
 
     ClusterHealth run() {
         sort_partitions();
+        judge_commit_faults();
         judge_quorum();
         for (const ClusterBroker& broker : state_.brokers) {
             for (const ReportedCondition& condition : broker.conditions)
@@ -114,8 +115,44 @@ class Judge {
         });
     }
 
+    // Why a running node cannot commit, as any broker reports it. Null if none does.
+    [[nodiscard]] const ReportedCondition* commit_fault(BrokerId node) const {
+        for (const ClusterBroker& broker : state_.brokers) {
+            for (const ReportedCondition& reported : broker.conditions) {
+                if (kafka::condition::names_its_broker(reported.kind) &&
+                    reported.message.starts_with(kafka::condition::about(node)))
+                    return &reported;
+            }
+        }
+        return nullptr;
+    }
+
+    void judge_commit_faults() {
+        std::set<BrokerId> nodes;
+        for (const ClusterBroker& broker : state_.brokers) nodes.insert(broker.id);
+        if (state_.quorum) {
+            for (const QuorumNode& voter : state_.quorum->voters) nodes.insert(voter.id);
+        }
+        for (const BrokerId node : nodes) {
+            const ReportedCondition* fault = commit_fault(node);
+            if (fault == nullptr) continue;
+            const bool is_stalled = fault->kind == kafka::condition::kDiskStalled;
+            const std::string check = is_stalled
+                                          ? "check its volume and the kernel log"
+                                          : "check the network and firewalls between the nodes";
+            find(
+                is_stalled && refuses_clients(node, {}) ? ClusterVerdict::kUnavailable
+                                                        : ClusterVerdict::kDegraded,
+                fault->kind,
+                fault->message,
+                check + "; the broker recovers without a restart"
+            );
+        }
+    }
+
     void judge_condition(BrokerId broker, const ReportedCondition& reported) {
         namespace kind = kafka::condition;
+        if (kind::names_its_broker(reported.kind)) return;
         const std::string free_space =
             "enlarge the disk, delete a topic, or lower retention: "
             "sealane topic set TOPIC retention.ms=MS" +
@@ -197,12 +234,15 @@ class Judge {
         std::vector<BrokerId> blocked;
         std::vector<BrokerId> behind;
         std::vector<BrokerId> isolated;
+        std::vector<BrokerId> cut_off;
         const bool bad_address = std::ranges::any_of(state_.brokers, misses_peer);
         for (const BrokerId id : missing) {
             const ClusterBroker* broker = state_.broker(id);
             const bool runs = broker != nullptr && !broker->fenced;
             if (runs && bad_address && (misses_peer(*broker) || !broker->unreachable.empty())) {
                 isolated.push_back(id);
+            } else if (const ReportedCondition* fault = commit_fault(id)) {
+                (fault->kind == kafka::condition::kDiskStalled ? blocked : cut_off).push_back(id);
             } else if (!runs || !broker->unreachable.empty()) {
                 down.push_back(id);
             } else {
@@ -218,6 +258,7 @@ class Judge {
         add("start ", down, "");
         add("fix the storage of running ", blocked, "");
         add("fix the advertised address that isolates running ", isolated, "");
+        add("fix the network of running ", cut_off, "");
         if (needs_election) {
             advice +=
                 "where no replica is in sync or eligible and all brokers run, review "
@@ -326,6 +367,7 @@ class Judge {
             }
             if (!broker.fenced) continue;
             health_.fenced.push_back(broker.id);
+            if (commit_fault(broker.id) != nullptr) continue;
             find(
                 ClusterVerdict::kDegraded,
                 "broker",
@@ -394,6 +436,9 @@ class Judge {
             if (quorum.is_silent(node)) silent.push_back(node.id);
         }
         if (silent.empty()) return;
+        const bool all_run = std::ranges::all_of(silent, [this](BrokerId id) {
+            return commit_fault(id) != nullptr;
+        });
         const std::size_t spare = (quorum.voters.size() - 1) / 2;
         find(
             ClusterVerdict::kDegraded,
@@ -401,7 +446,8 @@ class Judge {
             count_of(silent.size(), "voter") + " of " + std::to_string(quorum.voters.size()) +
                 " silent: " + id_list(silent) +
                 (silent.size() >= spare ? "; losing one more stops all metadata changes" : ""),
-            "start it, or add another voter: sealane help cluster voter"
+            std::string(all_run ? "fix its disk or network" : "start it") +
+                ", or add another voter: sealane help cluster voter"
         );
     }
 

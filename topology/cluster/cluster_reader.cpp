@@ -2,6 +2,7 @@
 
 #include "common/client/admin_cluster.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/at_once.hpp"
 
@@ -17,6 +18,7 @@ using runtime::Task;
 // Elections take less.
 constexpr Duration kQuorumPatience = std::chrono::seconds(6);
 constexpr Duration kConditionsTimeout = std::chrono::seconds(3);
+constexpr Duration kFencedBrokerTimeout = std::chrono::seconds(1);
 
 QuorumNode quorum_node(const kafka::DescribeQuorumResponse::ReplicaState& replica) {
     return {
@@ -110,14 +112,34 @@ Task<void> read_quorum(client::ClusterAdmin& admin, ClusterState& state, Instant
     }
 }
 
+// A fenced broker may be running behind a network partition, where only it can report the cause.
+// Metadata does not list it, so it takes a client of its own.
+Task<void> read_fenced(client::ClusterClient& cluster, ClusterBroker& broker, Instant deadline) {
+    const auto address = runtime::Endpoint::parse(broker.address);
+    if (!address) co_return;
+    client::ClientOptions options = cluster.options();
+    options.bootstrap = {*address};
+    options.connect_timeout = kFencedBrokerTimeout;
+    client::ClusterClient direct(cluster.world(), std::move(options));
+    const auto response = co_await direct.send_any(
+        kafka::DescribeLogDirsRequest{},
+        std::min(deadline, cluster.world().now() + kFencedBrokerTimeout)
+    );
+    co_await direct.stop();
+    if (!response) co_return;
+    for (const client::BrokerCondition& from : response->conditions) {
+        if (kafka::condition::names_its_broker(from.kind))
+            broker.conditions.emplace_back(from.kind, from.message);
+    }
+}
+
 // Brokers are asked at the same time, so that several dead ones cost one timeout.
 Task<void> read_conditions(client::ClusterClient& cluster, ClusterState& state, Instant deadline) {
-    std::vector<ClusterBroker*> live;
-    for (ClusterBroker& broker : state.brokers) {
-        if (!broker.fenced) live.push_back(&broker);
-    }
+    std::vector<ClusterBroker*> all;
+    for (ClusterBroker& broker : state.brokers) all.push_back(&broker);
     client::ClusterAdmin admin(cluster);
-    const auto read = [&admin, deadline](ClusterBroker* broker) -> Task<void> {
+    const auto read = [&cluster, &admin, deadline](ClusterBroker* broker) -> Task<void> {
+        if (broker->fenced) co_return co_await read_fenced(cluster, *broker, deadline);
         const auto reported = co_await admin.conditions(broker->id, deadline);
         if (!reported) {
             // A broker that refuses the request is alive. A wrong cluster ID is the client's own
@@ -134,9 +156,9 @@ Task<void> read_conditions(client::ClusterClient& cluster, ClusterState& state, 
                 to.partitions.push_back({one.topic, one.partition_index});
         }
     };
-    const std::size_t count = live.size();
+    const std::size_t count = all.size();
     co_await runtime::for_each_at_once<ClusterBroker*>(
-        cluster.world(), std::move(live), read, count
+        cluster.world(), std::move(all), read, count
     );
 }
 

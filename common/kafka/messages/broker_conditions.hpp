@@ -2,6 +2,9 @@
 // The kinds of DescribeLogDirsResponse::Condition. Brokers report them, and `sealane cluster
 // health` shows them under the same names.
 
+#include "common/base/ids.hpp"
+
+#include <string>
 #include <string_view>
 
 namespace sealane::kafka::condition {
@@ -17,5 +20,16 @@ inline constexpr std::string_view kFutureTimestamp = "future-timestamp";
 // These two are about the advertised address of another broker.
 inline constexpr std::string_view kWrongAddress = "wrong-address";
 inline constexpr std::string_view kUnreachableAddress = "unreachable-address";
+// A node with one of these two cannot commit. Other brokers report it too, so the message begins
+// with about() of that node.
+inline constexpr std::string_view kDiskStalled = "disk-stalled";
+inline constexpr std::string_view kIsolated = "isolated";
+
+[[nodiscard]] inline bool names_its_broker(std::string_view kind) {
+    return kind == kDiskStalled || kind == kIsolated;
+}
+[[nodiscard]] inline std::string about(BrokerId broker) {
+    return "broker " + std::to_string(broker.value) + " ";
+}
 
 }  // namespace sealane::kafka::condition

@@ -1,0 +1,179 @@
+#include "broker/stepdown/step_down_rule.hpp"
+
+#include "broker/metadata/partition_change.hpp"
+#include "broker/metadata/replica_sets.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
+
+#include <algorithm>
+
+namespace sealane::broker {
+
+namespace {
+
+constexpr Duration kShortestStall = 5s;
+// A process that was paused sees an old operation once, before it handles the completion.
+constexpr Duration kStallConfirmation = 400ms;
+constexpr Duration kDiskRecoveryTime = 5s;
+constexpr std::int64_t kOutlierFactor = 5;
+// After the session and this time, the other side of a network partition has new leaders.
+constexpr Duration kElectionAllowance = 1s;
+constexpr int kQuickDisconnects = 3;
+constexpr Duration kQuickDisconnectInterval = 3s;
+constexpr Duration kDisconnectInterval = 30s;
+
+bool node_is_absent(const NodeView& node) {
+    return node.contact != NodeView::Contact::kResponds;
+}
+
+bool node_is_silent(const NodeView& node) {
+    return node.contact == NodeView::Contact::kSilent;
+}
+
+bool node_has_controller(const NodeView& node) {
+    return node.status && node.status->has_controller;
+}
+
+bool node_is_stalled(const NodeView& node) {
+    return node.status && node.status->fault_kind == kafka::condition::kDiskStalled;
+}
+
+bool could_succeed(const NodeView& self, const NodeView& peer) {
+    return peer.status && (self.is_broker ? peer.is_active_broker : peer.is_voter);
+}
+
+// Whether the peers that match are a majority of the voters without this node.
+bool peers_form_quorum(const NodeViews& nodes, const auto& matches) {
+    int balance = nodes.self.is_voter ? -1 : 0;
+    for (const NodeView& peer : nodes.peers) {
+        if (peer.is_voter) balance += matches(peer) ? 1 : -1;
+    }
+    return balance > 0;
+}
+
+// Whether at least half of the possible successors have shown a much faster disk, and a quorum that
+// can record the change does not wait for its disks too.
+bool has_faster_successors(const NodeViews& nodes) {
+    const std::int64_t fast_ms = nodes.self.status->disk_wait_ms / kOutlierFactor;
+    int successors = 0;
+    int faster = 0;
+    for (const NodeView& peer : nodes.peers) {
+        if (!could_succeed(nodes.self, peer)) continue;
+        ++successors;
+        if (peer.status->disk_synced && peer.status->disk_latency_ms <= fast_ms) ++faster;
+    }
+    const auto can_vote = [fast_ms](const NodeView& peer) {
+        return !node_is_absent(peer) && (!peer.status || peer.status->disk_wait_ms <= fast_ms);
+    };
+    return faster > 0 && faster * 2 >= successors && peers_form_quorum(nodes, can_vote);
+}
+
+// Whether a peer with current metadata shows this broker as fenced, and another broker as serving.
+bool is_replaced_by_peers(const NodeViews& nodes) {
+    return std::ranges::any_of(nodes.peers, [&nodes](const NodeView& witness) {
+        if (!node_has_controller(witness)) return false;
+        const kafka::NodeStatus& seen = *witness.status;
+        const auto serves = [&seen](const NodeView& peer) {
+            return peer.is_broker && !has(seen.fenced, peer.id);
+        };
+        return seen.metadata_offset >= nodes.self.status->metadata_offset &&
+               has(seen.fenced, nodes.self.id) && std::ranges::any_of(nodes.peers, serves);
+    });
+}
+
+// Whether a quorum and a broker could be running out of this broker's sight.
+bool may_be_replaced_unseen(const NodeViews& nodes) {
+    const auto is_absent_broker = [](const NodeView& peer) {
+        return peer.is_broker && node_is_absent(peer);
+    };
+    return nodes.self.is_broker && peers_form_quorum(nodes, node_is_absent) &&
+           std::ranges::any_of(nodes.peers, is_absent_broker);
+}
+
+}  // namespace
+
+StepDownRule::StepDownRule(Duration session_timeout)
+    : stall_limit_ms_(to_ms(std::max(session_timeout, kShortestStall))),
+      stalled_(kStallConfirmation, 0s),
+      stepped_down_(kStallConfirmation, kDiskRecoveryTime),
+      without_controller_(session_timeout + kElectionAllowance, 0s) {}
+
+StepDownVerdict StepDownRule::decide(Instant now, const NodeViews& nodes) {
+    using enum StepDownVerdict::Fault;
+    SEALANE_ASSERT(nodes.self.status.has_value());
+    StepDownVerdict verdict;
+    if (!without_controller_.observe(now, !node_has_controller(nodes.self))) {
+        disconnects_ = 0;
+    } else if (std::ranges::any_of(nodes.peers, node_has_controller)) {
+        verdict.fault = kLostController;
+    } else if (may_be_replaced_unseen(nodes)) {
+        const bool voters_are_silent = peers_form_quorum(nodes, node_is_silent);
+        if (voters_are_silent) verdict.fault = kIsolated;
+        verdict.clients = next_disconnect(now, voters_are_silent);
+    }
+    decide_on_disk(now, nodes, verdict);
+    // Such a broker cannot update its metadata, so it would keep naming itself as the leader.
+    if (verdict.fault != kNone && is_replaced_by_peers(nodes))
+        verdict.clients = StepDownVerdict::Clients::kRefuse;
+    return verdict;
+}
+
+void StepDownRule::decide_on_disk(Instant now, const NodeViews& nodes, StepDownVerdict& verdict) {
+    const std::int64_t wait_ms = nodes.self.status->disk_wait_ms;
+    const bool is_stalled = wait_ms >= stall_limit_ms_;
+    const bool is_outlier = wait_ms >= kSlowDiskMs && has_faster_successors(nodes);
+    stalled_.observe(now, is_stalled);
+    // Stepping down takes both signs, and either one postpones the return.
+    stepped_down_.observe(
+        now, stepped_down_.is_set() ? is_stalled || is_outlier : is_stalled && is_outlier
+    );
+    const auto is_successor = [&](const NodeView& peer) { return could_succeed(nodes.self, peer); };
+    if (!is_stalled && std::ranges::none_of(nodes.peers, is_successor)) stepped_down_.clear(now);
+
+    verdict.wants_fence = stepped_down_.is_set();
+    verdict.resigns_as_controller = stepped_down_.is_set() && is_outlier;
+    if (stalled_.is_set() || stepped_down_.is_set())
+        verdict.fault = StepDownVerdict::Fault::kDiskStalled;
+}
+
+// An isolated broker and the survivor of a lost quorum see the same. A disconnect suits both: the
+// client asks another broker for metadata if it reaches one, and comes back if it does not.
+StepDownVerdict::Clients StepDownRule::next_disconnect(Instant now, bool voters_are_silent) {
+    using enum StepDownVerdict::Clients;
+    if (disconnects_ > 0 && now < disconnect_at_) return kServe;
+    const bool is_quick_repeat = disconnects_ > 0 && disconnects_ < kQuickDisconnects;
+    ++disconnects_;
+    disconnect_at_ =
+        now + (disconnects_ < kQuickDisconnects ? kQuickDisconnectInterval : kDisconnectInterval);
+    return voters_are_silent && !is_quick_repeat ? kDisconnectAll : kDisconnectBlocked;
+}
+
+bool needs_disk_test(const NodeViews& nodes) {
+    const auto is_suspect = [](const NodeView& node) {
+        return node_is_stalled(node) || (node.status && node.status->disk_wait_ms >= kSlowDiskMs);
+    };
+    return is_suspect(nodes.self) || std::ranges::any_of(nodes.peers, is_suspect);
+}
+
+std::size_t count_blocked_partitions(
+    const Image& image, const ClusterPolicy& policy, const NodeViews& nodes
+) {
+    BrokerIds failed;
+    if (node_is_stalled(nodes.self)) failed.push_back(nodes.self.id);
+    for (const NodeView& peer : nodes.peers) {
+        if (node_is_absent(peer) || node_is_stalled(peer)) failed.push_back(peer.id);
+    }
+    std::size_t blocked = 0;
+    for_each_partition(
+        image,
+        policy,
+        [&](const TopicState&, const TopicRules& rules, PartitionId, const PartitionState& state) {
+            const bool commits =
+                state.leader != kNoBroker && only(state.isr, failed).empty() &&
+                state.isr.size() >= effective_min_isr(state, rules.min_insync_replicas);
+            if (!commits) ++blocked;
+        }
+    );
+    return blocked;
+}
+
+}  // namespace sealane::broker

@@ -1,0 +1,61 @@
+#pragma once
+// StepDownRule: decides what a node does when its disk stalls or it loses the controller. A node
+// steps down only on evidence that other nodes can do better.
+
+#include "broker/metadata/cluster_policy.hpp"
+#include "broker/stepdown/hysteresis.hpp"
+#include "broker/stepdown/node_view.hpp"
+
+namespace sealane::broker {
+
+struct StepDownVerdict {
+    enum class Fault : std::uint8_t {
+        kNone,
+        kDiskStalled,
+        kLostController,  // other nodes have one
+        kIsolated,        // most voters are silent: they are down, or continue without this node
+    };
+    enum class Clients : std::uint8_t {
+        kServe,
+        // These two are single actions. The clients may reconnect, and are served then.
+        kDisconnectBlocked,
+        kDisconnectAll,
+        kRefuse,
+    };
+
+    Fault fault = Fault::kNone;
+    bool wants_fence = false;
+    bool resigns_as_controller = false;
+    Clients clients = Clients::kServe;
+    friend bool operator==(const StepDownVerdict&, const StepDownVerdict&) = default;
+};
+
+class StepDownRule {
+ public:
+    explicit StepDownRule(Duration session_timeout);
+
+    // Call at least once a second.
+    [[nodiscard]] StepDownVerdict decide(Instant now, const NodeViews& nodes);
+
+ private:
+    void decide_on_disk(Instant now, const NodeViews& nodes, StepDownVerdict& verdict);
+    [[nodiscard]] StepDownVerdict::Clients next_disconnect(Instant now, bool voters_are_silent);
+
+    std::int64_t stall_limit_ms_;
+    Hysteresis stalled_;
+    Hysteresis stepped_down_;
+    Hysteresis without_controller_;
+    int disconnects_ = 0;
+    Instant disconnect_at_;
+};
+
+// Whether a decision of this node or a peer depends on this node's disk, which may be idle.
+[[nodiscard]] bool needs_disk_test(const NodeViews& nodes);
+
+// Counts the partitions of the whole cluster that cannot acknowledge acks=all, as this node sees
+// it.
+[[nodiscard]] std::size_t count_blocked_partitions(
+    const Image& image, const ClusterPolicy& policy, const NodeViews& nodes
+);
+
+}  // namespace sealane::broker

@@ -1,0 +1,66 @@
+#pragma once
+// NodeStatus, a private API between the nodes of one cluster. The request and the response both
+// hold their sender's status, so each node learns about the other if either one can connect.
+
+#include "common/base/ids.hpp"
+#include "common/kafka/codec/codec.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace sealane::kafka {
+
+struct NodeStatus {
+    std::string cluster_id;
+    BrokerId node_id = kNoBroker;
+    bool has_controller = false;
+    Offset metadata_offset{};           // the end of the metadata that the node has applied
+    std::vector<BrokerId> fenced;       // the brokers that this metadata shows as fenced
+    std::vector<BrokerId> unreachable;  // the brokers whose inter-broker listener does not respond
+    std::int64_t disk_wait_ms = 0;      // how long the disk has worked on its oldest operation
+    std::int64_t disk_latency_ms = 0;   // the highest latency of the last seconds
+    bool disk_synced = false;           // a sync has succeeded in the last seconds
+    // Why the node cannot commit: a kind of broker_conditions.hpp and its message. Both are empty
+    // if it can.
+    std::string fault_kind;
+    std::string fault_message;
+
+    static void fields(auto& io, auto& m) {
+        io.field("ClusterId", m.cluster_id, Since{0});
+        io.field("NodeId", m.node_id, Since{0});
+        io.field("HasController", m.has_controller, Since{0});
+        io.field("MetadataOffset", m.metadata_offset, Since{0});
+        io.field("Fenced", m.fenced, Since{0});
+        io.field("Unreachable", m.unreachable, Since{0});
+        io.field("DiskWaitMs", m.disk_wait_ms, Since{0});
+        io.field("DiskLatencyMs", m.disk_latency_ms, Since{0});
+        io.field("DiskSynced", m.disk_synced, Since{0});
+        io.field("FaultKind", m.fault_kind, Since{0});
+        io.field("FaultMessage", m.fault_message, Since{0});
+    }
+    friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
+};
+
+struct NodeStatusResponse {
+    static constexpr MessageSchema kSchema =
+        response_schema("NodeStatusResponse", ApiKey::kNodeStatus);
+
+    NodeStatus status;
+
+    static void fields(auto& io, auto& m) { io.field("Status", m.status, Since{0}); }
+    friend bool operator==(const NodeStatusResponse&, const NodeStatusResponse&) = default;
+};
+
+struct NodeStatusRequest {
+    static constexpr MessageSchema kSchema =
+        request_schema("NodeStatusRequest", ApiKey::kNodeStatus);
+    using Response = NodeStatusResponse;
+
+    NodeStatus status;
+
+    static void fields(auto& io, auto& m) { io.field("Status", m.status, Since{0}); }
+    friend bool operator==(const NodeStatusRequest&, const NodeStatusRequest&) = default;
+};
+
+}  // namespace sealane::kafka
