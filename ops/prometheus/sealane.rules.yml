@@ -52,6 +52,13 @@ groups:
         annotations:
           summary: "a future timestamp holds back retention in {{ $value }} partitions of {{ $labels.instance }}"
           description: "`sealane cluster health` names the partition and the offset."
+      - alert: SealaneBrokerCannotCommit
+        expr: sealane_broker_cannot_commit == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot commit: {{ $labels.cause }}"
+          description: "`sealane cluster health` shows whether other brokers have taken over. Check the broker's volume or network."
       - alert: SealaneDiskFull
         expr: sealane_disk_writable == 0 or sealane_replication_lack_room > 0 or increase(sealane_log_no_space_total[5m]) > 0
         labels: {severity: critical}

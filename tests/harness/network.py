@@ -80,6 +80,13 @@ class Network:
         """Loses all packets between the two groups, from the same moment on."""
         self._cut([*itertools.product(nodes, others), *itertools.product(others, nodes)])
 
+    def block_port(self, sources, targets, port):
+        """Drops the packets from `sources` to that TCP port of `targets`. The targets can still connect to the sources."""
+        for source, target in itertools.product(sources, targets):
+            pref = self.cuts[source, target, port] = next(self.prefs)
+            rule = f"rule add from {address(source)} to {address(target)} ipproto tcp dport {port} blackhole pref {pref}"
+            ip("-n", ROUTER, *rule.split())
+
     def _cut(self, ways):
         new = {way: next(self.prefs) for way in ways if way not in self.cuts}
         rules = (f"rule add from {address(source)} to {address(target)} blackhole pref {pref}\n" for (source, target), pref in new.items())

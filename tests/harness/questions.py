@@ -4,6 +4,7 @@ import dataclasses
 import struct
 
 LIST_OFFSETS, METADATA, CREATE_TOPICS, ELECT_LEADERS, DESCRIBE_QUORUM = 2, 3, 19, 43, 55
+FIND_COORDINATOR = 10
 
 
 class Reader:
@@ -93,6 +94,13 @@ def metadata(wire, only=None):
 
     answer.array(topic)
     return controller, brokers, partitions
+
+
+def coordinator(wire, key, key_type):
+    """Returns the coordinator of a group (type 0) or a transactional ID (type 1), or None if there is none yet."""
+    response = wire.request(FIND_COORDINATOR, 1, _string(key) + bytes([key_type]))
+    _, error, message_length = struct.unpack_from(">ihh", response)
+    return None if error else struct.unpack_from(">i", response, 8 + max(message_length, 0))[0]
 
 
 def high_watermark(wire, partition):

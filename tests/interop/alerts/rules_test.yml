@@ -32,6 +32,8 @@ tests:
       - {series: 'sealane_replication_under_replicated_partitions{instance="b"}', values: "4x40"}
       - {series: 'sealane_log_offline_partitions{instance="b"}', values: "1x40"}
       - {series: 'sealane_disk_filling{instance="b"}', values: "1x40"}
+      - {series: 'sealane_broker_cannot_commit{instance="b", cause="disk-stalled"}', values: "1x40"}
+      - {series: 'sealane_broker_cannot_commit{instance="b", cause="isolated"}', values: "0x40"}
       - {series: 'sealane_disk_writable{instance="c"}', values: "0x40"}
       - {series: 'sealane_log_future_timestamp_partitions{instance="b"}', values: "1x40"}
       - {series: 'sealane_log_no_space_total{instance="b"}', values: "0+1x40"}
@@ -49,6 +51,7 @@ tests:
           - {labels: '{alertname="SealaneWritesRefused"}', value: 1}
           - {labels: '{alertname="SealaneUnderReplicated"}', value: 1}
           - {labels: '{alertname="SealaneLogOffline"}', value: 1}
+          - {labels: '{alertname="SealaneBrokerCannotCommit"}', value: 1}
           - {labels: '{alertname="SealaneDiskFull"}', value: 2}
           - {labels: '{alertname="SealaneDiskFilling"}', value: 1}
           - {labels: '{alertname="SealaneRetentionHeldBack"}', value: 1}

@@ -145,6 +145,61 @@ TEST_F(ClusterTest, AcknowledgedRecordsSurviveTheDeathOfTheController) {
     expect_all_there();
 }
 
+class StalledDisk : public ClusterTest, public testing::WithParamInterface<std::size_t> {};
+
+// The three cases include the leader, a follower and the active controller.
+TEST_P(StalledDisk, WritesResumeWithinFifteenSecondsAndTheBrokerReturns) {
+    start_all(3);
+    create_topic(3, 3);
+    write(1, "before-");
+    const std::size_t other = (GetParam() + 1) % 3;
+    const Duration usual = std::exchange(nodes_[GetParam()]->disk.faults.sync_latency, 40s);
+    const Instant began = simulator_.now();
+    write(1, "during-");
+    EXPECT_LT(simulator_.now() - began, 15s);
+    EXPECT_FALSE(
+        run_until([&] { return all_in_sync(other, 3) && simulator_.now() > began + 15s; }, 2min)
+    );
+    nodes_[GetParam()]->disk.faults.sync_latency = usual;
+    EXPECT_TRUE(run_until([&] { return all_in_sync(other, 3); }));
+    expect_all_there();
+}
+INSTANTIATE_TEST_SUITE_P(EachNode, StalledDisk, testing::Values(0U, 1U, 2U));
+
+class SlowDisks : public ClusterTest, public testing::WithParamInterface<int> {};
+
+TEST_P(SlowDisks, MoveNoLeader) {
+    start_all(3);
+    create_topic(3, 3);
+    write(1, "before-");
+    const Duration usual = nodes_[0]->disk.faults.sync_latency;
+    for (const auto& node : nodes_) node->disk.faults.sync_latency = GetParam() * 1ms;
+    runtime::TaskGroup healing(client_world_);
+    healing.spawn([&]() -> Task<void> {
+        co_await client_world_.sleep(30s);
+        for (const auto& node : nodes_) node->disk.faults.sync_latency = usual;
+    });
+    // A change of the metadata makes the quorum wait for the disks too.
+    const std::size_t active = controller();
+    nodes_[active]->tasks->spawn([&]() -> Task<void> {
+        (void)co_await services(active).metadata.change([](const Image&) -> Result<Records> {
+            return Records{
+                ExtensionRecord{"test", "name", BufferSlice::copy_of(std::string_view("value"))}
+            };
+        });
+    });
+    write(5, "during-");
+    const auto has_moved = [&](std::int32_t id) {
+        return state(0, kTopic, id)->leader_epoch != LeaderEpoch(0);
+    };
+    EXPECT_FALSE(run_until([&] { return has_moved(0) || has_moved(1) || has_moved(2); }));
+    run([&] { return healing.join(); });
+    expect_all_there();
+}
+INSTANTIATE_TEST_SUITE_P(
+    SyncMilliseconds, SlowDisks, testing::Values(300, 800, 1200, 2000, 3000, 4500, 7000, 20000)
+);
+
 TEST_F(ClusterTest, AKilledBrokerComesBackIntoTheInSyncSet) {
     start_all(3);
     create_topic(1, 3);

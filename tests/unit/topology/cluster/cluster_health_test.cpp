@@ -49,6 +49,21 @@ TEST(ClusterHealth, BlamesAnAdvertisedAddressAndDoesNotAskToStartItsBroker) {
     EXPECT_TRUE(health.findings[1].next.starts_with("fix the advertised address"));
 }
 
+TEST(ClusterHealth, NamesAStalledBrokerOnceAndDoesNotAskToStartIt) {
+    StateBuilder cluster = three();
+    const ReportedCondition stalled{"disk-stalled", "broker 1 has a stalled disk", {}};
+    cluster.state().brokers[1].conditions = cluster.state().brokers[2].conditions = {stalled};
+    EXPECT_EQ(judge_health(cluster.state()).verdict, ClusterVerdict::kUnavailable);
+    cluster.state().brokers[0].fenced = true;
+    cluster.at("t", 0).leader = BrokerId(2);
+    cluster.at("t", 0).in_sync = cluster.at("t", 1).in_sync = ids({2, 3});
+    const auto health = judge_health(cluster.state());
+    EXPECT_EQ(health.verdict, ClusterVerdict::kDegraded);
+    ASSERT_EQ(kinds(health), "disk-stalled under-replicated");
+    EXPECT_EQ(health.findings[0].what, stalled.message);
+    EXPECT_TRUE(health.findings[1].next.starts_with("fix the storage of running broker 1"));
+}
+
 TEST(ClusterHealth, IsDegradedWhileOneBrokerIsAway) {
     StateBuilder cluster = three();
     cluster.state().brokers[2].fenced = true;

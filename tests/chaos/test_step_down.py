@@ -1,0 +1,176 @@
+"""A broker that cannot commit gives up its leadership, and its clients continue elsewhere without a restart."""
+import contextlib
+import time
+
+import confluent_kafka
+import pytest
+from harness import kcat, questions
+from harness.cluster import Cluster
+from harness.isolated_cluster import PORT, IsolatedCluster
+from harness.slow_syncs import SlowSyncs
+from harness.waiting import wait_for
+from harness.wire import batch
+
+# Shorter than the clients' request timeouts, so only the broker can have sent them away. The limit of 15 s is checked in
+# virtual time, by tests/unit/broker/app/cluster_test.cpp.
+RESUME_SECONDS = 28
+
+
+class SlowDiskCluster(Cluster):
+    def create_nodes(self, brokers):
+        for node in super().create_nodes(brokers):
+            node.syncs = SlowSyncs()
+            node.wrapper = node.syncs.wrapper
+            yield node
+
+
+class Application:
+    """A transactional producer and a group member whose leader and coordinators are all the broker `node`."""
+
+    def __init__(self, cluster, node):
+        cluster.create_assigned("orders", [node.number, *others(cluster, node)])
+        common = {"bootstrap.servers": node.bootstrap, "log_level": 0}
+        self.producer = confluent_kafka.Producer(common | {"transactional.id": coordinated_by(node, key_type=1)})
+        self.consumer = confluent_kafka.Consumer(
+            common | {"group.id": coordinated_by(node, key_type=0), "auto.offset.reset": "earliest", "enable.auto.commit": False}
+        )
+        self.producer.init_transactions(30)
+        self.consumer.subscribe(["orders"])
+        self.values = []
+        self.pass_record("before")
+        cluster.wait_whole()
+
+    def pass_record(self, value):
+        began = time.monotonic()
+        self.producer.begin_transaction()
+        self.producer.produce("orders", value)
+        self.producer.commit_transaction(RESUME_SECONDS)
+        written = time.monotonic()
+        wait_for(f"the consumer reads {value}", lambda: self.poll() == value.encode(), RESUME_SECONDS)
+        wait_for("the group commits its offset", self.commit, RESUME_SECONDS)
+        self.values.append(value)
+        print(f"{value}: written after {written - began:.1f} s, consumed after {time.monotonic() - began:.1f} s")
+
+    def poll(self):
+        message = self.consumer.poll(0.2)
+        return None if message is None else message.value()
+
+    def commit(self):
+        self.poll()
+        with contextlib.suppress(confluent_kafka.KafkaException):
+            return self.consumer.commit(asynchronous=False)
+        return None
+
+    def close(self):
+        self.consumer.close()
+
+
+def coordinated_by(node, key_type):
+    """Returns a group ID (type 0) or a transactional ID (type 1) whose coordinator is that broker."""
+
+    def search():
+        with node.wire(10) as wire:
+            return next((key for key in map("app{}".format, range(30)) if questions.coordinator(wire, key, key_type) == node.number), None)
+
+    return wait_for(f"broker {node.number} is a coordinator", search, 60)
+
+
+def others(cluster, node):
+    return [number for number in cluster.nodes if number != node.number]
+
+
+def choose(cluster, role):
+    controller = cluster.controller()
+    return next(node for node in cluster.all if (node.number == controller) == (role == "controller"))
+
+
+def assert_reported(cluster, node, cause, words):
+    def health():
+        return cluster.sealane("cluster", "health", of=cluster.nodes[others(cluster, node)[0]])[1]
+
+    wait_for("health names the cause", lambda: f"broker {node.number} {words}" in " ".join(health().split()), why=health)
+    wait_for("/readyz names the cause", lambda: words in node.page("/readyz")[1])
+    assert (node.page("/readyz", 10)[0], node.page("/healthz", 10)[0]) == (503, 200)
+    assert f'sealane_broker_cannot_commit{{cause="{cause}"}} 1' in node.admin("/metrics")
+    print(health())
+
+
+def assert_recovers(cluster, node, application):
+    cluster.wait_whole()
+    cluster.spread_leaders()
+    wait_for("the broker leads again", lambda: leadership(cluster)[0] == node.number)
+    application.pass_record("after")
+    assert kcat.values(cluster.bootstrap, "orders") == application.values
+    assert node.metric("sealane_broker_step_downs_total") <= 1
+    assert node.metric("sealane_broker_blocked_partitions") == 0
+
+
+def leadership(cluster):
+    return next(((part.leader, part.epoch) for part in cluster.partitions() if part.topic == "orders"), (None, None))
+
+
+@pytest.mark.parametrize("role", ["controller", pytest.param("broker", marks=pytest.mark.long)])
+def test_stalled_disk(start_cluster, role):
+    cluster = start_cluster(SlowDiskCluster)
+    node = choose(cluster, role)
+    with contextlib.closing(Application(cluster, node)) as application:
+        node.syncs.hang()
+        application.pass_record("during")
+        assert_reported(cluster, node, "disk-stalled", "has a stalled disk")
+        node.syncs.heal()
+        assert_recovers(cluster, node, application)
+
+
+@pytest.mark.parametrize(
+    ("blocked", "role", "words"),
+    [
+        ("inbound", "broker", "is cut off from its peers"),
+        ("both", "controller", "cannot reach a majority of the voters"),
+        pytest.param("inbound", "controller", "is cut off from its peers", marks=pytest.mark.long),
+        pytest.param("outbound", "broker", "is cut off from the active controller", marks=pytest.mark.long),
+        pytest.param("outbound", "controller", "is cut off from its peers", marks=pytest.mark.long),
+        pytest.param("both", "broker", "cannot reach a majority of the voters", marks=pytest.mark.long),
+    ],
+)
+def test_firewall(sandboxed, start_cluster, blocked, role, words):
+    cluster = start_cluster(IsolatedCluster, brokers=3, megabytes=256)
+    node = choose(cluster, role)
+    with contextlib.closing(Application(cluster, node)) as application:
+        if blocked != "outbound":
+            cluster.network.block_port(others(cluster, node), [node.number], PORT)
+        if blocked != "inbound":
+            cluster.network.block_port([node.number], others(cluster, node), PORT)
+        application.pass_record("during")
+        assert_reported(cluster, node, "isolated", words)
+        cluster.network.heal()
+        assert_recovers(cluster, node, application)
+
+
+def test_no_broker_steps_down_while_all_disks_are_slow(start_cluster):
+    cluster = start_cluster(SlowDiskCluster)
+    cluster.create_assigned("orders", [1, 2, 3])
+    assert kcat.kcat_produce(cluster.bootstrap, "orders", ["before"])[0] == 0
+    before = leadership(cluster)
+    for node, seconds in zip(cluster.all, (7, 2, 2), strict=True):
+        node.syncs.seconds = seconds
+    for value in ("slow", "still slow"):
+        assert kcat.kcat_produce(cluster.bootstrap, "orders", [value])[0] == 0
+    for node in cluster.all:
+        node.syncs.heal()
+    cluster.wait_whole()
+    assert "has a stalled disk" in cluster.nodes[1].logged()
+    assert leadership(cluster) == before
+
+
+def test_the_survivor_of_a_lost_quorum_keeps_serving(cluster):
+    survivor = cluster.nodes[1]
+    cluster.create_assigned("orders", [1, 2, 3])
+    cluster.create_assigned("local", [1])
+    assert kcat.kcat_produce(cluster.bootstrap, "orders", ["before"])[0] == 0
+    for number in others(cluster, survivor):
+        cluster.nodes[number].pause()
+    wait_for("the broker reports it", lambda: "cannot reach a majority" in survivor.page("/readyz")[1], 30)
+    assert kcat.values(survivor.bootstrap, "orders") == ["before"]
+    with survivor.wire(10) as wire:
+        assert wire.produce("local", 0, batch([b"during"])) == (0, 0)
+    assert survivor.metric("sealane_broker_blocked_partitions") == 1
