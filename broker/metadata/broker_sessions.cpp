@@ -83,6 +83,10 @@ bool BrokerSessions::may_stop(
     });
 }
 
+void BrokerSessions::extend(Instant now, BrokerId broker) {
+    if (is_alive(now, broker)) sessions_.at(broker).ends = now + settings_.session_timeout;
+}
+
 void BrokerSessions::on_disconnected(Instant now, BrokerId broker) {
     const auto found = sessions_.find(broker);
     if (found == sessions_.end()) return;

@@ -49,6 +49,8 @@ class BrokerSessions {
         const kafka::BrokerHeartbeatRequest& request,
         Offset log_end
     );
+    // The broker is known to run although it sends no heartbeat. An ended session stays ended.
+    void extend(Instant now, BrokerId broker);
     // The broker's connection broke: a living broker comes back at once.
     void on_disconnected(Instant now, BrokerId broker);
     // Between on_disconnected() and whatever it says next.

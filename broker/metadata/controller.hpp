@@ -60,6 +60,7 @@ class Controller {
     [[nodiscard]] runtime::Task<kafka::UpdateFeaturesResponse> update_features(
         kafka::UpdateFeaturesRequest request, std::int16_t version
     );
+    void extend_session(BrokerId broker) { sessions_.extend(world_.now(), broker); }
     // A connection ended: a broker that is alive comes back at once, the others' sessions are cut
     // short.
     void on_connection_closed(std::uint64_t connection);

@@ -54,7 +54,12 @@ Task<void> StepDown::stop() {
 void StepDown::decide() {
     using enum StepDownVerdict::Clients;
     exchange_.add_new_nodes();
-    const auto before = std::exchange(verdict_, rule_.decide(world_.now(), exchange_.views()));
+    const NodeViews nodes = exchange_.views();
+    if (services_.metadata.is_active()) {
+        for (const BrokerId id : equally_slow_brokers(nodes))
+            services_.controller_duties.extend_session(id);
+    }
+    const auto before = std::exchange(verdict_, rule_.decide(world_.now(), nodes));
     log_change(before);
     if (verdict_.wants_fence && !before.wants_fence) ++step_downs_;
     ports_.set_wants_fence(verdict_.wants_fence);

@@ -15,6 +15,7 @@ constexpr Duration kShortestStall = 5s;
 constexpr Duration kStallConfirmation = 400ms;
 constexpr Duration kDiskRecoveryTime = 5s;
 constexpr std::int64_t kOutlierFactor = 5;
+constexpr std::int64_t kDelaysHeartbeatsMs = 500;
 // After the session and this time, the other side of a network partition has new leaders.
 constexpr Duration kElectionAllowance = 1s;
 constexpr int kQuickDisconnects = 3;
@@ -152,6 +153,17 @@ bool needs_disk_test(const NodeViews& nodes) {
         return node_is_stalled(node) || (node.status && node.status->disk_wait_ms >= kSlowDiskMs);
     };
     return is_suspect(nodes.self) || std::ranges::any_of(nodes.peers, is_suspect);
+}
+
+std::vector<BrokerId> equally_slow_brokers(const NodeViews& nodes) {
+    const std::int64_t outlier_ms = nodes.self.status->disk_latency_ms * kOutlierFactor;
+    std::vector<BrokerId> slow;
+    for (const NodeView& peer : nodes.peers) {
+        if (!peer.is_active_broker || !peer.status || node_has_controller(peer)) continue;
+        const std::int64_t latency_ms = peer.status->disk_latency_ms;
+        if (latency_ms >= kDelaysHeartbeatsMs && latency_ms < outlier_ms) slow.push_back(peer.id);
+    }
+    return slow;
 }
 
 std::size_t count_blocked_partitions(

@@ -52,6 +52,11 @@ class StepDownRule {
 // Whether a decision of this node or a peer depends on this node's disk, which may be idle.
 [[nodiscard]] bool needs_disk_test(const NodeViews& nodes);
 
+// A node learns of a new controller only after it has synced its quorum state, so a slow disk
+// delays its heartbeats. Returns the brokers that the controller does not fence for that, because
+// its own disk is about as slow.
+[[nodiscard]] std::vector<BrokerId> equally_slow_brokers(const NodeViews& nodes);
+
 // Counts the partitions of the whole cluster that cannot acknowledge acks=all, as this node sees
 // it.
 [[nodiscard]] std::size_t count_blocked_partitions(

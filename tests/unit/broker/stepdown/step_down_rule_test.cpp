@@ -153,6 +153,14 @@ TEST_F(SteppingDown, BrokersThatLostOnlyTheirControllersChangeNothing) {
     EXPECT_TRUE(actions_.empty());
 }
 
+TEST_F(SteppingDown, OnlyAControllerWithASlowDiskWaitsForLateHeartbeats) {
+    status(2).has_controller = status(3).has_controller = false;
+    set_wait(2, 4s);
+    EXPECT_TRUE(equally_slow_brokers(nodes_).empty());
+    set_wait(1, 2s);
+    EXPECT_EQ(equally_slow_brokers(nodes_), ids({2}));
+}
+
 TEST_F(SteppingDown, CountsThePartitionsThatCannotCommit) {
     ClusterImage cluster;
     cluster.add_brokers(1, 3);
