@@ -128,6 +128,9 @@ Task<Status> PartitionLog::Inner::clean_groups(Cleaning& work) {
     rules.first_dirty = work.range.from;
     if (const auto hold = copy_in_progress.hold(shared.world.now())) rules.holds.push_back(*hold);
     rules.keeps_header = [this](const kafka::RecordBatchView& batch) {
+        // A new replica learns from the batches where each leader epoch begins.
+        const Offset base = batch.base_offset();
+        if (base > log_start && epochs.epoch_at(base - 1) != epochs.epoch_at(base)) return true;
         return std::ranges::any_of(opening.states, [&batch](const LogState* state) {
             return state->keeps_header(batch);
         });

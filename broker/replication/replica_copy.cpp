@@ -33,6 +33,40 @@ LeaderAnswer answer_of(const FetchResponse::PartitionData& data) {
     return answer;
 }
 
+// The end of the last batch that shows compaction, among batches that were read from `from`.
+Offset end_of_compacted(BufferSlice batches, Offset from) {
+    Offset end = from;
+    while (const auto batch = kafka::RecordBatchView::parse(batches.view())) {
+        if (batch->base_offset() > from || batch->record_count() <= batch->last_offset_delta() ||
+            batch->attributes().has_delete_horizon())
+            end = batch->next_offset();
+        from = batch->next_offset();
+        batches = batches.from(batch->size());
+    }
+    return end;
+}
+
+// What a crash has left cannot be compared with batches that the leader has compacted since, and a
+// difference does not mean that the leader lacks records. That range is trusted as far as it has no
+// hole. True: the fetch position has moved, and the next fetch checks its leader epoch.
+Task<bool> trust_compacted_range(PartitionPtr partition, BufferSlice fetched) {
+    const Offset from = partition->log().trusted_end();
+    const Offset end = end_of_compacted(std::move(fetched), from);
+    if (end == from) co_return false;
+    constexpr std::size_t kTrustedAtOnce = 4U << 20U;
+    const auto own = co_await partition->read(from, kTrustedAtOnce, true, Partition::UpTo::kLogEnd);
+    if (!own || partition->log().trusted_end() != from) co_return false;
+    Offset next = from;
+    for (BufferSlice rest = own->records.joined(); next < end;) {
+        const auto batch = kafka::RecordBatchView::parse(rest.view());
+        if (!batch || batch->base_offset() > next) break;
+        next = batch->next_offset();
+        rest = rest.from(batch->size());
+    }
+    partition->log().trust_to(next);
+    co_return next > from;
+}
+
 // A replica that has missed a purge is rebuilt like a damaged one.
 Task<Status> follow_leaders_purges(PartitionPtr partition, Offset purged_to) {
     if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
@@ -137,6 +171,9 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
     const auto access = from_reserve ? ReserveAccess::kQuarter : ReserveAccess::kNone;
     const std::size_t size = data.records ? data.records->size() : 0;
     if (size != 0 && partition->compares()) {
+        if (partition->config().cleanup_compact &&
+            co_await trust_compacted_range(partition, data.records->joined()))
+            co_return Status{};
         SEALANE_CO_TRY(
             data.records, co_await partition->compare_fetched(data.records->joined(), epoch)
         );

@@ -166,6 +166,22 @@ TEST_F(LogPurge, ACopiedTombstoneGetsItsWholeRetentionInTheCopy) {
     EXPECT_FALSE(has_key("deleted"));
 }
 
+TEST_F(LogPurge, ACopyOfACompactedLogKnowsWhereEachLeaderEpochEnds) {
+    for (const std::int32_t epoch : {1, 1, 2, 2, 3, 3}) {
+        kafka::RecordBatchBuilder builder({});
+        ASSERT_TRUE(builder.add(kafka::text_record("key", "value", bench.world.wall())));
+        const auto batch = std::move(builder).build();
+        ASSERT_TRUE(bench.append(BufferSlice::copy_of(batch->bytes().view()), LeaderEpoch(epoch)));
+    }
+    ASSERT_EQ(bench.clean_all().value().dropped_records, 5U);
+    CleanBench copy(compacted_log());
+    ASSERT_TRUE(copy.open());
+    const BufferSlice batches = bench.read(Offset(0)).value().records.joined();
+    ASSERT_TRUE(copy.world.run(copy.log->append_as_is(batches, OffsetGaps::kAllowed)));
+    EXPECT_EQ(copy.log->end_offset_for_epoch(LeaderEpoch(1)).end, Offset(2));
+    EXPECT_EQ(copy.log->end_offset_for_epoch(LeaderEpoch(2)).end, Offset(4));
+}
+
 TEST(PurgeOffset, RisesWhenAnEarlyMarkerOutlastsAHold) {
     EXPECT_EQ(next_purge_offset(Offset(50), {Offset(10), false}, Offset(99)), Offset(50));
     EXPECT_EQ(next_purge_offset(Offset(50), {Offset(10), true}, Offset(99)), Offset(51));
