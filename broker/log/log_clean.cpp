@@ -71,7 +71,8 @@ Task<Result<CleaningResult>> PartitionLog::Inner::clean(CleaningOrder order) {
             const DirtyRange range, co_await find_dirty_range(order.now, order.bound, facts)
         );
         if (!range.due.due || cleaning) co_return CleaningResult{};
-        work.emplace(std::move(order), range, shared.world.rng().next());
+        const Offset first_base = segments[segment_index(range.from)]->base;
+        work.emplace(std::move(order), range, first_base, shared.world.rng().next());
         work->sources.assign(
             segments.begin(), segments.begin() + static_cast<std::ptrdiff_t>(facts.size())
         );

@@ -12,10 +12,11 @@
 namespace sealane::broker {
 
 struct PartitionLog::Inner::Cleaning {
-    Cleaning(CleaningOrder with, DirtyRange dirty, std::uint64_t seed)
+    // `first_base` is that of the first dirty segment: the range may begin inside a batch.
+    Cleaning(CleaningOrder with, DirtyRange dirty, Offset first_base, std::uint64_t seed)
         : order(std::move(with)),
           range(dirty),
-          map(static_cast<std::uint64_t>(dirty.to - dirty.from), order.map_bytes, seed),
+          map(static_cast<std::uint64_t>(dirty.to - first_base), order.map_bytes, seed),
           mapped_to(dirty.from) {}
 
     CleaningOrder order;

@@ -182,6 +182,13 @@ TEST_F(LogPurge, ACopyOfACompactedLogKnowsWhereEachLeaderEpochEnds) {
     EXPECT_EQ(copy.log->end_offset_for_epoch(LeaderEpoch(2)).end, Offset(4));
 }
 
+TEST_F(LogPurge, ALogThatStartsInsideABatchIsCompacted) {
+    ASSERT_TRUE(bench.produce(std::vector<CleanBench::Entry>(100, {"key", "value"})));
+    ASSERT_TRUE(bench.world.run(bench.log->delete_records(Offset(98))));
+    ASSERT_TRUE(bench.clean_all());
+    EXPECT_EQ(bench.everything().value().size(), 1U);
+}
+
 TEST(PurgeOffset, RisesWhenAnEarlyMarkerOutlastsAHold) {
     EXPECT_EQ(next_purge_offset(Offset(50), {Offset(10), false}, Offset(99)), Offset(50));
     EXPECT_EQ(next_purge_offset(Offset(50), {Offset(10), true}, Offset(99)), Offset(51));
