@@ -17,7 +17,7 @@ class BrokerPeer:
     A kind adds its name and how its topics are made durable."""
 
     cause = ""  # why it cannot be measured any more
-    warm_ups = 1  # rounds of its next workload that do not count
+    warm_ups = 1  # the fewest warm-up rounds of its next workload
 
     def __init__(self, directory, nodes, domain):
         self.directory, self.nodes, self.domain = directory, nodes, domain

@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import tempfile
 
+from driver import warm_up
 from driver.broker_peer import BrokerPeer
 from harness.certificates import bundle
 from harness.failures import Failed
@@ -105,7 +106,7 @@ class KafkaNode(Daemon):
 
 class KafkaPeer(BrokerPeer):
     name = "kafka"
-    warm_ups = 4  # a new JVM compiles during its first loads
+    warm_ups = warm_up.NEW_BROKER_ROUNDS
 
     def __init__(self, bench, brokers, hosts=None, more_settings=None):
         directory = tempfile.mkdtemp(prefix="kafka-", dir=bench.directory)

@@ -2,6 +2,7 @@
 has a topic of its own."""
 
 import contextlib
+import functools
 import os
 
 from driver import kafka_tools, memory
@@ -14,13 +15,19 @@ CLIENT_MB = 600  # of memory: a JVM with its heap
 COLD_MB_PER_S = 1000
 
 
+def _start_client_jvm(bench):
+    return bench.of_workload.enter_context(kafka_tools.ClientJvm())
+
+
 def _produce(client, record_bytes, acks, replicas, **topic_is):
+    jvm = functools.cache(_start_client_jvm)
+
     def measure(bench, peer, mb):
         # The slower system would otherwise write into memory that the hypervisor has taken back.
         there = memory.reserve(mb * replicas + CLIENT_MB)
         with Topic(bench, peer, PARTITIONS, replicas, **topic_is) as topic, there, Cost(peer) as cost:
             if client == "java":
-                found = kafka_tools.producer_performance(peer.bootstrap(), topic.name, mb * 1_000_000 // record_bytes,
+                found = kafka_tools.producer_performance(jvm(bench), peer.bootstrap(), topic.name, mb * 1_000_000 // record_bytes,
                                                          record_bytes, acks)
             else:
                 numeric = -1 if acks == "all" else acks
@@ -59,6 +66,8 @@ def _drop_cache(peer):
 
 
 def _consume(client, record_bytes, cold, replicas, tls=False):
+    jvm = functools.cache(_start_client_jvm)
+
     def measure(bench, peer, mb):
         with Topic(bench, peer, PARTITIONS, replicas, tls=tls) as topic:
             sent = topic.fill(mb, record_bytes)
@@ -69,7 +78,7 @@ def _consume(client, record_bytes, cold, replicas, tls=False):
             there = memory.reserve(mb + CLIENT_MB, COLD_MB_PER_S) if cold else contextlib.nullcontext()
             with there, Cost(peer) as cost:
                 if client == "java":
-                    found = kafka_tools.consumer_performance(peer.bootstrap(), topic.name, int(sent["records"]),
+                    found = kafka_tools.consumer_performance(jvm(bench), peer.bootstrap(), topic.name, int(sent["records"]),
                                                              record_bytes)
                 else:
                     found = bench.run(client, [*topic.flags, f"--records={sent['records']:.0f}"], "consume")
@@ -143,7 +152,9 @@ def _produce_workloads(replicas):
             for acks in ("all",) if client == "native" else (1, "all"):
                 yield Workload(f"produce {size} B, acks {acks}, {CLIENTS[client]}",
                                _produce(client, size, acks, replicas), _speed(size, _written),
-                               form=forms.get((client, size, acks), USUAL))
+                               form=forms.get((client, size, acks), USUAL), always_jvm=client == "java")
+    yield Workload("produce 1024 B, default durability, librdkafka", _produce("rdkafka", 1024, "all", replicas, synced=None),
+                   _speed(1024, _synced), form=QUICK)
     for size in (100, 1024):
         yield Workload(f"produce {size} B, synced, librdkafka", _produce_synced(size, replicas),
                        _speed(size, _synced), form=QUICK if size == 1024 else USUAL)
@@ -157,7 +168,7 @@ def _consume_workloads(replicas):
     for client, cold, form in (("rdkafka", False, QUICK), ("rdkafka", True, USUAL), ("java", False, FULL),
                                ("java", True, FULL)):
         yield Workload(f"consume 1024 B, {'cold' if cold else 'from memory'}, {CLIENTS[client]}",
-                       _consume(client, 1024, cold, replicas), _speed(1024, _sent, "sendfile"), form=form)
+                       _consume(client, 1024, cold, replicas), _speed(1024, _sent, "sendfile"), form=form, always_jvm=client == "java")
     yield Workload("consume 100 B, from memory, librdkafka", _consume("rdkafka", 100, False, replicas),
                    _speed(100, _sent, "sendfile"))
     yield Workload("consume 1024 B, TLS 1.3, librdkafka", _consume("rdkafka", 1024, False, replicas, tls=True),

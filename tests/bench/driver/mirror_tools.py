@@ -53,6 +53,10 @@ class Tool:
         for daemon in self.daemons:
             daemon.end(signal.SIGKILL)
 
+    def send(self, signal_number):
+        for daemon in self.daemons:
+            daemon.send(signal_number)
+
     def tree(self):
         return Tree([daemon.process.pid for daemon in self.daemons])
 
@@ -82,6 +86,7 @@ def _mirror_maker(_bench, work, directory):
                 "sync.topic.configs.enabled": "false", "sync.topic.acls.enabled": "false", **ONE_REPLICA}
     for name, peer in zip([*names, "target"], [*work.sources, work.target]):
         settings |= _access(name, peer, work.tls)
+        settings[f"{name}.session.timeout.ms"] = 60_000  # the process is paused while a backlog is written
     for name in names:
         settings |= {f"{name}->target.enabled": "true", f"{name}->target.topics": TOPIC}
         settings |= {f"{name}.consumer.{key}": value for key, value in work.consumer.items()}

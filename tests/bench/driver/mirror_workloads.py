@@ -1,29 +1,31 @@
 """Records carried between clusters by sealane-mirror and by MirrorMaker 2: a backlog drained, near and far, from
-one cluster and from four; a steady stream. Targets are fresh for each round; a backlog serves all rounds of both."""
+one cluster and from four; a steady stream. Each tool runs through all rounds of a workload, so that its JVM stays warm."""
 
 import contextlib
 import functools
 import os
+import signal
 import time
 
-from driver import limits, memory, peers
+from driver import limits, memory, peers, warm_up
 from driver.daemons import PARTITIONS
 from driver.leaders import records_in
-from driver.mirror_tools import DISTANT_CONSUMER, HEAP_GB, TOPIC, Tool, Work
+from driver.mirror_tools import DISTANT_CONSUMER, TOPIC, Tool, Work
 from driver.peers import FULL, QUICK, USUAL, Shown, Workload
 from driver.processes import Tree
 from harness import distance, programs
 from harness.failures import Failed
+from harness.wire import Wire
 
 ROUND_TRIP_MS = 100
 STREAMS = 8  # over it: what a program may open without being rude
 LOOK = 0.01  # between two looks at what arrived
 START = 90  # seconds until the first record must have arrived
-WARM = 20  # seconds that do not count, or half of the backlog: a JVM gets faster so long
+WARM = 20  # seconds that do not count, or half of the backlog
 MOST = 10  # seconds that count; what came until then is enough to know the speed
 STEADY_MB_PER_S = 20
-WARM_MB = 500  # carried before the steady stream
-OWN_MB = {"sealane": 300, "kafka": 1200 * HEAP_GB}  # the memory that a tool takes for each source
+WARM_MB = 500  # of each backlog that warms MirrorMaker 2 up for the steady stream
+OWN_MB = 300  # the memory that a running tool may add for each source
 SETTLED = 3  # seconds of it that do not count
 
 
@@ -52,6 +54,12 @@ def _fill(bench, source, partitions, mb, record_bytes, lz4):
     return int(bench.run("native", flags, "produce-batches")["records"])
 
 
+def _free_disk_space(cluster, partitions):
+    with Wire(cluster.bootstrap()) as wire:
+        for partition in range(partitions):
+            wire.delete_records(TOPIC, partition, wire.end_offset(TOPIC, partition))
+
+
 def _settle(bench, mb):
     """Whoever syncs would wait for what was written before; and there is memory for so much more."""
     os.sync()
@@ -74,47 +82,74 @@ def _wait(arrived, enough, seconds):
     return count
 
 
-def _drained(bench, peer, work, partitions, records, record_bytes):
-    """Speed and cost of what a mirror brings when it has warmed up."""
-    def arrived():
-        return records_in(work.target, TOPIC, partitions)
+def _cpu_cost(found):
+    """The source brokers count because they can be JVMs too."""
+    return found["mirror_cpu_s_per_gb"] + found["source_cpu_s_per_gb"]
 
-    needed_mb = records * record_bytes // 1_000_000 + OWN_MB[peer.name] * len(work.sources)
-    with _prepared(needed_mb), Tool(bench, peer.name, work) as tool:
-        if _wait(arrived, 1, START) == 0:
-            raise Failed(f"nothing arrived within {START} s: {tool.last_words()}")
-        first = _wait(arrived, records / 2, WARM)
-        cost, began = Cost(tool, work.sources, work.target), time.monotonic()
-        last = _wait(arrived, records, MOST)
+
+class Link:
+    """A running tool with its own clusters. `at_source` is a context in which the sources are near."""
+
+    def __init__(self, bench, name, work, partitions=PARTITIONS, at_source=contextlib.nullcontext):
+        self.bench, self.work, self.partitions, self.at_source = bench, work, partitions, at_source
+        self.written = 0
+        for cluster in (*work.sources, work.target):
+            _create(cluster, partitions)
+        self.tool = bench.of_workload.enter_context(Tool(bench, name, work))
+
+    def arrived(self):
+        return records_in(self.work.target, TOPIC, self.partitions)
+
+    def drain(self, mb, record_bytes=1024):
+        """Pauses the tool, fills the backlog up to `mb`, and returns the speed and the cost of replicating it."""
+        self.tool.send(signal.SIGSTOP)
+        before, sources = self.arrived(), self.work.sources
+        missing_mb = mb - int(self.written - before) * record_bytes // 1_000_000
+        with self.at_source():
+            for source in sources:
+                self.written += _fill(self.bench, source, self.partitions, max(1, missing_mb // len(sources)), record_bytes, self.work.lz4)
+        with _prepared(mb + OWN_MB * len(sources)):
+            self.tool.send(signal.SIGCONT)
+            found = self._time_second_half(before, record_bytes)
+        if self.arrived() < self.written:
+            self.tool.send(signal.SIGSTOP)  # it must not work during the other tool's round
+        else:
+            for cluster in (*sources, self.work.target):
+                _free_disk_space(cluster, self.partitions)
+        return found
+
+    def _time_second_half(self, before, record_bytes):
+        if _wait(self.arrived, before + 1, START) == before:
+            raise Failed(f"nothing arrived within {START} s: {self.tool.last_words()}")
+        _wait(self.arrived, (before + self.written) / 2, WARM)
+        cost = Cost(self.tool, self.work.sources, self.work.target)
+        first, began = self.arrived(), time.monotonic()
+        last = _wait(self.arrived, self.written, MOST)
         seconds = time.monotonic() - began
         gigabytes = (last - first) * record_bytes / 1e9
         if not gigabytes:
-            raise Failed(f"nothing more arrived after {first:,.0f} of {records:,.0f} records: {tool.last_words()}")
+            raise Failed(f"nothing more arrived after {first:,.0f} of {self.written:,.0f} records: {self.tool.last_words()}")
         return {"mb_per_s": gigabytes * 1e3 / seconds, "seconds": seconds, **cost.so_far(gigabytes)}
+
+
+def _local_link(bench, name, kind="sealane", clusters=1, **work_is):
+    keep = bench.of_workload.enter_context
+    sources = [keep(peers.KINDS[kind](bench, 1)) for _ in range(clusters)]
+    return Link(bench, name, Work(sources, keep(peers.SealanePeer(bench, 1)), **work_is))
 
 
 def _plain_copy(bench, mb, tls):
     """What the machine allows a mirror: as many bytes from a socket into a file, after the same preparation."""
-    with _prepared(mb + OWN_MB["sealane"]):
+    with _prepared(mb + OWN_MB):
         return limits.socket_to_file(bench.programs, bench.directory, mb, tls)
 
 
 def _drain(mb, kind="sealane", record_bytes=1024, clusters=1, **work_is):
     """A backlog of `mb` megabytes in source clusters of one kind, each with its part."""
-    @functools.cache
-    def backlog(bench):
-        sources = [bench.of_workload.enter_context(peers.KINDS[kind](bench, 1)) for _ in range(clusters)]
-        records = 0
-        for source in sources:
-            _create(source, PARTITIONS)
-            records += _fill(bench, source, PARTITIONS, mb // clusters, record_bytes, work_is.get("lz4", False))
-        return sources, records
+    link = functools.cache(functools.partial(_local_link, kind=kind, clusters=clusters, **work_is))
 
     def measure(bench, peer, _mb):
-        sources, records = backlog(bench)
-        with peers.SealanePeer(bench, 1) as target:
-            _create(target, PARTITIONS)
-            found = _drained(bench, peer, Work(sources, target, **work_is), PARTITIONS, records, record_bytes)
+        found = link(bench, peer.name).drain(mb, record_bytes)
         has_copy = peer.name == peers.SealanePeer.name and not work_is.get("lz4")
         return found | (_plain_copy(bench, mb, work_is.get("tls", False)) if has_copy else {})
 
@@ -124,40 +159,43 @@ def _drain(mb, kind="sealane", record_bytes=1024, clusters=1, **work_is):
 def _drain_far(mb, partitions, clients):
     """The source is far away; the mirror runs beside its target."""
     @functools.cache
-    def backlog(bench):
-        way = bench.of_workload.enter_context(distance.Distance(bench.programs, ROUND_TRIP_MS))
+    def sites(bench):
+        return bench.of_workload.enter_context(distance.Distance(bench.programs, ROUND_TRIP_MS))
+
+    @functools.cache
+    def link(bench, name):
+        keep, way = bench.of_workload.enter_context, sites(bench)
         with way.near.inside():
-            source = bench.of_workload.enter_context(peers.SealanePeer(bench, 1, way.near.address))
-            _create(source, partitions)
-            return way.far, source, _fill(bench, source, partitions, mb, 1024, False)
+            source = keep(peers.SealanePeer(bench, 1, way.near.address))
+        target = keep(peers.SealanePeer(bench, 1, way.far.address))
+        return Link(bench, name, Work([source], target, **clients), partitions, way.near.inside)
 
     def measure(bench, peer, _mb):
-        far, source, records = backlog(bench)
-        with far.inside(), peers.SealanePeer(bench, 1, far.address) as target:
-            _create(target, partitions)
-            return _drained(bench, peer, Work([source], target, **clients), partitions, records, 1024)
+        with sites(bench).far.inside():
+            return link(bench, peer.name).drain(mb)
 
     return measure
 
 
 def _steady(seconds, tls, linger_ms=None):
     """From before the send at the source until consumed at the target, while records come all the time."""
+    @functools.cache
+    def warm_link(bench, name):
+        link = _local_link(bench, name, tls=tls, linger_ms=linger_ms)
+        warm_up.until_steady(lambda: _cpu_cost(link.drain(WARM_MB, 1000)))
+        link.tool.send(signal.SIGCONT)
+        return link
+
     def measure(bench, peer, _mb):
-        with peers.SealanePeer(bench, 1) as source, peers.SealanePeer(bench, 1) as target:
-            for one in (source, target):
-                _create(one, PARTITIONS)
-            before = _fill(bench, source, PARTITIONS, WARM_MB, 1000, False)
-            _settle(bench, WARM_MB)
-            with Tool(bench, peer.name, Work([source], target, tls=tls, linger_ms=linger_ms)) as tool:
-                if _wait(lambda: records_in(target, TOPIC), before, START) < before:
-                    raise Failed(f"the backlog did not arrive within {START} s: {tool.last_words()}")
-                _settle(bench, round(2 * STEADY_MB_PER_S * (SETTLED + seconds)))  # source and target write
-                cost = Cost(tool, [source], target)
-                flags = [*source.flags(), f"--target_bootstrap={target.bootstrap()}", f"--partitions={PARTITIONS}",
-                         "--record_bytes=1000", f"--rate={STEADY_MB_PER_S * 1000}", f"--warm_up_seconds={SETTLED}",
-                         f"--seconds={seconds}"]
-                found = bench.run("native", flags, "end-to-end")
-                return found | cost.so_far(STEADY_MB_PER_S * (SETTLED + seconds) / 1e3)
+        link = warm_link(bench, peer.name)
+        (source,), target = link.work.sources, link.work.target
+        _settle(bench, round(2 * STEADY_MB_PER_S * (SETTLED + seconds)))  # source and target write
+        cost = Cost(link.tool, [source], target)
+        flags = [*source.flags(), f"--target_bootstrap={target.bootstrap()}", f"--partitions={PARTITIONS}",
+                 "--record_bytes=1000", f"--rate={STEADY_MB_PER_S * 1000}", f"--warm_up_seconds={SETTLED}",
+                 f"--seconds={seconds}"]
+        found = bench.run("native", flags, "end-to-end")
+        return found | cost.so_far(STEADY_MB_PER_S * (SETTLED + seconds) / 1e3)
 
     return measure
 
@@ -207,5 +245,5 @@ def workloads(chosen):
             made.append((USUAL if partitions == 1 and how == "tuned" else FULL,
                          f"drain over {ROUND_TRIP_MS} ms, {number}, MirrorMaker 2 {how}",
                          _drain_far(mb, partitions, clients), FAR))
-    return [Workload(f"mirror: {name}", measure, shown, warm=False, apart=True, form=form)
+    return [Workload(f"mirror: {name}", measure, shown, cost=_cpu_cost, always_jvm="Kafka brokers" in name, apart=True, form=form)
             for form, name, measure, shown in made]

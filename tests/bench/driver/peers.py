@@ -6,7 +6,7 @@ import itertools
 import subprocess
 from typing import Callable
 
-from driver import kafka, memory, stolen
+from driver import kafka, memory, stolen, warm_up
 from driver.broker_peer import BrokerPeer
 from driver.cluster import MeasuredCluster
 from driver.daemons import TRUSTED
@@ -59,12 +59,13 @@ class Absent:
 
 
 def create_topic(peer, name, partitions, replicas, synced=False):
-    """Made, and served by every leader."""
+    """Creates a topic and waits for its leaders. If `synced` is None, the topic has the product's default durability."""
+    settings = [] if synced is None else peer.durability(synced)
     with Wire(peer.bootstrap().split(",")[0], timeout=60) as wire:
-        error = questions.create_topic(wire, name, partitions, replicas, peer.durability(synced))
+        error = questions.create_topic(wire, name, partitions, replicas, settings)
         # Admin clients retry after a change of the controller, which may have created the topic.
         if error == NOT_CONTROLLER:
-            error = questions.create_topic(wire, name, partitions, replicas, peer.durability(synced))
+            error = questions.create_topic(wire, name, partitions, replicas, settings)
             error = 0 if error == TOPIC_ALREADY_EXISTS else error
         if error:
             raise Failed(f"{name} was not created: error {error}")
@@ -105,15 +106,16 @@ class Cost:
 
     def __enter__(self):
         self.tree.forget_peak()
-        self.before = self.tree.cpu_seconds()
+        self.before, self.jit_before = self.tree.cpu_seconds(), self.tree.jit_seconds()
         return self
 
     def __exit__(self, *_):
         self.cpu_s = self.tree.cpu_seconds() - self.before
+        self.jit_s = self.tree.jit_seconds() - self.jit_before
         self.peak_mb = self.tree.peak_bytes() / 1e6
 
     def add_to(self, found):
-        found["broker_cpu_s"], found["peak_mb"] = self.cpu_s, self.peak_mb
+        found["broker_cpu_s"], found["jit_cpu_s"], found["peak_mb"] = self.cpu_s, self.jit_s, self.peak_mb
         if found.get("bytes"):
             found["broker_cpu_s_per_gb"] = self.cpu_s * 1e9 / found["bytes"]
         return found
@@ -140,12 +142,19 @@ QUICK, USUAL, FULL = "quick", "usual", "full"
 FORMS = (QUICK, USUAL, FULL)
 
 
+def cpu_cost(found):
+    """Returns the CPU seconds of the brokers and a Java client: per GB, or per round if the load has a fixed rate."""
+    return (found["broker_cpu_s"] + found.get("java_client_cpu_s", 0)) * 1e9 / (found.get("bytes") or 1e9)
+
+
 @dataclasses.dataclass
 class Workload:
     name: str
     measure: Callable  # (bench, peer, megabytes) -> numbers of one round
     shown: list
-    warm: bool = True  # once for nothing, before it counts
+    warm: bool = True  # has warm-up rounds, which do not count
+    cost: Callable = cpu_cost  # the numbers of one round -> what must stop falling during the warm-up
+    always_jvm: bool = False  # a JVM takes part in Sealane's rounds too
     apart: bool = False  # starts its own brokers, and no others run
     form: str = USUAL  # the shortest form of the comparison that has it
     brokers: int = 1  # of each peer
@@ -160,30 +169,50 @@ def _mended(peer, cause):
     return "; ".join(filter(None, [cause, said]))
 
 
+def _warm_up(bench, workload, peer, say):
+    """Returns the cost of each warm-up round. One round is enough without a JVM."""
+    def cost_of_round():
+        cost = workload.cost(workload.measure(bench, peer, bench.options.mb))
+        say(f"{workload.name}: warming up, {peer.name}, CPU cost {cost:.2f}")
+        return cost
+
+    if peer.name != kafka.KafkaPeer.name and not workload.always_jvm:
+        return [cost_of_round()]
+    costs = warm_up.until_steady(cost_of_round, peer.warm_ups)
+    peer.warm_ups = 1
+    return costs
+
+
 def run_workload(bench, workload, peers, described, say):
     """Numbers of each round go to described["peers"], causes of failures to described["errors"], as they come.
     The peers alternate, and who begins does too."""
     found = described["peers"] = {peer.name: [] for peer in peers}
     errors = described["errors"] = {peer.name: [] for peer in peers}
+    warm_ups = described["warm_ups"] = {}
 
-    def once(peer, mb, into):
+    def attempt(step, peer):
         try:
             if peer.cause:
                 raise Failed(peer.cause)
-            before = stolen.ticks()
-            into.append(workload.measure(bench, peer, mb) | {stolen.KEY: stolen.percent_since(before)})
+            step(peer)
         except FAILURES as reason:
             errors[peer.name].append(_mended(peer, str(reason)))
+            warm_ups.pop(peer.name, None)  # its brokers may have been restarted
 
-    if workload.warm:
-        for peer in peers:
-            say(f"{workload.name}: warming up, {peer.name}")
-            for _ in range(peer.warm_ups):
-                once(peer, bench.options.mb, [])
-            peer.warm_ups = 1
+    def warm(peer):
+        if workload.warm and peer.name not in warm_ups:
+            warm_ups[peer.name] = _warm_up(bench, workload, peer, say)
+
+    def measure(peer):
+        warm(peer)
+        before = stolen.ticks()
+        found[peer.name].append(workload.measure(bench, peer, bench.options.mb) | {stolen.KEY: stolen.percent_since(before)})
+
+    for peer in peers:
+        attempt(warm, peer)
     for number in range(bench.options.rounds):
         for peer in peers if number % 2 == 0 else reversed(peers):
             if len(errors[peer.name]) < GIVEN_UP:
                 bench.look_at_others()
                 say(f"{workload.name}: round {number + 1}, {peer.name}")
-                once(peer, bench.options.mb, found[peer.name])
+                attempt(measure, peer)

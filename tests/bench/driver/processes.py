@@ -1,8 +1,8 @@
 """What processes and all their descendants cost: CPU seconds, memory now and at most (/proc)."""
 
 import contextlib
-import glob
 import os
+import pathlib
 import time
 
 TICKS = os.sysconf("SC_CLK_TCK")
@@ -34,14 +34,19 @@ class Tree:
     def cpu_seconds(self):
         return sum(stat[1] for pid in self.pids() if (stat := _stat(pid)))
 
-    def running_seconds(self):
-        """Of the threads that live: finer than the ticks of a clock, for processes that hardly run."""
+    def running_seconds(self, named=""):
+        """Counts the live threads whose name contains `named`. It is finer than clock ticks, for processes that hardly run."""
         total = 0
         for pid in self.pids():
-            for path in glob.glob(f"/proc/{pid}/task/*/schedstat"):
-                with contextlib.suppress(FileNotFoundError, ProcessLookupError), open(path, encoding="ascii") as file:
-                    total += int(file.read().split()[0])
+            for thread in pathlib.Path(f"/proc/{pid}/task").glob("*"):
+                with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                    if named in (thread / "comm").read_text():
+                        total += int((thread / "schedstat").read_text().split()[0])
         return total / 1e9
+
+    def jit_seconds(self):
+        """Returns the CPU time of the JVMs' compiler threads."""
+        return self.running_seconds("CompilerThre")
 
     def _status(self, key):
         total = 0

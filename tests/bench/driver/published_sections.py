@@ -8,7 +8,7 @@ ROUND_TRIPS_MS = (2, 30, 100)
 # Workloads of compare_kafka. With three brokers, the names of the loads end in REPLICATED.
 CATCH_UP, CATCH_UP_TLS = "mirror: drain, 1 KiB", "mirror: drain, 1 KiB, TLS"
 PRODUCE, PRODUCE_JAVA = "produce 1024 B, acks all, librdkafka", "produce 1024 B, acks all, Kafka's own"
-PRODUCE_SYNCED = "produce 1024 B, synced, librdkafka"
+PRODUCE_SYNCED, PRODUCE_DEFAULTS = "produce 1024 B, synced, librdkafka", "produce 1024 B, default durability, librdkafka"
 CONSUME, CONSUME_SMALL = "consume 1024 B, from memory, librdkafka", "consume 100 B, from memory, librdkafka"
 LATENCY, TRANSACTIONS = "produce latency at 1,000/s, 100 B, acks all", "transactions of 100 x 100 B, librdkafka"
 START, LEADER_KILLED = "start, and idle", "leader killed -9, 3 brokers, idempotent writer, librdkafka"
@@ -37,13 +37,14 @@ SECTIONS = {
         {"mb": (300, 60), "seconds": (1, 0.5)}, 610),
     "mirror": Section(
         "Replication between clusters, beside MirrorMaker 2", _compare(1, CATCH_UP, CATCH_UP_TLS),
-        {"mirror_mb": (3000, 150), "mb": (100, 20)}, 550),
+        {"mirror_mb": (1000, 150), "mb": (100, 20)}, 550),
     "one-broker": Section(
         "One broker", _compare(1, PRODUCE, PRODUCE_SYNCED, CONSUME, CONSUME_SMALL, START),
         {"mb": (500, 20), "seconds": (3, 1)}, 360),
     "three-brokers": Section(
         "Three brokers, three replicas",
-        _compare(3, *(name + REPLICATED for name in (PRODUCE, PRODUCE_JAVA, CONSUME_SMALL, LATENCY, TRANSACTIONS)), LEADER_KILLED),
+        _compare(3, *(name + REPLICATED for name in (PRODUCE, PRODUCE_DEFAULTS, PRODUCE_JAVA, CONSUME_SMALL, LATENCY, TRANSACTIONS)),
+                 LEADER_KILLED),
         {"mb": (300, 20), "seconds": (3, 1)}, 650),
     "backup": Section("Backup to MinIO, encrypted", ["backup", "--only", "speed"], {"mb": (300, 50)}, 175),
     "tools": Section("Commands", ["tools"], {"records": (5_000_000, 100_000), "clusters": (400, 20)}, 60),

@@ -1,0 +1,24 @@
+"""Warms a JVM up. Until it has compiled the code of a workload, it needs several times as much CPU time for it."""
+
+from collections.abc import Callable
+
+from harness.failures import Failed
+
+WINDOW = 4  # rounds without a new lowest cost
+TOLERANCE = 0.03  # a smaller improvement is noise
+NEW_BROKER_ROUNDS = 15  # a new broker improves for so long that noise can look like the end
+MOST_ROUNDS = 40
+
+
+def is_steady(costs: list[float]) -> bool:
+    return len(costs) > WINDOW and min(costs[-WINDOW:]) >= (1 - TOLERANCE) * min(costs[:-WINDOW])
+
+
+def until_steady(cost_of_round: Callable[[], float], fewest: int = 0) -> list[float]:
+    """Repeats a round until its CPU cost has stopped falling, and returns the cost of each round."""
+    costs = []
+    while len(costs) < fewest or not is_steady(costs):
+        if len(costs) == MOST_ROUNDS:
+            raise Failed(f"the CPU cost still falls after {MOST_ROUNDS} rounds of warm-up; use larger rounds")
+        costs.append(cost_of_round())
+    return costs
