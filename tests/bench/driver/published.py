@@ -5,22 +5,23 @@ import html
 import math
 import statistics
 
-from driver import compared
+from driver import compared, stolen
 from driver.published_rows import ROWS, Row
 from driver.published_sections import SECTIONS, figures_of
 from driver.spread import FEWEST, differ, number, spread, times_better
 
+FAILED = "**failed**"
 BUSY = 0.2  # the share of the CPUs that other processes may use
+DISTURBED_PERCENT = 5  # of the CPU time, which the hypervisor may take in the median round
 
 
 @dataclasses.dataclass
 class Line:
-    """A row with what a run found for it. `absent` stands in for a figure that the run does not have."""
+    """A row with what a run found for it."""
 
     row: Row
     title: str
     found: dict
-    absent: str
 
     def __post_init__(self):
         self.ours, self.theirs = self.found.get(self.row.ours), self.found.get(self.row.theirs)
@@ -29,12 +30,17 @@ class Line:
         if name is None:
             return ""
         if name not in self.found:
-            return self.absent
+            return FAILED
         rounds = self.found[name]
         return spread(rounds) + (" ‡" if len(rounds) < FEWEST else "") if rounds else "no valid round"
 
     def median(self, name):
         return f"{number(statistics.median(self.found[name]))} {self.row.unit}" if self.found.get(name) else self.cell(name)
+
+    def disturbance(self):
+        """Returns a mark if the hypervisor slowed either system down. Only compare_kafka records that."""
+        taken = [self.found.get((*name[:2], stolen.KEY)) for name in (self.row.ours, self.row.theirs) if isinstance(name, tuple)]
+        return " §" if any(rounds and statistics.median(rounds) > DISTURBED_PERCENT for rounds in taken) else ""
 
     def times(self):
         return times_better(self.ours, self.theirs, self.row.more_is_better) if self.ours and self.theirs else None
@@ -44,7 +50,8 @@ class Line:
             return ""
         factor = max(times, 1 / times)
         digits = 0 if factor >= 10 else 1 if factor >= 1.1 else 2
-        return f"{factor:.{digits}f}× {'better' if times >= 1 else 'worse'}{'' if differ(self.ours, self.theirs) else ' †'}"
+        chance = "" if differ(self.ours, self.theirs) else " †"
+        return f"{factor:.{digits}f}× {'better' if times >= 1 else 'worse'}{chance}{self.disturbance()}"
 
     def cpu(self):
         return " / ".join(number(statistics.median(self.found[name])) if self.found.get(name) else "-" for name in self.row.cpu)
@@ -55,14 +62,15 @@ class Line:
         try:
             return self.row.beside(self.found, self.ours)
         except KeyError:
-            return self.absent
+            return FAILED
 
 
 def lines_of(run, name):
-    section = run["sections"].get(name)
-    sizes = section["sizes"] if section else SECTIONS[name].sizes_for(run["tiny"])
-    found, absent = (figures_of(section["result"]), "**failed**") if section else ({}, "not measured")
-    return [Line(row, row.title.format(**sizes), found, absent) for row in ROWS[name]]
+    """Leaves out the rows that the run did not measure, but not those that may have failed."""
+    if not (section := run["sections"].get(name)):
+        return []
+    found = figures_of(section["result"])
+    return [Line(row, row.title.format(**section["sizes"]), found) for row in ROWS[name] if row.ours in found or section["errors"]]
 
 
 def warnings(run):
@@ -93,15 +101,17 @@ def markdown(run):
     titles = ["Workload", "Unit", "Sealane", "Apache Kafka", "Sealane is", "CPU s/GB", "Machine's limit or baseline"]
     rows = []
     for name, section in SECTIONS.items():
+        if not (lines := lines_of(run, name)):
+            continue
         rows.append([f"**{section.title}**", *[""] * (len(titles) - 1)])
         rows += [[line.title, line.row.unit, line.cell(line.row.ours), line.cell(line.row.theirs), line.ratio(), line.cpu(), line.beside()]
-                 for line in lines_of(run, name)]
+                 for line in lines]
     return f"{conditions(run)}\n\n{_table(titles, '|---|---|--:|--:|---|--:|---|', rows)}"
 
 
 def headlines(run):
     lines = [line for name in ("three-brokers", "one-broker", "mirror", "pairs") for line in lines_of(run, name) if line.row.headline]
-    rows = [[line.row.headline, line.median(line.row.ours), line.median(line.row.theirs)] for line in lines]
+    rows = [[line.row.headline + line.disturbance(), line.median(line.row.ours), line.median(line.row.theirs)] for line in lines]
     table = _table(["", "Sealane", f"Apache Kafka {run['versions']['kafka']}"], "|---|--:|--:|", rows)
     return "\n\n".join([*(f"**{warning}**" for warning in warnings(run)), table])
 

@@ -82,7 +82,8 @@ def _pairs():
     for ms in sections.ROUND_TRIPS_MS:
         yield Row(f"Throughput, {ms} ms round trip", "MB/s", f"{ms} ms: Throughput of a synchronous topic, MB/s",
                   f"{ms} ms: Throughput of stretched Apache Kafka, MB/s",
-                  _share_of("an asynchronous topic", f"{ms} ms: Throughput of an asynchronous topic, MB/s"))
+                  _share_of("an asynchronous topic", f"{ms} ms: Throughput of an asynchronous topic, MB/s"),
+                  headline=f"Throughput to two sites, {ms} ms apart (Kafka: a stretched cluster)" if ms == middle else "")
     yield Row(f"An asynchronous topic's acknowledgement beside a synchronous one, {middle} ms round trip", "ms",
               f"{middle} ms: The same beside a busy synchronous topic, p50, ms",
               beside=_baseline("Alone", f"{middle} ms: Busy producer, asynchronous topic, p50, ms"))
@@ -112,6 +113,8 @@ def _one_broker():
 def _three_brokers():
     yield _throughput("Produce 1 KiB, librdkafka", sections.PRODUCE + sections.REPLICATED, "plain writes of one copy",
                       headline="Produce 1 KiB records, three replicas, librdkafka")
+    yield _throughput("Produce 1 KiB, default durability, librdkafka", sections.PRODUCE_DEFAULTS + sections.REPLICATED,
+                      "plain synced writes of one copy", headline="The same with both products' default durability (only Sealane syncs)")
     yield _throughput("Produce 1 KiB, Java client", sections.PRODUCE_JAVA + sections.REPLICATED, "plain writes of one copy",
                       headline="Produce 1 KiB records, three replicas, Java client")
     yield _small_reads(sections.CONSUME_SMALL + sections.REPLICATED)
