@@ -25,9 +25,15 @@ sealane_library(sealane_simulation_scenario
 sealane_test(simulation_plan_test
     SOURCES pair_face_test.cpp plan_test.cpp reference_model_test.cpp replica_watch_test.cpp transaction_ledger_test.cpp
     DEPS sealane_simulation_scenario)
+sealane_library(sealane_simulation_accidents
+    SOURCES accidents/accident_clients.cpp accidents/accident_cluster.cpp accidents/accident_plan.cpp
+            accidents/accident_steps.cpp accidents/accidents.cpp accidents/data_directory.cpp
+            accidents/record_ledger.cpp
+    DEPS sealane_simulation_scenario)
+sealane_test(simulation_accidents_test SOURCES accidents_test.cpp DEPS sealane_simulation_accidents)
 sealane_program(sealane-simulation
     SOURCES main.cpp driver/isolated_run.cpp driver/mutant_table.cpp driver/shrink.cpp
-    DEPS sealane_simulation_scenario sealane_topology_cli gflags)
+    DEPS sealane_simulation_accidents sealane_topology_cli gflags)
 # Twice: the same each time. Sanitizers, which make it ten times as slow, get the first seeds once: transactions are among them.
 if(NOT SEALANE_SANITIZE)
     set(twice --twice)

@@ -85,6 +85,20 @@ struct Pair {
     Host b{simulator, network, "b"};
 };
 
+TEST(BlockedConnections, StopOnlyWhatTheClientOpened) {
+    Pair pair;
+    pair.network.block_connections("b", "a");
+    pair.simulator.run_for(1s);
+    const int before = pair.asking.answers;
+    EXPECT_GT(before, 5);
+    pair.network.block_connections("a", "b");
+    pair.simulator.run_for(800ms);
+    EXPECT_EQ(pair.asking.answers, before);
+    pair.network.heal_all();
+    pair.simulator.run_for(1s);
+    EXPECT_GT(pair.asking.answers, before + 5);
+}
+
 TEST(Pause, IsSilenceAndThenGoesOn) {
     Pair pair;
     pair.simulator.run_for(1s);

@@ -2,6 +2,7 @@
 // The first seed that fails is shrunk.
 
 #include "common/base/mutants.hpp"
+#include "tests/simulation/accidents/accident_plan.hpp"
 #include "tests/simulation/driver/isolated_run.hpp"
 #include "tests/simulation/driver/mutant_table.hpp"
 #include "tests/simulation/driver/shrink.hpp"
@@ -26,7 +27,8 @@ DEFINE_string(
     "all",
     "replicated, outages, transactional, mirrored, pair (two replicated clusters), leases, "
     "moves and operations (failover between two clusters), active-active, continuity, synchronous "
-    "and automatic (a pair and its clients), or all in turn"
+    "and automatic (a pair and its clients), accidents (to disks and data directories), or all in "
+    "turn"
 );
 DEFINE_int32(jobs, 1, "so many runs at a time");
 // topology/cli defines these two, and shares translation units with the operations that are linked
@@ -38,6 +40,7 @@ DEFINE_bool(no_faults, false, "nothing breaks: a run that fails so is no matter 
 DEFINE_bool(lying_disks, false, "disks lose what they said was synced: such runs must fail");
 DEFINE_bool(twice, false, "run each seed twice and compare the hashes");
 DEFINE_string(without, "", "leave out parts of the plan, as shrinking prints them");
+DEFINE_string(accidents, "", "with --scenario accidents: only these kinds, comma separated");
 DEFINE_string(history, "", "replicated, --seed: write the clients' history there (sealane-check)");
 DEFINE_int32(shrink_seconds, 120, "time to shrink the first failure; 0: do not");
 DEFINE_bool(show_plan, false, "print what the seed does");
@@ -88,6 +91,7 @@ RunRequest request_for(std::uint64_t seed) {
     request.options.lying_disks = FLAGS_lying_disks;
     request.options.brokers = asked_brokers();
     request.options.without = FLAGS_without;
+    request.options.accidents = FLAGS_accidents;
     request.options.history = FLAGS_history;
     request.mutant = FLAGS_mutant;
     request.twice = FLAGS_twice;
@@ -103,6 +107,7 @@ std::string replay_flags(const RunRequest& request) {
     if (!request.options.faults) flags += " --no_faults";
     if (request.options.lying_disks) flags += " --lying_disks";
     if (!request.options.without.empty()) flags += " --without " + request.options.without;
+    if (!request.options.accidents.empty()) flags += " --accidents " + request.options.accidents;
     if (!request.mutant.empty()) flags += " --mutant " + request.mutant;
     return flags;
 }
@@ -196,7 +201,7 @@ int usage() {
         stderr,
         "usage: tests/simulation/run "
         "[--scenario replicated|outages|transactional|mirrored|pair|moves|leases|operations|"
-        "active-active|continuity|synchronous|automatic|all] "
+        "active-active|continuity|synchronous|automatic|accidents|all] "
         "--seed N | --seeds A-B | --minutes M | --hours H\n"
     );
     return 64;
@@ -208,6 +213,7 @@ int main(int argc, char** argv) {
     gflags::SetUsageMessage("--seed N | --seeds A-B | --minutes M | --hours H");
     gflags::ParseCommandLineFlags(&argc, &argv, true);
     constexpr std::string_view kScenarios[] = {
+        "accidents",
         "active-active",
         "all",
         "automatic",
@@ -225,6 +231,10 @@ int main(int argc, char** argv) {
     if (std::ranges::find(kScenarios, FLAGS_scenario) == std::end(kScenarios)) return usage();
     if (!FLAGS_mutant.empty() && !sealane::kMutantsBuilt) {
         std::fprintf(stderr, "--mutant: this build has none; tests/simulation/mutants makes one\n");
+        return 64;
+    }
+    if (const auto kinds = parse_accident_kinds(FLAGS_accidents); !kinds) {
+        std::fprintf(stderr, "--accidents: %s\n", kinds.error().to_string().c_str());
         return 64;
     }
     if (FLAGS_hunt) return hunt();

@@ -1,6 +1,7 @@
 #include "tests/simulation/driver/isolated_run.hpp"
 
 #include "common/base/mutants.hpp"
+#include "tests/simulation/accidents/accidents.hpp"
 #include "tests/simulation/scenario/active_active.hpp"
 #include "tests/simulation/scenario/continuity.hpp"
 #include "tests/simulation/scenario/mirrored_clusters.hpp"
@@ -123,6 +124,7 @@ ScenarioResult run_once(const RunRequest& request) {
         return run_moves(request.seed, OnIsolation::kStop, request.options);
     if (const auto mode = pair_mode_of(request.scenario))
         return run_continuity(request.seed, *mode, request.options);
+    if (request.scenario == "accidents") return run_accidents(request.seed, request.options);
     if (request.scenario == "operations") return run_operations(request.seed, request.options);
     if (request.scenario == "active-active")
         return run_active_active(request.seed, request.options);
@@ -165,6 +167,8 @@ std::string tail_of(std::FILE* file) {
 std::vector<std::string> describe(const RunRequest& request) {
     if (const auto mode = pair_mode_of(request.scenario))
         return draw_continuity(request.seed, *mode, request.options).describe();
+    if (request.scenario == "accidents")
+        return draw_accident_plan(request.seed, request.options).describe();
     if (request.scenario == "operations") return describe_operations(request.seed, request.options);
     if (request.scenario == "pair") return describe_replicated_pair(request.seed, request.options);
     if (request.scenario == "transactional")

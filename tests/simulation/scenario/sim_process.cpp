@@ -64,6 +64,12 @@ void SimProcess::resume() {
     world_->resume();
 }
 
+void SimProcess::kill() {
+    simulator_.trace().line(simulator_.now(), host_, "KILL");
+    end();
+    network_.reset_host(host_);
+}
+
 void SimProcess::crash() {
     simulator_.trace().line(simulator_.now(), host_, "CRASH");
     end();

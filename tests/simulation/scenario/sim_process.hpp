@@ -35,6 +35,8 @@ class SimProcess {
     void start();
     // Kills it: pending work vanishes, streams break, the disk loses what it had not synced.
     void crash();
+    // SIGKILL: as crash(), but the host keeps its page cache.
+    void kill();
     // SIGTERM: returns at once; ended() holds later, and reap() then frees the process, whose disk
     // lost nothing. A crash in between is a crash.
     void ask_to_stop();

@@ -19,9 +19,14 @@ std::shared_ptr<Pipe> SimNetwork::make_pipe(const std::string& from, const std::
     return pipe;
 }
 
+bool SimNetwork::is_blocked(const Pipe& pipe) const {
+    return pipe.from_client ? is_blocked(pipe.from_host, pipe.to_host)
+                            : is_blocked(pipe.to_host, pipe.from_host);
+}
+
 void SimNetwork::deliver(const std::shared_ptr<Pipe>& pipe, BufferSlice bytes) {
     if (pipe->reset || pipe->sender_gone) return;
-    if (is_cut(pipe->from_host, pipe->to_host) || !pipe->held.empty()) {
+    if (is_cut(pipe->from_host, pipe->to_host) || is_blocked(*pipe) || !pipe->held.empty()) {
         pipe->held.push_back(std::move(bytes));
         return;
     }
@@ -63,7 +68,7 @@ void SimNetwork::reset(const std::shared_ptr<Pipe>& pipe) {
 
 void SimNetwork::abandon(const std::shared_ptr<Pipe>& pipe, const std::string& by) {
     const std::string& other = pipe->from_host == by ? pipe->to_host : pipe->from_host;
-    if (is_cut(by, other)) {
+    if (is_cut(by, other) || is_blocked(*pipe)) {
         pipe->reset_held = true;
     } else {
         reset(pipe);
@@ -72,6 +77,7 @@ void SimNetwork::abandon(const std::shared_ptr<Pipe>& pipe, const std::string& b
 
 void SimNetwork::heal_all() {
     cuts_.clear();
+    blocked_.clear();
     isolated_.clear();
     release_held();
 }
@@ -107,7 +113,7 @@ void SimNetwork::resume(const std::string& host) {
 void SimNetwork::release_held() {
     for (const auto& weak : pipes_) {
         const auto pipe = weak.lock();
-        if (!pipe || is_cut(pipe->from_host, pipe->to_host)) continue;
+        if (!pipe || is_cut(pipe->from_host, pipe->to_host) || is_blocked(*pipe)) continue;
         std::vector<BufferSlice> held;
         held.swap(pipe->held);
         for (auto& bytes : held) deliver(pipe, std::move(bytes));

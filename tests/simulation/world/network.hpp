@@ -21,6 +21,7 @@ class SimWorld;
 struct Pipe {
     std::string from_host;
     std::string to_host;
+    bool from_client = false;  // `from_host` opened the connection
     Instant last_delivery;
     std::vector<BufferSlice> held;   // waiting for a cut to heal
     std::vector<BufferSlice> inbox;  // arrived, not yet read
@@ -54,6 +55,14 @@ class SimNetwork {
     enum class Way { kOut, kIn };
     void isolate(const std::string& host, Way way) { isolated_.emplace(host, way); }
     void rejoin(const std::string& host, Way way);
+    // Stops the connections that `client` opens to `server`, as a firewall does, until all is
+    // healed. The connections that `server` opens to `client` keep working.
+    void block_connections(const std::string& client, const std::string& server) {
+        blocked_.emplace(client, server);
+    }
+    [[nodiscard]] bool is_blocked(const std::string& client, const std::string& server) const {
+        return !blocked_.empty() && blocked_.contains({client, server});
+    }
     void heal_all();
     // Nothing reaches the programs of a paused host, though it reaches the host.
     void pause(const std::string& host) { paused_.insert(host); }
@@ -85,11 +94,13 @@ class SimNetwork {
  private:
     void deliver(const std::shared_ptr<Pipe>& pipe, BufferSlice bytes);
     void reset(const std::shared_ptr<Pipe>& pipe);
+    [[nodiscard]] bool is_blocked(const Pipe& pipe) const;
     void release_held();
 
     Simulator& simulator_;
     std::multiset<std::pair<std::string, std::string>> cuts_;
     std::multiset<std::pair<std::string, Way>> isolated_;
+    std::set<std::pair<std::string, std::string>> blocked_;
     std::set<std::string> paused_;
     std::vector<std::weak_ptr<Pipe>> pipes_;
     std::map<std::string, SimListener*> listeners_;

@@ -85,7 +85,8 @@ Task<Result<std::unique_ptr<runtime::Stream>>> SimWorld::connect(
 ) {
     const std::string address = to.to_string();
     co_await sleep(network_.draw_latency());
-    if (network_.is_cut(host_, to.host) || network_.is_cut(to.host, host_)) {
+    if (network_.is_cut(host_, to.host) || network_.is_cut(to.host, host_) ||
+        network_.is_blocked(host_, to.host)) {
         co_await sleep_until(deadline);
         co_return fail(ErrorCode::kDeadlineExceeded, "no answer from " + address);
     }
@@ -104,6 +105,7 @@ Task<Result<std::unique_ptr<runtime::Stream>>> SimWorld::connect(
         );
     }
     auto there = network_.make_pipe(host_, other);
+    there->from_client = true;
     auto back = network_.make_pipe(other, host_);
     runtime::Peer client{.address = host_};
     client.tls = tls.has_value();

@@ -1,0 +1,123 @@
+#include "tests/simulation/accidents/accident_cluster.hpp"
+
+#include "tests/simulation/scenario/cluster_run.hpp"
+#include "tests/simulation/scenario/programs.hpp"
+
+namespace sealane::simulation {
+
+AccidentCluster::AccidentCluster(Simulator& simulator, Workload& workload)
+    : simulator_(simulator),
+      workload_(workload),
+      network_(simulator),
+      view_(workload.plan.cluster, nodes_) {}
+
+bool AccidentCluster::set_up() {
+    const ReplicatedPlan& plan = workload_.plan.cluster;
+    for (const NodePlan& node : plan.nodes) {
+        processes_.push_back(start_process(node.host, broker_program(node.config)));
+        nodes_.push_back(processes_.back().get());
+    }
+    if (!settle()) return false;
+    Recording recording;
+    recording.bootstrap = plan.bootstrap();
+    AdminControl control;
+    const auto admin = start_process("setup", setup_program(plan, recording, control));
+    if (!wait_until([&control] { return control.done; }, kHealedLimit)) {
+        workload_.report.add("no-progress", "the topics cannot be created");
+        return false;
+    }
+    for (const auto& [host, program] : workload_programs(workload_))
+        processes_.push_back(start_process(host, program));
+    return true;
+}
+
+bool AccidentCluster::pause_clients() {
+    workload_.paused = true;
+    if (wait_until([this] { return workload_.busy_clients.empty(); }, kHealedLimit)) return true;
+    workload_.report.add(
+        "no-progress",
+        *workload_.busy_clients.begin() + " gets no acknowledgement; " + view_.unsettled()
+    );
+    return false;
+}
+
+bool AccidentCluster::settle() {
+    if (wait_until([this] { return view_.unsettled().empty(); }, kHealedLimit)) return true;
+    workload_.report.add("no-progress", view_.unsettled());
+    return false;
+}
+
+bool AccidentCluster::wait_until(const std::function<bool()>& done, Duration timeout) {
+    const Instant deadline = now() + timeout;
+    while (!done()) {
+        if (now() >= deadline) return false;
+        simulator_.run_for(std::min<Duration>(50ms, deadline - now()));
+        restart_failed_nodes();
+    }
+    return true;
+}
+
+void AccidentCluster::wait(Duration time) {
+    wait_until([] { return false; }, time);
+}
+
+void AccidentCluster::restart_failed_nodes() {
+    if (now() < next_restart_) return;
+    next_restart_ = now() + 2s;
+    for (SimProcess* node : nodes_) {
+        if (!node->ended() || !node->failed()) continue;
+        trace(node->host() + " start failed: " + node->failed()->to_string());
+        node->reap();
+        node->start();
+    }
+}
+
+void AccidentCluster::stop(SimProcess& node, Shutdown how) {
+    if (how == Shutdown::kClean) {
+        node.ask_to_stop();
+        if (wait_until([&node] { return node.ended(); }, 30s)) {
+            node.reap();
+            return;
+        }
+    }
+    ++crashes_;
+    if (how == Shutdown::kPowerCut) {
+        node.crash();
+    } else {
+        node.kill();
+    }
+}
+
+std::unique_ptr<SimProcess> AccidentCluster::start_process(
+    const std::string& host, SimProcess::Factory program
+) {
+    auto process = std::make_unique<SimProcess>(simulator_, network_, host, std::move(program));
+    process->start();
+    return process;
+}
+
+void AccidentCluster::trace(std::string line) {
+    simulator_.trace().line(now(), "scenario", std::move(line));
+}
+
+SimProcess& AccidentCluster::node(BrokerId id) const {
+    return *nodes_.at(static_cast<std::size_t>(id.value - 1));
+}
+
+AccidentCluster::Nodes AccidentCluster::replicas(const TopicPartition& partition) {
+    const auto topic = view_.image()->topic(partition.topic);
+    const auto& state = topic->partitions.at(static_cast<std::size_t>(partition.partition.value));
+    Nodes found;
+    for (const BrokerId id : state.replicas)
+        found.insert(id == state.leader ? found.begin() : found.end(), &node(id));
+    return found;
+}
+
+RecordNumbers AccidentCluster::scan_disks(const std::function<RecordNumbers(const Disk&)>& scan
+) const {
+    RecordNumbers numbers;
+    for (SimProcess* node : nodes_) numbers.merge(scan(node->disk()));
+    return numbers;
+}
+
+}  // namespace sealane::simulation

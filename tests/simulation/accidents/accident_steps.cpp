@@ -1,0 +1,374 @@
+#include "tests/simulation/accidents/accident_steps.hpp"
+
+#include "tests/simulation/accidents/data_directory.hpp"
+
+namespace sealane::simulation {
+namespace {
+
+// Writes resume within this time when one broker's disk hangs or the broker is isolated.
+constexpr Duration kResumeLimit = 15s;
+// The same after a power cut from which one machine does not return.
+constexpr Duration kElectionLimit = 35s;
+const TopicPartition kPlainPartition{kPlainTopic, PartitionId(0)};
+const TopicPartition kMetadataPartition{"__cluster_metadata", PartitionId(0)};
+
+std::vector<std::string> draw_paths_to_delete(
+    Rng& rng, const Disk& disk, const TopicPartition& partition
+) {
+    const std::string directory = directory_of(partition);
+    std::vector<std::string> segments = segments_in(disk, directory);
+    if (segments.empty()) return {directory};
+    const auto some = rng.between(1, std::ssize(segments));
+    const auto matching = [&disk](const std::string& under, const auto& matches) {
+        std::vector<std::string> paths = files_under(disk, under);
+        std::erase_if(paths, std::not_fn(matches));
+        return paths;
+    };
+    const std::vector<std::vector<std::string>> choices{
+        {directory},
+        {draw_one(rng, segments)},
+        {segments.begin(), segments.begin() + some},
+        {segments.end() - some, segments.end()},
+        matching(directory, [](const std::string& path) { return !path.ends_with(".log"); }),
+        matching(directory, [&rng](const std::string&) { return rng.chance(1, 3); }),
+        {directory_of(kMetadataPartition)},
+        {kDataDirectory},
+    };
+    std::vector<std::string> paths = draw_one(rng, choices);
+    // Without its checkpoints, the broker cannot tell from its own disk that records are missing.
+    if (rng.chance(1, 4)) {
+        const auto is_checkpoint = [](const std::string& path) {
+            return path.ends_with("-offset-checkpoint");
+        };
+        std::ranges::move(matching(kDataDirectory, is_checkpoint), std::back_inserter(paths));
+    }
+    return paths;
+}
+
+class AccidentSteps {
+ public:
+    AccidentSteps(std::uint64_t seed, AccidentCluster& cluster, Workload& workload)
+        : rng_(seed),
+          cluster_(cluster),
+          workload_(workload),
+          partition_(draw_one(rng_, cluster.view().partitions())),
+          replicas_(cluster.replicas(partition_)),
+          victim_(rng_.chance(1, 2) ? replicas_.front() : draw_one(rng_, replicas_)) {}
+
+    void perform(AccidentKind kind) {
+        cluster_.trace("FAULT " + std::string(name_of(kind)));
+        switch (kind) {
+            case AccidentKind::kLongAbsence:
+                return stay_away();
+            case AccidentKind::kHungDisk:
+                return hang_disk();
+            case AccidentKind::kOneWayCut:
+                return cut_one_way();
+            case AccidentKind::kRestoredDirectory:
+                return restore(kDataDirectory);
+            case AccidentKind::kRestoredPartition:
+                return restore(directory_of(partition_));
+            case AccidentKind::kDeletedFiles:
+                return delete_files();
+            case AccidentKind::kFlippedBytes:
+                return flip_bytes();
+            case AccidentKind::kDamagedMetadata:
+                return damage_metadata();
+            case AccidentKind::kPowerCut:
+                return cut_power();
+            case AccidentKind::kLostMachine:
+                return lose_machine();
+            case AccidentKind::kForcedElection:
+                return force_election();
+        }
+    }
+
+ private:
+    using Nodes = AccidentCluster::Nodes;
+
+    void stay_away() {
+        cluster_.stop(*victim_, draw_shutdown());
+        wait_between(8s, 30s);
+        start_stopped_nodes();
+    }
+
+    void hang_disk() {
+        sometimes_aim_at_controller();
+        const bool only_syncs = rng_.chance(1, 2);
+        cluster_.trace("HANG " + victim_->host() + (only_syncs ? " syncs" : " all I/O"));
+        Disk::Faults& faults = victim_->disk().faults;
+        const Instant end = cluster_.now() + kResumeLimit + draw_duration(rng_, 2s, 6s);
+        // A call returns at the end of the accident, whenever it began.
+        while (cluster_.now() < end) {
+            faults.sync_latency = end - cluster_.now();
+            if (!only_syncs) faults.latency = faults.sync_latency;
+            expect_writes_for(100ms);
+        }
+        faults = {};
+    }
+
+    void cut_one_way() {
+        sometimes_aim_at_controller();
+        const bool inbound = rng_.chance(1, 2);
+        const bool only_connections = rng_.chance(2, 3);
+        for (const SimProcess* peer : cluster_.nodes()) {
+            if (peer == victim_) continue;
+            const std::string& from = inbound ? peer->host() : victim_->host();
+            const std::string& to = inbound ? victim_->host() : peer->host();
+            cluster_.trace((only_connections ? "BLOCK " : "CUT ") + from + " to " + to);
+            if (only_connections) {
+                cluster_.network().block_connections(from, to);
+            } else {
+                cluster_.network().cut(from, to);
+            }
+        }
+        expect_writes_for(kResumeLimit + draw_duration(rng_, 2s, 6s));
+        cluster_.network().heal_all();
+    }
+
+    void restore(const std::string& directory) {
+        if (rng_.chance(1, 2)) cluster_.stop(*victim_, Shutdown::kClean);
+        cluster_.trace("SNAPSHOT " + victim_->host() + " " + directory);
+        const DirectorySnapshot snapshot = take_snapshot(victim_->disk(), directory);
+        start_stopped_nodes();
+        wait_between(2s, 12s);
+        if (!cluster_.settle()) return;
+        stop_victim_or_all();
+        cluster_.trace("RESTORE " + victim_->host() + " " + directory);
+        restore_snapshot(victim_->disk(), snapshot);
+        forget_destroyed();
+        start_stopped_nodes();
+        elect_where_needed();
+    }
+
+    void delete_files() {
+        if (rng_.chance(3, 4)) stop_victim_or_all();
+        for (const std::string& path : draw_paths_to_delete(rng_, victim_->disk(), partition_)) {
+            cluster_.trace("DELETE " + victim_->host() + " " + path);
+            delete_path(victim_->disk(), path);
+        }
+        forget_destroyed();
+        restart_later({victim_});
+        elect_where_needed();
+    }
+
+    // Each replica is damaged in another batch, so every batch stays intact on some disk.
+    void flip_bytes() {
+        if (rng_.chance(2, 3)) stop_all();
+        std::map<Offset, std::vector<BatchOnDisk>> copies;
+        for (SimProcess* replica : replicas_) {
+            for (const BatchOnDisk& found :
+                 intact_batches(replica->disk(), directory_of(partition_)))
+                copies[found.batch->base_offset()].push_back(found);
+        }
+        std::erase_if(copies, [this](const auto& one) {
+            return one.second.size() != replicas_.size();
+        });
+        for (std::size_t i = 0; i < replicas_.size() && !copies.empty(); ++i) {
+            const auto chosen = std::next(copies.begin(), rng_.between(0, std::ssize(copies) - 1));
+            const BatchOnDisk& copy = chosen->second[i];
+            const std::size_t byte = rng_.below(copy.batch.size());
+            cluster_.trace(
+                "byte " + std::to_string(byte) + " of the batch at offset " +
+                std::to_string(chosen->first.value)
+            );
+            flip(*replicas_[i], copy.path, copy.position + byte);
+            copies.erase(chosen);
+        }
+        restart_later(replicas_);
+    }
+
+    void damage_metadata() {
+        sometimes_aim_at_controller();
+        stop_victim_or_all();
+        const Disk& disk = victim_->disk();
+        for (const std::string& path : files_under(disk, directory_of(kMetadataPartition))) {
+            if (path.ends_with(".checkpoint"))
+                flip(*victim_, path, rng_.below(disk.find(path)->bytes().size()));
+        }
+        start_stopped_nodes();
+    }
+
+    // The machines fail together or one after another, and a few only lose their process.
+    void cut_power() {
+        const bool together = rng_.chance(1, 2);
+        for (SimProcess* node : shuffled_nodes()) {
+            cluster_.stop(*node, rng_.chance(3, 4) ? Shutdown::kPowerCut : Shutdown::kKill);
+            if (!together) wait_between(0ms, 2s);
+        }
+        if (workload_.plan.flushes_to_os) expect_longest_log_of(cluster_.nodes());
+        forget_destroyed();
+        start_stopped_nodes();
+    }
+
+    void lose_machine() {
+        Nodes survivors = shuffled_nodes();
+        for (SimProcess* node : survivors) cluster_.stop(*node, Shutdown::kPowerCut);
+        std::erase(survivors, victim_);
+        if (workload_.plan.flushes_to_os) expect_longest_log_of(survivors);
+        forget_destroyed();
+        cluster_.wait(1s);
+        const Instant restarted = cluster_.now();
+        for (SimProcess* node : survivors) node->start();
+        // With sealane.flush=os the missing machine may have the longest log, so waiting is right.
+        const auto stalled_topic = [&] {
+            for (const auto& [topic, since] : workload_.waiting_since) {
+                const bool may_wait = topic == kPlainTopic && workload_.plan.flushes_to_os;
+                if (since <= restarted && !may_wait) return topic;
+            }
+            return std::string();
+        };
+        if (!cluster_.wait_until([&] { return stalled_topic().empty(); }, kElectionLimit))
+            report_stall(stalled_topic(), kElectionLimit);
+        wait_between(0s, 15s);
+        start_stopped_nodes();
+    }
+
+    // An operator elects a replica that lacks records, and then the complete replica returns.
+    void force_election() {
+        const Nodes pair = cluster_.replicas(kPlainPartition);
+        SimProcess& complete = *pair.at(0);
+        SimProcess& stale = *pair.at(1);
+        cluster_.stop(stale, draw_shutdown());
+        wait_between(3s, 8s);
+        cluster_.stop(complete, draw_shutdown());
+        expect_longest_log_of({&stale});
+        stale.start();
+        elect_uncleanly({kPlainPartition});
+        wait_between(0s, 5s);
+        start_stopped_nodes();
+    }
+
+    void sometimes_aim_at_controller() {
+        if (!rng_.chance(1, 4)) return;
+        const std::string controller = cluster_.view().controller();
+        for (SimProcess* node : cluster_.nodes()) {
+            if (node->host() == controller) victim_ = node;
+        }
+    }
+    void wait_between(Duration least, Duration most) {
+        cluster_.wait(draw_duration(rng_, least, most));
+    }
+    Shutdown draw_shutdown() { return rng_.chance(1, 2) ? Shutdown::kClean : Shutdown::kKill; }
+    Nodes shuffled_nodes() {
+        Nodes nodes = cluster_.nodes();
+        for (std::size_t left = nodes.size(); left > 1; --left)
+            std::swap(nodes[left - 1], nodes[rng_.below(left)]);
+        return nodes;
+    }
+    void flip(SimProcess& node, const std::string& path, std::size_t position) {
+        cluster_.trace("ROT " + node.host() + " " + path + "@" + std::to_string(position));
+        node.disk().open(path, runtime::OpenMode::kRead).value()->flip_bit(position);
+    }
+
+    void stop_victim_or_all() {
+        if (rng_.chance(1, 2)) {
+            stop_all();
+        } else {
+            cluster_.stop(*victim_, draw_shutdown());
+        }
+    }
+    // Afterwards every committed record is on at least two disks.
+    void stop_all() {
+        const Shutdown how = draw_shutdown();
+        // The last of two replicas would commit records alone, including the markers of
+        // transactions that time out.
+        if (how == Shutdown::kClean && workload_.plan.cluster.replication == 2 &&
+            cluster_.pause_clients())
+            cluster_.wait(5s);
+        for (SimProcess* node : shuffled_nodes()) cluster_.stop(*node, how);
+        workload_.paused = false;
+    }
+    void start_stopped_nodes() {
+        const Duration longest_gap = rng_.chance(1, 2) ? 20ms : 3s;
+        for (SimProcess* node : shuffled_nodes()) {
+            if (node->running()) continue;
+            wait_between(0ms, longest_gap);
+            cluster_.trace("START " + node->host());
+            node->start();
+        }
+    }
+    // Caches and open files can hide damage from a running broker. The restart exposes it before
+    // the next accident can destroy the other copy.
+    void restart_later(const Nodes& nodes) {
+        for (SimProcess* node : nodes) {
+            if (!node->running()) continue;
+            wait_between(0s, 5s);
+            cluster_.stop(*node, draw_shutdown());
+            node->start();
+        }
+        start_stopped_nodes();
+    }
+
+    // If the last in-sync replica lost its records, the cluster cannot know that another one is
+    // complete, and waits for the operator. The election must still lose nothing.
+    void elect_where_needed() {
+        ClusterView& view = cluster_.view();
+        if (cluster_.wait_until([&view] { return view.unsettled().empty(); }, 30s)) return;
+        std::vector<TopicPartition> leaderless = view.partitions();
+        std::erase_if(leaderless, [this](const TopicPartition& one) { return has_leader(one); });
+        elect_uncleanly(leaderless);
+    }
+    void elect_uncleanly(const std::vector<TopicPartition>& partitions) {
+        if (partitions.empty()) return;
+        const auto elector =
+            cluster_.start_process("operator", unclean_elector(workload_, partitions));
+        for (const TopicPartition& partition : partitions) {
+            cluster_.trace("ELECT " + partition.to_string());
+            if (!cluster_.wait_until([&] { return has_leader(partition); }, 60s))
+                workload_.report.add(
+                    "no-progress",
+                    "an unclean election leaves " + partition.to_string() + " without a leader"
+                );
+        }
+    }
+    bool has_leader(const TopicPartition& partition) {
+        return cluster_.view().leader_end(partition) != kNoOffset;
+    }
+
+    void expect_writes_for(Duration time) {
+        const auto check = [this] {
+            for (const auto& [topic, since] : workload_.waiting_since) {
+                if (cluster_.now() - since > kResumeLimit) report_stall(topic, kResumeLimit);
+            }
+            return false;
+        };
+        cluster_.wait_until(check, time);
+    }
+    void report_stall(const std::string& topic, Duration limit) {
+        if (!stalled_topics_.insert(topic).second) return;
+        workload_.report.add(
+            "stalled-writes",
+            topic + " acknowledged nothing for " + std::to_string(to_ms(limit)) +
+                " ms after an accident to " + victim_->host()
+        );
+    }
+    // The longest log of kPlainTopic on these nodes must be served. Other records may be set aside.
+    void expect_longest_log_of(const Nodes& nodes) {
+        cluster_.wait(50ms);  // acknowledgements that are in flight arrive
+        RecordNumbers served;
+        for (SimProcess* node : nodes)
+            served.merge(records_before_first_gap(node->disk(), kPlainPartition));
+        workload_.ledger.allow_setting_aside(kPlainTopic, served);
+    }
+    void forget_destroyed() {
+        workload_.ledger.forget_destroyed(cluster_.scan_disks(records_on_disk));
+    }
+
+    Rng rng_;
+    AccidentCluster& cluster_;
+    Workload& workload_;
+    TopicPartition partition_;
+    Nodes replicas_;
+    SimProcess* victim_;
+    std::set<std::string> stalled_topics_;
+};
+
+}  // namespace
+
+void perform_accident(const Accident& accident, AccidentCluster& cluster, Workload& workload) {
+    AccidentSteps(accident.seed, cluster, workload).perform(accident.kind);
+    cluster.trace("HEAL");
+}
+
+}  // namespace sealane::simulation
