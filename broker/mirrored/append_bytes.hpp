@@ -3,7 +3,7 @@
 // announcement, then its batches with producer fields cleared (ids of several sources would clash
 // in one topic). Deciders: bytes in, bytes out; offsets are assigned by the log.
 
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/records/mirror_run.hpp"
 
 namespace sealane::broker {

@@ -2,7 +2,7 @@
 // What a reader of this cluster's topics may have read that is not in them any more, or never was,
 // because two clusters took turns in writing them: where it has to go back to.
 
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_turns.hpp"
 
 #include <vector>
 

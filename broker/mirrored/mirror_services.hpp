@@ -12,6 +12,9 @@
 #include "broker/mirrored/link_state.hpp"
 #include "broker/mirrored/origin_index.hpp"
 #include "broker/mirrored/standby_watch.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
+#include "common/kafka/messages/mirror_promote.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
 
 #include <map>
 #include <memory>

@@ -5,7 +5,7 @@
 
 #include "broker/mirrored/fence.hpp"
 #include "broker/replication/standby_replica.hpp"
-#include "common/kafka/messages/pair_sync.hpp"
+#include "common/kafka/messages/pair_sync_state.hpp"
 
 #include <map>
 #include <set>

@@ -1,6 +1,6 @@
 #include "broker/replication/replica_comparison.hpp"
 
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
 
 #include <algorithm>
 

@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 
 #include <algorithm>

@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 
 #include <algorithm>
 

@@ -3,7 +3,8 @@
 // lies below, and nothing that it acknowledges will ever come behind.
 
 #include "common/client/cluster_client.hpp"
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_turns.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
 
 #include <string>
 #include <vector>

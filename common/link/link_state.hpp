@@ -1,7 +1,7 @@
 #pragma once
 // The state of a link, with the names that mirrors and the command line show.
 
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
 
 #include <cstdint>
 #include <string_view>

@@ -4,7 +4,8 @@
 // The command line and the old primary's mirror share these steps.
 
 #include "common/client/cluster_client.hpp"
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
+#include "common/kafka/messages/mirror_turns.hpp"
 #include "common/link/groups_of_topics.hpp"
 
 #include <functional>

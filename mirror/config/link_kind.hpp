@@ -1,7 +1,7 @@
 #pragma once
 // The words of a link's configuration.
 
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
 
 #include <cstdint>
 #include <string_view>

@@ -2,7 +2,7 @@
 // Sends MirrorTranslate to the leader of its partition.
 
 #include "common/client/cluster_client.hpp"
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
 
 namespace sealane::mirror {
 

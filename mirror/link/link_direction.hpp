@@ -5,6 +5,7 @@
 // No setting names the primary. The link that pins the first topic makes its target the standby for
 // all names in its scope, and only a switchover or failover changes that.
 
+#include "common/kafka/messages/mirror.hpp"
 #include "mirror/transport/frames.hpp"
 
 #include <set>

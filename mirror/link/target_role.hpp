@@ -3,6 +3,7 @@
 // halves appends, and which source topics a new primary continues. A core.
 
 #include "common/base/time.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "mirror/transport/authority_words.hpp"
 
 #include <map>

@@ -1,5 +1,6 @@
 #include "mirror/source/reverse_offsets.hpp"
 
+#include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/link/ask_translation.hpp"
 #include "mirror/offsets/carried_ranges.hpp"

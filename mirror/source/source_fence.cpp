@@ -1,5 +1,6 @@
 #include "mirror/source/source_fence.hpp"
 
+#include "common/kafka/messages/mirror.hpp"
 #include "common/link/authority_epoch.hpp"
 #include "common/link/fenced_ends.hpp"
 

@@ -3,6 +3,7 @@
 // there waits for the rest. Part of one source session. Other sources delete when they like.
 // A link with two targets has a hold for each, so retention waits for the one that is behind.
 
+#include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/task_group.hpp"
 #include "mirror/source/consumer_half.hpp"
 

@@ -3,6 +3,7 @@
 // its witness, without which their clients do not write the link's topics. Part of the consumer
 // half; it outlives sessions, because the witness matters most while the target is away.
 
+#include "common/kafka/messages/mirror_lease.hpp"
 #include "common/runtime/task_group.hpp"
 #include "mirror/source/consumer_half.hpp"
 #include "mirror/transport/frames.hpp"

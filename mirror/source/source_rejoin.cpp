@@ -1,6 +1,7 @@
 #include "mirror/source/source_rejoin.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/link/leases.hpp"
 #include "common/link/rejoin_steps.hpp"
 

@@ -4,6 +4,7 @@
 // to the witness. It decides nothing, so two mirrors may do so at once. It outlives sessions,
 // because the pair has to degrade while the target side is away.
 
+#include "common/kafka/messages/pair_sync.hpp"
 #include "common/runtime/event.hpp"
 #include "common/runtime/task_group.hpp"
 #include "mirror/link/half_context.hpp"

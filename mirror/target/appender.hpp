@@ -4,6 +4,7 @@
 // answers come in order.
 
 #include "common/client/log_extents.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "mirror/link/append_pace.hpp"
 #include "mirror/target/link_board.hpp"
 

@@ -1,5 +1,6 @@
 #include "mirror/target/failover_watch.hpp"
 
+#include "common/kafka/messages/mirror.hpp"
 #include "common/link/leases.hpp"
 
 #include <utility>

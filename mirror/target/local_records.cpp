@@ -1,7 +1,7 @@
 #include "mirror/target/local_records.hpp"
 
 #include "common/client/consumer.hpp"
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
 #include "mirror/target/mapped_topic.hpp"
 
 #include <algorithm>

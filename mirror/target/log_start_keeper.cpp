@@ -1,5 +1,7 @@
 #include "mirror/target/log_start_keeper.hpp"
 
+#include "common/kafka/messages/mirror_append.hpp"
+
 #include <optional>
 #include <set>
 #include <string>

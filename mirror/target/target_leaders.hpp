@@ -3,6 +3,7 @@
 // lead one (any more) is remembered as wrong; the partition is then simply missing in what comes
 // back, and whoever wants it asks again.
 
+#include "common/kafka/messages/mirror_append.hpp"
 #include "mirror/target/link_board.hpp"
 
 #include <map>

@@ -2,8 +2,9 @@
 // What the halves of a link tell each other of who may write its topics, as parts of their frames.
 // Halves that do not tell leave everything as it is here.
 
-#include "common/kafka/messages/mirror.hpp"
-#include "common/kafka/messages/mirror_lease.hpp"
+#include "common/kafka/messages/mirror_turns.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
+#include "common/kafka/messages/pair_witness.hpp"
 
 #include <cstdint>
 #include <string>

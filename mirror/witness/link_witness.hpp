@@ -2,6 +2,7 @@
 // LinkWitness: passes what the halves of a link ask of their witness on to its cluster, for which
 // they have no keys. It keeps nothing, and no record passes it.
 
+#include "common/kafka/messages/mirror_lease.hpp"
 #include "mirror/link/half_context.hpp"
 
 #include <memory>

@@ -1,5 +1,6 @@
 #include "topology/console/console_changes.hpp"
 
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/base/child_process.hpp"
 #include "topology/drill/report_files.hpp"
 #include "topology/model/load.hpp"

@@ -4,6 +4,7 @@
 #include "common/client/admin_cluster.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/cluster/cluster_health.hpp"
 #include "topology/cluster/cluster_reader.hpp"

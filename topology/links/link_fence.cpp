@@ -1,6 +1,7 @@
 #include "topology/links/link_fence.hpp"
 
 #include "common/config/name_scope.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/refetched_records.hpp"

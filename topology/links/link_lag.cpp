@@ -3,6 +3,7 @@
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/client/log_extents.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "common/runtime/task_group.hpp"
 #include "topology/links/link_topics.hpp"
 

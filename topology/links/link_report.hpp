@@ -1,6 +1,7 @@
 #pragma once
 // Link status as text and JSON; shared by link, demo and topology commands.
 
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_status.hpp"
 

@@ -3,7 +3,8 @@
 // the source clusters (log ends): the truth without the mirror's word, so that a dead mirror shows.
 
 #include "common/client/cluster_client.hpp"
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_scope.hpp"
+#include "common/kafka/messages/mirror_turns.hpp"
 #include "common/kafka/records/link_position.hpp"
 #include "common/link/authority_epoch.hpp"
 #include "common/link/link_health.hpp"
@@ -16,6 +17,11 @@
 
 #include <optional>
 #include <set>
+
+namespace sealane::kafka {
+struct AlterMirrorLinkRequest;
+struct AlterMirrorLinkResponse;
+}  // namespace sealane::kafka
 
 namespace sealane::topology {
 

@@ -1,6 +1,7 @@
 #include "topology/links/refetched_records.hpp"
 
 #include "common/client/list_offsets.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/name_sets.hpp"
 

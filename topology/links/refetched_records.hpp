@@ -3,6 +3,7 @@
 // their target fetch those records again. A record counts only while that is certain, because the
 // new primary has it already or the link's source still has it.
 
+#include "common/kafka/messages/mirror_queries.hpp"
 #include "common/link/offset_ranges.hpp"
 #include "topology/links/link_status.hpp"
 

@@ -2,6 +2,7 @@
 
 #include "common/client/list_offsets.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/reverse_link.hpp"

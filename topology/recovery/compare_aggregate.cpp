@@ -1,6 +1,6 @@
 #include "topology/recovery/compare_aggregate.hpp"
 
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
 #include "topology/recovery/deleted_records.hpp"
 #include "topology/recovery/record_cursor.hpp"
 

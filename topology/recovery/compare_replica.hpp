@@ -2,7 +2,7 @@
 // One partition of a replica link: equal records at equal offsets. Of a compacted topic: records
 // that both sides have are equal, and every key ends with the same value.
 
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
 #include "common/kafka/records/record.hpp"
 #include "topology/recovery/link_verifier.hpp"
 

@@ -3,6 +3,7 @@
 // what is lost with it; run_failover() promotes the target and fences the source. Both may be rerun
 // after an interruption at any point.
 
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/recovery/abandon_target.hpp"
 #include "topology/recovery/failover_cost.hpp"
 #include "topology/recovery/sync_evidence.hpp"

@@ -1,6 +1,7 @@
 #include "topology/recovery/fence.hpp"
 
 #include "common/config/pair_logs.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/model/name_sets.hpp"
 

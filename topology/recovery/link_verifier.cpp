@@ -4,6 +4,7 @@
 #include "common/client/list_offsets.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_topics.hpp"

@@ -2,6 +2,7 @@
 // Makes the target of a replica link writable without fencing the source, for a copy that is to
 // become independent.
 
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/links/link_status.hpp"
 
 namespace sealane::topology {

@@ -3,6 +3,7 @@
 #include "common/base/mutants.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/topic_settings.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/link/fenced_ends.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"

@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_topics.hpp"
 

@@ -1,6 +1,7 @@
 #include "topology/recovery/switchover.hpp"
 
 #include "common/config/name_scope.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/mirror_word.hpp"

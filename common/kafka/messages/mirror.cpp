@@ -1,7 +1,10 @@
 #include "common/kafka/messages/mirror.hpp"
 
 #include "common/kafka/codec/instantiate.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
+#include "common/kafka/messages/mirror_promote.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
 
 #include <algorithm>
 

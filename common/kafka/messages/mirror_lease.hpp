@@ -8,6 +8,7 @@
 #include "common/base/error_code.hpp"
 #include "common/base/ids.hpp"
 #include "common/kafka/codec/codec.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
 #include "common/kafka/messages/pair_sync.hpp"
 #include "common/kafka/messages/pair_witness.hpp"
 
@@ -39,21 +40,6 @@ struct LeaseTerms {
         io.field("TopicsExclude", m.topics_exclude, Since{0});
     }
     friend bool operator==(const LeaseTerms&, const LeaseTerms&) = default;
-};
-
-// Of the target or the witness: for so long, no failover above this authority epoch ends.
-struct LeasePromise {
-    std::int32_t lease_ms = 0;  // 0: nothing is promised
-    std::int32_t authority_epoch = 0;
-    std::string cluster_id;  // of who promises
-    bool witnessed = false;  // the target's: as in LeaseTerms
-    static void fields(auto& io, auto& m) {
-        io.field("LeaseMs", m.lease_ms, Since{0});
-        io.field("AuthorityEpoch", m.authority_epoch, Since{0});
-        io.field("ClusterId", m.cluster_id, Since{0});
-        io.field("Witnessed", m.witnessed, Since{0});
-    }
-    friend bool operator==(const LeasePromise&, const LeasePromise&) = default;
 };
 
 // A moment by the clocks of one broker.

@@ -5,6 +5,7 @@
 #include "common/base/ids.hpp"
 #include "common/kafka/codec/codec.hpp"
 #include "common/kafka/messages/mirror_scope.hpp"
+#include "common/kafka/messages/pair_sync_state.hpp"
 
 #include <cstdint>
 #include <string>
@@ -22,90 +23,6 @@ inline constexpr std::int8_t kSyncRound = 20;   // decides the next state from R
 inline constexpr std::int8_t kSyncWaive = 21;   // the operator lets the primary continue alone
 inline constexpr std::int8_t kSyncEnd = 22;     // the link no longer belongs to a pair
 inline constexpr std::int8_t kSyncRecord = 23;  // stores State, the primary's
-
-// Leaders wait for the standby in every phase but kAlone.
-enum class SyncPhase : std::uint8_t { kInSync, kLeaving, kAlone, kJoining };
-inline constexpr std::int64_t kSyncPhases = 4;
-
-[[nodiscard]] constexpr std::string_view name_of(SyncPhase phase) {
-    if (phase == SyncPhase::kInSync) return "in sync";
-    if (phase == SyncPhase::kLeaving) return "leaving";
-    return phase == SyncPhase::kAlone ? "alone" : "joining";
-}
-
-// What the source side's configuration asks for. All of it is empty without synchronous topics.
-struct SyncTerms {
-    std::string pair;
-    TopicPatterns scope;                 // the pair's topics
-    TopicPatterns topics;                // the synchronous ones among them
-    std::int32_t degrade_after_ms = -1;  // -1: never
-    bool witnessed = false;
-    [[nodiscard]] bool is_on() const { return !topics.include.empty(); }
-    static void fields(auto& io, auto& m) {
-        io.field("Pair", m.pair, Since{0});
-        io.field("Scope", m.scope, Since{0});
-        io.field("Topics", m.topics, Since{0});
-        io.field("DegradeAfterMs", m.degrade_after_ms, Since{0});
-        io.field("Witnessed", m.witnessed, Since{0});
-    }
-    friend bool operator==(const SyncTerms&, const SyncTerms&) = default;
-};
-
-// What a cluster's controller has decided about the link that leads to the other cluster.
-struct SyncState {
-    SyncTerms terms;
-    std::string reverse_link;
-    std::string standby_cluster_id;
-    std::int32_t authority_epoch = 0;  // of the link; always even
-    // Rises with every change. Its remainder by kSyncPhases is the phase.
-    std::int64_t number = static_cast<std::int64_t>(SyncPhase::kAlone);
-    // The first number with this authority epoch and standby. Earlier confirmations are void.
-    std::int64_t first_number = 0;
-    std::int64_t since_ms = -1;
-    std::string reason;
-    std::int32_t join_after_ms = 0;  // how long the standby must keep up before leaders wait again
-    std::int64_t joined_ms = -1;     // when they last began to
-
-    [[nodiscard]] bool is_on() const { return terms.is_on(); }
-    [[nodiscard]] SyncPhase phase() const { return static_cast<SyncPhase>(number % kSyncPhases); }
-    [[nodiscard]] bool is_in_sync() const { return is_on() && phase() == SyncPhase::kInSync; }
-    static void fields(auto& io, auto& m) {
-        io.field("Terms", m.terms, Since{0});
-        io.field("ReverseLink", m.reverse_link, Since{0});
-        io.field("StandbyClusterId", m.standby_cluster_id, Since{0});
-        io.field("AuthorityEpoch", m.authority_epoch, Since{0});
-        io.field("Number", m.number, Since{0});
-        io.field("FirstNumber", m.first_number, Since{0});
-        io.field("SinceMs", m.since_ms, Since{0});
-        io.field("Reason", m.reason, Since{0});
-        io.field("JoinAfterMs", m.join_after_ms, Since{0});
-        io.field("JoinedMs", m.joined_ms, Since{0});
-    }
-    friend bool operator==(const SyncState&, const SyncState&) = default;
-};
-
-struct SyncPartition {
-    Uuid topic_id;  // at the primary
-    PartitionId partition{};
-    static void fields(auto& io, auto& m) {
-        io.field("TopicId", m.topic_id, Since{0});
-        io.field("Partition", m.partition, Since{0});
-    }
-    friend auto operator<=>(const SyncPartition&, const SyncPartition&) = default;
-};
-
-// Every in-sync replica of the standby has the partition's records below `end`.
-struct Confirmation {
-    SyncPartition of;
-    Offset end{};
-    LeaderEpoch last_epoch = kNoLeaderEpoch;  // of the record before `end`
-    static void fields(auto& io, auto& m) {
-        io.field("Of", m.of, Since{0});
-        io.field("End", m.end, Since{0});
-        io.field("LastEpoch", m.last_epoch, Since{0});
-    }
-    friend bool operator==(const Confirmation&, const Confirmation&) = default;
-};
 
 struct Confirmations {
     std::string standby_cluster_id;  // empty: there are none

@@ -3,7 +3,7 @@
 // topics it began with, and which rights it has set there. Records of partition 1 of the link's
 // topic (link_position.hpp), compacted; key and value begin with int16 version 0.
 
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
 #include "common/kafka/records/record.hpp"
 
 #include <map>

@@ -4,7 +4,7 @@
 // there or neither. A record's key and value begin with int16 version 0; the rest is a
 // LinkPositionKey and a LinkPosition, or a LinkOwner where the key's origin is empty.
 
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
 #include "common/kafka/records/record.hpp"
 
 #include <map>

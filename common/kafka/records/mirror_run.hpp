@@ -11,7 +11,7 @@
 // A run that ends before it begins (source_last_offset = source_base_offset - 1) has no data: it
 // says that the origin goes on at source_base_offset, and nothing before it is to come.
 
-#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
 #include "common/kafka/records/record_batch.hpp"
 
 #include <optional>

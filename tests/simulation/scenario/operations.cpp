@@ -1,5 +1,6 @@
 #include "tests/simulation/scenario/operations.hpp"
 
+#include "common/kafka/messages/mirror.hpp"
 #include "tests/simulation/scenario/forked_trial.hpp"
 #include "tests/simulation/scenario/operations_judge.hpp"
 #include "tests/simulation/scenario/operations_sites.hpp"

@@ -3,6 +3,8 @@
 
 #include "broker/metadata/topic_decisions.hpp"
 #include "broker/mirrored/link_state.hpp"
+#include "common/kafka/messages/mirror_promote.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
 #include "common/kafka/messages/topics.hpp"
 #include "tests/unit/broker/api/groups/broker_in_memory.hpp"
 #include "tests/unit/broker/mirrored/run_batches.hpp"

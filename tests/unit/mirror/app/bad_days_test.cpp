@@ -1,5 +1,7 @@
 // What stops a partition, with its cause, while the others go on; and what the ledger lists.
 #include "broker/api/services.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
 #include "tests/unit/mirror/app/link_bench.hpp"
 
 namespace sealane::mirror {

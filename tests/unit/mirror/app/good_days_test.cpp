@@ -1,4 +1,5 @@
 // Links as they should run: copying, following, offsets, pause, promotion, restarts.
+#include "common/kafka/messages/mirror_queries.hpp"
 #include "tests/unit/mirror/app/link_bench.hpp"
 
 namespace sealane::mirror {

@@ -8,6 +8,7 @@
 #include "common/client/committed_offsets.hpp"
 #include "common/client/consumer.hpp"
 #include "common/client/producer.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "mirror/app/mirror.hpp"
 #include "tests/simulation/scenario/sim_process.hpp"
 

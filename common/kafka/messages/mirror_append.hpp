@@ -1,0 +1,223 @@
+#pragma once
+// The messages with which a mirror writes to its target. mirror.hpp describes the private API.
+//
+//   MirrorPositions   where each origin of a target partition continues, and where the log ends
+//   MirrorAppend      many source batches for many partitions, each continuing an exact position
+
+#include "common/base/buffer.hpp"
+#include "common/base/error_code.hpp"
+#include "common/base/ids.hpp"
+#include "common/kafka/codec/codec.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace sealane::kafka {
+
+struct MirrorPositionsResponse;
+struct MirrorAppendResponse;
+
+struct MirrorPositionsRequest {
+    using Response = MirrorPositionsResponse;
+    static constexpr MessageSchema kSchema =
+        request_schema("MirrorPositionsRequest", ApiKey::kMirrorPositions);
+
+    struct Topic {
+        std::string name;
+        std::vector<PartitionId> partition_indexes;
+        static void fields(auto& io, auto& m) {
+            io.field("Name", m.name, Since{0});
+            io.field("PartitionIndexes", m.partition_indexes, Since{0});
+        }
+        friend bool operator==(const Topic&, const Topic&) = default;
+    };
+    std::string link_name;
+    std::vector<Topic> topics;
+    static void fields(auto& io, auto& m) {
+        io.field("LinkName", m.link_name, Since{0});
+        io.field("Topics", m.topics, Since{0});
+    }
+    friend bool operator==(const MirrorPositionsRequest&, const MirrorPositionsRequest&) = default;
+};
+
+struct MirrorPositionsResponse {
+    static constexpr MessageSchema kSchema =
+        response_schema("MirrorPositionsResponse", ApiKey::kMirrorPositions);
+
+    struct OriginPosition {
+        MirrorOrigin origin;
+        Offset next_source_offset{};
+        LeaderEpoch last_source_epoch = kNoLeaderEpoch;
+        static void fields(auto& io, auto& m) {
+            io.field("Origin", m.origin, Since{0});
+            io.field("NextSourceOffset", m.next_source_offset, Since{0});
+            io.field("LastSourceEpoch", m.last_source_epoch, Since{0});
+        }
+        friend bool operator==(const OriginPosition&, const OriginPosition&) = default;
+    };
+    struct Partition {
+        PartitionId partition_index{};
+        ErrorCode error_code = ErrorCode::kNone;
+        Offset log_start_offset{};
+        Offset log_end_offset{};
+        Offset high_watermark{};
+        LeaderEpoch last_leader_epoch = kNoLeaderEpoch;
+        // Aggregate topics: one entry per origin that ever wrote here. Replica topics: empty.
+        std::vector<OriginPosition> origins;
+        // Set in a pair's switchover: the log is replicated and gets no more records, although
+        // transactions of the pair may be open in it.
+        bool is_final = false;
+        static void fields(auto& io, auto& m) {
+            io.field("PartitionIndex", m.partition_index, Since{0});
+            io.field("ErrorCode", m.error_code, Since{0});
+            io.field("LogStartOffset", m.log_start_offset, Since{0});
+            io.field("LogEndOffset", m.log_end_offset, Since{0});
+            io.field("HighWatermark", m.high_watermark, Since{0});
+            io.field("LastLeaderEpoch", m.last_leader_epoch, Since{0});
+            io.field("Origins", m.origins, Since{0});
+            io.field("IsFinal", m.is_final, Since{0}, Tagged{45});
+        }
+        friend bool operator==(const Partition&, const Partition&) = default;
+    };
+    struct Topic {
+        std::string name;
+        std::vector<Partition> partitions;
+        static void fields(auto& io, auto& m) {
+            io.field("Name", m.name, Since{0});
+            io.field("Partitions", m.partitions, Since{0});
+        }
+        friend bool operator==(const Topic&, const Topic&) = default;
+    };
+    std::int32_t throttle_time_ms = 0;
+    ErrorCode error_code = ErrorCode::kNone;
+    std::optional<std::string> error_message;
+    std::string cluster_id;  // of the target: no record that came from it is carried back
+    std::int8_t link_state = kLinkAbsent;
+    std::int32_t link_epoch = -1;
+    std::vector<Topic> topics;
+    static void fields(auto& io, auto& m) {
+        io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
+        io.field("ErrorCode", m.error_code, Since{0});
+        io.field("ErrorMessage", m.error_message, Since{0}, NullableSince{0});
+        io.field("ClusterId", m.cluster_id, Since{0});
+        io.field("LinkState", m.link_state, Since{0});
+        io.field("LinkEpoch", m.link_epoch, Since{0});
+        io.field("Topics", m.topics, Since{0});
+    }
+    friend bool operator==(const MirrorPositionsResponse&, const MirrorPositionsResponse&) =
+        default;
+};
+
+struct MirrorAppendRequest {
+    using Response = MirrorAppendResponse;
+    static constexpr MessageSchema kSchema =
+        request_schema("MirrorAppendRequest", ApiKey::kMirrorAppend);
+
+    // Consecutive source batches: each starts where the one before ended.
+    struct Run {
+        // The position at the target that this run continues, -1: the target has none. So a run
+        // that follows one that was refused is refused too, and does not begin the copy.
+        Offset expected_source_offset{};
+        Offset source_base_offset{};  // of the first batch; differs only with a HoleReason
+        std::int8_t hole_reason = kNoHole;
+        std::vector<std::string> origin_chain;  // cluster ids behind the source, nearest first
+        // Whole batches as the source stores them. None: the copy goes on at SourceBaseOffset, and
+        // nothing before it is to come. A replica can only begin so, and an aggregate also go back.
+        BufferSlice records;
+        LeaderEpoch source_epoch = kNoLeaderEpoch;  // before SourceBaseOffset, without records
+        Offset source_purged_to{0};                 // as in the fetch of the records
+        static void fields(auto& io, auto& m) {
+            io.field("ExpectedSourceOffset", m.expected_source_offset, Since{0});
+            io.field("SourceBaseOffset", m.source_base_offset, Since{0});
+            io.field("HoleReason", m.hole_reason, Since{0});
+            io.field("OriginChain", m.origin_chain, Since{0});
+            io.field("Records", m.records, Since{0}, Records{});
+            io.field("SourceEpoch", m.source_epoch, Since{0}, Tagged{0});
+            io.field("SourcePurgedTo", m.source_purged_to, Since{0}, Tagged{1});
+        }
+        friend bool operator==(const Run&, const Run&) = default;
+    };
+    struct Partition {
+        PartitionId partition_index{};
+        MirrorOrigin origin;
+        std::vector<Run> runs;
+        static void fields(auto& io, auto& m) {
+            io.field("PartitionIndex", m.partition_index, Since{0});
+            io.field("Origin", m.origin, Since{0});
+            io.field("Runs", m.runs, Since{0});
+        }
+        friend bool operator==(const Partition&, const Partition&) = default;
+    };
+    struct Topic {
+        std::string name;
+        std::vector<Partition> partitions;
+        static void fields(auto& io, auto& m) {
+            io.field("Name", m.name, Since{0});
+            io.field("Partitions", m.partitions, Since{0});
+        }
+        friend bool operator==(const Topic&, const Topic&) = default;
+    };
+    std::string link_name;
+    std::int32_t link_epoch = 0;
+    std::int32_t timeout_ms = 0;  // for durability, as in Produce with acks=all
+    std::vector<Topic> topics;
+    static void fields(auto& io, auto& m) {
+        io.field("LinkName", m.link_name, Since{0});
+        io.field("LinkEpoch", m.link_epoch, Since{0});
+        io.field("TimeoutMs", m.timeout_ms, Since{0});
+        io.field("Topics", m.topics, Since{0});
+    }
+    friend bool operator==(const MirrorAppendRequest&, const MirrorAppendRequest&) = default;
+};
+
+struct MirrorAppendResponse {
+    static constexpr MessageSchema kSchema =
+        response_schema("MirrorAppendResponse", ApiKey::kMirrorAppend);
+
+    struct Partition {
+        PartitionId partition_index{};
+        // None: durable, or already there from an earlier try. OutOfOrderSequenceNumber: does not
+        // continue the position. The others as in Produce.
+        ErrorCode error_code = ErrorCode::kNone;
+        std::optional<std::string> error_message;
+        Offset next_source_offset = kNoOffset;  // continue from here, whatever the error
+        Offset high_watermark = kNoOffset;
+        static void fields(auto& io, auto& m) {
+            io.field("PartitionIndex", m.partition_index, Since{0});
+            io.field("ErrorCode", m.error_code, Since{0});
+            io.field("ErrorMessage", m.error_message, Since{0}, NullableSince{0});
+            io.field("NextSourceOffset", m.next_source_offset, Since{0});
+            io.field("HighWatermark", m.high_watermark, Since{0});
+        }
+        friend bool operator==(const Partition&, const Partition&) = default;
+    };
+    struct Topic {
+        std::string name;
+        std::vector<Partition> partitions;
+        static void fields(auto& io, auto& m) {
+            io.field("Name", m.name, Since{0});
+            io.field("Partitions", m.partitions, Since{0});
+        }
+        friend bool operator==(const Topic&, const Topic&) = default;
+    };
+    std::int32_t throttle_time_ms = 0;
+    ErrorCode error_code = ErrorCode::kNone;  // FencedLeaderEpoch: the link's epoch moved on
+    std::optional<std::string> error_message;
+    std::int8_t link_state = kLinkAbsent;
+    std::int32_t link_epoch = -1;
+    std::vector<Topic> topics;
+    static void fields(auto& io, auto& m) {
+        io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
+        io.field("ErrorCode", m.error_code, Since{0});
+        io.field("ErrorMessage", m.error_message, Since{0}, NullableSince{0});
+        io.field("LinkState", m.link_state, Since{0});
+        io.field("LinkEpoch", m.link_epoch, Since{0});
+        io.field("Topics", m.topics, Since{0});
+    }
+    friend bool operator==(const MirrorAppendResponse&, const MirrorAppendResponse&) = default;
+};
+
+}  // namespace sealane::kafka
