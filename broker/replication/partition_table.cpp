@@ -73,13 +73,15 @@ LogSettings PartitionTable::settings_for(const TopicPartition& partition) {
 }
 
 Task<Status> PartitionTable::follow(
-    std::shared_ptr<const Image> before, std::shared_ptr<const Image> after
+    std::shared_ptr<const Image> before,
+    std::shared_ptr<const Image> after,
+    std::set<TopicPartition> keep
 ) {
     const auto turn = co_await turns_.take();
     if (closed_) co_return Status{};
     image_ = after;
     follow_standby_policies();
-    co_await remove(gone(before.get(), *after));
+    co_await remove(gone(before.get(), *after), std::move(keep));
     const TopicConfig defaults = topic_defaults(file_defaults_, *after);
     const bool same_defaults = std::exchange(defaults_, defaults) == defaults;
     std::vector<Change> changes;
@@ -286,7 +288,7 @@ std::vector<TopicPartition> PartitionTable::gone(const Image* before, const Imag
     return all;
 }
 
-Task<void> PartitionTable::remove(std::vector<TopicPartition> gone) {
+Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, std::set<TopicPartition> keep) {
     std::map<TopicPartition, PartitionPtr> closed;  // their states live until their logs have gone
     for (const TopicPartition& id : gone) {
         const PartitionPtr& partition = closed[id] = find(id);
@@ -297,8 +299,12 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone) {
         erase(id);
         failures_.erase(id);
     }
-    const auto left = co_await directory_.remove_all(std::move(gone));
+    std::erase_if(gone, [&keep](const TopicPartition& id) { return keep.contains(id); });
+    auto left = co_await directory_.remove_all(std::move(gone));
     for (const auto& [id, partition] : closed) {
+        Result<std::string> kept;
+        if (keep.contains(id)) kept = co_await directory_.set_aside(id);
+        if (!kept) left.emplace(id, kept.error());
         if (const auto failed = left.find(id); failed != left.end()) {
             log_lines_.error(
                 "partition not removed",
@@ -308,6 +314,13 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone) {
             continue;
         }
         made_states_.erase(id);
+        if (!kept->empty()) {
+            log_lines_.warning(
+                "partition set aside, because the metadata neither assign it here nor delete it",
+                {{"topic", id.topic}, {"partition", id.partition}, {"kept", *kept}}
+            );
+            continue;
+        }
         log_lines_.info("partition removed", {{"topic", id.topic}, {"partition", id.partition}});
     }
 }

@@ -61,9 +61,12 @@ class PartitionTable {
     // Makes the table, which fits `before`, fit `after`; looks only at topics that differ and at
     // those for which the disk had no space the last time. With no `before`: at everything on disk.
     // Errors: the first log that could not be made; the others are there. Not reentrant:
-    // MetadataStore calls it in order.
+    // MetadataStore calls it in order. A replica that goes is deleted, or set aside if it is in
+    // `keep`.
     [[nodiscard]] runtime::Task<Status> follow(
-        std::shared_ptr<const Image> before, std::shared_ptr<const Image> after
+        std::shared_ptr<const Image> before,
+        std::shared_ptr<const Image> after,
+        std::set<TopicPartition> keep = {}
     );
     // Does what follow() could not for want of space, with the image as it is; there may be room
     // now. Wakes changed() in any case.
@@ -129,7 +132,9 @@ class PartitionTable {
         const Image::TopicPtr& topic, const TopicState* old, std::vector<Change>& changes
     ) const;
     [[nodiscard]] runtime::Task<Status> apply_all(std::vector<Change> changes);
-    [[nodiscard]] runtime::Task<void> remove(std::vector<TopicPartition> gone);
+    [[nodiscard]] runtime::Task<void> remove(
+        std::vector<TopicPartition> gone, std::set<TopicPartition> keep
+    );
     void follow_standby_policies();
     [[nodiscard]] bool is_here(const PartitionState& state) const;
     void tell(const PartitionPtr& partition, ReplicaRole role) const;
