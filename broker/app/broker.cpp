@@ -15,10 +15,13 @@
 #include "broker/app/lifecycle.hpp"
 #include "broker/app/live_config.hpp"
 #include "broker/app/log_cleaner.hpp"
+#include "broker/app/metadata_repair.hpp"
 #include "broker/app/node_health.hpp"
+#include "broker/app/quorum_recovery.hpp"
 #include "broker/app/resource_plan.hpp"
 #include "broker/app/retrying_world.hpp"
 #include "broker/app/sasl_mechanisms.hpp"
+#include "broker/app/stray_replicas.hpp"
 #include "broker/app/wiring.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/pair/pair_listeners.hpp"
@@ -122,6 +125,18 @@ class Broker::Impl {
         co_return Status{};
     }
 
+    Task<Status> recover_quorum(std::function<bool(const std::string&)> confirm) {
+        SEALANE_CO_CHECK(validate(config_));
+        SEALANE_CO_CHECK(co_await open_directory());
+        // No record is written, so a clean stop stays one.
+        directory_.set_broker_epoch(directory_.previous_broker_epoch());
+        quorum::QuorumConfig config = quorum_config(config_);
+        config.cluster_id = services_.cluster_id;
+        co_return co_await broker::recover_quorum(
+            world_, directory_, peers_, std::move(config), std::move(confirm)
+        );
+    }
+
     void on_progress(std::function<void(const std::string&)> told) { told_ = std::move(told); }
     void interrupt() { lifecycle_.interrupt(); }
 
@@ -151,7 +166,7 @@ class Broker::Impl {
         co_await step_down_.join();
         co_await peers_.stop();
         if (!opened_) co_return;
-        directory_.set_broker_epoch(lifecycle_.epoch());
+        if (lifecycle_.epoch() != kNoBrokerEpoch) directory_.set_broker_epoch(lifecycle_.epoch());
         auto closed = co_await directory_.close();
         if (!closed) log_.error("data directory not closed well", {{"error", closed.error()}});
     }
@@ -357,30 +372,10 @@ class Broker::Impl {
     }
 
     Task<Status> open_quorum() {
-        const auto failed = directory_.failed().find(metadata_partition());
-        if (failed != directory_.failed().end() && !directory_.is_missing(failed->first)) {
-            co_return fail(failed->second.in("metadata log"));
-        }
-        PartitionLog* log = directory_.find(metadata_partition());
-        const bool fresh = log == nullptr || log->end_offset() == Offset(0);
-        if (fresh && directory_.logs().size() > (log == nullptr ? 0U : 1U)) {
-            // Without its metadata every partition would look deleted.
-            co_return fail(
-                ErrorCode::kCorrupt,
-                config_.log_dir +
-                    " holds partitions, but its metadata log is empty: put __cluster_metadata-0 "
-                    "back, or move the partitions away"
-            );
-        }
-        if (log == nullptr) {
-            SEALANE_CO_TRY(
-                log,
-                co_await directory_.create(
-                    metadata_partition(), quorum::kMetadataTopicId, metadata_log_settings()
-                )
-            );
-        }
-        if (log->offline_cause()) co_return fail(log->offline_cause()->in("metadata log"));
+        SEALANE_CO_TRY(
+            PartitionLog* const log,
+            co_await open_metadata_log(world_, directory_, config_.log_dir, quorum_config(config_))
+        );
         quorum_.set_identity(services_.cluster_id, directory_.directory_id());
         // Its records carry the quorum's own checks: epochs, and offsets without a hole.
         log->trust_to(log->end_offset());
@@ -419,6 +414,20 @@ class Broker::Impl {
         co_return Status{};
     }
 
+    Task<Status> follow_image(MetadataStore::ImagePtr before, MetadataStore::ImagePtr after) {
+        // Between two images that the log connects, a replica goes only because a record says so.
+        const Offset log_start = directory_.find(metadata_partition())->log_start_offset();
+        std::set<TopicPartition> strays;
+        if (before == nullptr || metadata_.applied() < log_start) {
+            strays = co_await find_stray_replicas(
+                directory_, after, config_.node_id, metadata_.applied()
+            );
+        }
+        co_return co_await partitions_.follow(
+            std::move(before), std::move(after), std::move(strays)
+        );
+    }
+
     // Registers, makes this node's partitions fit the metadata, and becomes live.
     Task<Status> join_cluster() {
         NodeIdentity identity;
@@ -433,10 +442,10 @@ class Broker::Impl {
         }
         told_("waiting for the cluster's controller");
         SEALANE_CO_CHECK(co_await lifecycle_.join(std::move(identity)));
-        ports_.set_broker_epoch(lifecycle_.epoch());
+        ports_.set_broker_epoch([this] { return lifecycle_.epoch(); });
         SEALANE_CO_CHECK(co_await metadata_.follow(
             [this](MetadataStore::ImagePtr before, MetadataStore::ImagePtr after) {
-                return partitions_.follow(std::move(before), std::move(after));
+                return follow_image(std::move(before), std::move(after));
             }
         ));
         replication_.start();
@@ -505,6 +514,9 @@ Broker::~Broker() = default;
 
 Task<Status> Broker::start() {
     return impl_->start();
+}
+Task<Status> Broker::recover_quorum(std::function<bool(const std::string&)> confirm) {
+    return impl_->recover_quorum(std::move(confirm));
 }
 void Broker::on_progress(std::function<void(const std::string&)> told) {
     impl_->on_progress(std::move(told));

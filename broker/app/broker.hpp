@@ -30,6 +30,10 @@ class Broker {
     // directory belongs to another cluster or node), kCorrupt and disk errors say what to do.
     // After an error call stop() and drop the object.
     [[nodiscard]] runtime::Task<Status> start();
+    // Runs instead of start(), and stop() comes next: see quorum_recovery.hpp.
+    [[nodiscard]] runtime::Task<Status> recover_quorum(
+        std::function<bool(const std::string&)> confirm
+    );
     // Called by start() with what it does at present, for people: "recovering 12 of 48 partitions".
     void on_progress(std::function<void(const std::string&)> told);
     // Makes a start() that waits for the cluster end with kStopped; stop() comes next.

@@ -62,7 +62,7 @@ ReplicationPorts ClusterPorts::replication(ControllerChannel& controller, LogDir
                 return assign(controller, std::move(partition), topic, directory.directory_id());
             },
         .keep_reserve = [this] { return quorum_.keep_reserve(); },
-        .broker_epoch = [this] { return broker_epoch_; },
+        .broker_epoch = [this] { return broker_epoch_(); },
     };
 }
 
@@ -71,7 +71,7 @@ Task<Status> ClusterPorts::assign(
 ) {
     kafka::AssignReplicasToDirsRequest request;
     request.broker_id = self_;
-    request.broker_epoch = broker_epoch_;
+    request.broker_epoch = broker_epoch_();
     auto& where = request.directories.emplace_back();
     where.id = directory;
     auto& which = where.topics.emplace_back();

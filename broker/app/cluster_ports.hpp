@@ -35,7 +35,10 @@ class ClusterPorts {
     [[nodiscard]] BrokerId active_controller() const;
     // The listener of other nodes at which they are reached; before start().
     void set_listener(std::string name) { listener_ = std::move(name); }
-    void set_broker_epoch(BrokerEpoch epoch) { broker_epoch_ = epoch; }
+    // A running broker gets a new epoch if a recovered quorum does not know its registration.
+    void set_broker_epoch(std::function<BrokerEpoch()> current) {
+        broker_epoch_ = std::move(current);
+    }
     // Called when this node has learnt of another active controller.
     void on_controller_changed(std::function<void()> callback) {
         controller_changed_ = std::move(callback);
@@ -59,7 +62,7 @@ class ClusterPorts {
     quorum::Quorum& quorum_;
     MetadataStore& metadata_;
     std::string listener_;
-    BrokerEpoch broker_epoch_ = kNoBrokerEpoch;
+    std::function<BrokerEpoch()> broker_epoch_ = [] { return kNoBrokerEpoch; };
     std::function<void()> controller_changed_ = [] {};
     Instant started_;
     runtime::TaskGroup tasks_;

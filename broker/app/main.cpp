@@ -26,7 +26,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <malloc.h>
+#include <poll.h>
 #include <span>
+#include <sys/stat.h>
 #include <unistd.h>
 
 DEFINE_string(config, "", "the broker's file: YAML, or Kafka's server.properties");
@@ -39,6 +41,12 @@ DEFINE_string(
     override, "", "KEY=VALUE, which wins over the file and the environment; may be repeated"
 );
 DEFINE_bool(check_config, false, "check the file and end");
+DEFINE_bool(
+    recover_quorum,
+    false,
+    "rebuild a lost metadata quorum from this stopped node: shows what may be lost, and asks"
+);
+DEFINE_bool(yes, false, "confirm --recover_quorum without being asked");
 DEFINE_bool(config_reference, false, "print every configuration key and end");
 DEFINE_string(log_level, "info", "level, also by module: info,broker.log=debug");
 DECLARE_bool(help);
@@ -229,6 +237,61 @@ Task<int> serve(
     co_return code;
 }
 
+bool confirm_recovery(const std::string& report) {
+    std::printf("%s\n", report.c_str());
+    const bool asks = !FLAGS_yes && isatty(STDIN_FILENO) != 0;
+    if (asks) std::printf("This cannot be undone. Type yes to recover the quorum from this node: ");
+    std::fflush(stdout);
+    if (!asks) return FLAGS_yes;
+    // Unlike a read, poll() always ends on Ctrl-C.
+    pollfd input{.fd = STDIN_FILENO, .events = POLLIN, .revents = 0};
+    std::array<char, 16> line{};
+    return poll(&input, 1, -1) > 0 && std::fgets(line.data(), line.size(), stdin) != nullptr &&
+           std::string_view(line.data()) == "yes\n";
+}
+
+// A broker could not write to the files that root would create in its directory.
+Status check_owner(const std::string& log_dir) {
+    struct stat directory{};
+    if (stat(log_dir.c_str(), &directory) != 0)
+        return fail(
+            ErrorCode::kBadConfig, "log.dir " + log_dir + " does not exist or is not accessible"
+        );
+    if (geteuid() != 0 || directory.st_uid == 0) return {};
+    return fail(
+        ErrorCode::kBadConfig,
+        log_dir + " does not belong to root: run the command as its owner, with sudo -u '#" +
+            std::to_string(directory.st_uid) + "'"
+    );
+}
+
+Task<int> recover_quorum(
+    runtime::World& world, const broker::BrokerConfig& config, asio_runtime::StopSignal& stop
+) {
+    if (const Status owned = check_owner(config.log_dir); !owned)
+        co_return complain(owned.error(), kWrongUse);
+    broker::Broker broker(world, config);
+    const Status done = co_await broker.recover_quorum([&stop](const std::string& report) {
+        return !stop.requested() && confirm_recovery(report);
+    });
+    co_await broker.stop();
+    if (done) {
+        std::puts(
+            "The quorum is recovered, with this node as its only voter. Start this node, and then "
+            "the\n"
+            "lost voters. They become voters again when they have caught up."
+        );
+        co_return kStopped;
+    }
+    if (done.error().is_stopped()) {
+        std::fputs("Nothing was changed. To recover the quorum, rerun with --yes.\n", stderr);
+        co_return kWrongUse;
+    }
+    co_return complain(
+        done.error(), done.error().code() == ErrorCode::kBadConfig ? kWrongUse : kFailed
+    );
+}
+
 // Under a memory limit, the allocator keeps at most a sixteenth of it for later requests.
 void keep_freed_memory() {
     const std::uint64_t share = asio_runtime::cgroup_memory_limit() / 16;
@@ -252,7 +315,7 @@ asio_runtime::TlsVersions tls_versions(const std::vector<std::string>& protocols
 int main(int argc, char** argv) {
     gflags::SetUsageMessage(
         "one Kafka-compatible broker\n  sealane-broker --config=FILE [--override KEY=VALUE]...\n  "
-        "sealane-broker --config_from_env"
+        "sealane-broker --config_from_env\n  sealane-broker --config=FILE --recover_quorum [--yes]"
     );
     gflags::SetVersionString(sealane::release_version());
     const auto overlay = overrides_among({argv, static_cast<std::size_t>(argc)});
@@ -301,6 +364,7 @@ int main(int argc, char** argv) {
     if (!made) return complain(made.error(), kFailed);
     asio_runtime::AsioWorld& world = **made;
     return world.run([&world, &config, &file](asio_runtime::StopSignal& stop) {
+        if (FLAGS_recover_quorum) return recover_quorum(world, *config, stop);
         return serve(world, *config, file, stop);
     });
 }

@@ -4,6 +4,7 @@
 #include "broker/app/restart_safety.hpp"
 #include "broker/log/disk_space.hpp"
 #include "broker/metadata/dynamic_config.hpp"
+#include "broker/quorum/generation.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 
 #include <algorithm>
@@ -43,15 +44,16 @@ Status NodeHealth::check_alive() const {
 }
 
 Status NodeHealth::check_quorum() const {
-    if (!ports_.is_serving()) return fail(ErrorCode::kBusy, "this node is starting or stopping");
-    if (services_.active_controller() == kNoBroker) {
-        const auto reach = services_.quorum.reach();
+    const auto reach = services_.quorum.reach();
+    if (reach.voters > 0 && services_.active_controller() == kNoBroker) {
         return fail(
             ErrorCode::kNotController,
             "the metadata quorum has no leader; this node reaches " +
-                std::to_string(reach.reached) + " of " + std::to_string(reach.voters) + " voters"
+                std::to_string(reach.reached) + " of " + std::to_string(reach.voters) +
+                " voters; " + std::string(quorum::kRecoveryAdvice)
         );
     }
+    if (!ports_.is_serving()) return fail(ErrorCode::kBusy, "this node is starting or stopping");
     const bool is_broker = services_.config.cluster.has(NodeRole::kBroker);
     if (is_broker && !services_.metadata.image()->is_active(services_.config.node_id))
         return fail(ErrorCode::kBrokerNotAvailable, "this broker is fenced or shutting down");
@@ -67,8 +69,12 @@ Status NodeHealth::check_vote() const {
     if (quorum.is_voter()) return {};
     const BrokerId self = services_.config.node_id;
     const auto address = quorum.endpoint_of(self);
-    const bool is_listed = cluster.voters.empty() && cluster.bootstrap_servers.size() > 1 &&
+    const bool is_server = cluster.voters.empty() && cluster.bootstrap_servers.size() > 1 &&
                            address && std::ranges::count(cluster.bootstrap_servers, *address) > 0;
+    // After a recovery, the leader adds the static voters too.
+    const bool is_listed =
+        is_server || (quorum::generation_of(quorum.epoch()) > 0 &&
+                      std::ranges::count(cluster.voters, self, &QuorumVoter::id) > 0);
     if (quorum.voters().find(self) != nullptr) {
         return fail(
             ErrorCode::kVoterNotFound,
@@ -82,7 +88,7 @@ Status NodeHealth::check_vote() const {
     if (world_.now() - without_vote_since_ >= kVoteWaitTime) return {};
     return fail(
         ErrorCode::kVoterNotFound,
-        "this node is a bootstrap server, and the leader has not added it to the voters yet"
+        "this node is configured as a voter, and the leader has not added it to the voters yet"
     );
 }
 

@@ -42,7 +42,9 @@ Result<std::vector<BufferSlice>> metadata_batches(
     return batches;
 }
 
-Status apply_metadata_batch(Image& image, const kafka::RecordBatch& batch) {
+Status for_each_metadata_record(
+    const kafka::RecordBatch& batch, const std::function<Status(const MetadataRecord&)>& visit
+) {
     if (batch->is_control()) return {};
     SEALANE_TRY(auto reader, kafka::RecordReader::open(batch));
     for (;;) {
@@ -50,8 +52,14 @@ Status apply_metadata_batch(Image& image, const kafka::RecordBatch& batch) {
         if (!record) return {};
         if (!record->value) return fail(ErrorCode::kCorrupt, "metadata record without a value");
         SEALANE_TRY(const auto change, decode_metadata_record(*record->value));
-        if (change) SEALANE_CHECK(image.apply(*change));
+        if (change) SEALANE_CHECK(visit(*change));
     }
+}
+
+Status apply_metadata_batch(Image& image, const kafka::RecordBatch& batch) {
+    return for_each_metadata_record(batch, [&image](const MetadataRecord& record) {
+        return image.apply(record);
+    });
 }
 
 }  // namespace sealane::broker

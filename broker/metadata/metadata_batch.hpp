@@ -4,6 +4,7 @@
 #include "broker/metadata/image.hpp"
 #include "common/kafka/records/record_batch.hpp"
 
+#include <functional>
 #include <vector>
 
 namespace sealane::broker {
@@ -17,6 +18,9 @@ namespace sealane::broker {
     const std::vector<MetadataRecord>& records, WallTime now
 );
 // Control batches say nothing about the cluster and are passed over.
+[[nodiscard]] Status for_each_metadata_record(
+    const kafka::RecordBatch& batch, const std::function<Status(const MetadataRecord&)>& visit
+);
 [[nodiscard]] Status apply_metadata_batch(Image& image, const kafka::RecordBatch& batch);
 
 }  // namespace sealane::broker

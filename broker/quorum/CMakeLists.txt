@@ -8,6 +8,7 @@ sealane_core_library(sealane_broker_quorum_core
 sealane_library(sealane_broker_quorum
     SOURCES quorum.cpp quorum_following.cpp quorum_membership.cpp quorum_open.cpp quorum_sending.cpp
             quorum_serving.cpp quorum_snapshots.cpp quorum_state_file.cpp quorum_steps.cpp
-            reserve.cpp snapshot_store.cpp quorum_bootstrap.cpp quorum_formation.cpp
+            reserve.cpp snapshot_store.cpp quorum_bootstrap.cpp quorum_formation.cpp quorum_repair.cpp
+            stored_metadata.cpp
     DEPS sealane_broker_quorum_core sealane_broker_log sealane_broker_peers sealane_client
          sealane_runtime Boost::json)

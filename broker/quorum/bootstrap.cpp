@@ -4,6 +4,53 @@
 
 namespace sealane::broker::quorum {
 
+namespace {
+
+VoterSet voters_described(const kafka::DescribeQuorumResponse& response) {
+    std::vector<VoterNode> voters;
+    if (response.topics.empty() || response.topics[0].partitions.empty()) return {};
+    for (const auto& described : response.topics[0].partitions[0].current_voters) {
+        VoterNode& voter = voters.emplace_back();
+        voter.key = {described.replica_id, described.replica_directory_id};
+        for (const auto& node : response.nodes) {
+            if (node.node_id != voter.key.id) continue;
+            for (const auto& at : node.listeners)
+                voter.endpoints.push_back({at.name, at.host, at.port});
+        }
+    }
+    return VoterSet(voters);
+}
+
+}  // namespace
+
+kafka::DescribeQuorumRequest server_view_request() {
+    kafka::DescribeQuorumRequest request;
+    request.topics.push_back({std::string(kMetadataLogTopic), {{PartitionId(0)}}});
+    request.own_view = true;
+    return request;
+}
+
+Result<ServerView> server_view(
+    const kafka::DescribeQuorumResponse& response, const std::string& cluster_id, VoterEndpoint at
+) {
+    if (response.error_code != ErrorCode::kNone) return fail(response.error_code);
+    const auto& responder = response.responder;
+    if (responder.node_id != kNoBroker && responder.cluster_id != cluster_id)
+        return fail(ErrorCode::kInconsistentClusterId, "its cluster.id is " + responder.cluster_id);
+    ServerView view{
+        .node = {{responder.node_id, responder.directory_id}, {std::move(at)}},
+        .is_controller = responder.is_controller,
+        .is_blank = responder.is_blank,
+        .voters = voters_described(response),
+    };
+    if (response.topics.empty() || response.topics[0].partitions.empty()) return view;
+    const auto& partition = response.topics[0].partitions[0];
+    view.epoch = partition.leader_epoch;
+    view.is_leader = partition.leader_id != kNoBroker && partition.leader_id == responder.node_id;
+    view.log_end = partition.observers.empty() ? kNoOffset : partition.observers[0].log_end_offset;
+    return view;
+}
+
 std::optional<VoterSet> founding_voters(const ServerViews& earlier, const ServerViews& later) {
     if (earlier != later) return std::nullopt;
     VoterSet voters;

@@ -3,6 +3,7 @@
 // new quorum may form, and which voter change brings the quorum closer to the list. Deciders only.
 
 #include "broker/quorum/voter_set.hpp"
+#include "common/kafka/messages/quorum_admin.hpp"
 
 #include <optional>
 #include <vector>
@@ -16,8 +17,16 @@ struct ServerView {
     bool is_controller = false;
     bool is_blank = false;  // it holds no metadata and knows of no quorum
     VoterSet voters;        // empty: it knows none
+    LeaderEpoch epoch{0};
+    bool is_leader = false;
+    Offset log_end{0};  // kNoOffset: a version that does not say
     friend bool operator==(const ServerView&, const ServerView&) = default;
 };
+[[nodiscard]] kafka::DescribeQuorumRequest server_view_request();
+// kInconsistentClusterId, or the error of the response.
+[[nodiscard]] Result<ServerView> server_view(
+    const kafka::DescribeQuorumResponse& response, const std::string& cluster_id, VoterEndpoint at
+);
 // The answers of one round, in the order of the list. No value: that server did not answer.
 using ServerViews = std::vector<std::optional<ServerView>>;
 

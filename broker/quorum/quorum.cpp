@@ -48,12 +48,14 @@ void Quorum::set_endpoint(runtime::Endpoint endpoint) {
 void Quorum::start() {
     SEALANE_ASSERT(inner_->raft != nullptr);
     inner_->tasks.spawn([inner = inner_.get()]() -> Task<void> {
+        const bool has_servers = !inner->config.bootstrap_servers.empty();
         (void)co_await inner->step([](Raft& core, Instant now, Effects& fx) { core.start(now, fx); }
         );
         inner->tasks.spawn([inner] { return inner->timer_loop(); });
         inner->tasks.spawn([inner] { return inner->fetch_loop(); });
-        if (!inner->config.bootstrap_servers.empty())
-            inner->tasks.spawn([inner] { return inner->bootstrap_loop(); });
+        inner->tasks.spawn([inner] { return inner->survey_loop(); });
+        inner->tasks.spawn([inner] { return inner->progress_loop(); });
+        if (has_servers) inner->tasks.spawn([inner] { return inner->bootstrap_loop(); });
     });
 }
 

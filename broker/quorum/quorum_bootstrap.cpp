@@ -2,6 +2,7 @@
 // makes them voters. bootstrap.hpp decides what their answers mean.
 
 #include "broker/quorum/quorum_inner.hpp"
+#include "common/base/text.hpp"
 
 namespace sealane::broker::quorum {
 
@@ -12,21 +13,6 @@ namespace {
 constexpr Duration kSearchInterval = 200ms;
 constexpr Duration kReconcileInterval = 2s;
 constexpr Duration kReportWaitingInterval = 5s;
-
-VoterSet voters_described(const kafka::DescribeQuorumResponse& response) {
-    std::vector<VoterNode> voters;
-    if (response.topics.empty() || response.topics[0].partitions.empty()) return {};
-    for (const auto& described : response.topics[0].partitions[0].current_voters) {
-        VoterNode& voter = voters.emplace_back();
-        voter.key = {described.replica_id, described.replica_directory_id};
-        for (const auto& node : response.nodes) {
-            if (node.node_id != voter.key.id) continue;
-            for (const auto& at : node.listeners)
-                voter.endpoints.push_back({at.name, at.host, at.port});
-        }
-    }
-    return VoterSet(voters);
-}
 
 std::string_view words_for_change(VoterChange::Kind kind) {
     if (kind == VoterChange::Kind::kAdd) return "bootstrap server added to the voters";
@@ -52,6 +38,10 @@ kafka::DescribeQuorumResponse Quorum::Inner::describe_own_view() const {
     auto& partition = topic.partitions.emplace_back();
     partition.leader_id = raft->leader();
     partition.leader_epoch = raft->epoch();
+    auto& own = partition.observers.emplace_back();
+    own.replica_id = config.node;
+    // A log under repair does not count towards a majority.
+    own.log_end_offset = is_repairing ? Offset(0) : raft->log_end();
     for (const auto& [id, voter] : raft->voters().nodes()) {
         auto& described = partition.current_voters.emplace_back();
         described.replica_id = id;
@@ -65,30 +55,41 @@ kafka::DescribeQuorumResponse Quorum::Inner::describe_own_view() const {
 Task<Result<ServerView>> Quorum::Inner::ask_server(runtime::Endpoint server) {
     kafka::DescribeQuorumResponse response = describe_own_view();
     if (server != own_endpoint) {
-        kafka::DescribeQuorumRequest request;
-        request.topics.push_back({std::string(kMetadataLogTopic), {{PartitionId(0)}}});
-        request.own_view = true;
         const Instant deadline = world.now() + config.request_timeout;
         SEALANE_CO_TRY(
             const auto open, co_await peers.connection(server, PeerLane::kQuorum, deadline)
         );
-        SEALANE_CO_TRY(response, co_await exchange(open, std::move(request), deadline));
+        SEALANE_CO_TRY(response, co_await exchange(open, server_view_request(), deadline));
     }
-    if (response.error_code != ErrorCode::kNone) co_return fail(response.error_code);
-    const auto& responder = response.responder;
-    if (responder.node_id != kNoBroker && responder.cluster_id != config.cluster_id) {
-        co_return fail(
-            ErrorCode::kInconsistentClusterId, "its cluster.id is " + responder.cluster_id
-        );
+    co_return server_view(response, config.cluster_id, {config.listener, server.host, server.port});
+}
+
+// A recovery leaves one voter. The other static voters get their votes back as bootstrap servers.
+void Quorum::Inner::restore_static_voters() {
+    if (!raft->is_leader() || generation_of(raft->epoch()) == 0) return;
+    if (!config.bootstrap_servers.empty() || config.voters.size() < 2 || tasks.stopping()) return;
+    for (const auto& voter : config.voters) config.bootstrap_servers.push_back(voter.endpoint);
+    tasks.spawn([this] { return bootstrap_loop(); });
+}
+
+// A sole voter exchanges nothing else with the other nodes, so only their views can show this.
+void Quorum::Inner::check_second_recovery(const ServerViews& views) {
+    const std::int32_t generation = generation_of(raft->epoch());
+    if (raft->voters().size() > 1) return;
+    for (const auto& view : views) {
+        if (!view || !view->is_leader || view->voters.find(config.node) != nullptr) continue;
+        if (generation_of(view->epoch) < std::max(generation, 1)) continue;
+        give_up(Error(
+            ErrorCode::kCorrupt,
+            concat(
+                "node ",
+                view->node.key.id.value,
+                " leads a metadata quorum that was recovered without this node. To join it, move ",
+                directory,
+                " away and restart this node"
+            )
+        ));
     }
-    co_return ServerView{
-        .node =
-            {{responder.node_id, responder.directory_id},
-             {{config.listener, server.host, server.port}}},
-        .is_controller = responder.is_controller,
-        .is_blank = responder.is_blank,
-        .voters = voters_described(response),
-    };
 }
 
 Task<ServerViews> Quorum::Inner::ask_servers() {
@@ -160,6 +161,7 @@ Task<bool> Quorum::Inner::reconcile_voters(ServerViews views) {
         (void)co_await step([](Raft& core, Instant, Effects& fx) { core.record_voters(fx); });
     // A single address may be that of a load balancer, which says nothing about any one node.
     if (views.size() < 2) co_return false;
+    check_second_recovery(views);
     for (const VoterChange& wanted : wanted_voter_changes(raft->voters(), views)) {
         const auto change = [wanted](Raft& core, Instant now, Effects& fx) {
             if (wanted.kind == VoterChange::Kind::kAdd) return core.add_voter(now, wanted.node, fx);
@@ -221,7 +223,7 @@ Task<void> Quorum::Inner::bootstrap_loop() {
         } else {
             co_await find_quorum(earlier, views);
         }
-        if (raft->voters().size() == 0 && world.now() >= report_at) {
+        if (raft->voters().size() == 0 && !is_repairing && world.now() >= report_at) {
             report_waiting(views);
             report_at = world.now() + kReportWaitingInterval;
         }

@@ -1,6 +1,7 @@
 // Following: one fetch under way, replaced when the core wants to ask somebody else.
 
 #include "broker/quorum/quorum_inner.hpp"
+#include "common/base/text.hpp"
 
 #include <algorithm>
 
@@ -122,7 +123,10 @@ Task<void> Quorum::Inner::fetch_records(FetchPlan plan) {
     FetchAnswer answer = answer_of(plan, *reply);
     note_view(answer.view);
     note_refusal(plan.to, answer.error);
+    co_await check_rival_leader(answer.view);
     if (const Status same = co_await check_formation(*open, answer); !same)
+        co_return co_await fetch_failed(plan, same.error());
+    if (const Status same = co_await check_last_batch(*open, answer); !same)
         co_return co_await fetch_failed(plan, same.error());
     BufferSlice records;
     if (answer.error == ErrorCode::kNone && !answer.diverging && !answer.snapshot) {
@@ -209,12 +213,16 @@ void Quorum::Inner::note_view(const LeaderView& seen) {
     if (world.now() < named_since + patience || figures.refused) return;
     // A voter without a majority also keeps naming its last leader. If that node's address leads to
     // this process, there is no other process.
-    if (discovers_voters() && is_bootstrap_server()) {
+    const bool has_voters_address =
+        discovers_voters() ? is_bootstrap_server()
+                           : own_endpoint && configured_endpoint(config.node) == own_endpoint;
+    if (has_voters_address || is_repairing) {
         if (std::exchange(reported_lost_leader, true)) return;
-        lines.error(
+        lines.error(concat(
             "this node led the metadata quorum before it lost its data, and the other voters elect "
-            "no leader: start a majority of the voters with their original disks"
-        );
+            "no leader: ",
+            kRecoveryAdvice
+        ));
         return;
     }
     figures.refused = Error(

@@ -32,8 +32,8 @@ bool Quorum::Inner::waits_for_survivor() {
     report_survivor_at = world.now() + kReportSurvivorInterval;
     lines.warning(
         "not forming a new metadata quorum, because another node holds this cluster's metadata; "
-        "if no leader is elected, restore the voters' disks, or stop that node to start an empty "
-        "cluster",
+        "if no leader is elected, stop the empty nodes, then stop that node and run "
+        "sealane-broker --config=FILE --recover_quorum on it",
         {{"node", survivor}}
     );
     return true;
@@ -60,10 +60,10 @@ Task<std::optional<WallTime>> Quorum::Inner::own_formation_time() {
 }
 
 // It asks as a reader and not as a replica, so the leader takes nothing for acknowledged.
-Task<Result<Quorum::Inner::Formation>> Quorum::Inner::ask_formation(
-    std::shared_ptr<client::Connection> leader, LeaderEpoch epoch
+Task<Result<kafka::FetchResponse::PartitionData>> Quorum::Inner::read_at_leader(
+    std::shared_ptr<client::Connection> leader, LeaderEpoch epoch, LogEnd position
 ) {
-    kafka::FetchRequest request = fetch_request(epoch, {});
+    kafka::FetchRequest request = fetch_request(epoch, position);
     request.replica_state.replica_id = kNoBroker;
     request.max_wait_ms = 0;
     request.max_bytes = 1;
@@ -73,10 +73,17 @@ Task<Result<Quorum::Inner::Formation>> Quorum::Inner::ask_formation(
     if (reply.responses.empty() || reply.responses[0].partitions.empty())
         co_return fail(ErrorCode::kInvalidRequest, "no partition in the response");
     const auto& partition = reply.responses[0].partitions[0];
+    // A leader that cannot read an old record can still replicate new ones.
+    const ErrorCode code = partition.error_code;
+    if (code != ErrorCode::kNone && code != ErrorCode::kKafkaStorageError) co_return fail(code);
+    co_return partition;
+}
+
+Task<Result<Quorum::Inner::Formation>> Quorum::Inner::ask_formation(
+    std::shared_ptr<client::Connection> leader, LeaderEpoch epoch
+) {
+    SEALANE_CO_TRY(const auto partition, co_await read_at_leader(leader, epoch, {}));
     Formation formation;
-    // A leader that cannot read its oldest record can still replicate new ones.
-    if (partition.error_code == ErrorCode::kKafkaStorageError) co_return formation;
-    if (partition.error_code != ErrorCode::kNone) co_return fail(partition.error_code);
     formation.is_committed = partition.high_watermark > Offset(0);
     if (partition.snapshot_id.end_offset != kNoOffset) {
         const SnapshotId id{partition.snapshot_id.end_offset, partition.snapshot_id.epoch};
@@ -144,7 +151,8 @@ Task<Status> Quorum::Inner::check_formation(
             *other.time > *own ? "after" : "before",
             " the one that this node belongs to. The newer one was formed by voters with empty "
             "disks. This node keeps its metadata and partitions. To return to the older cluster, "
-            "stop the nodes of the newer one and restore their disks. To join the other quorum "
+            "stop the nodes of the newer one and restore their disks, or empty them and run "
+            "sealane-broker --config=FILE --recover_quorum on a survivor. To join the other quorum "
             "without this node's data, move its log.dir away"
         )
     );
@@ -165,7 +173,10 @@ Task<void> Quorum::Inner::check_rival_leader(LeaderView seen) {
     FetchAnswer answer;
     answer.asked.to = seen.leader;
     answer.view = seen;
-    (void)co_await check_formation(*open, answer);
+    if (!co_await check_formation(*open, answer)) co_return;
+    (void)co_await step([seen](Raft& core, Instant now, Effects& fx) {
+        core.follow_rival(now, seen, fx);
+    });
 }
 
 }  // namespace sealane::broker::quorum

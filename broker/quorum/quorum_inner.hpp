@@ -3,10 +3,12 @@
 
 #include "broker/log/turn_lock.hpp"
 #include "broker/quorum/bootstrap.hpp"
+#include "broker/quorum/generation.hpp"
 #include "broker/quorum/quorum.hpp"
 #include "broker/quorum/raft.hpp"
 #include "broker/quorum/reserve.hpp"
 #include "broker/quorum/snapshot_store.hpp"
+#include "broker/quorum/stored_metadata.hpp"
 #include "common/runtime/task_group.hpp"
 
 #include <algorithm>
@@ -23,7 +25,6 @@ struct Quorum::Inner : LogListener {
 
     // quorum_open.cpp
     runtime::Task<Status> open(PartitionLog& metadata_log, std::string in);
-    runtime::Task<Result<ElectionState>> read_election();
     runtime::Task<Status> fit_log_to_snapshot();
     runtime::Task<Result<VoterHistory>> read_voters();
     VoterSet configured_voters() const;
@@ -117,6 +118,10 @@ struct Quorum::Inner : LogListener {
     // asked, and no node is known to hold metadata.
     bool may_form_quorum(std::uint64_t round);
     runtime::Task<std::optional<WallTime>> own_formation_time();
+    // Fetches the batch at `position`. There are no records if the leader cannot read them.
+    runtime::Task<Result<kafka::FetchResponse::PartitionData>> read_at_leader(
+        std::shared_ptr<client::Connection> leader, LeaderEpoch epoch, LogEnd position
+    );
     runtime::Task<Result<Formation>> ask_formation(
         std::shared_ptr<client::Connection> leader, LeaderEpoch epoch
     );
@@ -130,10 +135,30 @@ struct Quorum::Inner : LogListener {
     );
     // A voter follows one leader in an epoch, so it would never fetch from a second one.
     runtime::Task<void> check_rival_leader(LeaderView seen);
-    // The high watermark is not stored. But a controller writes metadata only after the first
-    // record of its epoch is committed, so a log with metadata has a committed record.
+    // The high watermark begins anew at each start. But a controller writes metadata only after the
+    // first record of its epoch is committed, so a log with metadata has a committed record.
     Offset known_committed() const {
         return std::max(raft->high_watermark(), Offset(opened_with_metadata ? 1 : 0));
+    }
+
+    // quorum_repair.cpp
+    // kNoOffset: the voter does not respond, or its version does not say.
+    runtime::Task<Offset> ask_committed(BrokerId voter);
+    runtime::Task<void> survey_loop();
+    runtime::Task<void> wait_for_survey();
+    runtime::Task<void> save_progress();
+    runtime::Task<void> progress_loop();
+    // Changes `answer` to truncate the last epoch if the leader has other records in it.
+    runtime::Task<Status> check_last_batch(
+        std::shared_ptr<client::Connection> leader, FetchAnswer& answer
+    );
+    runtime::Task<Status> copy_directory_to(std::string target);
+    // Sets a copy of the log and its snapshot aside. If that fails, this node leaves the quorum.
+    runtime::Task<bool> keep_copy(std::string_view reason);
+    runtime::Task<void> leave_diverged(std::string conflict);
+    runtime::Task<void> hand_over_if_damaged(Error cause);
+    Offset remembered_committed() const {
+        return std::max(raft->high_watermark(), committed_at_start);
     }
 
     // quorum_snapshots.cpp
@@ -185,6 +210,8 @@ struct Quorum::Inner : LogListener {
     runtime::Task<void> find_quorum(ServerViews earlier, ServerViews later);
     // Whether a change was committed.
     runtime::Task<bool> reconcile_voters(ServerViews views);
+    void restore_static_voters();
+    void check_second_recovery(const ServerViews& views);
     void learn_servers(const ServerViews& views);
     void report_waiting(const ServerViews& views) const;
     kafka::DescribeQuorumResponse describe_own_view() const;
@@ -268,6 +295,12 @@ struct Quorum::Inner : LogListener {
     VoterSet static_voters;
     std::optional<WallTime> formed_at;  // of this log, once its first record is committed
     std::map<BrokerId, std::weak_ptr<client::Connection>> checked_leaders;
+    std::map<BrokerId, std::weak_ptr<client::Connection>> compared_leaders;
+    Offset committed_at_start{0};
+    Offset saved_committed{0};
+    bool has_surveyed = false;
+    bool is_repairing = false;  // the file at lost_log_path() exists
+    Instant hand_over_not_before{INT64_MIN};
     // The last pre-vote request to each voter that ended, with a response or without.
     struct PreVote {
         std::uint64_t round = 0;

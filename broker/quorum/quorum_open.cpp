@@ -1,19 +1,10 @@
 // Opening: what the disk says, and that it fits together.
 
 #include "broker/quorum/quorum_inner.hpp"
-#include "broker/quorum/quorum_state_file.hpp"
-#include "common/kafka/records/batch_cursor.hpp"
 
 namespace sealane::broker::quorum {
 
 using runtime::Task;
-
-namespace {
-
-constexpr std::uint64_t kLargestStateFile = 1U << 20U;
-constexpr std::size_t kScanBytes = 1U << 20U;
-
-}  // namespace
 
 Task<Status> Quorum::Inner::open(PartitionLog& metadata_log, std::string in) {
     log = &metadata_log;
@@ -22,7 +13,17 @@ Task<Status> Quorum::Inner::open(PartitionLog& metadata_log, std::string in) {
     SEALANE_CO_CHECK(co_await snapshots.open(directory));
     SEALANE_CO_CHECK(co_await fit_log_to_snapshot());
     RaftStart start;
-    SEALANE_CO_TRY(start.election, co_await read_election());
+    auto& files = world.files();
+    const LeaderEpoch last = last_epoch_in_log();
+    SEALANE_CO_TRY(const auto election, co_await read_election_state(files, directory, last));
+    // A new directory has no such file, nor has one of a single broker from before quorums.
+    start.election = election.value_or(ElectionState{last, kNoBroker, {}});
+    SEALANE_CO_TRY(const auto lost, co_await read_position(files, lost_log_path(directory)));
+    start.lost_log = lost.value_or(LogEnd{});
+    opened_with_metadata = is_repairing = lost.has_value();
+    SEALANE_CO_TRY(const auto committed, co_await read_position(files, committed_path(directory)));
+    saved_committed = committed.value_or(LogEnd{}).offset;
+    committed_at_start = std::min(saved_committed, log->end_offset());
     SEALANE_CO_TRY(start.voters, co_await read_voters());
     const bool was_static_voter = opened_with_metadata && !start.voters.has_records() &&
                                   discovers_voters() && static_voters.find(config.node) != nullptr;
@@ -63,8 +64,7 @@ Task<Status> Quorum::Inner::fit_log_to_snapshot() {
         co_return fail(
             ErrorCode::kCorrupt,
             directory + ": the log begins at offset " + std::to_string(start.value) +
-                " and no snapshot holds what was before; put the .checkpoint file back, or move "
-                "the directory away and let this node catch up from the others"
+                " and no snapshot holds what was before"
         );
     }
     const LeaderEpoch last =
@@ -81,38 +81,6 @@ LeaderEpoch Quorum::Inner::last_epoch_in_log() const {
     LeaderEpoch last = std::max(log->epochs().latest(), LeaderEpoch(0));
     const auto snapshot = snapshots.latest();
     return snapshot ? std::max(last, snapshot->epoch) : last;
-}
-
-Task<Result<ElectionState>> Quorum::Inner::read_election() {
-    const std::string path = directory + "/" + std::string(kQuorumStateFile);
-    const LeaderEpoch last = last_epoch_in_log();
-    const auto text = co_await runtime::read_file(world.files(), path, kLargestStateFile);
-    if (!text) {
-        if (text.error().code() != ErrorCode::kNotFound) co_return fail(text.error().in(path));
-        // A new directory, or one of a single broker from before there were quorums.
-        ElectionState state;
-        state.epoch = last;
-        co_return state;
-    }
-    constexpr std::string_view kMend =
-        "; a node without its vote could elect two leaders: take the file from a backup that is "
-        "not "
-        "older than the log, or move the directory away and let this node catch up from the others";
-    const auto state = parse_quorum_state(text->text());
-    if (!state) {
-        co_return fail(
-            ErrorCode::kCorrupt, path + " " + state.error().detail() + std::string(kMend)
-        );
-    }
-    if (state->epoch < last) {
-        co_return fail(
-            ErrorCode::kCorrupt,
-            path + " is of epoch " + std::to_string(state->epoch.value) +
-                ", older than the log's last epoch " + std::to_string(last.value) +
-                std::string(kMend)
-        );
-    }
-    co_return *state;
 }
 
 VoterSet Quorum::Inner::configured_voters() const {
@@ -139,27 +107,14 @@ Task<Result<VoterHistory>> Quorum::Inner::read_voters() {
         opened_with_metadata = true;
         formed_at = content.formed_at;
     }
-    while (next < log->end_offset()) {
-        LogRead request;
-        request.from = next;
-        request.max_bytes = kScanBytes;
-        request.up_to = log->end_offset();
-        SEALANE_CO_TRY(const LogReadOutcome read, co_await log->read(request));
-        if (read.records.empty()) break;
-        const BufferSlice bytes = read.records.joined();
-        SEALANE_CO_TRY(const auto facts, facts_of(bytes));
-        SEALANE_CO_TRY(
-            const auto batches, kafka::split_batches(bytes, kafka::Truncation::kIsError)
-        );
-        for (const kafka::RecordBatch& batch : batches) {
-            opened_with_metadata |= !batch->is_control();
-            if (auto voters = voters_of_election(batch)) static_voters = *std::move(voters);
-        }
-        for (const BatchFacts& batch : facts) {
-            if (batch.voters) history.add(batch.base, *batch.voters);
-        }
-        next = read.next_offset;
-    }
+    const auto note = [&](const kafka::RecordBatch& batch) -> Status {
+        SEALANE_TRY(const BatchFacts facts, facts_of(batch));
+        opened_with_metadata |= !batch->is_control();
+        if (auto voters = voters_of_election(batch)) static_voters = *std::move(voters);
+        if (facts.voters) history.add(facts.base, *facts.voters);
+        return {};
+    };
+    SEALANE_CO_CHECK(co_await for_each_batch(*log, next, log->end_offset(), note));
     co_return history;
 }
 

@@ -73,6 +73,7 @@ Task<void> Quorum::Inner::send_one(BrokerId to, Outgoing out) {
 }
 
 Task<void> Quorum::Inner::send_vote(BrokerId to, VoteAsk wanted) {
+    co_await wait_for_survey();
     kafka::VoteRequest request;
     request.cluster_id = optional_text(config.cluster_id);
     request.voter_id = wanted.voter.id;

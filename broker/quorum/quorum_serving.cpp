@@ -84,6 +84,9 @@ Task<kafka::VoteResponse> Quorum::Inner::vote(kafka::VoteRequest request) {
     wanted.last = {asked->last_offset_epoch, asked->last_offset};
     wanted.pre_vote = asked->pre_vote;
     note_reached(wanted.candidate.id);
+    co_await wait_for_survey();
+    response.error_code = check_ready();
+    if (response.error_code != ErrorCode::kNone) co_return response;
     VoteAnswer answer;
     const auto done = co_await step([wanted, &answer](Raft& core, Instant now, Effects& fx) {
         answer = core.on_vote(now, wanted, fx);
@@ -240,6 +243,7 @@ Task<kafka::FetchResponse> Quorum::Inner::fetch(kafka::FetchRequest request) {
     if (verdict && verdict->error == ErrorCode::kNone && !verdict->diverging &&
         !verdict->snapshot && wanted.position.offset < verdict->log_end) {
         auto read = co_await read_log(wanted.position.offset, verdict->log_end, most);
+        if (!read && replica != kNoBroker) co_await hand_over_if_damaged(read.error());
         if (read) records = *std::move(read);
         // While we read another leader may have come and changed what was there.
         const bool still = raft->is_leader() && raft->epoch() == wanted.epoch;
@@ -266,7 +270,9 @@ kafka::FetchResponse Quorum::Inner::fetch_response(const FetchVerdict& verdict, 
     topic.topic_id = kMetadataTopicId;
     auto& partition = topic.partitions.emplace_back();
     partition.error_code = verdict.error;
-    partition.high_watermark = verdict.high_watermark;
+    // A refusal tells a starting voter what is committed here: see survey_loop().
+    partition.high_watermark =
+        verdict.error == ErrorCode::kNone ? verdict.high_watermark : remembered_committed();
     partition.last_stable_offset = verdict.high_watermark;
     partition.log_start_offset = verdict.log_start;
     partition.current_leader = {verdict.view.leader, verdict.view.epoch};

@@ -74,6 +74,10 @@ Task<kafka::FetchSnapshotResponse> Quorum::Inner::fetch_snapshot(kafka::FetchSna
     const auto most = static_cast<std::size_t>(
         std::clamp(request.max_bytes, std::int32_t{1}, config.snapshot_chunk_bytes)
     );
+    if (asked.position == 0 && request.replica_id != kNoBroker) {
+        const auto whole = co_await snapshots.read(id);
+        if (!whole && id == snapshots.latest()) co_await hand_over_if_damaged(whole.error());
+    }
     const auto chunk = co_await snapshots.read_chunk(id, asked.position, most);
     if (!chunk) {
         const ErrorCode code = chunk.error().code();

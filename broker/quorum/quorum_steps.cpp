@@ -1,7 +1,6 @@
 // Steps: one decision of the core at a time, and its effects in their order.
 
 #include "broker/quorum/quorum_inner.hpp"
-#include "broker/quorum/quorum_state_file.hpp"
 #include "common/runtime/resources.hpp"
 
 #include <algorithm>
@@ -33,7 +32,7 @@ Task<Status> Quorum::Inner::step(Decide decide, BufferSlice bytes) {
 Task<void> Quorum::Inner::perform(Effects fx, BufferSlice bytes) {
     for (bool more = true; more && !figures.failed;) {
         if (fx.fatal) {
-            give_up(Error(ErrorCode::kCorrupt, *fx.fatal));
+            co_await leave_diverged(*fx.fatal);
             break;
         }
         if (fx.persist && !co_await save(*fx.persist)) break;
@@ -51,12 +50,10 @@ Task<void> Quorum::Inner::perform(Effects fx, BufferSlice bytes) {
 // True when it is durable; else this node takes part no more.
 Task<bool> Quorum::Inner::save(ElectionState state) {
     for (;;) {
-        const std::string path = directory + "/" + std::string(kQuorumStateFile);
-        const auto written =
-            co_await runtime::write_file_atomically(world.files(), path, quorum_state_text(state));
+        const auto written = co_await write_election_state(world.files(), directory, state);
         if (written) co_return true;
         if (!runtime::is_shortage(written.error()) || closing) {
-            give_up(written.error().in("writing " + path));
+            give_up(written.error().in("writing quorum-state in " + directory));
             co_return false;
         }
         if (co_await release_reserve()) continue;
@@ -84,6 +81,10 @@ Task<bool> Quorum::Inner::change_log(const Effects& fx, BufferSlice bytes, Effec
     bool any = false;
     if (fx.truncate_to) {
         any = true;
+        const bool drops_committed = opened_with_metadata && *fx.truncate_to < committed_at_start;
+        if (drops_committed && !co_await keep_copy("the leader lacks committed metadata"))
+            co_return false;
+        committed_at_start = std::min(committed_at_start, *fx.truncate_to);
         ++figures.truncations;
         lines.info(
             "metadata log truncated", {{"from", log->end_offset()}, {"to", *fx.truncate_to}}
@@ -172,6 +173,10 @@ Task<void> Quorum::Inner::write_snapshot_part(const Effects& fx, BufferSlice byt
         co_await snapshots.write_part(fx.write_part->id, fx.write_part->position, std::move(bytes));
     if (!written) co_return refused_write(written.error(), next);
     if (!fx.install) co_return;
+    const bool is_superseded = raft->log_end() > Offset(0) &&
+                               generation_of(raft->end().epoch) < generation_of(fx.install->epoch);
+    if (is_superseded && !co_await keep_copy("the quorum was recovered from another node"))
+        co_return;
     const auto content = co_await snapshots.finish_parts(*fx.install);
     if (!content) co_return refused_write(content.error(), next);
     const auto restarted = co_await cut_log([&] { return log->restart_at(fx.install->end); });
@@ -179,6 +184,7 @@ Task<void> Quorum::Inner::write_snapshot_part(const Effects& fx, BufferSlice byt
         co_return give_up(restarted.error());
     }
     ++figures.snapshots_loaded;
+    committed_at_start = Offset(0);
     if (content->formed_at) formed_at = content->formed_at;
     lines.info(
         "metadata snapshot loaded", {{"end_offset", fx.install->end}, {"epoch", fx.install->epoch}}
@@ -197,6 +203,7 @@ void Quorum::Inner::refused_write(const Error& cause, Effects& next) {
 
 void Quorum::Inner::note_change() {
     learn_endpoints();
+    restore_static_voters();
     const LeaderEpoch epoch = raft->epoch();
     const bool stands = raft->role() == Role::kCandidate || raft->is_leader();
     if (stands && std::exchange(stood_in, epoch) != epoch) ++figures.elections;
@@ -300,6 +307,7 @@ Task<void> Quorum::Inner::stop() {
     tasks.stop();
     co_await tasks.join();
     while (uses > 0) (void)co_await work.wait_until(Instant::never());
+    if (raft && !figures.failed) co_await save_progress();
     if (log != nullptr) log->set_listener(nullptr);
 }
 

@@ -41,7 +41,8 @@ Raft::Raft(RaftConfig config, RaftStart start, Rng rng)
       ),
       snapshot_(start.snapshot),
       configured_(std::move(start.configured)),
-      voters_(std::move(start.voters)) {
+      voters_(std::move(start.voters)),
+      lost_log_(start.lost_log) {
     SEALANE_ASSERT(log_start_ <= log_end_ && durable_end_ <= log_end_);
     SEALANE_ASSERT(!snapshot_ || (snapshot_->end >= log_start_ && snapshot_->end <= log_end_));
     SEALANE_ASSERT(election_.epoch >= last_epoch());
@@ -63,7 +64,7 @@ void Raft::start(Instant now, Effects& fx) {
 Instant Raft::wake_at() const {
     switch (role_) {
         case Role::kUnattached:
-            return is_voter() ? election_deadline_ : Instant::never();
+            return is_voter() && may_stand() ? election_deadline_ : Instant::never();
         case Role::kProspective:
         case Role::kCandidate:
             return std::min(election_deadline_, ask_again_at_);
@@ -94,8 +95,7 @@ void Raft::tick(Instant now, Effects& fx) {
             return tick_leader(now, fx);
         case Role::kFollower:
             if (now < fetch_deadline_) return;
-            if (may_stand()) return become_prospective(now, fx);
-            return become_unattached(now, epoch(), fx);
+            return become_prospective(now, fx);
         case Role::kResigned:
             if (now < election_deadline_) return;
             // Nobody may lead this epoch any more. Who cannot be elected only waits for the next.
@@ -174,6 +174,7 @@ void Raft::on_log_start(Offset log_start) {
 }
 
 bool Raft::may_stand() const {
+    if (!is_electable(end())) return false;
     if (is_voter()) return true;
     return !voters_committed() && voters_.at(high_watermark_).contains(config_.self);
 }

@@ -53,6 +53,7 @@ struct RaftStart {
     std::optional<SnapshotId> snapshot;
     VoterSet configured;  // counts where no record says otherwise
     VoterHistory voters;
+    LogEnd lost_log;  // where a log ended that this node acknowledged and no longer has
 };
 
 // What the leader knows of a replica.
@@ -82,6 +83,11 @@ class Raft {
     [[nodiscard]] EpochAnswer on_end_epoch(Instant now, const EndAsk& ask, Effects& fx);
     // Of BeginQuorumEpoch and EndQuorumEpoch.
     void on_epoch_answer(Instant now, const EpochAnswer& answer, Effects& fx);
+    // Until it has caught up, this node neither stands with a log that ends below `committed`, nor
+    // votes for one.
+    void require_offset(Instant now, Offset committed, Effects& fx);
+    // Voters that had forgotten this epoch have elected another leader in it.
+    void follow_rival(Instant now, const LeaderView& rival, Effects& fx);
     // The leader gives up, to stop or because it must.
     void resign(Instant now, Effects& fx);
 
@@ -126,8 +132,11 @@ class Raft {
     // The newest voter set is committed.
     [[nodiscard]] bool voters_committed() const;
     // A voter, or one whose removal is not known to be committed: without it, those who lack the
-    // record of the removal might never have a majority (Raft thesis 4.2.2).
+    // record of the removal might never have a majority (Raft thesis 4.2.2). Its log must not be
+    // known to be incomplete.
     [[nodiscard]] bool may_stand() const;
+    // Whether this node has led, or has held all of a leader's log, since it started.
+    [[nodiscard]] bool has_caught_up() const { return has_caught_up_; }
     // How far the log may be trimmed without making a voter that keeps up load a snapshot.
     [[nodiscard]] Offset trim_limit(Instant now, Offset wanted) const;
 
@@ -168,6 +177,7 @@ class Raft {
     void give_up_pre_vote(Instant now, Effects& fx);
     void count_votes(Instant now, Effects& fx);
     void observe(Instant now, const LeaderView& seen, Effects& fx);
+    [[nodiscard]] bool is_electable(const LogEnd& log) const;
     [[nodiscard]] bool would_vote(const VoteAsk& ask) const;
     [[nodiscard]] bool would_pre_vote(const VoteAsk& ask) const;
     [[nodiscard]] BrokerId known_leader() const;
@@ -213,6 +223,11 @@ class Raft {
     std::optional<SnapshotId> snapshot_;
     VoterSet configured_;
     VoterHistory voters_;
+
+    // What a candidate's log must hold, until this node has caught up.
+    LogEnd lost_log_;
+    Offset required_offset_{0};
+    bool has_caught_up_ = false;
 
     // Unattached, Prospective, Candidate, Resigned: when to give up what is tried.
     Instant election_deadline_ = Instant::never();

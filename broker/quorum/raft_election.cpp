@@ -1,5 +1,6 @@
 // Elections: roles, votes, pre-votes, and the announcements of a leader's begin and end.
 
+#include "broker/quorum/generation.hpp"
 #include "broker/quorum/raft.hpp"
 #include "common/base/assert.hpp"
 #include "common/base/mutants.hpp"
@@ -68,7 +69,7 @@ void Raft::become_follower(Instant now, const LeaderView& of, Effects& fx) {
 }
 
 void Raft::become_prospective(Instant now, Effects& fx) {
-    SEALANE_ASSERT(may_stand());
+    if (!may_stand()) return become_unattached(now, epoch(), fx);
     leave_role(fx);
     role_ = Role::kProspective;
     ++round_;
@@ -99,6 +100,7 @@ void Raft::become_leader(Instant now, Effects& fx) {
     leave_role(fx);
     set_election({epoch(), config_.self.id, config_.self}, fx);
     role_ = Role::kLeader;
+    has_caught_up_ = true;
     lost_rounds_ = 0;
     epoch_start_ = log_end_;
     // Their time to fetch begins now.
@@ -211,15 +213,35 @@ VoteAnswer Raft::on_vote(Instant now, const VoteAsk& ask, Effects& fx) {
     return answer;
 }
 
+bool Raft::is_electable(const LogEnd& log) const {
+    if (log < end() || log.offset < high_watermark_) return false;
+    // The epoch is durable, so a node that has heard of a recovery never revives the old quorum.
+    if (generation_of(log.epoch) < generation_of(epoch())) return false;
+    return has_caught_up_ || (log >= lost_log_ && log.offset >= required_offset_);
+}
+
+void Raft::require_offset(Instant now, Offset committed, Effects& fx) {
+    required_offset_ = committed;
+    const bool stands = role_ == Role::kProspective || role_ == Role::kCandidate;
+    if (stands && !may_stand()) become_unattached(now, epoch(), fx);
+}
+
+void Raft::follow_rival(Instant now, const LeaderView& rival, Effects& fx) {
+    if (rival.epoch != epoch() || is_leader() || rival.leader == election_.leader) return;
+    become_unattached(now, epoch(), fx);
+    election_.leader = kNoBroker;
+    become_follower(now, rival, fx);
+}
+
 bool Raft::would_vote(const VoteAsk& ask) const {
-    if (ask.last < end()) return false;
+    if (!is_electable(ask.last)) return false;
     if (role_ != Role::kUnattached && role_ != Role::kProspective) return false;
     if (election_.leader != kNoBroker) return false;
     return election_.voted.id == kNoBroker || election_.voted == ask.candidate;
 }
 
 bool Raft::would_pre_vote(const VoteAsk& ask) const {
-    if (ask.last < end()) return false;
+    if (!is_electable(ask.last)) return false;
     switch (role_) {
         case Role::kUnattached:
         case Role::kProspective:

@@ -68,7 +68,12 @@ void Raft::on_fetch_answer(Instant now, const FetchAnswer& answer, Effects& fx) 
         download_ = Download{*answer.snapshot, 0};
         return;
     }
-    if (answer.batches.empty()) return follow_high_watermark(answer.high_watermark, fx);
+    if (answer.batches.empty()) {
+        follow_high_watermark(answer.high_watermark, fx);
+        // A leader that has committed a record of its epoch holds all that was ever committed.
+        has_caught_up_ |= epoch_before(high_watermark_) == epoch();
+        return;
+    }
     if (!continues(answer.batches)) return wait_before_fetch(now);
     pending_high_watermark_ = answer.high_watermark;
     fx.append_fetched = true;

@@ -316,7 +316,7 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, std::set<Top
         made_states_.erase(id);
         if (!kept->empty()) {
             log_lines_.warning(
-                "partition set aside, because the metadata neither assign it here nor delete it",
+                "partition set aside, because the metadata neither assigns nor deletes it",
                 {{"topic", id.topic}, {"partition", id.partition}, {"kept", *kept}}
             );
             continue;

@@ -71,6 +71,13 @@ Task<HealthAnswer> ask_health(ClusterSession& session, Instant deadline) {
         answer.verdict = name_of(ClusterVerdict::kUnavailable);
         const std::string why = state.error().to_string();
         answer.text = answer.verdict + "  " + session.name + ": no broker answers: " + why + "\n";
+        if (exit_code_for(state.error()) == ExitCode::kUnreachable) {
+            answer.text +=
+                "A broker that starts without a metadata quorum does not answer; see its log or "
+                "/readyz.\n"
+                "If most voters have lost their disks, run sealane-broker --config=FILE "
+                "--recover_quorum on a stopped survivor.\n";
+        }
         answer.json = boost::json::object{
             {"cluster", session.name}, {"verdict", answer.verdict}, {"error", why}
         };

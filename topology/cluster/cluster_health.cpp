@@ -11,6 +11,9 @@ namespace {
 
 constexpr std::size_t kNamed = 5;  // partitions that a finding names
 constexpr std::size_t kUsualReplicas = 3;
+constexpr const char* kQuorumAdvice =
+    "start a majority of the voters; if their disks are lost, stop a surviving voter and run "
+    "sealane-broker --config=FILE --recover_quorum on it";
 
 std::string first_names(const std::vector<TopicPartition>& partitions) {
     std::string text;
@@ -417,7 +420,7 @@ class Judge {
                 "the metadata quorum does not answer (" + state_.quorum_error +
                     "): no topic can be created and no leader elected; partitions that have a "
                     "leader are still served",
-                "start the voters; a majority of them must run"
+                kQuorumAdvice
             );
             return;
         }
@@ -427,7 +430,7 @@ class Judge {
                 ClusterVerdict::kUnavailable,
                 "quorum",
                 "the metadata quorum has no leader",
-                "start the voters; a majority of them must run"
+                kQuorumAdvice
             );
             return;
         }

@@ -339,9 +339,9 @@ KINDS = [
     Kind("epoch checkpoint", epoch_checkpoint),
     Kind("checkpoint ahead", checkpoint_ahead),
     Kind("false clean marker", false_marker),
-    Kind("metadata log flip", metadata_log, quorum=True, may_refuse=True),
-    Kind("metadata snapshot flip", flip_in_file("*.checkpoint", where=METADATA), True, True),
-    Kind("vote zeroed or stale", vote, quorum=True, may_refuse=True),
+    Kind("metadata log flip", metadata_log, quorum=True),
+    Kind("metadata snapshot flip", flip_in_file("*.checkpoint", where=METADATA), quorum=True),
+    Kind("vote zeroed or stale", vote, quorum=True),
     Kind("disk emptied", emptied, quorum=True),
 ]
 # Outage: all three are killed at once, so nobody knows that the damaged one lacks anything.

@@ -3,5 +3,5 @@ sealane_test(broker_quorum_core_test LONG
             raft_test.cpp
     DEPS sealane_broker_quorum_core)
 sealane_test(broker_quorum_test
-    SOURCES quorum_test.cpp
+    SOURCES quorum_test.cpp quorum_repair_test.cpp
     DEPS sealane_broker_quorum sealane_simulation_world)

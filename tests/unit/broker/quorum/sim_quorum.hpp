@@ -95,6 +95,11 @@ class QuorumServer {
                         decoded<kafka::FetchSnapshotRequest>(header, body)
                     )
                 );
+            case kafka::ApiKey::kDescribeQuorum:
+                co_return framed(
+                    header,
+                    co_await quorum_.describe(decoded<kafka::DescribeQuorumRequest>(header, body))
+                );
             default:
                 break;
         }

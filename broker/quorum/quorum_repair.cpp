@@ -1,0 +1,201 @@
+// Raft assumes that a disk keeps what it has synced. These steps protect committed metadata from a
+// node whose directory was damaged, emptied or restored from an old copy.
+
+#include "broker/log/segment_name.hpp"
+#include "broker/quorum/quorum_inner.hpp"
+#include "common/base/text.hpp"
+
+namespace sealane::broker::quorum {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kSurveyInterval = 200ms;
+// A voter that holds the committed records wins within a few elections. If it does not, then the
+// logs have diverged already, or that voter is gone.
+constexpr Duration kCommittedElsewhereTime = 10s;
+constexpr Duration kSaveCommittedInterval = 200ms;
+constexpr Duration kReportNoLeaderInterval = 10s;
+constexpr Duration kHandOverInterval = 30s;
+constexpr std::uint64_t kLargestFile = INT32_MAX;
+
+}  // namespace
+
+// No node has the epoch of this request, so the response holds nothing but the voter's state.
+Task<Offset> Quorum::Inner::ask_committed(BrokerId voter) {
+    kafka::FetchRequest request = fetch_request(kNoLeaderEpoch, {});
+    request.replica_state.replica_id = kNoBroker;
+    const Instant deadline = world.now() + config.election_timeout;
+    // That lane is idle before clients are served, so a timeout here breaks off no vote.
+    const auto reply = co_await ask(voter, PeerLane::kForward, std::move(request), deadline);
+    if (!reply || reply->responses.empty() || reply->responses[0].partitions.empty())
+        co_return kNoOffset;
+    const auto& partition = reply->responses[0].partitions[0];
+    const LeaderView view{
+        partition.current_leader.leader_epoch, partition.current_leader.leader_id
+    };
+    if (generation_of(view.epoch) > generation_of(raft->epoch())) {
+        (void)co_await step([view](Raft& core, Instant now, Effects& fx) {
+            core.on_epoch_answer(now, {ErrorCode::kNone, view}, fx);
+        });
+    }
+    co_return partition.high_watermark;
+}
+
+// A starting node cannot tell whether its disk is an old copy. Until it has caught up with a
+// leader, it asks the other voters what is committed, and supports no candidate with less.
+Task<void> Quorum::Inner::survey_loop() {
+    Offset committed{0};
+    Instant counts_until = world.now();
+    const auto require = [this](Offset offset) {
+        return step([offset](Raft& core, Instant now, Effects& fx) {
+            core.require_offset(now, offset, fx);
+        });
+    };
+    while (!raft->has_caught_up() && !figures.failed) {
+        runtime::TaskGroup round(world);
+        for (const auto& voter : raft->voters().nodes()) {
+            if (voter.first == config.node) continue;
+            round.spawn([&, id = voter.first]() -> Task<void> {
+                const Offset reported = co_await ask_committed(id);
+                if (reported <= committed) co_return;
+                committed = reported;
+                counts_until = world.now() + kCommittedElsewhereTime;
+            });
+        }
+        co_await round.join();
+        (void)co_await require(world.now() < counts_until ? committed : Offset(0));
+        has_surveyed = true;
+        news.notify_all();
+        if (!co_await tasks.sleep(kSurveyInterval)) co_return;
+    }
+    has_surveyed = true;
+    news.notify_all();
+}
+
+Task<void> Quorum::Inner::wait_for_survey() {
+    while (!has_surveyed && !tasks.stopping() && !figures.failed)
+        (void)co_await news.wait_until(Instant::never());
+}
+
+// Both files err on the safe side while they are outdated, so a failed write is only retried.
+Task<void> Quorum::Inner::save_progress() {
+    if (is_repairing && raft->has_caught_up()) {
+        is_repairing = !co_await remove_durably(world.files(), lost_log_path(directory));
+        if (!is_repairing)
+            lines.info("metadata repaired from the leader", {{"end_offset", raft->log_end()}});
+    }
+    const Offset committed = remembered_committed();
+    const bool is_sole_voter = raft->is_voter() && raft->voters().size() == 1;
+    if (committed == saved_committed || is_sole_voter) co_return;
+    const LogEnd position{raft->epoch_before(committed), committed};
+    if (co_await write_position(world.files(), committed_path(directory), position))
+        saved_committed = committed;
+}
+
+Task<void> Quorum::Inner::progress_loop() {
+    Instant quiet_since = world.now();
+    while (co_await tasks.sleep(kSaveCommittedInterval) && !figures.failed) {
+        co_await save_progress();
+        quiet_since = raft->is_leader() ? world.now() : std::max(quiet_since, figures.last_contact);
+        const bool is_due = world.now() >= quiet_since + kReportNoLeaderInterval;
+        if (!is_due || known_committed() == Offset(0)) continue;
+        quiet_since = world.now();
+        lines.warning(
+            concat("the metadata quorum has no leader: ", kRecoveryAdvice),
+            {{"voters", reach().voters},
+             {"reached", reach().reached},
+             {"end_offset", raft->log_end()}}
+        );
+    }
+}
+
+// Voters that have forgotten an epoch can use its number again, and then equal epochs and offsets
+// no longer mean equal records. Such a leader is a new process, so one check for each connection is
+// enough.
+Task<Status> Quorum::Inner::check_last_batch(
+    std::shared_ptr<client::Connection> leader, FetchAnswer& answer
+) {
+    const FetchPlan asked = answer.asked;
+    const bool continues =
+        answer.error == ErrorCode::kNone && !answer.diverging && !answer.snapshot;
+    if (!continues || compared_leaders[asked.to].lock() == leader) co_return Status{};
+    const LogEnd last{asked.position.epoch, asked.position.offset - 1};
+    if (last.offset >= raft->log_start()) {
+        const auto own = co_await read_log(last.offset, asked.position.offset, 1);
+        SEALANE_CO_TRY(const auto other, co_await read_at_leader(leader, asked.epoch, last));
+        const bool are_known = own && !own->empty() && other.records && !other.records->empty();
+        if (are_known && own->text() != other.records->joined().text()) {
+            answer.diverging = LogEnd{last.epoch - 1, last.offset};
+            co_return Status{};
+        }
+    }
+    compared_leaders[asked.to] = leader;
+    co_return Status{};
+}
+
+Task<Status> Quorum::Inner::copy_directory_to(std::string target) {
+    auto& files = world.files();
+    SEALANE_CO_TRY(const auto entries, co_await files.list(directory));
+    SEALANE_CO_CHECK(co_await files.make_directories(target));
+    for (const auto& entry : entries) {
+        if (entry.is_directory || entry.name == Reserve::kFile) continue;
+        auto bytes = co_await runtime::read_file(files, directory + "/" + entry.name, kLargestFile);
+        if (!bytes && bytes.error().code() == ErrorCode::kNotFound) continue;
+        if (!bytes) co_return fail(bytes.error());
+        SEALANE_CO_CHECK(co_await runtime::write_file_atomically(
+            files, target + "/" + entry.name, *std::move(bytes)
+        ));
+    }
+    co_return co_await files.sync_directory(target.substr(0, target.rfind('/')));
+}
+
+Task<bool> Quorum::Inner::keep_copy(std::string_view reason) {
+    const std::string target =
+        concat(directory, ".", world.random_uuid().to_string(), kDamagedDirectorySuffix);
+    const Status copied = co_await cut_log([&] { return copy_directory_to(target); });
+    if (!copied) {
+        give_up(copied.error().in("copying the metadata log to " + target));
+        co_return false;
+    }
+    lines.warning(
+        concat(reason, "; a copy of this node's metadata log is set aside"),
+        {{"committed", remembered_committed()}, {"kept", target}}
+    );
+    co_return true;
+}
+
+// The image in memory holds the conflicting records, so only a restart can replace the log.
+Task<void> Quorum::Inner::leave_diverged(std::string conflict) {
+    // Without a formation time, the leader may be that of an empty cluster with the same ID.
+    const LogEnd leaders{raft->epoch(), Offset(0)};
+    const bool is_noted =
+        formed_at && co_await write_position(world.files(), diverged_path(directory), leaders);
+    give_up(Error(
+        ErrorCode::kCorrupt,
+        concat(
+            conflict,
+            ". Another voter has lost metadata. To follow the leader, ",
+            is_noted ? "restart this node, which sets its metadata log aside"
+                     : "move " + directory + " away and restart this node",
+            ". To keep this node's metadata, stop the other voters and run sealane-broker "
+            "--config=FILE --recover_quorum here"
+        )
+    ));
+}
+
+// A replica that needs the damaged bytes can get them only from another leader.
+Task<void> Quorum::Inner::hand_over_if_damaged(Error cause) {
+    if (!is_damage(cause) || world.now() < hand_over_not_before) co_return;
+    hand_over_not_before = world.now() + kHandOverInterval;
+    lines.error(
+        "this node cannot serve its damaged metadata; restart it to fetch a copy from another "
+        "voter",
+        {{"cause", cause}}
+    );
+    if (raft->voters().size() == 1) co_return;
+    (void)co_await step([](Raft& core, Instant now, Effects& fx) { core.resign(now, fx); });
+}
+
+}  // namespace sealane::broker::quorum

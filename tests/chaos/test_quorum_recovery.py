@@ -1,0 +1,214 @@
+"""A lost metadata quorum is recovered as the manual says, and one node's damaged metadata is repaired from the others."""
+import os
+import pathlib
+import pty
+import re
+import shutil
+import subprocess
+
+import pytest
+from cluster.ledger import Ledger
+from harness import kcat
+from harness.cluster import Cluster
+from harness.waiting import wait_for
+
+MANUAL = (pathlib.Path(__file__).parents[2] / "ops/docs/cluster/troubleshooting.md").read_text()
+METADATA = "__cluster_metadata-0"
+SNAPSHOTS = "metadata.log.max.record.bytes.between.snapshots: 1024\n"
+
+
+class SelfManagedCluster(Cluster):
+    """Its voters are bootstrap servers, so each vote belongs to a disk."""
+
+    def configure(self, number, **changes):
+        super().configure(number, voters=[node.bootstrap for node in self.all], **changes)
+        config = self.places[number].config
+        config.write_text(config.read_text().replace("quorum.voters", "quorum.bootstrap.servers"))
+
+
+def recover(node, *flags, typed=None):
+    """Runs the manual's command, on a terminal if something is `typed`. Returns the exit code and the output."""
+    printed = re.search(r"sudo -u sealane sealane-broker --config=\S+ (.+)", MANUAL)[1].split()
+    keyboard, terminal = pty.openpty()
+    with os.fdopen(keyboard, "w") as keys, os.fdopen(terminal) as stdin:
+        print(typed, file=keys, flush=True)
+        done = subprocess.run(
+            [node.program, f"--config={node.config}", *printed, *flags], stdin=stdin if typed else subprocess.DEVNULL,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=60, check=False,
+        )  # fmt: skip
+    print(done.stdout)
+    return done.returncode, done.stdout
+
+
+def write(cluster, topic, prefix):
+    records = [f"{prefix}{number}" for number in range(100)]
+    code, out = kcat.kcat_produce(cluster.bootstrap, topic, records, "-X", "enable.idempotence=true")
+    assert code == 0, out
+    return records
+
+
+def create(cluster, topic, replicas):
+    cluster.create_assigned(topic, replicas)
+    return write(cluster, topic, topic)
+
+
+def lose_disks(*nodes):
+    for node in nodes:
+        node.pause()
+    for node in nodes:
+        node.kill()
+        shutil.rmtree(node.data)
+
+
+def start(*nodes):
+    for node in nodes:
+        node.spawn()
+    for node in nodes:
+        node.wait_ready()
+
+
+def kept_bytes(node, partition):
+    """Returns the segments of the partition's directories that were set aside."""
+    return b"".join(log.read_bytes() for log in node.data.glob(f"{partition}.*/*.log") if not log.parent.name.endswith("-delete"))
+
+
+@pytest.mark.parametrize("kind", [Cluster, SelfManagedCluster])
+def test_the_survivor_of_three_serves_and_the_others_vote_again(start_cluster, kind):
+    cluster = start_cluster(kind)
+    survivor, *lost = cluster.all
+    records = create(cluster, "orders", [2, 1, 3])
+    lose_disks(*lost)
+    assert "--recover_quorum" in cluster.sealane("cluster", "health", "--timeout=10s", of=survivor)[1]
+    wait_for("advice in the log", lambda: "--recover_quorum" in survivor.logged(), 30)
+    assert "--recover_quorum" in survivor.page("/readyz")[1]
+    assert "is in use" in recover(survivor, "--yes")[1]
+    survivor.kill()
+
+    assert recover(survivor)[0] == recover(survivor, typed="no")[0] == 2
+    code, out = recover(survivor, typed="yes")
+    assert code == 0
+    assert re.findall(r"(\d)  LOST", out) == ["2", "3"]
+    assert "1 with a surviving replica that was in sync" in out
+    assert "the quorum is not lost" in recover(survivor, "--yes")[1]
+    survivor.start()
+    assert kcat.values(survivor.bootstrap, "orders") == records
+
+    start(*lost)
+    cluster.wait_whole()
+    code, out = cluster.sealane("cluster", "health", "--exit-when-healthy", "--timeout=30s")
+    assert code == 0, out
+    lose_disks(survivor)
+    records += write(cluster, "orders", "later")
+    assert kcat.values(lost[0].bootstrap, "orders") == records
+
+
+def test_old_voters_join_an_outdated_survivor_and_keep_what_it_lacks(cluster):
+    survivor, *old = cluster.all
+    records = create(cluster, "orders", [1, 2, 3])
+    survivor.stop()
+    assert "leads a metadata quorum" in recover(survivor, "--yes")[1]
+    create(cluster, "unknown", [2, 3])
+    producer, _ = Ledger(cluster, "orders").producer
+    epoch = max(part.epoch for part in cluster.partitions())
+    cluster.kill()
+
+    assert recover(survivor, "--yes")[0] == 0
+    survivor.start()
+    assert kcat.values(survivor.bootstrap, "orders") == records
+    assert Ledger(cluster, "orders").producer[0] > producer + 1000
+    assert min(part.epoch for part in cluster.partitions()) > epoch + 100
+    start(*old)
+    cluster.wait_whole()
+    for node in old:
+        assert b"unknown99" in kept_bytes(node, "unknown-0")
+        assert b"unknown" in kept_bytes(node, METADATA)
+
+
+def test_a_running_old_majority_keeps_the_topics_that_the_survivor_lacks(cluster):
+    survivor, *old = cluster.all
+    survivor.stop()
+    create(cluster, "unknown", [2, 3])
+    for node in old:
+        node.pause()
+    code, out = recover(survivor, "--yes")
+    assert code == 0
+    assert "may still be running" in out
+    survivor.start()
+    for node in old:
+        node.resume()
+    cluster.wait_whole()
+    assert all(b"unknown99" in kept_bytes(node, "unknown-0") for node in old)
+
+
+def test_of_two_survivors_the_newer_one_recovers_and_the_other_follows(start_cluster):
+    cluster = start_cluster(SelfManagedCluster, brokers=5)
+    older, newer, *lost = cluster.all
+    early = create(cluster, "early", [1])
+    older.stop()
+    late = create(cluster, "late", [3, 2, 4])
+    lose_disks(*lost)
+    assert "node 2 has more metadata" in recover(older, "--yes")[1]
+    older.spawn()
+    wait_for("node 1 listens", lambda: "--recover_quorum" in older.page("/readyz")[1])
+    newer.kill()
+    assert "1  survives" in recover(newer, "--yes")[1]
+    newer.start()
+    older.wait_ready()
+    start(*lost)
+    cluster.wait_whole()
+    assert kcat.values(cluster.bootstrap, "early") == early
+    assert kcat.values(cluster.bootstrap, "late") == late
+
+
+def flip_last_byte(directory, pattern):
+    path = max(path for path in directory.glob(pattern) if path.stat().st_size)
+    data = path.read_bytes()
+    path.write_bytes(data[:-1] + bytes([data[-1] ^ 1]))
+
+
+def delete(directory, pattern):
+    for path in directory.glob(pattern):
+        path.unlink()
+
+
+@pytest.mark.parametrize(("kind", "settings", "accidents"), [
+    (SelfManagedCluster, SNAPSHOTS, [(flip_last_byte, "*.checkpoint"), (delete, "*.checkpoint"), (delete, "*")]),
+    (Cluster, "", [(flip_last_byte, "*.log"), (delete, "*.log"), (flip_last_byte, "quorum-state"), (delete, "partition.metadata")]),
+], ids=["snapshot", "log"])  # fmt: skip
+def test_damaged_metadata_is_fetched_from_the_other_voters(start_cluster, kind, settings, accidents):
+    cluster = start_cluster(kind, settings=settings)
+    cluster.create_topic("filler", 12)
+    records, node = create(cluster, "only-here", [1]), cluster.nodes[1]
+    for count, (damage, pattern) in enumerate(accidents, 1):
+        node.stop()
+        damage(node.data / METADATA, pattern)
+        node.start()
+        cluster.wait_whole()
+        wait_for(f"{pattern} repaired", lambda count=count: node.logged().count("metadata repaired") == count)
+        assert kcat.values(node.bootstrap, "only-here") == records
+
+
+def test_a_single_broker_continues_with_the_readable_part_of_its_metadata(start_cluster):
+    cluster = start_cluster(brokers=1)
+    records, node = create(cluster, "orders", [1]), cluster.nodes[1]
+    create(cluster, "unknown", [1])
+    node.stop()
+    (log,) = (node.data / METADATA).glob("*.log")
+    log.write_bytes(log.read_bytes().replace(b"unknown", b"damaged"))
+    node.spawn()
+    assert "--recover_quorum" in node.wait_refusal()[1]
+    assert re.search(r"will set aside\s+unknown: 0", recover(node, "--yes")[1])
+    node.start()
+    assert kcat.values(node.bootstrap, "orders") == records
+    assert b"unknown99" in kept_bytes(node, "unknown-0")
+
+
+def test_a_topic_that_was_deleted_while_a_broker_was_down_is_not_kept(cluster):
+    create(cluster, "orders", [1, 2, 3])
+    node = cluster.nodes[1]
+    node.stop()
+    code, out = cluster.sealane("topic", "delete", "orders", "--yes")
+    assert code == 0, out
+    node.start()
+    assert not (node.data / "orders-0").exists()
+    assert not kept_bytes(node, "orders-0")
