@@ -1,5 +1,7 @@
 #include "topology/cli/help.hpp"
 
+#include "topology/cli/backup_store.hpp"
+#include "topology/cli/cluster_session.hpp"
 #include "topology/cli/command.hpp"
 #include "topology/cli/completion.hpp"
 #include "topology/cli/flags.hpp"
@@ -36,12 +38,15 @@ std::string flag_usage(const FlagSpec& flag) {
     return flag.value_name.empty() ? "--" + flag.name : "--" + flag.name + "=" + flag.value_name;
 }
 
+// 0 and -1 stand for a flag that was not given, and a switch is off by default.
+bool has_default(const FlagSpec& flag) {
+    return !flag.value_name.empty() && !flag.default_value.empty() && flag.default_value != "0" &&
+           flag.default_value != "-1";
+}
+
 std::string flag_line(const CommandSpec& command, const FlagSpec& flag) {
     std::string meaning = flag.meaning;
-    if (!flag.value_name.empty() && !flag.default_value.empty() && flag.default_value != "0" &&
-        flag.default_value != "-1") {
-        meaning += " (" + flag.default_value + ")";
-    }
+    if (has_default(flag)) meaning += " (" + flag.default_value + ")";
     const auto others = spellings_of(command, flag.name);
     if (!others.empty()) meaning += fmt::format(" [{}]", fmt::join(others, ", "));
     return fmt::format("  {:<28} {}\n", flag_usage(flag), meaning);
@@ -105,6 +110,56 @@ std::string overview() {
     return text + "\n";
 }
 
+// Flags that many commands share. The reference describes them once, under "NAME flags".
+struct FlagGroup {
+    std::string_view name;
+    std::string_view anchor;
+    std::vector<std::string> flags;
+};
+
+std::vector<FlagGroup> flag_groups() {
+    return {
+        {"Connection", "connection-flags", with_access()},
+        {"Store", "store-flags", with_store_access({})},
+    };
+}
+
+std::string markdown_flags(const std::vector<std::string>& names) {
+    std::string list;
+    for (const std::string& name : names) {
+        const FlagSpec& flag = *find_flag(name);
+        list += fmt::format("- `{}`: {}", flag_usage(flag), flag.meaning);
+        list += has_default(flag) ? fmt::format("; default: `{}`\n", flag.default_value) : "\n";
+    }
+    return list;
+}
+
+// Describes the command's own flags, and only names those that belong to a group.
+std::string markdown_command_flags(const CommandSpec& command) {
+    std::vector<std::string> own = command.flags;
+    std::string shared;
+    for (const FlagGroup& group : flag_groups()) {
+        std::vector<std::string> taken;
+        for (const std::string& name : group.flags)
+            if (std::erase(own, name) > 0) taken.push_back("`--" + name + "`");
+        if (taken.size() == group.flags.size())
+            shared += fmt::format("- [{} flags](#{})\n", group.name, group.anchor);
+        else if (!taken.empty())
+            shared += fmt::format("- [{}](#{})\n", fmt::join(taken, ", "), group.anchor);
+    }
+    return markdown_flags(own) + shared;
+}
+
+std::string markdown_command(const CommandSpec& command) {
+    std::string text = fmt::format("\n## sealane {}\n", command.words);
+    if (!command.arguments.empty())
+        text += fmt::format("\n`sealane {} {}`\n", command.words, command.arguments);
+    text += "\n" + command.summary + ".\n";
+    if (!command.details.empty()) text += "\n" + command.details + "\n";
+    if (!command.flags.empty()) text += "\n" + markdown_command_flags(command);
+    return text;
+}
+
 }  // namespace
 
 std::string_view exit_code_summary() {
@@ -132,24 +187,10 @@ std::string help_text(const std::vector<std::string>& words) {
 std::string reference_markdown() {
     std::string text =
         "# Commands of `sealane`\n\nThis page is the output of `sealane reference`.\n";
-    for (const CommandSpec& command : command_table()) {
-        text += fmt::format(
-            "\n## sealane {}\n\n`sealane {}{}{}`\n\n{}.\n",
-            command.words,
-            command.words,
-            command.arguments.empty() ? "" : " ",
-            command.arguments,
-            command.summary
-        );
-        if (!command.details.empty()) text += "\n" + command.details + "\n";
-        if (!command.flags.empty()) text += "\n| flag | meaning | default |\n|---|---|---|\n";
-        for (const std::string& name : command.flags) {
-            const FlagSpec& flag = *find_flag(name);
-            std::string meaning = flag.meaning;
-            text +=
-                fmt::format("| `{}` | {} | {} |\n", flag_usage(flag), meaning, flag.default_value);
-        }
-    }
+    text += "\n## Flags of every command\n\n" + markdown_flags(global_flags());
+    for (const FlagGroup& group : flag_groups())
+        text += fmt::format("\n## {} flags\n\n{}", group.name, markdown_flags(group.flags));
+    for (const CommandSpec& command : command_table()) text += markdown_command(command);
     return text;
 }
 

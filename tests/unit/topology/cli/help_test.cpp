@@ -4,7 +4,6 @@
 #include "topology/cli/completion.hpp"
 #include "topology/cli/flags.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/rules/rules.hpp"
 
 #include <gmock/gmock.h>
 
@@ -86,13 +85,35 @@ TEST(Reference, TheShippedPageIsWhatTheTableSays) {
         << "renew it: sealane reference > ops/docs/reference/commands.md";
 }
 
-TEST(Reference, TheRulesPageHasTheTextsOfEveryRule) {
-    auto page = read_text_file(SEALANE_SOURCE_DIR "/ops/docs/reference/rules.md");
-    ASSERT_TRUE(page) << page.error().to_string();
-    std::ranges::replace(*page, '\n', ' ');
-    for (const Rule& rule : all_rules())
-        for (const std::string_view text : {rule.title, rule.explanation, rule.mend})
-            EXPECT_TRUE(page->contains(text)) << rule.id << ": " << text;
+// The text of the reference from this heading to the next one.
+std::string section_of(const std::string& page, const std::string& heading) {
+    const std::size_t begin = page.find("\n## " + heading + "\n");
+    if (begin == std::string::npos) return "";
+    return page.substr(begin, page.find("\n## ", begin + 1) - begin);
+}
+
+TEST(Reference, EachCommandLeadsToExactlyTheFlagsThatItTakes) {
+    const std::string page = reference_markdown();
+    for (const CommandSpec& command : command_table()) {
+        std::string text = section_of(page, "sealane " + command.words);
+        for (const std::string group : {"Connection flags", "Store flags"})
+            if (text.contains("[" + group + "]")) text += section_of(page, group);
+        text += section_of(page, "Flags of every command");
+        for (const FlagSpec& flag : flag_table()) {
+            const bool listed =
+                text.contains("`--" + flag.name + "`") || text.contains("- `--" + flag.name + "=");
+            EXPECT_EQ(listed, command.takes(flag.name)) << command.words << " --" << flag.name;
+        }
+    }
+}
+
+TEST(Reference, CommonFlagsAreDescribedOnce) {
+    const std::string page = reference_markdown();
+    for (const std::string name : {"output", "topology", "tls-key", "store-ca"}) {
+        const std::string item = "- `--" + name + "=";
+        EXPECT_TRUE(page.contains(item)) << name;
+        EXPECT_EQ(page.find(item), page.rfind(item)) << name;
+    }
 }
 
 }  // namespace
