@@ -1,6 +1,6 @@
 // Promotion at the active controller: the target topics of a replica link become ordinary topics.
 // Appends of the link are fenced (state promoting, decided before this); every partition's leader
-// cuts its log to the last stable offset; one batch of metadata ends it (promotion_plan.hpp).
+// reports where its replicated log ends; one batch of metadata ends it (promotion_plan.hpp).
 
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/promotion_plan.hpp"

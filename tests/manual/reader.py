@@ -9,7 +9,7 @@ from harness.failures import Failed, check
 from harness.waiting import poll
 
 from .hosts import Hosts
-from .page import Page
+from .page import Command, Page
 from .terminal import Terminal
 
 # A person repeats these until the state that the page shows has been reached. They change nothing.
@@ -61,6 +61,10 @@ class Reader:
         """Repeats a command that is not on a page until its output matches."""
         output = poll(lambda: self.terminal.type(command)[1], lambda output: re.search(pattern, output, re.M), SETTLE_SECONDS, 0.2)
         check(re.search(pattern, output, re.M), f"{command}: no {pattern!r} in: {output[-1500:]}")
+
+    def expect(self, text, *shown):
+        """Runs a command that is not on a page as if it were, with these lines as its output. Returns what it printed."""
+        return self.type("stories.py", Command("the story", text, list(shown)))
 
     def follow(self, path, *sections):
         """Types the commands of these sections, or of the whole page. Returns everything that they printed."""

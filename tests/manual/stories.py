@@ -1,4 +1,5 @@
 """Each story follows some pages of the manual, and supplies the situations that they assume."""
+import contextlib
 import dataclasses
 import json
 import os
@@ -17,61 +18,54 @@ from harness.waiting import wait_for
 
 README = "README.md"
 TOUR = "ops/docs/start/tour.md"
-LOSE_A_SITE = "ops/docs/start/lose-a-site.md"
 BACKUP = "ops/docs/disaster-recovery/backup.md"
 CLIENTS = "ops/docs/start/connect-clients.md"
-BROKER_FAILURE = "ops/docs/start/survive-a-broker-failure.md"
-SINGLE_BROKER = "ops/docs/cluster/single-broker.md"
 DEPLOY = "ops/docs/cluster/deploy.md"
 SCALE = "ops/docs/cluster/scale.md"
 UPGRADES = "ops/docs/cluster/rolling-upgrades.md"
 SECURITY = "ops/docs/cluster/security.md"
-CERTIFICATES = "ops/docs/cluster/certificate-rotation.md"
 ADMINISTRATION = "ops/docs/cluster/administration.md"
 MONITORING = "ops/docs/cluster/monitoring.md"
 TROUBLESHOOTING = "ops/docs/cluster/troubleshooting.md"
 DISK_FULL = "ops/docs/cluster/disk-full.md"
-TOPOLOGY = "ops/docs/replication/topology.md"
 TWO_DATACENTERS = "ops/docs/replication/two-datacenters.md"
+TOPOLOGY_FILE = "ops/docs/reference/topology-file.md"
+LINKS = "ops/docs/replication/links.md"
+REPLICA_LINKS = "ops/docs/replication/replica-links.md"
 VERIFY = "ops/docs/replication/verify.md"
-PAUSE = "ops/docs/replication/pause-and-resume.md"
-BANDWIDTH = "ops/docs/replication/bandwidth.md"
-TARGET_TOPICS = "ops/docs/replication/target-topics.md"
 LINK_TROUBLESHOOTING = "ops/docs/replication/troubleshooting.md"
 ACTIVE_ACTIVE = "ops/docs/replication/active-active.md"
 FROM_KAFKA = "ops/docs/replication/migrate-from-apache-kafka.md"
 FROM_MIRRORMAKER = "ops/docs/replication/migrate-from-mirrormaker-2.md"
-STANDBY = "ops/docs/disaster-recovery/set-up-a-standby.md"
-PAIR_SECURITY = "ops/docs/disaster-recovery/pair-security.md"
 PAIRS = "ops/docs/disaster-recovery/pairs.md"
-SITES = "ops/docs/disaster-recovery/sites.md"
-AUTOMATIC_FAILOVER = "ops/docs/disaster-recovery/automatic-failover.md"
-SWITCHOVER = "ops/docs/disaster-recovery/switchover.md"
-FAILOVER = "ops/docs/disaster-recovery/failover.md"
-FAILBACK = "ops/docs/disaster-recovery/failback.md"
-SALVAGE = "ops/docs/disaster-recovery/salvage.md"
-AGGREGATES = "ops/docs/disaster-recovery/aggregates.md"
-PROMOTE = "ops/docs/disaster-recovery/promote.md"
+APPLICATIONS = "ops/docs/disaster-recovery/applications.md"
+RUNBOOK = "ops/docs/disaster-recovery/failover.md"
+RECOVERY = "ops/docs/disaster-recovery/recovery.md"
 DRILLS = "ops/docs/disaster-recovery/drills.md"
-SPLIT_BRAIN = "ops/docs/disaster-recovery/split-brain-protection.md"
-REGISTRY = "ops/docs/disaster-recovery/schema-registry.md"
 EAST_ID, WEST_ID = "AQIDBAUGBwgJCgsMDQ4PEA", "BQYHCAkKCwwNDg8QERITFA"
 
 
 @dataclasses.dataclass
 class Story:
     play: Callable
-    pages: tuple[str, ...]  # the story fails unless it runs every command of these pages
+    pages: tuple[str, ...]  # the story runs these pages, except for the sections that are parts of other stories
+    parts: dict[str, list[str]]  # the headings of the sections that it runs on other pages
     needs_kafka: bool
     by_name: bool  # it runs only when it is named
+
+    def commands(self, reader):
+        """Returns the commands that this story has to run, each with the path of its page."""
+        taken = {(path, section) for one in STORIES.values() for path, sections in one.parts.items() for section in sections}
+        own = [(path, one) for path in self.pages for one in reader.page(path).commands if (path, one.section) not in taken]
+        return own + [(path, one) for path, sections in self.parts.items() for one in reader.page(path).under(*sections)]
 
 
 STORIES: dict[str, Story] = {}
 
 
-def story(*pages, needs_kafka=False, by_name=False):
+def story(*pages, parts=None, needs_kafka=False, by_name=False):
     def register(play):
-        STORIES[play.__name__.replace("_", "-")] = Story(play, pages, needs_kafka, by_name)
+        STORIES[play.__name__.replace("_", "-")] = Story(play, pages, parts or {}, needs_kafka, by_name)
         return play
 
     return register
@@ -90,29 +84,39 @@ def wrong_pages(reader):
         except Failed:
             continue
         raise Failed(f"a page with {new!r} instead of {old!r} passes")
+    rest = {path for one in STORIES.values() for path in one.parts} - {path for one in STORIES.values() for path in one.pages}
+    check(not rest, f"stories run only parts of {rest}")
 
 
-def start_demo(reader):
+def start_demo(reader, flags=""):
     """Starts the demo with a small input. The tour uses the machine's logs."""
-    reader.do("seq 2000 > first.log && seq 1000 > second.log && sealane demo up --feed=first.log --feed=second.log")
+    reader.do(f"seq 2000 > first.log && seq 1000 > second.log && sealane demo up --feed=first.log --feed=second.log {flags}")
 
 
 @story(README)
 def readme(reader):
     # These build and install the programs that this test runs; tests/package covers the installation.
     reader.leave_out(README, "ops/")
-    start_demo(reader)
+    start_demo(reader, "--automatic-failover")
     reader.follow(README)
 
 
 @story(TOUR)
 def tour(reader):
-    reader.follow(TOUR)
+    reader.follow(TOUR, "Tour")
+    reader.follow(TOUR, "1. Start the demo", "2. Lose a site", "3. Fail back", "4. Follow records through the links", "5. Kill a mirror")
 
 
-@story(LOSE_A_SITE, by_name=True)
-def lose_a_site(reader):
-    reader.follow(LOSE_A_SITE)
+@story()
+def demo_drill(reader):
+    """In the demo without automatic failover, the drill loses `korea`, and the commands that it prints fail back."""
+    start_demo(reader)
+    output = reader.expect("sealane drill run", "killed korea (SIGKILL)", "promoted tokyo", "records 2692 sent, 2692 acknowledged, ...")
+    reader.expect("sealane link status", "seoul->korea aggregate OK ... writes to tokyo, which is the primary")
+    for command in output.split("To fail back:")[1].strip().splitlines():
+        reader.do(command)
+    reader.expect("sealane link status", "korea->tokyo replica OK running ...")
+    reader.expect("sealane link verify", "verified korea->tokyo: 3,000 records equal, 0 different")
 
 
 @story(BACKUP, by_name=True)
@@ -123,25 +127,45 @@ def backup(reader):
     reader.until(plan, r"orders +copy +1 +100 [\s\S]*group billing")
     reader.follow(BACKUP, "Delete a topic")
     reader.do("TIME=$(sealane backup list vault --topics=orders | awk '/deleted/ {print $1}')")
-    reader.follow(BACKUP, "Restore it", "Test the backup", "Back up a pair")
+    reader.follow(BACKUP, "Restore it", "Test the backup")
+    reader.do("sealane topic create shop.carts --partitions=1 --cluster=tokyo")
+    reader.do("echo first | sealane topic produce shop.carts --cluster=tokyo")
+    reader.do("sealane pair switchover shop korea")
+    reader.do("echo second | sealane topic produce shop.carts --cluster=korea")
     plan = "sealane backup restore vault-shop --cluster=korea --topics=shop.carts --as=copy </dev/null"
     reader.until(plan, r"vault-shop.korea[\s\S]*shop.carts +copy +1 +2 ")
-    reader.follow(BACKUP, "Restore a pair's topic")
+    restore = "sealane backup restore vault-shop --cluster=korea --topics=shop.carts --as='{topic}.restored'"
+    reader.expect(restore, "The primary's backup for that time is vault-shop.korea.")
+    reader.expect("sealane topic consume shop.carts.restored --count=2 --cluster=korea", "first", "second")
     reader.until("sealane backup drill vault-shop", r"PASSED.*vault-shop.tokyo[\s\S]*PASSED.*vault-shop.korea")
 
 
-@story(SITES)
+@story(parts={RECOVERY: ["Move a whole site"]})
 def sites(reader):
     start_demo(reader)
-    reader.follow(SITES)
+    reader.follow(RECOVERY, "Move a whole site")
+    for command in ("sealane demo up", "sealane link rejoin 'korea->tokyo'", "sealane pair rejoin shop"):
+        reader.do(command)
     moves = json.loads(reader.do("sealane site failover icn2 --output=json"))["moves"]
     check([move["result"] for move in moves] == ["already elsewhere"] * 2, f"a rerun has moved something: {moves}")
 
 
-@story(AGGREGATES)
+@story()
 def aggregates(reader):
+    """An aggregate link fetches again what only the lost primary had, so those records are neither lost nor salvaged."""
     start_demo(reader)
-    reader.follow(AGGREGATES)
+    reader.do("sealane topic create logs.app --cluster=seoul && seq 10 | sealane topic produce logs.app --cluster=seoul")
+    reader.expect("sealane topic consume logs.app --cluster=tokyo --count=10", "10")
+    reader.do("sealane link pause 'korea->tokyo' && seq 11 110 | sealane topic produce logs.app --cluster=seoul")
+    reader.expect("sealane topic consume logs.app --cluster=korea --count=110", "110")
+    reader.do("sealane demo kill korea")
+    reader.expect("sealane link failover 'korea->tokyo'", "Not lost: the records of link seoul->korea, ...")
+    reader.expect("sealane topic consume logs.app --cluster=tokyo --count=110 | sort -u | wc -l", "110")
+    reader.do("sealane demo up")
+    reader.until("sealane link status", "korea is fenced; 0 records that tokyo never got")
+    reader.expect("sealane link rejoin 'korea->tokyo'", "... offsets came from aggregate links and are not saved, ...")
+    reader.do("sealane link switchover 'tokyo->korea'")
+    reader.expect("sealane link verify", "seoul->korea logs.app-0 logs.app-0 110 0 0")
     reader.do('eval "$(sealane demo env)"')
     records = reader.do("kcat -b $KOREA_PLAIN -C -t logs.app -e -q").split()
     check(records == [str(number) for number in range(1, 111)], f"korea does not have each record once: {records}")
@@ -176,15 +200,20 @@ def clients(reader):
         check("print(" not in program or "b'hello'" in output, f"Python example {number + 1} printed {output!r}")
 
 
-@story(BROKER_FAILURE)
+@story(parts={TOUR: ["6. Lose a broker"]})
 def broker_failure(reader):
-    reader.follow(BROKER_FAILURE)
+    reader.follow(TOUR, "6. Lose a broker")
+    # The cluster then shrinks to two brokers, which removes a voter.
+    reader.do("export SEALANE_CLUSTER=korea")
+    reader.do("sealane cluster reassign plan --replication-factor=2 --to=plan.json && sealane cluster reassign apply plan.json")
+    reader.do("sealane cluster drain 3 && sealane demo kill korea-3 --signal=TERM && sealane cluster remove 3 --voter")
+    reader.until("sealane topic consume orders --exit | sort -u | wc -l", "^1000$")
 
 
-@story(SINGLE_BROKER)
+@story(parts={DEPLOY: ["Run a single broker"]})
 def single_broker(reader):
-    reader.save(SINGLE_BROKER, "broker.yaml")
-    reader.follow(SINGLE_BROKER)
+    reader.save(DEPLOY, "single.yaml")
+    reader.follow(DEPLOY, "Run a single broker")
     check((reader.work / "data/.kafka_cleanshutdown").exists(), "the broker did not shut down cleanly")
 
 
@@ -219,7 +248,7 @@ def administer(reader):
     client = f"kcat -b {broker} {tls} -X ssl.certificate.location=pki/korea/operator.crt -X ssl.key.location=pki/korea/operator.key"
     reader.do(f"seq 5 | {client} -P -t payments -X transactional.id=payments-7")
     reader.do(f"{client} -G billing payments -X auto.offset.reset=earliest -c 5 -q")
-    reader.follow(ADMINISTRATION, "Consumer groups", "Users and ACLs", "Quotas", "Hanging transactions")
+    reader.follow(ADMINISTRATION, "Consumer groups", "Hanging transactions")
 
 
 def restart_all(reader, *sections):
@@ -245,15 +274,16 @@ def scale(reader, topology):
     reader.do("sealane cluster health --exit-when-healthy --timeout=2m")
 
 
-@story(DEPLOY, ADMINISTRATION, MONITORING, TROUBLESHOOTING, CERTIFICATES, UPGRADES, SCALE, DISK_FULL)
+@story(DEPLOY, ADMINISTRATION, MONITORING, TROUBLESHOOTING, UPGRADES, SCALE, DISK_FULL, parts={SECURITY: ["Certificate rotation"]})
 def cluster(reader):
     topology = reader.save_topology(DEPLOY)
     topology["clusters"][0]["options"] = {"authorizer.class.name": "StandardAuthorizer", "group.initial.rebalance.delay.ms": 0}
     reader.write("topology.yaml", yaml.safe_dump(topology))
     reader.follow(DEPLOY, "1. Describe the cluster", "2. Create the certificates", "3. Apply the topology")
     reader.do("seq 1000 | sealane topic produce orders")
-    for page in (MONITORING, TROUBLESHOOTING, CERTIFICATES, DISK_FULL):
+    for page in (MONITORING, TROUBLESHOOTING, DISK_FULL):
         reader.follow(page)
+    reader.follow(SECURITY, "Certificate rotation")
     administer(reader)
     restart_all(reader, "Rolling restart")
     restart_all(reader, "Rolling upgrade", "Finalize the upgrade")
@@ -269,22 +299,32 @@ def security(reader):
     reader.save(SECURITY, "broker.yaml")
     broker = start_broker(reader, "broker")
     broker.wait_until(lambda: "ready " in broker.logged(), 60)
-    reader.follow(SECURITY)
+    reader.follow(SECURITY, "1. Configure listeners", "SCRAM", "3. Grant permissions with ACLs", "4. Set quotas", "5. Connect with SASL")
 
 
-@story(TOPOLOGY)
+@story(TOPOLOGY_FILE)
 def topology_file(reader):
-    reader.save(TOPOLOGY, "topology.yaml")
-    reader.follow(TOPOLOGY)
+    reader.write("topology.yaml", reader.page(TWO_DATACENTERS).files["topology.yaml"])
+    reader.follow(TOPOLOGY_FILE)
+    for form in ("ascii", "mermaid"):
+        check("seoul" in reader.do(f"sealane topology graph topology.yaml --format={form}"), f"the {form} graph lacks a cluster")
 
 
-@story(TARGET_TOPICS)
+@story()
 def target_topics(reader):
-    reader.save(TARGET_TOPICS, "archive.yaml")
-    reader.follow(TARGET_TOPICS)
+    keys = yaml.safe_load(reader.page(LINKS).blocks_in("yaml")[0])
+    clusters = [{"name": name, "domain": "korea", "brokers": [{"id": 1}]} for name in ("seoul", "archive")]
+    links = [{"from": "seoul", "to": "archive", "kind": "aggregate"} | keys]
+    topology = {"version": 1, "name": "archive", "domains": [{"name": "korea"}], "clusters": clusters, "links": links}
+    reader.write("topology.yaml", yaml.safe_dump(topology))
+    reader.do("sealane demo up --topology=topology.yaml")
+    reader.do("sealane topic create prod.orders --cluster=seoul --config=retention.ms=3600000")
+    reader.do("seq 10 | sealane topic produce prod.orders --cluster=seoul")
+    reader.until("sealane topic describe seoul.orders --cluster=archive", r"retention\.ms.*-1")
+    reader.expect("sealane link verify", "... prod.orders-0 seoul.orders-0 10 0 0")
 
 
-@story(TWO_DATACENTERS, VERIFY, PAUSE, BANDWIDTH, LINK_TROUBLESHOOTING)
+@story(TWO_DATACENTERS, VERIFY, LINKS, LINK_TROUBLESHOOTING)
 def two_datacenters(reader):
     topology = reader.save_topology(TWO_DATACENTERS)
     topology["mirrors"][1]["admin"] = admin = reader.hosts.address("the mirror of korea")
@@ -293,7 +333,7 @@ def two_datacenters(reader):
     reader.hosts.add(socket.gethostname())
     reader.write("topology.yaml", yaml.safe_dump(topology))
     reader.do(f"ADMIN={admin}")
-    for page in (TWO_DATACENTERS, VERIFY, PAUSE, BANDWIDTH):
+    for page in (TWO_DATACENTERS, VERIFY, LINKS):
         reader.follow(page)
     seoul = topology["clusters"][0]["brokers"][0]["admin"]
     reader.until(f"curl -s {seoul}/metrics", r"^sealane_mirror_hold_partitions\S+ 1$")
@@ -322,31 +362,101 @@ def equal_names(reader):
     reader.do("sealane link verify")
 
 
-@story(REGISTRY, by_name=True)
+@contextlib.contextmanager
+def registry_at(reader, cluster):
+    """Runs Apicurio Registry against a cluster of the demo, with the address of its API in $API."""
+    host, port = reader.hosts.address("the registry").split(":")
+    storage = f"APICURIO_STORAGE_KIND=kafkasql APICURIO_KAFKASQL_BOOTSTRAP_SERVERS=${cluster.upper()}_PLAIN"
+    program = f"java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar {setting_up.apicurio()}/*-runner.jar"
+    reader.do(f"{storage} QUARKUS_HTTP_HOST={host} QUARKUS_HTTP_PORT={port} {program} >> registry.log 2>&1 & REGISTRY=$!")
+    reader.do(f"API=http://{host}:{port}/apis/ccompat/v7; until curl -sf $API/subjects; do sleep 1; done")
+    yield
+    reader.do("kill $REGISTRY; wait $REGISTRY || true")
+
+
+def register_schema(reader, subject, kind, expected_id):
+    body = json.dumps({"schema": json.dumps(kind)})
+    reader.expect(f"curl -sf $API/subjects/{subject}/versions --json '{body}' | jq .id", str(expected_id))
+
+
+def check_schemas(reader, *kinds):
+    for number, kind in enumerate(kinds, 1):
+        reader.expect(f"curl -sf $API/schemas/ids/{number} | jq -r .schema", json.dumps(kind))
+
+
+@story(by_name=True)
 def schema_registry(reader):
-    (reader.work / "apicurio").symlink_to(setting_up.apicurio())
-    reader.save(REGISTRY, "topology.yaml")
-    reader.do("export JAVA_TOOL_OPTIONS='-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1'")
-    reader.follow(REGISTRY)
+    """A registry whose topics are replicated keeps its schema IDs through a failover and a failback."""
+    topology = reader.page(REPLICA_LINKS).files["topology.yaml"].replace('"drill.*"', '"kafkasql-*", registry-events')
+    reader.write("topology.yaml", topology.replace("{name: tls}", "{name: tls}, {name: plain, tls: none}"))
+    reader.do('sealane demo up --topology=topology.yaml && eval "$(sealane demo env)"')
+    with registry_at(reader, "korea"):
+        register_schema(reader, "orders-value", "string", 1)
+        reader.expect("sealane link status", "korea->tokyo replica OK running 0 0 3")
+        reader.do("sealane demo kill korea")
+    reader.do("sealane link failover 'korea->tokyo'")
+    with registry_at(reader, "tokyo"):
+        check_schemas(reader, "string")
+        register_schema(reader, "orders-key", "long", 2)
+        reader.do("sealane demo up && sealane link rejoin 'korea->tokyo'")
+    switch_over(reader, "tokyo", "korea")
+    with registry_at(reader, "korea"):
+        check_schemas(reader, "string", "long")
 
 
-@story(STANDBY)
+@story(REPLICA_LINKS)
 def standby(reader):
-    reader.save(STANDBY, "topology.yaml")
-    reader.follow(STANDBY)
+    start_standby(reader)
+    reader.expect("sealane drill run --rehearse --link='korea->tokyo'", "ready: a failover would work")
+    reader.follow(REPLICA_LINKS, "Fail over and fail back")
+    reader.expect("sealane link status", "korea->tokyo replica OK running ... 0 1")
+    reader.follow(REPLICA_LINKS, "Promote: make the target an independent cluster")
+    check(accepts_writes(reader, "korea") and accepts_writes(reader, "tokyo"), "after a promotion, both clusters must accept writes")
 
 
-@story(PAIRS)
-def pairs(reader):
+def asynchronous_pair(reader):
+    """Returns the page's topology at its lowest level of protection, with one mirror at each site."""
     topology = reader.save_topology(PAIRS)
-    reader.follow(PAIRS, "1. Declare the pair", "2. Configure the applications", "3. Switch over")
-    reader.until("sealane topic consume orders --cluster=korea --exit --quiet", "^second")
-    os.kill(reader.hosts.processes()["broker.tokyo.example/sealane-broker"], signal.SIGKILL)
-    reader.follow(PAIRS, "4. Fail over")
-    reader.do("ssh root@broker.tokyo.example systemctl start sealane-broker")
-    reader.follow(PAIRS, "5. Rejoin the old primary")
+    for key in ("failover", "witness", "degrade_after", "synchronous"):
+        del topology["pairs"][0][key]
+    topology["pairs"][0]["detection"] = "2s"
+    topology["mirrors"] = [mirror for mirror in topology["mirrors"] if mirror["host"].startswith("mirror1.")]
+    return topology
+
+
+def declare_pair(reader, topology):
+    reader.write("topology.yaml", yaml.safe_dump(topology))
+    reader.follow(PAIRS, "1. Declare the pair")
+    reader.expect("sealane pair status", "orders korea tokyo OK 0 ready")
+
+
+@contextlib.contextmanager
+def korea_is_lost(reader):
+    lost = {name: process for name, process in reader.hosts.processes().items() if ".korea.example/" in name}
+    for process in lost.values():
+        os.kill(process, signal.SIGKILL)
+    yield
+    for name in lost:
+        reader.do("ssh root@{} systemctl start {}".format(*name.split("/")))
+
+
+def check_pair_records(reader):
+    stored = reader.do("kcat -F orders.conf -C -t orders -e -q 2>/dev/null").split()
+    check(stored == ["first", "second"], f"the pair has {stored}")
+
+
+@story(RUNBOOK, APPLICATIONS, parts={RECOVERY: ["Switch over"], PAIRS: ["Remove a pair"]})
+def pairs(reader):
+    topology = asynchronous_pair(reader)
+    declare_pair(reader, topology)
+    reader.follow(APPLICATIONS)
+    reader.until("sealane topic consume orders --cluster=tokyo --exit --quiet", "^first")
+    with korea_is_lost(reader):
+        reader.follow(RUNBOOK, "1. Find the primary", "2. Fail over", "3. Check the applications")
+    reader.follow(RUNBOOK, "4. When the site is back", "5. Fail back")
+    reader.expect("sealane pair status", "orders korea tokyo OK 0 ready")
+    reader.follow(RECOVERY, "Switch over")
     # The pair becomes two links, and these a pair again. The primary and the records stay.
-    reader.do("sealane pair switchover orders tokyo")
     ends = (("korea", "tokyo"), ("tokyo", "korea"))
     links = [{"from": one, "to": other, "kind": "replica", "topics": ["orders*"], "groups": ["*"]} for one, other in ends]
     for changed in (topology | {"pairs": [], "links": links}, topology):
@@ -354,42 +464,54 @@ def pairs(reader):
         check(reader.terminal.type("sealane topology drift")[0] == 2, "drift does not see the changed file")
         reader.do("sealane topology apply --yes && sealane topology drift")
     reader.until("sealane pair status", r"^orders +tokyo +korea +OK .* ready")
-    stored = reader.do("kcat -F orders.conf -C -t orders -e -q 2>/dev/null").split()
-    check(stored == ["first", "second", "third"], f"the pair has {stored}")
+    check_pair_records(reader)
     reader.write("topology.yaml", yaml.safe_dump(topology | {"pairs": []}))
     status, output = reader.terminal.type("sealane status --exit-code")
     check(status == 10 and "pair orders is not in the topology file" in output, f"the status hides the pair: {output}")
     reader.follow(PAIRS, "Remove a pair")
-    status, output = reader.terminal.type("ssh root@mirror.korea.example systemctl is-active sealane-mirror@korea")
+    status, output = reader.terminal.type("ssh root@mirror1.korea.example systemctl is-active sealane-mirror@korea")
     check("inactive" in output, "a mirror without links still runs")
     reader.do("sealane topology drift && sealane status --exit-code && sealane topic create orders --cluster=korea")
     reader.do("echo fourth | sealane topic produce orders --cluster=korea && echo fourth | sealane topic produce orders --cluster=tokyo")
 
 
-@story(PAIR_SECURITY)
+@story(parts={PAIRS: ["Users, ACLs and quotas"]})
 def pair_security(reader):
-    reader.save_topology(PAIR_SECURITY)
-    reader.follow(PAIR_SECURITY)
+    topology = asynchronous_pair(reader)
+    keys = yaml.safe_load(reader.page(PAIRS).blocks_in("yaml")[1])
+    keys["clients"]["ports"] = topology["pairs"][0]["clients"]["ports"]
+    topology["pairs"][0] |= keys
+    topology["crossings"] = [crossing | {"users": True, "acls": True} for crossing in topology["crossings"]]
+    declare_pair(reader, topology)
+    reader.follow(PAIRS, "Users, ACLs and quotas")
+    reader.do("sealane pair switchover orders tokyo")
+    reader.do("echo second | kcat -F orders.conf -P -t orders")
+    reader.expect("sealane user list --pair=orders", "billing SCRAM-SHA-256, SCRAM-SHA-512")
+    reader.expect("sealane domain check", "ISOLATED: ...")
+    reader.do("sealane user delete billing --pair=orders")
     status, output = reader.terminal.type("kcat -F orders.conf -L -m 2")
     check(status != 0 and "invalid credentials" in output, f"the deleted user was not refused: {output[:400]}")
 
 
-@story(AUTOMATIC_FAILOVER, by_name=True)
+@story(PAIRS, by_name=True)
 def automatic_failover(reader):
-    reader.save_topology(AUTOMATIC_FAILOVER)
-    reader.follow(AUTOMATIC_FAILOVER, "1. Declare the pair", "2. Ask what a loss would cost", "3. Hold the failover during maintenance")
-    lost = {name: process for name, process in reader.hosts.processes().items() if ".korea.example/" in name}
-    for process in lost.values():
-        os.kill(process, signal.SIGKILL)
-    reader.follow(AUTOMATIC_FAILOVER, "4. Lose the primary")
-    for name in lost:
-        reader.do("ssh root@{} systemctl start {}".format(*name.split("/")))
-    reader.follow(AUTOMATIC_FAILOVER, "5. Switch back")
+    reader.save_topology(PAIRS)
+    reader.follow(PAIRS, "1. Declare the pair", "2. Check the protection", "Hold the failover during maintenance")
+    reader.follow(APPLICATIONS)
+    reader.follow(PAIRS, "2. Check the protection")
+    with korea_is_lost(reader):
+        reader.until("sealane pair status", "last failover: tokyo took over by itself .* nothing was lost")
+        reader.follow(RUNBOOK, "1. Find the primary", "3. Check the applications")
+    reader.expect("sealane pair status", "orders tokyo korea OK 0 in sync ...")
+    reader.follow(RUNBOOK, "4. When the site is back", "5. Fail back")
+    reader.do("sealane pair resume orders")
+    reader.follow(PAIRS, "2. Check the protection")
+    check_pair_records(reader)
 
 
 def start_standby(reader):
-    reader.save(STANDBY, "topology.yaml")
-    reader.follow(STANDBY, "2. Start the clusters", "3. Write to the primary")
+    reader.save(REPLICA_LINKS, "topology.yaml")
+    reader.follow(REPLICA_LINKS, "Start a primary and a standby")
     reader.do('eval "$(sealane demo env)"')
 
 
@@ -410,8 +532,13 @@ def check_equal(reader):
     wait_for("both clusters have the same records", lambda: records(reader, "korea") == records(reader, "tokyo"), 60)
 
 
+def switch_over(reader, old, new):
+    reader.expect("sealane link status", f"{old}->{new} replica OK running ... 0 1")
+    reader.expect(f"sealane link switchover '{old}->{new}'", f"clients may write to {new} now, ...", f"{old} follows {new} ...")
+
+
 def switch_back(reader):
-    reader.follow(FAILBACK, "2. Switch back")
+    switch_over(reader, "tokyo", "korea")
     check_primary(reader, "korea", "tokyo")
     check_equal(reader)
 
@@ -420,15 +547,15 @@ def lose_primary(reader, unreplicated):
     """Fails over after `korea` has acknowledged records that `tokyo` lacks."""
     reader.do("sealane link pause 'korea->tokyo'")
     reader.do(f"seq {unreplicated} | sealane topic produce orders --cluster=korea && sealane demo kill korea")
-    reader.follow(FAILOVER, "Fail over")
+    reader.expect("sealane link failover 'korea->tokyo'", "Lost: unknown: everything that korea acknowledged in the last ...")
     check(accepts_writes(reader, "tokyo"), "tokyo refuses writes after the failover")
     check("delete" not in reader.do("sealane link status"), "the status suggests deleting records that only korea has")
 
 
-@story(SWITCHOVER, FAILOVER, FAILBACK, SALVAGE)
+@story(RECOVERY)
 def runbooks(reader):
     start_standby(reader)
-    reader.follow(SWITCHOVER)
+    switch_over(reader, "korea", "tokyo")
     check_primary(reader, "tokyo", "korea")
     check_equal(reader)
     check("salvage" not in reader.do("sealane topic list --cluster=korea"), "a switchover left records behind")
@@ -436,48 +563,52 @@ def runbooks(reader):
 
     lose_primary(reader, 50)
     reader.do("sealane demo up")
-    check(re.search(r"\b50 records", reader.follow(FAILOVER, "When the old primary is back")), "the lost records are miscounted")
+    reader.until("sealane link status", "korea is fenced; 50 records that tokyo never got")
     check_primary(reader, "tokyo", "korea")
-    reader.follow(FAILBACK, "1. Rejoin the old primary")
+    reader.do("sealane link rejoin 'korea->tokyo'")
     check_equal(reader)
     check(len(records(reader, "korea", "salvage.orders")) == 50, "the rejoin did not salvage the lost records")
     before = records(reader, "tokyo")
-    reader.follow(SALVAGE)
+    reader.follow(RECOVERY, "Salvage unreplicated records")
     check(records(reader, "tokyo") == before + [str(number) for number in range(1, 51)], "the salvaged records were not appended")
     switch_back(reader)
 
     lose_primary(reader, 5)
     reader.do("sealane demo up")
-    reader.follow(FAILOVER, "When the old primary is back")
+    reader.until("sealane link status", "korea is fenced; 5 records that tokyo never got")
     reader.do("sealane demo kill tokyo")
-    reader.follow(FAILOVER, "When the new primary is lost too")
+    reader.follow(RECOVERY, "When the new primary is lost too")
     wait_for("korea accepts writes again", lambda: accepts_writes(reader, "korea"))
 
 
-@story(DRILLS, PROMOTE)
+@story(DRILLS)
 def drills(reader):
+    start_demo(reader)
+    reader.follow(DRILLS)
+    reader.expect("sealane pair status", "shop tokyo korea ...")
+
+
+@story()
+def link_drills(reader):
     start_standby(reader)
-    reader.follow(DRILLS, "Rehearse a failover", "Drill a switchover")
+    reader.expect("sealane drill run --switchover --link='korea->tokyo'", "... 0 lost, 0 duplicated, 0 reordered")
     check_primary(reader, "tokyo", "korea")
     switch_back(reader)
-    reader.follow(DRILLS, "Drill a failover", "Reports")
-    reader.do("sealane demo down --purge")
-    start_standby(reader)
-    reader.follow(PROMOTE)
-    check(accepts_writes(reader, "korea") and accepts_writes(reader, "tokyo"), "after a promotion, both clusters must accept writes")
+    reader.expect("sealane drill run --failover --link='korea->tokyo' --lose='sealane demo kill korea'")
+    check(accepts_writes(reader, "tokyo"), "tokyo refuses writes after the drill")
 
 
-@story(SPLIT_BRAIN)
+@story()
 def split_brain(reader):
-    topology = yaml.safe_load(reader.page(STANDBY).files["topology.yaml"])
-    topology |= yaml.safe_load(reader.page(SPLIT_BRAIN).blocks_in("yaml")[0])
+    topology = yaml.safe_load(reader.page(REPLICA_LINKS).files["topology.yaml"])
+    topology["links"] = [link | {"on_isolation": "stop", "witness": "region"} for link in topology["links"]]
     topology["domains"].append({"name": "region"})
     topology["datacenters"].append({"name": "sin1"})
     brokers = [{"id": 1, "listeners": [{"name": "tls"}]}]
     topology["clusters"].append({"name": "region", "domain": "region", "datacenter": "sin1", "brokers": brokers})
     reader.write("topology.yaml", yaml.safe_dump(topology))
     reader.do("sealane demo up --topology=topology.yaml && sealane topic create orders --cluster=korea")
-    reader.follow(SPLIT_BRAIN)
+    reader.expect("sealane link status", "korea->tokyo: lease of korea: 14 s from tokyo, 13 s from witness region")
 
 
 def start_kafka(reader, written, cluster_id):
