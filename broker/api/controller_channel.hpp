@@ -41,7 +41,11 @@ class ControllerChannel {
                         : co_await peers_.send(node, PeerLane::kController, request, until);
                 if (answer && !not_controller(*answer)) co_return answer;
                 if (!answer) last = answer.error();
-                if (!answer && last.is_stopped()) co_return fail(last);
+                // A controller of an older version may lack a private API.
+                const bool is_too_old = last.code() == ErrorCode::kUnsupportedVersion &&
+                                        std::to_underlying(kafka::ApiTraits<Request>::kKey) >=
+                                            ApiRegistry::kFirstPrivateKey;
+                if (!answer && (last.is_stopped() || is_too_old)) co_return fail(last);
             }
             co_await ports_.wait_changed(std::min(deadline, world_.now() + kPause));
         }

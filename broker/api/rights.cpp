@@ -28,6 +28,7 @@ bool is_served_by_controllers(const ApiEntry& api, std::int16_t key) {
         case kDescribeUserScramCredentials:
         case kFetch:
         case kNodeStatus:
+        case kReportReplicaLogs:
         case kSaslAuthenticate:
         case kSaslHandshake:
             return true;

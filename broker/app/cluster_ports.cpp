@@ -61,6 +61,16 @@ ReplicationPorts ClusterPorts::replication(ControllerChannel& controller, LogDir
             [this, &controller, &directory](TopicPartition partition, Uuid topic) {
                 return assign(controller, std::move(partition), topic, directory.directory_id());
             },
+        .report_logs = [this, &controller](std::vector<kafka::ReportReplicaLogsRequest::Log> logs
+                       ) -> Task<Status> {
+            kafka::ReportReplicaLogsRequest request{self_, broker_epoch_, std::move(logs)};
+            SEALANE_CO_TRY(
+                const auto response,
+                co_await controller.send(std::move(request), world_.now() + kAsk)
+            );
+            if (response.error_code != ErrorCode::kNone) co_return fail(response.error_code);
+            co_return Status{};
+        },
         .keep_reserve = [this] { return quorum_.keep_reserve(); },
         .broker_epoch = [this] { return broker_epoch_(); },
     };

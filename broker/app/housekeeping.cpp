@@ -40,6 +40,10 @@ Task<void> Housekeeping::run_once() {
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : partitions_.all()) all.push_back(partition);
     const WallTime now = world_.wall();
+    // A partition without a leader may need a set-aside log for its repair.
+    SetAsideStore& set_aside = partitions_.directory().set_aside_store();
+    if (!set_aside.entries().empty() && partitions_.leaderless().empty())
+        co_await set_aside.expire({now.ms - to_ms(config_.cluster.set_aside_retention)});
     co_await hold_.look_at_disk();
     for (const PartitionPtr& partition : all) {
         if (tasks_.stopping()) co_return;

@@ -79,6 +79,7 @@ BrokerRegistrationRequest BrokerLifecycle::registration() const {
         feature.min_supported_version = known.min;
         feature.max_supported_version = known.max;
     }
+    request.features.push_back({std::string(kLogReportsFeature), 0, 1});
     request.previous_broker_epoch = identity_.previous_epoch;
     return request;
 }

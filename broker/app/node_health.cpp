@@ -5,6 +5,8 @@
 #include "broker/log/disk_space.hpp"
 #include "broker/metadata/dynamic_config.hpp"
 #include "broker/quorum/generation.hpp"
+#include "common/base/text.hpp"
+#include "common/identity/certificate_facts.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 
 #include <algorithm>
@@ -33,6 +35,35 @@ void add_partition(
 
 NodeHealth::Condition condition_of(std::string_view kind, std::string message = {}) {
     return {std::string(kind), std::move(message), {}};
+}
+
+// Names the first few directories of one kind of condition.
+void add_set_aside(
+    std::vector<NodeHealth::Condition>& conditions, const Services& services, std::string_view kind
+) {
+    constexpr std::size_t kNamed = 5;
+    const SetAsideStore& store = services.partitions.directory().set_aside_store();
+    std::size_t count = 0;
+    for (const SetAsideStore::Entry& entry : store.entries()) {
+        const bool is_lost = entry.reason.kind == SetAsideKind::kLost;
+        if (is_lost != (kind == kafka::condition::kRecordsLost) || ++count > kNamed) continue;
+        const WallTime expiry{entry.since.ms + to_ms(services.config.cluster.set_aside_retention)};
+        const std::string until =
+            entry.since.ms < 0 ? "it is deleted" : identity::to_utc_text(expiry);
+        conditions.push_back(condition_of(
+            kind,
+            concat(
+                "has set aside ",
+                entry.reason.text,
+                "; kept until ",
+                until,
+                " in ",
+                store.path(entry.name)
+            )
+        ));
+    }
+    if (count > kNamed)
+        conditions.back().message += concat(", and ", count - kNamed, " more beside it");
 }
 
 }  // namespace
@@ -187,6 +218,8 @@ std::vector<NodeHealth::Condition> NodeHealth::conditions() const {
         all.push_back(condition_of(kMissingVoteCondition, votes.error().detail()));
     add_disk_conditions(all);
     add_log_conditions(all);
+    add_set_aside(all, services_, kafka::condition::kRecordsLost);
+    add_set_aside(all, services_, kafka::condition::kRecordsSetAside);
     add_process_conditions(all);
     addresses_.add_conditions(all);
     step_down_.add_conditions(all);
@@ -209,13 +242,17 @@ void NodeHealth::add_disk_conditions(std::vector<Condition>& conditions) const {
 void NodeHealth::add_log_conditions(std::vector<Condition>& conditions) const {
     constexpr std::int64_t kHourMs = 3'600'000;
     Condition offline = condition_of(kafka::condition::kLogOffline);
+    Condition damaged = condition_of(kafka::condition::kLogDamaged);
     Condition future = condition_of(kafka::condition::kFutureTimestamp);
     for (const auto& [id, cause] : services_.partitions.failures())
-        add_partition(offline, id, cause.to_string());
+        add_partition(
+            services_.partitions.is_closed_for_repair(id) ? damaged : offline, id, cause.to_string()
+        );
     for (const auto& [id, partition] : services_.partitions.all()) {
         if (partition->closed()) continue;
         const PartitionLog& log = partition->log();
         if (const auto& cause = log.offline_cause()) add_partition(offline, id, cause->to_string());
+        if (const auto& cause = partition->damage()) add_partition(damaged, id, cause->to_string());
         const auto& record = log.future_record();
         if (!record || !partition->leads()) continue;
         add_partition(
@@ -227,6 +264,7 @@ void NodeHealth::add_log_conditions(std::vector<Condition>& conditions) const {
         );
     }
     if (!offline.partitions.empty()) conditions.push_back(std::move(offline));
+    if (!damaged.partitions.empty()) conditions.push_back(std::move(damaged));
     if (!future.partitions.empty()) conditions.push_back(std::move(future));
 }
 
@@ -255,6 +293,15 @@ void NodeHealth::collect(runtime::MetricSink& sink) const {
     for (const auto& [id, partition] : services_.partitions.all()) {
         if (partition->leads() && partition->log().future_record()) ++held_back;
     }
+    const auto lost = std::ranges::count_if(
+        services_.partitions.directory().set_aside_store().entries(),
+        [](const auto& entry) { return entry.reason.kind == SetAsideKind::kLost; }
+    );
+    sink.gauge(
+        "sealane_log_lost_record_sets",
+        "Set-aside directories with records that their partition has lost.",
+        static_cast<double>(lost)
+    );
     sink.gauge("sealane_broker_ready", "1 while /readyz answers 200.", is_ready() ? 1 : 0);
     sink.gauge(
         "sealane_log_future_timestamp_partitions",

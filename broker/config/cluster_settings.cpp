@@ -138,6 +138,11 @@ constexpr auto kClusterRows = std::to_array<Setting>({
      .unkept = "false",
      .meaning = "The controller moves all replicas off this broker. It can be set only at run "
                 "time, and only for a single broker."},
+    {.broker = {{{"sealane.set.aside.retention.ms"}}},
+     .type = Type::kLong,
+     .unit = kMillis,
+     .meaning = "How long a broker keeps records that it has set aside.",
+     .place = kAt<&B::cluster, &ClusterConfig::set_aside_retention>},
     {.broker = {{{"sealane.scrub.interval.ms"}}},
      .type = Type::kLong,
      .unit = kMillis,

@@ -1,6 +1,8 @@
 #include "broker/log/checkpoint_text.hpp"
 
 #include "broker/log/segment_name.hpp"
+#include "common/base/crc32c.hpp"
+#include "common/base/text.hpp"
 
 #include <vector>
 
@@ -56,6 +58,10 @@ std::optional<std::string_view> value_of(
 ) {
     if (!line || !line->starts_with(key_and_separator)) return std::nullopt;
     return line->substr(key_and_separator.size());
+}
+
+std::string checksum_line(std::string_view lines) {
+    return "checksum: " + hex32(crc32c(as_bytes(lines))) + "\n";
 }
 
 }  // namespace
@@ -118,14 +124,17 @@ Result<Uuid> decode_partition_metadata(std::string_view text) {
 }
 
 std::string encode_log_bounds(const LogBounds& bounds) {
-    return "version: 0\nlog_start: " + std::to_string(bounds.log_start.value) +
-           "\nrecovery_point_limit: " + std::to_string(bounds.recovery_point_limit.value) +
-           "\nfirst_dirty: " + std::to_string(bounds.first_dirty.value) +
-           "\nrewritten_to: " + std::to_string(bounds.rewritten_to.value) +
-           "\npurged_to: " + std::to_string(bounds.purged_to.value) + "\n";
+    const std::string lines =
+        "version: 0\nlog_start: " + std::to_string(bounds.log_start.value) +
+        "\nrecovery_point_limit: " + std::to_string(bounds.recovery_point_limit.value) +
+        "\nfirst_dirty: " + std::to_string(bounds.first_dirty.value) +
+        "\nrewritten_to: " + std::to_string(bounds.rewritten_to.value) +
+        "\npurged_to: " + std::to_string(bounds.purged_to.value) + "\n";
+    return lines + checksum_line(lines);
 }
 
 Result<LogBounds> decode_log_bounds(std::string_view text) {
+    const std::string_view whole = text;
     if (next_line(text) != "version: 0") return damaged("log-bounds", 1);
     const auto start_text = value_of(next_line(text), "log_start: ");
     const auto start = start_text ? parse_decimal(*start_text) : std::nullopt;
@@ -151,6 +160,10 @@ Result<LogBounds> decode_log_bounds(std::string_view text) {
     const auto purged = purged_text ? parse_decimal(*purged_text) : std::nullopt;
     if (!purged) return damaged("log-bounds", 6);
     bounds.purged_to = Offset(*purged);
+    // A flipped digit in the log start would make every replica delete records.
+    if (!text.empty() &&
+        !text.starts_with(checksum_line(whole.substr(0, whole.size() - text.size()))))
+        return damaged("log-bounds", 7);
     return bounds;
 }
 

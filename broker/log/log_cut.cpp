@@ -234,6 +234,7 @@ Task<Status> PartitionLog::Inner::delete_without_space(Offset start) {
         }
     }
     SEALANE_CO_CHECK(co_await remove_deleted_files(Instant::never()));
+    co_await try_to_save_log_start();
     // The snapshots of the last roll may not have fitted, and their records are gone now.
     snapshot_end();
     co_return Status{};

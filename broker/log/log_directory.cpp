@@ -5,6 +5,7 @@
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/file_cache.hpp"
 #include "broker/log/log_directory_inner.hpp"
+#include "broker/log/log_survey.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/tail_cache.hpp"
 
@@ -112,16 +113,30 @@ Task<Result<PartitionLog*>> LogDirectory::reopen(TopicPartition partition, LogSe
     co_return opened;
 }
 
-Task<void> LogDirectory::unload(TopicPartition partition) {
+Task<void> LogDirectory::unload(TopicPartition partition, Error cause) {
     Inner& in = *inner_;
     const auto turn = co_await in.turns.take();
-    const auto found = in.logs.find(partition);
-    if (in.closed || found == in.logs.end() || !found->second->offline_cause()) co_return;
-    const std::unique_ptr<PartitionLog> log = std::move(found->second);
-    in.logs.erase(found);
+    if (in.closed) co_return;
+    const auto open = in.logs.extract(partition);
     in.prepared_points.erase(partition);
-    in.failed.insert_or_assign(partition, *log->offline_cause());
-    (void)co_await log->close();  // it reports that it is offline
+    in.failed.insert_or_assign(partition, std::move(cause));
+    if (!open.empty()) (void)co_await open.mapped()->close();  // it fails if it is offline
+}
+
+Task<ClosedLog> LogDirectory::unload_for_repair(
+    TopicPartition partition, Uuid topic_id, Error cause
+) {
+    const PartitionLog* open = find(partition);
+    const Offset open_end = open == nullptr ? Offset(0) : open->end_offset();
+    co_await unload(partition, std::move(cause));
+    const LogOpening known = inner_->opening_of(partition, {});
+    co_return ClosedLog{
+        partition, topic_id, known.directory, known.recovery_point, known.promised, open_end
+    };
+}
+
+SetAsideStore& LogDirectory::set_aside_store() {
+    return inner_->set_aside;
 }
 
 bool LogDirectory::close_idle_file() {

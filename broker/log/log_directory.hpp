@@ -4,12 +4,15 @@
 // (recovery points, log starts, clean stop) and removes deleted partitions. Formats: README.md.
 
 #include "broker/log/partition_log.hpp"
+#include "broker/log/set_aside.hpp"
 #include "common/runtime/metrics.hpp"
 
 #include <functional>
 #include <map>
 
 namespace sealane::broker {
+
+struct ClosedLog;
 
 struct LogDirectoryConfig {
     std::string path;
@@ -61,8 +64,12 @@ class LogDirectory : public runtime::MetricSource {
     [[nodiscard]] runtime::Task<Result<PartitionLog*>> reopen(
         TopicPartition partition, LogSettings settings
     );
-    // Closes a log that is offline and lists it in failed(), so that reopen() can recover it.
-    [[nodiscard]] runtime::Task<void> unload(TopicPartition partition);
+    // Closes a log and lists it in failed() with that cause, so that reopen() can recover it.
+    [[nodiscard]] runtime::Task<void> unload(TopicPartition partition, Error cause);
+    // The same, and returns what a repair must know of the log, which need not have been open.
+    [[nodiscard]] runtime::Task<ClosedLog> unload_for_repair(
+        TopicPartition partition, Uuid topic_id, Error cause
+    );
     // Closes the logs and renames their directories to `-delete`, with one write of the files that
     // name all logs; the files go after file.delete.delay.ms, or at once on a disk without space.
     // Returns those that failed, which are retried with every checkpoint, and
@@ -75,10 +82,13 @@ class LogDirectory : public runtime::MetricSource {
     // Gives a descriptor back to the process. False: every open file is in use.
     bool close_idle_file();
     [[nodiscard]] DiskSpace& disk();
-    // Takes a damaged log out of use: its directory is kept as `<topic>-<p>.<id>-damaged`, and
+    // Takes a log out of use: its directory goes to the set-aside store, and
     // create() may make an empty one. Returns where it is now, which is empty if there was no
     // directory. kUnknownTopicOrPartition.
-    [[nodiscard]] runtime::Task<Result<std::string>> set_aside(TopicPartition partition);
+    [[nodiscard]] runtime::Task<Result<std::string>> set_aside(
+        TopicPartition partition, SetAsideReason reason = {SetAsideKind::kDamaged, "a damaged log"}
+    );
+    [[nodiscard]] SetAsideStore& set_aside_store();
     // High watermarks to keep with the checkpoints (Kafka's replication-offset-checkpoint); asked
     // whenever one is written. Without it, or while it says nothing, no such file is written.
     using HighWatermarks = std::map<TopicPartition, Offset>;

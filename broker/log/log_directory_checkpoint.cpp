@@ -195,6 +195,7 @@ Task<void> LogDirectory::Inner::keep_checkpointing() {
         if (world.now() >= next) {
             note(co_await checkpoint());
             co_await snapshot_slow_logs();
+            co_await set_aside.forget_removed();
             co_await remove_due(world.now());
             next = world.now() + config.checkpoint_interval;
         } else if (is_asked) {

@@ -61,8 +61,6 @@ struct LogDirectory::Inner {
     // These two need the turn. The first works off `to_remove`.
     runtime::Task<Status> finish_removals();
     runtime::Task<Status> clear_name(TopicPartition partition);
-    // Durable with the next sync of the data directory.
-    runtime::Task<Result<std::string>> rename_aside(std::string directory, std::string_view kind);
     runtime::Task<void> remove_due(Instant now);
     struct Closing {
         Status result;
@@ -92,6 +90,7 @@ struct LogDirectory::Inner {
     FileCache file_cache;
     TailCache tail_cache;
     DiskSpace disk;
+    SetAsideStore set_aside{world, config.path};
     std::unique_ptr<runtime::FileLock> lock;
     DirectoryIdentity identity;
     OffsetCheckpoint recovery_points;  // as in the file

@@ -163,6 +163,8 @@ Task<Status> LogDirectory::Inner::open_all(LogSettingsOf settings_of) {
         }
         if (auto partition = parse_partition_directory(entry.name)) {
             to_open.push_back(*std::move(partition));
+        } else {
+            co_await set_aside.load(entry.name);
         }
     }
     opened = true;

@@ -28,7 +28,11 @@ Task<Status> LogDirectory::Inner::write_promises() {
     const std::uint64_t changes = disk.durable_changes();
     OffsetCheckpoint next;
     for (const auto& [partition, partition_log] : logs) {
-        next.emplace_hint(next.end(), partition, partition_log->durable_offset());
+        Offset durable = partition_log->durable_offset();
+        // A damaged log is open only up to the damage, and what was durable beyond it is missing.
+        if (partition_log->offline_cause() && promises.contains(partition))
+            durable = std::max(durable, promises.at(partition));
+        next.emplace_hint(next.end(), partition, durable);
     }
     // They are not open, and what was promised of them stays promised.
     for (const auto& [partition, cause] : failed) {

@@ -63,9 +63,10 @@ Task<Status> LogDirectory::Inner::finish_removals() {
     std::vector<DeletedDirectory> renamed;
     Status done;
     for (const auto& [partition, delay] : to_remove) {
-        auto aside = co_await rename_aside(path(partition.to_string()), kDeletedDirectorySuffix);
-        if (aside) {
-            renamed.push_back({*std::move(aside), world.now() + delay});
+        const std::string target =
+            path(retired_directory_name(partition, world.random_uuid(), kDeletedDirectorySuffix));
+        if (const Status aside = co_await fs.rename(path(partition.to_string()), target)) {
+            renamed.push_back({target, world.now() + delay});
         } else if (aside.error().code() != ErrorCode::kNotFound) {
             done = fail(aside.error());
         }
@@ -92,7 +93,7 @@ Task<void> LogDirectory::remove_deleted_now() {
     return inner_->remove_due(Instant::never());
 }
 
-Task<Result<std::string>> LogDirectory::set_aside(TopicPartition partition) {
+Task<Result<std::string>> LogDirectory::set_aside(TopicPartition partition, SetAsideReason reason) {
     Inner& in = *inner_;
     const auto turn = co_await in.turns.take();
     if (in.closed) co_return fail(Error::stopped());
@@ -108,24 +109,10 @@ Task<Result<std::string>> LogDirectory::set_aside(TopicPartition partition) {
     // Still failed until it is out of the way: nobody may open it again.
     in.failed.insert_or_assign(partition, Error(ErrorCode::kCorrupt, "being moved aside"));
     SEALANE_CO_CHECK(co_await in.forget({partition}));
-    auto kept = co_await in.rename_aside(in.path(partition.to_string()), kDamagedDirectorySuffix);
+    auto kept = co_await in.set_aside.move_in(partition, std::move(reason));
     if (!kept && kept.error().code() != ErrorCode::kNotFound) co_return kept;
-    SEALANE_CO_CHECK(co_await in.world.files().sync_directory(in.config.path));
     in.failed.erase(partition);
     co_return kept.value_or("");
-}
-
-Task<Result<std::string>> LogDirectory::Inner::rename_aside(
-    std::string directory, std::string_view kind
-) {
-    const std::string suffix = "." + world.random_uuid().to_string() + std::string(kind);
-    // Directory names have at most 255 characters: a long topic name gives way.
-    constexpr std::size_t kMaxName = 255;
-    std::string name = directory.substr(directory.rfind('/') + 1);
-    name.resize(std::min(name.size(), kMaxName - suffix.size()));
-    const std::string target = path(name + suffix);
-    SEALANE_CO_CHECK(co_await world.files().rename(std::move(directory), target));
-    co_return target;
 }
 
 Task<void> LogDirectory::Inner::remove_due(Instant now) {

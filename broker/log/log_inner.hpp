@@ -46,6 +46,8 @@ struct PartitionLog::Inner {
     runtime::Task<Status> note_empty_epochs(bool have_changed);
     runtime::Task<Status> save_bounds(LogBounds next);
     runtime::Task<Status> save_rewritten();
+    runtime::Task<void> try_to_save_log_start();
+    void rebuild_epochs();
     // Compaction elsewhere leaves holes, batches with fewer records than offsets, and horizons.
     void note_thinned(const kafka::RecordBatchView& batch) {
         const bool whole = batch.record_count() == batch.last_offset_delta() + 1 &&
@@ -322,8 +324,9 @@ struct PartitionLog::Inner {
     Offset scanned_from{INT64_MAX};  // recovery found the batches from here on
     Offset opened_end = kNoOffset;
     bool opened_clean = false;  // nothing was written when it was opened
-    bool rescan_all = false;    // recovery must look at every batch
-    bool unsynced = false;      // a sync has failed, now or when the log was last open
+    bool lacks_first_segments = false;
+    bool rescan_all = false;  // recovery must look at every batch
+    bool unsynced = false;    // a sync has failed, now or when the log was last open
     bool closed = false;
     bool cleaning = false;  // one is under way
     bool swapping = false;  // files are between old and new: readers wait

@@ -14,11 +14,6 @@ using runtime::Task;
 
 namespace {
 
-constexpr std::string_view kMetadataFile = "partition.metadata";
-constexpr std::string_view kBoundsFile = "log-bounds";
-constexpr std::string_view kEpochsFile = "leader-epoch-checkpoint";
-constexpr std::uint64_t kMaxTextFile = 64U << 20U;
-
 bool is_left_over(std::string_view name) {
     return name.ends_with(kDeletedSuffix) || name.ends_with(kTemporarySuffix) ||
            name.ends_with(".cleaned");
@@ -58,6 +53,12 @@ Task<Status> PartitionLog::Inner::open() {
         opening.recovery_point = std::min(opening.recovery_point, bounds.recovery_point_limit);
         opening.promised = std::min(opening.promised, bounds.recovery_point_limit);
     }
+    if (!segments.empty()) {
+        lacks_first_segments = segments.front()->base > bounds.log_start;
+        // The file is saved before the recovery point passes a batch, so it has been deleted.
+        if (!was_found(kEpochsFile) && opening.recovery_point > segments.front()->base)
+            rebuild_epochs();
+    }
     if (segments.empty()) {
         const Offset held = std::max(opening.recovery_point, opening.promised);
         if (held > bounds.log_start) {
@@ -90,7 +91,7 @@ Task<Result<std::vector<runtime::DirectoryEntry>>> PartitionLog::Inner::list_fil
 
 Task<Status> PartitionLog::Inner::check_topic_id() {
     auto& fs = shared.world.files();
-    const auto text = co_await runtime::read_file(fs, path(kMetadataFile), kMaxTextFile);
+    const auto text = co_await runtime::read_file(fs, path(kMetadataFile), kMaxLogTextFile);
     if (!text && text.error().code() != ErrorCode::kNotFound) co_return fail(text.error());
     if (!text) {
         if (opening.topic_id.is_zero()) {
@@ -119,7 +120,7 @@ Task<Status> PartitionLog::Inner::check_topic_id() {
 
 Task<Status> PartitionLog::Inner::read_bounds() {
     const auto text =
-        co_await runtime::read_file(shared.world.files(), path(kBoundsFile), kMaxTextFile);
+        co_await runtime::read_file(shared.world.files(), path(kBoundsFile), kMaxLogTextFile);
     if (!text) co_return fail(text.error());
     const auto decoded = decode_log_bounds(text->text());
     if (!decoded) {
@@ -135,7 +136,7 @@ Task<Status> PartitionLog::Inner::read_bounds() {
 
 Task<Status> PartitionLog::Inner::read_epochs() {
     const auto text =
-        co_await runtime::read_file(shared.world.files(), path(kEpochsFile), kMaxTextFile);
+        co_await runtime::read_file(shared.world.files(), path(kEpochsFile), kMaxLogTextFile);
     if (!text) co_return fail(text.error());
     auto decoded = decode_epoch_checkpoint(text->text());
     if (decoded) {
@@ -143,12 +144,16 @@ Task<Status> PartitionLog::Inner::read_epochs() {
         co_return Status{};
     }
     if (SEALANE_MUTANT("unsynced-epochs")) co_return Status{};
-    // The batches know their epochs: scan them all.
+    rebuild_epochs();
+    co_return Status{};
+}
+
+// The batches know their epochs: scan them all.
+void PartitionLog::Inner::rebuild_epochs() {
     log.warning("rebuilding a damaged file", {{"file", path(kEpochsFile)}});
     opening.clean_stop = false;
     rescan_all = true;
     epochs_dirty = true;
-    co_return Status{};
 }
 
 Task<Status> PartitionLog::Inner::read_directory() {
@@ -245,7 +250,17 @@ Task<Status> PartitionLog::Inner::save_bounds(LogBounds next) {
     co_return Status{};
 }
 
+// For a log start that a full disk kept from being saved. Without it, the next opening would take
+// the deleted segments for lost ones.
+Task<void> PartitionLog::Inner::try_to_save_log_start() {
+    if (lacks_first_segments || log_start <= bounds.log_start) co_return;
+    LogBounds next = bounds;
+    next.log_start = log_start;
+    (void)co_await save_bounds(next);
+}
+
 Task<Status> PartitionLog::Inner::save_rewritten() {
+    co_await try_to_save_log_start();
     LogBounds next = bounds;
     next.rewritten_to = rewritten_to;
     co_return co_await save_bounds(next);

@@ -270,6 +270,9 @@ const std::optional<Error>& PartitionLog::offline_cause() const {
 bool PartitionLog::is_offline_by_shortage() const {
     return inner_->offline && runtime::is_shortage(*inner_->offline) && !inner_->unsynced;
 }
+bool PartitionLog::lacks_first_segments() const {
+    return inner_->lacks_first_segments;
+}
 const LogFigures& PartitionLog::figures() const {
     return inner_->figures;
 }

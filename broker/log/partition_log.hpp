@@ -296,6 +296,8 @@ class PartitionLog {
     // Whether the log is offline only because a resource ran out in the middle of an operation. No
     // sync has failed then, and opening the log again recovers every record.
     [[nodiscard]] bool is_offline_by_shortage() const;
+    // Whether the opening found the first segment above the saved log start.
+    [[nodiscard]] bool lacks_first_segments() const;
     [[nodiscard]] const LogFigures& figures() const;
 
  private:

@@ -43,4 +43,13 @@ std::optional<TopicPartition> parse_partition_directory(std::string_view name) {
     return TopicPartition{std::string(topic), PartitionId(static_cast<std::int32_t>(*number))};
 }
 
+std::string retired_directory_name(
+    const TopicPartition& partition, const Uuid& id, std::string_view suffix
+) {
+    // Directory names have at most 255 characters: a long topic name gives way.
+    constexpr std::size_t kMaxName = 255;
+    const std::string end = "." + id.to_string() + std::string(suffix);
+    return partition.to_string().substr(0, kMaxName - end.size()) + end;
+}
+
 }  // namespace sealane::broker

@@ -17,6 +17,11 @@ inline constexpr std::string_view kDigestSuffix = "digest";
 inline constexpr std::string_view kDeletedSuffix = ".deleted";
 inline constexpr std::string_view kTemporarySuffix = ".tmp";
 inline constexpr std::string_view kDeletedDirectorySuffix = "-delete";
+// The text files in a partition's directory (checkpoint_text.hpp).
+inline constexpr std::string_view kMetadataFile = "partition.metadata";
+inline constexpr std::string_view kBoundsFile = "log-bounds";
+inline constexpr std::string_view kEpochsFile = "leader-epoch-checkpoint";
+inline constexpr std::uint64_t kMaxLogTextFile = 64U << 20U;
 // In a partition's directory: segments that are being cleaned.
 inline constexpr std::string_view kCleaningDirectory = "cleaning";
 // In a partition's directory: a sync has failed. Pages that never reached the disk may count as
@@ -37,6 +42,11 @@ struct SegmentFileName {
 
 // The partition a directory name means; nothing for `-delete` directories and other names.
 [[nodiscard]] std::optional<TopicPartition> parse_partition_directory(std::string_view name);
+
+// `<topic>-<partition>.<id><suffix>`, for a log that is deleted or set aside.
+[[nodiscard]] std::string retired_directory_name(
+    const TopicPartition& partition, const Uuid& id, std::string_view suffix
+);
 
 // A whole decimal number without sign, spaces or overflow.
 [[nodiscard]] std::optional<std::int64_t> parse_decimal(std::string_view text);

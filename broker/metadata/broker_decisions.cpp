@@ -42,7 +42,8 @@ void add_departures(
     const Image& image,
     const ClusterPolicy& policy,
     BrokerId broker,
-    const DepartureOf& departure_of
+    const DepartureOf& departure_of,
+    const SilentBrokers& silent = {}
 ) {
     const ActiveBrokers active{.image = image, .leaving = broker};
     for_each_partition(
@@ -55,6 +56,9 @@ void add_departures(
             if (!concerns(state, broker)) return;
             PartitionChange change(state, rules, active);
             change.remove(broker, departure_of(rules, state));
+            if (has(state.isr, broker) && has_all(silent, without(state.isr, {broker})) &&
+                compares_logs(state, active))
+                change.set_isr({});
             if (auto record = change.build(topic.id, id)) records.emplace_back(*std::move(record));
         }
     );
@@ -128,7 +132,8 @@ Result<RegistrationDecision> register_broker(
     const ClusterPolicy& policy,
     const Registration& request,
     SessionState session,
-    BrokerEpoch next_epoch
+    BrokerEpoch next_epoch,
+    const SilentBrokers& silent
 ) {
     const BrokerState* old = image.broker(request.broker_id);
     if (old != nullptr && old->incarnation == request.incarnation_id) {
@@ -145,6 +150,9 @@ Result<RegistrationDecision> register_broker(
     decision.records.emplace_back(registration_record(request, next_epoch));
     const bool same_disks = old == nullptr || brings_all_disks(request, *old);
     const bool clean = old != nullptr && request.previous_broker_epoch == old->epoch;
+    // The note of a clean stop is removed at the next start, so only a snapshot brings it back.
+    const bool is_restored = old != nullptr && request.previous_broker_epoch != kNoBrokerEpoch &&
+                             request.previous_broker_epoch < old->epoch;
     add_departures(
         decision.records,
         image,
@@ -155,10 +163,12 @@ Result<RegistrationDecision> register_broker(
             const bool has_it = !is_real(directory) || contains(request.log_dirs, directory);
             if ((!same_disks || !has_it) && !SEALANE_MUTANT("empty-disk-in-sync"))
                 return Departure::kEmpty;
+            if (is_restored && state.replicas.size() > 1) return Departure::kEmpty;
             // What was synced before it was acknowledged is still there.
             return clean || rules.flush == FlushMode::kSynced ? Departure::kWithLog
                                                               : Departure::kUnsynced;
-        }
+        },
+        silent
     );
     for (auto& level : finalize_features(image, request)) {
         decision.records.emplace_back(std::move(level));
@@ -188,13 +198,15 @@ Records unfence_broker(const Image& image, const ClusterPolicy& policy, BrokerId
     return records;
 }
 
-Records fence_broker(const Image& image, const ClusterPolicy& policy, BrokerId broker) {
+Records fence_broker(
+    const Image& image, const ClusterPolicy& policy, BrokerId broker, const SilentBrokers& silent
+) {
     const BrokerState* state = image.broker(broker);
     if (state == nullptr || state->fenced) return {};
     auto fenced = change_of(*state);
     fenced.fenced = kFlagSet;
     Records records{fenced};
-    add_departures(records, image, policy, broker, with_log);
+    add_departures(records, image, policy, broker, with_log, silent);
     return records;
 }
 
@@ -254,7 +266,7 @@ Result<Records> assign_directory(
     PartitionChange change(*state, rules, active);
     change.set_directory(asked.broker, asked.directory);
     if (asked.directory == kLostDirectory) {
-        change.remove(asked.broker, Departure::kEmpty);
+        change.remove(asked.broker, Departure::kDamaged);
         change.raise_leader_epoch();
     }
     auto record = change.build(asked.topic, asked.partition);

@@ -11,6 +11,10 @@ namespace sealane::broker {
 
 enum class SessionState : std::uint8_t { kEnded, kAlive };
 
+// Brokers that are not fenced yet, but may have failed too. No replica leaves an ISR to these
+// alone. All members leave it together instead, so that each stays eligible after a power cut.
+using SilentBrokers = std::vector<BrokerId>;
+
 struct RegistrationDecision {
     Records records;  // none: this incarnation is registered already
     BrokerEpoch epoch = kNoBrokerEpoch;
@@ -25,17 +29,18 @@ struct RegistrationDecision {
 // broker id's registration that the image has. `next_epoch`: the offset that the decision's first
 // record gets, or at least a number above every epoch so far and not above it. The broker comes
 // back fenced, and out of every in-sync set. It is out of the ELR as well when its directories are
-// others than before, and, for topics with sealane.flush=os, when its last stop was not clean
-// (PreviousBrokerEpoch is not that of its last registration). kDuplicateBrokerRegistration: another
-// incarnation's session is alive. kInvalidRegistration: no listener, or another broker's directory.
-// kUnsupportedVersion: a finalized feature level is out of its ranges. The cluster id is the
-// caller's to check.
+// others than before or date from an earlier stop, and, for topics with sealane.flush=os, when its
+// last stop was not clean (PreviousBrokerEpoch is not that of its last registration).
+// kDuplicateBrokerRegistration: another incarnation's session is alive. kInvalidRegistration: no
+// listener, or another broker's directory. kUnsupportedVersion: a finalized feature level is out of
+// its ranges. The cluster id is the caller's to check.
 [[nodiscard]] Result<RegistrationDecision> register_broker(
     const Image& image,
     const ClusterPolicy& policy,
     const kafka::BrokerRegistrationRequest& request,
     SessionState session,
-    BrokerEpoch next_epoch
+    BrokerEpoch next_epoch,
+    const SilentBrokers& silent = {}
 );
 
 // The broker may lead and be in sync; partitions without a leader that it can lead get it. Empty
@@ -45,7 +50,10 @@ struct RegistrationDecision {
 );
 // Out of every in-sync set, and others lead what it led. Empty when it is unknown or fenced.
 [[nodiscard]] Records fence_broker(
-    const Image& image, const ClusterPolicy& policy, BrokerId broker
+    const Image& image,
+    const ClusterPolicy& policy,
+    BrokerId broker,
+    const SilentBrokers& silent = {}
 );
 // The same for a broker that wants to stop: it stays unfenced while others take over. Empty when
 // it is unknown, fenced or already shutting down.
@@ -66,10 +74,10 @@ struct ReplicaDirectory {
     Uuid directory;
 };
 // AssignReplicasToDirs (KIP-858): where a replica is. kLostDirectory: its log is damaged or gone.
-// Then it leaves ISR and ELR, somebody else leads, and the leader epoch rises whoever leads, so
-// that nobody counts positions of the old log; it is in sync again when the leader says so.
-// kBrokerIdNotRegistered, kStaleBrokerEpoch, kUnknownTopicId, kUnknownTopicOrPartition,
-// kNotLeaderOrFollower: it has no replica there.
+// Then it leaves the ISR, and the ELR once another replica leads, and the leader epoch rises
+// whoever leads, so that nobody counts positions of the old log; it is in sync again when the
+// leader says so. kBrokerIdNotRegistered, kStaleBrokerEpoch, kUnknownTopicId,
+// kUnknownTopicOrPartition, kNotLeaderOrFollower: it has no replica there.
 [[nodiscard]] Result<Records> assign_directory(
     const Image& image, const ClusterPolicy& policy, const ReplicaDirectory& asked
 );

@@ -125,6 +125,22 @@ std::vector<BrokerId> BrokerSessions::expired(Instant now, const Image& image) c
     return gone;
 }
 
+std::vector<BrokerId> BrokerSessions::silent(Instant now) const {
+    std::vector<BrokerId> all;
+    for (const auto& [id, session] : sessions_) {
+        if (!session.heard || session.disconnected ||
+            session.ends - now < settings_.session_timeout / 2)
+            all.push_back(id);
+    }
+    return all;
+}
+
+bool BrokerSessions::awaits_first_heartbeat(const Image& image) const {
+    return std::ranges::any_of(sessions_, [&image](const auto& entry) {
+        return !entry.second.heard && !entry.second.disconnected && image.is_active(entry.first);
+    });
+}
+
 Instant BrokerSessions::wake_at(const Image& image) const {
     Instant first = Instant::never();
     for (const auto& [id, session] : sessions_) {

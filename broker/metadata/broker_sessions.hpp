@@ -69,6 +69,12 @@ class BrokerSessions {
     [[nodiscard]] bool is_alive(Instant now, BrokerId broker) const;
     // Registered brokers that are not fenced and whose session has ended: to be fenced.
     [[nodiscard]] std::vector<BrokerId> expired(Instant now, const Image& image) const;
+    // Brokers that have not reached this controller, have lost their connection, or have sent no
+    // heartbeat for half a session.
+    [[nodiscard]] std::vector<BrokerId> silent(Instant now) const;
+    // Whether an unfenced broker has neither reached this controller yet, nor is thought to be
+    // gone.
+    [[nodiscard]] bool awaits_first_heartbeat(const Image& image) const;
     // When expired() may have more to say. never(): there is nobody to watch.
     [[nodiscard]] Instant wake_at(const Image& image) const;
     // What the broker has applied of the metadata log, by its last heartbeat. 0: not heard of.

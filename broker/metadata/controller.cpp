@@ -26,6 +26,8 @@ constexpr std::size_t kPreferredAtOnce = 1000;
 constexpr std::size_t kPreferredAfterRestart = 10'000;
 constexpr Duration kFenceAgain = 200ms;  // after a change that the disk refused
 constexpr Duration kProbeAgain = 50ms;
+// Running brokers reach a new controller within this time, and must not count as silent before.
+constexpr Duration kFirstHeartbeatTime = 500ms;
 // How long a broker counts as just restarted, and how long changes of in-sync replicas are
 // collected before leadership is spread.
 constexpr Duration kJustRestarted = std::chrono::minutes(5);
@@ -88,6 +90,10 @@ Task<void> Controller::lead() {
     });
     if (!settled && settled.error().code() != ErrorCode::kNotController) {
         log_.warning("partitions not settled", {{"error", settled.error()}});
+    }
+    const Instant heard_by = world_.now() + kFirstHeartbeatTime;
+    while (!tasks_.stopping() && sessions_.awaits_first_heartbeat(*metadata_.newest())) {
+        if (!co_await kick_.wait_until(heard_by)) break;
     }
     Instant rebalance = world_.now() + settings_.leader_imbalance_check_interval;
     while (!tasks_.stopping() && metadata_.active_epoch() == epoch) {
@@ -197,7 +203,9 @@ Task<Status> Controller::take_step(BrokerSessions::Step step, BrokerId broker) {
             case BrokerSessions::Step::kUnfence:
                 return Result<Records>(unfence_broker(image, policy, broker));
             case BrokerSessions::Step::kFence:
-                return Result<Records>(fence_broker(image, policy, broker));
+                return Result<Records>(
+                    fence_broker(image, policy, broker, sessions_.silent(world_.now()))
+                );
             case BrokerSessions::Step::kStartShutdown:
                 return Result<Records>(start_controlled_shutdown(image, policy, broker));
         }
@@ -254,7 +262,8 @@ Task<BrokerRegistrationResponse> Controller::register_broker(BrokerRegistrationR
                     policy(image),
                     request,
                     free ? SessionState::kEnded : SessionState::kAlive,
-                    next.value
+                    next.value,
+                    sessions_.silent(world_.now())
                 )
             );
             epoch = decision.epoch;

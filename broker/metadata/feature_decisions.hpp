@@ -30,6 +30,10 @@ inline constexpr std::int16_t kGroupLevel = 1;
 inline constexpr std::string_view kMetadataFeature = "metadata.version";
 inline constexpr std::int16_t kMetadataLevel = 25;
 
+// A broker that reports its logs for elections names this in its registration. It is never
+// finalized.
+inline constexpr std::string_view kLogReportsFeature = "sealane.log.reports";
+
 inline constexpr std::array kKnownFeatures{
     KnownFeature{kTransactionFeature, 0, 2},
     KnownFeature{kGroupFeature, 0, kGroupLevel},

@@ -1,6 +1,7 @@
 #include "broker/metadata/image.hpp"
 
 #include "broker/metadata/config_records.hpp"
+#include "broker/metadata/replica_sets.hpp"
 
 namespace sealane::broker {
 
@@ -23,6 +24,10 @@ PartitionState changed(PartitionState state, const kafka::PartitionChangeRecord&
     if (record.last_known_elr) state.last_known_elr = *record.last_known_elr;
     if (record.directories) state.directories = *record.directories;
     if (record.leader_recovery_state >= 0) state.recovering = record.leader_recovery_state != 0;
+    for (const auto& [replica, tail] : record.tails) state.tails[replica] = ReplicaTail{tail};
+    std::erase_if(state.tails, [&state](const auto& entry) {
+        return has(state.isr, entry.first) || !has(state.replicas, entry.first);
+    });
     ++state.partition_epoch;
     return state;
 }
@@ -200,6 +205,7 @@ Status Image::on(const kafka::PartitionRecord& record) {
         .recovering = record.leader_recovery_state != 0,
         .directories = record.directories,
     };
+    for (const auto& [replica, tail] : record.tails) state.tails[replica] = ReplicaTail{tail};
     if (index == topic->partitions.size()) {
         (void)topic->partitions.append(std::move(state));
         ++partition_count_;

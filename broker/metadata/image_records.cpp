@@ -62,6 +62,8 @@ kafka::PartitionRecord partition_record(
     record.directories = state.directories;
     record.eligible_leader_replicas = unless_empty(state.elr);
     record.last_known_elr = unless_empty(state.last_known_elr);
+    for (const auto& [replica, tail] : state.tails)
+        record.tails.push_back({replica, std::to_underlying(tail)});
     return record;
 }
 

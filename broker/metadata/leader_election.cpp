@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::int8_t kPreferredType = 0;
 constexpr std::int8_t kUncleanType = 1;
+constexpr std::int8_t kPreviewType = kafka::ElectLeadersRequest::kUncleanPreview;
 
 struct Answer {
     ErrorCode error = ErrorCode::kNone;
@@ -23,13 +24,6 @@ std::string loss_of(LeaderSource source, BrokerId leader) {
                ? who + "it led last, but a crash may have cost it records that were acknowledged"
                : who + "it was not in sync: records that were acknowledged may be lost";
 }
-
-struct ElectionPartition {
-    const TopicState& topic;
-    const TopicRules& rules;
-    PartitionId id;
-    const PartitionState& state;
-};
 
 Answer elect_preferred(const ActiveBrokers& active, const ElectionPartition& at) {
     const BrokerId preferred = at.state.replicas.empty() ? kNoBroker : at.state.replicas.front();
@@ -51,10 +45,7 @@ Answer elect_preferred(const ActiveBrokers& active, const ElectionPartition& at)
     };
 }
 
-Answer elect_unclean(const ActiveBrokers& active, const ElectionPartition& at) {
-    if (at.state.leader != kNoBroker) {
-        return {ErrorCode::kElectionNotNeeded, "the partition has a leader", {}};
-    }
+Answer elect_without_reports(const ActiveBrokers& active, const ElectionPartition& at) {
     PartitionChange change(at.state, at.rules, active);
     change.elect(ElectionMode::kForced);
     auto record = change.build(at.topic.id, at.id);
@@ -70,11 +61,11 @@ Answer elect_unclean(const ActiveBrokers& active, const ElectionPartition& at) {
 
 class Elections {
  public:
-    Elections(const Image& image, std::int8_t type) : active_{.image = image}, type_(type) {}
+    Elections(const Image& image, const LogReports& reports, std::int8_t type)
+        : active_{.image = image}, reports_(reports), type_(type) {}
 
     void run(const ElectionPartition& at, bool named) {
-        Answer answer =
-            type_ == kPreferredType ? elect_preferred(active_, at) : elect_unclean(active_, at);
+        Answer answer = type_ == kPreferredType ? elect_preferred(active_, at) : elect_unclean(at);
         if (!named && answer.error == ErrorCode::kElectionNotNeeded) return;
         const bool first = done_.emplace(at.topic.id, at.id).second;
         if (answer.record && first) decision_.records.emplace_back(*std::move(answer.record));
@@ -92,7 +83,24 @@ class Elections {
     [[nodiscard]] ElectionDecision take() { return std::move(decision_); }
 
  private:
+    [[nodiscard]] Answer elect_unclean(const ElectionPartition& at) const {
+        if (at.state.leader != kNoBroker)
+            return {ErrorCode::kElectionNotNeeded, "the partition has a leader", {}};
+        if (!compares_logs(at.state, active_)) {
+            if (type_ == kPreviewType)
+                return {ErrorCode::kInvalidRequest, "its logs are not compared", {}};
+            return elect_without_reports(active_, at);
+        }
+        auto forced = force_by_logs(active_.image, at, reports_.of(active_.image, at));
+        if (!forced) return {forced.error().code(), forced.error().detail(), {}};
+        if (type_ == kPreviewType) return {ErrorCode::kNone, std::move(forced->description), {}};
+        std::string loss =
+            forced->may_lose_records ? loss_of(LeaderSource::kUnclean, forced->record.leader) : "";
+        return {ErrorCode::kNone, std::move(loss), std::move(forced->record)};
+    }
+
     ActiveBrokers active_;
+    const LogReports& reports_;
     std::int8_t type_;
     ElectionDecision decision_;
     std::set<std::pair<Uuid, PartitionId>> done_;
@@ -101,10 +109,14 @@ class Elections {
 }  // namespace
 
 ElectionDecision elect_leaders(
-    const Image& image, const ClusterPolicy& policy, const kafka::ElectLeadersRequest& request
+    const Image& image,
+    const ClusterPolicy& policy,
+    const kafka::ElectLeadersRequest& request,
+    const LogReports& reports
 ) {
-    Elections elections(image, request.election_type);
-    if (request.election_type != kPreferredType && request.election_type != kUncleanType) {
+    Elections elections(image, reports, request.election_type);
+    if (request.election_type != kPreferredType && request.election_type != kUncleanType &&
+        request.election_type != kPreviewType) {
         if (request.topic_partitions) {
             for (const auto& asked : *request.topic_partitions)
                 for (const PartitionId id : asked.partitions)

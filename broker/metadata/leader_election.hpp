@@ -3,7 +3,7 @@
 // the preferred replicas. Elections that follow from a broker's coming and going are part of
 // broker_decisions. Deciders only.
 
-#include "broker/metadata/partition_change.hpp"
+#include "broker/metadata/log_election.hpp"
 #include "common/kafka/messages/reassignments.hpp"
 
 #include <cstddef>
@@ -18,9 +18,13 @@ struct ElectionDecision {
 // then partitions that need no election are not in the answer. An unclean election that succeeded
 // says in its message which replica leads and what may be lost. Per partition:
 // kUnknownTopicOrPartition, kElectionNotNeeded, kPreferredLeaderNotAvailable,
-// kEligibleLeadersNotAvailable. Other election types: kInvalidRequest.
+// kEligibleLeadersNotAvailable. A preview where logs are not compared, and other election types:
+// kInvalidRequest.
 [[nodiscard]] ElectionDecision elect_leaders(
-    const Image& image, const ClusterPolicy& policy, const kafka::ElectLeadersRequest& request
+    const Image& image,
+    const ClusterPolicy& policy,
+    const kafka::ElectLeadersRequest& request,
+    const LogReports& reports = {}
 );
 
 // Leadership of at most `count` partitions back to their preferred replicas, where those are in

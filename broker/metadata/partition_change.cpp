@@ -1,10 +1,23 @@
 #include "broker/metadata/partition_change.hpp"
 
+#include "broker/metadata/feature_decisions.hpp"
 #include "broker/metadata/replica_sets.hpp"
 #include "common/base/assert.hpp"
 #include "common/base/mutants.hpp"
 
 namespace sealane::broker {
+
+bool compares_logs(const PartitionState& state, const ActiveBrokers& active) {
+    return state.replicas.size() > 1 && std::ranges::all_of(state.replicas, [&active](BrokerId id) {
+               const BrokerState* broker = active.image.broker(id);
+               const bool reports =
+                   broker != nullptr &&
+                   std::ranges::count(
+                       broker->features, kLogReportsFeature, &BrokerState::Feature::name
+                   ) > 0;
+               return reports || !active.contain(id);
+           });
+}
 
 PartitionChange::PartitionChange(
     const PartitionState& now, const TopicRules& rules, const ActiveBrokers& active
@@ -18,6 +31,7 @@ void PartitionChange::set_isr(BrokerIds isr) {
 void PartitionChange::remove(BrokerId replica, Departure departure) {
     std::erase(next_.isr, replica);
     if (departure == Departure::kWithLog) return;
+    if (departure == Departure::kDamaged && compares_logs(next_, active_)) return;
     std::erase(next_.elr, replica);
     unsynced_.push_back(replica);
     if (departure == Departure::kUnsynced) return;
@@ -68,11 +82,23 @@ void PartitionChange::elect(ElectionMode mode) {
     mode_ = mode;
 }
 
+void PartitionChange::appoint(BrokerId leader, LeaderSource source) {
+    SEALANE_ASSERT(now_.leader == kNoBroker && active_.contain(leader));
+    SEALANE_ASSERT(source != LeaderSource::kInSync && source != LeaderSource::kNone);
+    lead(leader, source);
+}
+
+void PartitionChange::set_tail(BrokerId replica, ReplicaTail tail) {
+    next_.tails[replica] = tail;
+}
+
 std::optional<kafka::PartitionChangeRecord> PartitionChange::build(
     const Uuid& topic, PartitionId partition
 ) {
-    finish_reassignment();
-    choose_leader();
+    if (const bool is_appointed = next_.leader != now_.leader; !is_appointed) {
+        finish_reassignment();
+        choose_leader();
+    }
     settle_elr();
     settle_last_known();
     settle_directories();
@@ -122,6 +148,12 @@ void PartitionChange::choose_leader() {
     if (const BrokerId found = first_that_can_lead(next_.isr); found != kNoBroker) {
         return lead(found, LeaderSource::kInSync);
     }
+    if (mode_ != ElectionMode::kHandover && compares_logs(next_, active_)) {
+        next_.isr.clear();
+        next_.leader = kNoBroker;
+        source_ = LeaderSource::kNone;
+        return;
+    }
     // Whoever was in the ELR when the ISR fell below its minimum has all that was committed.
     const BrokerIds eligible = without(next_.elr, unsynced_);
     if (const BrokerId found = first_that_can_lead(eligible); found != kNoBroker) {
@@ -158,6 +190,11 @@ void PartitionChange::lead(BrokerId leader, LeaderSource source) {
     if (source != LeaderSource::kInSync) next_.isr = {leader};
     // The leader's log is the truth now; it says when it has settled what it had open.
     if (may_lose_records(source)) next_.recovering = true;
+    if (source != LeaderSource::kUnclean) return;
+    for (const BrokerId other : without(next_.replicas, {leader})) {
+        if (next_.tail_of(other) != ReplicaTail::kSalvaged)
+            set_tail(other, ReplicaTail::kOverruled);
+    }
 }
 
 void PartitionChange::settle_elr() {
@@ -170,7 +207,9 @@ void PartitionChange::settle_elr() {
     const BrokerIds candidates = joined(next_.elr, now_.isr);
     BrokerIds elr;
     for (const BrokerId replica : next_.replicas) {
-        const bool keeps_log = !has(unsynced_, replica) && !next_.has_lost_log(replica);
+        // With a leader, a damaged replica is copied anew instead of being repaired.
+        const bool is_rebuilt = next_.has_lost_log(replica) && next_.leader != kNoBroker;
+        const bool keeps_log = !has(unsynced_, replica) && !is_rebuilt;
         if (has(candidates, replica) && !has(next_.isr, replica) && keeps_log) {
             elr.push_back(replica);
         }
@@ -212,6 +251,11 @@ std::optional<kafka::PartitionChangeRecord> PartitionChange::difference() const 
     tell(now_.elr, next_.elr, record.eligible_leader_replicas);
     tell(now_.last_known_elr, next_.last_known_elr, record.last_known_elr);
     tell(now_.directories, next_.directories, record.directories);
+    for (const auto& [replica, tail] : next_.tails) {
+        if (tail == now_.tail_of(replica)) continue;
+        record.tails.push_back({replica, std::to_underlying(tail)});
+        any = true;
+    }
     if (now_.recovering != next_.recovering) {
         record.leader_recovery_state = next_.recovering ? 1 : 0;
         any = true;

@@ -14,13 +14,15 @@ namespace sealane::broker {
 
 // How far an election may go. kUsual: keep the leader while it can lead. kPreferred: the first
 // replica, if it can lead. kForced: somebody, even with loss (ElectLeaders type 1).
-enum class ElectionMode : std::uint8_t { kUsual, kPreferred, kForced };
+// kHandover: also an eligible replica, without comparing logs. The old leader is running, and
+// objects if that replica lacks a committed record.
+enum class ElectionMode : std::uint8_t { kUsual, kPreferred, kForced, kHandover };
 
 // Where a leader comes from, from no loss to possible loss.
 enum class LeaderSource : std::uint8_t {
     kNone,       // nobody can lead
     kInSync,     // a member of the ISR
-    kEligible,   // a member of the ELR: has everything that was committed
+    kEligible,   // has everything that was committed, as a member of the ELR does
     kLastKnown,  // led last, but may have lost what its operating system had not written
     kUnclean,    // a replica that was behind: committed records may be gone
 };
@@ -38,11 +40,16 @@ struct ActiveBrokers {
     }
 };
 
+// Whether log_election.hpp chooses the leader when the ISR has none. It does not if there is only
+// one log, or while a replica runs version 0.2, which reports none.
+[[nodiscard]] bool compares_logs(const PartitionState& state, const ActiveBrokers& active);
+
 // What a replica that leaves the in-sync set still has.
 enum class Departure : std::uint8_t {
     kWithLog,   // everything that it acknowledged: it may become eligible (ELR)
     kUnsynced,  // a crash may have cost it records that it acknowledged (sealane.flush=os)
-    kEmpty,     // nothing: another disk, a damaged log, unregistered
+    kDamaged,   // a log that other replicas may repair: it stays eligible until one of them leads
+    kEmpty,     // nothing to count on: another disk, an old snapshot, unregistered
 };
 
 class PartitionChange {
@@ -62,6 +69,9 @@ class PartitionChange {
     // Even if the leader stays, its epoch rises: followers start over.
     void raise_leader_epoch();
     void elect(ElectionMode mode);
+    // Makes the winner of a comparison of logs the leader.
+    void appoint(BrokerId leader, LeaderSource source);
+    void set_tail(BrokerId replica, ReplicaTail tail);
 
     // Ends a reassignment whose targets are all in sync, elects, and settles the ELR. Nothing:
     // the partition is already as wanted. Call once.

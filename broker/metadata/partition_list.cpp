@@ -6,6 +6,11 @@
 
 namespace sealane::broker {
 
+ReplicaTail PartitionState::tail_of(BrokerId replica) const {
+    const auto found = tails.find(replica);
+    return found == tails.end() ? ReplicaTail::kUncommitted : found->second;
+}
+
 bool PartitionState::has_lost_log(BrokerId replica) const {
     for (std::size_t i = 0; i < directories.size() && i < replicas.size(); ++i) {
         if (replicas[i] == replica) return directories[i] == kLostDirectory;

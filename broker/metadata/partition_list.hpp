@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <iterator>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -15,6 +16,19 @@ namespace sealane::broker {
 inline constexpr Uuid kUnassignedDirectory{{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}};
 // The replica's log is damaged or its disk failed; what it had does not count any more.
 inline constexpr Uuid kLostDirectory{{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2}};
+
+// What is known about the records that a replica outside the ISR has and its leader lacks. The
+// values are stored. Joining the ISR resets it.
+enum class ReplicaTail : std::int8_t {
+    kUncommitted = 0,  // every election has kept the committed records
+    kUncompared = 1,   // the replica missed an election that may not have; it asks for another
+    kCompared = 2,     // it has lost that other election, and sets the records aside
+    kOverruled = 3,    // an unclean election gave the records up, and it sets them aside
+    kSalvaged = 4,     // a link's rejoin has dealt with the records, and it drops them
+};
+[[nodiscard]] constexpr bool is_decided(ReplicaTail tail) {
+    return tail != ReplicaTail::kUncommitted && tail != ReplicaTail::kUncompared;
+}
 
 struct PartitionState {
     std::vector<BrokerId> replicas;  // in assignment order: the first is the preferred leader
@@ -30,9 +44,11 @@ struct PartitionState {
     std::int32_t partition_epoch = 0;  // rises with every change
     bool recovering = false;           // an unclean leader has not said yet that it recovered
     std::vector<Uuid> directories;     // of the replicas, same order; zero or reserved: unknown
+    std::map<BrokerId, ReplicaTail> tails = {};  // kUncommitted is left out
 
     [[nodiscard]] bool is_reassigning() const { return !adding.empty() || !removing.empty(); }
     [[nodiscard]] bool has_lost_log(BrokerId replica) const;
+    [[nodiscard]] ReplicaTail tail_of(BrokerId replica) const;
     friend bool operator==(const PartitionState&, const PartitionState&) = default;
 };
 

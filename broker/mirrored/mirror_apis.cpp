@@ -338,6 +338,10 @@ void register_mirror_apis(ApiRegistry& registry, Services& services) {
                                                       const std::shared_ptr<const Image>& image,
                                                       std::string_view topic
                                                   ) { return view->at(image).is_filled(topic); });
+    const auto is_owned = [view = std::make_shared<LinkView>()](
+                              const std::shared_ptr<const Image>& image, std::string_view topic
+                          ) { return view->at(image).owner_of(topic) != nullptr; };
+    services.partitions.set_truncated_by_link(is_owned);
     register_write_checks(services, mirror);
     register_pair_checks(services, mirror);
     follow_sync_states(services.partitions);

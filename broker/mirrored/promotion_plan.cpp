@@ -2,6 +2,7 @@
 
 #include "broker/log/epoch_turns.hpp"
 #include "broker/metadata/producer_id_blocks.hpp"
+#include "broker/metadata/replica_sets.hpp"
 #include "broker/mirrored/rejoin.hpp"
 #include "common/base/mutants.hpp"
 
@@ -29,6 +30,24 @@ Status for_each_partition(const Image& image, const LinkState& link, Visit visit
         }
     }
     return {};
+}
+
+// A replica that was away during a rejoin must not bring the truncated records back in an election.
+// Records that only it has were not salvaged, so it sets those aside.
+void give_up_absent_tails(
+    Records& records, const Uuid& topic, PartitionId id, const PartitionState& state
+) {
+    kafka::PartitionChangeRecord record;
+    record.topic_id = topic;
+    record.partition_id = id;
+    for (const BrokerId absent : without(state.replicas, state.isr)) {
+        const ReplicaTail tail = state.tail_of(absent);
+        if (is_decided(tail)) continue;
+        const auto next =
+            tail == ReplicaTail::kUncompared ? ReplicaTail::kCompared : ReplicaTail::kSalvaged;
+        record.tails.push_back({absent, std::to_underlying(next)});
+    }
+    if (!record.tails.empty()) records.emplace_back(std::move(record));
 }
 
 }  // namespace
@@ -95,6 +114,8 @@ Result<Records> end_promotion(
                             : first_epoch_of(reign, above, own_id, link->source_cluster_id);
         SEALANE_TRY(auto raised, raise_leader_epoch(image, id, first));
         for (MetadataRecord& record : raised) records.push_back(std::move(record));
+        if (link->rejoining)
+            give_up_absent_tails(records, image.topic(id.topic)->id, id.partition, state);
         used_below = std::max(used_below, answer->next_producer_id);
         ends.push_back(
             {id.topic, id.partition, answer->end, image.topic(id.topic)->id, answer->open_since}

@@ -30,6 +30,7 @@ enum class PeerLane : std::uint8_t {
     kBroker,        // bounds, digests and offsets of partitions: short
     kPromotion,     // promotions of mirrored partitions, which wait for replication
     kReplication,   // fetches of partitions: long polls
+    kRepair,        // batches for damaged replicas, which wait for a disk
     kTransactions,  // questions to transaction coordinators: short
     kMarkers,       // transaction markers, which wait for replication
 };

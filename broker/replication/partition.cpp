@@ -84,7 +84,7 @@ Offset Partition::stable_below(Offset end) const {
 
 Task<Status> Partition::lead(PartitionState state, LogEpochs epochs) {
     if (closed_) co_return not_leader(id_);
-    replica_count_ = state.replicas.size();
+    note_membership(state);
     const bool leads_on = role_ == ReplicaRole::kLeader;
     const LeaderEpoch epoch = state.leader_epoch;
     if (leads_on && epoch == leadership_.epoch()) {
@@ -128,7 +128,7 @@ Task<Status> Partition::lead(PartitionState state, LogEpochs epochs) {
 
 Task<Status> Partition::follow(PartitionState state) {
     if (closed_) co_return Status{};
-    replica_count_ = state.replicas.size();
+    note_membership(state);
     const bool follows_on = role_ == ReplicaRole::kFollower && leader_ == state.leader &&
                             leader_epoch_ == state.leader_epoch;
     if (follows_on) co_return Status{};
@@ -145,6 +145,12 @@ Task<Status> Partition::follow(PartitionState state) {
     if (!closed_ && leader_epoch_ == state.leader_epoch) role_ = ReplicaRole::kFollower;
     notify();
     co_return done;
+}
+
+void Partition::note_membership(const PartitionState& state) {
+    replica_count_ = state.replicas.size();
+    tail_ = state.tail_of(context_.self);
+    was_in_sync_ = was_in_sync_ || std::ranges::count(state.isr, context_.self) > 0;
 }
 
 void Partition::end_reign() {

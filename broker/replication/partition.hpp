@@ -58,6 +58,14 @@ enum class ReplicaRole : std::uint8_t { kNone, kLeader, kFollower };
 // leading it begins none of its own.
 enum class LogEpochs : std::uint8_t { kOwn, kElsewhere };
 
+// The end of a follower's log that its leader of that epoch does not have.
+struct LogTailRange {
+    LeaderEpoch leader_epoch;
+    Offset from;
+    Offset end;
+    friend bool operator==(const LogTailRange&, const LogTailRange&) = default;
+};
+
 // What the partitions of one node share.
 struct ReplicaContext {
     ReplicaContext(runtime::World& with, BrokerId node, Duration lag)
@@ -70,9 +78,10 @@ struct ReplicaContext {
     runtime::World& world;
     BrokerId self;
     Duration lag_max;
-    runtime::Event isr_wanted;  // a leader has a follower to let in
-    runtime::Event damaged;     // a log was found damaged or went offline
-    runtime::Event lacks_room;  // something did not fit on the disk
+    runtime::Event isr_wanted;                // a leader has a follower to let in
+    runtime::Event damaged;                   // a log was found damaged or went offline
+    runtime::Event lacks_room;                // something did not fit on the disk
+    runtime::Event contested{world.waits()};  // a follower has refused to truncate
     // Since then, until FullDisk has found room again. Meanwhile replicas do not fetch, or
     // only so that no leader lets them into the ISR, and a leader with other members in sync
     // refuses appends with kNotLeaderOrFollower: it is about to hand over, and of the requests that
@@ -261,6 +270,14 @@ class Partition final : public LogListener {
     [[nodiscard]] runtime::Task<Result<BufferSlice>> compare_fetched(
         BufferSlice batches, LeaderEpoch epoch
     );
+    // kBusy if the records from there on may be committed. They are then the contested_tail(),
+    // until ContestedTails releases them. Every truncation on a leader's word asks this first.
+    [[nodiscard]] Status check_may_drop(Offset from);
+    [[nodiscard]] std::optional<LogTailRange> contested_tail() const;
+    void release_tail(const LogTailRange& tail) { released_ = tail; }
+    [[nodiscard]] ReplicaTail tail() const { return tail_; }
+    // Whether it has been in the ISR since it was opened.
+    [[nodiscard]] bool was_in_sync() const { return was_in_sync_; }
     [[nodiscard]] runtime::Task<Status> cut_fetched(Offset end, LeaderEpoch epoch);
     [[nodiscard]] runtime::Task<Status> restart_fetched(Offset start, LeaderEpoch epoch);
     // What an answer says besides records.
@@ -301,6 +318,7 @@ class Partition final : public LogListener {
     [[nodiscard]] Status check_follows(LeaderEpoch epoch) const;
     [[nodiscard]] PartitionLeader::Position position() const;
     [[nodiscard]] Offset follower_start(BrokerId replica) const;
+    void note_membership(const PartitionState& state);
     void end_reign();
     void advance();
     void notify();
@@ -323,6 +341,10 @@ class Partition final : public LogListener {
     Offset high_watermark_;
     StandbyReplica standby_;
     std::optional<Error> damage_;
+    std::optional<LogTailRange> contested_;
+    std::optional<LogTailRange> released_;
+    ReplicaTail tail_ = ReplicaTail::kUncommitted;
+    bool was_in_sync_ = false;
     PartitionTraffic traffic_;
     bool closed_ = false;
     runtime::Event changed_;

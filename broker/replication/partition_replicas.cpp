@@ -121,6 +121,7 @@ Task<Result<BufferSlice>> Partition::compare_fetched(BufferSlice batches, Leader
             }
         }
         if (same == 0) {
+            SEALANE_CO_CHECK(check_may_drop(at));
             context_.world.log("broker.replication")
                 .warning(
                     "what a crash left differs from the leader's log and is cut",
@@ -141,6 +142,30 @@ Task<Result<BufferSlice>> Partition::compare_fetched(BufferSlice batches, Leader
         batches = batches.from(same);
     }
     co_return batches;
+}
+
+Status Partition::check_may_drop(Offset from) {
+    const LogTailRange tail{leader_epoch_, from, log_end()};
+    const bool is_uncommitted = tail_ == ReplicaTail::kUncommitted && from >= high_watermark_;
+    if (from >= tail.end || is_uncommitted || released_ == tail) return {};
+    if (std::exchange(contested_, tail) != tail) {
+        context_.world.log("broker.replication")
+            .info(
+                "the leader lacks records that may be committed",
+                {{"partition", id_.to_string()},
+                 {"leader", leader_},
+                 {"from", from},
+                 {"log_end", tail.end}}
+            );
+    }
+    context_.contested.notify_all();
+    return fail(ErrorCode::kBusy);
+}
+
+std::optional<LogTailRange> Partition::contested_tail() const {
+    const bool holds = contested_ && contested_ != released_ && contested_->end == log_end() &&
+                       check_follows(contested_->leader_epoch);
+    return holds ? contested_ : std::nullopt;
 }
 
 Task<Status> Partition::cut_fetched(Offset end, LeaderEpoch epoch) {

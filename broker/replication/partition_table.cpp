@@ -171,6 +171,7 @@ Task<void> PartitionTable::apply_some(std::vector<Change>& left, Status& first) 
 }
 
 Task<Status> PartitionTable::apply(Change change) {
+    if (is_closed_for_repair(change.id)) co_return Status{};
     Status done{};
     if (find(change.id) == nullptr) {
         done = co_await open(change);
@@ -230,6 +231,14 @@ Task<Status> PartitionTable::open(const Change& change) {
     }
     auto partition =
         std::make_shared<Partition>(context_, *log, std::move(states.mapped()), high_watermark);
+    // As the leader, it would make the other replicas delete those segments too.
+    if (log->lacks_first_segments() && change.state.replicas.size() > 1) {
+        partition->note_damage(Error(
+            ErrorCode::kCorrupt,
+            log->directory() + " has lost its segments below offset " +
+                std::to_string(log->log_start_offset().value)
+        ));
+    }
     if (policy_of_) partition->set_standby_policy(policy_of_(*change.topic));
     insert(change.id, std::move(partition));
     co_return Status{};
@@ -291,19 +300,22 @@ std::vector<TopicPartition> PartitionTable::gone(const Image* before, const Imag
 Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, std::set<TopicPartition> keep) {
     std::map<TopicPartition, PartitionPtr> closed;  // their states live until their logs have gone
     for (const TopicPartition& id : gone) {
-        const PartitionPtr& partition = closed[id] = find(id);
-        if (partition != nullptr) {
-            tell(partition, ReplicaRole::kNone);
-            partition->close();
-        }
-        erase(id);
+        closed[id] = withdraw(id);
+        in_repair_.erase(id);
         failures_.erase(id);
     }
     std::erase_if(gone, [&keep](const TopicPartition& id) { return keep.contains(id); });
     auto left = co_await directory_.remove_all(std::move(gone));
     for (const auto& [id, partition] : closed) {
         Result<std::string> kept;
-        if (keep.contains(id)) kept = co_await directory_.set_aside(id);
+        if (keep.contains(id)) {
+            const SetAsideReason stray{
+                SetAsideKind::kDamaged,
+                "a log of " + id.to_string() +
+                    " that the metadata neither assign to this broker nor delete"
+            };
+            kept = co_await directory_.set_aside(id, stray);
+        }
         if (!kept) left.emplace(id, kept.error());
         if (const auto failed = left.find(id); failed != left.end()) {
             log_lines_.error(
@@ -314,13 +326,7 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, std::set<Top
             continue;
         }
         made_states_.erase(id);
-        if (!kept->empty()) {
-            log_lines_.warning(
-                "partition set aside, because the metadata neither assigns nor deletes it",
-                {{"topic", id.topic}, {"partition", id.partition}, {"kept", *kept}}
-            );
-            continue;
-        }
+        if (!kept->empty()) continue;
         log_lines_.info("partition removed", {{"topic", id.topic}, {"partition", id.partition}});
     }
 }
@@ -345,104 +351,40 @@ void PartitionTable::close() {
     }
 }
 
-std::vector<PartitionTable::Damaged> PartitionTable::damaged() const {
-    std::vector<Damaged> all;
+PartitionPtr PartitionTable::withdraw(const TopicPartition& id) {
+    PartitionPtr partition = find(id);
+    if (partition == nullptr) return nullptr;
+    tell(partition, ReplicaRole::kNone);
+    partition->close();
+    erase(id);
+    return partition;
+}
+
+Task<void> PartitionTable::wait_until_followed() {
+    const auto turn = co_await turns_.take();
+}
+
+std::vector<TopicPartition> PartitionTable::leaderless() const {
+    std::vector<TopicPartition> all;
     if (image_ == nullptr || closed_) return all;
-    for (const auto& [id, partition] : partitions_) {
-        if (partition->closed()) continue;
-        if (partition->replica_count() < 2 && !partition->log().is_offline_by_shortage()) continue;
-        const auto& offline = partition->log().offline_cause();
-        const auto& cause = offline ? offline : partition->damage();
-        if (cause) all.push_back({id, partition->topic_id(), *cause});
-    }
-    for (const auto& [id, cause] : directory_.failed()) {
-        const Image::TopicPtr topic = image_->topic(id.topic);
-        const auto index = static_cast<std::size_t>(id.partition.value);
-        if (topic == nullptr || index >= topic->partitions.size()) continue;
-        const PartitionState& state = topic->partitions[index];
-        const bool recoverable = state.replicas.size() > 1 || runtime::is_shortage(cause);
-        if (recoverable && is_here(state)) all.push_back({id, topic->id, cause});
+    for (const auto& [name, topic] : image_->topics()) {
+        for (std::size_t i = 0; i < topic->partitions.size(); ++i) {
+            const PartitionState& state = topic->partitions[i];
+            if (state.leader == kNoBroker && state.replicas.size() > 1 && is_here(state))
+                all.push_back({name, partition_id(i)});
+        }
     }
     return all;
 }
 
-Result<PartitionTable::Change> PartitionTable::change_here(const TopicPartition& id) const {
-    const Image::TopicPtr topic = image_->topic(id.topic);
-    const auto index = static_cast<std::size_t>(id.partition.value);
-    if (topic == nullptr || index >= topic->partitions.size() ||
-        !is_here(topic->partitions[index])) {
-        return fail(ErrorCode::kUnknownTopicOrPartition, id.to_string());
-    }
-    return change_of(topic, index);
-}
-
-// A leader first hands over to another in-sync replica, as it does on a full disk.
-Task<Status> PartitionTable::unload(PartitionPtr partition) {
-    const Error cause = *partition->log().offline_cause();
-    if (partition->leads() && partition->leadership().has_successor()) {
-        context_.note_full_disk(reserve_access_of(partition->id().topic));
-        co_return fail(cause);
-    }
-    tell(partition, ReplicaRole::kNone);
-    partition->close();
-    erase(partition->id());
-    failures_.insert_or_assign(partition->id(), cause);
-    co_await directory_.unload(partition->id());
-    co_return Status{};
-}
-
-Task<Status> PartitionTable::reopen(TopicPartition id) {
-    const auto turn = co_await turns_.take();
-    if (closed_) co_return fail(Error::stopped());
-    if (const PartitionPtr partition = find(id);
-        partition && partition->log().is_offline_by_shortage())
-        SEALANE_CO_CHECK(co_await unload(partition));
-    if (!directory_.failed().contains(id)) co_return fail(ErrorCode::kReplicaNotAvailable);
-    SEALANE_CO_TRY(Change change, change_here(id));
-    LogSettings settings = settings_for(id);
-    settings.config = log_config(change.config);
-    const auto log = co_await directory_.reopen(id, std::move(settings));
-    if (!log) co_return fail(log.error());
-    log_lines_.info("log opened after all", {{"topic", id.topic}, {"partition", id.partition}});
-    Status done = co_await apply(std::move(change));
-    changed_.notify_all();
-    co_return done;
-}
-
-Task<Status> PartitionTable::rebuild(TopicPartition id) {
-    const auto turn = co_await turns_.take();
-    if (closed_) co_return fail(Error::stopped());
-    SEALANE_CO_TRY(Change change, change_here(id));
-    const PartitionState& state = change.state;
-    const bool is_counted_on = state.leader == node_ || holds(state.isr, node_) ||
-                               holds(state.elr, node_) || holds(state.last_known_elr, node_);
-    // A missing log has nothing to preserve, and an unclean election may need an empty one.
-    const bool may_be_last_copy = state.leader == kNoBroker && !directory_.is_missing(id);
-    if (is_counted_on || may_be_last_copy) {
-        co_return fail(
-            ErrorCode::kReplicaNotAvailable, id.to_string() + ": no other replica has taken over"
-        );
-    }
-    const PartitionPtr partition = find(id);  // its states live until its log has gone
-    if (partition != nullptr) {
-        tell(partition, ReplicaRole::kNone);
-        partition->close();
-        erase(id);
-    }
-    auto kept = co_await directory_.set_aside(id);
-    if (!kept) {
-        if (partition != nullptr) not_removed_.push_back(partition);
-        co_return fail(std::move(kept).error());
-    }
-    made_states_.erase(id);
-    log_lines_.warning(
-        kept->empty() ? "missing log replaced; the replica begins anew"
-                      : "damaged log moved aside; the replica begins anew",
-        {{"topic", id.topic}, {"partition", id.partition}, {"kept", *kept}}
-    );
-    Status done = co_await apply(std::move(change));
-    changed_.notify_all();
-    co_return done;
+bool PartitionTable::may_drop_tail(
+    const std::shared_ptr<const Image>& image, const TopicPartition& id, BrokerId replica
+) const {
+    const PartitionState* state = image->partition(id);
+    if (state == nullptr) return false;
+    const ReplicaTail tail = state->tail_of(replica);
+    return tail == ReplicaTail::kSalvaged ||
+           (tail == ReplicaTail::kUncommitted && truncated_by_link_(image, id.topic));
 }
 
 PartitionPtr PartitionTable::find(const TopicPartition& partition) const {

@@ -42,6 +42,12 @@ class PartitionTable {
     using EpochsFromElsewhere =
         std::function<bool(const std::shared_ptr<const Image>&, std::string_view topic)>;
     void set_epochs_from_elsewhere(EpochsFromElsewhere rule) { elsewhere_ = std::move(rule); }
+    // Whether a link may truncate the topic's logs below their high watermark, as a rejoin does.
+    void set_truncated_by_link(EpochsFromElsewhere rule) { truncated_by_link_ = std::move(rule); }
+    // Whether a link has given up the committed records that this replica has and its leader lacks.
+    [[nodiscard]] bool may_drop_tail(
+        const std::shared_ptr<const Image>& image, const TopicPartition& id, BrokerId replica
+    ) const;
 
     // How the standby of a synchronous pair counts for each topic of an image. A null PolicyOf
     // means that it counts for none.
@@ -87,6 +93,10 @@ class PartitionTable {
     }
     // The image that the table fits; null before the first.
     [[nodiscard]] const std::shared_ptr<const Image>& image() const { return image_; }
+    // Until then, a replica may still have its role of the image before.
+    [[nodiscard]] runtime::Task<void> wait_until_followed();
+    // The partitions that have a replica here, at least one more elsewhere, and no leader.
+    [[nodiscard]] std::vector<TopicPartition> leaderless() const;
     [[nodiscard]] LogDirectory& directory() { return directory_; }
     [[nodiscard]] ReplicaContext& context() { return context_; }
     // Roles were given or taken.
@@ -100,14 +110,22 @@ class PartitionTable {
         Error cause;
     };
     [[nodiscard]] std::vector<Damaged> damaged() const;
+    // Why a replica's log is closed, offline or damaged; null if it is none of these.
+    [[nodiscard]] const Error* fault(const TopicPartition& id) const;
     // Opens a log that did not open, or that a shortage took offline, and gives the replica its
     // role. kReplicaNotAvailable when it is no such log; else why it still does not open.
     [[nodiscard]] runtime::Task<Status> reopen(TopicPartition id);
     // Moves the damaged log aside (kept as `*-damaged`) and begins an empty one that follows the
     // leader. Only when the image has another leader and this node in no in-sync set: else
-    // kReplicaNotAvailable, nothing changes, and the log is read as far as it goes. A missing log
-    // does not wait for a leader.
+    // kReplicaNotAvailable, nothing changes, and the log is read as far as it goes.
     [[nodiscard]] runtime::Task<Status> rebuild(TopicPartition id);
+    // Closes the log of a replica that is marked as lost and has no leader. It takes no role and is
+    // left out of damaged() until open_repaired() or rebuild() succeeds.
+    [[nodiscard]] runtime::Task<Result<ClosedLog>> close_for_repair(TopicPartition id);
+    [[nodiscard]] bool is_closed_for_repair(const TopicPartition& id) const {
+        return in_repair_.contains(id);
+    }
+    [[nodiscard]] runtime::Task<Status> open_repaired(TopicPartition id);
 
  private:
     struct Change {
@@ -119,6 +137,9 @@ class PartitionTable {
     };
     [[nodiscard]] runtime::Task<Status> open(const Change& change);
     [[nodiscard]] runtime::Task<Status> unload(PartitionPtr partition);
+    [[nodiscard]] runtime::Task<Status> open_failed(TopicPartition id);
+    // Takes the replica out of the table. The caller keeps it until its log is closed.
+    [[nodiscard]] PartitionPtr withdraw(const TopicPartition& id);
     [[nodiscard]] runtime::Task<Status> apply(Change change);
     [[nodiscard]] runtime::Task<void> apply_some(std::vector<Change>& left, Status& first);
     [[nodiscard]] runtime::Task<Status> take_role(PartitionPtr partition, const Change& change);
@@ -161,6 +182,7 @@ class PartitionTable {
     std::vector<StateFactory> factories_;
     std::vector<RoleListener> listeners_;
     EpochsFromElsewhere elsewhere_ = [](const auto&, std::string_view) { return false; };
+    EpochsFromElsewhere truncated_by_link_ = elsewhere_;
     std::function<PolicyOf(const Image&)> policies_ = [](const Image&) { return nullptr; };
     PolicyOf policy_of_;  // in image_
     std::shared_ptr<const Image> image_;
@@ -172,6 +194,7 @@ class PartitionTable {
     std::map<TopicPartition, Error, std::less<>> failures_;  // of those whose logs did not open
     std::set<std::string, std::less<>> unfinished_;  // topics that lack space for a partition
     std::vector<PartitionPtr> not_removed_;          // their logs still refer to their states
+    std::set<TopicPartition> in_repair_;
     bool closed_ = false;
 };
 

@@ -56,7 +56,9 @@ Task<bool> Rebuilds::mend(PartitionTable::Damaged damaged) {
     const auto& image = table_.image();
     const PartitionState* state = image->partition(damaged.id);
     if (state != nullptr && state->replicas.size() < 2) co_return false;  // there is no other copy
-    if (!reported_.contains(damaged.id)) {
+    if (table_.is_closed_for_repair(damaged.id)) co_return false;
+    const bool is_marked = state != nullptr && state->has_lost_log(table_.context().self);
+    if (!reported_.contains(damaged.id) || !is_marked) {
         log_.error(
             "replica is damaged", {{"partition", damaged.id.to_string()}, {"cause", damaged.cause}}
         );

@@ -199,6 +199,8 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
 
 Task<Status> ReplicaFetcher::step(PartitionPtr partition, FollowerStep next) {
     const LeaderEpoch epoch = partition->leader_epoch();
+    if (next.kind != FollowerStep::Kind::kBegin)
+        SEALANE_CO_CHECK(partition->check_may_drop(next.to));
     const bool anew = next.kind != FollowerStep::Kind::kTruncate;
     const bool committed = next.to < partition->high_watermark() || anew;
     const runtime::Log::Fields fields = {
@@ -210,7 +212,6 @@ Task<Status> ReplicaFetcher::step(PartitionPtr partition, FollowerStep next) {
         {"to", next.to},
     };
     const std::string_view what = anew ? "replica begins anew" : "replica truncates";
-    // What was committed is never cut, but by the owner of a mirrored log.
     if (committed) {
         log_.warning(what, fields);
     } else {
@@ -243,8 +244,9 @@ void ReplicaFetcher::settle(const Key& key, const Status& done) {
     }
     const ErrorCode code = done.error().code();
     if (code == ErrorCode::kFencedLeaderEpoch || code == ErrorCode::kNotLeaderOrFollower) return;
-    // A full disk is logged once for the whole broker.
-    if (code == ErrorCode::kNoSpace) return pause(*followed);
+    // A full disk is logged once for the whole broker, and a contested tail once for its partition.
+    if (code == ErrorCode::kNoSpace || followed->partition->contested_tail())
+        return pause(*followed);
     log_.warning(
         "replica cannot be copied",
         {{"partition", followed->partition->id().to_string()},

@@ -50,6 +50,7 @@ Task<Status> ReplicaFetcher::follow_log_start(Asked asked, Offset start) {
     const Followed* followed = find(asked.key);
     if (followed == nullptr || followed->needed || expired < partition.log_end())
         co_return Status{};
+    partition.release_tail({asked.epoch, start, partition.log_end()});
     co_return co_await step(asked.partition, {FollowerStep::Kind::kRestart, start});
 }
 

@@ -4,6 +4,7 @@
 
 #include "broker/metadata/image.hpp"
 #include "common/kafka/messages/brokers.hpp"
+#include "common/kafka/messages/replica_logs.hpp"
 #include "common/runtime/task.hpp"
 
 #include <functional>
@@ -31,8 +32,12 @@ struct ReplicationPorts {
     // The replica on this node has lost records (AssignReplicasToDirs, directory id LOST). Success:
     // the controller has it; the image will show another leader where there is one.
     std::function<runtime::Task<Status>(TopicPartition, Uuid topic)> report_lost;
-    // The same replica begins anew in this node's directory (AssignReplicasToDirs with its id).
+    // The same replica is repaired, or begins anew in this node's directory (AssignReplicasToDirs
+    // with its id).
     std::function<runtime::Task<Status>(TopicPartition, Uuid topic)> report_found;
+    // ReportReplicaLogs. kUnsupportedVersion: the controller runs version 0.2.
+    std::function<runtime::Task<Status>(std::vector<kafka::ReportReplicaLogsRequest::Log>)>
+        report_logs;
     // The room on the disk that is the metadata's, should it have been used. kNoSpace.
     std::function<runtime::Task<Status>()> keep_reserve;
     // Of this node's registration now; kNoBrokerEpoch before there is one.

@@ -33,6 +33,7 @@ struct LeaderHandover {
         for (BrokerIds leaving{state.leader};;) {
             PartitionChange next(state, rules, active);
             for (const BrokerId replica : leaving) next.remove(replica, Departure::kWithLog);
+            next.elect(ElectionMode::kHandover);
             auto record = next.build(topic.id, id);
             const bool is_complete =
                 next.source() == LeaderSource::kInSync || next.source() == LeaderSource::kEligible;

@@ -7,6 +7,7 @@
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/cluster.hpp"
 #include "common/kafka/messages/quorum_admin.hpp"
+#include "common/kafka/messages/reassignments.hpp"
 #include "common/kafka/messages/voters.hpp"
 
 #include <map>
@@ -49,7 +50,11 @@ struct PartitionOutcome {
     std::string message;
 };
 
-enum class ElectionType : std::int8_t { kPreferred = 0, kUnclean = 1 };
+enum class ElectionType : std::int8_t {
+    kPreferred = 0,
+    kUnclean = 1,
+    kUncleanPreview = kafka::ElectLeadersRequest::kUncleanPreview
+};
 
 // The metadata log's partition, and where its voters listen.
 struct QuorumDescription : kafka::DescribeQuorumResponse::PartitionData {

@@ -35,6 +35,7 @@
 #include "common/kafka/messages/quorum_records.hpp"
 #include "common/kafka/messages/quotas.hpp"
 #include "common/kafka/messages/reassignments.hpp"
+#include "common/kafka/messages/replica_logs.hpp"
 #include "common/kafka/messages/sasl.hpp"
 #include "common/kafka/messages/topics.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
@@ -283,6 +284,10 @@ using Mirror = MessageList<
     DescribePairRequest,
     DescribePairResponse,
     UpdatePairRequest,
-    UpdatePairResponse>;
+    UpdatePairResponse,
+    ReportReplicaLogsRequest,
+    ReportReplicaLogsResponse,
+    ReadStoredBatchesRequest,
+    ReadStoredBatchesResponse>;
 
 }  // namespace sealane::kafka::testing

@@ -14,7 +14,8 @@ void add_quorum_apis(
 void add_broker_apis(ApiRegistry& registry, Services& services);  // register, heartbeat, features
 void add_alter_partition(ApiRegistry& registry, Services& services);
 void add_reassignment_apis(ApiRegistry& registry, Services& services);
-void add_elect_leaders(ApiRegistry& registry, Services& services);
+void add_read_stored_batches(ApiRegistry& registry, Services& services);
+void add_election_apis(ApiRegistry& registry, Services& services);
 void add_allocate_producer_ids(ApiRegistry& registry, Services& services);
 void add_assign_replicas_to_dirs(ApiRegistry& registry, Services& services);
 void add_describe_topic_partitions(ApiRegistry& registry, Services& services);

@@ -1,10 +1,10 @@
 // What the active controller decides about partitions: AlterPartition, AssignReplicasToDirs and
-// AllocateProducerIds for brokers, reassignments and elections for operators. Each is one decision
+// AllocateProducerIds for brokers, reassignments for operators. Each is one decision
 // on the metadata log; its answer leaves when the quorum has committed it.
 
 #include "broker/api/cluster/cluster_handlers.hpp"
+#include "broker/api/cluster/deciding.hpp"
 #include "broker/metadata/alter_partition.hpp"
-#include "broker/metadata/leader_election.hpp"
 #include "broker/metadata/producer_id_blocks.hpp"
 #include "broker/metadata/reassignment.hpp"
 
@@ -13,36 +13,6 @@
 namespace sealane::broker {
 
 using runtime::Task;
-
-namespace {
-
-// A handler that asks `decide(image, policy, request)` for a decision with records and response.
-template <class Request, class Decide>
-auto deciding(Services& services, Decide decide) {
-    using Response = typename Request::Response;
-    return [&services, decide](RequestContext, Request request) -> Task<Reply<Response>> {
-        co_return Reply<Response>::later([&services, decide, request]() -> Task<Result<Response>> {
-            Response response;
-            const Status done = co_await services.metadata.change(
-                [&services, &decide, &request, &response](const Image& image) {
-                    auto decision =
-                        decide(image, services.controller_duties.policy(image), request);
-                    response = std::move(decision.response);
-                    return Result<Records>(std::move(decision.records));
-                }
-            );
-            if (done) co_return response;
-            Response refused;
-            refused.error_code = wire_code(done.error());
-            if constexpr (requires { refused.error_message; }) {
-                refused.error_message = wire_message(done.error());
-            }
-            co_return refused;
-        });
-    };
-}
-
-}  // namespace
 
 void add_alter_partition(ApiRegistry& registry, Services& services) {
     registry.add_cluster<kafka::AlterPartitionRequest>(
@@ -58,12 +28,6 @@ void add_allocate_producer_ids(ApiRegistry& registry, Services& services) {
     };
     registry.add_cluster<kafka::AllocateProducerIdsRequest>(
         {0, 0}, deciding<kafka::AllocateProducerIdsRequest>(services, decide)
-    );
-}
-
-void add_elect_leaders(ApiRegistry& registry, Services& services) {
-    registry.add_controller<kafka::ElectLeadersRequest>(
-        {0, 2}, deciding<kafka::ElectLeadersRequest>(services, &elect_leaders)
     );
 }
 

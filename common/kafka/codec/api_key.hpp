@@ -91,6 +91,8 @@ enum class ApiKey : std::int16_t {
     kAlterMirrorLease = 1009,
     kDescribePair = 1010,
     kUpdatePair = 1011,
+    kReportReplicaLogs = 1012,
+    kReadStoredBatches = 1013,
     kNodeStatus = 1014,
 };
 
@@ -104,7 +106,7 @@ struct ApiInfo {
 
 // Ascending by key. A broker advertises what it serves of this; Produce it advertises from 0.
 // clang-format off
-inline constexpr std::array<ApiInfo, 81> kApis{{
+inline constexpr std::array<ApiInfo, 83> kApis{{
     {ApiKey::kProduce, "Produce", 3, 13, 9},
     {ApiKey::kFetch, "Fetch", 4, 18, 12},
     {ApiKey::kListOffsets, "ListOffsets", 1, 10, 6},
@@ -185,6 +187,8 @@ inline constexpr std::array<ApiInfo, 81> kApis{{
     {ApiKey::kAlterMirrorLease, "AlterMirrorLease", 0, 0, 0},
     {ApiKey::kDescribePair, "DescribePair", 0, 0, 0},
     {ApiKey::kUpdatePair, "UpdatePair", 0, 0, 0},
+    {ApiKey::kReportReplicaLogs, "ReportReplicaLogs", 0, 0, 0},
+    {ApiKey::kReadStoredBatches, "ReadStoredBatches", 0, 0, 0},
     {ApiKey::kNodeStatus, "NodeStatus", 0, 0, 0},
 }};
 // clang-format on

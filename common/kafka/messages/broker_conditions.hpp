@@ -17,6 +17,11 @@ inline constexpr std::string_view kMetadataFailed = "metadata-failed";
 inline constexpr std::string_view kFileDescriptors = "file-descriptors";
 inline constexpr std::string_view kMemory = "memory";
 inline constexpr std::string_view kFutureTimestamp = "future-timestamp";
+// A partition lacks committed records that the broker has set aside.
+inline constexpr std::string_view kRecordsLost = "records-lost";
+// The broker has set aside other records: a damaged log, or some that may not have been committed.
+inline constexpr std::string_view kRecordsSetAside = "records-set-aside";
+inline constexpr std::string_view kLogDamaged = "log-damaged";  // and waiting for a repair
 // These two are about the advertised address of another broker.
 inline constexpr std::string_view kWrongAddress = "wrong-address";
 inline constexpr std::string_view kUnreachableAddress = "unreachable-address";

@@ -38,6 +38,18 @@ struct RemoveTopicRecord {
     friend bool operator==(const RemoveTopicRecord&, const RemoveTopicRecord&) = default;
 };
 
+// Not Kafka's: what a replica outside the ISR does with records that its leader lacks.
+struct ReplicaTailEntry {
+    BrokerId replica = kNoBroker;
+    std::int8_t tail = 0;  // broker::ReplicaTail
+
+    static void fields(auto& io, auto& m) {
+        io.field("Replica", m.replica, Since{0});
+        io.field("Tail", m.tail, Since{0});
+    }
+    friend bool operator==(const ReplicaTailEntry&, const ReplicaTailEntry&) = default;
+};
+
 struct PartitionRecord {
     static constexpr MessageSchema kSchema{"PartitionRecord", MessageKind::kMetadata, 3, {0, 2}, 0};
 
@@ -54,6 +66,7 @@ struct PartitionRecord {
     std::vector<Uuid> directories;
     std::optional<std::vector<BrokerId>> eligible_leader_replicas;
     std::optional<std::vector<BrokerId>> last_known_elr;
+    std::vector<ReplicaTailEntry> tails = {};
 
     static void fields(auto& io, auto& m) {
         io.field("PartitionId", m.partition_id, Since{0});
@@ -75,6 +88,7 @@ struct PartitionRecord {
             Tagged{1}
         );
         io.field("LastKnownElr", m.last_known_elr, Since{2}, NullableSince{2}, Tagged{2});
+        io.field("Tails", m.tails, Since{0}, Tagged{kPrivateTag});
     }
     friend bool operator==(const PartitionRecord&, const PartitionRecord&) = default;
 };
@@ -95,6 +109,7 @@ struct PartitionChangeRecord {
     std::optional<std::vector<BrokerId>> eligible_leader_replicas;
     std::optional<std::vector<BrokerId>> last_known_elr;
     std::optional<std::vector<Uuid>> directories;
+    std::vector<ReplicaTailEntry> tails = {};  // only those that change
 
     static void fields(auto& io, auto& m) {
         io.field("PartitionId", m.partition_id, Since{0});
@@ -114,6 +129,7 @@ struct PartitionChangeRecord {
         );
         io.field("LastKnownElr", m.last_known_elr, Since{2}, NullableSince{2}, Tagged{7});
         io.field("Directories", m.directories, Since{1}, NullableSince{1}, Tagged{8});
+        io.field("Tails", m.tails, Since{0}, Tagged{kPrivateTag});
     }
     friend bool operator==(const PartitionChangeRecord&, const PartitionChangeRecord&) = default;
 };

@@ -21,6 +21,10 @@ struct ElectLeadersRequest {
     static constexpr MessageSchema kSchema =
         request_schema("ElectLeadersRequest", ApiKey::kElectLeaders);
     using Response = ElectLeadersResponse;
+    // An election type that is not Kafka's. It changes nothing, and each partition's message says
+    // what an unclean election would do. A broker that does not know the type refuses it, whereas
+    // it would ignore a tagged field and hold the election.
+    static constexpr std::int8_t kUncleanPreview = 101;
 
     struct TopicPartitions {
         std::string topic;

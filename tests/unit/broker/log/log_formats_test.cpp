@@ -202,6 +202,9 @@ TEST(CheckpointText, SmallFilesRoundTrip) {
     const LogBounds bounds{Offset(7), Offset(3)};
     EXPECT_EQ(*decode_log_bounds(encode_log_bounds(bounds)), bounds);
     EXPECT_EQ(*decode_log_bounds(encode_log_bounds({})), LogBounds{});
+    std::string flipped = encode_log_bounds({});
+    flipped.replace(flipped.find("log_start: 0"), 12, "log_start: 8");
+    EXPECT_FALSE(decode_log_bounds(flipped));
     const DirectoryIdentity identity{id, BrokerId(3), id};
     EXPECT_EQ(*decode_directory_identity(encode_directory_identity(identity)), identity);
     EXPECT_FALSE(decode_directory_identity("version=1\nnode.id=1\n"));

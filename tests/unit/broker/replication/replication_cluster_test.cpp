@@ -399,7 +399,7 @@ class LostReplicasTest : public ReplicationTest {
         for (const std::size_t i : order | std::views::drop(3 - count))
             nodes_[i]->disk.remove_tree("/data/orders-0");
         for (const std::size_t i : order) start(i);
-        EXPECT_TRUE(run_until([&] { return replica(0) && replica(1) && replica(2); }));
+        EXPECT_TRUE(run_until([&] { return serves(0) && serves(1) && serves(2); }));
         simulator_.run_for(10s);
         EXPECT_EQ(leader(), 3U);
         run([&]() -> Task<void> {

@@ -1,0 +1,65 @@
+#pragma once
+// LogRepair: fills the gaps of a closed log with batches from other copies of the partition. Only
+// segments with a gap are rewritten, each atomically, so a crash leaves a log with fewer gaps.
+
+#include "broker/log/log_survey.hpp"
+#include "broker/log/set_aside.hpp"
+#include "broker/log/stored_batches.hpp"
+
+#include <span>
+
+namespace sealane::broker {
+
+class LogRepair {
+ public:
+    struct Offer {
+        BufferSlice batches;
+        bool is_final = true;  // every replica has answered
+    };
+    using Source = std::function<runtime::Task<Result<Offer>>(EpochRange)>;
+    // What the log would be after a repair.
+    struct Prospect {
+        Offset end;
+        std::int64_t unreadable = 0;  // offsets below `end` that no copy can supply
+        bool is_complete = true;
+    };
+    enum class Loss : std::uint8_t { kRefused, kAccepted };
+
+    LogRepair(runtime::FileSystem& files, ClosedLog log, LogSurvey survey, Source source)
+        : files_(files),
+          log_(std::move(log)),
+          survey_(std::move(survey)),
+          source_(std::move(source)) {}
+
+    // Asks for the missing batches, and writes nothing.
+    [[nodiscard]] runtime::Task<Result<Prospect>> assess();
+    // With kAccepted, offsets that no copy can supply become empty batches, as after compaction,
+    // and their damaged bytes go to `store`. The survey is outdated afterwards, also after a
+    // failure.
+    [[nodiscard]] runtime::Task<Status> apply(Loss loss, SetAsideStore& store);
+    [[nodiscard]] const LogSurvey& survey() const { return survey_; }
+
+ private:
+    struct Filled {
+        Offset end;  // after the last batch; -1 before the first batch of the log
+        std::uint64_t bytes = 0;
+        std::int64_t missing = 0;  // offsets, including those from `end` on
+    };
+    // Without a writer, it only counts.
+    [[nodiscard]] runtime::Task<Result<Filled>> fill(LogGap gap, SegmentWriter* writer);
+    [[nodiscard]] runtime::Task<Result<Offer>> ask(LogGap gap, EpochRange range);
+    [[nodiscard]] runtime::Task<Status> pad(SegmentWriter* writer, Offset from, Offset to);
+    [[nodiscard]] bool is_exact(const LogGap& gap, const Filled& filled) const;
+    // The gaps belong to one segment.
+    [[nodiscard]] runtime::Task<Status> rewrite(
+        std::span<const LogGap> gaps, Loss loss, SetAsideStore& store
+    );
+    [[nodiscard]] runtime::Task<Status> write_text_files();
+
+    runtime::FileSystem& files_;
+    ClosedLog log_;
+    LogSurvey survey_;
+    Source source_;
+};
+
+}  // namespace sealane::broker

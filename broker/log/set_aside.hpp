@@ -1,0 +1,68 @@
+#pragma once
+// SetAsideStore: records that a replica had to give up, kept in `<topic>-<partition>.<id>-<kind>`
+// in the data directory. Such a directory has ordinary segment files, and a note whose first line
+// is the time in milliseconds and whose second line is the reason.
+
+#include "broker/log/segment_writer.hpp"
+#include "common/runtime/world.hpp"
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace sealane::broker {
+
+enum class SetAsideKind : std::uint8_t {
+    kDamaged,   // a damaged log, whose committed records the leader has too
+    kDiverged,  // records that the partition lacks, and that are not known to be committed
+    kLost,  // committed records that the partition lacks, or records that were given up by force
+};
+// Nothing if that is not the name of a set-aside directory.
+[[nodiscard]] std::optional<SetAsideKind> set_aside_kind(std::string_view name);
+
+struct SetAsideReason {
+    SetAsideKind kind = SetAsideKind::kDamaged;
+    std::string text = {};
+};
+
+class SetAsideStore {
+ public:
+    struct Entry {
+        std::string name;
+        SetAsideReason reason;
+        WallTime since;  // -1 if it has no note, and then it never expires
+    };
+    SetAsideStore(runtime::World& world, std::string data_directory)
+        : world_(world), root_(std::move(data_directory)) {}
+
+    // Notes a directory found at the start, if it is one of these.
+    [[nodiscard]] runtime::Task<void> load(std::string name);
+    // Renames a closed log's directory, and returns its new path.
+    [[nodiscard]] runtime::Task<Result<std::string>> move_in(
+        TopicPartition partition, SetAsideReason reason
+    );
+    // Keeps what `write` writes. The directory appears only when all of it is durable.
+    using Write = std::function<runtime::Task<Status>(SegmentWriter&)>;
+    [[nodiscard]] runtime::Task<Status> save(
+        TopicPartition partition, SetAsideReason reason, Write write
+    );
+    // Deletes what was set aside before that time.
+    [[nodiscard]] runtime::Task<void> expire(WallTime before);
+    // Forgets the directories that an operator has removed.
+    [[nodiscard]] runtime::Task<void> forget_removed();
+
+    [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }
+    [[nodiscard]] std::string path(const std::string& name) const { return root_ + "/" + name; }
+
+ private:
+    [[nodiscard]] runtime::Task<Result<std::string>> adopt(
+        std::string from, TopicPartition partition, SetAsideReason reason
+    );
+
+    runtime::World& world_;
+    std::string root_;
+    std::vector<Entry> entries_;
+};
+
+}  // namespace sealane::broker
