@@ -71,6 +71,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} found corrupt data on disk"
           description: The replica is copied again from its leader. If this repeats, the disk is failing.
+      - alert: SealaneRecordsLost
+        expr: sealane_log_lost_record_sets > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has set aside records that their partition has lost"
+          description: Run sealane cluster health, which names the records, when they expire, and the command that reads them.
       - alert: SealaneCompactionStuck
         expr: sealane_cleaner_uncleanable_partitions > 0
         for: 10m

@@ -21,6 +21,8 @@ struct ClusterCommand {
 
 [[nodiscard]] std::vector<CommandSpec> reassign_commands();    // reassign ..., drain
 [[nodiscard]] std::vector<CommandSpec> membership_commands();  // remove, voter ..., elect
+[[nodiscard]] CommandSpec elect_command();
+[[nodiscard]] CommandSpec read_set_aside_command();
 [[nodiscard]] std::vector<CommandSpec> decommission_commands();
 [[nodiscard]] std::vector<CommandSpec> upgrade_commands();  // upgrade ...
 

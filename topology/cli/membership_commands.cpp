@@ -1,14 +1,10 @@
-// sealane cluster remove, voter add, voter remove, elect: who belongs to a cluster and who leads.
+// sealane cluster remove, voter add, voter remove: who belongs to a cluster.
 
-#include "common/base/text.hpp"
 #include "common/client/admin_cluster.hpp"
 #include "topology/cli/cluster_command.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/cluster/reassignment.hpp"
-
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -167,152 +163,6 @@ Task<Result<ExitCode>> add_voter(ClusterSession& session) {
     co_return ExitCode::kOk;
 }
 
-// Which partitions to elect: those named, of those topics, or all.
-Result<std::optional<std::vector<TopicPartition>>> chosen_partitions(
-    const Invocation& invocation, const ClusterState& state
-) {
-    const auto topics = invocation.list("topic");
-    const std::int64_t only = invocation.number("partition");
-    if (topics.empty()) {
-        if (invocation.has("partition"))
-            return fail(ErrorCode::kBadConfig, "--partition needs --topic=TOPIC");
-        return std::nullopt;
-    }
-    std::vector<TopicPartition> chosen;
-    for (const ClusterPartition& partition : state.partitions) {
-        if (std::ranges::find(topics, partition.id.topic) == topics.end()) continue;
-        if (only < 0 || partition.id.partition.value == only) chosen.push_back(partition.id);
-    }
-    if (chosen.empty())
-        return fail(ErrorCode::kUnknownTopicOrPartition, "there is no such topic or partition");
-    return chosen;
-}
-
-// Prints what became of each; kFailed when one has not got its leader.
-ExitCode show_outcomes(
-    const ClusterSession& session, const std::vector<client::PartitionOutcome>& outcomes
-) {
-    Table table({"PARTITION", "RESULT"});
-    boost::json::array rows;
-    ExitCode code = ExitCode::kOk;
-    for (const auto& outcome : outcomes) {
-        const bool fine = outcome.error == ErrorCode::kNone;
-        if (!fine) code = ExitCode::kFailed;
-        const std::string result =
-            fine ? "elected" : Error(outcome.error, outcome.message).to_string();
-        table.row({outcome.partition.to_string(), result});
-        rows.push_back(boost::json::object{
-            {"topic", outcome.partition.topic},
-            {"partition", outcome.partition.partition.value},
-            {"elected", fine},
-            {"error", fine ? "" : result}
-        });
-    }
-    if (session.context.invocation.json()) {
-        print_json(boost::json::object{{"cluster", session.name}, {"elections", std::move(rows)}});
-    } else if (table.empty()) {
-        note("no election was needed");
-    } else {
-        print(table.text());
-    }
-    return code;
-}
-
-std::string brokers_named(const std::vector<BrokerId>& ids) {
-    return ids.empty() ? "none" : id_list(ids);
-}
-
-// What would be lost, as far as it can be known while the replicas that know are away.
-std::string loss_text(
-    const ClusterPartition& partition,
-    const UncleanElection& election,
-    const std::map<BrokerId, BrokerDisk>& disks
-) {
-    std::string text = partition.id.to_string() + " has no leader; replicas " +
-                       brokers_named(partition.replicas) + ", in sync " +
-                       brokers_named(partition.in_sync) + ", eligible " +
-                       brokers_named(partition.eligible) + "\n";
-    const std::string candidate = std::to_string(election.candidate.value);
-    const auto replica_text = [&](BrokerId id) {
-        const auto disk = disks.find(id);
-        if (disk == disks.end()) return concat("broker ", id.value, "\n");
-        const auto size = disk->second.sizes.find(partition.id);
-        const auto bytes = size == disk->second.sizes.end() ? 0 : size->second;
-        return concat(
-            "broker ", id.value, ", whose log has ", bytes_text(static_cast<double>(bytes)), "\n"
-        );
-    };
-    text += "candidate  " + replica_text(election.candidate);
-    for (const BrokerId id : partition.replicas)
-        if (id != election.candidate && disks.contains(id))
-            text += "other      " + replica_text(id);
-    if (election.safe) {
-        return text + "loss       none: it has every acknowledged record\n";
-    }
-    return text + "loss       every record acknowledged after broker " + candidate +
-           " left the in-sync replicas, permanently; consumers\n"
-           "           past the new end are reset to it. " +
-           (election.may_have_more.empty()
-                ? "No log is known to be complete\n"
-                : "Complete logs are on broker(s) " + brokers_named(election.may_have_more) +
-                      ": start one of them, and nothing is lost\n");
-}
-
-Task<Result<ExitCode>> elect_uncleanly(ClusterSession& session, const ClusterState& state) {
-    const Invocation& invocation = session.context.invocation;
-    SEALANE_CO_TRY(const auto chosen, chosen_partitions(invocation, state));
-    if (!chosen || chosen->size() != 1)
-        co_return fail(ErrorCode::kBadConfig, "--unclean takes one --topic and one --partition");
-    const ClusterPartition& partition = *state.partition(chosen->front());
-    if (partition.leader != kNoBroker) {
-        co_return fail(
-            ErrorCode::kElectionNotNeeded,
-            partition.id.to_string() + " is led by broker " + std::to_string(partition.leader.value)
-        );
-    }
-    const UncleanElection election = foresee_unclean_election(state, partition);
-    if (election.candidate == kNoBroker) {
-        co_return fail(
-            ErrorCode::kEligibleLeadersNotAvailable,
-            "no replica of " + partition.id.to_string() + " is alive; start one of " +
-                brokers_named(partition.replicas)
-        );
-    }
-    const auto disks = co_await read_disks(session.cluster, state, session.deadline);
-    note(loss_text(partition, election, disks));
-    if (!invocation.enabled("yes")) {
-        print_error(
-            {ErrorCode::kBadConfig,
-             "nothing was done; to accept the loss: sealane cluster elect --unclean --topic=" +
-                 partition.id.topic + " --partition=" +
-                 std::to_string(partition.id.partition.value) + " --yes " + session.access}
-        );
-        co_return ExitCode::kUsage;
-    }
-    client::ClusterAdmin admin(session.cluster);
-    SEALANE_CO_TRY(
-        const auto outcomes,
-        co_await admin.elect(client::ElectionType::kUnclean, chosen, session.deadline)
-    );
-    co_return show_outcomes(session, outcomes);
-}
-
-Task<Result<ExitCode>> elect(ClusterSession& session) {
-    SEALANE_CO_TRY(
-        const ClusterState state,
-        co_await read_cluster_state(session.cluster, session.access, session.deadline)
-    );
-    if (session.context.invocation.enabled("unclean"))
-        co_return co_await elect_uncleanly(session, state);
-    SEALANE_CO_TRY(const auto chosen, chosen_partitions(session.context.invocation, state));
-    client::ClusterAdmin admin(session.cluster);
-    SEALANE_CO_TRY(
-        const auto outcomes,
-        co_await admin.elect(client::ElectionType::kPreferred, chosen, session.deadline)
-    );
-    co_return show_outcomes(session, outcomes);
-}
-
 CommandSpec broker_command(
     std::string words, std::string summary, std::string details, ClusterBody body
 ) {
@@ -353,17 +203,8 @@ std::vector<CommandSpec> membership_commands() {
             "The broker keeps serving clients. A majority of the voters must be running.",
             remove_voter
         ),
-        cluster_command({
-            .words = "elect",
-            .summary = "Elect preferred leaders, or force an unclean election",
-            .details = "Without flags, each partition's first replica becomes its leader if it is "
-                       "in sync. --unclean is\n"
-                       "for one partition that has no leader, and may lose acknowledged records. "
-                       "It prints what would be\n"
-                       "lost, and does nothing without --yes.",
-            .flags = {"topic", "partition", "unclean", "yes"},
-            .body = elect,
-        }),
+        elect_command(),
+        read_set_aside_command(),
     };
 }
 

@@ -179,6 +179,17 @@ class Judge {
             say(blocking,
                 "offline log in " + partitions + ": " + reported.message,
                 "fix the cause; after a disk error, restart the broker");
+        } else if (reported.kind == kind::kLogDamaged) {
+            say(blocking,
+                "damaged log in " + partitions + ": " + reported.message,
+                "it is repaired from the other replicas, so start any that are down; without one, "
+                "restore its files");
+        } else if (reported.kind == kind::kRecordsLost || reported.kind == kind::kRecordsSetAside) {
+            say(reported.kind == kind::kRecordsLost ? ClusterVerdict::kDegraded
+                                                    : ClusterVerdict::kHealthy,
+                reported.message,
+                "on that broker's host, save what you need with `sealane cluster read-set-aside "
+                "DIRECTORY`, then delete the directory");
         } else if (reported.kind == kind::kFutureTimestamp) {
             say(ClusterVerdict::kHealthy,
                 "retention is held back in " + partitions + ": " + reported.message,
@@ -226,8 +237,13 @@ class Judge {
         for (const TopicPartition& id : which) {
             const ClusterPartition* partition = state_.partition(id);
             if (partition == nullptr) continue;
+            const auto is_damaged = [&](BrokerId replica) {
+                const ClusterBroker* broker = state_.broker(replica);
+                return broker != nullptr && !broker->fenced &&
+                       contains(partition->offline, replica);
+            };
             needs_election |= partition->leader == kNoBroker && partition->in_sync.empty() &&
-                              partition->eligible.empty();
+                              std::ranges::all_of(partition->eligible, is_damaged);
             for (const BrokerId replica : partition->replicas) {
                 if (partition->leader == kNoBroker || !contains(partition->in_sync, replica))
                     missing.insert(replica);
@@ -264,8 +280,9 @@ class Judge {
         add("fix the network of running ", cut_off, "");
         if (needs_election) {
             advice +=
-                "where no replica is in sync or eligible and all brokers run, review "
-                "`sealane cluster elect --unclean`; ";
+                "if a partition stays without a leader although all brokers run, review "
+                "`sealane cluster elect --unclean" +
+                access_text() + "`; ";
         } else {
             add("wait for running ", behind, " to catch up");
         }

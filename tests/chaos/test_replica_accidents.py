@@ -1,0 +1,156 @@
+"""Accidents to data directories, with real brokers: intact replicas keep their records, and repair the others."""
+import json
+import re
+import shutil
+import signal
+
+import pytest
+from cluster.ledger import RECORDS, Ledger
+from harness.waiting import wait_for, wait_resolved
+from harness.workspace import Workspace
+
+TOPIC = "orders"
+
+
+def filled(cluster, replicas):
+    """Returns the ledger of a topic with several segments."""
+    cluster.create_assigned(TOPIC, replicas, [("segment.bytes", "2048")])
+    cluster.wait_whole()
+    ledger = Ledger(cluster, TOPIC)
+    ledger.write(40)
+    return ledger
+
+
+def segments(node):
+    return sorted((node.data / f"{TOPIC}-0").glob("*.log"))
+
+
+def flip(path, position=100):
+    data = bytearray(path.read_bytes())
+    data[position] ^= 1
+    path.write_bytes(data)
+
+
+def start_nodes(cluster, *numbers):
+    for number in numbers:
+        cluster.nodes[number].spawn()
+    for number in numbers:
+        cluster.nodes[number].wait_ready()
+
+
+def wait_served(ledger, *numbers):
+    nodes = [ledger.cluster.nodes[number] for number in numbers]
+    wait_resolved("every acknowledged record", lambda: "".join(ledger.served_by(node) for node in nodes), 60, 0.2)
+
+
+def wait_for_output(cluster, words, pattern):
+    return wait_for(pattern, lambda: re.search(pattern, cluster.sealane(*words.split())[1], re.S), 60)
+
+
+def force_election(cluster, expected_preview):
+    """Runs the command that the preview prints."""
+    preview = wait_for_output(cluster, "cluster elect --unclean", expected_preview + r".*accept the loss: sealane (.*?--yes)")
+    code, out = cluster.sealane(*preview[1].split())
+    assert code == 0, out
+
+
+def test_the_survivor_of_a_power_cut_leads(cluster):
+    ledger = filled(cluster, [1, 2])
+    for node in cluster.all:
+        node.send(signal.SIGSTOP)
+    cluster.kill()
+    start_nodes(cluster, 2, 3)
+    wait_served(ledger, 2)
+
+
+def test_a_restored_volume_that_leads_first_is_repaired_from_the_other_replica(cluster):
+    ledger = filled(cluster, [1, 2])
+    restored = cluster.nodes[1]
+    restored.pause()
+    snapshot = shutil.copytree(restored.data, cluster.directory / "snapshot")
+    restored.resume()
+    ledger.write(40)
+    cluster.wait_whole()
+    cluster.nodes[2].stop()
+    restored.kill()
+    shutil.rmtree(restored.data)
+    snapshot.rename(restored.data)
+    restored.start()
+    wait_for("the restored broker to lead", lambda: ledger.leader() is restored, 60)
+    cluster.nodes[2].start()
+    wait_served(ledger, 1, 2)
+
+
+def flip_different_batches(first, second):
+    flip(segments(first)[1])
+    flip(segments(second)[2])
+
+
+def flip_last_segment_and_delete_another(first, second):
+    flip(segments(first)[-1])
+    segments(second)[1].unlink()
+
+
+def delete_first_segments(first, _):
+    for path in segments(first)[:2]:
+        path.unlink()
+
+
+def raise_log_start(first, _):
+    bounds = first.data / f"{TOPIC}-0" / "log-bounds"
+    bounds.write_text("version: 0\nlog_start: 8\nrecovery_point_limit: -1\nfirst_dirty: 0\nrewritten_to: 0\npurged_to: 0\nchecksum: 0\n")
+
+
+@pytest.mark.parametrize("damage", [flip_different_batches, flip_last_segment_and_delete_another, delete_first_segments, raise_log_start])
+def test_replicas_repair_each_other(cluster, damage):
+    ledger = filled(cluster, [1, 2])
+    cluster.nodes[2].stop()  # only broker 1 stays eligible
+    cluster.end()
+    damage(cluster.nodes[1], cluster.nodes[2])
+    cluster.start()
+    wait_served(ledger, 1, 2)
+    ledger.write(1)
+
+
+def test_a_batch_that_is_damaged_everywhere_costs_only_its_own_records(cluster):
+    ledger = filled(cluster, [1, 2])
+    cluster.end()
+    for number in (1, 2):
+        flip(segments(cluster.nodes[number])[1])
+    cluster.start()
+
+    def is_reported():
+        for number in (1, 2):
+            ledger.served_by(cluster.nodes[number])
+        return "damaged log" in cluster.sealane("cluster", "health")[1] and not ledger.leader()
+
+    wait_for("the damage to be reported", is_reported, 60)
+    force_election(cluster, f"{RECORDS} of them are damaged")
+    cluster.wait_whole()
+    code, out = Workspace.run("kcat", "-b", cluster.bootstrap, "-C", "-t", TOPIC, "-e", "-q", "-f", "%o\\n")
+    assert (code, len(out.split())) == (0, ledger.end - RECORDS), out
+    wait_for_output(cluster, "cluster health", "DEGRADED.*damaged bytes of offsets")
+
+
+def test_a_forced_loss_is_set_aside_named_and_readable_until_it_expires(cluster):
+    ledger = filled(cluster, [1, 2])
+    kept = ledger.end
+    cluster.nodes[2].stop()
+    ledger.write(3)
+    cluster.nodes[1].kill()
+    cluster.nodes[2].start()
+    force_election(cluster, f"candidate +broker 2 has offsets 0 to {kept - 1}")
+    cluster.nodes[1].start()
+    cluster.wait_whole()
+    directory = wait_for_output(cluster, "cluster health", r"DEGRADED.* in (\S+-lost)")[1]
+    code, out = Workspace.run(cluster.binaries / "sealane", "cluster", "read-set-aside", directory)
+    records = [json.loads(line) for line in out.splitlines() if line.startswith("{")]
+    assert (code, [record["offset"] for record in records]) == (0, list(range(kept, ledger.end))), out
+    assert all(ledger.names[record["offset"]] in record["value"] for record in records)
+
+    cluster.nodes[1].stop()
+    cluster.settings = "sealane.set.aside.retention.ms: 1000\nlog.retention.check.interval.ms: 1000\n"
+    cluster.configure(1)
+    cluster.nodes[1].start()
+    wait_for_output(cluster, "cluster health", "HEALTHY")
+    assert not list(cluster.nodes[1].data.glob("*-lost"))
