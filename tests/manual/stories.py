@@ -584,7 +584,10 @@ def runbooks(reader):
 @story(DRILLS)
 def drills(reader):
     start_demo(reader)
-    reader.follow(DRILLS)
+    reader.follow(DRILLS, "Rehearse a failover", "Drill a switchover")
+    # A drill does not start until the mirror has noticed that both copies of the last probe topic are gone.
+    reader.until("sealane pair status", r"(?s)\A(?!.*warning).* ready")
+    reader.follow(DRILLS, "Drill a failover", "Read the result")
     reader.expect("sealane pair status", "shop tokyo korea ...")
 
 

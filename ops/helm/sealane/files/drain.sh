@@ -9,6 +9,6 @@ if [ -n "$brokers" ]; then
     info=$(sealane cluster info $ACCESS --timeout=20s)
     voters=$(echo "$info" | awk '$1 ~ /^[0-9]+$/ && ($2 == "voter" || $2 == "leader") { n++ } END { print n + 0 }')
     [ "$voters" -le "$VOTERS" ] || refuse "the metadata quorum has $voters voters, but the new values list $VOTERS, so nothing was changed;" \
-        "keep voters and replicas at $voters or more, or follow 'Reduce the number of voters' in the manual's page on Kubernetes"
+        "keep voters and replicas at $voters or more, or follow ops/docs/cluster/kubernetes.md#reduce-the-number-of-voters"
 fi
 [ -z "$leaving" ] || exec sealane cluster decommission $leaving $ACCESS
