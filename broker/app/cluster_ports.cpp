@@ -63,7 +63,7 @@ ReplicationPorts ClusterPorts::replication(ControllerChannel& controller, LogDir
             },
         .report_logs = [this, &controller](std::vector<kafka::ReportReplicaLogsRequest::Log> logs
                        ) -> Task<Status> {
-            kafka::ReportReplicaLogsRequest request{self_, broker_epoch_, std::move(logs)};
+            kafka::ReportReplicaLogsRequest request{self_, broker_epoch_(), std::move(logs)};
             SEALANE_CO_TRY(
                 const auto response,
                 co_await controller.send(std::move(request), world_.now() + kAsk)
