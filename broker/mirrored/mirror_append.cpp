@@ -127,20 +127,32 @@ Task<Status> follow_log_start(const Target& target, const Request::Run& run) {
     );
 }
 
+// A target may keep history that its source has dropped: old values if it does not compact, and
+// old records if it has its own log start. A pair's standby must be able to take over.
+bool may_outlast_source(const Target& target) {
+    const TopicConfig& topic = target.partition->config();
+    const auto is_of_pair = [&target](const auto& listener) {
+        return listener.pair && std::ranges::count(listener.pair->links, target.link.name) > 0;
+    };
+    const auto& listeners = target.mirror.broker.config.listeners;
+    return !topic.cleanup_compact ||
+           (topic.cleanup_delete && std::ranges::none_of(listeners, is_of_pair));
+}
+
 // A replica that has missed a purge is emptied. The mirror then finds no position, and copies the
-// partition from the source's log start. Without compaction here, that would discard old values.
+// partition from the source's log start.
 Task<Status> follow_source_purges(const Target& target, Offset purged_to) {
     Partition& partition = *target.partition;
     const Status followed = co_await partition.log().follow_purges(purged_to);
     SEALANE_CO_CHECK(target.check());
     if (followed || followed.error().code() != ErrorCode::kOffsetOutOfRange) co_return followed;
     const std::string& why = followed.error().detail();
-    if (!partition.config().cleanup_compact) {
+    if (may_outlast_source(target)) {
         co_return fail(
             ErrorCode::kPolicyViolation,
             why +
-                ". The target topic is not compacted, so it may have records that the source "
-                "lacks. To copy it again, delete it at the target"
+                ". The target topic may have older records than the source, so it is left as it "
+                "is. To copy it again, delete it at the target"
         );
     }
     target.mirror.broker.world.log("broker.mirrored")
