@@ -12,16 +12,20 @@ import pytest
 from harness import namespaces, programs, sandbox
 from harness.cluster import Cluster
 from harness.command import Stage
+from harness.report import Report
 from harness.scripts import skip
 from harness.setting_up import CannotSetUp
 from harness.workspace import Workspace
+from manual.reader import Reader
 
 WORK, FAILED = pytest.StashKey[pathlib.Path](), pytest.StashKey[bool]()
 LOGS_SHOWN, LINES_SHOWN = 16, 25
+LONG_SECONDS = 4 * 3600
 
 
 def pytest_addoption(parser):
     parser.addoption("--keep", action="store_true", help="keep the `work` directories of tests that pass")
+    parser.addoption("--older", type=pathlib.Path, metavar="DIR", help="the programs of an earlier version, for test_datacenters.py")
 
 
 def pytest_report_header():
@@ -32,6 +36,11 @@ def pytest_report_header():
 def pytest_xdist_auto_num_workers():
     """The tests mostly wait, so more of them run than there are processors. Without namespaces their ports would collide."""
     return 0 if sandbox.missing() else min(len(os.sched_getaffinity(0)) + 1, 8)
+
+
+def pytest_itemcollected(item):
+    if item.get_closest_marker("long"):
+        item.add_marker(pytest.mark.timeout(LONG_SECONDS))
 
 
 @pytest.hookimpl(wrapper=True)
@@ -98,17 +107,26 @@ def binaries():
 
 
 @pytest.fixture
+def seed(request):
+    """1, except in a long test, which gets the new seed of `ops/soak`."""
+    return int(os.environ.get("SEALANE_SEED", "1")) if request.node.get_closest_marker("long") else 1
+
+
+@pytest.fixture
 def work(request):
     """A directory that is kept if the test fails. Unlike `tmp_path`, it is short enough for Unix sockets."""
     directory = request.node.stash[WORK] = pathlib.Path(tempfile.mkdtemp(prefix="sealane-"))
     directory.chmod(0o755)  # some tests run a daemon as another user
     yield directory
-    if request.node.stash.get(FAILED, False) or request.config.getoption("keep"):
-        print(f"kept: {directory}")
-        return
+    keep = request.node.stash.get(FAILED, False) or request.config.getoption("keep")
     for mount in re.findall(rf"^\S+ ({re.escape(str(directory))}/\S+)", pathlib.Path("/proc/thread-self/mounts").read_text(), re.M):
+        if keep:  # a small disk ends with the test's namespace
+            Workspace.run("cp", "-a", mount, f"{mount}.copy")
         Workspace.run("umount", "--lazy", mount)
-    shutil.rmtree(directory, ignore_errors=True)
+    if keep:
+        print(f"kept: {directory}")
+    else:
+        shutil.rmtree(directory, ignore_errors=True)
 
 
 @pytest.fixture
@@ -123,6 +141,18 @@ def stage(request, binaries, work):
 def workspace(stage):
     """Creates single brokers and mirrors, and runs `sealane`."""
     return stage.ends.enter_context(contextlib.closing(Workspace(stage.binaries, stage.work)))
+
+
+@pytest.fixture
+def reader(stage):
+    """An operator's shell, whose ssh and systemctl act on folders that stand for hosts. `Sites` deploys through it."""
+    return stage.ends.enter_context(contextlib.closing(Reader(stage, stage.work)))
+
+
+@pytest.fixture
+def report(subtests):
+    """Divides a long scenario into cases that fail separately."""
+    return Report(subtests)
 
 
 @pytest.fixture

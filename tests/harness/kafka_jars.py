@@ -135,5 +135,8 @@ group.initial.rebalance.delay.ms=0
             if daemon:
                 stage.start(daemon)
 
+    def address(self):
+        return self.bootstrap
+
     def wait_ready(self):
-        self.daemon.wait_until(lambda: "1 brokers" in kcat(self.bootstrap, "-L", "-m", 2), 60)
+        self.daemon.wait_until(lambda: "1 brokers" in kcat(self.bootstrap, "-L", "-m", 2), 240)

@@ -20,7 +20,7 @@ def wait_until(holds, seconds, pause=0.2):
     return bool(poll(holds, bool, seconds, pause))
 
 
-def wait_for(what, condition, seconds=20, why=None):
+def wait_for(what, condition, seconds=20, why=None, pause=0.05):
     """Returns the first true result of `condition()`, and retries after transient errors.
 
     On timeout it fails with `what` and with `why()` or the last error."""
@@ -34,7 +34,7 @@ def wait_for(what, condition, seconds=20, why=None):
             last_error = str(error)
             return None
 
-    if found := poll(ask, bool, seconds, 0.05):
+    if found := poll(ask, bool, seconds, pause):
         return found
     reason = why() if why else last_error
     raise Failed(f"after {seconds} s still not: {what}" + (f" ({reason})" if reason else ""))

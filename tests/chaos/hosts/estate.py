@@ -188,6 +188,8 @@ class Estate:
             raise Failed(ended)
 
     def close(self):
-        for file in self.hosts.glob("*/*.pid"):
-            with contextlib.suppress(ProcessLookupError):
-                os.kill(int(file.read_text()), signal.SIGKILL)
+        for file in self.directory.rglob("*.pid"):
+            with contextlib.suppress(OSError):
+                # The ID of a service that has ended may belong to another process by now.
+                if os.readlink(f"/proc/{file.read_text()}/cwd").startswith(f"{self.directory}/"):
+                    os.kill(int(file.read_text()), signal.SIGKILL)

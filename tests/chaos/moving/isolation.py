@@ -9,14 +9,14 @@ LEASE = 5  # seconds
 
 class Isolation:
     def __init__(self, rounds):
-        self.rounds, self.sites = rounds, rounds.clusters
+        self.rounds, self.sites, self.links = rounds, rounds.sites, rounds.clusters
 
     def lease(self):
-        return self.sites.status(self.sites.name())["lease"]
+        return self.links.status(self.links.name())["lease"]
 
     def wait_lease(self, what, holds):
         wait_for(what, lambda: holds(self.lease()), 60)
-        return line_with(self.sites.must("link", "status", f"--link={self.sites.name()}"), "lease")
+        return line_with(self.sites.must("link", "status", f"--link={self.links.name()}"), "lease")
 
     def heal(self):
         self.sites.network.heal()
@@ -42,42 +42,42 @@ class Isolation:
 
     def standby_is_cut_off(self, saw):
         began = time.monotonic()
-        self.sites.cut(self.sites.standby, self.sites.writing, "region")
+        self.sites.cut(self.links.standby, self.links.writing, "region")
         saw(self.wait_lease("the standby's lease ends", lambda lease: lease["target_left_ms"] == 0))
         saw(self.check_undisturbed(began))
 
     def both_are_cut_off(self, saw):
-        self.sites.cut(self.sites.writing, "region")
+        self.sites.cut(self.links.writing, "region")
         saw(self.wait_lease("the lease ends", lambda lease: lease["state"] == "expired"))
         wait_for("writers wait", lambda: not any(one.answered_since(time.monotonic() - 1) for one in self.rounds.writers), 10)
-        saw(line_with(self.sites.link("waive"), "needs no lease"))
+        saw(line_with(self.links.link("waive"), "needs no lease"))
         self.wait_written()
         saw(self.heal())
-        self.sites.wait_following()
+        self.links.wait_following()
 
     def sites_are_apart(self, saw):
         """Both reach the witness, and each has a writer that does not give up."""
-        sites, old, name = self.sites, self.sites.writing, self.sites.name()
+        sites, links, old, name = self.sites, self.links, self.links.writing, self.links.name()
         stays, moves = self.rounds.writers
-        sites.cut(old, sites.standby)
-        moves.lead_to(sites.standby)
+        sites.cut(old, links.standby)
+        moves.lead_to(links.standby)
         began = time.monotonic()
-        sites.link("failover", "--force")
-        sites.swap()
+        links.link("failover", "--force")
+        links.swap()
         opened = time.monotonic()
         wait_for("the new writer answers", lambda: moves.answered_since(opened), 30)
         first = next(at for at in moves.times if at > began + 1)
         last = stays.times[-1]
         check(began < last < first, f"{old} answered until {last - began:.2f} s, the other from {first - began:.2f} s")
-        saw(f"{old} answered until {last - began:.1f} s after the command, {sites.writing} from {first - began:.1f} s")
-        code, out = sites.sealane("link", "failover", sites.name(), "--force", "--yes")
+        saw(f"{old} answered until {last - began:.1f} s after the command, {links.writing} from {first - began:.1f} s")
+        code, out = sites.sealane("link", "failover", links.name(), "--force", "--yes")
         check(code != 0, f"both sides have taken over: {out}")
         saw(line_with(out, "--other-side-is-off"))
-        stays.lead_to(sites.writing)
+        stays.lead_to(links.writing)
         sites.network.heal()
         saw(line_with(sites.must("link", "rejoin", name, "--yes", "--timeout=60s"), "records kept"))
         saw(self.heal())
-        sites.wait_following()
+        links.wait_following()
 
     def end(self, saw):
         for link in self.sites.topology["links"][:2]:

@@ -1,28 +1,28 @@
-"""The rounds of tests/chaos/moves, and what must be true of each and in the end."""
+"""The rounds of test_moves.py, and what must be true of each and in the end."""
 import json
 import re
+import signal
 import time
 
 from harness.failures import check, line_with
 from harness.waiting import wait_for
-from parts.report import Report
 
-from moving import isolation
-from moving.sites import TOPIC, Sites
+from moving.replication import TOPIC, Replication
 from moving.writer import PARTITIONS, JavaWriter, RdkWriter
 
+RATE = 1000  # records a second of each writer
 STRANDED = 200  # records, at least, that the standby does not have when the writing cluster dies
 OUTAGE = 5.0  # seconds without an acknowledgement, at p95
 COPIED = 1.1  # on the way home, of what the new writer has got since it took over
 
 
 class Rounds:
-    def __init__(self, options):
-        self.options, self.rows = options, Report(verbose=False)
-        self.clusters = Sites(options)
+    def __init__(self, sites, report):
+        self.sites, self.rows = sites, report
+        self.clusters = Replication(sites)
         at = self.clusters.at
         pair = {name: at[name] for name in ("korea", "tokyo")}
-        self.writers = [kind(pair, TOPIC, options.rate // 2) for kind in (RdkWriter, JavaWriter)]
+        self.writers = [kind(pair, TOPIC, RATE) for kind in (RdkWriter, JavaWriter)]
         self.running = []
         self.outages = {"switchover": [], "failover": []}
         self.lost, self.ratios = 0, []
@@ -67,24 +67,24 @@ class Rounds:
     def failover(self):
         """The list of what only the old writer has must hold every record that it had acknowledged."""
         clusters, old = self.clusters, self.clusters.writing
-        clusters.must("link", "pause", f"{old}->{clusters.standby}")
+        self.sites.must("link", "pause", f"{old}->{clusters.standby}")
         before = self.answers()
         wait_for("stranded records", lambda: self.answers() >= before + STRANDED)
         began = time.monotonic()
-        clusters.kill(old)
+        self.sites.send(self.sites.brokers[old], signal.SIGKILL)
         out = clusters.link("failover")
         self.ends = {int(p): int(at) for p, at in re.findall(rf"{TOPIC}-(\d+) writable from offset (\d+)", out)}
         check(len(self.ends) == PARTITIONS, f"failover does not say where: {out}")
         self.moved("failover", began)
-        clusters.must("topic", "create", f"{TOPIC}.{len(self.ratios)}", f"--cluster={clusters.writing}")  # the way back has it first
+        self.sites.must("topic", "create", f"{TOPIC}.{len(self.ratios)}", f"--cluster={clusters.writing}")  # the way back has it first
         link = f"{old}->{clusters.writing}"
-        clusters.start(old)
+        self.sites.start(old, with_mirrors=False)
         clusters.wait_fenced(link)
         truth = {
             value for value, (side, partition, offset) in self.acknowledged().items()
             if side == old and offset >= self.ends[partition]
         }  # fmt: skip
-        lines = clusters.must("salvage", "read", link).splitlines()
+        lines = self.sites.must("salvage", "read", link).splitlines()
         told = {json.loads(line)["value"] for line in lines if line.startswith("{")}
         check(truth <= told, f"{len(truth - told)} acknowledged records are not on the list")
         self.lost += len(truth)
@@ -124,7 +124,7 @@ class Rounds:
             wait_for("no lag", lambda: clusters.status(link)["lag"] == 0, 60)
             log = clusters.values(clusters.writing, TOPIC)
             check(sorted(log) == sorted(clusters.values(clusters.standby, TOPIC)), "the two logs differ")
-            topics = clusters.must("topic", "list", "--cluster=korea") + clusters.must(
+            topics = self.sites.must("topic", "list", "--cluster=korea") + self.sites.must(
                 "topic", "list", "--cluster=tokyo"
             )
             kept = set()
@@ -141,33 +141,16 @@ class Rounds:
             region = clusters.values("region", TOPIC)
             check(len(region) == len(set(region)), f"{len(region) - len(set(region))} twice in the aggregate")
             saw(f"{len(log)} records, {len(kept)} kept, 0 lost, 0 doubled")
+            saw(f"{self.lost} acknowledged records were only at a lost cluster; each was listed and kept")
+
+    def judge_outages(self):
+        for kind, values in self.outages.items():
+            late = percentile(values, 0.95)
+            with self.rows.case("moves", kind, "how long writers had no answer") as saw:
+                saw(f"p50 {percentile(values, 0.5):.2f} s, p95 {late:.2f} s")
+                check(late <= OUTAGE, f"p95 {late:.2f} s, more than {OUTAGE} s")
 
 
 def percentile(values, share):
     ordered = sorted(values)
     return ordered[int(len(ordered) * share)] if ordered else 0.0
-
-
-def run(options):
-    rounds = Rounds(options)
-    try:
-        rounds.start()
-        for _ in range(options.rounds):
-            rounds.play("switchover", rounds.switchover)
-            rounds.play("failover", rounds.failover)
-        isolation.play(rounds)
-        rounds.judge()
-    finally:
-        rounds.end()
-        rounds.clusters.close()
-    rows = rounds.rows
-    for kind, values in rounds.outages.items():
-        late = percentile(values, 0.95)
-        with rows.case("moves", kind, "how long writers had no answer") as saw:
-            saw(f"p50 {percentile(values, 0.5):.2f} s, p95 {late:.2f} s")
-            check(late <= OUTAGE, f"p95 {late:.2f} s, more than {OUTAGE} s")
-    print(rows.table())
-    print(f"{rounds.lost} acknowledged records only a lost cluster had; each was listed and kept")
-    failed = rows.count("FAILED")
-    print(f"{rows.count('ok')} passed, {failed} failed")
-    return failed

@@ -1,6 +1,5 @@
 """Damaged segments, torn tails, a full disk."""
 import contextlib
-import os
 import shutil
 import subprocess
 import time
@@ -8,10 +7,9 @@ import time
 from harness import wire
 from harness.failures import check, line_with
 from harness.kcat import kcat_produce, kcat_read
+from harness.pair import Link, Pair
 from harness.waiting import wait_for
 from harness.wire import batch
-
-from .pair import Pair
 
 
 def fill(broker, topic, batches, size=400, first=0):
@@ -159,21 +157,16 @@ def fill_up(mount):
 
 
 def full(bench, report):
-    if os.geteuid() != 0:
-        return report.skip("disk", "full disk", "mounting a small file system needs root")
     with small_disk(bench, "small") as (mount, why):
-        if mount is None:
-            return report.skip("disk", "full disk", f"mount: {why}")
+        check(mount, f"mount: {why}")
         broker = bench.broker("small-disk", data=mount / "data").start()
         try:
             on_small_disk(bench, report, broker, mount)
         finally:
             broker.kill()
     with small_disk(bench, "small-target") as (mount, why):
-        if mount is None:
-            return report.skip("disk", "full target", f"mount: {why}")
+        check(mount, f"mount: {why}")
         full_target(bench, report, mount)
-    return None
 
 
 def on_small_disk(bench, report, broker, mount):
@@ -229,7 +222,7 @@ def on_small_disk(bench, report, broker, mount):
 
 
 def full_target(bench, report, mount):
-    pair = Pair(bench, [("copy", "replica", "r.*", "stop")], target_data=mount / "data")
+    pair = Pair(bench, [Link("copy", "replica", "r.*")], data={"target": mount / "data"}).start()
     pair.create("r.log")
     values = fill(pair.source, "r.log", 50)
     pair.wait_copied("copy", "r.log", 50)

@@ -16,14 +16,13 @@ MISSED = 3  # what a failover may lose in its last milliseconds is said by this 
 
 class Production(Standby):
     def __init__(self, bench):
-        super().__init__(bench, [("copy", "replica", "*", "stop")])
+        super().__init__(bench, "*")
         self.create("orders")
         fill(self.source, "orders", 100)
         self.wait_copied("copy", "orders", 100)
 
-    def _topology(self):
-        drills = "drills: [{name: quick, link: copy, baseline: 1s, after: 1s}]\n"
-        return super()._topology() + drills
+    def describe(self):
+        return super().describe() | {"drills": [{"name": "quick", "link": "copy", "baseline": "1s", "after": "1s"}]}
 
     def words(self, verb, *flags):
         return ["drill", verb, f"--topology={self.topology}", *flags]

@@ -1,12 +1,12 @@
 """The source of a replica link is lost: what the operator is told, and who may write."""
 from harness.failures import check, line_with
 from harness.kcat import kcat_produce, kcat_read
+from harness.pair import Link, Pair
 from harness.waiting import wait_for
 from harness.wire import batch
 
 from . import kills
 from .disk import fill
-from .pair import Pair
 
 LOST = 50  # records that the source has acknowledged and the target has not
 NOT_LEADER = 6  # producers retry it
@@ -15,9 +15,12 @@ NOT_LEADER = 6  # producers retry it
 class Standby(Pair):
     """One replica link; its source counts as lost after a second."""
 
-    def _topology(self):
-        text = super()._topology().replace("on_gap: stop\n", "on_gap: stop\n    detection: 1s\n")
-        return f"{text}mirrors:\n  - {{domain: target, admin: '{self.writer.admin_at}'}}\n"
+    def __init__(self, bench, topics):
+        super().__init__(bench, [Link("copy", "replica", topics, detection="1s")])
+        self.start()
+
+    def describe(self):
+        return super().describe() | {"mirrors": [{"domain": "target", "admin": self.writer.admin_at}]}
 
     def fail_over(self, *flags):
         return self.bench.sealane("link", "failover", "copy", f"--topology={self.topology}", *flags)
@@ -27,7 +30,7 @@ class Standby(Pair):
 
 
 def begin(bench):
-    pair = Standby(bench, [("copy", "replica", "r.*", "stop")])
+    pair = Standby(bench, "r.*")
     pair.create("r.log")
     fill(pair.source, "r.log", 100)
     pair.wait_copied("copy", "r.log", 100)

@@ -7,9 +7,8 @@ import time
 
 from harness.failures import check
 from harness.kcat import kcat_read
+from harness.pair import Link, Pair
 from harness.waiting import wait_for
-
-from .pair import Pair
 
 ROUNDS = int(os.environ.get("SEALANE_KILL_ROUNDS", "5"))
 PACE = 0.01  # between bunches
@@ -64,11 +63,11 @@ def exactly(bench, address, topic, lines, where):
 
 
 def run(bench, report):
-    pair = Pair(bench, [("merge", "aggregate", "a.*", "stop"), ("copy", "replica", "r.*", "stop")])
+    pair = Pair(bench, [Link("merge", "aggregate", "a.*"), Link("copy", "replica", "r.*")]).start()
     pair.create("a.log", "r.log")
     topics = {"merge": "a.log", "copy": "r.log"}
     writers = {link: Writer(pair.source.address(), topic) for link, topic in topics.items()}
-    rng = random.Random()
+    rng = random.Random(ROUNDS)
     names = {"source": "source broker", "reader": "mirror, consumer halves",
              "writer": "mirror, producer halves", "target": "target broker"}  # fmt: skip
     try:

@@ -4,10 +4,10 @@ import time
 
 from harness.failures import check, line_with
 from harness.kcat import kcat_read
+from harness.pair import Link, Pair
 from harness.waiting import wait_for
 
 from .disk import fill
-from .pair import Pair
 
 
 def others_go_on(pair, link, topic="calm"):
@@ -202,7 +202,7 @@ def corrupt(report, pair):
 
 
 def run(bench, report):
-    pair = Pair(bench, [("stop", "aggregate", "s.*", "stop"), ("ledger", "replica", "l.*", "ledger")])
+    pair = Pair(bench, [Link("stop", "aggregate", "s.*"), Link("ledger", "replica", "l.*", on_gap="ledger")]).start()
     begin(pair, "stop", "s.calm", 3)
     begin(pair, "ledger", "l.calm", 3)
     for body in (expired, gone, truncated, corrupt):

@@ -1,7 +1,4 @@
-#!/usr/bin/env python3
 """Three datacenters with nine hosts, made and changed from one topology file while clients write.
-
-    tests/chaos/datacenters [--older DIR] [--bin DIR] [--keep]
 
 Hosts are network namespaces of this run alone. An operator types what ops/docs says: apply, then a link is added, a
 broker drained, keys renewed, settings changed, the version changed; on the way a host falls silent, two people apply at
@@ -9,20 +6,15 @@ once, and a clock is wrong. No error may reach a writer that retries; the longes
 cluster that is written begins with the broker of an earlier version.
 """
 import argparse
-import os
-import pathlib
-import sys
 import threading
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-
-from cluster import chaos, clients
-from harness import programs, sandbox, setting_up
-from harness.failures import Failed, check, line_with
+import pytest
+from cluster import clients
+from harness import programs, setting_up
+from harness.failures import check, line_with
 from harness.waiting import wait_for
 from hosts import estate
-from parts import report
 from workload.history import now
 
 PROGRAMS = ["sealane", "sealane-broker", "sealane-mirror", "sealane-chaos-client"]
@@ -56,7 +48,6 @@ class Story:
 
     def written(self):
         """Writers go on through all that follows."""
-        os.environ["SEALANE_CHAOS_RDK"] = self.estate.client_settings("seoul")
         workload = clients.Workload(
             self.options.directory, self.estate.bootstrap("seoul"), self.names.TOPIC, self.names.PARTITIONS, self.options.bin
         )
@@ -221,34 +212,16 @@ class Story:
         self.estate.close()
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--bin", type=pathlib.Path, help=programs.BIN_HELP)
-    parser.add_argument("--older", type=pathlib.Path, help="directory with the sealane-broker of an earlier version")
-    parser.add_argument("--keep", action="store_true", help="leave logs and data")
-    options = parser.parse_args()
-    if not sandbox.is_inside():
-        options.bin = programs.require(PROGRAMS, options.bin)
-        setting_up.python()
-        estate.set_up_clock()
-    sandbox.enter()
-    programs.directory_for(options, "datacenters", PROGRAMS)
-    if options.older:
-        options.older = programs.copy_older(options)
-    rows = report.Report(verbose=False)
-    story = Story(options, rows)
-    try:
-        story.run()
-    except (Failed, KeyboardInterrupt) as why:
-        rows.skip(PART, "the rest", str(why) or "interrupted")
-    finally:
-        story.close()
-        chaos.leave(options, not rows.count("FAILED"))
-    print(rows.table())
-    passed, failed = rows.count("ok"), rows.count("FAILED") + rows.count("SKIPPED")
-    print(f"{passed} passed, {failed} failed")
-    return 1 if failed or not passed else 0
+@pytest.fixture(scope="module", autouse=True)
+def tools():
+    setting_up.python()
+    estate.set_up_clock()
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.long
+def test_a_deployment_changes_while_clients_write(sandboxed, work, report, request, monkeypatch):
+    older = request.config.getoption("older")
+    story = Story(argparse.Namespace(directory=work, bin=programs.require(PROGRAMS), older=older and older / "sealane-broker"), report)
+    request.addfinalizer(story.close)
+    monkeypatch.setenv("SEALANE_CHAOS_RDK", story.estate.client_settings("seoul"))
+    story.run()

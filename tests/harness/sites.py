@@ -1,6 +1,6 @@
-"""Two sites that form the pair `orders`, deployed by `topology apply`. Each host has a network namespace of its own.
+"""Two sites with a replica link in each direction, deployed by `topology apply`. They can become the pair `orders`.
 
-It needs the sandbox.
+Each host has a network namespace of its own, so sites can be killed, paused, isolated and far apart. It needs the sandbox.
 """
 import contextlib
 import datetime
@@ -10,18 +10,22 @@ import os
 import re
 import secrets
 import signal
+import subprocess
 import time
 
 import yaml
-from harness import sandbox
-from harness.network import CLIENTS, Network, address, namespace
-from harness.waiting import wait_for
+
+from . import sandbox
+from .failures import check
+from .network import CLIENTS, Network, address, namespace
+from .waiting import wait_for
 
 SITES = ("korea", "tokyo")
 WITNESS = "region"
 PAIR, PATTERN, USER = "orders", "orders*", "checkout"
 PORT, PAIR_PORTS = 9093, (9095, 9096)
 MECHANISM = "SCRAM-SHA-512"
+STATUS_PAUSE = 1  # `pair status` opens a TLS connection to every broker
 OPENED = re.compile(r"^(\S+) .*this cluster is the pair's primary", re.MULTILINE)
 
 
@@ -66,19 +70,37 @@ class Sites:
     def _mirror(site, node):
         return {"domain": site, "host": address(node), "address": f"{address(node)}:9790", "admin": f"{address(node)}:9645"}
 
-    def _save(self):
+    def save(self):
         self.reader.write("topology.yaml", yaml.safe_dump(json.loads(json.dumps(self.topology))))  # without aliases
 
     def _create_domains(self, *names):
-        self._save()
+        self.save()
         for name in names:
             self.reader.do(f"sealane domain ca {name} && sealane domain issue {name}")
+
+    def issue_certificates(self):
+        self.save()
+        for domain in self.topology["domains"]:
+            self.reader.do(f"sealane domain issue {domain['name']}")
 
     def nodes(self, *sites):
         return [node for site in sites for node in self.brokers[site] + self.mirrors[site]]
 
+    def sealane(self, *words):
+        """Runs `sealane` without a terminal. Returns the exit code and the output."""
+        done = subprocess.run(
+            ["sealane", *words], cwd=self.reader.work, env=self.reader.environment | {"SEALANE_TOPOLOGY": "topology.yaml"},
+            text=True, capture_output=True, timeout=300, check=False,
+        )  # fmt: skip
+        return done.returncode, done.stdout + done.stderr
+
+    def must(self, *words):
+        code, output = self.sealane(*words)
+        check(code == 0, f"sealane {' '.join(words)}: exit code {code}: {output[-1500:]}")
+        return output
+
     def apply(self):
-        self._save()
+        self.save()
         self.reader.do("sealane topology apply --yes --timeout=200s")
 
     def create_topic(self, name):
@@ -89,9 +111,7 @@ class Sites:
         del self.topology["links"]
         pair = {"name": PAIR, "clusters": SITES, "topics": [PATTERN], "detection": "1s", "clients": {"ports": PAIR_PORTS} | clients}
         self.topology["pairs"] = [pair | keys]
-        self._save()
-        for domain in self.topology["domains"]:
-            self.reader.do(f"sealane domain issue {domain['name']}")
+        self.issue_certificates()
         if "names" in clients:
             records = json.loads(self.reader.do(f"sealane pair client-config {PAIR} --output=json"))["dns"]
             sandbox.resolve_names([(host, record["name"]) for record in records for host in record["hosts"]])
@@ -113,11 +133,12 @@ class Sites:
         return json.loads(self.reader.terminal.type(f"sealane pair status {PAIR} --output=json")[1])["pairs"][0]
 
     def wait_ready(self):
-        wait_for("the pair is ready", lambda: self.status()["ready"], 120, self.status)
+        wait_for("the pair is ready", lambda: self.status()["ready"], 120, self.status, STATUS_PAUSE)
 
     def wait_armed(self):
         """Waits until the pair would fail over by itself."""
-        wait_for("automatic failover is armed", lambda: self.status()["if_primary_is_lost"]["recovery"] == "automatic", 600, self.status)
+        wait_for("automatic failover is armed", lambda: self.status()["if_primary_is_lost"]["recovery"] == "automatic",
+                 600, self.status, STATUS_PAUSE)  # fmt: skip
 
     def client_settings(self, short_timeouts):
         """Returns the environment of an application: what `pair client-config` prints, with or without its timeouts."""
@@ -163,13 +184,28 @@ class Sites:
         inside = self.nodes(site)
         self.network.cut_between(inside, [node for node in (CLIENTS, *self.network.nodes) if node not in inside])
 
+    def cut(self, site, *others):
+        """Drops the packets between this site and the others. Clients and the operator still reach all of them."""
+        self.network.cut_between(self.nodes(site), self.nodes(*others))
+
+    @contextlib.contextmanager
+    def powered_off(self, site):
+        """Kills the site, and makes ssh to its hosts fail meanwhile. Its services stay down afterwards."""
+        self.kill(site)
+        folders = {self.reader.hosts.root / host: self.reader.work / host for host in map(address, self.nodes(site))}
+        for usual, hidden in folders.items():
+            usual.rename(hidden)
+        yield
+        for usual, hidden in folders.items():
+            hidden.rename(usual)
+
     def start_mirror(self, site, node):
         self.reader.do(f"ssh root@{address(node)} systemctl start sealane-mirror@{site}")
 
-    def start(self, site):
+    def start(self, site, with_mirrors=True):
         for node in self.brokers[site]:
             self.reader.do(f"ssh root@{address(node)} systemctl start --no-block sealane-broker")
-        for node in self.mirrors[site]:
+        for node in self.mirrors[site] if with_mirrors else []:
             self.start_mirror(site, node)
         self.reader.do(f"sealane cluster health --cluster={site} --exit-when-healthy --timeout=100s")
 
