@@ -1,53 +1,104 @@
-"""The tests that are programs with options of their own. A row without the marker `long` runs in CI."""
+"""The tests that are programs with options of their own, and the stories of the manual."""
+import os
+
 import pytest
+from harness.programs import ROOT
 from harness.scripts import run_script
 from manual.stories import STORIES
 
-smoke, long, root, online = pytest.mark.smoke, pytest.mark.long, pytest.mark.root, pytest.mark.online
+smoke, root, serial, online = pytest.mark.smoke, pytest.mark.root, pytest.mark.serial, pytest.mark.online
 # Light loads stay on one shard. With this variable, work changes shards at random.
 RESTLESS = "env SEALANE_RESTLESS_SHARDS=1"
 
-SCRIPTS = [
-    ("clients", "tests/interop/run --clients=kcat,confluent-kafka,java", smoke),
-    ("two_datacenters", "tests/interop/two_datacenters", smoke),
-    ("standby_hosts", "tests/interop/standby_hosts", smoke),
-    ("domain_boundary", "tests/interop/domain_boundary", smoke),
-    ("client_matrix", f"{RESTLESS} tests/interop/run"),
+# CI runs these. The slowest come first, so that the parallel workers end at about the same time.
+SHORT_FORMS = [
     ("site_loss", "tests/interop/site_loss --quick", root),
-    ("pair_clients", "tests/interop/pair --quick", root),
-    ("kafka_to_kafka", "tests/interop/kafka_to_kafka --records=30000"),
-    ("kafka_tools", "tests/interop/kafka_tools"),
-    ("kafka_security", "tests/interop/kafka_security"),
-    ("connect", "tests/interop/connect --quick"),
-    ("exactly_once", "tests/interop/exactly_once"),
-    ("command_line", "tests/interop/command_line", root),
-    ("compose_files", "tests/interop/compose_files", root),
-    ("server_properties", "tests/interop/server_properties"),
-    ("backup", "tests/interop/backup --quick"),
-    ("prometheus", "tests/interop/prometheus"),
-    ("console", "tests/interop/console"),
-    ("chart", "tests/kubernetes/chart"),
-    ("released_data", "tests/released/run"),
-    ("failed_over", "tests/released/failed_over"),
-    ("bad_days", "tests/chaos/bad_days"),
-    ("nemesis", f"{RESTLESS} tests/chaos/run --quick --seed=1", root),
-    ("bad_cluster", "tests/chaos/bad_cluster", root),
     ("full_disks", "tests/chaos/full_disks --rounds=4", root),
+    ("kafka_to_kafka", "tests/interop/kafka_to_kafka --records=30000"),
+    ("corruption", "tests/chaos/corruption --quick --seed={seed}", root),
+    ("pair_clients", "tests/interop/pair --quick", root),
+    ("kafka_tools", "tests/interop/kafka_tools"),
+    ("two_datacenters", "tests/interop/two_datacenters", smoke),
+    ("domain_boundary", "tests/interop/domain_boundary", smoke),
+    ("client_matrix", RESTLESS + " tests/interop/run"),
     ("resource_limits", "tests/chaos/resource_limits", root),
     ("rolling_restart", "tests/chaos/rolling_restart"),
-    ("corruption", "tests/chaos/corruption --quick --seed=1", root),
+    ("kafka_security", "tests/interop/kafka_security"),
+    ("command_line", "tests/interop/command_line", root),
+    ("compose_files", "tests/interop/compose_files", root),
+    ("connect", "tests/interop/connect --quick"),
+    ("backup", "tests/interop/backup --quick"),
+    ("prometheus", "tests/interop/prometheus"),
+    ("exactly_once", "tests/interop/exactly_once"),
+    ("server_properties", "tests/interop/server_properties"),
+    ("clients", "tests/interop/run --clients=kcat,confluent-kafka,java", smoke),
+    ("chart", "tests/kubernetes/chart"),
+    ("released_data", "tests/released/run"),
+    ("released_failed_over", "tests/released/failed_over"),
+    ("nemesis", RESTLESS + " tests/chaos/run --quick --seed={seed}", root, serial),
+    ("console", "tests/interop/console", serial),
+    ("package", "tests/package/run --debian=13", root, online, serial),
+]
+
+# ops/soak runs these, one at a time.
+LONG_FORMS = [
+    ("nemesis", "tests/chaos/run --seed={seed}", root),
+    ("corruption", "tests/chaos/corruption --seed={seed}", root),
+    ("full_disks", "tests/chaos/full_disks", root),
+    ("site_loss", "tests/interop/site_loss", root),
+    ("pair_clients", "tests/interop/pair", root),
+    ("client_matrix", "tests/interop/run --all"),
+    ("client_matrix_three_brokers", "tests/interop/run --three-brokers"),
+    ("after_mirror_maker", "tests/interop/after_mirror_maker"),
+    ("backup", "tests/interop/backup"),
+    ("connect", "tests/interop/connect"),
+    ("exporter", "tests/interop/exporter"),
+    ("far_topics", "tests/interop/far_topics", root),
+    ("group_migration", "tests/interop/group_migration"),
+    ("kafka_errors", "tests/interop/kafka_errors"),
+    ("kafka_settings", "tests/interop/kafka_settings"),
+    ("kafka_to_kafka", "tests/interop/kafka_to_kafka --source=2.7 --target=4.1"),
+    ("kafka_to_kafka_managed", "tests/interop/kafka_to_kafka --managed"),
+    ("kafka_tools", "tests/interop/kafka_tools --kafka4"),
+    ("mirror_maker", "tests/interop/mirror_maker"),
+    ("mirror_maker_files", "tests/interop/mirror_maker_files"),
+    ("registry", "tests/interop/registry"),
+    ("repointed_clients", "tests/interop/repointed_clients"),
+    ("tshark", "tests/interop/tshark"),
+    ("kubernetes", "tests/kubernetes/run", root, online),
+    ("package", "tests/package/run", root, online),
 ]
 
 
-@pytest.mark.parametrize("command", [pytest.param(command, id=name, marks=marks) for name, command, *marks in SCRIPTS])
-def test_script(command):
-    run_script(*command.split())
+def parameters(rows):
+    return [pytest.param(command, id=name, marks=marks) for name, command, *marks in rows]
 
 
-def story_marks(story):
+@pytest.mark.parametrize("command", parameters(SHORT_FORMS))
+def test_script(command, seed):
+    run_script(*command.format(seed=seed).split())
+
+
+@pytest.mark.long
+@serial
+@pytest.mark.parametrize("command", parameters(LONG_FORMS))
+def test_long_script(command, seed):
+    run_script(*command.format(seed=seed).split())
+
+
+def test_every_script_has_a_row():
+    folders = ("chaos", "interop", "kubernetes", "package", "released")
+    files = (path for folder in folders for path in (ROOT / "tests" / folder).iterdir() if path.is_file())
+    scripts = {str(path.relative_to(ROOT)) for path in files if os.access(path, os.X_OK)}
+    assert scripts <= {word for _, command, *_ in SHORT_FORMS + LONG_FORMS for word in command.split()}
+
+
+def story_marks(name, story):
+    if name == "schema-registry":
+        return [pytest.mark.long]
     return [] if story.needs_kafka or story.by_name else [smoke]
 
 
-@pytest.mark.parametrize("name", [pytest.param(name, marks=story_marks(story)) for name, story in STORIES.items()])
+@pytest.mark.parametrize("name", [pytest.param(name, marks=story_marks(name, story)) for name, story in STORIES.items()])
 def test_manual(name):
     run_script("tests/manual/run", name)

@@ -197,12 +197,15 @@ function(sealane_test name)
     sealane_time_limit(${name} ${limit})
 endfunction()
 
+add_custom_target(sealane_fuzzers)
+
 # sealane_fuzz(NAME SOURCES x_fuzz.cpp DEPS ...): only in the fuzz preset.
 function(sealane_fuzz name)
     cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
     if(SEALANE_FUZZ)
         add_executable(${name} ${ARG_SOURCES})
         target_link_libraries(${name} PRIVATE sealane_options ${ARG_DEPS} -fsanitize=fuzzer)
+        add_dependencies(sealane_fuzzers ${name})
     else()
         # Not built, but in the compilation database, where clang-tidy looks for it.
         add_library(${name} OBJECT EXCLUDE_FROM_ALL ${ARG_SOURCES})

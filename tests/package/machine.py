@@ -7,6 +7,7 @@ import pathlib
 import shutil
 import signal
 import subprocess
+import zlib
 
 from harness.failures import Failed
 from harness.waiting import wait_for
@@ -60,7 +61,7 @@ def apt_source():
 
 def bare_system(release, cache):
     """A packed bare Debian, made once: only what is essential, apt, and systemd."""
-    packed = cache / f"debian-{release}.tar"
+    packed = cache / f"debian-{release}-{zlib.crc32(apt_source().encode()):08x}.tar"  # its sources.list names that source
     if packed.exists():
         return packed
     cache.mkdir(parents=True, exist_ok=True)
@@ -96,7 +97,7 @@ class Machine:
     def boot(self):
         mounts = [line.split() for line in pathlib.Path("/proc/mounts").read_text().splitlines()]
         hierarchy = next(pathlib.Path(mount[1]) for mount in mounts if mount[2] == "cgroup2")
-        self.group = hierarchy / f"sealane-package-{os.getpid()}-{self.folder.name}"
+        self.group = hierarchy / f"{self.folder.parent.name}-{self.folder.name}"
         self.group.mkdir()
         enter = f'echo $$ >"{self.group}/cgroup.procs"; exec "$@"'
         self.unshared = subprocess.Popen(

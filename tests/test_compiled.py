@@ -1,0 +1,135 @@
+"""The checks of the C++ code that start no cluster: linters, unit tests, sanitizers, fuzzers and the simulation."""
+import os
+
+import pytest
+from harness.scripts import run_script
+
+smoke, long, compute, serial = pytest.mark.smoke, pytest.mark.long, pytest.mark.compute, pytest.mark.serial
+# A build with an empty cache and a low priority can take most of an hour.
+pytestmark = [pytest.mark.timeout(2 * 3600), pytest.mark.online]
+PROCESSORS = len(os.sched_getaffinity(0))
+
+UNIT_TARGETS = ["sealane_tests", "sealane-simulation", "sealane-broker"]
+# CI has time to compile only some unit tests with sanitizers. These cover the code that handles raw bytes, sockets and records.
+ASAN_TESTS = [
+    "base_test", "codec_test", "golden_test", "kafka_records_test", "sasl_test", "identity_test", "runtime_asio_test", "client_test",
+    "broker_log_core_test", "broker_log_sendfile_test", "broker_app_test", "broker_mirror_apis_test", "mirror_link_test",
+]  # fmt: skip
+# The only threads are those of the World: its shards, and its pool for blocking calls.
+TSAN_TEST = "runtime_asio_test"
+# scenario -> the number of seeds in (ops/test, CI, ops/soak)
+SEEDS = {
+    "replicated": (10, 30, 300),
+    "outages": (10, 30, 300),
+    "transactional": (10, 30, 300),
+    "pair": (10, 30, 300),
+    "mirrored": (10, 30, 300),
+    "accidents": (0, 20, 300),
+    "moves": (0, 100, 300),
+    "leases": (0, 50, 300),
+    "operations": (0, 30, 100),
+    "active-active": (0, 20, 100),
+    "continuity": (0, 15, 100),
+    "synchronous": (0, 15, 100),
+    "automatic": (0, 15, 100),
+}
+
+
+def build(preset, *targets):
+    run_script("ops/build", preset, *targets)
+
+
+def ctest(preset, *arguments):
+    run_script("ctest", "--preset", preset, f"-j{PROCESSORS}", "--no-tests=error", *arguments)
+
+
+def simulate(scenario, first, last):
+    # Seeds are reported in order, so with more jobs than processors, no processor idles behind a long seed.
+    run_script("tests/simulation/run", "--scenario", scenario, "--seeds", f"{first}-{last}", "--jobs", 2 * PROCESSORS)
+
+
+@smoke
+@compute
+def test_lint():
+    run_script("tests/lint/run")
+
+
+@compute
+def test_lint_python():
+    run_script("tests/lint/python")
+
+
+@compute
+@pytest.mark.parametrize("arguments", [
+    pytest.param(["release", *UNIT_TARGETS], id="unit", marks=smoke),
+    pytest.param(["release"], id="benchmarks"),
+    pytest.param(["fuzz", "sealane_fuzzers", *ASAN_TESTS], id="asan"),
+    pytest.param(["tsan", TSAN_TEST], id="tsan"),
+])  # fmt: skip
+def test_build(arguments):
+    build(*arguments)
+
+
+@compute
+@pytest.mark.parametrize("arguments", [pytest.param([], id="changed"), pytest.param(["--new"], id="new", marks=long)])
+def test_tidy(arguments):
+    run_script("tests/lint/tidy", *arguments)
+
+
+def fixed_seeds():
+    for scenario, (in_smoke, in_ci, _) in SEEDS.items():
+        if in_smoke:
+            yield pytest.param(scenario, 1, in_smoke, marks=smoke)
+        yield pytest.param(scenario, in_smoke + 1, in_ci)
+
+
+@compute
+@pytest.mark.parametrize(("scenario", "first", "last"), list(fixed_seeds()))
+def test_simulation(scenario, first, last):
+    simulate(scenario, first, last)
+
+
+@long
+@compute
+@pytest.mark.parametrize("scenario", SEEDS)
+def test_simulation_with_new_seeds(scenario, seed):
+    simulate(scenario, seed, seed + SEEDS[scenario][2] - 1)
+
+
+@smoke
+@serial
+def test_unit():
+    build("release", *UNIT_TARGETS)
+    ctest("release")
+
+
+@serial
+def test_asan():
+    """The fuzz preset has the address and undefined-behaviour sanitizers, so the fuzzers share this build."""
+    build("fuzz", *ASAN_TESTS)
+    ctest("fuzz", "-R", f"^({'|'.join(ASAN_TESTS)})$")
+
+
+@long
+@serial
+def test_asan_everywhere():
+    build("fuzz", *UNIT_TARGETS)
+    ctest("fuzz")
+
+
+@serial
+def test_tsan():
+    build("tsan", TSAN_TEST)
+    run_script(f".build/tsan/bin/{TSAN_TEST}", "--gtest_brief=1", "--gtest_filter=-*Second*")
+
+
+@serial
+@pytest.mark.parametrize("limit", [pytest.param("--fixed", id="fixed"), pytest.param(900, id="15min", marks=long)])
+def test_fuzz(limit):
+    run_script("tests/fuzz/run", limit)
+
+
+@long
+@serial
+def test_mutants():
+    run_script("tests/simulation/mutants", "--quick", "--jobs", PROCESSORS)
