@@ -58,7 +58,8 @@ def salvage(sites):
     produce(sites, "tokyo", "orders-state", "count:9")
     expect(sites, f"salvage produce {LINK} --topic=orders --offset=1 --until=2 --yes", 0, "^1 records written to tokyo")
     sites.reader.do(f"sealane link rejoin {LINK} --yes")
-    expect(sites, f"salvage list {LINK}", 0, r"^orders-0 +0 +2 +3 .* 1 +1 +korea/salvage.orders", "^5 records of korea that tokyo never got")
+    expect(sites, f"salvage list {LINK}", 0, r"^orders-0 +0 +2 +3 .* 1 +1 +korea/salvage.orders",
+           "^5 records of korea that tokyo never got")
     expect(sites, f"salvage read {LINK} --topic=orders --offset=2", 0, r'^{"topic":"orders","partition":0,"offset":2,.*"headers":\[\]}')
     expect(sites, f"salvage produce {LINK} --yes", 0, "orders-state-0: 1 records left out", "keys such as count",
            "^3 records written to tokyo; 1 were written before")  # fmt: skip
