@@ -314,6 +314,8 @@ def rule_links():
         if path.endswith(".md"):
             without_code = re.sub(r"`[^`\n]*`", "", prose(source))
             texts.append((without_code, r'(?:\]\(|\bsrc(?:set)?=")(?!\w+:)([^)"\s]+)', source.parent))
+        if path.startswith("ops/docs/"):  # the manual names the tests that show its promises
+            texts.append((prose(source), r"`(tests/[\w/.-]+)`", ROOT))
         for text, pattern, base in texts:
             for link in re.finditer(pattern, text):
                 if fault := link_fault(source, base, link[1]):
