@@ -7,10 +7,8 @@
 #include <array>
 #include <cerrno>
 #include <fcntl.h>
-#include <linux/openat2.h>
 #include <span>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -22,6 +20,15 @@ using runtime::Task;
 constexpr mode_t kFileMode = 0640;
 constexpr std::size_t kPartsPerCall = 1024;         // IOV_MAX
 constexpr std::size_t kTrustedReadSize = 64 << 10;  // larger reads are cut to the file's size first
+
+// The interface of openat2(2), which the kernel headers of the portable build are too old to have.
+constexpr long kOpenat2 = 437;  // on both x86-64 and arm64
+constexpr std::uint64_t kResolveCached = 0x20;
+struct OpenHow {
+    std::uint64_t flags = 0;
+    std::uint64_t mode = 0;
+    std::uint64_t resolve = 0;
+};
 
 int flags_of(runtime::OpenMode mode) {
     switch (mode) {
@@ -112,10 +119,10 @@ Result<std::shared_ptr<OpenFile>> open_file(const std::string& path, runtime::Op
 // RESOLVE_CACHED came with Linux 5.12. O_NONBLOCK means nothing to a regular file.
 std::shared_ptr<OpenFile> open_cached(const std::string& path, runtime::OpenMode mode) {
     if (mode == runtime::OpenMode::kCreateExclusive) return nullptr;
-    open_how how{};
+    OpenHow how;
     how.flags = static_cast<unsigned>((flags_of(mode) & ~O_CREAT) | O_CLOEXEC | O_NONBLOCK);
-    how.resolve = RESOLVE_CACHED;
-    const long fd = ::syscall(SYS_openat2, AT_FDCWD, path.c_str(), &how, sizeof how);
+    how.resolve = kResolveCached;
+    const long fd = ::syscall(kOpenat2, AT_FDCWD, path.c_str(), &how, sizeof how);
     return fd < 0 ? nullptr : std::make_shared<OpenFile>(static_cast<int>(fd), path);
 }
 
