@@ -120,11 +120,19 @@ std::vector<runtime::Endpoint> ClusterClient::candidates() {
         const bool open = entry->connection && entry->connection->is_open();
         if (key.second == Lane(Lane::kControl) && open) add(key.first);
     }
+    // The least recently connected broker comes first: an isolated broker disconnects its clients
+    // so that they get their metadata from another one.
+    std::multimap<Instant, runtime::Endpoint> by_last_connection;
     for (const BrokerId id : metadata_.broker_ids()) {
-        const auto found = links_.find({metadata_.broker(id)->endpoint, Lane::kControl});
-        const bool doubtful = found != links_.end() && found->second->last_error;
-        if (!doubtful) add(metadata_.broker(id)->endpoint);
+        const runtime::Endpoint& to = metadata_.broker(id)->endpoint;
+        const auto found = links_.find({to, Lane::kControl});
+        if (found == links_.end()) {
+            by_last_connection.emplace(Instant{}, to);
+        } else if (!found->second->last_error) {
+            by_last_connection.emplace(found->second->not_before, to);
+        }
     }
+    for (const auto& [time, to] : by_last_connection) add(to);
     for (std::size_t i = 0; i < options_.bootstrap.size(); ++i)
         add(options_.bootstrap[(next_bootstrap_ + i) % options_.bootstrap.size()]);
     for (const BrokerId id : metadata_.broker_ids()) add(metadata_.broker(id)->endpoint);
