@@ -363,8 +363,9 @@ Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
     }
     epochs_deferred = epochs.truncate_from_end(end);
     log_start = std::min(log_start, end);
-    // The log start is durable before the epochs below it are gone from their file.
-    if (epochs.truncate_from_start(log_start)) epochs_dirty = true;
+    // The log start is durable before the epochs below it are gone from their file. A repair needs
+    // the epochs of lost segments to find their batches.
+    if (!lacks_first_segments && epochs.truncate_from_start(log_start)) epochs_dirty = true;
     const bool limited = bounds.recovery_point_limit != kNoOffset;
     if (!clean) {
         trusted_to = Offset(0);

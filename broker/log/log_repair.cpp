@@ -81,6 +81,10 @@ Task<Result<LogRepair::Filled>> LogRepair::fill(LogGap gap, SegmentWriter* write
             SEALANE_CO_CHECK(co_await pad(writer, filled.end, batch->base_offset()));
             if (writer != nullptr)
                 SEALANE_CO_CHECK(co_await writer->append(batch->base_offset(), batch.bytes()));
+            // Without a known epoch, any batch is offered. It proves that these offsets were not
+            // deleted, but not that this log held the same records.
+            if (batch->leader_epoch() != range.epoch && batch->leader_epoch() != gap.next_epoch)
+                filled.missing += batch->next_offset() - next;
             filled.bytes += batch.size();
             next = filled.end = batch->next_offset();
         }

@@ -23,7 +23,9 @@ Task<Result<BufferSlice>> read_intact_run(IntactBatches batches, EpochRange rang
         if (batch->next_offset() > range.to && found->has_digest) break;
         const bool is_wanted =
             batch->next_offset() > range.from && batch->next_offset() <= range.to;
-        if (!is_wanted || batch->leader_epoch() != range.epoch) continue;
+        const bool has_epoch =
+            range.epoch == kNoLeaderEpoch || batch->leader_epoch() == range.epoch;
+        if (!is_wanted || !has_epoch) continue;
         run.append(batch.bytes());
         run_end = found->position + batch.size();
     }
