@@ -1,5 +1,6 @@
 #include "broker/replication/partition_table.hpp"
 
+#include "broker/log/segment_name.hpp"
 #include "broker/metadata/dynamic_config.hpp"
 #include "common/runtime/resources.hpp"
 
@@ -21,6 +22,31 @@ bool holds(const std::vector<BrokerId>& brokers, BrokerId id) {
 
 PartitionId partition_id(std::size_t index) {
     return PartitionId(static_cast<std::int32_t>(index));
+}
+
+// Recovery keeps the intact batches behind a torn write in files beside the log. With
+// sealane.flush=os they may have been acknowledged, so they belong where the operator can read
+// them.
+Task<Status> set_aside_cut_batches(
+    runtime::FileSystem& files, SetAsideStore& store, TopicPartition partition
+) {
+    const std::string directory = store.path(partition.to_string());
+    SEALANE_CO_TRY(const auto entries, co_await files.list(directory));
+    const SetAsideReason reason{
+        SetAsideKind::kDamaged,
+        "batches of " + partition.to_string() + " that followed a torn write"
+    };
+    for (const auto& entry : entries) {
+        const auto name = parse_segment_file_name(entry.name);
+        if (!name || !name->suffix.starts_with("log.damaged")) continue;
+        const std::string path = directory + "/" + entry.name;
+        const auto write = [&](SegmentWriter& writer) {
+            return writer.append_file(name->base, path, 0, entry.size);
+        };
+        SEALANE_CO_CHECK(co_await store.save(partition, reason, write));
+        SEALANE_CO_CHECK(co_await files.remove(path));
+    }
+    co_return Status{};
 }
 
 }  // namespace
@@ -221,6 +247,11 @@ Task<Status> PartitionTable::open(const Change& change) {
     // A failure takes the log offline, which damaged() reports.
     if (change.config.flush == FlushMode::kSynced && log->durable_offset() < log->end_offset())
         (void)co_await log->sync();
+    // If this fails, for example on a full disk, the files stay beside the log.
+    if (change.config.flush == FlushMode::kOs && log->figures().cut_bytes > 0)
+        (void)co_await set_aside_cut_batches(
+            context_.world.files(), directory_.set_aside_store(), change.id
+        );
     auto states = made_states_.extract(change.id);
     SEALANE_ASSERT(!states.empty());
     // One replica has only itself to ask. Of several, nobody knows more than was kept.
