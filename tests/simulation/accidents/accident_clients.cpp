@@ -69,7 +69,7 @@ class SteppingClient : public Program {
 class IdempotentClient final : public SteppingClient {
  public:
     IdempotentClient(SimWorld& world, Workload& workload, std::string topic)
-        : SteppingClient(world, workload, 700ms),
+        : SteppingClient(world, workload, 1s),
           topic_(std::move(topic)),
           producer_(cluster_, {.linger = 0ms, .delivery_timeout = 24h}) {}
 

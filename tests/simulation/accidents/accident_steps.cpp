@@ -94,17 +94,19 @@ class AccidentSteps {
 
     void hang_disk() {
         sometimes_aim_at_controller();
-        const bool only_syncs = rng_.chance(1, 2);
-        cluster_.trace("HANG " + victim_->host() + (only_syncs ? " syncs" : " all I/O"));
+        const bool only_syncs = rng_.chance(3, 4);
+        cluster_.trace("HANG " + victim_->host() + (only_syncs ? " syncs" : " writes"));
+        // Small writes run on the event loop, so one that hangs stops the whole process.
+        if (!only_syncs) victim_->pause();
         Disk::Faults& faults = victim_->disk().faults;
         const Instant end = cluster_.now() + kResumeLimit + draw_duration(rng_, 2s, 6s);
-        // A call returns at the end of the accident, whenever it began.
+        // A sync returns at the end of the accident, whenever it began.
         while (cluster_.now() < end) {
             faults.sync_latency = end - cluster_.now();
-            if (!only_syncs) faults.latency = faults.sync_latency;
             expect_writes_for(100ms);
         }
         faults = {};
+        victim_->resume();
     }
 
     void cut_one_way() {
@@ -158,8 +160,12 @@ class AccidentSteps {
         std::map<Offset, std::vector<BatchOnDisk>> copies;
         for (SimProcess* replica : replicas_) {
             for (const BatchOnDisk& found :
-                 intact_batches(replica->disk(), directory_of(partition_)))
-                copies[found.batch->base_offset()].push_back(found);
+                 intact_batches(replica->disk(), directory_of(partition_))) {
+                // Bytes that are only in the page cache do not rot.
+                if (found.position + found.batch.size() <=
+                    replica->disk().find(found.path)->synced_size())
+                    copies[found.batch->base_offset()].push_back(found);
+            }
         }
         std::erase_if(copies, [this](const auto& one) {
             return one.second.size() != replicas_.size();
