@@ -142,8 +142,41 @@ def test_firewall(sandboxed, start_cluster, blocked, role, words):
             cluster.network.block_port([node.number], others(cluster, node), PORT)
         application.pass_record("during")
         assert_reported(cluster, node, "isolated", words)
+        application.pass_record("after the step-down")
         cluster.network.heal()
         assert_recovers(cluster, node, application)
+
+
+@pytest.mark.long
+def test_an_unreachable_leader_keeps_only_the_partitions_without_another_replica(sandboxed, start_cluster):
+    cluster = start_cluster(IsolatedCluster, brokers=3, megabytes=64)
+    node = choose(cluster, "broker")
+    follower = others(cluster, node)[0]
+    cluster.create_assigned("orders", [node.number, follower])
+    cluster.create_assigned("local", [node.number])
+    assert kcat.kcat_produce(cluster.bootstrap, "orders", ["before"])[0] == 0
+    wait_for("the peers reach the broker", lambda: 'api="NodeStatus"' in node.admin("/metrics"))
+    cluster.network.block_port(others(cluster, node), [node.number], PORT)
+    for topic in ("orders", "local"):
+        assert kcat.kcat_produce(cluster.bootstrap, topic, ["during"])[0] == 0
+    wait_for("the follower leads", lambda: leadership(cluster)[0] == follower)
+
+
+@pytest.mark.long
+def test_a_single_broker_reports_its_stalled_disk(start_cluster):
+    cluster = start_cluster(SlowDiskCluster, brokers=1)
+    cluster.create_topic("orders", 8)
+    cluster.nodes[1].syncs.hang()
+    producer = confluent_kafka.Producer({"bootstrap.servers": cluster.bootstrap})
+    for partition in range(8):
+        producer.produce("orders", "during", partition=partition)
+    wait_for("/readyz names the cause", lambda: "has a stalled disk" in cluster.nodes[1].page("/readyz")[1])
+    health = cluster.sealane("cluster", "health")[1]
+    assert health.startswith("UNAVAILABLE")
+    assert "broker 1 has a stalled disk" in health
+    cluster.nodes[1].syncs.heal()
+    assert producer.flush(RESUME_SECONDS) == 0
+    cluster.wait_whole()
 
 
 def test_no_broker_steps_down_while_all_disks_are_slow(start_cluster):
