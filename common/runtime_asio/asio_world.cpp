@@ -22,6 +22,13 @@ namespace sealane::asio_runtime {
 namespace {
 
 constexpr std::size_t kResolverThreads = 3;  // one name that hangs does not hold up the others
+// TLS handshakes have their own threads, so that a stalled disk does not block new connections. A
+// process that is limited to a smaller pool than this shares that pool instead.
+constexpr std::size_t kHandshakeThreads = 4;
+
+bool has_handshake_threads(const AsioWorld::Options& options) {
+    return options.pool_threads >= kHandshakeThreads;
+}
 
 void fill_random(void* into, int size) {
     // Fails only when the system has no entropy source at all: nothing may run then.
@@ -59,7 +66,14 @@ struct AsioWorld::Parts {
           rng(random_seed()),
           pool(owner.waits(), options.pool_threads),
           resolver(owner.waits(), kResolverThreads),
-          network(owner.waits(), pool, resolver, log_sink, options.tls),
+          handshakes(owner.waits(), has_handshake_threads(options) ? kHandshakeThreads : 0),
+          network(
+              owner.waits(),
+              has_handshake_threads(options) ? handshakes : pool,
+              resolver,
+              log_sink,
+              options.tls
+          ),
           roaming(shards, network, network, network),
           files(pool, shards) {
         if (::secure_getenv("SEALANE_HAND_OVER_ALL") != nullptr) shards.hand_over_all();
@@ -72,6 +86,7 @@ struct AsioWorld::Parts {
     Rng rng;
     BlockingPool pool;
     BlockingPool resolver;
+    BlockingPool handshakes;
     AsioNetwork network;
     runtime::RoamingNetwork roaming;
     LinuxFileSystem files;
@@ -86,6 +101,7 @@ AsioWorld::~AsioWorld() {
     // exist.
     parts_->pool.stop();
     parts_->resolver.stop();
+    parts_->handshakes.stop();
     parts_->loops.stop();
     parts_->owner.end();
 }

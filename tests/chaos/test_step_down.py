@@ -5,6 +5,7 @@ import time
 import confluent_kafka
 import pytest
 from harness import kcat, questions
+from harness.certificates import Authority
 from harness.cluster import Cluster
 from harness.isolated_cluster import PORT, IsolatedCluster
 from harness.slow_syncs import SlowSyncs
@@ -163,15 +164,19 @@ def test_an_unreachable_leader_keeps_only_the_partitions_without_another_replica
 
 
 @pytest.mark.long
-def test_a_single_broker_reports_its_stalled_disk(start_cluster):
-    cluster = start_cluster(SlowDiskCluster, brokers=1)
+def test_a_single_broker_reports_its_stalled_disk_over_tls(stage, workspace):
+    cluster, authority = SlowDiskCluster(stage.binaries, stage.work, brokers=1), Authority(stage.work, "shop").issue("broker")
+    cluster.configure(1, listeners=authority.listener("tls", "broker"))
+    stage.ends.callback(cluster.kill)
+    cluster.start()
     cluster.create_topic("orders", 8)
     cluster.nodes[1].syncs.hang()
     producer = confluent_kafka.Producer({"bootstrap.servers": cluster.bootstrap})
     for partition in range(8):
         producer.produce("orders", "during", partition=partition)
     wait_for("/readyz names the cause", lambda: "has a stalled disk" in cluster.nodes[1].page("/readyz")[1])
-    health = cluster.sealane("cluster", "health")[1]
+    access = [f"--bootstrap={cluster.nodes[1].address('tls')}", f"--home={stage.work}", *authority.flags("broker")]
+    _, health = workspace.run(stage.binaries / "sealane", "cluster", "health", *access)
     assert health.startswith("UNAVAILABLE")
     assert "broker 1 has a stalled disk" in health
     cluster.nodes[1].syncs.heal()
