@@ -5,10 +5,9 @@
 #include "broker/api/security/access.hpp"
 #include "broker/api/services.hpp"
 #include "broker/errors/error_map.hpp"
-#include "common/kafka/messages/broker_conditions.hpp"
+#include "broker/log/disk_space.hpp"
 #include "common/kafka/messages/cluster.hpp"
 
-#include <algorithm>
 #include <set>
 
 namespace sealane::broker {
@@ -90,20 +89,16 @@ Task<Reply<DescribeLogDirsResponse>> describe_log_dirs(
     Services& services, DescribeLogDirsRequest request
 ) {
     DescribeLogDirsResponse response;
-    const std::string path = services.config.log_dir;
     auto& directory = response.results.emplace_back();
-    directory.log_dir = path;
+    directory.log_dir = services.config.log_dir;
     if (services.conditions) response.conditions = services.conditions();
-    // The report of a stalled disk must not wait for that disk.
-    const bool is_stalled = std::ranges::any_of(response.conditions, [&](const auto& condition) {
-        return condition.kind == kafka::condition::kDiskStalled &&
-               condition.message.starts_with(kafka::condition::about(services.config.node_id));
-    });
-    if (!is_stalled) {
-        const auto total = co_await services.world.files().total_bytes(path);
-        const auto free = co_await services.world.files().free_bytes(path);
-        if (total) directory.total_bytes = static_cast<std::int64_t>(*total);
-        if (free) directory.usable_bytes = static_cast<std::int64_t>(*free);
+    // A health check asks for no partitions, and must not wait for a disk that may be stalled. It
+    // gets the last observation.
+    DiskSpace& disk = services.partitions.directory().disk();
+    if (!request.topics || !request.topics->empty()) co_await disk.observe();
+    if (const DiskFacts& facts = disk.budget().facts(); facts.total_bytes != 0) {
+        directory.total_bytes = static_cast<std::int64_t>(facts.total_bytes);
+        directory.usable_bytes = static_cast<std::int64_t>(facts.free_bytes);
     }
     const std::set<TopicPartition> wanted = wanted_partitions(request);
     for (const auto& [id, partition] : services.partitions.all()) {

@@ -13,6 +13,8 @@ namespace {
 constexpr Duration kShortestStall = 5s;
 // A process that was paused sees an old operation once, before it handles the completion.
 constexpr Duration kStallConfirmation = 400ms;
+// Bridges the moment between two slow operations.
+constexpr Duration kStallReportTime = 2s;
 constexpr Duration kDiskRecoveryTime = 5s;
 constexpr std::int64_t kOutlierFactor = 5;
 constexpr std::int64_t kDelaysHeartbeatsMs = 500;
@@ -94,7 +96,7 @@ bool may_be_replaced_unseen(const NodeViews& nodes) {
 
 StepDownRule::StepDownRule(Duration session_timeout)
     : stall_limit_ms_(to_ms(std::max(session_timeout, kShortestStall))),
-      stalled_(kStallConfirmation, 0s),
+      stalled_(kStallConfirmation, kStallReportTime),
       stepped_down_(kStallConfirmation, kDiskRecoveryTime),
       without_controller_(session_timeout + kElectionAllowance, 0s) {}
 
@@ -122,7 +124,9 @@ void StepDownRule::decide_on_disk(Instant now, const NodeViews& nodes, StepDownV
     const std::int64_t wait_ms = nodes.self.status->disk_wait_ms;
     const bool is_stalled = wait_ms >= stall_limit_ms_;
     const bool is_outlier = wait_ms >= kSlowDiskMs && has_faster_successors(nodes);
-    stalled_.observe(now, is_stalled);
+    const bool is_still_slow =
+        wait_ms >= kSlowDiskMs && nodes.self.status->disk_latency_ms >= stall_limit_ms_;
+    stalled_.observe(now, is_stalled || (stalled_.is_set() && is_still_slow));
     // Stepping down takes both signs, and either one postpones the return.
     stepped_down_.observe(
         now, stepped_down_.is_set() ? is_stalled || is_outlier : is_stalled && is_outlier

@@ -190,9 +190,10 @@ TEST_F(AdvertisedAddresses, TheAddressOfAnotherBrokerFailsReadinessAtOnce) {
         complaint(2), HasSubstr("broker 3 at its advertised address b1:9092: another node")
     );
     EXPECT_FALSE(run_until([&] { return health(2).is_ready(); }, 6min));
-    EXPECT_EQ(conditions(1), "wrong-address");
+    EXPECT_EQ(conditions(1), "wrong-address isolated");
     restart_advertising(2, host(2));
-    EXPECT_TRUE(run_until([&] { return all_ready() && conditions(1).empty(); }, 5s));
+    // The demotion ends 5 s after the fault.
+    EXPECT_TRUE(run_until([&] { return all_ready() && conditions(1).empty(); }, 10s));
 }
 
 TEST_F(AdvertisedAddresses, LocalhostEverywhereFailsEveryBroker) {

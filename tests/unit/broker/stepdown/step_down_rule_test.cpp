@@ -57,6 +57,18 @@ TEST_F(SteppingDown, StaysWhileAllDisksAreSlow) {
     EXPECT_TRUE(after(1s).wants_fence);
 }
 
+TEST_F(SteppingDown, ASeriesOfSlowSyncsIsOneFault) {
+    nodes_.peers.clear();
+    set_wait(1, 6s);
+    EXPECT_EQ(after(1s), kOnlyReports);
+    for (std::int64_t second = 0; second < 18; ++second) {
+        status(1).disk_wait_ms = second % 6 * 1000;
+        EXPECT_EQ(after(1s), kOnlyReports) << second;
+    }
+    status(1).disk_wait_ms = 0;
+    EXPECT_EQ(after(3s), StepDownVerdict{});
+}
+
 TEST_F(SteppingDown, AnIdleDiskIsTestedBeforeItCountsAsFast) {
     status(2).disk_synced = status(3).disk_synced = false;
     EXPECT_FALSE(needs_disk_test(nodes_));
