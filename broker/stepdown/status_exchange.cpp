@@ -3,6 +3,8 @@
 #include "broker/api/cluster_view.hpp"
 #include "broker/api/registry.hpp"
 
+#include <utility>
+
 namespace sealane::broker {
 
 using runtime::Task;
@@ -40,8 +42,11 @@ void StatusExchange::register_api(ApiRegistry& registry) {
 void StatusExchange::on_request(const RequestContext& context, kafka::NodeStatus status) {
     const auto peer = peers_.find(status.node_id);
     if (peer == peers_.end() || status.cluster_id != services_.cluster_id) return;
+    // TCP may deliver a request long after a network partition, even if its sender has ended. So
+    // the first request after a silence says nothing about the present.
+    const Duration silence = world_.now() - std::exchange(peer->second.heard_at, world_.now());
     peer->second.status = std::move(status);
-    peer->second.heard_at = world_.now();
+    if (silence > kStatusLifetime) peer->second.status.reset();
     if (context.listener == listener_ && roles_of(peer->first).is_broker)
         last_reached_ = world_.now();
 }

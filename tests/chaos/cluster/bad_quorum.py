@@ -17,7 +17,7 @@ def kcat_refused(cluster, node, topic):
     """kcat writes with acks=all and does not believe that it did; its words."""
     code, out = kcat_produce(
         node.bootstrap, topic, ["asked of too few"], "-p", "0", "-X", "acks=all",
-        "-X", "message.timeout.ms=4000",
+        "-X", "message.timeout.ms=4000", "-E",  # the broker may disconnect a blocked producer, which reconnects
     )  # fmt: skip
     check(code != 0, "kcat believes that it wrote")
     return "kcat: " + line_with(out, "elivery failed")
