@@ -414,11 +414,24 @@ class Broker::Impl {
         co_return Status{};
     }
 
+    // The quorum may set its log aside before the first image, or before it loads a snapshot.
+    Task<void> find_set_aside_metadata() {
+        const auto entries = co_await world_.files().list(config_.log_dir);
+        if (!entries) co_return;
+        SetAsideStore& store = directory_.set_aside_store();
+        for (const auto& entry : *entries) {
+            if (!entry.name.starts_with(quorum::kMetadataLogTopic)) continue;
+            if (std::ranges::count(store.entries(), entry.name, &SetAsideStore::Entry::name) == 0)
+                co_await store.load(entry.name);
+        }
+    }
+
     Task<Status> follow_image(MetadataStore::ImagePtr before, MetadataStore::ImagePtr after) {
         // Between two images that the log connects, a replica goes only because a record says so.
         const Offset log_start = directory_.find(metadata_partition())->log_start_offset();
         std::set<TopicPartition> strays;
         if (before == nullptr || metadata_.applied() < log_start) {
+            co_await find_set_aside_metadata();
             strays = co_await find_stray_replicas(
                 directory_, after, config_.node_id, metadata_.applied()
             );

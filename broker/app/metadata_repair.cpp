@@ -77,7 +77,8 @@ Task<Result<std::string>> set_aside(
         SEALANE_CO_CHECK(co_await files.rename(file, file + ".damaged"));
         co_return file + ".damaged";
     }
-    auto kept = co_await directory.set_aside(metadata_partition());
+    const SetAsideReason reason{SetAsideKind::kDamaged, "a damaged or diverged metadata log"};
+    auto kept = co_await directory.set_aside(metadata_partition(), reason);
     if (!kept && kept.error().code() == ErrorCode::kUnknownTopicOrPartition)
         co_return std::string();
     co_return kept;

@@ -181,7 +181,10 @@ std::string report(const Situation& found, const BrokerIds& lost, const Recovery
         identity::to_utc_text(stored.batches.back()->max_timestamp()),
         ".\n"
     );
-    if (stored.damage) text += "Its metadata log is damaged: " + stored.damage->detail() + "\n";
+    if (stored.damage)
+        text +=
+            "Any later changes are lost, because the log is damaged: " + stored.damage->detail() +
+            "\n";
     text += "\nVoters:\n";
     for (const auto& [id, voter] : found.voters.nodes()) {
         std::string_view state = id == found.self.id ? "this node" : "survives";
@@ -222,6 +225,7 @@ std::string report(const Situation& found, const BrokerIds& lost, const Recovery
     if (!found.image.extensions(kLinkFamily).empty() ||
         !found.image.extensions(kFenceFamily).empty())
         text += "That includes failovers: check sealane link status before clients write again.\n";
+    if (lost.empty()) return text;
     return text + "The lost voters must stay stopped until they can reach this node.\n";
 }
 
@@ -279,7 +283,10 @@ Task<Status> recover_quorum(
     SEALANE_CO_TRY(first.batches, metadata_batches(plan.image.to_records(), world.wall()));
     const std::string path = directory.find(metadata_partition())->directory();
     if (found.stored.damage) {
-        SEALANE_CO_CHECK(co_await directory.set_aside(metadata_partition()));
+        const SetAsideReason reason{
+            SetAsideKind::kLost, "the damaged metadata log from which the quorum was recovered"
+        };
+        SEALANE_CO_CHECK(co_await directory.set_aside(metadata_partition(), reason));
         SEALANE_CO_CHECK(co_await directory.create(
             metadata_partition(), quorum::kMetadataTopicId, metadata_log_settings()
         ));

@@ -1,7 +1,7 @@
 // Raft assumes that a disk keeps what it has synced. These steps protect committed metadata from a
 // node whose directory was damaged, emptied or restored from an old copy.
 
-#include "broker/log/segment_name.hpp"
+#include "broker/log/set_aside.hpp"
 #include "broker/quorum/quorum_inner.hpp"
 #include "common/base/text.hpp"
 
@@ -18,7 +18,6 @@ constexpr Duration kCommittedElsewhereTime = 10s;
 constexpr Duration kSaveCommittedInterval = 200ms;
 constexpr Duration kReportNoLeaderInterval = 10s;
 constexpr Duration kHandOverInterval = 30s;
-constexpr std::uint64_t kLargestFile = INT32_MAX;
 
 }  // namespace
 
@@ -135,35 +134,42 @@ Task<Status> Quorum::Inner::check_last_batch(
     co_return Status{};
 }
 
+// `target` is the data directory. A snapshot consists of record batches too, so its copy is a
+// segment.
 Task<Status> Quorum::Inner::copy_directory_to(std::string target) {
-    auto& files = world.files();
-    SEALANE_CO_TRY(const auto entries, co_await files.list(directory));
-    SEALANE_CO_CHECK(co_await files.make_directories(target));
-    for (const auto& entry : entries) {
-        if (entry.is_directory || entry.name == Reserve::kFile) continue;
-        auto bytes = co_await runtime::read_file(files, directory + "/" + entry.name, kLargestFile);
-        if (!bytes && bytes.error().code() == ErrorCode::kNotFound) continue;
-        if (!bytes) co_return fail(bytes.error());
-        SEALANE_CO_CHECK(co_await runtime::write_file_atomically(
-            files, target + "/" + entry.name, *std::move(bytes)
-        ));
-    }
-    co_return co_await files.sync_directory(target.substr(0, target.rfind('/')));
+    const auto write = [this](SegmentWriter& writer) -> Task<Status> {
+        Offset next = log->log_start_offset();
+        if (const auto id = raft->snapshot()) {
+            SEALANE_CO_TRY(const auto head, co_await snapshots.read_chunk(*id, 0, 1));
+            const std::string path = directory + "/" + snapshot_file_name(*id);
+            const auto size = static_cast<std::uint64_t>(head.size);
+            SEALANE_CO_CHECK(co_await writer.append_file(Offset(0), path, 0, size));
+            SEALANE_CO_CHECK(co_await writer.finish());
+            next = id->end;
+        }
+        while (next < log->end_offset()) {
+            SEALANE_CO_TRY(
+                LogReadOutcome read, co_await log->read({.from = next, .up_to = log->end_offset()})
+            );
+            if (read.records.empty()) break;
+            SEALANE_CO_CHECK(co_await writer.append(next, std::move(read.records)));
+            next = read.next_offset;
+        }
+        co_return Status{};
+    };
+    const SetAsideReason reason{
+        SetAsideKind::kDiverged, "its metadata log, which may hold changes that the quorum has lost"
+    };
+    SetAsideStore store(world, std::move(target));
+    co_return co_await store.save(log->topic_partition(), reason, write);
 }
 
 Task<bool> Quorum::Inner::keep_copy(std::string_view reason) {
-    const std::string target =
-        concat(directory, ".", world.random_uuid().to_string(), kDamagedDirectorySuffix);
-    const Status copied = co_await cut_log([&] { return copy_directory_to(target); });
-    if (!copied) {
-        give_up(copied.error().in("copying the metadata log to " + target));
-        co_return false;
-    }
-    lines.warning(
-        concat(reason, "; a copy of this node's metadata log is set aside"),
-        {{"committed", remembered_committed()}, {"kept", target}}
-    );
-    co_return true;
+    lines.warning(reason, {{"committed", remembered_committed()}, {"end_offset", raft->log_end()}});
+    const std::string data_directory = directory.substr(0, directory.rfind('/'));
+    const Status copied = co_await cut_log([&] { return copy_directory_to(data_directory); });
+    if (!copied) give_up(copied.error().in("setting a copy of the metadata log aside"));
+    co_return copied.has_value();
 }
 
 // The image in memory holds the conflicting records, so only a restart can replace the log.

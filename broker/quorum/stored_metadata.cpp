@@ -168,7 +168,7 @@ bool is_damage(const Error& error) {
 Task<Result<StoredMetadata>> read_stored_metadata(runtime::FileSystem& files, PartitionLog& log) {
     StoredMetadata stored;
     const Status read = co_await read_into(stored, files, log);
-    if (!read) stored.damage = read.error().in(log.directory());
+    if (!read) stored.damage = read.error();
     if (log.offline_cause()) stored.damage = log.offline_cause();
     if (stored.damage && !is_damage(*stored.damage)) co_return fail(*stored.damage);
     co_return stored;

@@ -78,8 +78,8 @@ def test_the_survivor_of_three_serves_and_the_others_vote_again(start_cluster, k
     survivor, *lost = cluster.all
     records = create(cluster, "orders", [2, 1, 3])
     lose_disks(*lost)
-    assert "--recover_quorum" in cluster.sealane("cluster", "health", "--timeout=10s", of=survivor)[1]
     wait_for("advice in the log", lambda: "--recover_quorum" in survivor.logged(), 30)
+    assert "--recover_quorum" in cluster.sealane("cluster", "health", "--timeout=10s", of=survivor)[1]
     assert "--recover_quorum" in survivor.page("/readyz")[1]
     assert "is in use" in recover(survivor, "--yes")[1]
     survivor.kill()
@@ -122,9 +122,14 @@ def test_old_voters_join_an_outdated_survivor_and_keep_what_it_lacks(cluster):
     for node in old:
         assert b"unknown99" in kept_bytes(node, "unknown-0")
         assert b"unknown" in kept_bytes(node, METADATA)
+    health = cluster.sealane("cluster", "health")[1]
+    assert "unknown-0" in health
+    assert "has set aside its metadata log" in health
 
 
-def test_a_running_old_majority_keeps_the_topics_that_the_survivor_lacks(cluster):
+def test_a_running_old_majority_keeps_the_topics_that_the_survivor_lacks(start_cluster):
+    cluster = start_cluster(settings=SNAPSHOTS)
+    cluster.create_topic("filler", 12)
     survivor, *old = cluster.all
     survivor.stop()
     create(cluster, "unknown", [2, 3])

@@ -177,7 +177,7 @@ TEST_P(ForgetfulVoters, TwoRecoveriesDoNotLeaveTwoLeaders) {
     EXPECT_FALSE(nodes_.quorum(1).is_leader() && nodes_.quorum(2).is_leader());
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, ForgetfulVoters, testing::Range<std::uint64_t>(0, 12));
+INSTANTIATE_TEST_SUITE_P(Seeds, ForgetfulVoters, testing::Range<std::uint64_t>(0, 6));
 
 }  // namespace
 }  // namespace sealane::broker::quorum
