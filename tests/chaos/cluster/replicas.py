@@ -1,6 +1,7 @@
 """Whether the stopped replicas of a partition hold the same bytes: batches up to the shortest end,
 frame by frame. Segments may be cut differently; batches may not differ."""
 import hashlib
+import re
 
 from . import batches
 
@@ -25,6 +26,13 @@ def empty_end(directory):
     return max((int(log.stem) for log in directory.glob("*.log")), default=0) - 1
 
 
+def log_start(directory):
+    """The first segment may hold batches below this offset, which the broker never reads again."""
+    bounds = directory / "log-bounds"
+    found = bounds.exists() and re.search(rb"log_start: (\d+)", bounds.read_bytes())
+    return int(found[1]) if found else 0
+
+
 def differences(directories):
     """In words, the first difference between {node: partition directory}; empty when equal."""
     found = {node: summary(directory) for node, directory in directories.items()}
@@ -38,9 +46,10 @@ def differences(directories):
     )
     if len(set(ends.values())) > 1:
         return f"ends differ: {ends}"
+    start = min(map(log_start, directories.values()))
     first, *others = found
     for other in others:
         for base in sorted(found[first].keys() | found[other].keys()):
-            if base >= begin and found[first].get(base) != found[other].get(base):
+            if base >= max(begin, start) and found[first].get(base) != found[other].get(base):
                 return f"the batch at {base} differs between brokers {first} and {other}"
     return ""
