@@ -21,10 +21,10 @@ constexpr Duration kHandOverInterval = 30s;
 
 }  // namespace
 
-// No node has the epoch of this request, so the response holds nothing but the voter's state.
+// No node has the epoch of this request, so the response holds nothing but the voter's state. The
+// request also tells an empty voter that this node holds metadata.
 Task<Offset> Quorum::Inner::ask_committed(BrokerId voter) {
     kafka::FetchRequest request = fetch_request(kNoLeaderEpoch, {});
-    request.replica_state.replica_id = kNoBroker;
     const Instant deadline = world.now() + config.election_timeout;
     // That lane is idle before clients are served, so a timeout here breaks off no vote.
     const auto reply = co_await ask(voter, PeerLane::kForward, std::move(request), deadline);
