@@ -37,10 +37,15 @@ def minority(cluster, report):
         cluster.network.cut_both(1, peer)
     with report.case(PART, "a minority asked to write", "broker 1 is cut off; its clients are not") as saw:
         saw(kcat_refused(cluster, alone, "minority"))
-        with alone.wire(timeout=10) as wire:
-            code, _ = wire.produce("minority", 0, batches.make([b"asked of too few, by hand"]))
-        check(code in (6, 7, 19, 20), f"a produce answers {code}")
-        saw(f"a produce by hand answers {code}")
+        try:
+            with alone.wire(timeout=10) as wire:
+                code, _ = wire.produce("minority", 0, batches.make([b"asked of too few, by hand"]))
+        except ConnectionError:
+            # A broker that has stepped down disconnects its clients, so that they try another one.
+            saw(line_with(alone.logged(), "cannot reach a majority of the voters"))
+        else:
+            check(code in (6, 7, 19, 20), f"a produce answers {code}")
+            saw(f"a produce by hand answers {code}")
     with report.case(PART, "the majority meanwhile", "goes on without it"):
         ledger.write(3, seconds=20)
     with report.case(PART, "a wait for health runs out", "it ends with the cluster's verdict") as saw:
