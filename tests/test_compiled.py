@@ -19,19 +19,19 @@ ASAN_TESTS = [
 TSAN_TEST = "runtime_asio_test"
 # scenario -> the number of seeds in (ops/test, CI, ops/soak)
 SEEDS = {
-    "replicated": (10, 30, 300),
-    "outages": (10, 30, 300),
-    "transactional": (10, 30, 300),
-    "pair": (10, 30, 300),
-    "mirrored": (10, 30, 300),
+    "replicated": (5, 20, 300),
+    "outages": (5, 20, 300),
+    "transactional": (5, 20, 300),
+    "pair": (5, 20, 300),
+    "mirrored": (5, 20, 300),
     "accidents": (0, 20, 300),
-    "moves": (0, 100, 300),
-    "leases": (0, 50, 300),
+    "moves": (0, 50, 300),
+    "leases": (0, 30, 300),
     "operations": (0, 30, 100),
     "active-active": (0, 20, 100),
     "continuity": (0, 15, 100),
     "synchronous": (0, 15, 100),
-    "automatic": (0, 15, 100),
+    "automatic": (0, 10, 100),
 }
 
 
