@@ -46,7 +46,7 @@ def run_script(*command):
     if process.returncode not in (0, EXIT_SKIPPED):
         failures = [line for line in lines if re.search(r"\bFAIL(ED)?\b", line)][:10] or lines[-10:]
         pytest.fail(f"{' '.join(words)} exited with {process.returncode}:\n{''.join(failures)}", pytrace=False)
-    if process.returncode == EXIT_SKIPPED or re.search(r"^0 passed, 0 failed", output, re.M):
+    if process.returncode == EXIT_SKIPPED or re.search(r"^\d+ passed, 0 failed, \d+ skipped", output, re.M):
         skip("".join(line for line in lines if "SKIPPED" in line).strip())
     return output
 
