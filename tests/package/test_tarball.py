@@ -10,6 +10,7 @@ from harness.waiting import wait_for
 SYSROOT = ROOT / ".build/toolchain/x86_64-conda-linux-gnu/sysroot"
 GLIBC = ("ld-linux-x86-64.so.2", "libc.so.6", "libm.so.6", "libdl.so.2", "librt.so.1", "libpthread.so.0", "libnss_files.so.2")
 LOG_LINES = 1000
+USER_ID = 65534
 
 
 def run(*command, **options):
@@ -43,28 +44,32 @@ def tarball(tmp_path_factory):
 
 
 @pytest.fixture
-def bare_root(sandboxed, work):
+def bare_root(sandboxed, tmp_path, work):
     """A root file system with glibc 2.28, /proc and /dev/null. It has no shell and no other library."""
+    tmp_path.chmod(0o755)
+    shutil.chown(work, USER_ID)
     for folder in "lib64", "opt", "proc", "dev", "tmp":
-        (work / folder).mkdir()
+        (tmp_path / folder).mkdir()
     for library in GLIBC:
-        shutil.copy(SYSROOT / "lib64" / library, work / "lib64")
-    (work / "dev/null").touch()
-    run("mount", "--bind", "/dev/null", work / "dev/null")
-    run("mount", "-t", "proc", "proc", work / "proc")
-    yield work
-    run("umount", "--lazy", work / "proc", work / "dev/null")
+        shutil.copy(SYSROOT / "lib64" / library, tmp_path / "lib64")
+    (tmp_path / "dev/null").touch()
+    run("mount", "--bind", "/dev/null", tmp_path / "dev/null")
+    run("mount", "-t", "proc", "proc", tmp_path / "proc")
+    run("mount", "--bind", work, tmp_path / "tmp")  # a failure then shows the logs
+    yield tmp_path
+    run("umount", "--lazy", tmp_path / "tmp", tmp_path / "proc", tmp_path / "dev/null")
 
 
 @pytest.mark.long
 @pytest.mark.timeout(3600)
 def test_demo_needs_only_glibc(tarball, bare_root):
     def sealane(*arguments):
-        return run(shutil.which("chroot"), bare_root, "/opt/bin/sealane", *arguments, env={"HOME": "/tmp"})
+        return run(shutil.which("chroot"), f"--userspec=+{USER_ID}:+{USER_ID}", "--groups=", bare_root, "/opt/bin/sealane", *arguments,
+                   env={"HOME": "/tmp"})
 
     def verified_at_standby():
-        found = re.search(r"korea->tokyo: ([\d,]+) records equal, 0 different", sealane("link", "verify"))
-        return int(found[1].replace(",", "")) if found else 0
+        equal = re.findall(r"^korea->tokyo +\S+ +\S+ +([\d,]+)", sealane("link", "verify"), re.M)
+        return sum(int(count.replace(",", "")) for count in equal)
 
     run("sha256sum", "--check", f"{tarball}.sha256", cwd=tarball.parent)
     run("tar", "-xf", tarball, "--strip-components=1", "-C", bare_root / "opt")
@@ -74,6 +79,6 @@ def test_demo_needs_only_glibc(tarball, bare_root):
     try:
         sealane("demo", "up", "--feed=/tmp/app.log")
         wait_for("the log is at the standby", lambda: verified_at_standby() >= LOG_LINES, 60)
-        print(sealane("drill", "run"))
+        assert "objectives met" in sealane("drill", "run")
     finally:
         sealane("demo", "down")
