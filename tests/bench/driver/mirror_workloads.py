@@ -100,7 +100,7 @@ class Link:
     def arrived(self):
         return records_in(self.work.target, TOPIC, self.partitions)
 
-    def drain(self, mb, record_bytes=1024):
+    def drain(self, mb, record_bytes=1024, keep_records=False):
         """Pauses the tool, fills the backlog up to `mb`, and returns the speed and the cost of replicating it."""
         self.tool.send(signal.SIGSTOP)
         before, sources = self.arrived(), self.work.sources
@@ -113,7 +113,7 @@ class Link:
             found = self._time_second_half(before, record_bytes)
         if self.arrived() < self.written:
             self.tool.send(signal.SIGSTOP)  # it must not work during the other tool's round
-        else:
+        elif not keep_records:
             for cluster in (*sources, self.work.target):
                 _free_disk_space(cluster, self.partitions)
         return found
@@ -182,7 +182,7 @@ def _steady(seconds, tls, linger_ms=None):
     @functools.cache
     def warm_link(bench, name):
         link = _local_link(bench, name, tls=tls, linger_ms=linger_ms)
-        warm_up.until_steady(lambda: _cpu_cost(link.drain(WARM_MB, 1000)))
+        warm_up.until_steady(lambda: _cpu_cost(link.drain(WARM_MB, 1000, keep_records=True)))  # the load reads from offset 0
         link.tool.send(signal.SIGCONT)
         return link
 
