@@ -6,7 +6,7 @@ if(EXISTS ${compiler_prefix}/conda-meta)
     list(PREPEND CMAKE_PREFIX_PATH ${SEALANE_CONDA})
     set(CMAKE_IGNORE_PREFIX_PATH / /usr /usr/local)
     set(ENV{PKG_CONFIG_LIBDIR} ${SEALANE_CONDA}/lib/pkgconfig)
-    set(CMAKE_BUILD_RPATH ${SEALANE_CONDA}/lib)
+    link_directories(${SEALANE_CONDA}/lib)
     include_directories(SYSTEM ${SEALANE_CONDA}/include)
     # Before glibc 2.34, threads are a library of their own.
     link_libraries(pthread)
