@@ -35,6 +35,17 @@ constexpr Duration kSpreadDelay = 500ms;
 // Planning reads every partition, so it runs at most once in this time.
 constexpr Duration kBalanceInterval = 1s;
 
+// The controller's own broker can register before the sessions are activated. The brokers that have
+// no session yet are silent too.
+SilentBrokers silent_brokers(const BrokerSessions& sessions, const Image& image, Instant now) {
+    SilentBrokers silent = sessions.silent(now);
+    for (const auto& [id, broker] : image.brokers()) {
+        if (!sessions.is_alive(now, id) && std::ranges::count(silent, id) == 0)
+            silent.push_back(id);
+    }
+    return silent;
+}
+
 }  // namespace
 
 Controller::Controller(runtime::World& world, MetadataStore& metadata, ControllerSettings settings)
@@ -263,7 +274,7 @@ Task<BrokerRegistrationResponse> Controller::register_broker(BrokerRegistrationR
                     request,
                     free ? SessionState::kEnded : SessionState::kAlive,
                     next.value,
-                    sessions_.silent(world_.now())
+                    silent_brokers(sessions_, image, world_.now())
                 )
             );
             epoch = decision.epoch;
