@@ -12,6 +12,10 @@ AccidentCluster::AccidentCluster(Simulator& simulator, Workload& workload)
       view_(workload.plan.cluster, nodes_) {}
 
 bool AccidentCluster::set_up() {
+    simulator_.trace().on_line = [this](std::string_view who, std::string_view text) {
+        if (text.contains("this node has left the metadata quorum"))
+            diverged_voters_.emplace(who.substr(0, who.find('/')));
+    };
     const ReplicatedPlan& plan = workload_.plan.cluster;
     for (const NodePlan& node : plan.nodes) {
         processes_.push_back(start_process(node.host, broker_program(node.config)));
@@ -70,6 +74,16 @@ void AccidentCluster::restart_failed_nodes() {
         node->reap();
         node->start();
     }
+}
+
+bool AccidentCluster::restart_diverged_voters() {
+    const auto hosts = std::exchange(diverged_voters_, {});
+    for (SimProcess* node : nodes_) {
+        if (!hosts.contains(node->host())) continue;
+        stop(*node, Shutdown::kClean);
+        node->start();
+    }
+    return !hosts.empty();
 }
 
 void AccidentCluster::stop(SimProcess& node, Shutdown how) {

@@ -30,6 +30,8 @@ class AccidentCluster {
         const std::string& host, SimProcess::Factory program
     );
     void trace(std::string line);
+    // Restarts the voters that have logged that they left the quorum. False: there are none.
+    bool restart_diverged_voters();
 
     [[nodiscard]] const Nodes& nodes() const { return nodes_; }
     [[nodiscard]] SimProcess& node(BrokerId id) const;
@@ -52,6 +54,7 @@ class AccidentCluster {
     std::vector<std::unique_ptr<SimProcess>> processes_;
     Nodes nodes_;
     ClusterView view_;
+    std::set<std::string> diverged_voters_;
     Instant next_restart_;
     int crashes_ = 0;
 };

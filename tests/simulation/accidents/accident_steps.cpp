@@ -140,7 +140,7 @@ class AccidentSteps {
         restore_snapshot(victim_->disk(), snapshot);
         forget_destroyed();
         start_stopped_nodes();
-        elect_where_needed();
+        act_as_operator();
     }
 
     void delete_files() {
@@ -151,7 +151,7 @@ class AccidentSteps {
         }
         forget_destroyed();
         restart_later({victim_});
-        elect_where_needed();
+        act_as_operator();
     }
 
     // Each replica is damaged in another batch, so every batch stays intact on some disk.
@@ -306,11 +306,14 @@ class AccidentSteps {
         start_stopped_nodes();
     }
 
-    // If the last in-sync replica lost its records, the cluster cannot know that another one is
-    // complete, and waits for the operator. The election must still lose nothing.
-    void elect_where_needed() {
+    // The cluster waits for the operator in two cases: a restored voter and a lagging one have
+    // outvoted the third, or the last in-sync replica has lost its records. The operator does what
+    // the broker advises, and that must lose no record.
+    void act_as_operator() {
         ClusterView& view = cluster_.view();
-        if (cluster_.wait_until([&view] { return view.unsettled().empty(); }, 30s)) return;
+        const auto is_settled = [&view] { return view.unsettled().empty(); };
+        if (cluster_.wait_until(is_settled, 30s)) return;
+        if (cluster_.restart_diverged_voters() && cluster_.wait_until(is_settled, 30s)) return;
         std::vector<TopicPartition> leaderless = view.partitions();
         std::erase_if(leaderless, [this](const TopicPartition& one) { return has_leader(one); });
         elect_uncleanly(leaderless);
