@@ -53,6 +53,10 @@ def resets(checks, pair, mirror):
         arrived = lambda site=site: len(offsets(pair, site, f"after-{site}"))  # noqa: E731
         checks.settles("the restarted mirror replicates another group", arrived, 2)
         checks.equal("and leaves the reset alone", offsets(pair, site), wanted)
+        # A reset is also a commit. If the opposite link first saw it after the next reset, it would count as the newer one.
+        for group in f"first-{site}", f"second-{site}":
+            consume(pair, site, "-X", "auto.offset.reset=earliest", group=group)
+            wait_for("a round of the opposite link", lambda site=site, group=group: len(offsets(pair, OTHER[site], group)) == 2, 60)
 
 
 @pytest.mark.long
