@@ -117,16 +117,24 @@ Task<Status> Quorum::Inner::check_last_batch(
     std::shared_ptr<client::Connection> leader, FetchAnswer& answer
 ) {
     const FetchPlan asked = answer.asked;
+    const LogEnd last{asked.position.epoch, asked.position.offset - 1};
+    const auto reject_last_epoch = [&] {
+        // If the snapshot holds part of that epoch, truncating the log is not enough.
+        const auto id = raft->snapshot();
+        const bool is_in_snapshot = id && id->epoch == last.epoch;
+        answer.diverging = LogEnd{last.epoch - 1, is_in_snapshot ? id->end - 1 : last.offset};
+    };
+    // A leader has every record of its own epoch, so another leader wrote these.
+    if (answer.diverging && last.epoch == asked.epoch) reject_last_epoch();
     const bool continues =
         answer.error == ErrorCode::kNone && !answer.diverging && !answer.snapshot;
     if (!continues || compared_leaders[asked.to].lock() == leader) co_return Status{};
-    const LogEnd last{asked.position.epoch, asked.position.offset - 1};
     if (last.offset >= raft->log_start()) {
         const auto own = co_await read_log(last.offset, asked.position.offset, 1);
         SEALANE_CO_TRY(const auto other, co_await read_at_leader(leader, asked.epoch, last));
         const bool are_known = own && !own->empty() && other.records && !other.records->empty();
         if (are_known && own->text() != other.records->joined().text()) {
-            answer.diverging = LogEnd{last.epoch - 1, last.offset};
+            reject_last_epoch();
             co_return Status{};
         }
     }
