@@ -243,6 +243,7 @@ class UncleanElector final : public Program {
         // The scenario watches for the leader, so the response does not matter.
         const auto accept = [](const kafka::ElectLeadersResponse&) { return Status{}; };
         while (true) {
+            (void)co_await cluster_.refresh({}, world_.now() + kAttemptTimeout);
             (void)co_await client::ask_controller(
                 cluster_, request_, accept, world_.now() + kAttemptTimeout
             );
