@@ -8,6 +8,6 @@ if(EXISTS ${compiler_prefix}/conda-meta)
     set(ENV{PKG_CONFIG_LIBDIR} ${SEALANE_CONDA}/lib/pkgconfig)
     link_directories(${SEALANE_CONDA}/lib)
     include_directories(SYSTEM ${SEALANE_CONDA}/include)
-    # Before glibc 2.34, threads are a library of their own.
-    link_libraries(pthread)
+    # Before glibc 2.34, threads and timers are libraries of their own.
+    link_libraries(pthread rt)
 endif()
