@@ -37,6 +37,20 @@ EpochRange first_epoch_range(const EpochCache& epochs, Offset from, Offset to) {
     };
 }
 
+// A producer snapshot that was taken while segments were missing can lack their aborted
+// transactions. Without it, the next opening replays the repaired log.
+Task<Status> remove_producer_snapshots(
+    runtime::FileSystem& files, std::string directory, Offset above
+) {
+    SEALANE_CO_TRY(const auto entries, co_await files.list(directory));
+    for (const auto& entry : entries) {
+        const auto name = parse_segment_file_name(entry.name);
+        if (name && name->suffix == "snapshot" && name->base > above)
+            SEALANE_CO_CHECK(co_await files.remove(concat(directory, "/", entry.name)));
+    }
+    co_return co_await files.sync_directory(directory);
+}
+
 }  // namespace
 
 // A follower saves an epoch only after its first batch, and that batch may be the damaged one.
@@ -181,6 +195,10 @@ Task<Status> LogRepair::apply(Loss loss, SetAsideStore& store) {
         SEALANE_CO_CHECK(
             co_await files_.sync_directory(log_.directory.substr(0, log_.directory.rfind('/')))
         );
+    }
+    if (!survey_.gaps.empty() && survey_.gaps.front().place == LogGap::Place::kBeforeSegments) {
+        const Offset start = survey_.gaps.front().from;
+        SEALANE_CO_CHECK(co_await remove_producer_snapshots(files_, log_.directory, start));
     }
     for (auto first = survey_.gaps.cbegin(); first != survey_.gaps.cend();) {
         const auto last = std::find_if(first, survey_.gaps.cend(), [first](const LogGap& gap) {

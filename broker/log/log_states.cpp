@@ -31,7 +31,8 @@ Task<Status> PartitionLog::Inner::restore_states(Offset checked_from) {
                 interim_snapshots.emplace_back(name->base, state->suffix());
         }
         from.push_back(co_await load_newest_snapshot(*state, std::move(candidates)));
-        state->log_starts_at(log_start);
+        // A repair may bring lost segments back.
+        state->log_starts_at(lacks_first_segments ? bounds.log_start : log_start);
     }
     const Offset begin = *std::ranges::min_element(from);
     for (std::size_t i = segment_index(begin); i < segments.size() && begin < end; ++i) {
