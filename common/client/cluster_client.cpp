@@ -133,6 +133,12 @@ std::vector<runtime::Endpoint> ClusterClient::candidates() {
         }
     }
     for (const auto& [time, to] : by_last_connection) add(to);
+    // Such a broker may close only the connection on which a write is blocked.
+    for (const auto& [key, entry] : links_) {
+        const bool is_broken = !entry->closed && entry->connection && !entry->connection->is_open();
+        if (key.second.kind == Lane::kProduce && is_broken && std::erase(all, key.first) > 0)
+            all.push_back(key.first);
+    }
     for (std::size_t i = 0; i < options_.bootstrap.size(); ++i)
         add(options_.bootstrap[(next_bootstrap_ + i) % options_.bootstrap.size()]);
     for (const BrokerId id : metadata_.broker_ids()) add(metadata_.broker(id)->endpoint);
