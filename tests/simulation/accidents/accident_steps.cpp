@@ -182,6 +182,9 @@ class AccidentSteps {
             copies.erase(chosen);
         }
         restart_later(replicas_);
+        // A repair with batches from another stage of compaction needs an unclean election.
+        if (partition_.topic == kCompactedTopic || partition_.topic.starts_with("__"))
+            act_as_operator();
     }
 
     void damage_metadata() {
@@ -306,7 +309,7 @@ class AccidentSteps {
         start_stopped_nodes();
     }
 
-    // The cluster waits for the operator in two cases: a restored voter and a lagging one have
+    // The cluster waits for the operator if a restored voter and a lagging one have
     // outvoted the third, or the last in-sync replica has lost its records. The operator does what
     // the broker advises, and that must lose no record.
     void act_as_operator() {
