@@ -24,6 +24,7 @@ namespace {
 constexpr std::size_t kPreferredAtOnce = 1000;
 // After a restart of all brokers. Each change makes every broker go through all its replicas.
 constexpr std::size_t kPreferredAfterRestart = 10'000;
+constexpr Duration kResignationPause = 10ms;
 constexpr Duration kFenceAgain = 200ms;  // after a change that the disk refused
 constexpr Duration kProbeAgain = 50ms;
 // Running brokers reach a new controller within this time, and must not count as silent before.
@@ -198,6 +199,10 @@ Task<void> Controller::fence_expired() {
         if (done.error().code() != ErrorCode::kNotController && !done.error().is_stopped()) {
             log_.warning("broker not fenced", {{"broker", broker}, {"error", done.error()}});
             (void)co_await tasks_.sleep(kFenceAgain);
+        } else {
+            // The quorum refuses changes before the metadata store sees that the epoch has ended.
+            // Retrying without a pause would keep the store from ever running.
+            (void)co_await tasks_.sleep(kResignationPause);
         }
         co_return;
     }
