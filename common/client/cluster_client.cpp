@@ -133,11 +133,15 @@ std::vector<runtime::Endpoint> ClusterClient::candidates() {
         }
     }
     for (const auto& [time, to] : by_last_connection) add(to);
-    // Such a broker may close only the connection on which a write is blocked.
+    // Such a broker may close only the connection on which a write is blocked. So if a recent
+    // produce connection broke, every other broker comes first, even one that has failed before.
     for (const auto& [key, entry] : links_) {
         const bool is_broken = !entry->closed && entry->connection && !entry->connection->is_open();
-        if (key.second.kind == Lane::kProduce && is_broken && std::erase(all, key.first) > 0)
-            all.push_back(key.first);
+        const bool is_recent = world_.now() < entry->not_before + 2 * options_.request_timeout;
+        if (key.second.kind != Lane::kProduce || !is_broken || !is_recent || entry->last_error)
+            continue;
+        for (const BrokerId id : metadata_.broker_ids()) add(metadata_.broker(id)->endpoint);
+        if (std::erase(all, key.first) > 0) all.push_back(key.first);
     }
     for (std::size_t i = 0; i < options_.bootstrap.size(); ++i)
         add(options_.bootstrap[(next_bootstrap_ + i) % options_.bootstrap.size()]);
