@@ -37,7 +37,7 @@ bool AccidentCluster::set_up() {
 
 bool AccidentCluster::pause_clients() {
     workload_.paused = true;
-    if (wait_until([this] { return workload_.busy_clients.empty(); }, kHealedLimit)) return true;
+    if (wait_for_recovery([this] { return workload_.busy_clients.empty(); })) return true;
     workload_.report.add(
         "no-progress",
         *workload_.busy_clients.begin() + " gets no acknowledgement; " + view_.unsettled()
@@ -46,9 +46,36 @@ bool AccidentCluster::pause_clients() {
 }
 
 bool AccidentCluster::settle() {
-    if (wait_until([this] { return view_.unsettled().empty(); }, kHealedLimit)) return true;
+    if (wait_for_recovery([this] { return view_.unsettled().empty(); })) return true;
     workload_.report.add("no-progress", view_.unsettled());
     return false;
+}
+
+// The cluster waits for the operator if a restored voter and a lagging one have outvoted the third,
+// or if no replica is known to be complete. The operator's steps excuse no missing record.
+bool AccidentCluster::wait_for_recovery(const std::function<bool()>& done) {
+    constexpr Duration kOperatorDelay = 30s;
+    if (has_operator_) {
+        if (wait_until(done, kOperatorDelay)) return true;
+        if (restart_diverged_voters() && wait_until(done, kOperatorDelay)) return true;
+        std::vector<TopicPartition> leaderless = view_.partitions();
+        std::erase_if(leaderless, [this](const TopicPartition& one) { return has_leader(one); });
+        elect_uncleanly(leaderless);
+    }
+    return wait_until(done, kHealedLimit);
+}
+
+void AccidentCluster::elect_uncleanly(const std::vector<TopicPartition>& partitions) {
+    if (partitions.empty()) return;
+    const auto elector = start_process("operator", unclean_elector(workload_, partitions));
+    for (const TopicPartition& partition : partitions) {
+        trace("ELECT " + partition.to_string());
+        if (wait_until([&] { return has_leader(partition); }, 60s)) continue;
+        workload_.report.add(
+            "no-progress",
+            "an unclean election leaves " + partition.to_string() + " without a leader"
+        );
+    }
 }
 
 bool AccidentCluster::wait_until(const std::function<bool()>& done, Duration timeout) {

@@ -30,8 +30,9 @@ class AccidentCluster {
         const std::string& host, SimProcess::Factory program
     );
     void trace(std::string line);
-    // Restarts the voters that have logged that they left the quorum. False: there are none.
-    bool restart_diverged_voters();
+    // Whether an operator follows the brokers' advice if the cluster does not recover by itself.
+    void allow_operator(bool allowed) { has_operator_ = allowed; }
+    void elect_uncleanly(const std::vector<TopicPartition>& partitions);
 
     [[nodiscard]] const Nodes& nodes() const { return nodes_; }
     [[nodiscard]] SimProcess& node(BrokerId id) const;
@@ -46,7 +47,13 @@ class AccidentCluster {
     [[nodiscard]] int crashes() const { return crashes_; }
 
  private:
+    [[nodiscard]] bool wait_for_recovery(const std::function<bool()>& done);
     void restart_failed_nodes();
+    // Restarts the voters that have logged that they left the quorum. False: there are none.
+    bool restart_diverged_voters();
+    [[nodiscard]] bool has_leader(const TopicPartition& partition) {
+        return view_.leader_end(partition) != kNoOffset;
+    }
 
     Simulator& simulator_;
     Workload& workload_;
@@ -56,6 +63,7 @@ class AccidentCluster {
     ClusterView view_;
     std::set<std::string> diverged_voters_;
     Instant next_restart_;
+    bool has_operator_ = false;
     int crashes_ = 0;
 };
 

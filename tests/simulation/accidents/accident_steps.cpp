@@ -140,7 +140,7 @@ class AccidentSteps {
         restore_snapshot(victim_->disk(), snapshot);
         forget_destroyed();
         start_stopped_nodes();
-        act_as_operator();
+        cluster_.allow_operator(true);
     }
 
     void delete_files() {
@@ -151,7 +151,7 @@ class AccidentSteps {
         }
         forget_destroyed();
         restart_later({victim_});
-        act_as_operator();
+        cluster_.allow_operator(true);
     }
 
     // Each replica is damaged in another batch, so every batch stays intact on some disk.
@@ -184,7 +184,7 @@ class AccidentSteps {
         restart_later(replicas_);
         // A repair with batches from another stage of compaction needs an unclean election.
         if (partition_.topic == kCompactedTopic || partition_.topic.starts_with("__"))
-            act_as_operator();
+            cluster_.allow_operator(true);
     }
 
     void damage_metadata() {
@@ -243,7 +243,7 @@ class AccidentSteps {
         cluster_.stop(complete, draw_shutdown());
         expect_longest_log_of({&stale});
         stale.start();
-        elect_uncleanly({kPlainPartition});
+        cluster_.elect_uncleanly({kPlainPartition});
         wait_between(0s, 5s);
         start_stopped_nodes();
     }
@@ -309,35 +309,6 @@ class AccidentSteps {
         start_stopped_nodes();
     }
 
-    // The cluster waits for the operator if a restored voter and a lagging one have
-    // outvoted the third, or the last in-sync replica has lost its records. The operator does what
-    // the broker advises, and that must lose no record.
-    void act_as_operator() {
-        ClusterView& view = cluster_.view();
-        const auto is_settled = [&view] { return view.unsettled().empty(); };
-        if (cluster_.wait_until(is_settled, 30s)) return;
-        if (cluster_.restart_diverged_voters() && cluster_.wait_until(is_settled, 30s)) return;
-        std::vector<TopicPartition> leaderless = view.partitions();
-        std::erase_if(leaderless, [this](const TopicPartition& one) { return has_leader(one); });
-        elect_uncleanly(leaderless);
-    }
-    void elect_uncleanly(const std::vector<TopicPartition>& partitions) {
-        if (partitions.empty()) return;
-        const auto elector =
-            cluster_.start_process("operator", unclean_elector(workload_, partitions));
-        for (const TopicPartition& partition : partitions) {
-            cluster_.trace("ELECT " + partition.to_string());
-            if (!cluster_.wait_until([&] { return has_leader(partition); }, 60s))
-                workload_.report.add(
-                    "no-progress",
-                    "an unclean election leaves " + partition.to_string() + " without a leader"
-                );
-        }
-    }
-    bool has_leader(const TopicPartition& partition) {
-        return cluster_.view().leader_end(partition) != kNoOffset;
-    }
-
     void expect_writes_for(Duration time) {
         const auto check = [this] {
             for (const auto& [topic, since] : workload_.waiting_since) {
@@ -379,6 +350,7 @@ class AccidentSteps {
 }  // namespace
 
 void perform_accident(const Accident& accident, AccidentCluster& cluster, Workload& workload) {
+    cluster.allow_operator(false);
     AccidentSteps(accident.seed, cluster, workload).perform(accident.kind);
     cluster.trace("HEAL");
 }
