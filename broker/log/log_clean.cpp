@@ -223,19 +223,21 @@ Task<Status> PartitionLog::Inner::write_group(Cleaning& work, std::size_t at, st
         SEALANE_CO_TRY(const WallTime time, co_await files.last_written(*work.sources[i]));
         written = std::max(written, time);
         SEALANE_CO_CHECK(co_await write_segment(work, work.sources[i]));
+        // In a merged segment, the gap that a lost file leaves would look like compacted records.
+        const Offset read_to =
+            work.last_dropped ? work.last_dropped->view().next_offset() : work.out->end();
+        if (read_to == work.facts[i].next_base) continue;
+        co_return fail(
+            ErrorCode::kCorrupt,
+            files.path(work.facts[i].base, kLogSuffix) + " ends at offset " +
+                std::to_string(read_to.value) + ", the next segment begins at " +
+                std::to_string(work.facts[i].next_base.value)
+        );
     }
     // The last batch stays at least as a header: a segment ends where the next one begins.
     if (work.last_dropped) {
         work.changed = work.changed || work.last_dropped->view().record_count() > 0;
         SEALANE_CO_CHECK(co_await work.out->add(emptied_batch(work.last_dropped->view())));
-    }
-    if (work.out->end() != wanted) {
-        co_return fail(
-            ErrorCode::kCorrupt,
-            files.path(work.facts[at + count - 1].base, kLogSuffix) + " ends at offset " +
-                std::to_string(work.out->end().value) + ", the next segment begins at " +
-                std::to_string(wanted.value)
-        );
     }
     co_return co_await work.out->finish(written);
 }

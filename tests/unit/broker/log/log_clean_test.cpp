@@ -159,6 +159,25 @@ TEST(LogClean, DamageEndsTheCleaningAndChangesNothing) {
     EXPECT_FALSE(bench.log->offline_cause());
 }
 
+TEST(LogClean, SegmentsAreNotMergedAcrossALostOne) {
+    CleanBench bench(compacted_log());
+    ASSERT_TRUE(bench.open());
+    for (const char* key : {"a", "b", "c"}) {
+        ASSERT_TRUE(bench.produce(key, "v"));
+        ASSERT_TRUE(bench.world.run(bench.log->roll()));
+    }
+    ASSERT_TRUE(bench.checkpoint());
+    ASSERT_TRUE(bench.world.run(bench.log->close()));
+    bench.drop();
+    ASSERT_TRUE(bench.world.run(bench.world.files().remove(bench.path("00000000000000000001.log")))
+    );
+    ASSERT_TRUE(bench.open(bench.point, true));
+    const auto done = bench.clean();
+    ASSERT_FALSE(done);
+    EXPECT_EQ(done.error().code(), ErrorCode::kCorrupt);
+    EXPECT_TRUE(done.error().detail().contains("ends at offset 1, the next segment begins at 2"));
+}
+
 TEST(LogClean, ReadersGoOnWhileItCleans) {
     CleanBench bench(compacted_log());
     ASSERT_TRUE(bench.open());
