@@ -42,6 +42,14 @@ if(NOT SEALANE_SANITIZE)
     # A producer without transaction.version 2 commits just after a pair's failover with a loss.
     add_test(NAME simulation_forgotten_commit COMMAND sealane-simulation --scenario continuity --seeds 1471-1471)
     sealane_time_limit(simulation_forgotten_commit 120)
+    # Each of these once broke: the election of a survivor that became the controller, a reused quorum
+    # epoch, the repair of deleted first segments, a controller whose hung disk returns, and a client
+    # of an isolated broker.
+    foreach(seed 1023 1092 3176 3280 4125)
+        add_test(NAME simulation_accidents_${seed}
+            COMMAND sealane-simulation --scenario accidents --seeds ${seed}-${seed} --twice --shrink_seconds 0)
+        sealane_time_limit(simulation_accidents_${seed} 120)
+    endforeach()
 endif()
 add_test(NAME simulation_seeds COMMAND sealane-simulation --seeds 1-6 ${twice})
 sealane_time_limit(simulation_seeds 300)
