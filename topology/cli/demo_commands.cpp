@@ -198,8 +198,7 @@ std::string next_steps(const Topology& topology, const std::string& console) {
         text += "  sealane backup list " + topology.backups.front().to.value + "\n";
     text +=
         "  sealane topology graph --format=svg --to=demo.svg\n"
-        "  sealane drill run                   kill the primary of the replica link and "
-        "measure\n"
+        "  sealane drill run                   kill a primary and measure the failover\n"
         "  sealane demo down --purge           stop and remove everything\n";
     if (!has_plain_listeners(topology)) return text;
     return text +

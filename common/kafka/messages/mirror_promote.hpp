@@ -15,9 +15,9 @@ namespace sealane::kafka {
 
 struct MirrorPromoteResponse;
 
-// Of a link that is promoting: the leader waits until nothing is being appended any more and what
-// is there is replicated, cuts each partition to its last stable offset, and says where it ends.
-// May be repeated.
+// The leader waits until the promoting link has no append in flight and the log is replicated, and
+// returns where each partition ends. It truncates only in a rejoin, to where the two logs diverge.
+// The request may be repeated.
 struct MirrorPromoteRequest {
     using Response = MirrorPromoteResponse;
     static constexpr MessageSchema kSchema =
