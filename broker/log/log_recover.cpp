@@ -58,6 +58,16 @@ Task<WallTime> first_time(std::shared_ptr<runtime::File> file, std::uint64_t siz
     co_return broker::latest_time((*first)->view());
 }
 
+// A batch that leaves a hole after `end` has a damaged offset if the next one continues from where
+// it would have ended without that hole.
+Task<bool> is_displaced(
+    runtime::File& file, kafka::RecordBatchView batch, std::uint64_t next_position, Offset end
+) {
+    const auto next = co_await file.read_at(next_position, sizeof(std::int64_t));
+    if (!next || next->size() < sizeof(std::int64_t)) co_return false;
+    co_return Offset(load_be<std::int64_t>(next->data())) == end + batch.last_offset_delta() + 1;
+}
+
 struct ByteRange {
     std::uint64_t begin = 0;
     std::uint64_t end = 0;
@@ -180,14 +190,18 @@ Task<Result<bool>> PartitionLog::Inner::begin_scan(
     co_return loaded;
 }
 
-// Something ended exactly at the recovery point. A batch that leads across it has another offset
-// than it was written with (the checksum leaves offsets out). Two exceptions: the log start may lie
-// within a batch, and the recovery point there; and a recovery point that was taken back to where
-// an earlier recovery began is where a batch begins, after a hole if compaction was at work.
+// Something ended exactly at the recovery point, and at the durable offset. A batch that leads
+// across either has another offset than it was written with (the checksum leaves offsets out). Two
+// exceptions: the log start may lie within a batch, and the recovery point there; and a recovery
+// point that was taken back to where an earlier recovery began is where a batch begins, after a
+// hole if compaction was at work.
 bool PartitionLog::Inner::leads_across(const kafka::RecordBatchView& batch) const {
-    const Offset point = opening.recovery_point;
-    if (end >= point || batch.next_offset() <= point || point <= log_start) return false;
-    return batch.base_offset() != point || point > rewritten_to;
+    const auto crosses = [&](Offset point) {
+        if (end >= point || batch.next_offset() <= point || point <= log_start) return false;
+        return batch.base_offset() != point || point > rewritten_to;
+    };
+    return crosses(opening.recovery_point) ||
+           (opening.promised > opening.recovery_point && crosses(opening.promised));
 }
 
 // Afterwards the segment is active with indexes up to its size, and `end` is its end; `offline`
@@ -220,7 +234,9 @@ Task<Status> PartitionLog::Inner::scan_segment(
         const kafka::RecordBatchView batch = (*next)->view();
         if (batch.last_offset() >= stop_at) break;
         if (check_crc) scanned_from = std::min(scanned_from, batch.base_offset());
-        if (batch.base_offset() < end || batch.last_offset() - segment->base > INT32_MAX) {
+        const bool leaves_hole = check_crc && after_another && batch.base_offset() > end;
+        if (batch.base_offset() < end || batch.last_offset() - segment->base > INT32_MAX ||
+            (leaves_hole && co_await is_displaced(*file, batch, stream.position(), end))) {
             offline = Error(ErrorCode::kCorrupt, "a batch with offsets that do not follow");
             break;
         }
@@ -242,9 +258,8 @@ Task<Status> PartitionLog::Inner::scan_segment(
             offline = Error(ErrorCode::kCorrupt, "a batch of a leader epoch that had ended");
             break;
         }
-        if (batch.leader_epoch() > epochs.latest()) {
+        if (batch.leader_epoch() > epochs.latest())
             epochs_dirty |= epochs.assign(batch.leader_epoch(), batch.base_offset());
-        }
         files.note_batch(*segment, batch);
         if (check_crc && after_another) note_thinned(batch);
         after_another = true;

@@ -31,7 +31,13 @@ Duration time_to_wait(
 ) {
     const bool is_in_doubt =
         best.completeness == Completeness::kProbable && best.log->is(LogCondition::kCrashed);
-    if (is_in_doubt && logs.size() < state.replicas.size()) return kWaitForAbsentReplicas;
+    const auto may_be_longer = [&best](const ReplicaLog& log) {
+        return log.is(LogCondition::kChecking) ||
+               (log.is(LogCondition::kDamaged) && log.end > best.log->end);
+    };
+    if (is_in_doubt &&
+        (logs.size() < state.replicas.size() || std::ranges::any_of(logs, may_be_longer)))
+        return kWaitForAbsentReplicas;
     return first_unreported(image, state, logs) == kNoBroker ? Duration::zero()
                                                              : kWaitForActiveReplicas;
 }
