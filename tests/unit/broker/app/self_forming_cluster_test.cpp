@@ -212,17 +212,6 @@ TEST_F(SelfFormingCluster, ASurvivorKeepsItsPartitionsFromAQuorumThatFormedWitho
     start(2);
     pass(1s);
     start_range(0, 2);
-    pass(10s);
-    // The survivor left the ISR when it restarted, and the ISR's members have lost their disks.
-    ASSERT_EQ(leader("orders"), nodes_.size());
-    kafka::AlterPartitionReassignmentsRequest reorder;
-    const std::vector survivor_first{BrokerId(3), BrokerId(1), BrokerId(2)};
-    reorder.topics.push_back({"orders", {{PartitionId(0), survivor_first}}});
-    ASSERT_EQ(ask(0, reorder).responses.at(0).partitions.at(0).error_code, ErrorCode::kNone);
-    kafka::ElectLeadersRequest unclean;
-    unclean.election_type = 1;
-    unclean.topic_partitions = std::nullopt;
-    ASSERT_EQ(ask(0, unclean).error_code, ErrorCode::kNone);
     ASSERT_TRUE(run_until([&] { return in_sync("orders") == 3; }, 60s));
     EXPECT_EQ(end_of("orders"), Offset(2));
 }

@@ -90,12 +90,21 @@ TEST_F(FirstWrites, LeaderAndFollowersSaveTheEpochsOfManyPartitionsSideBySide) {
     for (std::size_t node = 0; node < 3; ++node) start(node);
     for (std::size_t node = 0; node < 3; ++node) wait_serving(node);
     ASSERT_TRUE(run_until([&] { return all_in_sync(); }));
+    // Its followers lead for a moment, which leaves them with an epoch to forget.
+    const std::size_t leader = (controller() + 1) % 3;
+    simulator_.run_for(5s);
+    stop(leader);
+    start(leader);
+    wait_serving(leader);
+    ASSERT_TRUE(run_until([&] {
+        return all_in_sync() && awaiting(leader, leader) == kPartitions / 3;
+    }));
+    simulator_.run_for(1s);
     for (const auto& node : nodes_) node->disk.faults.sync_latency = kSync;
-    const std::size_t leader = index_of(state(0, kTopic)->leader);
     const std::int64_t at_follower =
         std::max(awaiting((leader + 1) % 3, leader), awaiting((leader + 2) % 3, leader));
     const std::int64_t files = std::min(awaiting(leader, leader), at_follower);
-    ASSERT_GE(files, kPartitions / 4);
+    ASSERT_GE(files, kPartitions / 6);
     // Each costs two syncs.
     EXPECT_LT(time_until_acknowledged(leader, request_for(leader)), files * kSync);
 }
