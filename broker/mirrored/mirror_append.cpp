@@ -6,6 +6,7 @@
 #include "broker/mirrored/append_bytes.hpp"
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/replication/first_writes.hpp"
+#include "broker/replication/set_aside_records.hpp"
 
 #include <algorithm>
 
@@ -139,8 +140,8 @@ bool may_outlast_source(const Target& target) {
            (topic.cleanup_delete && std::ranges::none_of(listeners, is_of_pair));
 }
 
-// A replica that has missed a purge is emptied. The mirror then finds no position, and copies the
-// partition from the source's log start.
+// A replica that has missed a purge is set aside and emptied. The mirror then finds no position,
+// and copies the partition from the source's log start.
 Task<Status> follow_source_purges(const Target& target, Offset purged_to) {
     Partition& partition = *target.partition;
     const Status followed = co_await partition.log().follow_purges(purged_to);
@@ -160,6 +161,15 @@ Task<Status> follow_source_purges(const Target& target, Offset purged_to) {
             "compaction at the source has overtaken the link; the partition is copied again",
             {{"link", target.link.name}, {"partition", partition.id().to_string()}, {"cause", why}}
         );
+    const SetAsideReason reason{
+        SetAsideKind::kDamaged,
+        "an outdated log of " + partition.id().to_string() + ", which its link copies again"
+    };
+    Services& broker = target.mirror.broker;
+    SEALANE_CO_CHECK(co_await set_aside_records(
+        broker.partitions.directory(), target.partition, partition.log_start(), reason, broker.tasks
+    ));
+    SEALANE_CO_CHECK(target.check());
     SEALANE_CO_CHECK(co_await partition.restart_at(Offset(0)));
     co_return fail(ErrorCode::kOutOfOrderSequenceNumber, why);
 }

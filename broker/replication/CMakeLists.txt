@@ -8,6 +8,6 @@ sealane_library(sealane_broker_replication
     SOURCES partition.cpp partition_replicas.cpp replica_copy.cpp replica_fetcher.cpp partition_standby.cpp
     SELDOM catch_up_throttle.cpp first_writes.cpp full_disk.cpp isr_proposals.cpp partition_table.cpp rebuilds.cpp replica_bounds.cpp
            contested_tails.cpp log_reporter.cpp partition_table_damage.cpp repairs.cpp replica_comparison.cpp replica_log_start.cpp
-           replication.cpp scrub.cpp topic_traffic.cpp
+           replication.cpp scrub.cpp set_aside_records.cpp topic_traffic.cpp
     DEPS sealane_broker_replication_core sealane_broker_log sealane_broker_metadata
          sealane_broker_peers sealane_broker_transactions_core sealane_kafka sealane_runtime)

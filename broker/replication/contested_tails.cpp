@@ -1,6 +1,6 @@
 #include "broker/replication/contested_tails.hpp"
 
-#include "broker/log/disk_space.hpp"
+#include "broker/replication/set_aside_records.hpp"
 #include "common/base/text.hpp"
 
 #include <algorithm>
@@ -83,32 +83,11 @@ Task<Status> ContestedTails::set_aside(PartitionPtr partition) {
                               : " (it is not known whether they were acknowledged)"
             )
         };
-        const auto write = [&](SegmentWriter& writer) { return copy(partition, tail, writer); };
         SEALANE_CO_CHECK(
-            co_await table_.directory().set_aside_store().save(partition->id(), reason, write)
+            co_await set_aside_records(table_.directory(), partition, first, reason, tasks_)
         );
     }
     partition->release_tail(tail);
-    co_return Status{};
-}
-
-Task<Status> ContestedTails::copy(
-    PartitionPtr partition, LogTailRange tail, SegmentWriter& writer
-) {
-    constexpr std::size_t kCopiedAtOnce = 1U << 20U;
-    for (Offset next = std::max(tail.from, partition->log_start()); next < tail.end;) {
-        SEALANE_CO_TRY(
-            auto read, co_await partition->read(next, kCopiedAtOnce, true, Partition::UpTo::kLogEnd)
-        );
-        if (tasks_.stopping() || partition->contested_tail() != tail || read.records.empty())
-            co_return fail(Error::stopped());
-        SEALANE_CO_CHECK(
-            co_await table_.directory().disk().admit(read.records.size(), ReserveAccess::kNone)
-        );
-        SEALANE_CO_CHECK(co_await writer.append(next, std::move(read.records)));
-        if (writer.is_full()) SEALANE_CO_CHECK(co_await writer.finish());
-        next = read.next_offset;
-    }
     co_return Status{};
 }
 

@@ -11,11 +11,7 @@ namespace sealane::broker {
 class ContestedTails {
  public:
     ContestedTails(runtime::World& world, PartitionTable& table, const ReplicationPorts& ports)
-        : world_(world),
-          table_(table),
-          ports_(ports),
-          log_(world.log("broker.replication")),
-          tasks_(world) {}
+        : table_(table), ports_(ports), log_(world.log("broker.replication")), tasks_(world) {}
     void start();
     [[nodiscard]] runtime::Task<void> stop();
 
@@ -23,11 +19,7 @@ class ContestedTails {
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<void> settle(std::vector<PartitionPtr> contested);
     [[nodiscard]] runtime::Task<Status> set_aside(PartitionPtr partition);
-    [[nodiscard]] runtime::Task<Status> copy(
-        PartitionPtr partition, LogTailRange tail, SegmentWriter& writer
-    );
 
-    runtime::World& world_;
     PartitionTable& table_;
     const ReplicationPorts& ports_;
     runtime::Log log_;

@@ -137,6 +137,7 @@ def test_absent_standby(workspace, source, start_cluster):
     wait_for("the link is OK", lambda: verdict(mirror) == "OK")
     copied = [line for node in standby.all for line in node.logged().splitlines() if "the partition is copied again" in line]
     assert len(copied) == 1 and OVERTAKEN in copied[0]
+    assert [path for node in standby.all for path in node.data.glob(f"{OVERTAKEN}-0.*-damaged/*.log") if b"old" in path.read_bytes()]
 
     # The standby's followers have dropped their old copies too.
     standby.wait_whole()
