@@ -225,12 +225,9 @@ Task<Status> PartitionLog::Inner::scan_segment(
     BatchStream stream(file, begin, file_size, check_crc ? CrcCheck::kYes : CrcCheck::kNo);
     for (;;) {
         const auto next = co_await stream.next();
-        if (!next) {
-            if (next.error().code() != ErrorCode::kCorrupt) co_return fail(next.error());
-            offline = next.error();
-            break;
-        }
-        if (!*next) break;
+        if (!next && next.error().code() != ErrorCode::kCorrupt) co_return fail(next.error());
+        if (!next) offline = next.error();
+        if (!next || !*next) break;
         const kafka::RecordBatchView batch = (*next)->view();
         if (batch.last_offset() >= stop_at) break;
         if (check_crc) scanned_from = std::min(scanned_from, batch.base_offset());
