@@ -57,7 +57,7 @@ runtime::Task<Result<std::optional<kafka::RecordBatch>>> BatchStream::next() {
 }
 
 runtime::Task<Result<std::optional<std::uint64_t>>> find_batch_after(
-    std::shared_ptr<runtime::File> file, std::uint64_t from, std::uint64_t end, Offset at_least
+    std::shared_ptr<runtime::File> file, std::uint64_t from, std::uint64_t end
 ) {
     // Cheap tests first: at each byte the magic, then the whole header, then the checksum.
     std::uint64_t read_budget = kSearchReadBytes;
@@ -72,7 +72,6 @@ runtime::Task<Result<std::optional<std::uint64_t>>> find_batch_after(
             }
             const auto size = kafka::announced_batch_size(piece.view().subspan(i));
             if (!size || *size > end - (at + i)) continue;
-            if (load_be<std::int64_t>(piece.data() + i) < at_least.value) continue;
             if (*size > read_budget) co_return std::nullopt;
             read_budget -= *size;
             SEALANE_CO_TRY(const BufferSlice whole, co_await file->read_at(at + i, *size));

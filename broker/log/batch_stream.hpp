@@ -37,10 +37,10 @@ class BatchStream {
     BufferSlice window_;  // the bytes from position_ on that were read already
 };
 
-// Looks for a valid batch (checksum too) with an offset of at least `at_least` that begins after
-// `from`; returns its position. Damage shows whether it was the torn end of a file by this.
+// Looks for a valid batch (checksum too) that begins after `from`;
+// returns its position. Damage shows whether it was the torn end of a file by this.
 [[nodiscard]] runtime::Task<Result<std::optional<std::uint64_t>>> find_batch_after(
-    std::shared_ptr<runtime::File> file, std::uint64_t from, std::uint64_t end, Offset at_least
+    std::shared_ptr<runtime::File> file, std::uint64_t from, std::uint64_t end
 );
 
 }  // namespace sealane::broker

@@ -12,7 +12,7 @@ namespace sealane::broker {
 struct DamageFacts {
     Offset expected;           // the next offset when the bytes stop being valid
     Offset recovery_point;     // everything below was durable
-    bool valid_after = false;  // valid batches with higher offsets follow the damage
+    bool valid_after = false;  // valid batches follow the damage
     bool later_segments = false;
 };
 

@@ -284,7 +284,8 @@ Task<Status> PartitionLog::Inner::handle_damage(
     SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
     SEALANE_CO_TRY(const std::uint64_t size, file->size());
     const Offset recovered = std::max({opening.recovery_point, opening.promised, log_start});
-    SEALANE_CO_TRY(const auto after, co_await find_batch_after(file, position, size, end));
+    // A lost sector can take the base offset of a batch whose records are intact.
+    SEALANE_CO_TRY(const auto after, co_await find_batch_after(file, position, size));
     const DamageFacts facts{
         .expected = end,
         .recovery_point = recovered,

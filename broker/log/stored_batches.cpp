@@ -77,9 +77,7 @@ Task<Result<std::optional<IntactBatches::Found>>> IntactBatches::next() {
         auto batch = co_await stream_.next();
         if (!batch) {
             if (batch.error().code() != ErrorCode::kCorrupt) co_return fail(batch.error());
-            SEALANE_CO_TRY(
-                const auto after, co_await find_batch_after(file_, at, file_size(), Offset(0))
-            );
+            SEALANE_CO_TRY(const auto after, co_await find_batch_after(file_, at, file_size()));
             stream_ = BatchStream(file_, after.value_or(file_size()), file_size(), CrcCheck::kYes);
             continue;
         }

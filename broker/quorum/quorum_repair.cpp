@@ -132,6 +132,12 @@ Task<Status> Quorum::Inner::check_last_batch(
     if (last.offset >= raft->log_start()) {
         const auto own = co_await read_log(last.offset, asked.position.offset, 1);
         SEALANE_CO_TRY(const auto other, co_await read_at_leader(leader, asked.epoch, last));
+        // If the leader has that batch only in its snapshot, a starting node takes the snapshot.
+        if (other.snapshot_id.end_offset > last.offset && !raft->has_caught_up() &&
+            raft->high_watermark() <= last.offset) {
+            answer.snapshot = SnapshotId{other.snapshot_id.end_offset, other.snapshot_id.epoch};
+            co_return Status{};
+        }
         const bool are_known = own && !own->empty() && other.records && !other.records->empty();
         if (are_known && own->text() != other.records->joined().text()) {
             reject_last_epoch();
