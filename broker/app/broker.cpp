@@ -379,6 +379,8 @@ class Broker::Impl {
         quorum_.set_identity(services_.cluster_id, directory_.directory_id());
         // Its records carry the quorum's own checks: epochs, and offsets without a hole.
         log->trust_to(log->end_offset());
+        if (log->end_offset() == Offset(0) && directory_.logs().size() > 1)
+            partitions_.set_history(PartitionTable::History::kReplaced);
         metadata_.open(*log);
         co_return co_await quorum_.open(*log, log->directory());
     }
@@ -421,8 +423,14 @@ class Broker::Impl {
         SetAsideStore& store = directory_.set_aside_store();
         for (const auto& entry : *entries) {
             if (!entry.name.starts_with(quorum::kMetadataLogTopic)) continue;
-            if (std::ranges::count(store.entries(), entry.name, &SetAsideStore::Entry::name) == 0)
-                co_await store.load(entry.name);
+            if (std::ranges::count(store.entries(), entry.name, &SetAsideStore::Entry::name) > 0)
+                continue;
+            co_await store.load(entry.name);
+            const auto kind = set_aside_kind(entry.name);
+            if (kind == SetAsideKind::kLost)
+                partitions_.set_history(PartitionTable::History::kReplaced);
+            if (kind == SetAsideKind::kDiverged)
+                partitions_.set_history(PartitionTable::History::kRecovered);
         }
     }
 

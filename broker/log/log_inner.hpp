@@ -48,6 +48,7 @@ struct PartitionLog::Inner {
     runtime::Task<Status> save_rewritten();
     runtime::Task<void> try_to_save_log_start();
     void rebuild_epochs();
+    runtime::Task<bool> epochs_fit_digest();
     // Compaction elsewhere leaves holes, batches with fewer records than offsets, and horizons.
     void note_thinned(const kafka::RecordBatchView& batch) {
         const bool whole = batch.record_count() == batch.last_offset_delta() + 1 &&

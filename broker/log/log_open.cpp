@@ -1,6 +1,7 @@
 // Opening and closing: what is in the directory, which of it is trusted, and the files beside the
 // segments.
 
+#include "broker/log/checked_stream.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/base/mutants.hpp"
@@ -58,6 +59,7 @@ Task<Status> PartitionLog::Inner::open() {
         // The file is saved before the recovery point passes a batch, so it has been deleted.
         if (!was_found(kEpochsFile) && opening.recovery_point > segments.front()->base)
             rebuild_epochs();
+        if (!rescan_all && !co_await epochs_fit_digest()) rebuild_epochs();
     }
     if (segments.empty()) {
         const Offset held = std::max(opening.recovery_point, opening.promised);
@@ -148,9 +150,23 @@ Task<Status> PartitionLog::Inner::read_epochs() {
     co_return Status{};
 }
 
+// The file of epochs has no checksum, and an election trusts the last one. The digest has a
+// checksum, and knows the epoch of the last batch below the recovery point.
+Task<bool> PartitionLog::Inner::epochs_fit_digest() {
+    const Offset last = opening.recovery_point - 1;
+    if (last < std::max(bounds.log_start, segments.front()->base)) co_return true;
+    auto digest =
+        co_await digest_from(files, *segments[segment_index(last)], opening.topic_id, last);
+    if (!digest) co_return true;
+    const auto entry = co_await digest->next();
+    if (!entry || !*entry || (*entry)->leader_epoch == kNoLeaderEpoch) co_return true;
+    co_return epochs.epoch_at((*entry)->last_offset) == (*entry)->leader_epoch;
+}
+
 // The batches know their epochs: scan them all.
 void PartitionLog::Inner::rebuild_epochs() {
     log.warning("rebuilding a damaged file", {{"file", path(kEpochsFile)}});
+    epochs = {};
     opening.clean_stop = false;
     rescan_all = true;
     epochs_dirty = true;

@@ -256,6 +256,12 @@ Offset PartitionLog::rewritten_end() const {
 void PartitionLog::trust_to(Offset end) {
     inner_->trust_to(end);
 }
+void PartitionLog::distrust() {
+    const Offset from = std::max(log_start_offset(), rewritten_end());
+    if (from >= trusted_end()) return;
+    inner_->trusted_to = from;
+    inner_->written_point = std::min(inner_->written_point, from);
+}
 std::uint64_t PartitionLog::size_bytes() const {
     std::uint64_t total = 0;
     for (const auto& segment : inner_->segments) total += segment->size;

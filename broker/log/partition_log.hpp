@@ -290,6 +290,8 @@ class PartitionLog {
     // The records below `end` are what they have to be: a leader has the same, or this log leads
     // and there is nothing to compare it with.
     void trust_to(Offset end);
+    // Lowers trusted_end() to the first batch that compaction has not rewritten.
+    void distrust();
     [[nodiscard]] std::uint64_t size_bytes() const;
     [[nodiscard]] std::size_t segment_count() const;
     [[nodiscard]] const std::optional<Error>& offline_cause() const;

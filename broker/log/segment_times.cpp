@@ -33,10 +33,13 @@ Task<Status> SegmentFiles::load_max_timestamp(Segment& segment, Offset end) cons
             }
         }
     }
-    // An index that an older version wrote knows nothing of batches that hide their times. The
-    // last ones tell how far the segment reaches.
-    if (segment.max_timestamp_offset + 1 < end)
-        SEALANE_CO_CHECK(co_await look_at_end(segment, end));
+    // The index has no checksum, and retention on all replicas follows from the leader's. So the
+    // batch that it names is read too. An index that an older version wrote also knows nothing of
+    // batches that hide their times. The last ones tell how far the segment reaches.
+    const Offset indexed_end = segment.max_timestamp_offset + 1;
+    if (indexed_end > segment.base && indexed_end < end)
+        SEALANE_CO_CHECK(co_await look_at_end(segment, indexed_end));
+    SEALANE_CO_CHECK(co_await look_at_end(segment, end));
     segment.max_timestamp_known = true;
     co_return Status{};
 }
@@ -52,6 +55,7 @@ Task<Status> SegmentFiles::look_at_end(Segment& segment, Offset end) const {
         SEALANE_CO_CHECK(batch);
         if (!*batch) co_return Status{};
         note_time(segment, latest_time((*batch)->view()), (*batch)->view().last_offset());
+        if ((*batch)->view().next_offset() >= end) co_return Status{};
     }
 }
 

@@ -171,8 +171,11 @@ Task<Status> Quorum::Inner::copy_directory_to(std::string target) {
         }
         co_return Status{};
     };
+    // After a recovery, the operator has accepted the loss already.
+    const bool was_recovered = generation_of(raft->end().epoch) < generation_of(raft->epoch());
     const SetAsideReason reason{
-        SetAsideKind::kDiverged, "its metadata log, which may hold changes that the quorum has lost"
+        was_recovered ? SetAsideKind::kDiverged : SetAsideKind::kLost,
+        "its metadata log, which may hold changes that the quorum has lost"
     };
     SetAsideStore store(world, std::move(target));
     co_return co_await store.save(log->topic_partition(), reason, write);

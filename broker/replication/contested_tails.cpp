@@ -33,7 +33,8 @@ Task<void> ContestedTails::run() {
 Task<void> ContestedTails::settle(std::vector<PartitionPtr> contested) {
     std::vector<kafka::ReportReplicaLogsRequest::Log> objections;
     for (const PartitionPtr& partition : contested) {
-        if (table_.may_drop_tail(table_.image(), partition->id(), table_.context().self)) {
+        if (partition->tail() != ReplicaTail::kCompared &&
+            table_.may_drop_tail(table_.image(), partition->id(), table_.context().self)) {
             partition->release_tail(*partition->contested_tail());
         } else if (!is_decided(partition->tail())) {
             auto& log = objections.emplace_back();
@@ -62,7 +63,7 @@ Task<Status> ContestedTails::set_aside(PartitionPtr partition) {
     const LogTailRange tail = *partition->contested_tail();
     const Offset first = std::max(tail.from, partition->log_start());
     if (first < tail.end) {
-        const bool was_committed = first < partition->high_watermark();
+        const bool was_committed = first < partition->committed();
         const bool was_forced = partition->tail() == ReplicaTail::kOverruled;
         const SetAsideReason reason{
             was_committed || was_forced ? SetAsideKind::kLost : SetAsideKind::kDiverged,
@@ -77,7 +78,7 @@ Task<Status> ContestedTails::set_aside(PartitionPtr partition) {
                 was_forced ? "an unclean election gave up" : "its leader lacks",
                 was_committed ? concat(
                                     " (committed up to offset ",
-                                    partition->high_watermark().value - 1,
+                                    partition->committed().value - 1,
                                     " at least)"
                                 )
                               : " (it is not known whether they were acknowledged)"

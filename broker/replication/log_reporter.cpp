@@ -74,7 +74,7 @@ LogCondition LogReporter::describe(const TopicPartition& id, const PartitionStat
         return repairs_.can_repair(id) ? LogCondition::kChecking : LogCondition::kUnusable;
     log.start = partition->log_start();
     log.uncommitted = log.end = partition->log_end();
-    log.committed = partition->high_watermark();
+    log.committed = partition->committed();
     // Only the last leader knows which of its own records were not committed.
     const PartitionLeader& led = partition->leadership();
     if (led.epoch() != kNoLeaderEpoch && led.epoch() + 1 == state.leader_epoch)

@@ -151,6 +151,7 @@ void Partition::note_membership(const PartitionState& state) {
     replica_count_ = state.replicas.size();
     tail_ = state.tail_of(context_.self);
     was_in_sync_ = was_in_sync_ || std::ranges::count(state.isr, context_.self) > 0;
+    if (has_suspect_epochs_ && !was_in_sync_ && !is_decided(tail_)) tail_ = ReplicaTail::kCompared;
 }
 
 void Partition::end_reign() {
@@ -344,6 +345,7 @@ Task<Status> Partition::truncate_to(Offset end) {
     SEALANE_CO_CHECK(co_await log_->truncate_to(end));
     if (closed_) co_return not_leader(id_);
     high_watermark_ = std::min(high_watermark_, log_->end_offset());
+    remember_committed(checkpointed_commit_);
     leadership_.on_cut(log_->end_offset());
     notify();
     co_return Status{};
@@ -355,6 +357,7 @@ Task<Status> Partition::restart_at(Offset start) {
     SEALANE_CO_CHECK(co_await log_->restart_at(start));
     if (closed_) co_return not_leader(id_);
     high_watermark_ = start;
+    remember_committed(checkpointed_commit_);
     leadership_.on_cut(start);
     notify();
     co_return Status{};

@@ -276,6 +276,15 @@ class Partition final : public LogListener {
     [[nodiscard]] std::optional<LogTailRange> contested_tail() const;
     void release_tail(const LogTailRange& tail) { released_ = tail; }
     [[nodiscard]] ReplicaTail tail() const { return tail_; }
+    // The records below it are known to be committed. After a crash that is more than the high
+    // watermark, which covers only what has been compared with the leader.
+    [[nodiscard]] Offset committed() const {
+        return std::max(high_watermark_, checkpointed_commit_);
+    }
+    void remember_committed(Offset end) { checkpointed_commit_ = std::min(end, log_end()); }
+    // The cluster may have reused this log's leader epochs for other records, so no election can
+    // rank it. It is compared byte for byte, and what differs is set aside.
+    void suspect_epochs() { has_suspect_epochs_ = true; }
     // Whether it has been in the ISR since it was opened.
     [[nodiscard]] bool was_in_sync() const { return was_in_sync_; }
     [[nodiscard]] runtime::Task<Status> cut_fetched(Offset end, LeaderEpoch epoch);
@@ -344,6 +353,8 @@ class Partition final : public LogListener {
     std::optional<LogTailRange> contested_;
     std::optional<LogTailRange> released_;
     ReplicaTail tail_ = ReplicaTail::kUncommitted;
+    Offset checkpointed_commit_ = kNoOffset;
+    bool has_suspect_epochs_ = false;
     bool was_in_sync_ = false;
     PartitionTraffic traffic_;
     bool closed_ = false;

@@ -8,6 +8,22 @@ namespace sealane::broker {
 
 using runtime::Task;
 
+namespace {
+
+// Whether a log differs from its leader's batch by more than a hole or its own compaction, which
+// the leader's records make up for.
+bool holds_other_records(
+    const BufferSlice& own, const kafka::RecordBatchView& leaders, Offset rewritten_end
+) {
+    const auto first = kafka::RecordBatchView::parse(own.view());
+    if (!first || first->base_offset() > leaders.base_offset()) return false;
+    return first->base_offset() >= rewritten_end ||
+           (first->base_offset() == leaders.base_offset() &&
+            first->leader_epoch() != leaders.leader_epoch());
+}
+
+}  // namespace
+
 Status Partition::on_replica_fetch(const FollowerFetch& fetch) {
     SEALANE_CHECK(check_leads());
     if (fetch.offset >
@@ -121,7 +137,10 @@ Task<Result<BufferSlice>> Partition::compare_fetched(BufferSlice batches, Leader
             }
         }
         if (same == 0) {
-            SEALANE_CO_CHECK(check_may_drop(at));
+            const bool is_conflict =
+                own && holds_other_records(own->records.joined(), *fetched, log_->rewritten_end());
+            if (is_conflict || tail_ != ReplicaTail::kUncommitted)
+                SEALANE_CO_CHECK(check_may_drop(at));
             context_.world.log("broker.replication")
                 .warning(
                     "what a crash left differs from the leader's log and is cut",
@@ -146,7 +165,7 @@ Task<Result<BufferSlice>> Partition::compare_fetched(BufferSlice batches, Leader
 
 Status Partition::check_may_drop(Offset from) {
     const LogTailRange tail{leader_epoch_, from, log_end()};
-    const bool is_uncommitted = tail_ == ReplicaTail::kUncommitted && from >= high_watermark_;
+    const bool is_uncommitted = tail_ == ReplicaTail::kUncommitted && from >= committed();
     if (from >= tail.end || is_uncommitted || released_ == tail) return {};
     if (std::exchange(contested_, tail) != tail) {
         context_.world.log("broker.replication")
@@ -173,6 +192,7 @@ Task<Status> Partition::cut_fetched(Offset end, LeaderEpoch epoch) {
     SEALANE_CO_CHECK(co_await log_->truncate_to(end));
     if (closed_) co_return Status{};
     high_watermark_ = std::min(high_watermark_, log_->trusted_end());
+    remember_committed(checkpointed_commit_);
     notify();
     co_return Status{};
 }
@@ -182,6 +202,7 @@ Task<Status> Partition::restart_fetched(Offset start, LeaderEpoch epoch) {
     SEALANE_CO_CHECK(co_await log_->restart_at(start));
     if (closed_) co_return Status{};
     high_watermark_ = start;
+    remember_committed(checkpointed_commit_);
     notify();
     co_return Status{};
 }

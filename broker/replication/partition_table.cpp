@@ -78,8 +78,7 @@ PartitionTable::~PartitionTable() {
 LogDirectory::HighWatermarks PartitionTable::high_watermarks() const {
     LogDirectory::HighWatermarks all;
     for (const auto& [id, partition] : partitions_) {
-        if (partition->replica_count() > 1)
-            all.emplace_hint(all.end(), id, partition->high_watermark());
+        if (partition->replica_count() > 1) all.emplace_hint(all.end(), id, partition->committed());
     }
     return all;
 }
@@ -119,6 +118,7 @@ Task<Status> PartitionTable::follow(
         add_changes(topic, finished ? old.get() : nullptr, changes);
     }
     Status first = co_await apply_all(std::move(changes));
+    history_ = History::kContinued;
     changed_.notify_all();
     // A damaged replica may now be one that nobody counts on.
     context_.damaged.notify_all();
@@ -255,15 +255,20 @@ Task<Status> PartitionTable::open(const Change& change) {
     auto states = made_states_.extract(change.id);
     SEALANE_ASSERT(!states.empty());
     // One replica has only itself to ask. Of several, nobody knows more than was kept.
-    Offset high_watermark = log->durable_offset();
-    if (change.state.replicas.size() > 1) {
-        high_watermark = directory_.high_watermark(change.id).value_or(log->log_start_offset());
-        high_watermark = std::min(high_watermark, log->trusted_end());
-    }
+    const bool is_replicated = change.state.replicas.size() > 1;
+    const bool is_suspect = is_replicated && history_ == History::kReplaced;
+    if (is_suspect) log->distrust();
+    const Offset committed =
+        is_replicated ? directory_.high_watermark(change.id).value_or(log->log_start_offset())
+                      : log->durable_offset();
+    const Offset high_watermark =
+        is_replicated ? std::min(committed, log->trusted_end()) : committed;
     auto partition =
         std::make_shared<Partition>(context_, *log, std::move(states.mapped()), high_watermark);
+    partition->remember_committed(committed);
+    if (is_suspect) partition->suspect_epochs();
     // As the leader, it would make the other replicas delete those segments too.
-    if (log->lacks_first_segments() && change.state.replicas.size() > 1) {
+    if (log->lacks_first_segments() && is_replicated) {
         partition->note_damage(Error(
             ErrorCode::kCorrupt,
             log->directory() + " has lost its segments below offset " +
@@ -341,7 +346,7 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, std::set<Top
         Result<std::string> kept;
         if (keep.contains(id)) {
             const SetAsideReason stray{
-                SetAsideKind::kDamaged,
+                history_ == History::kContinued ? SetAsideKind::kDamaged : SetAsideKind::kLost,
                 "a log of " + id.to_string() +
                     " that the metadata neither assign to this broker nor delete"
             };

@@ -74,6 +74,13 @@ class PartitionTable {
         std::shared_ptr<const Image> after,
         std::set<TopicPartition> keep = {}
     );
+    // How the metadata that the next follow() gets relates to what this broker knew before.
+    enum class History : std::uint8_t {
+        kContinued,
+        kRecovered,  // a recovered quorum may lack topics, and has skipped the old leader epochs
+        kReplaced,   // it may lack topics and reuse leader epochs, or this broker cannot tell
+    };
+    void set_history(History history) { history_ = std::max(history_, history); }
     // Does what follow() could not for want of space, with the image as it is; there may be room
     // now. Wakes changed() in any case.
     [[nodiscard]] runtime::Task<Status> finish();
@@ -195,6 +202,7 @@ class PartitionTable {
     std::set<std::string, std::less<>> unfinished_;  // topics that lack space for a partition
     std::vector<PartitionPtr> not_removed_;          // their logs still refer to their states
     std::set<TopicPartition> in_repair_;
+    History history_ = History::kContinued;
     bool closed_ = false;
 };
 

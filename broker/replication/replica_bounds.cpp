@@ -99,7 +99,7 @@ Task<void> ReplicaFetcher::fit_bounds(
     if (start && end) next = on_bounds(partition.whole_log(), {*start, *end});
     if (next.kind == FollowerStep::Kind::kTryAgain && start && partition.compares() &&
         partition.follower_log().end < *start) {
-        next = {FollowerStep::Kind::kRestart, *start};  // the leader has not kept what to compare
+        asked.partition->log().trust_to(*start);  // the next response deletes what lies below
     }
     if (next.kind != FollowerStep::Kind::kTryAgain) {
         const Status done = co_await step(asked.partition, next);

@@ -47,6 +47,12 @@ def wait_for_output(cluster, words, pattern):
     return wait_for(pattern, lambda: re.search(pattern, cluster.sealane(*words.split())[1], re.S), 60)
 
 
+def read_set_aside(cluster, directory):
+    code, out = Workspace.run(cluster.binaries / "sealane", "cluster", "read-set-aside", directory)
+    assert code == 0, out
+    return [json.loads(line) for line in out.splitlines() if line.startswith("{")]
+
+
 def force_election(cluster, expected_preview):
     """Runs the command that the preview prints."""
     preview = wait_for_output(cluster, "cluster elect --unclean", expected_preview + r".*accept the loss: sealane (.*?--yes)")
@@ -81,6 +87,35 @@ def test_a_restored_volume_that_leads_first_is_repaired_from_the_other_replica(c
     wait_served(ledger, 1, 2)
 
 
+@pytest.mark.parametrize("end", [signal.SIGKILL, signal.SIGTERM], ids=["crashed", "stopped"])
+def test_the_intact_replica_keeps_its_records_when_the_others_go_back_in_time(cluster, end):
+    """The restored majority reuses leader epochs and offsets for other records."""
+    ledger = filled(cluster, [1, 2, 3])
+    intact, restored = cluster.nodes[3], [cluster.nodes[1], cluster.nodes[2]]
+    cluster.kill()
+    snapshots = [shutil.copytree(node.data, f"{node.data}-snapshot") for node in restored]
+    cluster.start().wait_whole()
+    first = ledger.end
+    ledger.write(3)
+    checkpoint = intact.data / "replication-offset-checkpoint"
+    wait_for("the high watermark is saved", lambda: checkpoint.exists() and f"{TOPIC} 0 {ledger.end}" in checkpoint.read_text(), 60)
+    intact.end(end)
+    cluster.kill()
+    for node, snapshot in zip(restored, snapshots, strict=True):
+        shutil.rmtree(node.data)
+        shutil.move(snapshot, node.data)
+    start_nodes(cluster, 1, 2)
+    ledger.names = {offset: name for offset, name in ledger.names.items() if offset < first}
+    other = Ledger(cluster, TOPIC)
+    other.write(5)
+    ledger.names |= other.names
+    intact.start()
+    cluster.wait_whole()
+    wait_served(ledger, 1, 2, 3)
+    directory = wait_for_output(cluster, "cluster health", rf"DEGRADED.* in (\S+/{TOPIC}-0\S+-lost)")[1]
+    assert [record["offset"] for record in read_set_aside(cluster, directory)] == list(range(first, first + 3 * RECORDS))
+
+
 def flip_different_batches(first, second):
     flip(segments(first)[1])
     flip(segments(second)[2])
@@ -101,15 +136,29 @@ def raise_log_start(first, _):
     bounds.write_text("version: 0\nlog_start: 8\nrecovery_point_limit: -1\nfirst_dirty: 0\nrewritten_to: 0\npurged_to: 0\nchecksum: 0\n")
 
 
-@pytest.mark.parametrize("damage", [flip_different_batches, flip_last_segment_and_delete_another, delete_first_segments, raise_log_start])
-def test_replicas_repair_each_other(cluster, damage):
+def raise_leader_epoch(first, _):
+    (first.data / f"{TOPIC}-0" / "leader-epoch-checkpoint").write_text("0\n1\n80 0\n")
+
+
+def age_time_index(first, _):
+    index = segments(first)[0].with_suffix(".timeindex")
+    flip(index, index.stat().st_size - 10)
+
+
+@pytest.mark.parametrize("damage", [
+    flip_different_batches, flip_last_segment_and_delete_another, delete_first_segments, raise_log_start, raise_leader_epoch, age_time_index,
+])  # fmt: skip
+def test_replicas_repair_each_other(start_cluster, damage):
+    cluster = start_cluster(settings="log.retention.check.interval.ms: 100\n")
     ledger = filled(cluster, [1, 2])
     cluster.nodes[2].stop()  # only broker 1 stays eligible
     cluster.end()
     damage(cluster.nodes[1], cluster.nodes[2])
     cluster.start()
     wait_served(ledger, 1, 2)
+    cluster.wait_whole()
     ledger.write(1)
+    wait_served(ledger, 1, 2)
 
 
 def test_a_batch_that_is_damaged_everywhere_costs_only_its_own_records(cluster):
@@ -143,9 +192,8 @@ def test_a_forced_loss_is_set_aside_named_and_readable_until_it_expires(cluster)
     cluster.nodes[1].start()
     cluster.wait_whole()
     directory = wait_for_output(cluster, "cluster health", r"DEGRADED.* in (\S+-lost)")[1]
-    code, out = Workspace.run(cluster.binaries / "sealane", "cluster", "read-set-aside", directory)
-    records = [json.loads(line) for line in out.splitlines() if line.startswith("{")]
-    assert (code, [record["offset"] for record in records]) == (0, list(range(kept, ledger.end))), out
+    records = read_set_aside(cluster, directory)
+    assert [record["offset"] for record in records] == list(range(kept, ledger.end))
     assert all(ledger.names[record["offset"]] in record["value"] for record in records)
 
     cluster.nodes[1].stop()
