@@ -107,8 +107,8 @@ Task<Result<PartitionLog*>> open_metadata_log(
                 loss->cause.detail(),
                 ". No other voter has a copy: restore ",
                 path,
-                ", or run sealane-broker --config=FILE --recover_quorum to continue with what is "
-                "still readable"
+                " if you can, then run sealane-broker --config=FILE --recover_quorum to continue "
+                "with what is readable"
             )
         );
     }

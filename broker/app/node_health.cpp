@@ -81,7 +81,8 @@ Status NodeHealth::check_quorum() const {
             ErrorCode::kNotController,
             "the metadata quorum has no leader; this node reaches " +
                 std::to_string(reach.reached) + " of " + std::to_string(reach.voters) +
-                " voters; " + std::string(quorum::kRecoveryAdvice)
+                " voters; check its routes and certificates, and " +
+                std::string(quorum::kRecoveryAdvice)
         );
     }
     if (!ports_.is_serving()) return fail(ErrorCode::kBusy, "this node is starting or stopping");

@@ -103,6 +103,18 @@ Status check_needed(const Situation& found) {
     const auto refuse = [](const auto&... parts) {
         return fail(ErrorCode::kInvalidRequest, concat(parts..., ". Nothing was changed"));
     };
+    for (const auto& [server, error] : found.silent) {
+        if (error.code() != ErrorCode::kTlsFailed &&
+            error.code() != ErrorCode::kSaslAuthenticationFailed)
+            continue;
+        return refuse(
+            "a node runs at ",
+            server.to_string(),
+            ", but its state is unknown (",
+            error.to_string(),
+            "): correct the credentials, or stop that node"
+        );
+    }
     std::size_t votes = found.can_vote ? 1 : 0;
     for (const auto& [id, view] : found.running) {
         if (view.is_leader) {
@@ -220,7 +232,9 @@ std::string report(const Situation& found, const BrokerIds& lost, const Recovery
         ),
         "\nIf the cluster kept running without this node, its later changes are lost: topics, "
         "settings,\n"
-        "ACLs, users, and records that only the lost voters held.\n"
+        "ACLs, users, reassignments, and records that only the lost voters held. Brokers then set "
+        "aside\n"
+        "the partitions that were created or moved later, also those counted as in sync above.\n"
     );
     if (!found.image.extensions(kLinkFamily).empty() ||
         !found.image.extensions(kFenceFamily).empty())

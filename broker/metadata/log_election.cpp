@@ -97,6 +97,11 @@ std::string describe_loss(
     std::string text = concat("any acknowledged record from offset ", best.log->end.value, " on");
     if (best.log->unreadable > 0) text += ", and the damaged offsets";
     text += "; a replica that returns with later records sets them aside";
+    if (best.log->unreadable > 0) {
+        text +=
+            "\n           If a damaged offset held a transaction marker, that transaction stays "
+            "open or takes the outcome of its producer's next one";
+    }
     for (const BrokerId replica : state.elr) {
         if (log_of(logs, replica) != nullptr || state.has_lost_log(replica)) continue;
         text += concat(

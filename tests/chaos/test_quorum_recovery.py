@@ -152,6 +152,7 @@ def test_of_two_survivors_the_newer_one_recovers_and_the_other_follows(start_clu
     older.stop()
     late = create(cluster, "late", [3, 2, 4])
     lose_disks(*lost)
+    wait_for("node 2 has no quorum", lambda: "--recover_quorum" in newer.page("/readyz")[1])
     assert "node 2 has more metadata" in recover(older, "--yes")[1]
     older.spawn()
     wait_for("node 1 listens", lambda: "--recover_quorum" in older.page("/readyz")[1])

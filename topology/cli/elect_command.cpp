@@ -162,7 +162,8 @@ Task<Result<ExitCode>> elect_uncleanly(ClusterSession& session, const ClusterSta
     if (leaderless.empty())
         co_return fail(ErrorCode::kElectionNotNeeded, "every chosen partition has a leader");
     SEALANE_CO_CHECK(co_await preview_unclean(session, state, leaderless));
-    // A loss is accepted only for topics that the operator has named.
+    if (invocation.enabled("yes") && !chosen)
+        note("--yes accepts a loss only for the topics that --topic names");
     if (!invocation.enabled("yes") || !chosen) {
         const std::string one =
             leaderless.size() == 1 ? concat(" --partition=", leaderless.front().partition.value)

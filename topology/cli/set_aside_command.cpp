@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <charconv>
 #include <map>
+#include <set>
 
 namespace sealane::topology {
 namespace {
@@ -75,6 +76,8 @@ class SetAsidePrinter {
     explicit SetAsidePrinter(TopicPartition partition) : partition_(std::move(partition)) {}
 
     Status note_marker(const kafka::RecordBatch& batch) {
+        if (batch->base_offset() != next_) gaps_.insert(next_);
+        next_ = batch->next_offset();
         if (!batch->is_control() || batch->record_count() == 0) return {};
         SEALANE_TRY(const auto marker, kafka::transaction_marker_of(batch.view()));
         if (marker) commits_[{batch->producer_id(), batch->base_offset()}] = marker->commit;
@@ -101,11 +104,16 @@ class SetAsidePrinter {
         const auto marker = commits_.lower_bound({batch->producer_id(), batch->base_offset()});
         if (marker == commits_.end() || marker->first.first != batch->producer_id())
             return "unknown";
+        // The transaction's own marker may have been among the missing offsets.
+        const auto gap = gaps_.upper_bound(batch->base_offset());
+        if (gap != gaps_.end() && *gap < marker->first.second) return "unknown";
         return marker->second ? "committed" : "aborted";
     }
 
     TopicPartition partition_;
     std::map<std::pair<ProducerId, Offset>, bool> commits_;
+    std::set<Offset> gaps_;
+    Offset next_{0};
     std::uint64_t printed_ = 0;
 };
 

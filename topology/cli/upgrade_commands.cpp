@@ -100,8 +100,8 @@ std::string next_step(const ClusterSession& session, const Upgrade& upgrade) {
         return who(behind) + " run an older version; restart them with the new one\n";
     }
     if (to_raise(upgrade).empty())
-        return "All brokers run the same version, and the upgrade is finalized.\n";
-    return "All brokers run the same version. A downgrade is possible until you run:\n"
+        return "All brokers support the same feature levels, and the upgrade is finalized.\n";
+    return "All brokers support the same feature levels. A downgrade is possible until you run:\n"
            "  sealane cluster upgrade finish " +
            session.access + "\n";
 }
