@@ -96,6 +96,14 @@ def test_simulation_with_new_seeds(scenario, seed):
     simulate(scenario, seed, seed + SEEDS[scenario][2] - 1)
 
 
+@long
+@compute
+def test_obedient_operator_with_new_seeds(seed, monkeypatch):
+    build("release", "topology_pair_loss_test")
+    monkeypatch.setenv("SEALANE_OPERATOR_SEEDS", f"{seed}-{seed + 199}")
+    run_script(".build/release/bin/topology_pair_loss_test", "--gtest_filter=ObedientOperator.*")
+
+
 @smoke
 @serial
 def test_unit():

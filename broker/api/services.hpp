@@ -5,6 +5,7 @@
 #include "broker/api/coordinator_ports.hpp"
 #include "broker/api/request_context.hpp"
 #include "broker/config/broker_config.hpp"
+#include "broker/metadata/config_records.hpp"
 #include "broker/metadata/controller.hpp"
 #include "broker/metadata/metadata_store.hpp"
 #include "broker/replication/partition_table.hpp"
@@ -72,6 +73,18 @@ struct Services {
         [](const Image&, std::string_view) { return Status{}; };
     // Whether another cluster has taken topics over without waiting for their transactions.
     std::function<bool()> cuts_transactions = [] { return false; };
+    // Whether a client may change a topic's settings: kPolicyViolation where a standby would delete
+    // records that its primary keeps.
+    std::function<
+        Status(const Image&, const TopicState&, const ConfigChanges&, std::string_view client_id)>
+        may_configure = [](const Image&, const TopicState&, const ConfigChanges&, std::string_view
+                        ) { return Status{}; };
+    // Whether a transaction marker in the topic needs the confirmation of a pair's standby.
+    std::function<bool(std::string_view topic)> waits_for_standby = [](std::string_view) {
+        return false;
+    };
+    // False if that is so for no topic.
+    std::function<bool()> has_synchronous_pair = [] { return false; };
     // For the coordinators of a pair. `log` is one of the pair's two coordinator logs.
     std::function<PairLogMode(std::string_view log)> pair_log_mode = [](std::string_view) {
         return PairLogMode::kOpen;

@@ -2,8 +2,8 @@
 sealane_core_library(sealane_broker_mirrored_core
     SOURCES append_bytes.cpp origin_index.cpp origin_map.cpp origin_map_bytes.cpp
     SELDOM cuts.cpp fence.cpp hold.cpp lease.cpp lease_times.cpp link_moves.cpp link_split.cpp link_state.cpp promotion_plan.cpp rejoin.cpp
-           standby.cpp witness.cpp pair_takeover.cpp pair_witness.cpp takeover.cpp sync_plan.cpp sync_table.cpp
-    DEPS sealane_base sealane_broker_log_core sealane_broker_metadata_core sealane_config_values sealane_kafka sealane_kafka_records)
+           standby.cpp witness.cpp pair_takeover.cpp pair_witness.cpp takeover.cpp sync_plan.cpp sync_table.cpp sync_coverage.cpp roles.cpp
+    DEPS sealane_base sealane_broker_log_core sealane_broker_metadata_core sealane_config_values sealane_failover sealane_kafka sealane_kafka_records)
 
 # The handlers of the private APIs. Metadata, log and replication come with whoever links a broker.
 sealane_handler_library(sealane_broker_mirrored

@@ -2,9 +2,10 @@
 
 #include "broker/mirrored/hold.hpp"
 #include "broker/mirrored/promotion_plan.hpp"
+#include "broker/mirrored/roles.hpp"
+#include "broker/mirrored/sync_table.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/kafka/codec/instantiate.hpp"
-#include "common/link/authority_epoch.hpp"
 
 #include <algorithm>
 #include <map>
@@ -127,6 +128,20 @@ bool ends_before_failback(const Image& image, const kafka::AlterMirrorLinkReques
     });
 }
 
+failover::Event fence_event(const kafka::AlterMirrorLinkRequest& request, std::string_view own_id) {
+    using enum failover::Event::Kind;
+    const AuthorityEpoch epoch{request.authority_epoch};
+    if (request.writer_cluster_id == own_id) return {kResume, epoch};
+    return {request.planned ? kHandOver : kReplaced, epoch};
+}
+
+// The rejoin needs to know which of the records that only this cluster has were acknowledged.
+void remember_sync_state(const Image& image, Fence& fence) {
+    const kafka::SyncState state = stored_sync_state(image, kSyncFamily, fence.link);
+    fence.synchronous = state.terms.topics;
+    fence.was_alone = state.is_on() && (state.waived || state.phase() == kafka::SyncPhase::kAlone);
+}
+
 std::vector<kafka::MirrorLinkTopic> existing_topics(const Image& image, const Fence& fence) {
     std::vector<kafka::MirrorLinkTopic> topics = fence.topics;
     std::erase_if(topics, [&image](const kafka::MirrorLinkTopic& topic) {
@@ -176,7 +191,9 @@ kafka::MirrorLinksResponse::Fence report_of(const Fence& fence) {
         fence.planned && !fence.moved,
         fence.ends,
         fence.since,
-        fence.cuts
+        fence.cuts,
+        fence.synchronous,
+        fence.was_alone
     };
 }
 
@@ -251,13 +268,13 @@ LinkDecision decide_fence(
             ErrorCode::kInvalidRequest, "a fence needs a link, an authority epoch and the writer"
         );
     const bool comes_back = request.writer_cluster_id == own_id;
-    if (comes_back != (AuthorityEpoch{request.authority_epoch}.source_writes()))
-        return refuse(
-            ErrorCode::kInvalidRequest,
-            "even authority epochs are the source's, odd ones the target's"
-        );
     const FenceTable table = FenceTable::of(image);
     const auto known = table.fences().find(request.link_name);
+    const failover::Role role = role_of(known == table.fences().end() ? Fence{} : known->second);
+    const auto next = failover::transition(role, fence_event(request, own_id));
+    // The response to an outdated request tells its sender the present epoch.
+    if (!next && next.error().code() != ErrorCode::kFencedStateEpoch)
+        return refuse(next.error().code(), next.error().detail());
     LinkDecision decision;
     decision.answer.link_state = kafka::kLinkFenced;
     decision.answer.link_epoch = request.authority_epoch;
@@ -270,11 +287,11 @@ LinkDecision decide_fence(
     if (!comes_back) fence.topics = request.topics;
     if (comes_back && known != table.fences().end()) fence.ends = known->second.ends;
     bool takes_scope = !comes_back && !request.scope.empty();
-    if (known != table.fences().end() && known->second.authority_epoch >= fence.authority_epoch) {
+    if (!next || next->epoch == role.epoch) {
         decision.answer.fenced = existing_topics(image, known->second);
         decision.answer.link_epoch = known->second.authority_epoch;
         const bool same = known->second.authority_epoch == fence.authority_epoch;
-        const bool moves = same && known->second.planned && !known->second.moved && !fence.planned;
+        const bool moves = next.has_value();
         const bool tells_ends = same && known->second.ends.empty() && !request.ends.empty();
         takes_scope = takes_scope && same && lacks_scope(known->second, request) &&
                       !is_from_before_failback(image, request);
@@ -283,6 +300,7 @@ LinkDecision decide_fence(
         fence.moved = fence.moved || moves;
         if (tells_ends) fence.ends = request.ends;
     } else {
+        remember_sync_state(image, fence);
         takes_scope = takes_scope && !is_from_before_failback(image, request);
         if (known != table.fences().end()) {
             keep_cuts(image, known->second, fence);
@@ -297,7 +315,7 @@ LinkDecision decide_fence(
         auto raised = begin_new_reign(image, known->second, own_id, fence);
         if (!raised) return refuse(raised.error().code(), raised.error().detail());
         if (!raised->empty()) fence.resumed_at_ms = request.asked_at_ms;
-        fence.called_off = known->second.planned && !known->second.moved;
+        fence.called_off = role.kind == failover::Role::Kind::kHandingOver;
         decision.records = *std::move(raised);
     }
     auto record = record_of(fence);

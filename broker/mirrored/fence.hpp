@@ -40,6 +40,8 @@ struct Fence {
     kafka::TopicScope scope;  // empty once the fence is lifted, or where an older program set it
     std::int64_t resumed_at_ms = -1;  // when this cluster last continued without the link's target
     bool called_off = false;  // it continued because a switchover was aborted, so nothing was lost
+    kafka::TopicPatterns synchronous;  // these two as in MirrorLinksResponse::Fence
+    bool was_alone = false;
 
     static void fields(auto& io, auto& m) {
         using kafka::Since;
@@ -55,6 +57,8 @@ struct Fence {
         io.field("Scope", m.scope, Since{0}, kafka::Tagged{5});
         io.field("ResumedAtMs", m.resumed_at_ms, Since{0}, kafka::Tagged{40});
         io.field("CalledOff", m.called_off, Since{0}, kafka::Tagged{45});
+        io.field("Synchronous", m.synchronous, Since{0}, kafka::Tagged{46});
+        io.field("WasAlone", m.was_alone, Since{0}, kafka::Tagged{47});
     }
     friend bool operator==(const Fence&, const Fence&) = default;
 };

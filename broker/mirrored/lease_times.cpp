@@ -1,7 +1,7 @@
 #include "broker/mirrored/lease_times.hpp"
 
 #include "common/base/mutants.hpp"
-#include "common/link/authority_epoch.hpp"
+#include "common/failover/authority_epoch.hpp"
 
 #include <algorithm>
 

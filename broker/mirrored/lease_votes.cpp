@@ -2,12 +2,14 @@
 // wait for what was promised.
 
 #include "broker/errors/error_map.hpp"
+#include "broker/mirrored/link_moves.hpp"
 #include "broker/mirrored/mirror_services.hpp"
 #include "broker/mirrored/pair_witness.hpp"
-#include "broker/mirrored/sync_table.hpp"
+#include "broker/mirrored/sync_coverage.hpp"
 #include "broker/mirrored/takeover.hpp"
 #include "broker/mirrored/witness.hpp"
 #include "common/base/mutants.hpp"
+#include "common/failover/authority_epoch.hpp"
 
 namespace sealane::broker {
 namespace {
@@ -48,6 +50,10 @@ Result<Records> serve_standby(
     if (link == nullptr) return fail(ErrorCode::kResourceNotFound, "no link of this name");
     if (request.operation == kafka::kStandbyTakeOver)
         return take_over(image, *link, takeover_by(mirror, *link, request.grant));
+    if (request.operation == kafka::kStandbyCompared)
+        return record_comparison(
+            *link, request.authority_epoch, request.missing_records, mirror.broker.world.wall()
+        );
     LinkState watched = *link;
     if (request.operation == kafka::kStandbyWatch) {
         mirror.watch.hear(link->name, request.watch);
@@ -55,9 +61,17 @@ Result<Records> serve_standby(
     }
     kafka::StandbyReport& report = response.standby;
     report = mirror.watch.report(image, watched);
+    if (request.operation == kafka::kStandbyDescribe)
+        report.coverage = sync_coverage(image, *link, mirror.broker.config.topic_defaults);
+    const AuthorityEpoch next = AuthorityEpoch{link->authority_epoch}.next_of_target();
     report.primary_silent =
-        mirror.broker.world.now() >=
-        mirror.given().end(link->name, report.claim.authority_epoch, link->lease_ms);
+        mirror.broker.world.now() >= mirror.given().end(link->name, next.value, link->lease_ms);
+    // The switchover is aborted before the claim, so that it cannot finish behind the witness's
+    // grant.
+    if (request.watch.automatic && link->switching_over && report.primary_silent) {
+        SEALANE_TRY(LinkDecision aborted, call_off(image, *link, {}));
+        return std::move(aborted.records);
+    }
     // A failover that has begun waits for the consent to the epoch that it has taken.
     if (link->awaits_witness) report.awaited = {link->authority_epoch, link->created_at_ms};
     SEALANE_TRY(Records records, remember_hold(image, *link, request.watch.witness.record.hold));
@@ -115,8 +129,8 @@ Result<Records> vote_as_target(
     const LinkState* link = links.find(request.link_name);
     if (link == nullptr) return fail(ErrorCode::kResourceNotFound, "no link of this name");
     if (request.operation == kafka::kLeaseConsent) {
-        kafka::Takeover takeover = takeover_by(mirror, *link, request.grant);
-        if (lacks_synchronous_copy(image, *link)) takeover.grant.in_sync = false;
+        const kafka::Takeover takeover =
+            checked_by_standby(image, *link, takeover_by(mirror, *link, request.grant));
         return record_consent(*link, request.authority_epoch, takeover);
     }
     SEALANE_CHECK(check_lease_length(link->lease_ms));
@@ -138,6 +152,9 @@ Result<Records> vote_as_witness(
     const std::int32_t lease_ms = request.terms.lease_ms;
     SEALANE_CHECK(check_lease_length(lease_ms));
     if (request.operation == kafka::kLeaseWitness) {
+        if (!request.pair.empty() &&
+            !PairWitness(image, request.pair, mirror.broker.world.wall()).has_heard_target(link))
+            return Records{};
         response.promise = {lease_ms, witnessed_claim(image, link), mirror.broker.cluster_id};
         return give_promise(mirror, link, response.promise);
     }
@@ -178,6 +195,7 @@ Task<Reply<AlterMirrorLeaseResponse>> alter_mirror_lease(
                 case kafka::kStandbyDescribe:
                 case kafka::kStandbyWatch:
                 case kafka::kStandbyTakeOver:
+                case kafka::kStandbyCompared:
                     return serve_standby(mirror, image, request, response);
                 default:
                     return fail(ErrorCode::kInvalidRequest, "unknown operation");

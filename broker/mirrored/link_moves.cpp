@@ -1,8 +1,9 @@
 #include "broker/mirrored/link_moves.hpp"
 
-#include "broker/mirrored/fence.hpp"
+#include "broker/mirrored/lease.hpp"
+#include "broker/mirrored/roles.hpp"
+#include "broker/mirrored/sync_table.hpp"
 #include "common/config/name_scope.hpp"
-#include "common/link/authority_epoch.hpp"
 
 #include <algorithm>
 #include <set>
@@ -10,28 +11,8 @@
 namespace sealane::broker {
 namespace {
 
-bool is_taken(const LinkState& link) {
-    return AuthorityEpoch{link.authority_epoch}.target_writes();
-}
-
-// The next one also of a switchover that is ended by force, because the source lets transactions
-// end in the epoch of a planned move; and where the source has taken the right back meanwhile.
-void take_authority(LinkState& link, bool lost) {
-    if (!is_taken(link)) {
-        ++link.authority_epoch;
-    } else if (link.switching_over || lost) {
-        link.authority_epoch += 2;
-    }
-}
-
-// Whether another cluster has taken topics of the link over since it was promoted.
-bool is_fenced(const Image& image, const LinkState& link) {
-    const FenceTable fences = FenceTable::of(image);
-    return std::ranges::any_of(link.topics, [&](const kafka::MirrorLinkTopic& bound) {
-        const auto topic = image.topic(bound.target_topic);
-        return topic != nullptr && fences.link_over(topic->id) != nullptr;
-    });
-}
+using RoleEvent = failover::Event::Kind;
+using RoleKind = failover::Role::Kind;
 
 // Topics that were created here since the link was promoted are reopened with the others. Their
 // ids at the source are unknown, so a rejoin finds no common history for them.
@@ -51,15 +32,10 @@ void bind_later_topics(const Image& image, LinkState& link) {
 
 // The source was told to go on while this cluster could not be reached: from now on it is the old
 // writer, and can follow once it rejoins.
-LinkDecision overrule(
-    const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
-) {
-    LinkState changed = link;
-    changed.authority_epoch = request.authority_epoch;
-    ++changed.epoch;
+LinkDecision overrule(const Image& image, const LinkState& link, const LinkState& changed) {
     Fence fence;
     fence.link = link.name;
-    fence.authority_epoch = request.authority_epoch;
+    fence.authority_epoch = changed.authority_epoch;
     fence.writer_cluster_id = link.source_cluster_id;
     for (const kafka::MirrorLinkTopic& bound : link.topics)
         if (const auto topic = image.topic(bound.target_topic))
@@ -72,82 +48,112 @@ LinkDecision overrule(
     return decision;
 }
 
-}  // namespace
-
-LinkDecision promote(
-    const Image& image,
-    const LinkState& link,
-    const kafka::AlterMirrorLinkRequest& request,
-    bool open
+failover::Event promotion_event(
+    const LinkState& link, const kafka::AlterMirrorLinkRequest& request
 ) {
-    if (link.kind != kafka::kReplicaLink)
-        return refuse(
-            ErrorCode::kInvalidRequest, "topics of an aggregate link are open already", &link
+    if (request.authority_epoch != 0)
+        return {RoleEvent::kCaughtUp, AuthorityEpoch{request.authority_epoch}};
+    return {
+        request.takes_authority || link.switching_over ? RoleEvent::kFailOver : RoleEvent::kDetach
+    };
+}
+
+// Refuses a change of role after which nothing would stop the source from accepting writes too.
+Status check_one_primary(const LinkState& link, RoleKind from, RoleKind to, bool source_is_off) {
+    if (from == RoleKind::kStandby && to == RoleKind::kDetaching && belongs_to_pair(link))
+        return fail(
+            ErrorCode::kPolicyViolation,
+            "promoting the link of a pair would leave two primaries; use sealane pair switchover "
+            "or sealane pair failover"
         );
-    if (link.rejoining)
-        return refuse(ErrorCode::kInvalidRequest, "the link is taking its topics back", &link);
-    const bool ends_switchover = request.authority_epoch != 0;
-    const bool called_off = open && !link.switching_over;
-    if (ends_switchover && (called_off || request.authority_epoch != link.authority_epoch))
-        return refuse(ErrorCode::kFencedStateEpoch, "the switchover was aborted", &link);
-    LinkState changed = link;
-    const bool lost = link.state == kafka::kLinkPromoted && is_fenced(image, link);
-    const bool by_force = link.switching_over && !ends_switchover;
-    if (lost && request.takes_authority && link.lease_ms > 0 && !request.source_is_off)
-        return refuse(
+    if (from == RoleKind::kFenced && to == RoleKind::kTakingOver && link.lease_ms > 0 &&
+        !source_is_off)
+        return fail(
             ErrorCode::kPolicyViolation,
             "this cluster has not rejoined since the other one took over, so no lease stops the "
-            "other one; if it is off, confirm that with --other-side-is-off",
-            &link
+            "other one; if it is off, confirm that with --other-side-is-off"
         );
-    // Also of a link that was promoted without it.
-    if (request.takes_authority || by_force) take_authority(changed, lost);
-    if (open || (lost && request.takes_authority)) {
-        changed.state = kafka::kLinkPromoting;
-        changed.promoted_at_ms = request.asked_at_ms;
-        changed.reopened = !open;
-        changed.lossless = open && (ends_switchover || request.lossless);
-        if (changed.reopened) bind_later_topics(image, changed);
-        changed.awaits_lease = link.lease_ms > 0 && is_taken(changed) && !ends_switchover;
-        changed.awaits_witness = changed.awaits_lease && link.witnessed;
-        changed.switching_over = false;
-        ++changed.epoch;
-    }
-    if (request.source_is_off) changed.awaits_lease = changed.awaits_witness = false;
-    return accept(&link, changed);
+    return {};
 }
 
-LinkDecision switch_over(const LinkState& link) {
-    const bool moved = link.state == kafka::kLinkPromoting || link.state == kafka::kLinkPromoted;
-    if (link.switching_over || (moved && is_taken(link))) return accept(&link, link);
-    if (link.kind != kafka::kReplicaLink || link.state != kafka::kLinkRunning)
-        return refuse(
-            ErrorCode::kInvalidRequest, "only a replica link that runs can switch over", &link
-        );
-    if (link.topics.empty())
-        return refuse(ErrorCode::kInvalidRequest, "the link has replicated no topic", &link);
-    LinkState changed = link;
-    take_authority(changed, false);
-    changed.switching_over = true;
-    return accept(&link, changed);
+// An automatic failover has brought its record along.
+void record_failover(LinkState& link, const kafka::AlterMirrorLinkRequest& request) {
+    const kafka::StandbyClaim claim{link.authority_epoch, link.created_at_ms};
+    if (!belongs_to_pair(link) || link.takeover.grant.claim == claim) return;
+    link.takeover = {{claim, false, link.lossless}};
+    link.takeover.began_ms = request.asked_at_ms;
+    link.takeover.was_waived = request.was_waived;
 }
 
-LinkDecision call_off(
+// A cluster that has lost the other one gets neither confirmations nor a lease from it.
+Status stop_waiting_for_source(
+    const Image& image, const LinkState& link, WallTime now, Records& records
+) {
+    SEALANE_TRY(const Records unbound, continue_alone(image, link.name, now));
+    records.insert(records.end(), unbound.begin(), unbound.end());
+    if (link.lease_ms == 0) return {};
+    SEALANE_TRY(const Records alone, write_alone(image, link));
+    records.insert(records.end(), alone.begin(), alone.end());
+    return {};
+}
+
+}  // namespace
+
+Result<LinkDecision> promote(
     const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
 ) {
-    const bool later = request.authority_epoch > link.authority_epoch &&
-                       AuthorityEpoch{request.authority_epoch}.source_writes();
-    if (link.state == kafka::kLinkPromoted && later) return overrule(image, link, request);
-    if (link.state == kafka::kLinkPromoting || link.state == kafka::kLinkPromoted)
-        return refuse(ErrorCode::kInvalidRequest, "the target is already the primary", &link);
-    if (request.authority_epoch != 0 && request.authority_epoch != link.authority_epoch)
-        return refuse(ErrorCode::kFencedStateEpoch, "that switchover has ended", &link);
-    LinkState changed = link;
-    if (!link.switching_over) return accept(&link, link);
-    ++changed.authority_epoch;
-    changed.switching_over = false;
-    ++changed.epoch;  // topics that were refused meanwhile are looked at again
+    if (link.kind != kafka::kReplicaLink)
+        return fail(ErrorCode::kInvalidRequest, "topics of an aggregate link are open already");
+    const failover::Role role = role_of(image, link);
+    const failover::Event event = promotion_event(link, request);
+    SEALANE_TRY(const failover::Role next, failover::transition(role, event));
+    SEALANE_CHECK(check_one_primary(link, role.kind, next.kind, request.source_is_off));
+    const bool is_forced = event.kind == RoleEvent::kFailOver;
+    LinkState changed = with_role(link, next);
+    if (changed.state != link.state) {
+        const bool is_planned = event.kind == RoleEvent::kCaughtUp;
+        changed.promoted_at_ms = request.asked_at_ms;
+        changed.reopened = role.kind == RoleKind::kFenced;
+        changed.lossless = !changed.reopened && (is_planned || request.lossless);
+        changed.awaits_lease = link.lease_ms > 0 && is_forced;
+        changed.awaits_witness = changed.awaits_lease && link.witnessed;
+        if (changed.reopened) bind_later_topics(image, changed);
+        if (is_planned) changed.interrupted_epoch = -1;
+        if (is_forced) record_failover(changed, request);
+    }
+    if (request.source_is_off) changed.awaits_lease = changed.awaits_witness = false;
+    LinkDecision decision = accept(&link, changed);
+    if (is_forced && !decision.records.empty())
+        SEALANE_CHECK(
+            stop_waiting_for_source(image, link, WallTime{request.asked_at_ms}, decision.records)
+        );
+    return decision;
+}
+
+Result<LinkDecision> switch_over(const Image& image, const LinkState& link) {
+    const failover::Role role = role_of(image, link);
+    SEALANE_TRY(const failover::Role next, failover::transition(role, {RoleEvent::kSwitchOver}));
+    if (next == role) return accept(&link, link);
+    if (link.kind != kafka::kReplicaLink || link.state != kafka::kLinkRunning)
+        return fail(ErrorCode::kInvalidRequest, "only a replica link that runs can switch over");
+    if (link.topics.empty())
+        return fail(ErrorCode::kInvalidRequest, "the link has replicated no topic");
+    LinkState changed = with_role(link, next);
+    changed.interrupted_epoch = role.epoch.value;
     return accept(&link, changed);
+}
+
+Result<LinkDecision> call_off(
+    const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
+) {
+    const failover::Role role = role_of(image, link);
+    failover::Event event{RoleEvent::kAbort};
+    if (request.authority_epoch != 0) event.epoch = AuthorityEpoch{request.authority_epoch};
+    if (!kafka::follows_source(link.state) && event.epoch > role.epoch)
+        event.kind = RoleEvent::kAbandoned;
+    SEALANE_TRY(const failover::Role next, failover::transition(role, event));
+    const LinkState changed = with_role(link, next);
+    return next.kind == RoleKind::kFenced ? overrule(image, link, changed) : accept(&link, changed);
 }
 
 }  // namespace sealane::broker

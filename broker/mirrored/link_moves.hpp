@@ -6,16 +6,13 @@
 
 namespace sealane::broker {
 
-// `open`: the link fills its topics still.
-[[nodiscard]] LinkDecision promote(
-    const Image& image,
-    const LinkState& link,
-    const kafka::AlterMirrorLinkRequest& request,
-    bool open
+// Begins a failover, ends a switchover, or detaches the target.
+[[nodiscard]] Result<LinkDecision> promote(
+    const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
 );
-[[nodiscard]] LinkDecision switch_over(const LinkState& link);
+[[nodiscard]] Result<LinkDecision> switch_over(const Image& image, const LinkState& link);
 // A switchover; or, once the target is promoted, the source has gone on without it.
-[[nodiscard]] LinkDecision call_off(
+[[nodiscard]] Result<LinkDecision> call_off(
     const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
 );
 

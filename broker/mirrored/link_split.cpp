@@ -1,6 +1,6 @@
 #include "broker/mirrored/link_split.hpp"
 
-#include "common/link/authority_epoch.hpp"
+#include "common/failover/authority_epoch.hpp"
 
 #include <algorithm>
 

@@ -4,9 +4,10 @@
 #include "broker/mirrored/hold.hpp"
 #include "broker/mirrored/link_moves.hpp"
 #include "broker/mirrored/link_split.hpp"
+#include "broker/mirrored/roles.hpp"
 #include "broker/mirrored/standby.hpp"
+#include "common/failover/authority_epoch.hpp"
 #include "common/kafka/codec/instantiate.hpp"
-#include "common/link/authority_epoch.hpp"
 
 #include <algorithm>
 
@@ -70,6 +71,7 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
         made.witnessed = request.witnessed;
         made.created_at_ms = request.asked_at_ms;
         made.scope = request.scope;
+        made.follows_log_start = request.follows_log_start;
         return accept(nullptr, made);
     }
     if (link->kind != request.kind)
@@ -92,9 +94,7 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
         );
     LinkState changed = *link;
     changed.source_cluster_id = request.source_cluster_id;
-    const bool follows =
-        link->state != kafka::kLinkPromoting && link->state != kafka::kLinkPromoted;
-    if (follows && !link->switching_over)
+    if (kafka::follows_source(link->state) && !link->switching_over)
         changed.authority_epoch = std::max(link->authority_epoch, known_to_source(request));
     // A failover waits by the terms under which it began.
     if (!link->awaits_lease) {
@@ -103,6 +103,7 @@ LinkDecision upsert(const Image& image, const LinkState* link, const Request& re
     }
     changed.target_authority = std::max(link->target_authority, request.target_authority);
     changed.scope = request.scope;
+    changed.follows_log_start = request.follows_log_start;
     // A mirror that reports no scope is older and would never withdraw these.
     if (request.scope.empty()) changed.reverse_scopes.clear();
     if (!request.scope.empty()) end_release(changed);
@@ -359,8 +360,11 @@ LinkDecision decide_link(const Image& image, const Request& request) {
     if (request.operation == kafka::kLinkUpsert) return upsert(image, link, request);
     if (link == nullptr)
         return refuse(ErrorCode::kResourceNotFound, "no link of this name", nullptr);
-    const bool open = link->state == kafka::kLinkRunning || link->state == kafka::kLinkPaused ||
-                      link->state == kafka::kLinkBroken;
+    const bool open = kafka::follows_source(link->state);
+    const auto or_refusal = [link](Result<LinkDecision> decision) {
+        if (decision) return *std::move(decision);
+        return refuse(decision.error().code(), decision.error().detail(), link);
+    };
     switch (request.operation) {
         case kafka::kLinkPause:
             if (link->switching_over)
@@ -373,11 +377,14 @@ LinkDecision decide_link(const Image& image, const Request& request) {
         case kafka::kLinkResume:
             return move_to(*link, request, kafka::kLinkRunning, open);
         case kafka::kLinkPromote:
-            return promote(image, *link, request, open);
+            return or_refusal(promote(image, *link, request));
         case kafka::kLinkSwitchOver:
-            return switch_over(*link);
+            return or_refusal(switch_over(image, *link));
         case kafka::kLinkCallOff:
-            return call_off(image, *link, request);
+            return or_refusal(call_off(image, *link, request));
+        case kafka::kLinkSetAside:
+        case kafka::kLinkSetAsideDeleted:
+            return or_refusal(set_copy_aside(image, *link, request));
         case kafka::kLinkPinTopics:
             if (!open) return refuse(ErrorCode::kInvalidRequest, "the link is promoted", link);
             return pin(image, links, *link, request);
@@ -396,19 +403,25 @@ LinkDecision decide_link(const Image& image, const Request& request) {
 }
 
 std::optional<MetadataRecord> finish_promotion(
-    const Image& image, std::string_view name, std::vector<kafka::MirrorLinkEnd> ends
+    const Image& image,
+    std::string_view name,
+    std::vector<kafka::MirrorLinkEnd> ends,
+    const kafka::SyncCoverage& coverage
 ) {
     const LinkTable links = LinkTable::of(image);
     const LinkState* link = links.find(name);
-    if (link == nullptr || link->state != kafka::kLinkPromoting) return std::nullopt;
-    LinkState changed = *link;
-    changed.state = link->rejoining ? kafka::kLinkRunning : kafka::kLinkPromoted;
+    if (link == nullptr) return std::nullopt;
+    const auto next =
+        failover::transition(role_of(image, *link), {failover::Event::Kind::kLogsReady});
+    if (!next) return std::nullopt;
+    LinkState changed = with_role(*link, *next);
+    if (link->takeover.began_ms >= 0 &&
+        link->takeover.grant.claim.authority_epoch == link->authority_epoch)
+        changed.takeover.coverage = coverage;
     const bool was_abandoned = link->reopened && FenceTable::of(image).fences().contains(name);
     if (was_abandoned) keep_divergence(*link, ends);
     changed.ends = link->rejoining ? std::vector<kafka::MirrorLinkEnd>{} : std::move(ends);
-    changed.rejoining = false;
     changed.awaits_lease = false;
-    ++changed.epoch;
     auto record = record_of(changed);
     if (!record) return std::nullopt;
     return *std::move(record);

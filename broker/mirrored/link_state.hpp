@@ -76,7 +76,9 @@ struct LinkState {
     // An operator has declared the link removed. Until a mirror uses it again, it binds only these
     // topics, so that the name of a deleted copy is free.
     bool released = false;
-    std::vector<Uuid> kept_copies;  // ascending
+    std::vector<Uuid> kept_copies;        // ascending
+    bool follows_log_start = false;       // the source's retention applies, and not this cluster's
+    std::int32_t interrupted_epoch = -1;  // as in StandbyMemory
 
     static void fields(auto& io, auto& m) {
         using kafka::Since;
@@ -112,6 +114,8 @@ struct LinkState {
         io.field("Takeover", m.takeover, Since{0}, kafka::Tagged{52});
         io.field("Released", m.released, Since{0}, kafka::Tagged{53});
         io.field("KeptCopies", m.kept_copies, Since{0}, kafka::Tagged{54});
+        io.field("FollowsLogStart", m.follows_log_start, Since{0}, kafka::Tagged{55});
+        io.field("InterruptedEpoch", m.interrupted_epoch, Since{0}, kafka::Tagged{56});
     }
     friend bool operator==(const LinkState&, const LinkState&) = default;
 };
@@ -177,9 +181,13 @@ struct LinkDecision {
 [[nodiscard]] LinkDecision decide_link(
     const Image& image, const kafka::AlterMirrorLinkRequest& request
 );
-// promoting -> promoted, or running when it is rejoining; nothing when it is not promoting.
+// promoting -> promoted, or running when it is rejoining; nothing when it is not promoting. A
+// pair's failover stores `coverage`.
 [[nodiscard]] std::optional<MetadataRecord> finish_promotion(
-    const Image& image, std::string_view link, std::vector<kafka::MirrorLinkEnd> ends
+    const Image& image,
+    std::string_view link,
+    std::vector<kafka::MirrorLinkEnd> ends,
+    const kafka::SyncCoverage& coverage = {}
 );
 
 }  // namespace sealane::broker

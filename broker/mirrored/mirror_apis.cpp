@@ -143,22 +143,6 @@ LinkDecision register_link(
     return decision;
 }
 
-// Whoever has lost the other cluster gets no lease from it.
-LinkDecision take_link_over(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
-    LinkDecision decision = decide_link(image, request);
-    if (decision.records.empty() || !request.takes_authority) return decision;
-    const LinkTable links = LinkTable::of(image);
-    const LinkState& link = *links.find(request.link_name);
-    const auto unbound = continue_alone(image, link.name, WallTime{request.asked_at_ms});
-    if (!unbound) return broker::refuse(unbound.error().code(), unbound.error().detail(), &link);
-    decision.records.insert(decision.records.end(), unbound->begin(), unbound->end());
-    if (link.lease_ms == 0) return decision;
-    const auto alone = write_alone(image, link);
-    if (!alone) return broker::refuse(alone.error().code(), alone.error().detail(), &link);
-    decision.records.insert(decision.records.end(), alone->begin(), alone->end());
-    return decision;
-}
-
 // All that this cluster keeps for a link as its source, target or witness.
 LinkDecision release_link(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
     LinkDecision decision = decide_hold(image, request);
@@ -233,6 +217,18 @@ void register_write_checks(Services& services, const std::shared_ptr<MirrorServi
 }
 
 void register_pair_checks(Services& services, const std::shared_ptr<MirrorServices>& mirror) {
+    services.may_configure = check_standby_settings;
+    services.waits_for_standby =
+        [&services, view = std::make_shared<ImageView<SyncTable>>()](std::string_view name) {
+            const auto image = services.metadata.image();
+            const auto topic = image->topic(name);
+            if (topic == nullptr) return false;
+            const StandbyPolicy::Mode mode = view->at(image).policy_of(*topic).mode;
+            return mode == StandbyPolicy::Mode::kWaits || mode == StandbyPolicy::Mode::kRefuses;
+        };
+    services.has_synchronous_pair = [&services] {
+        return !services.metadata.image()->extensions(kSyncFamily).empty();
+    };
     services.pair_log_mode = [mirror](std::string_view log) {
         const auto image = mirror->broker.metadata.image();
         return pair_log_mode({*image, mirror->table(), mirror->fences.at(image)}, log);
@@ -257,8 +253,6 @@ LinkDecision decide_link(
             return decide_hold(image, request);
         case kafka::kLinkRelease:
             return release_link(image, request);
-        case kafka::kLinkPromote:
-            return take_link_over(image, request);
         default:
             return decide_link(image, request);
     }

@@ -60,6 +60,7 @@ struct Target {
     const LinkState& link;
     PartitionPtr partition;
     std::uint64_t reign = 0;
+    bool only_trims = false;  // that must work while full disks keep replicas out of the ISR
 
     // Before every write: neither the leadership nor the link has moved on since the request began.
     [[nodiscard]] Status check() const {
@@ -71,7 +72,7 @@ struct Target {
         const bool fills = link.kind == kafka::kAggregateLink ||
                            mirror.table().owner_of(partition->id().topic) == now;
         if (!fills) return fail(ErrorCode::kResourceNotFound, "another link has the topic now");
-        return partition->check_min_isr();
+        return only_trims ? Status{} : partition->check_min_isr();
     }
     [[nodiscard]] std::size_t max_batch() const {
         return static_cast<std::size_t>(partition->config().max_message_bytes);
@@ -259,7 +260,10 @@ Task<Appended> append_partition(
     }
     if (!asked.runs.empty() && first_writes.is_due(**led))
         co_await prepare_mirrored_logs(mirror, request, first_writes);
-    const Target target{mirror, link, *led, (*led)->reign()};
+    const bool only_trims = link.follows_log_start && asked.runs.size() == 1 &&
+                            asked.runs.front().records.empty() &&
+                            asked.runs.front().source_base_offset <= (*led)->high_watermark();
+    const Target target{mirror, link, *led, (*led)->reign(), only_trims};
     // The partitions before this one took time: a promotion may have begun meanwhile.
     if (done = target.check(); !done) {
         refuse(result.answer, done.error().code(), done.error().detail());

@@ -2,8 +2,8 @@
 
 #include "broker/mirrored/witness.hpp"
 #include "common/base/mutants.hpp"
+#include "common/failover/authority_epoch.hpp"
 #include "common/kafka/codec/instantiate.hpp"
-#include "common/link/authority_epoch.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -39,9 +39,18 @@ void mark_out_of_sync(WitnessRecord::Link& link, std::string reason, WallTime no
     link.since_ms = now.ms;
 }
 
-bool is_in_sync_for(const WitnessRecord::Link& link, const kafka::StandbyClaim& claim) {
-    return link.note.in_sync && link.note.authority_epoch == claim.authority_epoch - 1 &&
-           link.standby_id == claim.standby_id;
+// A switchover that did not open the standby has used two epochs, in which the primary could not
+// continue alone without a newer note.
+bool is_in_sync_for(
+    const WitnessRecord::Link& link,
+    const kafka::StandbyClaim& claim,
+    const kafka::StandbyMemory& standby
+) {
+    const std::int32_t noted = link.note.authority_epoch;
+    const bool is_current =
+        noted == claim.authority_epoch - 1 ||
+        (noted == claim.authority_epoch - 3 && noted == standby.interrupted_epoch);
+    return link.note.in_sync && is_current && link.standby_id == claim.standby_id;
 }
 
 bool is_from_snapshot(const WitnessRecord::Link& link, const kafka::StandbyMemory& standby) {
@@ -116,13 +125,20 @@ Result<WitnessDecision> PairWitness::note(const std::string& link, kafka::SyncNo
     return decision;
 }
 
+bool PairWitness::has_heard_target(const std::string& link) const {
+    if (witnessed_claim(image_, link) > 0) return true;
+    const auto record = stored();
+    const WitnessRecord::Link* const known = record ? record->find(link) : nullptr;
+    return known != nullptr && known->standby_id != 0;
+}
+
 std::int8_t PairWitness::verdict_on(
     const WitnessRecord& record, const std::string& link, const kafka::StandbyClaim& claim
 ) const {
     const WitnessRecord::Link* const known = record.find(link);
     if (known == nullptr) return kafka::kVerdictOutOfSync;
     if (known->grant.automatic && known->grant.claim == claim) return kafka::kVerdictGranted;
-    if (!is_in_sync_for(*known, claim) && !SEALANE_MUTANT("grant-out-of-sync"))
+    if (!is_in_sync_for(*known, claim, standby_) && !SEALANE_MUTANT("grant-out-of-sync"))
         return kafka::kVerdictOutOfSync;
     if (is_from_snapshot(*known, standby_)) return kafka::kVerdictRestored;
     if (record.hold.since_ms >= 0) return kafka::kVerdictOnHold;
@@ -146,7 +162,9 @@ Result<WitnessDecision> PairWitness::grant(
     SEALANE_TRY(Records claimed, record_claim(image_, link, granted.claim.authority_epoch));
     WitnessRecord::Link& known = witnessed_link(record, link);
     known.grant = granted;
-    if (!SEALANE_MUTANT("in-sync-after-grant"))
+    // An abandoned cluster may repeat its claim after the source has continued in a later epoch.
+    if (known.note.authority_epoch < granted.claim.authority_epoch &&
+        !SEALANE_MUTANT("in-sync-after-grant"))
         mark_out_of_sync(known, "the standby has taken over", now_);
     SEALANE_TRY(WitnessDecision decision, store(std::move(record)));
     for (MetadataRecord& one : claimed) decision.records.push_back(std::move(one));
@@ -167,7 +185,10 @@ Result<WitnessDecision> PairWitness::claim_if_in_sync(
         is_rebuilt && claim.standby_id > known.standby_id &&
         claim.authority_epoch <=
             std::max(known.note.authority_epoch, witnessed_claim(image_, link));
-    if (begins_again) known.note.authority_epoch = claim.authority_epoch - 1;
+    if (begins_again) {
+        known.note.authority_epoch = claim.authority_epoch - 1;
+        known.grant = {};
+    }
     if (is_rebuilt) {
         mark_out_of_sync(known, "the standby was rebuilt", now_);
         known.leases_given = 0;
@@ -199,7 +220,8 @@ Result<WitnessDecision> PairWitness::claim_by_force(
     SEALANE_TRY(WitnessRecord record, stored());
     const WitnessRecord::Link& known = witnessed_link(record, link);
     kafka::FailoverGrant granted = known.grant;
-    const bool in_sync = is_in_sync_for(known, claim) && !is_from_snapshot(known, standby_);
+    const bool in_sync =
+        is_in_sync_for(known, claim, standby_) && !is_from_snapshot(known, standby_);
     if (granted.claim != claim)
         granted = {claim, false, in_sync || SEALANE_MUTANT("forced-no-loss")};
     return grant(std::move(record), link, granted);

@@ -8,6 +8,8 @@
 // C  A refused claim records nothing, because a recorded claim fences the primary.
 // D  A standby that has given fewer leases than it once showed is from a snapshot, and so is not in
 //    sync, whatever the note says.
+// E  A witness gives a link's source no lease before it has heard the target. It may have been
+//    rebuilt, and the target may have taken over.
 
 #include "broker/mirrored/link_state.hpp"
 #include "common/base/time.hpp"
@@ -34,6 +36,7 @@ class PairWitness {
         : image_(image), pair_(std::move(pair)), now_(now), standby_(std::move(standby)) {}
 
     [[nodiscard]] Result<WitnessDecision> note(const std::string& link, kafka::SyncNote note) const;
+    [[nodiscard]] bool has_heard_target(const std::string& link) const;
     // Returns the verdict that the claim would get, and records nothing.
     [[nodiscard]] Result<WitnessDecision> describe(
         const std::string& link, const kafka::StandbyClaim& claim

@@ -55,6 +55,8 @@ Result<std::vector<OpenedPartition>> opened_by(const PromoteResponse& response) 
             one.last_record_epoch = partition.last_record_epoch;
             one.next_producer_id = partition.next_producer_id;
             one.open_since = partition.open_since;
+            one.start = partition.start_offset;
+            one.has_ordinary_transaction = partition.has_ordinary_transaction;
             opened.push_back(std::move(one));
         }
     }
@@ -90,7 +92,9 @@ Task<Result<std::vector<Promoted>>> promote_once(MirrorServices& mirror, std::st
         for (OpenedPartition& one : some) opened.push_back(std::move(one));
     }
     SEALANE_CO_CHECK(co_await metadata.change([&](const Image& newest) {
-        return end_promotion(newest, name, opened, mirror.broker.cluster_id);
+        return end_promotion(
+            newest, name, opened, mirror.broker.cluster_id, mirror.broker.config.topic_defaults
+        );
     }));
     std::vector<Promoted> promoted;
     for (const OpenedPartition& one : opened) {

@@ -6,6 +6,7 @@
 // (abandoned_transactions.cpp).
 
 #include "broker/mirrored/mirror_services.hpp"
+#include "broker/transactions/drawn_producer_id.hpp"
 
 #include <algorithm>
 #include <map>
@@ -136,6 +137,10 @@ Task<MirrorPromoteResponse::Partition> opened(
             answer.next_producer_id = partition->producers().next_unused_id();
             const Offset stable = partition->last_stable();
             if (stable < partition->log_end()) answer.open_since = stable;
+            answer.start_offset = partition->log_start();
+            for (const auto& [id, producer] : partition->producers().entries())
+                if (producer.in_transaction() && !is_drawn(id))
+                    answer.has_ordinary_transaction = true;
         }
     }
     if (!done) {

@@ -4,6 +4,7 @@
 #include "broker/metadata/producer_id_blocks.hpp"
 #include "broker/metadata/replica_sets.hpp"
 #include "broker/mirrored/rejoin.hpp"
+#include "broker/mirrored/sync_coverage.hpp"
 #include "common/base/mutants.hpp"
 
 #include <algorithm>
@@ -88,7 +89,8 @@ Result<Records> end_promotion(
     const Image& image,
     std::string_view name,
     const std::vector<OpenedPartition>& opened,
-    std::string_view own_id
+    std::string_view own_id,
+    const TopicConfig& defaults
 ) {
     const LinkTable links = LinkTable::of(image);
     const LinkState* link = links.find(name);
@@ -118,14 +120,23 @@ Result<Records> end_promotion(
             give_up_absent_tails(records, image.topic(id.topic)->id, id.partition, state);
         used_below = std::max(used_below, answer->next_producer_id);
         ends.push_back(
-            {id.topic, id.partition, answer->end, image.topic(id.topic)->id, answer->open_since}
+            {id.topic,
+             id.partition,
+             answer->end,
+             image.topic(id.topic)->id,
+             answer->open_since,
+             answer->start}
         );
         return {};
     };
     SEALANE_CHECK(for_each_partition(image, *link, visit));
     for (MetadataRecord& record : keep_producer_ids_apart(image, own_id, used_below))
         records.push_back(std::move(record));
-    auto finished = finish_promotion(image, name, std::move(ends));
+    kafka::SyncCoverage coverage = sync_coverage(image, *link, defaults);
+    coverage.aborted_partitions = static_cast<std::int32_t>(
+        std::ranges::count_if(opened, &OpenedPartition::has_ordinary_transaction)
+    );
+    auto finished = finish_promotion(image, name, std::move(ends), coverage);
     if (!finished) return fail(ErrorCode::kUnknownServerError, "the link cannot be written");
     records.push_back(*std::move(finished));
     if (link->rejoining) return records;

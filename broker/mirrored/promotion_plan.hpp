@@ -43,6 +43,8 @@ struct OpenedPartition {
     LeaderEpoch last_record_epoch = kNoLeaderEpoch;
     std::int64_t next_producer_id = 0;
     Offset open_since = kNoOffset;  // the first transaction that nobody has ended
+    Offset start = kNoOffset;
+    bool has_ordinary_transaction = false;
 };
 // Everything that ends the promotion, for one batch; no records when it has ended already.
 // kFencedLeaderEpoch: a partition is not as it was when it answered (or there is a new one), all
@@ -52,7 +54,8 @@ struct OpenedPartition {
     const Image& image,
     std::string_view link,
     const std::vector<OpenedPartition>& opened,
-    std::string_view own_id
+    std::string_view own_id,
+    const TopicConfig& defaults = {}
 );
 
 }  // namespace sealane::broker

@@ -1,8 +1,8 @@
 #include "broker/mirrored/rejoin.hpp"
 
 #include "broker/mirrored/cuts.hpp"
+#include "broker/mirrored/roles.hpp"
 #include "common/config/name_scope.hpp"
-#include "common/link/authority_epoch.hpp"
 
 #include <algorithm>
 #include <map>
@@ -103,11 +103,16 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
     changed.rejoined = true;
     if (link->rejoining || (fills && std::ranges::all_of(request.topics, is_filled)))
         return accept(link, changed);
-    const bool moves = link->state == kafka::kLinkPromoting || link->switching_over;
+
     const FenceTable fences = FenceTable::of(image);
     // Without topics: the clusters have none in common any more, and the link copies them anew.
     const bool has_cause = !request.topics.empty() || is_fenced_by_source(image, fences, *link);
-    if (link->kind != kafka::kReplicaLink || moves || !has_cause ||
+    failover::Role role = role_of(image, *link);
+    // The fence belongs to the reverse link. That it covers each topic is checked below.
+    if (has_cause && link->state != kafka::kLinkPromoting && !link->switching_over)
+        role.kind = failover::Role::Kind::kFenced;
+    const auto next = failover::transition(role, {failover::Event::Kind::kRejoin});
+    if (link->kind != kafka::kReplicaLink || !next || !has_cause ||
         std::ranges::any_of(request.topics, is_filled))
         return refuse(
             ErrorCode::kInvalidRequest,
@@ -123,8 +128,7 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
             return refuse(ErrorCode::kPolicyViolation, std::move(why), link);
     if (!is_planned_for_this_failover(image, fences, request))
         return refuse(ErrorCode::kFencedStateEpoch, "the link has moved again meanwhile", link);
-    changed.state = kafka::kLinkPromoting;
-    changed.rejoining = true;
+    changed = with_role(std::move(changed), *next);
     changed.ends = request.ends;
     std::erase_if(changed.ends, [&topics](const kafka::MirrorLinkEnd& end) {
         return topics.contains(end.topic);
@@ -134,8 +138,6 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
     for (const auto& [name, topic] : topics) changed.topics.push_back(topic);
     note_cuts(image, changed);
     changed.source_epoch = request.source_epoch;
-    changed.authority_epoch = AuthorityEpoch{changed.authority_epoch}.of_source().value;
-    ++changed.epoch;
     return accept(link, changed);
 }
 

@@ -1,5 +1,7 @@
 #include "broker/mirrored/retention_hold.hpp"
 
+#include "broker/mirrored/standby.hpp"
+
 #include <algorithm>
 
 namespace sealane::broker {
@@ -32,6 +34,10 @@ std::optional<Offset> RetentionHold::carried(const Partition& partition) const {
 }
 
 Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime now) {
+    // A pair's standby only frees the segments below the log start that its primary has set.
+    if (!partition->closed() &&
+        follows_log_start(links_.at(broker_.metadata.image()), partition->id().topic))
+        co_return co_await partition->log().apply_retention(now, partition->log_start());
     const std::optional<Offset> carried = this->carried(*partition);
     const TopicConfig& config = partition->config();
     LogHold hold;

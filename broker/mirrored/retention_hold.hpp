@@ -27,6 +27,7 @@ class RetentionHold final : public runtime::MetricSource {
     Services& broker_;
     runtime::Log log_;
     mutable HoldView view_;
+    LinkView links_;
     double waits_ = 1;  // how much of a log may: less while the disk runs full
 };
 

@@ -1,6 +1,7 @@
 #include "broker/mirrored/standby.hpp"
 
 #include "broker/metadata/retired_topic_ids.hpp"
+#include "broker/metadata/set_aside_topics.hpp"
 #include "common/config/name_scope.hpp"
 
 #include <algorithm>
@@ -35,9 +36,7 @@ Result<Records> release_standby(const Image& image, std::string_view link) {
     if (known == nullptr || known->kind != kafka::kReplicaLink) return Records{};
     LinkState changed = *known;
     changed.automatic_failover = false;
-    const bool follows =
-        known->state != kafka::kLinkPromoting && known->state != kafka::kLinkPromoted;
-    if (follows) {
+    if (kafka::follows_source(known->state)) {
         changed.reverse_scopes.clear();
         changed.released = true;
         changed.kept_copies.clear();
@@ -49,6 +48,63 @@ Result<Records> release_standby(const Image& image, std::string_view link) {
     if (changed == *known) return Records{};
     SEALANE_TRY(MetadataRecord record, record_of(changed));
     return Records{std::move(record)};
+}
+
+bool follows_log_start(const LinkTable& links, std::string_view topic) {
+    const LinkState* const owner = links.owner_of(topic);
+    return owner != nullptr && owner->follows_log_start && !owner->released;
+}
+
+Status check_standby_settings(
+    const Image& image,
+    const TopicState& topic,
+    const ConfigChanges& changes,
+    std::string_view client_id
+) {
+    if (client_id.starts_with(kafka::kMirrorClientIdPrefix)) return {};
+    for (const auto& [key, value] : changes) {
+        if (key != "retention.ms" && key != "retention.bytes" && key != "cleanup.policy") continue;
+        const auto now = topic.configs.find(key);
+        if (now == topic.configs.end() ? !value : value == now->second) continue;
+        if (!follows_log_start(LinkTable::of(image), topic.name)) return {};
+        return fail(
+            ErrorCode::kPolicyViolation,
+            "this cluster is a pair's standby, and a failover relies on its copy of " + topic.name +
+                ". Change " + key + " at the primary, which deletes the records on both clusters"
+        );
+    }
+    return {};
+}
+
+Result<LinkDecision> set_copy_aside(
+    const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
+) {
+    if (request.topics.size() != 1)
+        return fail(ErrorCode::kInvalidRequest, "name exactly one topic");
+    const kafka::MirrorLinkTopic& named = request.topics.front();
+    const Image::TopicPtr topic = image.topic(named.target_topic);
+    LinkDecision decision = accept(&link, link);
+    if (topic == nullptr) return decision;
+    const auto bound =
+        std::ranges::find(link.topics, topic->name, &kafka::MirrorLinkTopic::target_topic);
+    const FenceTable fences = FenceTable::of(image);
+    bool is_outdated = false;
+    if (link.state == kafka::kLinkRunning && bound != link.topics.end()) {
+        // An id that this cluster has had before comes from a lagging broker or from a snapshot.
+        const bool is_bound = bound->source_topic_id == named.source_topic_id;
+        const bool is_recreated = !is_bound && is_unused_topic_id(image, named.source_topic_id);
+        is_outdated = link.follows_log_start &&
+                      (request.operation == kafka::kLinkSetAside ? is_recreated : is_bound);
+    } else if (const std::string* fence = fences.link_over(topic->id)) {
+        is_outdated = fences.fences().at(*fence).authority_epoch == request.authority_epoch;
+    }
+    if (!is_outdated || config::is_pair_log(topic->name))
+        return fail(
+            ErrorCode::kPolicyViolation, topic->name + " is not known to be an outdated copy"
+        );
+    SEALANE_TRY(decision.records, delete_topic(image, topic->id));
+    decision.records.insert(decision.records.begin(), set_aside_mark(*topic));
+    return decision;
 }
 
 void unbind_deleted_copies(const Image& image, LinkState& link) {

@@ -2,6 +2,7 @@
 // One primary for each topic name: a cluster creates no topic under the patterns of a replica link
 // while the link's other cluster is the primary. Deciders.
 
+#include "broker/metadata/config_records.hpp"
 #include "broker/mirrored/fence.hpp"
 
 namespace sealane::broker {
@@ -14,6 +15,21 @@ namespace sealane::broker {
 // Decides kLinkRelease at the link's target, which stops being the standby. Its copies stay
 // read-only: their originals are still written at the source.
 [[nodiscard]] Result<Records> release_standby(const Image& image, std::string_view link);
+// Whether the topic is a copy whose records are deleted only when its primary deletes them.
+[[nodiscard]] bool follows_log_start(const LinkTable& links, std::string_view topic);
+// As Services::may_configure. It guards against a mistake, and is no access control.
+[[nodiscard]] Status check_standby_settings(
+    const Image& image,
+    const TopicState& topic,
+    const ConfigChanges& changes,
+    std::string_view client_id
+);
+// Decides kLinkSetAside and kLinkSetAsideDeleted, for the link's copies and for topics that its
+// source has fenced.
+[[nodiscard]] Result<LinkDecision> set_copy_aside(
+    const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
+);
+
 // For a released link.
 void unbind_deleted_copies(const Image& image, LinkState& link);
 void end_release(LinkState& link);

@@ -1,5 +1,6 @@
 #include "broker/mirrored/standby_watch.hpp"
 
+#include "broker/mirrored/roles.hpp"
 #include "broker/mirrored/takeover.hpp"
 
 namespace sealane::broker {
@@ -29,6 +30,12 @@ kafka::StandbyReport StandbyWatch::report(const Image& image, const LinkState& l
     report.automatic = link.automatic_failover;
     report.takeover = link.takeover;
     report.memory = standby_memory_of(image, link);
+    report.memory.interrupted_epoch = link.interrupted_epoch;
+    const failover::Role role = role_of(image, link);
+    if (role.kind == failover::Role::Kind::kPrimary)
+        report.held = {role.epoch.value, link.created_at_ms};
+    if (role.kind == failover::Role::Kind::kStandby && link.topics.empty())
+        report.idle = {role.epoch.next_of_target().value, link.created_at_ms};
     if (report.claim.authority_epoch > 0)
         report.obstacle = takeover_obstacle(image, link, [this](const TopicState& topic) {
             return effective_config(broker_.config.topic_defaults, topic.configs)

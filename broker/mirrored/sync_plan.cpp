@@ -29,6 +29,7 @@ SyncState enter_phase(SyncState state, SyncPhase phase, std::string reason, Wall
     while (state.phase() != phase) ++state.number;
     state.reason = std::move(reason);
     state.since_ms = now.ms;
+    if (phase == SyncPhase::kInSync) state.waived = false;
     return state;
 }
 
@@ -97,6 +98,7 @@ class SyncDecision {
         const SyncPhase phase = next.is_on() ? SyncPhase::kJoining : SyncPhase::kAlone;
         if (next == state_ && next.phase() == phase) return state_;
         next = enter_phase(std::move(next), phase, "the old primary has not caught up yet", now_);
+        next.waived = false;
         next.first_number = next.number;
         return next;
     }
@@ -236,7 +238,9 @@ SyncState next_sync_state(
 
 SyncState sync_after_waiver(const SyncState& state, WallTime now) {
     if (!state.is_on()) return state;
-    return enter_alone(state, "an operator waived the standby", kRejoinAfterMs, now);
+    SyncState next = enter_alone(state, "an operator waived the standby", kRejoinAfterMs, now);
+    next.waived = true;
+    return next;
 }
 
 // The number rises even if the cluster was alone. Reports from its time as the standby would

@@ -31,27 +31,19 @@ constexpr std::int16_t kSyncRecordVersion = 0;
 // A pair that degrades in time refuses no batch, because some clients retry only a few times.
 constexpr Duration kRefuseBatchesAfter = 5s;
 
-bool sync_selects(const kafka::TopicPatterns& patterns, std::string_view topic) {
-    const auto matches = [topic](const std::string& glob) {
-        return config::glob_matches(glob, topic);
-    };
-    return std::ranges::any_of(patterns.include, matches) &&
-           std::ranges::none_of(patterns.exclude, matches);
-}
-
 bool is_coordinator_log_of(const std::string& pair, std::string_view topic) {
     return topic == config::pair_groups_log(pair) || topic == config::pair_transactions_log(pair);
 }
 
 bool is_standby_of(const LinkState* incoming) {
     return incoming != nullptr && !incoming->topics.empty() && !incoming->reverse_scopes.empty() &&
-           incoming->state != kafka::kLinkPromoting && incoming->state != kafka::kLinkPromoted;
+           kafka::follows_source(incoming->state);
 }
 
 bool is_synchronous_under(const kafka::SyncState& state, std::string_view topic) {
     if (!state.is_on()) return false;
     return is_coordinator_log_of(state.terms.pair, topic) ||
-           (!config::is_cluster_local(topic) && sync_selects(state.terms.topics, topic));
+           (!config::is_cluster_local(topic) && config::patterns_select(state.terms.topics, topic));
 }
 
 }  // namespace
@@ -88,14 +80,15 @@ bool is_synchronous_copy(const Image& image, const std::string& link, std::strin
     return state.phase() != kafka::SyncPhase::kAlone && is_synchronous_under(state, topic);
 }
 
-bool lacks_synchronous_copy(const Image& image, const LinkState& link) {
+std::string deleted_synchronous_copy(const Image& image, const LinkState& link) {
     const kafka::SyncState state = stored_sync_state(image, kPrimarySyncFamily, link.name);
     // A copy that has not been created yet has confirmed nothing, and its id is still unused.
-    return std::ranges::any_of(link.topics, [&](const kafka::MirrorLinkTopic& bound) {
+    const auto found = std::ranges::find_if(link.topics, [&](const kafka::MirrorLinkTopic& bound) {
         return image.topic(bound.target_topic) == nullptr &&
                !is_unused_topic_id(image, bound.source_topic_id) &&
                is_synchronous_under(state, bound.target_topic);
     });
+    return found == link.topics.end() ? "" : found->target_topic;
 }
 
 SyncTable SyncTable::of(const Image& image) {
@@ -118,11 +111,11 @@ StandbyPolicy SyncTable::policy_of(const kafka::SyncState& state, const TopicSta
     const kafka::SyncTerms& terms = state.terms;
     const bool is_log = is_coordinator_log_of(terms.pair, topic.name);
     const bool is_data =
-        !config::is_cluster_local(topic.name) && sync_selects(terms.scope, topic.name);
+        !config::is_cluster_local(topic.name) && config::patterns_select(terms.scope, topic.name);
     if ((!is_log && !is_data) || split_off_.contains(topic.name)) return {};
     if (is_log && SEALANE_MUTANT("coordinator-ignores-standby")) return {};
     StandbyPolicy policy;
-    policy.is_synchronous = is_log || sync_selects(terms.topics, topic.name);
+    policy.is_synchronous = is_log || config::patterns_select(terms.topics, topic.name);
     policy.number = state.number;
     policy.first_number = state.first_number;
     policy.refuse_after =

@@ -34,9 +34,9 @@ inline constexpr std::string_view kPrimarySyncFamily = "primary-sync";
 [[nodiscard]] bool is_synchronous_copy(
     const Image& image, const std::string& link, std::string_view topic
 );
-// At a standby: whether the copy of a synchronous topic was deleted, and the link still binds it.
+// At a standby: a synchronous topic that the link binds and whose copy was deleted, or no name.
 // A failover cannot tell then whether the primary had deleted the topic too.
-[[nodiscard]] bool lacks_synchronous_copy(const Image& image, const LinkState& link);
+[[nodiscard]] std::string deleted_synchronous_copy(const Image& image, const LinkState& link);
 
 class SyncTable {
  public:

@@ -1,10 +1,9 @@
 #include "broker/mirrored/takeover.hpp"
 
-#include "broker/mirrored/lease.hpp"
 #include "broker/mirrored/link_moves.hpp"
-#include "broker/mirrored/sync_table.hpp"
+#include "broker/mirrored/sync_coverage.hpp"
+#include "common/failover/authority_epoch.hpp"
 #include "common/kafka/codec/instantiate.hpp"
-#include "common/link/authority_epoch.hpp"
 
 template struct sealane::kafka::MessageCodec<sealane::kafka::StandbyMemory>;
 
@@ -46,9 +45,8 @@ Result<Records> remember_hold(
 }
 
 kafka::StandbyClaim claim_of(const LinkState& link) {
-    const bool follows = link.state != kafka::kLinkPromoting && link.state != kafka::kLinkPromoted;
-    if (link.kind != kafka::kReplicaLink || !follows || link.topics.empty() || !link.witnessed ||
-        link.switching_over)
+    if (link.kind != kafka::kReplicaLink || !kafka::follows_source(link.state) ||
+        link.topics.empty() || !link.witnessed || link.switching_over)
         return {};
     return {AuthorityEpoch{link.authority_epoch}.next_of_target().value, link.created_at_ms};
 }
@@ -59,6 +57,7 @@ std::string takeover_obstacle(
     const std::function<std::int32_t(const TopicState&)>& min_insync
 ) {
     if (link.state != kafka::kLinkRunning) return "link " + link.name + " is paused";
+    if (has_heard_of_waiver(image, link)) return "link " + link.name + " was waived";
     for (const kafka::MirrorLinkTopic& bound : link.topics) {
         const Image::TopicPtr topic = image.topic(bound.target_topic);
         if (topic == nullptr) continue;
@@ -82,19 +81,14 @@ Result<Records> take_over(
         return fail(ErrorCode::kInvalidRequest, "the witness has granted no automatic failover");
     if (claim_of(link) != grant.claim) return Records{};
     LinkState granted = link;
-    granted.takeover = takeover;
-    granted.takeover.grant.in_sync = !lacks_synchronous_copy(image, link);
+    granted.takeover = checked_by_standby(image, link, takeover);
     kafka::AlterMirrorLinkRequest request;
     request.takes_authority = true;
     request.lossless = granted.takeover.grant.in_sync;
     request.asked_at_ms = takeover.began_ms;
-    LinkDecision decision = promote(image, granted, request, true);
+    SEALANE_TRY(LinkDecision decision, promote(image, granted, request));
     if (decision.answer.error_code != ErrorCode::kNone)
         return fail(decision.answer.error_code, decision.answer.error_message.value_or(""));
-    SEALANE_TRY(Records alone, write_alone(image, link));
-    for (MetadataRecord& record : alone) decision.records.push_back(std::move(record));
-    SEALANE_TRY(Records unbound, continue_alone(image, link.name, WallTime{takeover.began_ms}));
-    for (MetadataRecord& record : unbound) decision.records.push_back(std::move(record));
     return std::move(decision.records);
 }
 
@@ -108,6 +102,20 @@ Result<Records> record_opening(const Image& image, std::string_view link, WallTi
     LinkState opened = *known;
     opened.takeover.opened_ms = now.ms;
     SEALANE_TRY(MetadataRecord record, record_of(opened));
+    return Records{std::move(record)};
+}
+
+Result<Records> record_comparison(
+    const LinkState& link, std::int32_t authority_epoch, std::int64_t missing_records, WallTime now
+) {
+    const kafka::Takeover& known = link.takeover;
+    if (known.grant.claim.authority_epoch != authority_epoch ||
+        (known.compared_ms >= 0 && missing_records <= known.missing_records))
+        return Records{};
+    LinkState compared = link;
+    compared.takeover.missing_records = missing_records;
+    compared.takeover.compared_ms = now.ms;
+    SEALANE_TRY(MetadataRecord record, record_of(compared));
     return Records{std::move(record)};
 }
 

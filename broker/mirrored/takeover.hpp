@@ -42,4 +42,9 @@ inline constexpr std::string_view kStandbyMemoryFamily = "standby-memory";
     const Image& image, std::string_view link, WallTime now
 );
 
+// Records what the rejoin after the failover of that epoch has found. A rerun cannot lower it.
+[[nodiscard]] Result<Records> record_comparison(
+    const LinkState& link, std::int32_t authority_epoch, std::int64_t missing_records, WallTime now
+);
+
 }  // namespace sealane::broker

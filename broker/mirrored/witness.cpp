@@ -1,7 +1,7 @@
 #include "broker/mirrored/witness.hpp"
 
 #include "common/base/endian.hpp"
-#include "common/link/authority_epoch.hpp"
+#include "common/failover/authority_epoch.hpp"
 
 #include <array>
 
@@ -39,7 +39,8 @@ Result<Records> record_consent(
     LinkState changed = link;
     changed.awaits_witness = false;
     const kafka::StandbyClaim own{claim, link.created_at_ms};
-    if (takeover.grant.claim == own && link.takeover.grant.claim != own)
+    if (takeover.grant.claim == own &&
+        (link.takeover.grant.claim != own || !link.takeover.grant.automatic))
         changed.takeover = takeover;
     if (takeover.grant.claim == own && !link.reopened) changed.lossless = takeover.grant.in_sync;
     SEALANE_TRY(MetadataRecord record, record_of(changed));

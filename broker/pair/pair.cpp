@@ -2,8 +2,10 @@
 
 #include "broker/api/internal_topics.hpp"
 #include "broker/api/topic_creation.hpp"
+#include "broker/metadata/retired_topic_ids.hpp"
 #include "broker/metadata/settle_images.hpp"
 #include "broker/mirrored/fence.hpp"
+#include "broker/mirrored/lease.hpp"
 #include "broker/mirrored/sync_table.hpp"
 #include "broker/peers/peers.hpp"
 #include "common/base/crc32c.hpp"
@@ -168,7 +170,7 @@ Task<bool> Pair::follow_role() {
 // the fence arrives, and those records would end in the salvage.
 Task<void> Pair::confirm() {
     const Instant deadline = services_.world.now() + kConfirmationTimeout;
-    while (!is_confirmed_ && !co_await is_served_by_a_peer()) {
+    while (!is_confirmed_ && !holds_lease() && !co_await is_served_by_a_peer()) {
         if (!is_confirmed_ && services_.world.now() >= deadline) {
             read_image();
             log_.warning(
@@ -183,6 +185,14 @@ Task<void> Pair::confirm() {
     }
     is_confirmed_ = true;
     changed_.notify_all();
+}
+
+bool Pair::holds_lease() {
+    if (!facts().has_lease || leased_topic_.empty()) return false;
+    const LeaseTable leases = LeaseTable::of(*image_);
+    return std::ranges::any_of(config().links, [&](const std::string& link) {
+        return leases.of_link(link).covers(*image_->topic(leased_topic_));
+    });
 }
 
 Task<bool> Pair::is_served_by_a_peer() {
@@ -200,9 +210,30 @@ Task<bool> Pair::is_served_by_a_peer() {
     co_return false;
 }
 
+std::vector<Uuid> Pair::deleted_topics(PairRole role) const {
+    std::vector<Uuid> ids;
+    if (!other_ || other_->is_primary == role.is_primary) return ids;
+    if (role.is_primary) {
+        for (const Uuid& id : other_->deleted_topics)
+            if (image_->topic(id) == nullptr && !is_unused_topic_id(*image_, id)) ids.push_back(id);
+        return ids;
+    }
+    const LinkTable links = LinkTable::of(*image_);
+    for (const std::string& name : config().links) {
+        const LinkState* const link = links.find(name);
+        if (link == nullptr || !kafka::follows_source(link->state)) continue;
+        for (const kafka::MirrorLinkTopic& bound : link->topics)
+            if (config().has_topic(bound.source_topic) &&
+                topic_in(*other_, bound.source_topic) == nullptr)
+                ids.push_back(bound.source_topic_id);
+    }
+    return ids;
+}
+
 void Pair::encode_view(PairRole role) {
     kafka::PairView view = make_pair_view(*image_, config(), listener_.name, role);
     identities_.add_to(view);
+    view.deleted_topics = deleted_topics(role);
     view.certificate_is_invalid = own_view_has_invalid_certificate_ = certificate_.is_invalid();
     auto bytes = kafka::encode(view, 0);
     SEALANE_ASSERT(bytes.has_value());
@@ -217,6 +248,7 @@ kafka::DescribePairResponse Pair::describe(const kafka::DescribePairRequest& req
     response.route = static_cast<std::int8_t>(route_of(now));
     if (now.other) response.other_view_age_ms = to_ms(now.other_age);
     response.is_rebuilt = is_rebuilt();
+    if (route_of(now) == PairRoute::kRedirect) response.deleted_at_primary = other_->deleted_topics;
     response.awaits_takeover =
         !has_changed_roles_ && !now.own.is_primary && route_of(now) == PairRoute::kWait;
     response.identities_digest = identities_.digest();

@@ -49,8 +49,11 @@ class Pair {
     [[nodiscard]] bool may_be_rebuilt() const { return is_blank_ && !other_; }
     [[nodiscard]] bool is_rebuilt() const;
     void encode_view(PairRole role);
+    [[nodiscard]] std::vector<Uuid> deleted_topics(PairRole role) const;  // as in PairView
     [[nodiscard]] runtime::Task<bool> follow_role();
     [[nodiscard]] runtime::Task<void> confirm();
+    // A lease from the standby or the witness proves that no failover has happened.
+    [[nodiscard]] bool holds_lease();
     [[nodiscard]] runtime::Task<bool> is_served_by_a_peer();
 
     Services& services_;

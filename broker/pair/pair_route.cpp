@@ -3,9 +3,7 @@
 namespace sealane::broker {
 
 bool is_current_primary(const PairFacts& facts) {
-    const bool is_superseded =
-        facts.other && facts.other->is_primary && facts.other->authority > facts.own.authority;
-    return facts.own.is_primary && !is_superseded;
+    return failover::primary_of(facts.own, facts.other) == failover::Primary::kFirst;
 }
 
 PairRoute route_of(const PairFacts& facts) {

@@ -6,6 +6,7 @@
 //    open, so an outdated response could keep them from a healthy primary.
 
 #include "common/base/time.hpp"
+#include "common/failover/primary.hpp"
 #include "common/kafka/messages/pair.hpp"
 
 #include <optional>
@@ -25,11 +26,7 @@ enum class PairRoute : std::int8_t {
     kClose = kafka::kPairCloses,
 };
 
-// What a cluster's links and fences say about its role.
-struct PairRole {
-    bool is_primary = false;
-    std::int32_t authority = 0;  // as in PairView
-};
+using PairRole = failover::Standing;
 
 struct PairFacts {
     PairRole own;

@@ -1,6 +1,6 @@
 #include "broker/pair/pair_sync.hpp"
 
-#include "common/link/authority_epoch.hpp"
+#include "common/failover/authority_epoch.hpp"
 
 #include <algorithm>
 
@@ -115,9 +115,8 @@ void PairSync::add_role(kafka::SyncReport& report, bool is_primary, const std::s
     }
     const LinkTable links = LinkTable::of(*image_);
     const LinkState* incoming = links.find(report.reverse_link);
-    const bool follows = incoming != nullptr && !incoming->topics.empty() &&
-                         incoming->state != kafka::kLinkPromoting &&
-                         incoming->state != kafka::kLinkPromoted;
+    const bool follows =
+        incoming != nullptr && !incoming->topics.empty() && kafka::follows_source(incoming->state);
     if (follows) report.role = kafka::kSyncStandby;
 }
 

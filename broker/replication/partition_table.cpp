@@ -2,6 +2,7 @@
 
 #include "broker/log/segment_name.hpp"
 #include "broker/metadata/dynamic_config.hpp"
+#include "broker/metadata/set_aside_topics.hpp"
 #include "common/runtime/resources.hpp"
 
 #include <algorithm>
@@ -340,11 +341,25 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, std::set<Top
         in_repair_.erase(id);
         failures_.erase(id);
     }
+    std::set<TopicPartition> copies;
+    for (const TopicPartition& id : gone) {
+        const auto* log = directory_.find(id);
+        if (log != nullptr && log->log_start_offset() < log->end_offset() &&
+            has_set_aside_mark(*image_, id.topic, log->topic_id()))
+            copies.insert(id);
+    }
+    keep.insert(copies.begin(), copies.end());
     std::erase_if(gone, [&keep](const TopicPartition& id) { return keep.contains(id); });
     auto left = co_await directory_.remove_all(std::move(gone));
     for (const auto& [id, partition] : closed) {
         Result<std::string> kept;
-        if (keep.contains(id)) {
+        if (copies.contains(id)) {
+            kept = co_await directory_.set_aside(
+                id,
+                {SetAsideKind::kDiverged,
+                 "a copy of " + id.to_string() + ", whose topic the pair's primary has deleted"}
+            );
+        } else if (keep.contains(id)) {
             const SetAsideReason stray{
                 history_ == History::kContinued ? SetAsideKind::kDamaged : SetAsideKind::kLost,
                 "a log of " + id.to_string() +

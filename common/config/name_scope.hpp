@@ -18,14 +18,19 @@ namespace sealane::config {
     return topic.starts_with("__") || topic.starts_with("salvage.");
 }
 
+template <class Patterns>
+[[nodiscard]] bool patterns_select(const Patterns& patterns, std::string_view topic) {
+    const auto matches = [topic](const std::string& glob) { return glob_matches(glob, topic); };
+    return std::ranges::any_of(patterns.include, matches) &&
+           std::ranges::none_of(patterns.exclude, matches);
+}
+
 template <class Scope>
 [[nodiscard]] bool scope_covers(const Scope& scope, std::string_view topic) {
-    const auto matches = [topic](const std::string& glob) { return glob_matches(glob, topic); };
     const bool is_log = is_pair_log(topic);
     const auto selects = [&](const auto& patterns) {
         if (is_log) return std::ranges::count(patterns.include, topic) > 0;
-        return std::ranges::any_of(patterns.include, matches) &&
-               std::ranges::none_of(patterns.exclude, matches);
+        return patterns_select(patterns, topic);
     };
     return !scope.empty() && (is_log || !is_cluster_local(topic)) &&
            std::ranges::all_of(scope.patterns, selects);

@@ -12,12 +12,12 @@ constexpr std::int64_t kCompared = 1000;  // offsets below an end
 
 // Where to cut one partition.
 Task<Result<Offset>> check_partition(
-    ClusterClient& old_writer, DigestReader new_writer, kafka::MirrorLinkEnd end, Instant deadline
+    ClusterClient& old_writer, NewPrimary& new_writer, kafka::MirrorLinkEnd end, Instant deadline
 ) {
     Offset from(std::max<std::int64_t>(0, end.end_offset.value - kCompared));
     while (from < end.end_offset) {
         SEALANE_CO_TRY(const auto old, co_await read_digest(old_writer, end, from, deadline));
-        SEALANE_CO_TRY(const auto now, co_await new_writer(end, from));
+        SEALANE_CO_TRY(const auto now, co_await new_writer.digest(end, from, deadline));
         if (old.rewritten_to > end.end_offset) co_return Offset(0);
         // What compaction may have rewritten, or retention has taken on one side, tells nothing.
         const Offset known = std::max(
@@ -59,28 +59,20 @@ Task<Result<kafka::PartitionDigestResponse>> read_digest(
     co_return answer;
 }
 
-DigestReader digests_of(ClusterClient& cluster, Instant deadline) {
-    return [&cluster, deadline](kafka::MirrorLinkEnd end, Offset from) {
-        return read_digest(cluster, std::move(end), from, deadline);
-    };
-}
-
-Task<Result<LeaderEpoch>> newest_leader_epoch(
-    ClusterClient& cluster, std::string topic, std::int32_t partitions, Instant deadline
-) {
-    LeaderEpoch newest = kNoLeaderEpoch;
-    for (std::int32_t i = 0; i < partitions; ++i) {
-        const TopicPartition partition{topic, PartitionId(i)};
-        SEALANE_CO_TRY(const auto leader, co_await cluster.leader(partition, deadline));
-        newest = std::max(newest, leader.epoch);
-    }
-    co_return newest;
+Task<Status> create_or_grow(ClusterClient& cluster, NewTopic topic, Instant deadline) {
+    Admin admin(cluster);
+    const Status created = co_await admin.create_topic(topic, deadline);
+    if (created || created.error().code() != ErrorCode::kTopicAlreadyExists) co_return created;
+    const Status grown = co_await admin.create_partitions(topic.name, topic.partitions, deadline);
+    const bool has_them = !grown && grown.error().code() == ErrorCode::kInvalidPartitions;
+    co_return has_them ? Status{} : grown;
 }
 
 Task<Result<LinkEnds>> check_common_history(
-    ClusterClient& old_writer, DigestReader new_writer, LinkEnds ends, Instant deadline
+    ClusterClient& old_writer, NewPrimary& new_writer, LinkEnds ends, Duration timeout
 ) {
     for (kafka::MirrorLinkEnd& end : ends) {
+        const Instant deadline = old_writer.world().now() + timeout;
         SEALANE_CO_TRY(
             end.end_offset, co_await check_partition(old_writer, new_writer, end, deadline)
         );

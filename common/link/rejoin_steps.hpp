@@ -7,34 +7,31 @@
 #include "common/kafka/messages/mirror_queries.hpp"
 #include "common/kafka/messages/mirror_turns.hpp"
 #include "common/link/groups_of_topics.hpp"
+#include "common/link/new_primary.hpp"
 
 #include <functional>
 #include <vector>
 
 namespace sealane::client {
 
-using LinkEnds = std::vector<kafka::MirrorLinkEnd>;
+using failover::LinkEnds;
 
 // The digest of a partition from an offset up to `end`.
 [[nodiscard]] runtime::Task<Result<kafka::PartitionDigestResponse>> read_digest(
     ClusterClient& cluster, kafka::MirrorLinkEnd end, Offset from, Instant deadline
 );
-// The same of the new primary. A mirror has no credentials there, and asks that domain's mirror.
-using DigestReader = std::function<
-    runtime::Task<Result<kafka::PartitionDigestResponse>>(kafka::MirrorLinkEnd end, Offset from)>;
-[[nodiscard]] DigestReader digests_of(ClusterClient& cluster, Instant deadline);
 
-// The highest leader epoch among the topic's partitions.
-[[nodiscard]] runtime::Task<Result<LeaderEpoch>> newest_leader_epoch(
-    ClusterClient& cluster, std::string topic, std::int32_t partitions, Instant deadline
+// Creates the topic, or adds the partitions that it lacks.
+[[nodiscard]] runtime::Task<Status> create_or_grow(
+    ClusterClient& cluster, NewTopic topic, Instant deadline
 );
 
 // Where each partition is to be cut: at its end, when both clusters hold the same batches just
 // below it. Where compaction at the old writer has dropped records for newer ones that the new
 // writer never got, nothing stays, and all is copied anew. kCorrupt names the first partition that
-// differs.
+// differs. `timeout` applies to each partition.
 [[nodiscard]] runtime::Task<Result<LinkEnds>> check_common_history(
-    ClusterClient& old_writer, DigestReader new_writer, LinkEnds ends, Instant deadline
+    ClusterClient& old_writer, NewPrimary& new_writer, LinkEnds ends, Duration timeout
 );
 
 // The offset below which compaction may have removed records. `log_start` is the partition's.

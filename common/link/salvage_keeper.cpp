@@ -2,9 +2,9 @@
 
 #include "common/base/mutants.hpp"
 #include "common/client/admin.hpp"
-#include "common/client/list_offsets.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/record_stream.hpp"
+#include "common/link/rejoin_steps.hpp"
 
 #include <algorithm>
 
@@ -33,70 +33,20 @@ Result<BufferSlice> salvage_batch_of(const kafka::Record& record) {
     return salvage_batch_of(std::move(builder));
 }
 
-// The topic may be from an earlier rejoin, when the salvaged topic had fewer partitions.
-Task<Status> ensure_salvage_topic(Admin& admin, NewTopic topic, Instant deadline) {
-    const Status created = co_await admin.create_topic(topic, deadline);
-    if (created || created.error().code() != ErrorCode::kTopicAlreadyExists) co_return created;
-    const Status grown = co_await admin.create_partitions(topic.name, topic.partitions, deadline);
-    const bool has_them = !grown && grown.error().code() == ErrorCode::kInvalidPartitions;
-    co_return has_them ? Status{} : grown;
-}
-
 }  // namespace
 
 Offset SalvagePart::begin() const {
-    Offset first = from;
+    Offset first = head_from < head_to ? head_from : from;
     for (const auto& [producer, start] : unended) first = std::min(first, start);
     return first;
 }
 
 bool SalvagePart::holds(const ConsumerRecord& record) const {
     if (excluded.contains(record.producer)) return false;
+    if (record.record.offset >= head_from && record.record.offset < head_to) return true;
     if (record.record.offset >= from) return !refetched.contains(record.record.offset);
     const auto open = unended.find(record.producer);
     return open != unended.end() && record.record.offset >= open->second;
-}
-
-Task<Result<std::map<TopicPartition, Offset>>> measure_tails(
-    ClusterClient& old_primary, std::vector<SalvagePart>& parts, Instant deadline
-) {
-    std::map<TopicPartition, StartAt> firsts;
-    std::map<TopicPartition, StartAt> lasts;
-    for (const SalvagePart& part : parts) {
-        firsts.emplace(part.partition, StartAt::earliest());
-        lasts.emplace(part.partition, StartAt::latest());
-    }
-    const auto starts = co_await list_offsets(old_primary, firsts, false, deadline);
-    const auto stable = co_await list_offsets(old_primary, lasts, true, deadline);
-    std::map<TopicPartition, Offset> log_starts;
-    for (SalvagePart& part : parts) {
-        const auto& start = starts.at(part.partition);
-        const auto& end = stable.at(part.partition);
-        if (!start || !end) co_return fail(start ? end.error() : start.error());
-        log_starts[part.partition] = start->offset;
-        part.from = std::max(part.from, start->offset);
-        part.to = end->offset;
-    }
-    std::erase_if(parts, [](const SalvagePart& part) { return part.from >= part.to; });
-    co_return log_starts;
-}
-
-Task<Status> drop_empty_tails(
-    ClusterClient& old_primary, std::vector<SalvagePart>& parts, Instant deadline
-) {
-    std::vector<SalvagePart> kept;
-    for (SalvagePart& part : parts) {
-        RecordStream records(
-            old_primary, part.partition, part.begin(), part.to, Isolation::kReadCommitted
-        );
-        auto next = co_await records.next(deadline);
-        while (next && *next && !part.holds(**next)) next = co_await records.next(deadline);
-        co_await records.stop();
-        if (!next) co_return fail(next.error());
-        if (*next) kept.push_back(std::move(part));
-    }
-    parts = std::move(kept);
-    co_return Status{};
 }
 
 // A topic that the link has replicated holds what an earlier rejoin has kept, and is fenced now.
@@ -133,7 +83,7 @@ Task<Result<std::int64_t>> keep_salvage(
             {"max.message.bytes", std::to_string(kLargestRecord)},
             {"segment.bytes", std::to_string(2 * kLargestRecord)}
         };
-        const Status made = co_await ensure_salvage_topic(admin, kept, deadline);
+        const Status made = co_await create_or_grow(old_primary, kept, deadline);
         if (!made) co_return fail(made.error().in(kept.name));
         SEALANE_CO_TRY(const std::int64_t some, co_await writer.write(part, kept.name, timeout));
         records += some;

@@ -26,21 +26,14 @@ struct SalvagePart {
     std::map<ProducerId, Offset> unended = {};
     std::set<ProducerId> excluded = {};  // see exclude_replayed()
     OffsetRanges refetched = {};         // see exclude_refetched()
+    // The start of the log, if the new primary had deleted it before it took over.
+    Offset head_from{};
+    Offset head_to{};
 
     // The first offset that may hold any of it.
     [[nodiscard]] Offset begin() const;
     [[nodiscard]] bool holds(const ConsumerRecord& record) const;
 };
-
-// Sets `to` to the last stable offset, raises `from` to the log start, and removes the parts that
-// are empty then. Returns the log starts.
-[[nodiscard]] runtime::Task<Result<std::map<TopicPartition, Offset>>> measure_tails(
-    ClusterClient& old_primary, std::vector<SalvagePart>& parts, Instant deadline
-);
-// Transaction markers and aborted records are nothing that the new primary lacks.
-[[nodiscard]] runtime::Task<Status> drop_empty_tails(
-    ClusterClient& old_primary, std::vector<SalvagePart>& parts, Instant deadline
-);
 
 // The failover whose tails are kept.
 struct SalvagedFailover {

@@ -1,6 +1,7 @@
 #include "mirror/app/mirror.hpp"
 
 #include "common/config/pair_logs.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/link/leases.hpp"
 #include "mirror/backup/backup_link.hpp"
 #include "mirror/control/mirror_metrics.hpp"
@@ -31,8 +32,9 @@ MirrorConfig with_pair_logs(MirrorConfig all) {
 
 client::ClientOptions client_options(const MirrorConfig& config, const ClusterAccess& access) {
     client::ClientOptions options;
-    options.client_id =
-        access.client_id.empty() ? "sealane-mirror-" + config.domain : access.client_id;
+    options.client_id = access.client_id.empty()
+                            ? std::string(kafka::kMirrorClientIdPrefix) + config.domain
+                            : access.client_id;
     options.bootstrap = access.bootstrap;
     options.tls = access.tls;
     options.sasl = access.sasl;

@@ -6,7 +6,9 @@ namespace sealane::mirror {
 
 TargetRole role_of(const TargetFacts& facts) {
     if (!facts.here.writes) return TargetRole::kStandby;
-    if (facts.other.writes && facts.other.reign > facts.here.reign) return TargetRole::kSuperseded;
+    if (failover::primary_of(facts.here.standing(), facts.other.standing()) ==
+        failover::Primary::kSecond)
+        return TargetRole::kSuperseded;
     const bool is_blank = facts.here.reign == 1 && !facts.has_topics;
     if (is_blank && facts.other.reign == 0 && facts.waited < kTargetReportLifetime)
         return TargetRole::kUndecided;

@@ -1,7 +1,7 @@
 #include "mirror/source/source_fence.hpp"
 
+#include "common/failover/authority_epoch.hpp"
 #include "common/kafka/messages/mirror.hpp"
-#include "common/link/authority_epoch.hpp"
 #include "common/link/fenced_ends.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "mirror/source/source_hold.hpp"
 
-#include "common/link/authority_epoch.hpp"
+#include "common/failover/authority_epoch.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,9 +1,10 @@
 #include "mirror/source/source_rejoin.hpp"
 
-#include "common/client/admin.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/leases.hpp"
-#include "common/link/rejoin_steps.hpp"
+#include "common/link/new_primary.hpp"
+#include "mirror/link/topic_settings.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -38,19 +39,49 @@ Task<Result<RejoinResponse>> SourceRejoin::respond(RejoinRequest request) {
         );
         co_return response;
     }
-    if (request.step != kRejoinDigest || !topics_.takes(request.end.topic))
+    if (request.step == kRejoinEnsureTopic || request.step == kRejoinReport) {
+        SEALANE_CO_CHECK(co_await change(std::move(request), deadline));
+        co_return response;
+    }
+    if ((request.step != kRejoinDigest && request.step != kRejoinAborted) ||
+        !topics_.takes(request.end.topic))
         co_return fail(ErrorCode::kInvalidRequest, "a rejoin request outside the link");
-    SEALANE_CO_TRY(
-        auto found,
-        co_await client::read_digest(context_.cluster, request.end, request.from, deadline)
-    );
+    client::ConnectedPrimary primary(context_.cluster);
+    if (request.step == kRejoinAborted) {
+        SEALANE_CO_TRY(const auto aborted, co_await primary.aborted_at(request.end, deadline));
+        for (const auto& [producer, first] : aborted) response.aborted.push_back({producer, first});
+        co_return response;
+    }
+    SEALANE_CO_TRY(auto found, co_await primary.digest(request.end, request.from, deadline));
     response.digest = std::move(found.digest);
     response.log_start_offset = found.log_start_offset;
     response.rewritten_to = found.rewritten_to;
     co_return response;
 }
 
-Task<Result<RejoinResponse>> SourceRejoin::describe(Instant deadline) {
+// The other security domain may add topics only between an automatic failover and its rejoin, and
+// only such as it could have replicated here before.
+Task<Status> SourceRejoin::change(RejoinRequest request, Instant deadline) {
+    SEALANE_CO_TRY(const Promotion taken, co_await read_promotion(deadline));
+    if (!taken.is_automatic)
+        co_return fail(ErrorCode::kInvalidRequest, "it has not taken over by itself");
+    client::ConnectedPrimary primary(context_.cluster);
+    if (request.step == kRejoinReport)
+        co_return co_await primary.report(
+            {taken.link.name, taken.link.authority_epoch, request.missing_records}, deadline
+        );
+    const std::string& name = request.topic.name;
+    if (taken.is_compared || config::is_cluster_local(name) ||
+        !config::scope_covers(taken.link.scope, name))
+        co_return fail(ErrorCode::kPolicyViolation, "only an operator may add this topic");
+    client::NewTopic topic{name, request.topic.partition_count, -1, {}};
+    for (const Topics::Config& setting :
+         carried_settings(request.topic.configs, TargetKind::kSealane))
+        topic.configs[setting.name] = setting.value;
+    co_return co_await primary.ensure_topic(std::move(topic), deadline);
+}
+
+Task<Result<SourceRejoin::Promotion>> SourceRejoin::read_promotion(Instant deadline) {
     client::ClusterClient& cluster = context_.cluster;
     const std::string& taken = context_.half.reverse_link;
     kafka::MirrorLinksRequest request;
@@ -65,32 +96,38 @@ Task<Result<RejoinResponse>> SourceRejoin::describe(Instant deadline) {
             cluster, client::lease_order(taken, kafka::kStandbyDescribe), deadline
         )
     );
+    const kafka::Takeover& takeover = report.standby.takeover;
+    const bool is_automatic =
+        takeover.grant.automatic && takeover.grant.claim.authority_epoch == link.authority_epoch;
+    co_return Promotion{link, is_automatic, takeover.compared_ms >= 0};
+}
+
+Task<Result<RejoinResponse>> SourceRejoin::describe(Instant deadline) {
+    SEALANE_CO_TRY(const Promotion taken, co_await read_promotion(deadline));
     RejoinResponse response;
-    const kafka::FailoverGrant& grant = report.standby.takeover.grant;
-    if (!grant.automatic || grant.claim.authority_epoch != link.authority_epoch) co_return response;
-    response.authority_epoch = link.authority_epoch;
-    client::Admin admin(cluster);
-    SEALANE_CO_TRY(const auto listed, co_await admin.list_topics(deadline));
-    std::map<Uuid, const client::TopicInfo*> by_id;
-    for (const client::TopicInfo& topic : listed)
-        if (topics_.takes(topic.name)) by_id[topic.id] = &topic;
-    std::map<std::string, std::int32_t> partitions;
-    for (const kafka::MirrorLinkEnd& end : link.ends) {
-        const auto topic = by_id.find(end.topic_id);
-        if (topic == by_id.end()) continue;
-        response.ends.push_back(end);
-        partitions[end.topic] = static_cast<std::int32_t>(topic->second->partitions.size());
+    if (!taken.is_automatic) co_return response;
+    response.authority_epoch = taken.link.authority_epoch;
+    response.serves_all_steps = true;
+    client::ConnectedPrimary primary(context_.cluster);
+    SEALANE_CO_TRY(auto present, co_await primary.topics(deadline));
+    std::erase_if(present, [this](const auto& entry) { return !topics_.takes(entry.first); });
+    for (const auto& [name, shape] : present) {
+        Topics::Topic& topic = response.present_topics.emplace_back();
+        topic.name = name;
+        topic.id = shape.id;
+        topic.partition_count = shape.partitions;
     }
-    for (const kafka::MirrorLinkTopic& topic : link.topics) {
-        const auto count = partitions.find(topic.target_topic);
-        if (count == partitions.end()) continue;
-        response.topics.push_back(topic);
-        SEALANE_CO_TRY(
-            const LeaderEpoch newest,
-            co_await client::newest_leader_epoch(cluster, count->first, count->second, deadline)
-        );
-        response.newest_epoch = std::max(response.newest_epoch, newest);
+    failover::TopicShapes kept;
+    for (const kafka::MirrorLinkEnd& end : taken.link.ends) {
+        const auto topic = present.find(end.topic);
+        const bool is_kept = topic != present.end() && topic->second.id == end.topic_id;
+        if (is_kept) kept.insert(*topic);
+        (is_kept ? response.ends : response.deleted_ends).push_back(end);
     }
+    for (const kafka::MirrorLinkTopic& topic : taken.link.topics)
+        (kept.contains(topic.target_topic) ? response.topics : response.deleted_topics)
+            .push_back(topic);
+    SEALANE_CO_TRY(response.newest_epoch, co_await primary.newest_epoch(std::move(kept), deadline));
     co_return response;
 }
 

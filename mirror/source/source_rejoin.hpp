@@ -1,7 +1,9 @@
 #pragma once
 // SourceRejoin: tells the mirror of an old primary what it needs to know of the new primary in
-// order to rejoin. It reveals nothing beyond the topics that the link replicates anyway.
+// order to rejoin. It reveals and changes nothing beyond the topics that the link replicates
+// anyway.
 
+#include "common/kafka/messages/mirror.hpp"
 #include "common/runtime/task_group.hpp"
 #include "mirror/link/half_context.hpp"
 #include "mirror/link/name_filter.hpp"
@@ -22,9 +24,17 @@ class SourceRejoin {
     void take(const RejoinRequest& request);
 
  private:
+    struct Promotion {
+        kafka::MirrorLinksResponse::Link link;
+        bool is_automatic = false;
+        bool is_compared = false;  // a rejoin has reported what it found
+    };
+
     [[nodiscard]] runtime::Task<void> serve(RejoinRequest request);
     [[nodiscard]] runtime::Task<Result<RejoinResponse>> respond(RejoinRequest request);
     [[nodiscard]] runtime::Task<Result<RejoinResponse>> describe(Instant deadline);
+    [[nodiscard]] runtime::Task<Status> change(RejoinRequest request, Instant deadline);
+    [[nodiscard]] runtime::Task<Result<Promotion>> read_promotion(Instant deadline);
 
     HalfContext& context_;
     const NameFilter& topics_;

@@ -75,7 +75,8 @@ Task<void> SourceSession::pair_loop() {
 
 Task<void> SourceSession::topic_loop() {
     for (int round = 0; !tasks_.stopping(); ++round) {
-        const Status told = co_await tell_topics(round % kConfigsEvery == 0);
+        const Status told =
+            co_await tell_topics(context_.half.is_synchronous() || round % kConfigsEvery == 0);
         if (!told && !tasks_.stopping())
             log_.warning(
                 "topics of the source cannot be listed",

@@ -22,6 +22,8 @@ constexpr Duration kRepeatNoteEvery = 3s;
 constexpr Duration kStandbySilentAfter = 3s;  // it is heard once a second
 // Brokers learn of a topic at different times, so one look is not enough.
 constexpr Duration kListNewTopicsFor = 1s;
+// Writers may be waiting for a recreated topic, which leaves the number of partitions as it was.
+constexpr Duration kListForWritersFor = 4s;
 constexpr std::size_t kMostConfirmations = 1U << 20U;
 
 kafka::SyncReceipt receipt_of(
@@ -128,9 +130,14 @@ Task<void> SourceSync::ask_broker(BrokerId broker, std::vector<kafka::SyncReport
         broker, report_lane_, std::move(request), context_.world.now() + kSyncReportTimeout
     );
     if (!response || response->error_code != ErrorCode::kNone) co_return;
-    for (const kafka::SyncPartition& partition : std::exchange(response->sync.overdue, {}))
-        if (const auto known = latest_.find(partition); known != latest_.end())
+    const Duration stalled = std::chrono::milliseconds(response->sync.stalled_ms);
+    for (const kafka::SyncPartition& partition : std::exchange(response->sync.overdue, {})) {
+        if (const auto known = latest_.find(partition); known != latest_.end()) {
             outboxes_[broker].repeats.insert_or_assign(partition, known->second);
+        } else if (stalled > Duration(0) && stalled < kListForWritersFor) {
+            lists_topics_until_ = context_.world.now() + kListNewTopicsFor;
+        }
+    }
     flush(broker);
     reports.push_back(std::move(response->sync));
 }

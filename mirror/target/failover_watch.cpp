@@ -13,6 +13,7 @@ namespace {
 
 constexpr Duration kWatchTargetEvery = 500ms;
 constexpr Duration kWatchWitnessEvery = 1s;
+constexpr Duration kAnnounceEvery = 2s;
 constexpr Duration kWatchRequestTimeout = 3s;
 
 // Why a standby that does not hear the primary stays the standby.
@@ -71,7 +72,7 @@ Task<void> FailoverWatch::watch_pair() {
     const kafka::StandbyReport& report = response->standby;
     if (report.awaited.authority_epoch > 0)
         co_return co_await ask_for_consent(report.awaited, report.memory);
-    if (report.claim.authority_epoch == 0) co_return;
+    if (report.claim.authority_epoch == 0) co_return co_await announce(report);
     const bool misses_primary = watch_.automatic && report.primary_silent;
     const bool claims = misses_primary && report.obstacle.empty();
     if (!claims && context_.world.now() < next_witness_call_) co_return;
@@ -92,6 +93,24 @@ Task<void> FailoverWatch::watch_pair() {
             "the primary is silent, but the standby does not take over",
             {{"pair", context_.half.pair}, {"why", refusal}}
         );
+}
+
+// A switchover or --other-side-is-off does not pass through the witness, and a rebuilt witness has
+// forgotten every promotion. So the primary keeps repeating its epoch.
+Task<void> FailoverWatch::announce(kafka::StandbyReport report) {
+    if (context_.world.now() < next_announcement_) co_return;
+    if (report.held.authority_epoch > 0) {
+        WitnessQuestion question{context_.half.lease_ms(), report.held.authority_epoch};
+        question.standby = report.held;
+        question.memory = report.memory;
+        (void)co_await witness_.ask(std::move(question));
+    } else if (report.idle.authority_epoch > 0) {
+        report.claim = report.idle;
+        (void)co_await witness_.ask_verdict(report, false);
+    } else {
+        co_return;
+    }
+    next_announcement_ = context_.world.now() + kAnnounceEvery;
 }
 
 Task<void> FailoverWatch::take_over(kafka::FailoverGrant grant) {

@@ -22,6 +22,8 @@ class FailoverWatch {
  private:
     [[nodiscard]] runtime::Task<void> watch_link();
     [[nodiscard]] runtime::Task<void> watch_pair();
+    // Tells the witness the epoch of a target that has nothing to claim.
+    [[nodiscard]] runtime::Task<void> announce(kafka::StandbyReport report);
     [[nodiscard]] runtime::Task<void> ask_for_consent(
         kafka::StandbyClaim claim, kafka::StandbyMemory memory
     );
@@ -34,6 +36,7 @@ class FailoverWatch {
     WitnessCall witness_;
     kafka::MirrorWatch watch_;  // for the next call of the target
     Instant next_witness_call_;
+    Instant next_announcement_;
     std::string refusal_;  // as it was logged last
 };
 

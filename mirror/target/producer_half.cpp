@@ -294,6 +294,7 @@ Task<Status> ProducerHalf::register_link() {
     request.target_authority = targets_ ? 1 : 0;
     request.authority_epoch = authority_at_source_;
     request.scope = scope_;
+    request.follows_log_start = board_.follows_log_start();
     request.lease_ms = board_.context.half.lease_ms();
     request.witnessed = board_.context.half.witness_socket.has_value();
     SEALANE_CO_TRY(

@@ -2,7 +2,7 @@
 // over, ends switchovers, and, where the source is a pair of clusters, follows the one that is
 // written.
 
-#include "common/link/authority_epoch.hpp"
+#include "common/failover/authority_epoch.hpp"
 #include "mirror/target/producer_half.hpp"
 #include "mirror/target/target_leaders.hpp"
 

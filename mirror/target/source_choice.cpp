@@ -87,7 +87,8 @@ Task<bool> later_writer(
         PairWord told;
         if (const auto* welcome = std::get_if<Welcome>(&*frame)) told = welcome->pair;
         if (const auto* ping = std::get_if<Ping>(&*frame)) told = ping->pair;
-        is_later = told.writes && told.reign > reign;
+        is_later = failover::primary_of(failover::Standing{true, reign}, told.standing()) ==
+                   failover::Primary::kSecond;
     }
     board.other_stream = nullptr;
     co_await look.stop_and_join();

@@ -226,6 +226,9 @@ Task<bool> TopicKeeper::release_gone() {
         const Status unbound = co_await unpin(gone);
         if (!unbound) co_return false;
     }
+    // These copies are missing for a known reason, so is_in_doubt() need not wait.
+    if (board_.follows_log_start())
+        for (const std::string& name : gone) unseen_copies_[name] = Instant{};
     log_.info(
         "replicating recreated topics whose old copies are deleted",
         {{"link", board_.context.half.link}, {"topics", gone.size()}}

@@ -98,6 +98,7 @@ Task<void> TopicKeeper::follow_once(bool report_is_new) {
         co_await board_.context.cluster.refresh_all(board_.world().now() + kPatience);
     if (!listed) unfinished_ = true;
     if (!listed) co_return;
+    co_await follow_deletions(told);
     co_await forget_gone(told);
     hold_back(told);
     forget_misnamed(told);
@@ -113,6 +114,7 @@ Task<void> TopicKeeper::follow_once(bool report_is_new) {
     Status bound{};
     if (!begun) bound = fail(begun.error());
     if (bound) bound = co_await bind(told);
+    if (bound) co_await follow_recreations(told);
     if (bound && co_await release_gone()) bound = co_await bind(told);
     trouble_ = bound || bound.error().is_stopped() ? "" : bound.error().to_string();
     if (!bound) {

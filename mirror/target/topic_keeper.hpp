@@ -88,6 +88,12 @@ class TopicKeeper {
     [[nodiscard]] runtime::Task<Result<std::vector<client::TopicInfo>>> look_up(
         std::set<std::string> targets
     );
+    // These three are in topic_removal.cpp.
+    [[nodiscard]] runtime::Task<void> follow_recreations(const Topics& told);
+    [[nodiscard]] runtime::Task<void> follow_deletions(const Topics& told);
+    [[nodiscard]] runtime::Task<void> set_aside(
+        kafka::MirrorLinkTopic topic, std::int8_t operation
+    );
     // Unbinds topics that were made again at the source and have no copy left; whether there were
     // any.
     [[nodiscard]] runtime::Task<bool> release_gone();
@@ -169,6 +175,7 @@ class TopicKeeper {
     std::optional<std::map<std::string, std::int32_t>> first_topics_;
     std::optional<Topics> told_;
     Instant told_at_;
+    std::map<Uuid, Instant> unlisted_since_;        // bound topics that the source no longer lists
     std::map<std::string, Instant> unseen_copies_;  // by source topic: since when each is missing
     std::set<std::string> misnamed_;                // stopped by refuse_names()
     std::set<std::string> creatable_;  // source topics whose copies this round may create

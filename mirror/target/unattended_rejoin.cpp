@@ -1,8 +1,9 @@
 #include "mirror/target/unattended_rejoin.hpp"
 
 #include "common/config/pair_logs.hpp"
-#include "common/link/fenced_ends.hpp"
-#include "common/link/salvage_keeper.hpp"
+#include "common/link/rejoin.hpp"
+#include "mirror/link/name_filter.hpp"
+#include "mirror/target/remote_primary.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -17,32 +18,10 @@ constexpr Duration kLookForFenceEvery = 1s;
 constexpr Duration kRetryRejoinAfter = 5s;
 constexpr Duration kRejoinStepTimeout = 30s;
 
-// Where each of the old primary's partitions diverges from the new primary's.
-Result<client::LinkEnds> divergence_of(
-    const kafka::MirrorLinksResponse::Fence& fence,
-    const client::LinkEnds& own_ends,
-    const RejoinResponse& taken
-) {
-    std::map<std::string_view, Uuid> own_ids;
-    for (const kafka::MirrorLinkTopic& topic : fence.topics)
-        own_ids[topic.source_topic] = topic.source_topic_id;
-    std::set<std::string_view> shared;
-    for (const kafka::MirrorLinkTopic& topic : taken.topics)
-        if (own_ids[topic.source_topic] == topic.source_topic_id) shared.insert(topic.source_topic);
-    std::map<TopicPartition, const kafka::MirrorLinkEnd*> taken_at;
-    for (const kafka::MirrorLinkEnd& end : taken.ends)
-        if (shared.contains(end.topic)) taken_at[{end.topic, end.partition_index}] = &end;
-    client::LinkEnds common;
-    for (const kafka::MirrorLinkEnd& own : own_ends) {
-        const auto found = taken_at.find({own.topic, own.partition_index});
-        if (found == taken_at.end())
-            return fail(
-                ErrorCode::kPolicyViolation,
-                "topic " + own.topic + " was created, grown or deleted on one cluster only"
-            );
-        common.push_back(*found->second);
-    }
-    return common;
+failover::SharedTopics topics_at_takeover(RejoinResponse taken) {
+    std::ranges::move(taken.deleted_topics, std::back_inserter(taken.topics));
+    std::ranges::move(taken.deleted_ends, std::back_inserter(taken.ends));
+    return failover::shared_topics(taken.topics, taken.ends, false);
 }
 
 }  // namespace
@@ -90,8 +69,9 @@ Task<std::optional<UnattendedRejoin::Fence>> UnattendedRejoin::find_fence() {
     std::set<std::string_view> replicas;
     if (link.state != kafka::kLinkPromoted)
         for (const kafka::MirrorLinkTopic& topic : link.topics) replicas.insert(topic.target_topic);
+    // Other topics prove nothing: an interrupted rejoin may have replaced them already.
     const bool has_rejoined = std::ranges::any_of(fence.topics, [&replicas](const auto& topic) {
-        return replicas.contains(topic.source_topic);
+        return config::is_pair_log(topic.source_topic) && replicas.contains(topic.source_topic);
     });
     // An operator who has paused the link does not expect it to truncate logs.
     if (has_rejoined || link.state == kafka::kLinkPaused) co_return std::nullopt;
@@ -99,99 +79,58 @@ Task<std::optional<UnattendedRejoin::Fence>> UnattendedRejoin::find_fence() {
 }
 
 Task<Status> UnattendedRejoin::rejoin(Fence fence, runtime::TaskGroup& session) {
-    client::ClusterClient& cluster = board_.context.cluster;
-    SEALANE_CO_TRY(RejoinResponse taken, co_await ask({}, session));
+    const HalfConfig& half = board_.context.half;
+    SEALANE_CO_TRY(RejoinResponse taken, co_await ask({}, step_deadline(), session));
     if (taken.authority_epoch == 0) left_to_operator_ = fence.authority_epoch;
     if (taken.authority_epoch != fence.authority_epoch) co_return Status{};
-    client::FencedTopics fenced{fence.link, fence.authority_epoch, fence.topics};
-    SEALANE_CO_TRY(
-        const auto own_ends,
-        co_await client::fenced_ends(cluster, std::move(fenced), step_deadline())
-    );
-    SEALANE_CO_TRY(const client::LinkEnds common, divergence_of(fence, own_ends, taken));
-    const client::DigestReader digests = [this, &session](kafka::MirrorLinkEnd end, Offset from) {
-        return ask_digest(std::move(end), from, session);
-    };
-    SEALANE_CO_CHECK(co_await client::set_groups_back(cluster, common, step_deadline()));
-    SEALANE_CO_TRY(const std::int64_t salvaged, co_await keep_tails(fence, common));
-    // This comes last, because compaction may drop common records until the logs are truncated.
-    const Instant limit = step_deadline() + kLookForFenceEvery * std::ssize(common);
-    SEALANE_CO_TRY(
-        auto cuts, co_await client::check_common_history(cluster, digests, common, limit)
-    );
-    SEALANE_CO_CHECK(co_await ask({.step = kRejoinBindLease}, session));
-    SEALANE_CO_CHECK(co_await follow(std::move(taken), std::move(cuts)));
-    board_.world()
-        .log("mirror.pair")
-        .info(
-            "the old primary has rejoined as the standby",
-            {{"pair", board_.context.half.pair}, {"salvaged_records", salvaged}}
+    if (!taken.serves_all_steps)
+        co_return fail(
+            ErrorCode::kUnsupportedVersion,
+            "the new primary's mirror is an earlier version, which does not report aborted "
+            "transactions"
         );
-    co_return co_await client::set_groups_back(cluster, common, step_deadline());
-}
-
-Task<Result<std::int64_t>> UnattendedRejoin::keep_tails(Fence fence, client::LinkEnds common) {
-    client::ClusterClient& cluster = board_.context.cluster;
-    std::map<std::string_view, Uuid> ids;
-    for (const kafka::MirrorLinkTopic& topic : fence.topics)
-        ids[topic.source_topic] = topic.source_topic_id;
-    std::vector<client::SalvagePart> parts;
-    for (const kafka::MirrorLinkEnd& end : common) {
-        const Offset at = end.end_offset;
-        // The state of a pair's coordinators cannot be replayed.
-        if (!config::is_pair_log(end.topic))
-            parts.push_back({{end.topic, end.partition_index}, ids.at(end.topic), at, at, at});
-    }
-    SEALANE_CO_CHECK(co_await client::measure_tails(cluster, parts, step_deadline()));
-    SEALANE_CO_CHECK(co_await client::drop_empty_tails(cluster, parts, step_deadline()));
-    client::SalvagedFailover failover{fence.link, fence.authority_epoch, fence.topics};
-    co_return co_await client::keep_salvage(
-        cluster, std::move(failover), std::move(parts), kRejoinStepTimeout
-    );
-}
-
-Task<Status> UnattendedRejoin::follow(RejoinResponse taken, client::LinkEnds cuts) {
-    kafka::AlterMirrorLinkRequest request;
-    request.link_name = board_.context.half.link;
-    request.operation = kafka::kLinkRejoin;
-    request.authority_epoch = taken.authority_epoch;
-    request.source_epoch = taken.newest_epoch;
-    for (const kafka::MirrorLinkEnd& cut : cuts)
-        if (request.topics.empty() || request.topics.back().source_topic != cut.topic)
-            request.topics.push_back({cut.topic, cut.topic_id, cut.topic});
-    request.ends = std::move(cuts);
-    SEALANE_CO_TRY(
-        const auto response,
-        co_await board_.context.cluster.send_any(std::move(request), step_deadline())
-    );
+    RemotePrimary new_primary([this, &session](RejoinRequest request, Instant deadline) {
+        return ask(std::move(request), deadline, session);
+    });
+    const NameFilter topics(half.topics_include, half.topics_exclude);
+    client::RejoinOrder order{
+        .failover = {fence.link, fence.authority_epoch, fence.topics},
+        .reverse_link = half.link,
+        .shared = topics_at_takeover(std::move(taken)),
+        .replicates = [&topics](const std::string& name) { return topics.takes(name); },
+        .follows_log_start = board_.follows_log_start(),
+        .is_unattended = true
+    };
+    client::Rejoin steps(board_.context.cluster, new_primary, std::move(order), kRejoinStepTimeout);
+    SEALANE_CO_TRY(const auto plan, co_await steps.compare(fence.topics));
+    SEALANE_CO_TRY(const std::int64_t salvaged, co_await steps.save(plan));
+    runtime::Log log = board_.world().log("mirror.pair");
+    if (plan.missing_records > 0)
+        log.error(
+            "the failover lost committed records, which are in the salvage now; see sealane pair "
+            "status",
+            {{"pair", half.pair}, {"records", *plan.missing_records}}
+        );
+    SEALANE_CO_CHECK(co_await ask({.step = kRejoinBindLease}, step_deadline(), session));
+    const Status follows = co_await steps.truncate(plan);
     board_.link_state_stale = true;
     board_.tell();
-    if (response.error_code == ErrorCode::kNone) co_return Status{};
-    co_return fail(response.error_code, response.error_message.value_or(""));
-}
-
-Task<Result<kafka::PartitionDigestResponse>> UnattendedRejoin::ask_digest(
-    kafka::MirrorLinkEnd end, Offset from, runtime::TaskGroup& session
-) {
-    SEALANE_CO_TRY(
-        auto told,
-        co_await ask({.step = kRejoinDigest, .end = std::move(end), .from = from}, session)
-    );
-    kafka::PartitionDigestResponse response;
-    response.digest = std::move(told.digest);
-    response.log_start_offset = told.log_start_offset;
-    response.rewritten_to = told.rewritten_to;
-    co_return response;
+    if (follows)
+        log.info(
+            "the old primary has rejoined as the standby",
+            {{"pair", half.pair}, {"salvaged_records", salvaged}}
+        );
+    co_return follows;
 }
 
 Task<Result<RejoinResponse>> UnattendedRejoin::ask(
-    RejoinRequest request, runtime::TaskGroup& session
+    RejoinRequest request, Instant deadline, runtime::TaskGroup& session
 ) {
     if (session.stopping()) co_return fail(Error::stopped());
     request.round = ++round_;
     response_.reset();
     board_.stream->send(std::move(request));
-    const Instant deadline = board_.world().now() + 2 * kPatience;
+    deadline = std::min(deadline, board_.world().now() + 2 * kPatience);
     while (!response_ && !session.stopping() && board_.world().now() < deadline)
         co_await board_.changed.wait_until(deadline);
     if (!response_)

@@ -1,9 +1,7 @@
 #pragma once
-// UnattendedRejoin: makes an old primary the standby after an automatic failover. It runs the steps
-// of `sealane link rejoin` (common/link) at its own cluster, and asks the source side for what they
-// need of the new primary. A rejoin that would create or delete a topic is left to an operator.
+// UnattendedRejoin: makes an old primary the standby after an automatic failover. It runs
+// client::Rejoin at its own cluster, and retries until that succeeds.
 
-#include "common/link/rejoin_steps.hpp"
 #include "mirror/target/failover_watch.hpp"
 #include "mirror/target/link_board.hpp"
 
@@ -23,15 +21,8 @@ class UnattendedRejoin {
     // The fence of a failover after which this cluster has not rejoined, if there is one.
     [[nodiscard]] runtime::Task<std::optional<Fence>> find_fence();
     [[nodiscard]] runtime::Task<Status> rejoin(Fence fence, runtime::TaskGroup& session);
-    [[nodiscard]] runtime::Task<Result<std::int64_t>> keep_tails(
-        Fence fence, client::LinkEnds common
-    );
-    [[nodiscard]] runtime::Task<Status> follow(RejoinResponse taken, client::LinkEnds cuts);
     [[nodiscard]] runtime::Task<Result<RejoinResponse>> ask(
-        RejoinRequest request, runtime::TaskGroup& session
-    );
-    [[nodiscard]] runtime::Task<Result<kafka::PartitionDigestResponse>> ask_digest(
-        kafka::MirrorLinkEnd end, Offset from, runtime::TaskGroup& session
+        RejoinRequest request, Instant deadline, runtime::TaskGroup& session
     );
     [[nodiscard]] Instant step_deadline() const;
 

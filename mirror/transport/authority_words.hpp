@@ -2,6 +2,7 @@
 // What the halves of a link tell each other of who may write its topics, as parts of their frames.
 // Halves that do not tell leave everything as it is here.
 
+#include "common/failover/primary.hpp"
 #include "common/kafka/messages/mirror_turns.hpp"
 #include "common/kafka/messages/mirror_types.hpp"
 #include "common/kafka/messages/pair_witness.hpp"
@@ -85,6 +86,7 @@ struct WitnessQuestion {
 struct PairWord {
     std::int32_t reign = 0;  // client::PairOfClusters::reign() + 1; 0: not told
     bool writes = false;     // clients may write them there
+    [[nodiscard]] failover::Standing standing() const { return {writes, reign}; }
     static void fields(auto& io, auto& m) {
         io.field("Reign", m.reign, kafka::Since{0});
         io.field("Writes", m.writes, kafka::Since{0});

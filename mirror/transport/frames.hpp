@@ -533,6 +533,9 @@ struct Ping {
 inline constexpr std::int8_t kRejoinDescribe = 0;   // how the source took over from the target
 inline constexpr std::int8_t kRejoinDigest = 1;     // of `end`'s partition, from `from` up to `end`
 inline constexpr std::int8_t kRejoinBindLease = 2;  // the source needs its lease again
+inline constexpr std::int8_t kRejoinAborted = 3;    // the transactions that were open at `end`
+inline constexpr std::int8_t kRejoinEnsureTopic = 4;  // creates `topic`, or adds partitions
+inline constexpr std::int8_t kRejoinReport = 5;       // stores `missing_records`
 
 // From the mirror of an old primary that rejoins by itself. One is in flight at a time.
 struct RejoinRequest {
@@ -541,17 +544,30 @@ struct RejoinRequest {
     std::int8_t step = kRejoinDescribe;
     kafka::MirrorLinkEnd end = {};
     Offset from{};
+    Topics::Topic topic = {};
+    std::int64_t missing_records = -1;
     static void fields(auto& io, auto& m) {
         io.field("Round", m.round, kafka::Since{0});
         io.field("Step", m.step, kafka::Since{0});
         io.field("End", m.end, kafka::Since{0});
         io.field("From", m.from, kafka::Since{0});
+        io.field("Topic", m.topic, kafka::Since{0}, kafka::Tagged{0});
+        io.field("MissingRecords", m.missing_records, kafka::Since{0}, kafka::Tagged{1});
     }
     friend bool operator==(const RejoinRequest&, const RejoinRequest&) = default;
 };
 
 struct RejoinResponse {
     static constexpr auto kSchema = frame_schema("RejoinResponse", 51);
+    struct Transaction {
+        ProducerId producer_id{};
+        Offset first_offset{};
+        static void fields(auto& io, auto& m) {
+            io.field("ProducerId", m.producer_id, kafka::Since{0});
+            io.field("FirstOffset", m.first_offset, kafka::Since{0});
+        }
+        friend bool operator==(const Transaction&, const Transaction&) = default;
+    };
     std::int64_t round = 0;
     std::optional<std::string> error;
     std::int32_t authority_epoch = 0;  // of the automatic failover; 0: an operator has failed over
@@ -564,6 +580,12 @@ struct RejoinResponse {
     BufferSlice digest;
     Offset log_start_offset{};
     Offset rewritten_to{};
+    bool serves_all_steps = false;  // an earlier version serves only the first three
+    // As `topics` and `ends`, for the topics that the source has deleted since it took over.
+    std::vector<kafka::MirrorLinkTopic> deleted_topics;
+    std::vector<kafka::MirrorLinkEnd> deleted_ends;
+    std::vector<Topics::Topic> present_topics;  // of the link, without settings
+    std::vector<Transaction> aborted;
     static void fields(auto& io, auto& m) {
         io.field("Round", m.round, kafka::Since{0});
         io.field("Error", m.error, kafka::Since{0}, kafka::NullableSince{0});
@@ -574,6 +596,11 @@ struct RejoinResponse {
         io.field("Digest", m.digest, kafka::Since{0});
         io.field("LogStartOffset", m.log_start_offset, kafka::Since{0});
         io.field("RewrittenTo", m.rewritten_to, kafka::Since{0});
+        io.field("ServesAllSteps", m.serves_all_steps, kafka::Since{0}, kafka::Tagged{0});
+        io.field("DeletedTopics", m.deleted_topics, kafka::Since{0}, kafka::Tagged{1});
+        io.field("DeletedEnds", m.deleted_ends, kafka::Since{0}, kafka::Tagged{2});
+        io.field("PresentTopics", m.present_topics, kafka::Since{0}, kafka::Tagged{3});
+        io.field("Aborted", m.aborted, kafka::Since{0}, kafka::Tagged{4});
     }
     friend bool operator==(const RejoinResponse&, const RejoinResponse&) = default;
 };

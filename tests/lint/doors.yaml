@@ -29,8 +29,10 @@ folders:
   common/config: {allow: [common/base, common/runtime], external: [yaml]}
   common/telemetry: {allow: [common/base, common/runtime, common/config], external: [boost, prometheus, spdlog, posix]}
   common/client: {allow: [common/base, common/identity, common/kafka, common/runtime], external: [boost]}
+  # Roles, loss and rejoin plans: the broker, the mirror and the command line must decide them alike.
+  common/failover: {core: true, allow: [common/base, common/kafka]}
   # The link protocol, as mirrors and the command line speak it to clusters.
-  common/link: {allow: [common/base, common/client, common/kafka, common/runtime], external: [boost]}
+  common/link: {allow: [common/base, common/client, common/config, common/failover, common/kafka, common/runtime], external: [boost]}
   # Objects in a folder or in S3, and the backups in them: the mirror writes these, and the command line reads them.
   common/store: {allow: [common/base, common/client, common/config, common/identity, common/runtime], external: [boost, openssl]}
   common/backup: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/runtime, common/store], external: [openssl]}
@@ -39,9 +41,9 @@ folders:
   broker/peers: {allow: [common/base, common/kafka, common/runtime, common/client], external: [boost]}
   broker/quorum: {allow: [common/base, common/kafka, common/runtime, broker/log, broker/peers], external: [boost]}
   broker/replication: {allow: [common/base, common/kafka, common/runtime, common/client, broker/config, broker/log, broker/transactions, broker/metadata, broker/peers], external: [boost]}
-  broker/mirrored: {allow: [broker/errors, common/base, common/config, common/kafka, common/link, common/runtime, broker/log, broker/metadata, broker/replication, broker/api, broker/peers, broker/coordinator, broker/transactions], external: [boost]}
+  broker/mirrored: {allow: [broker/errors, common/base, common/config, common/kafka, common/failover, common/link, common/runtime, broker/log, broker/metadata, broker/replication, broker/api, broker/peers, broker/coordinator, broker/transactions], external: [boost]}
   # A pair listener stands in front of the ordinary handlers, and takes its cluster's role from the links.
-  broker/pair: {allow: [common/base, common/config, common/identity, common/kafka, common/link, common/runtime, broker/api, broker/config, broker/coordinator, broker/metadata, broker/mirrored, broker/peers, broker/transactions], external: [boost]}
+  broker/pair: {allow: [common/base, common/config, common/identity, common/kafka, common/failover, common/link, common/runtime, broker/api, broker/config, broker/coordinator, broker/metadata, broker/mirrored, broker/peers, broker/transactions], external: [boost]}
   broker/metadata: {allow: [broker/errors, broker/config, common/base, common/config, common/identity, common/kafka, common/placement, broker/quotas, common/runtime, broker/log, broker/quorum], external: [boost]}
   broker/errors: {core: true, allow: [common/base, common/kafka]}
   # Meters of what clients use up.
@@ -54,18 +56,18 @@ folders:
   broker/stepdown: {allow: [common/base, common/kafka, common/runtime, broker/api, broker/metadata, broker/peers], external: [boost]}
   broker/app: {allow: [common, broker], external: [boost, gflags, posix]}
   mirror/config: {allow: [common/base, common/client, common/config, common/identity, common/kafka, common/runtime]}
-  mirror/transport: {allow: [common/base, common/identity, common/kafka, common/link, common/runtime, mirror/config], external: [boost]}
-  mirror/link: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/offsets, mirror/transport], external: [boost, re2]}
-  mirror/witness: {allow: [common/base, common/kafka, common/runtime, common/link, mirror/link, mirror/transport], external: [boost]}
+  mirror/transport: {allow: [common/base, common/identity, common/kafka, common/failover, common/link, common/runtime, mirror/config], external: [boost]}
+  mirror/link: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/failover, common/link, common/config, mirror/config, mirror/offsets, mirror/transport], external: [boost, re2]}
+  mirror/witness: {allow: [common/base, common/kafka, common/runtime, common/failover, common/link, mirror/link, mirror/transport], external: [boost]}
   # The two sides run with the credentials of different security domains. Neither includes the other: they meet in frames only.
-  mirror/source: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets], external: [boost]}
-  mirror/target: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets, mirror/ledger], external: [boost]}
+  mirror/source: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/failover, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets], external: [boost]}
+  mirror/target: {allow: [common/base, common/identity, common/kafka, common/runtime, common/client, common/failover, common/link, common/config, mirror/config, mirror/link, mirror/transport, mirror/witness, mirror/offsets, mirror/ledger], external: [boost]}
   # A backup link has one side: it reads a cluster and writes a store of the same domain.
   mirror/backup: {allow: [common, mirror/config, mirror/link, mirror/ledger, mirror/source, mirror/transport]}
   mirror/mirrormaker: {allow: [common/base, common/config, mirror/config, mirror/link]}
   mirror/offsets: {allow: [common/base, common/kafka]}
   mirror/ledger: {allow: [common/base, common/kafka, common/runtime], external: [boost]}
-  mirror/control: {allow: [common/base, common/kafka, common/runtime, common/client, common/link, common/telemetry, mirror/config, mirror/link, mirror/offsets, mirror/ledger], external: [boost]}
+  mirror/control: {allow: [common/base, common/kafka, common/runtime, common/client, common/failover, common/link, common/telemetry, mirror/config, mirror/link, mirror/offsets, mirror/ledger], external: [boost]}
   mirror/app: {allow: [common, mirror], external: [boost, gflags, posix]}
   topology/model: {allow: [common/base, common/config, common/identity]}
   topology/rules: {core: true, allow: [common/base, topology/model]}

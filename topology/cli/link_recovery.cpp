@@ -13,6 +13,7 @@
 #include "topology/recovery/rejoin.hpp"
 #include "topology/recovery/renewal.hpp"
 #include "topology/recovery/switchover.hpp"
+#include "topology/recovery/working_primary.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -85,7 +86,7 @@ void print_failover(
         if (outcome.promoted)
             for (const auto& [key, value] : altered_json(link, *outcome.promoted)) out[key] = value;
         if (plan.loss) out["lost"] = failover_loss_json(*plan.loss);
-        if (!link.synchronous.include.empty()) out["lossless"] = outcome.lossless;
+        if (!link.synchronous.include.empty()) out["lossless"] = outcome.verdict.is_none();
         out["source"] = outcome.source.text;
         out["source_fenced"] = outcome.source.fenced;
         out["records_left_at_source"] =
@@ -127,6 +128,7 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
             note("To resume, rerun: " + session.context.invocation.command_line());
         co_return code;
     }
+    SEALANE_CO_CHECK(co_await check_working_primary(session.pool, plan.link));
     print_failover(session, plan, *outcome);
     co_return ExitCode::kOk;
 }
@@ -227,8 +229,9 @@ Task<Result<ExitCode>> rejoin(const LinkSession& session) {
         old + " follows " + plan.link.to.value +
         (was_done ? " already" : " over link " + plan.back.name.value)
     );
-    if (session.context.invocation.json())
-        print_json(boost::json::object{{"link", session.name}, {"follows", true}});
+    boost::json::object out{{"link", session.name}, {"follows", true}};
+    if (plan.missing_records) out["missing_records"] = *plan.missing_records;
+    if (session.context.invocation.json()) print_json(out);
     co_return ExitCode::kOk;
 }
 
@@ -287,6 +290,9 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
             ErrorCode::kInvalidRequest,
             "link " + session.name + " has no lease: its on_isolation is write"
         );
+    SEALANE_CO_CHECK(
+        co_await check_may_continue_alone(session.pool, session.link, session.deadline())
+    );
     if (is_pair)
         note(
             from + " will stop waiting for " + to + " until that has caught up again.\nIf " + from +

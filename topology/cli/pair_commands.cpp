@@ -12,6 +12,7 @@
 #include "topology/links/who_asks.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/plan/pair_client_config.hpp"
+#include "topology/recovery/working_primary.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -108,9 +109,14 @@ Task<ExitCode> operate_pair(
     const bool rejoins = operation == LinkOperation::kRejoin;
     const std::size_t to = named->value_or(rejoins ? now.primary : 1 - now.primary);
     const std::string& primary = pair.clusters.at(to).value;
+    const Link& link = *pool.topology().find_link(pair.links.at(1 - to).value);
     // The link's operation can be rerun, but it knows nothing of a primary that never moved.
     if (!rejoins && to == now.primary && !now.lacks_primary && !now.has_moved &&
         pool.silent(primary) == nullptr) {
+        if (operation == LinkOperation::kFailover) {
+            const Status works = co_await check_working_primary(pool, link);
+            if (!works) co_return refused(works.error());
+        }
         if (context.invocation.json()) {
             print_json(boost::json::object{{"pair", pair.name.value}, {"primary", primary}});
         } else {
@@ -118,7 +124,7 @@ Task<ExitCode> operate_pair(
         }
         co_return ExitCode::kOk;
     }
-    const Link& link = *pool.topology().find_link(pair.links.at(1 - to).value);
+
     co_return co_await run_link_operation(context, pool, link, operation);
 }
 
@@ -180,7 +186,8 @@ std::vector<CommandSpec> pair_hold_commands() {
          .arguments = "PAIR",
          .summary = "Allow a pair's automatic failover again",
          .details = "Ends a hold. It also ends the 30 minutes after an automatic failover in which "
-                    "the witness grants no other.",
+                    "the witness grants no other,\n"
+                    "and dismisses the notice that a failover has lost records.",
          .flags = {"topology"},
          .arguments_min = 1,
          .arguments_max = 1,

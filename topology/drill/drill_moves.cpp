@@ -2,9 +2,9 @@
 
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/failover/authority_epoch.hpp"
 #include "common/kafka/messages/produce.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
-#include "common/link/authority_epoch.hpp"
 #include "common/link/fenced_ends.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/link_topics.hpp"

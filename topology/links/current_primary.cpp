@@ -1,5 +1,6 @@
 #include "topology/links/current_primary.hpp"
 
+#include "common/failover/primary.hpp"
 #include "common/link/leases.hpp"
 #include "common/link/pair_of_clusters.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -28,7 +29,7 @@ Task<Result<kafka::MirrorLinksResponse>> read_links_report(
 bool is_followed_in(const kafka::MirrorLinksResponse& target, const Link& link) {
     return std::ranges::any_of(target.links, [&link](const auto& one) {
         return one.name == link.name.value && !one.topics.empty() && !one.switching_over &&
-               one.state != kafka::kLinkPromoting && one.state != kafka::kLinkPromoted;
+               kafka::follows_source(one.state);
     });
 }
 
@@ -53,18 +54,15 @@ std::optional<std::string> current_primary(
 ) {
     std::vector<std::string> links{link.name.value};
     if (const Link* reverse = reverse_link(topology, link)) links.push_back(reverse->name.value);
-    std::optional<client::PairOfClusters> source;
-    std::optional<client::PairOfClusters> target;
-    if (reports.source) source.emplace(*reports.source, links);
-    if (reports.target) target.emplace(*reports.target, links);
-    const bool source_writes = source && source->writes_here();
-    // A cluster that no link has reached yet accepts writes too, so the epochs decide.
-    const bool target_writes = target && target->writes_here();
-    if (!source) return target_writes && target->reign() > 0 ? link.to.value : link.from.value;
-    if (source_writes)
-        return target_writes && target->reign() > source->reign() ? link.to.value : link.from.value;
-    if (target_writes || !target) return link.to.value;
-    return std::nullopt;
+    const auto standing_in = [&links](const auto& report) -> std::optional<failover::Standing> {
+        if (!report) return std::nullopt;
+        const client::PairOfClusters cluster(*report, links);
+        return failover::Standing{cluster.writes_here(), cluster.reign()};
+    };
+    const auto primary =
+        failover::primary_of(standing_in(reports.source), standing_in(reports.target));
+    if (primary == failover::Primary::kNeither) return std::nullopt;
+    return primary == failover::Primary::kFirst ? link.from.value : link.to.value;
 }
 
 Task<std::optional<std::string>> rebuilt_cluster(

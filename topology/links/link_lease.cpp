@@ -3,6 +3,7 @@
 #include "common/runtime/at_once.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/links/pair_hold.hpp"
 #include "topology/model/reverse_link.hpp"
 
 #include <algorithm>
@@ -72,7 +73,10 @@ Task<LeaseStatus> lease_status(ClusterPool& pool, const Link& link, Instant dead
         };
     }
     const SuggestedCommand waive{"link waive", {link.name.value}};
-    if (held->target_left_ms == 0 && held->witness_left_ms == 0)
+    const bool has_expired = held->target_left_ms == 0 && held->witness_left_ms == 0;
+    if (has_expired && co_await has_unheard_takeover(pool, link, deadline))
+        co_return LeaseStatus{"expired", unheard_takeover_text(link)};
+    if (has_expired)
         co_return LeaseStatus{
             .state = "expired",
             .words = "the lease of " + from + " has run out: its clients cannot write. If " + to +

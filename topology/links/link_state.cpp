@@ -17,12 +17,6 @@ namespace {
 using runtime::Task;
 using Answer = kafka::AlterMirrorLinkResponse;
 
-constexpr Duration kRepeatOrderAfter = 200ms;
-
-bool is_transient(ErrorCode code) {
-    return is_retriable(code) || code == ErrorCode::kConnectionReset;
-}
-
 // Whether the link is for some of these topics, and fills none of them.
 bool is_left_out(
     const Link& link, const LinkStatus& status, const std::vector<kafka::MirrorLinkTopic>& topics
@@ -206,21 +200,6 @@ std::string link_command(std::string_view verb, const std::string& link, std::st
     return command.text();
 }
 
-Task<Result<Answer>> send_link_order(
-    client::ClusterClient& cluster, kafka::AlterMirrorLinkRequest request, Instant deadline
-) {
-    while (true) {
-        auto answer = co_await cluster.send_any(request, deadline);
-        if (answer && answer->error_code != ErrorCode::kNone)
-            answer = fail(
-                answer->error_code, answer->error_message.value_or("link " + request.link_name)
-            );
-        if (answer || !is_transient(answer.error().code())) co_return answer;
-        if (cluster.world().now() + kRepeatOrderAfter >= deadline) co_return answer;
-        if (!co_await cluster.pause(kRepeatOrderAfter)) co_return fail(Error::stopped());
-    }
-}
-
 namespace {
 
 Task<Result<Answer>> alter_at_both_targets(
@@ -256,7 +235,7 @@ Task<Result<Answer>> alter_link(
     if (*kept) co_return co_await note_order(pool, *target, link, request.operation, deadline);
     request.asked_by = who_sits_here();
     auto answer = co_await send_link_order(*target, std::move(request), deadline);
-    const bool is_silent = !answer && is_transient(answer.error().code());
+    const bool is_silent = !answer && client::is_transient_for_order(answer.error().code());
     co_return is_silent ? fail(answer.error().in(link.to.value)) : answer;
 }
 

@@ -3,11 +3,12 @@
 // the source clusters (log ends): the truth without the mirror's word, so that a dead mirror shows.
 
 #include "common/client/cluster_client.hpp"
+#include "common/failover/authority_epoch.hpp"
 #include "common/kafka/messages/mirror_scope.hpp"
 #include "common/kafka/messages/mirror_turns.hpp"
 #include "common/kafka/records/link_position.hpp"
-#include "common/link/authority_epoch.hpp"
 #include "common/link/link_health.hpp"
+#include "common/link/link_order.hpp"
 #include "common/link/link_state.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/links/cluster_pool.hpp"
@@ -17,11 +18,6 @@
 
 #include <optional>
 #include <set>
-
-namespace sealane::kafka {
-struct AlterMirrorLinkRequest;
-struct AlterMirrorLinkResponse;
-}  // namespace sealane::kafka
 
 namespace sealane::topology {
 
@@ -139,11 +135,7 @@ struct LinkStatus {
     std::string_view verb, const std::string& link, std::string_view flags = ""
 );
 
-// Sends an AlterMirrorLink request, again if the controller changes meanwhile. A refusal is an
-// error.
-[[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLinkResponse>> send_link_order(
-    client::ClusterClient& cluster, kafka::AlterMirrorLinkRequest request, Instant deadline
-);
+using client::send_link_order;
 
 // One AlterMirrorLink at the link's target; a refusal is an error. A pause or resume goes to both
 // targets of a link that has two, so that it outlasts a failover.

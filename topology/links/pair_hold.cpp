@@ -1,6 +1,8 @@
 #include "topology/links/pair_hold.hpp"
 
+#include "common/kafka/messages/mirror.hpp"
 #include "common/link/leases.hpp"
+#include "topology/base/suggested_command.hpp"
 
 namespace sealane::topology {
 
@@ -35,6 +37,43 @@ Task<Status> resume_pair(ClusterPool& pool, const Pair& pair, Instant deadline) 
     auto request = client::lease_order("", kafka::kWitnessResume);
     SEALANE_CO_CHECK(co_await ask_pair_witness(pool, pair, std::move(request), deadline));
     co_return Status{};
+}
+
+Task<bool> has_unheard_takeover(ClusterPool& pool, const Link& link, Instant deadline) {
+    constexpr Duration kAskWitnessTimeout = 2s;
+    const Pair* const pair = pool.topology().find_pair(link.pair);
+    const auto source = pool.get(link.from.value);
+    if (pair == nullptr || !source || pool.silent(link.from.value) != nullptr) co_return false;
+    const auto answer = co_await ask_pair_witness(
+        pool,
+        *pair,
+        client::lease_order(link.name.value, kafka::kWitnessDescribe),
+        std::min(deadline, pool.world().now() + kAskWitnessTimeout)
+    );
+    const kafka::WitnessRecord::Link* const known =
+        answer ? answer->record.find(link.name.value) : nullptr;
+    if (known == nullptr) co_return false;
+    const std::int32_t taken = known->grant.claim.authority_epoch;
+    if (taken <= known->note.authority_epoch) co_return false;
+    kafka::MirrorLinksRequest request;
+    request.link_name = link.name.value;
+    const auto links = co_await (*source)->send_any(std::move(request), deadline);
+    co_return links.has_value() && std::ranges::none_of(links->fences, [taken](const auto& fence) {
+        return fence.authority_epoch > taken || (fence.authority_epoch == taken && !fence.planned);
+    });
+}
+
+std::string unheard_takeover_text(const Link& link) {
+    const std::string& old = link.from.value;
+    const std::string& now = link.to.value;
+    const SuggestedCommand abandon{
+        "pair failover", {link.pair, old}, {{"force"}, {"other-side-is-off"}}
+    };
+    return now + " has taken over, as the witness has recorded, so " + old +
+           " is outdated. Start " + now +
+           " and its mirrors. If it is gone for good, and you accept losing all that clients wrote "
+           "to it, run: " +
+           abandon.text();
 }
 
 }  // namespace sealane::topology

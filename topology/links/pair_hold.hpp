@@ -20,4 +20,12 @@ namespace sealane::topology {
     ClusterPool& pool, const Pair& pair, Instant deadline
 );
 
+// Whether the witness of a pair's link knows that the target has taken over, and the source has not
+// heard of that. False if either of the two does not respond.
+[[nodiscard]] runtime::Task<bool> has_unheard_takeover(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+// What an operator can do in that case.
+[[nodiscard]] std::string unheard_takeover_text(const Link& link);
+
 }  // namespace sealane::topology

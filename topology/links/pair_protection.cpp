@@ -2,7 +2,6 @@
 
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
-#include "topology/model/name_sets.hpp"
 
 #include <algorithm>
 
@@ -17,6 +16,26 @@ SyncHealth health_of(kafka::SyncPhase phase) {
     if (phase == kafka::SyncPhase::kInSync) return SyncHealth::kInSync;
     if (phase == kafka::SyncPhase::kLeaving) return SyncHealth::kLeaving;
     return phase == kafka::SyncPhase::kAlone ? SyncHealth::kAlone : SyncHealth::kJoining;
+}
+
+std::string never_in_sync_text(const Link& link) {
+    return link.to.value + " has not been in sync with " + link.from.value + " yet";
+}
+
+failover::SyncStatement statement_of_witness(const kafka::WitnessAnswer& answer, const Link& link) {
+    if (answer.verdict == kafka::kVerdictRestored)
+        return {false, link.to.value + " was restored from a snapshot"};
+    if (answer.verdict != kafka::kVerdictOutOfSync) return {true};
+    const kafka::WitnessRecord::Link* const known = answer.record.find(link.name.value);
+    const bool has_reason = known != nullptr && !known->note.reason.empty();
+    return {false, has_reason ? known->note.reason : never_in_sync_text(link)};
+}
+
+Loss forecast_of(const failover::LossVerdict& verdict) {
+    if (verdict.is_none())
+        return verdict.coverage.is_complete ? Loss::kNothing : Loss::kAsynchronousTopics;
+    return verdict.kind == failover::LossVerdict::Kind::kUnknown ? Loss::kUnknown
+                                                                 : Loss::kUnreplicated;
 }
 
 class ProtectionJudge {
@@ -34,6 +53,8 @@ class ProtectionJudge {
         read_failover(facts_.at_standby, primary_, standby_);
         read_failover(facts_.at_primary, standby_, primary_);
         forecast();
+        read_correction(facts_.at_standby, link_.name);
+        read_correction(facts_.at_primary, pair_.links.at(1 - facts_.primary));
         return std::move(out_);
     }
 
@@ -42,11 +63,7 @@ class ProtectionJudge {
     [[nodiscard]] std::string command(const char* words) const {
         return SuggestedCommand{words, {pair_.name.value}}.text();
     }
-    // What the witness says now, or else what it last said to the standby's mirror.
-    [[nodiscard]] const kafka::WitnessAnswer* witness() const {
-        if (facts_.at_witness) return &*facts_.at_witness;
-        return standby_reaches_witness() ? &facts_.at_standby->witness : nullptr;
-    }
+    [[nodiscard]] const kafka::WitnessAnswer* witness() const { return facts_.witness(); }
     [[nodiscard]] bool standby_reaches_witness() const {
         return facts_.at_standby && facts_.at_standby->witness.verdict != kafka::kVerdictUnknown;
     }
@@ -59,10 +76,7 @@ class ProtectionJudge {
             out_.risks.push_back(primary_ + " does not tell whether " + standby_ + " is in sync");
             return;
         }
-        const auto newest = std::ranges::max_element(facts_.reports, {}, [](const auto& report) {
-            return report.state.number;
-        });
-        const kafka::SyncState& state = newest->state;
+        const kafka::SyncState& state = *facts_.primary_state();
         if (!state.is_on()) {
             out_.risks.push_back(
                 primary_ + " does not replicate synchronously yet; check its mirror, or run: " +
@@ -113,14 +127,17 @@ class ProtectionJudge {
         const std::string& from,
         const std::string& to
     ) {
-        if (!report || report->takeover.began_ms < 0) return;
+        if (!pair_.witness || !report || report->takeover.began_ms < 0) return;
         const kafka::Takeover& taken = report->takeover;
         if (out_.last_failover && out_.last_failover->at.ms > taken.began_ms) return;
         PairFailover& failover = out_.last_failover.emplace();
         failover.from = from;
         failover.to = to;
         failover.automatic = taken.grant.automatic;
-        failover.in_sync = taken.grant.in_sync;
+        const failover::LossVerdict verdict = failover::judge_loss(failover::facts_of(taken));
+        failover.in_sync = verdict.in_sync;
+        failover.lossless = verdict.is_none();
+        if (taken.missing_records >= 0) failover.missing_records = taken.missing_records;
         failover.at = WallTime{taken.began_ms};
         // A primary that was alive renews its lease until the end, which is no outage.
         const bool was_silent = taken.last_heard_ms >= 0 && taken.last_heard_ms <= taken.began_ms;
@@ -134,40 +151,40 @@ class ProtectionJudge {
         if (failover.outage)
             text +=
                 "; it opened " + duration_text(*failover.outage) + " after it last heard " + from;
-        text += !failover.in_sync           ? "; it was not in sync"
-                : has_asynchronous_topics() ? "; nothing was lost in the synchronous topics"
-                                            : "; nothing was lost";
+        text +=
+            "; " + (verdict.is_none() ? "nothing was lost" + verdict.scope_text() : verdict.reason);
     }
 
-    [[nodiscard]] bool has_asynchronous_topics() const {
-        return find_name({NameSet::of(pair_.topics)}, {NameSet::of(pair_.synchronous)}).has_value();
+    // A failover that was granted as "in sync" and lost records is a risk until `pair resume`.
+    void read_correction(const std::optional<kafka::StandbyReport>& report, const Text& link) {
+        if (!pair_.witness || !report) return;
+        const kafka::Takeover& taken = report->takeover;
+        if (!taken.grant.in_sync || taken.missing_records <= 0) return;
+        if (witness() != nullptr && witness()->record.hold.changed_ms >= taken.compared_ms) return;
+        out_.risks.push_back(
+            "CORRECTION: the failover at " + utc_text(WallTime{taken.began_ms}) + " lost " +
+            count_text(taken.missing_records) +
+            " committed records, although the standby was recorded as in sync. To restore them, "
+            "run: " +
+            SuggestedCommand{"salvage produce", {link.value}}.text() +
+            "; to dismiss this notice, run: " + command("pair resume")
+        );
     }
 
-    // Only the record that a failover would consult counts, not the primary's own state.
-    [[nodiscard]] Loss expected_loss() const {
-        if (!is_synchronous()) return Loss::kUnreplicated;
-        bool in_sync = false;
-        if (pair_.witness) {
-            if (witness() == nullptr || witness()->verdict == kafka::kVerdictUnknown)
-                return Loss::kUnknown;
-            in_sync = witness()->verdict != kafka::kVerdictOutOfSync &&
-                      witness()->verdict != kafka::kVerdictRestored;
-        } else {
-            if (!facts_.noted_at_standby) return Loss::kUnknown;
-            in_sync = facts_.noted_at_standby->is_in_sync();
-        }
-        // After a waiver the record says "in sync" until the primary reaches it again.
-        if (!in_sync || out_.sync.state == SyncHealth::kAlone ||
-            out_.sync.state == SyncHealth::kAsynchronous)
-            return Loss::kUnreplicated;
-        return has_asynchronous_topics() ? Loss::kAsynchronousTopics : Loss::kNothing;
-    }
-
-    static std::string loss_text(Loss loss) {
-        if (loss == Loss::kNothing) return "nothing is lost";
-        if (loss == Loss::kAsynchronousTopics) return "nothing is lost in the synchronous topics";
-        return loss == Loss::kUnreplicated ? "records that are not replicated yet are lost"
-                                           : "what is lost is unknown";
+    // Returns the end of the forecast's sentence.
+    std::string forecast_loss() {
+        LossForecast& lost = out_.if_lost;
+        const failover::LossVerdict verdict = failover::judge_loss(facts_.for_loss(link_));
+        lost.loss = is_synchronous() ? forecast_of(verdict) : Loss::kUnreplicated;
+        if (verdict.coverage.synchronous_topics >= 0)
+            lost.synchronous_topics = verdict.coverage.synchronous_topics;
+        for (const std::string& pattern : verdict.coverage.unmatched_patterns)
+            out_.warnings.push_back("the synchronous pattern '" + pattern + "' matches no topic");
+        if (is_synchronous() && !verdict.is_none() && (verdict.in_sync || out_.risks.empty()))
+            out_.risks.push_back("a failover may lose records: " + verdict.reason);
+        if (lost.loss == Loss::kUnknown) return "what is lost is unknown";
+        if (lost.loss == Loss::kUnreplicated) return "records that are not replicated yet are lost";
+        return "nothing is lost" + verdict.scope_text();
     }
 
     // Why the standby would not take over by itself; empty if it would.
@@ -230,7 +247,6 @@ class ProtectionJudge {
     void forecast() {
         if (!forecast_standby()) return;
         LossForecast& lost = out_.if_lost;
-        lost.loss = expected_loss();
         const std::string obstacle = pair_.automatic_failover ? automatic_obstacle() : "";
         if (pair_.automatic_failover && obstacle.empty()) {
             lost.recovery = Recovery::kAutomatic;
@@ -241,14 +257,8 @@ class ProtectionJudge {
             lost.recovery = Recovery::kManual;
             lost.text = "an operator must fail over to " + standby_ + "; ";
         }
-        lost.text += loss_text(lost.loss);
         if (!obstacle.empty()) out_.risks.push_back("no automatic failover: " + obstacle);
-        const bool is_safe = lost.loss == Loss::kNothing || lost.loss == Loss::kAsynchronousTopics;
-        if (is_synchronous() && !is_safe && out_.risks.empty())
-            out_.risks.push_back(
-                (pair_.witness ? "witness " + pair_.witness->value : standby_) +
-                " does not confirm that " + standby_ + " is in sync"
-            );
+        lost.text += forecast_loss();
     }
 
     const Pair& pair_;
@@ -260,6 +270,45 @@ class ProtectionJudge {
 };
 
 }  // namespace
+
+const kafka::WitnessAnswer* PairFacts::witness() const {
+    if (at_witness) return &*at_witness;
+    const bool is_heard = at_standby && at_standby->witness.verdict != kafka::kVerdictUnknown;
+    return is_heard ? &at_standby->witness : nullptr;
+}
+
+const kafka::SyncState* PairFacts::primary_state() const {
+    const auto newest = std::ranges::max_element(reports, {}, [](const auto& report) {
+        return report.state.number;
+    });
+    return newest == reports.end() ? nullptr : &newest->state;
+}
+
+failover::LossFacts PairFacts::for_loss(const Link& link) const {
+    failover::LossFacts facts;
+    // A switchover that did not end has taken the next odd epoch.
+    const std::int32_t epoch = authority_epoch / 2 * 2;
+    const auto statement_of = [&](const kafka::SyncState& state) -> failover::SyncStatement {
+        if (!state.is_on() || state.authority_epoch != epoch)
+            return {false, never_in_sync_text(link)};
+        facts.was_waived = facts.was_waived || state.waived;
+        return {state.is_in_sync(), state.reason};
+    };
+    if (noted_at_standby) facts.record = statement_of(*noted_at_standby);
+    facts.is_witnessed = link.witness || (noted_at_standby && noted_at_standby->terms.witnessed);
+    if (facts.is_witnessed) {
+        facts.record.reset();
+        if (witness() != nullptr && witness()->verdict != kafka::kVerdictUnknown)
+            facts.record = statement_of_witness(*witness(), link);
+    }
+    if (const kafka::SyncState* state = primary_state()) {
+        facts.primary = statement_of(*state);
+        // Its leaders still wait, until the record has changed.
+        if (state->phase() == kafka::SyncPhase::kLeaving) facts.primary->in_sync = true;
+    }
+    if (at_standby) facts.coverage = at_standby->coverage;
+    return facts;
+}
 
 PairProtection judge_protection(
     const Topology& topology, const Pair& pair, const PairFacts& facts

@@ -2,6 +2,7 @@
 // What happens to a pair if its primary is lost now, judged from what its clusters and its witness
 // report. Pure: pair_status() collects the facts.
 
+#include "common/failover/loss.hpp"
 #include "common/kafka/messages/pair_sync.hpp"
 #include "common/kafka/messages/pair_witness.hpp"
 #include "topology/model/topology.hpp"
@@ -45,8 +46,9 @@ enum class Loss : std::uint8_t {
 struct LossForecast {
     Recovery recovery = Recovery::kUnknown;
     Loss loss = Loss::kUnknown;
-    std::optional<Duration> takeover_time;        // of an automatic failover
-    std::string text = "the outcome is unknown";  // continues "if korea is lost now, "
+    std::optional<std::int32_t> synchronous_topics;  // as the standby counts them
+    std::optional<Duration> takeover_time;           // of an automatic failover
+    std::string text = "the outcome is unknown";     // continues "if korea is lost now, "
 };
 
 struct PairHold {
@@ -60,7 +62,9 @@ struct PairFailover {
     std::string from;
     std::string to;
     bool automatic = false;
-    bool in_sync = false;  // nothing that was acknowledged in a synchronous topic was lost
+    bool in_sync = false;   // as in failover::LossVerdict
+    bool lossless = false;  // nothing that was acknowledged in a synchronous topic was lost
+    std::optional<std::int64_t> missing_records;  // once the rejoin has counted them
     WallTime at;
     // From the old primary's last lease renewal until clients could write; none: unknown.
     std::optional<Duration> outage;
@@ -74,6 +78,7 @@ struct PairProtection {
     std::optional<PairFailover> last_failover;
     // Why the pair protects less than its topology says. Each is a sentence with its remedy.
     std::vector<std::string> risks;
+    std::vector<std::string> warnings;  // possible mistakes that put no existing topic at risk
 
     [[nodiscard]] bool is_protected() const { return risks.empty(); }
 };
@@ -89,6 +94,13 @@ struct PairFacts {
     std::optional<kafka::StandbyReport> at_standby;    // of the link from the primary
     std::optional<kafka::StandbyReport> at_primary;    // of the reverse link
     std::optional<kafka::WitnessAnswer> at_witness;
+    std::int32_t authority_epoch = 0;  // of the link from the primary
+
+    // What the witness says now, or else what it last said to the standby's mirror. May be null.
+    [[nodiscard]] const kafka::WitnessAnswer* witness() const;
+    // The newest state in `reports`. May be null.
+    [[nodiscard]] const kafka::SyncState* primary_state() const;
+    [[nodiscard]] failover::LossFacts for_loss(const Link& link) const;
 };
 
 [[nodiscard]] PairProtection judge_protection(

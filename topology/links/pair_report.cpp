@@ -13,7 +13,7 @@ namespace {
 
 std::vector<std::string> notes_on_pair_link(const LinkStatus& link) {
     std::vector<std::string> notes;
-    if (link.verdict == LinkHealth::kPaused) {
+    if (link.state == LinkState::kPaused) {
         notes.push_back(
             "link " + link.link + " was paused" + (link.cause.empty() ? "" : " " + link.cause) +
             "; to resume it, run: " + link_command("resume", link.link)
@@ -32,12 +32,17 @@ std::string notes_on(const PairStatus& pair) {
     if (pair.link) std::ranges::for_each(notes_on_pair_link(*pair.link), add);
     std::ranges::for_each(pair.problems, add);
     std::ranges::for_each(pair.risks, add);
+    for (const std::string& warning : pair.warnings) add("warning: " + warning);
     if (pair.last_failover) add("last failover: " + pair.last_failover->text);
     return notes;
 }
 
 boost::json::value milliseconds_json(const std::optional<Duration>& span) {
     return span ? boost::json::value(to_ms(*span)) : boost::json::value();
+}
+
+boost::json::value count_or_null(const std::optional<std::int64_t>& count) {
+    return count ? boost::json::value(*count) : boost::json::value();
 }
 
 boost::json::value time_json(const std::optional<WallTime>& time) {
@@ -47,6 +52,7 @@ boost::json::value time_json(const std::optional<WallTime>& time) {
 void add_protection_json(const PairProtection& pair, boost::json::object& row) {
     row["protected"] = pair.is_protected();
     row["risks"] = boost::json::array(pair.risks.begin(), pair.risks.end());
+    row["warnings"] = boost::json::array(pair.warnings.begin(), pair.warnings.end());
     row["sync"] = boost::json::object{
         {"state", name_of(pair.sync.state)},
         {"since", time_json(pair.sync.since)},
@@ -56,6 +62,7 @@ void add_protection_json(const PairProtection& pair, boost::json::object& row) {
     row["if_primary_is_lost"] = boost::json::object{
         {"recovery", name_of(pair.if_lost.recovery)},
         {"loss", name_of(pair.if_lost.loss)},
+        {"synchronous_topics", count_or_null(pair.if_lost.synchronous_topics)},
         {"takeover_ms", milliseconds_json(pair.if_lost.takeover_time)},
         {"text", pair.if_lost.text}
     };
@@ -71,6 +78,8 @@ void add_protection_json(const PairProtection& pair, boost::json::object& row) {
             {"to", last->to},
             {"automatic", last->automatic},
             {"in_sync", last->in_sync},
+            {"lossless", last->lossless},
+            {"missing_records", count_or_null(last->missing_records)},
             {"at", time_json(last->at)},
             {"outage_ms", milliseconds_json(last->outage)},
             {"text", last->text}

@@ -7,6 +7,7 @@
 #include "topology/links/current_primary.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_hold.hpp"
+#include "topology/links/pair_loss.hpp"
 
 #include <algorithm>
 
@@ -189,26 +190,16 @@ Task<void> compare_pair_topics(
     );
 }
 
-// What the target of the link from `pair.clusters[from]` reports about taking over.
-Task<std::optional<kafka::StandbyReport>> standby_report(
-    ClusterPool& pool, const Pair& pair, std::size_t from, Instant deadline
-) {
-    const std::string& name = pair.clusters.at(1 - from).value;
-    const auto cluster = pool.get(name);
-    if (!cluster || pool.silent(name) != nullptr) co_return std::nullopt;
-    auto response = co_await client::alter_lease(
-        **cluster,
-        client::lease_order(pair.links.at(from).value, kafka::kStandbyDescribe),
-        std::min(deadline, pool.world().now() + kPairBrokerTimeout)
-    );
-    co_return response ? std::optional(std::move(response->standby)) : std::nullopt;
-}
-
-Task<void> read_witnessed_facts(
+Task<void> read_failover_facts(
     ClusterPool& pool, const Pair& pair, PairFacts& facts, Instant deadline
 ) {
-    facts.at_standby = co_await standby_report(pool, pair, facts.primary, deadline);
-    facts.at_primary = co_await standby_report(pool, pair, 1 - facts.primary, deadline);
+    for (const std::size_t from : {0U, 1U}) {
+        const Link& link = *pool.topology().find_link(pair.links.at(from).value);
+        if (pool.silent(link.to.value) != nullptr) continue;
+        auto report = co_await standby_report(pool, link, deadline);
+        (from == facts.primary ? facts.at_standby : facts.at_primary) = std::move(report);
+    }
+    if (!pair.witness) co_return;
     auto request = client::lease_order(pair.links.at(facts.primary).value, kafka::kWitnessDescribe);
     if (facts.at_standby) {
         request.claim = facts.at_standby->claim;
@@ -292,6 +283,12 @@ Task<PairDirection> pair_direction(ClusterPool& pool, const Pair& pair, Instant 
         direction.primary = pair.clusters[0] == *rebuilt ? 0 : 1;
         direction.is_rebuilt = true;
     }
+    const Link& outward = *pool.topology().find_link(pair.links.at(direction.primary).value);
+    if (primary && pool.silent(outward.to.value) != nullptr &&
+        co_await has_unheard_takeover(pool, outward, deadline)) {
+        direction.primary = 1 - direction.primary;
+        direction.is_known_to_witness_only = true;
+    }
     const auto is_changing = [](const auto& link) {
         return link.switching_over || link.state == kafka::kLinkPromoting;
     };
@@ -316,16 +313,22 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     }
     status.primary = pair.clusters.at(direction.primary).value;
     status.standby = standby;
+    if (direction.is_known_to_witness_only)
+        status.problems.push_back(unheard_takeover_text(
+            *pool.topology().find_link(pair.links.at(1 - direction.primary).value)
+        ));
     PairFacts facts;
     facts.primary = direction.primary;
     for (const std::size_t side : {direction.primary, 1 - direction.primary})
         co_await check_pair_brokers(pool, pair, side, status, facts, deadline);
-    if (pair.witness) co_await read_witnessed_facts(pool, pair, facts, deadline);
+    if (pair.witness || !pair.synchronous.include.empty())
+        co_await read_failover_facts(pool, pair, facts, deadline);
     std::vector links{pool.topology().find_link(pair.links.at(direction.primary).value)};
     auto asked = co_await ask_links(pool, std::move(links), deadline);
     status.link = std::move(asked.front());
     if (pool.silent(status.primary) == nullptr && pool.silent(standby) == nullptr)
         co_await compare_pair_topics(pool, pair, status, deadline);
+    facts.authority_epoch = status.link->authority_epoch;
     facts.awaits_rejoin = standby_must_rejoin(*status.link, direction);
     facts.standby_is_empty =
         status.link->verdict != LinkHealth::kUnreachable && status.link->bound.empty();

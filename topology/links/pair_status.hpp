@@ -32,6 +32,8 @@ struct PairDirection {
     bool is_switching_over = false;  // a switchover or failover is the reason for that
     bool is_rebuilt = false;         // or `primary` has lost its data
     bool has_moved = false;          // the primary has become it by a switchover or failover
+    // Only the witness says so: `primary` is silent, and the other cluster has not heard of that.
+    bool is_known_to_witness_only = false;
 };
 // Calls both clusters first, so that `pool` knows afterwards which of them is silent.
 [[nodiscard]] runtime::Task<PairDirection> pair_direction(

@@ -1,5 +1,6 @@
 #include "topology/links/written_side.hpp"
 
+#include "common/failover/primary.hpp"
 #include "common/link/pair_of_clusters.hpp"
 #include "topology/model/name_sets.hpp"
 
@@ -14,8 +15,6 @@ using PairMember = std::optional<client::PairOfClusters>;
 
 // One cluster of a pair may be lost, and must not use up the time for the other one.
 constexpr Duration kPairMemberTimeout = 5s;
-constexpr std::int32_t kNotPrimary = -2;
-constexpr std::int32_t kMayBePrimary = -1;
 
 // Nothing if the cluster does not answer.
 Task<PairMember> ask_pair_member(
@@ -32,20 +31,23 @@ Task<PairMember> ask_pair_member(
     co_return client::PairOfClusters(*std::move(told), std::move(names));
 }
 
-std::int32_t rank_as_source(PairMember member, const Link& link) {
+// A silent cluster cannot be read, so it does not count as the primary.
+failover::Standing standing_as_source(PairMember member, const Link& link) {
     const auto selects = [&link](const std::string& topic) { return link.topics.selects(topic); };
     const auto overlaps = [&link](const std::string& glob) {
         return std::ranges::any_of(link.topics.include, [&glob](const Text& own) {
             return config::globs_overlap(own.value, glob);
         });
     };
-    if (member) member->narrow_to(selects, overlaps);
-    return member && member->writes_here() ? member->reign() : kNotPrimary;
+    if (!member) return {};
+    member->narrow_to(selects, overlaps);
+    return {member->writes_here(), member->reign()};
 }
 
-std::int32_t rank_as_target(const PairMember& member, bool is_first) {
-    if (!member) return kMayBePrimary;
-    return member->is_primary(is_first) ? member->reign() : kNotPrimary;
+// A target that was promoted without authority still outranks a silent one.
+std::optional<failover::Standing> standing_as_target(const PairMember& member, bool is_first) {
+    if (!member) return std::nullopt;
+    return failover::Standing{member->is_primary(is_first), member->reign() + 1};
 }
 
 }  // namespace
@@ -56,18 +58,19 @@ Task<ActiveEnds> active_ends(ClusterPool& pool, const Link& link, Instant deadli
         const auto replicas = pool.topology().pair_links(link);
         const auto first = co_await ask_pair_member(pool, link.from.value, replicas, deadline);
         const auto second = co_await ask_pair_member(pool, link.or_from->value, replicas, deadline);
-        if (rank_as_source(second, link) > rank_as_source(first, link))
+        if (failover::primary_of(
+                standing_as_source(first, link), standing_as_source(second, link)
+            ) == failover::Primary::kSecond)
             std::swap(ends.link.from, *ends.link.or_from);
     }
     if (!link.or_to) co_return ends;
     const auto replicas = replicas_of_targets(pool.topology(), link);
-    const std::int32_t first =
-        rank_as_target(co_await ask_pair_member(pool, link.to.value, replicas, deadline), true);
-    const std::int32_t second = rank_as_target(
-        co_await ask_pair_member(pool, link.or_to->value, replicas, deadline), false
-    );
-    if (second > first) std::swap(ends.link.to, *ends.link.or_to);
-    ends.lacks_primary = std::max(first, second) == kNotPrimary;
+    const auto first = co_await ask_pair_member(pool, link.to.value, replicas, deadline);
+    const auto second = co_await ask_pair_member(pool, link.or_to->value, replicas, deadline);
+    const auto primary =
+        failover::primary_of(standing_as_target(first, true), standing_as_target(second, false));
+    if (primary == failover::Primary::kSecond) std::swap(ends.link.to, *ends.link.or_to);
+    ends.lacks_primary = primary == failover::Primary::kNeither;
     co_return ends;
 }
 

@@ -618,6 +618,13 @@ void read_failover(ObjectReader& r, Pair& pair, Link& link) {
 void read_synchronous(ObjectReader& r, Pair& pair, Link& link) {
     constexpr std::string_view kKey = "degrade_after";
     read_selection(r, "synchronous", pair.synchronous);
+    // A topic with such a name has to be written as a list.
+    if (const Node* node = r.peek("synchronous");
+        node != nullptr && pair.synchronous.include.size() == 1) {
+        const auto is_on = config::parse_bool(node->scalar);
+        if (is_on && *is_on) pair.synchronous.include.front().value = "*";
+        if (is_on && !*is_on) pair.synchronous.include.clear();
+    }
     const bool is_synchronous = !pair.synchronous.include.empty();
     pair.degrade_after_mark = r.mark_of(kKey);
     if (is_synchronous && link.witness) pair.degrade_after = std::chrono::seconds(5);

@@ -1,10 +1,10 @@
 sealane_client_library(sealane_topology_recovery
     SOURCES abandon_target.cpp failover.cpp failover_report.cpp fence.cpp lease.cpp left_behind.cpp promotion.cpp rejoin.cpp renewal.cpp
-            rejoin_acls.cpp rejoin_differences.cpp rejoin_topics.cpp switchover.cpp
+            rejoin_acls.cpp rejoin_differences.cpp switchover.cpp
             failover_cost.cpp
             last_word.cpp link_verifier.cpp record_stream.cpp salvage.cpp
             newer_values.cpp salvage_catalog.cpp salvage_journal.cpp salvage_replay.cpp salvage_selection.cpp
-            stranded_topics.cpp verification_report.cpp site.cpp site_report.cpp sync_evidence.cpp compare_digests.cpp
+            stranded_topics.cpp verification_report.cpp site.cpp site_report.cpp working_primary.cpp compare_digests.cpp
     DEPS sealane_topology_links sealane_topology_comparison)
 # Every record that `link verify` reads passes through these.
 sealane_client_library(sealane_topology_comparison OPTIMIZED

@@ -4,6 +4,7 @@
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/links/pair_hold.hpp"
 #include "topology/model/quorum.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/lease.hpp"
@@ -126,6 +127,7 @@ Task<Result<AbandonPlan>> plan_abandon_target(
         co_await tell_of_move(pool, link, deadline);
         SEALANE_CO_TRY(fence, co_await fence_of(pool, link, deadline));
     }
+    if (!fence && co_await has_unheard_takeover(pool, link, deadline)) fence.emplace();
     if (!fence)
         co_return fail(
             ErrorCode::kInvalidRequest,

@@ -1,6 +1,7 @@
 #include "topology/recovery/failover.hpp"
 
 #include "topology/links/link_fence.hpp"
+#include "topology/links/pair_loss.hpp"
 #include "topology/links/refetched_records.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
@@ -80,6 +81,20 @@ Task<Error> explain_failure(ClusterPool& pool, const Link& link, Error why) {
     );
 }
 
+Task<failover::LossFacts> facts_before(
+    ClusterPool& pool, const FailoverPlan& plan, Instant deadline
+) {
+    failover::LossFacts facts;
+    if (!plan.link.synchronous.include.empty() && !plan.has_begun)
+        facts = co_await read_loss_facts(pool, plan.link, deadline);
+    facts.was_waived = facts.was_waived || plan.options.was_waived;
+    // Without the witness's consent, the primary may still change the record.
+    if (facts.is_witnessed && plan.options.other_side_is_off &&
+        (!facts.record || facts.record->in_sync))
+        facts.record = failover::SyncStatement{false, "--other-side-is-off skips the witness"};
+    co_return facts;
+}
+
 // A target that has taken over once may have been away while the source did so.
 Task<Result<LinkStatus>> newest_state(
     ClusterPool& pool, const Link& link, const Link* back, Instant deadline
@@ -149,7 +164,7 @@ Task<Result<FailoverPlan>> plan_failover(
         plan.following.push_back(aggregate->name.value);
     // If the source has continued without the target, their offsets cannot be compared.
     if (!state.taken_back_by.empty()) co_return plan;
-    plan.sync = co_await sync_evidence(pool, link, options.was_waived, deadline);
+    plan.verdict = failover::judge_loss(co_await facts_before(pool, plan, deadline));
     if (source.word) loss.known = *std::move(source.word);
     if (pool.silent(link.from.value) == nullptr) co_await count_loss(pool, link, loss, deadline);
     co_await add_unended(pool, link, loss.known, deadline);
@@ -189,13 +204,16 @@ Task<Result<FailoverOutcome>> run_failover(
     request.takes_authority = true;
     request.source_is_off = plan.options.other_side_is_off;
     // The operator may have taken a while to confirm. A witness decides when it consents.
-    if (plan.sync.is_in_sync() && !link.witness)
-        outcome.lossless = (co_await sync_evidence(pool, link, false, deadline)).is_in_sync();
-    request.lossless = outcome.lossless;
+    const failover::LossFacts before = co_await facts_before(pool, plan, deadline);
+    request.lossless =
+        plan.verdict.in_sync && !before.is_witnessed && failover::judge_loss(before).in_sync;
+    request.was_waived = before.was_waived;
     auto answer = co_await alter_link(pool, link, std::move(request), limit);
     if (!answer) co_return fail(co_await explain_failure(pool, link, answer.error()));
     outcome.promoted = *std::move(answer);
-    if (link.witness) outcome.lossless = co_await was_granted_in_sync(pool, link, limit);
+    if (!link.synchronous.include.empty())
+        outcome.verdict =
+            failover::judge_loss(co_await read_takeover_facts(pool, link, before, limit));
     if (plan.abandon && plan.abandon->target_is_lost) co_return outcome;
     FenceOutcome fence = co_await fence_source(pool, link, limit);
     // After both steps the source is fenced only if both have fenced it.

@@ -3,10 +3,10 @@
 // what is lost with it; run_failover() promotes the target and fences the source. Both may be rerun
 // after an interruption at any point.
 
+#include "common/failover/loss.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "topology/recovery/abandon_target.hpp"
 #include "topology/recovery/failover_cost.hpp"
-#include "topology/recovery/sync_evidence.hpp"
 
 namespace sealane::topology {
 
@@ -19,7 +19,7 @@ struct FailoverPlan {
     bool has_begun = false;  // an earlier run has ordered the promotion
     // Of a promotion that has not begun.
     std::optional<FailoverLoss> loss;
-    SyncEvidence sync;
+    failover::LossVerdict verdict;       // if the link has synchronous topics
     std::vector<std::string> following;  // aggregate links that resume at the new primary
     std::string source_text;             // "korea does not answer"
     std::string obstacle;                // why it would not finish now; empty if it would
@@ -33,8 +33,7 @@ struct FailoverOutcome {
     FenceOutcome source;
     // Records that only the source has, counted after it was fenced.
     std::optional<std::int64_t> left_behind;
-    // The standby was in sync: it has all that was acknowledged or read in synchronous topics.
-    bool lossless = false;
+    failover::LossVerdict verdict;  // if the link has synchronous topics
 };
 
 // Refuses with kInvalidRequest or kPolicyViolation, and says what to run instead. A source that the

@@ -1,5 +1,6 @@
 #include "topology/recovery/failover_report.hpp"
 
+#include "common/config/name_scope.hpp"
 #include "common/config/scalar.hpp"
 #include "topology/base/text_format.hpp"
 
@@ -59,34 +60,25 @@ std::string loss_details(const Link& link, const LastWord& known) {
     return (table.empty() ? "" : table.text()) + notes;
 }
 
-// Compares the patterns as texts. A wrong "no" only costs another sentence.
-bool is_all_synchronous(const Link& link) {
-    const auto is_covered = [&link](const Text& glob) {
-        return std::ranges::any_of(link.synchronous.include, [&glob](const Text& synchronous) {
-            return synchronous.value == "*" || synchronous.value == glob.value;
-        });
-    };
-    return link.synchronous.exclude.empty() && std::ranges::all_of(link.topics.include, is_covered);
-}
-
 std::string in_sync_text(const FailoverPlan& plan) {
     const Link& link = plan.link;
     const std::string& from = link.from.value;
     std::string text = link.to.value + " is in sync";
-    if (plan.sync.kind == SyncEvidence::Kind::kWitness)
-        text += ", as witness " + link.witness->value + " has recorded";
-    text += ". Nothing is lost that " + from + " acknowledged with acks=all in synchronous topics";
-    if (plan.sync.kind == SyncEvidence::Kind::kUnlessWaived) {
+    if (link.witness) text += ", as witness " + link.witness->value + " has recorded";
+    text += ". Nothing is lost that " + from + " acknowledged with acks=all" +
+            plan.verdict.scope_text();
+    if (plan.verdict.unless_waived) {
         const std::optional<Duration>& heard = plan.loss->known.heard_ago;
         text += ",\nunless the link was waived after " + link.to.value + " last heard " + from +
                 (heard ? ", " + duration_text(*heard) + " ago" : "") +
                 ". If it was, rerun with --was-waived";
     }
     text += ".\n";
-    if (is_all_synchronous(link)) return text;
+    if (plan.verdict.coverage.is_complete) return text;
     LastWord rest = plan.loss->known;
-    const auto is_kept = [&link](const std::string& topic) {
-        return topic.starts_with("__") || link.synchronous.selects(topic);
+    const auto is_kept = [&plan](const std::string& topic) {
+        return topic.starts_with("__") ||
+               config::patterns_select(plan.verdict.coverage.patterns, topic);
     };
     std::erase_if(rest.partitions, [&](const auto& one) { return is_kept(one.partition.topic); });
     std::erase_if(rest.not_carried, is_kept);
@@ -95,20 +87,18 @@ std::string in_sync_text(const FailoverPlan& plan) {
            loss_sentence(link, {rest, plan.loss->counted}) + loss_details(link, rest);
 }
 
-// A pair without the witness's consent has no proof, whatever the witness had recorded before.
 std::string loss_text(const FailoverPlan& plan) {
     const Link& link = plan.link;
-    const bool skips_witness = link.witness && plan.options.other_side_is_off;
-    const bool is_in_sync = plan.sync.is_in_sync() && !skips_witness;
-    if (is_in_sync && is_all_synchronous(link)) return in_sync_text(plan);
+    const failover::LossVerdict& verdict = plan.verdict;
+    if (verdict.is_none() && verdict.coverage.is_complete) return in_sync_text(plan);
     std::string text;
-    if (plan.sync.kind != SyncEvidence::Kind::kAsynchronous && !is_in_sync)
-        text =
-            link.to.value + " is not known to be in sync: " +
-            (plan.sync.is_in_sync() ? "--other-side-is-off skips the witness" : plan.sync.reason) +
-            ".\n";
-    text += is_in_sync ? in_sync_text(plan)
-                       : loss_sentence(link, *plan.loss) + loss_details(link, plan.loss->known);
+    if (!link.synchronous.include.empty() && !verdict.reason.empty())
+        text = link.to.value +
+               (verdict.in_sync ? " is in sync, but " : " is not known to be in sync: ") +
+               verdict.reason + ".\n";
+    text += verdict.is_none()
+                ? in_sync_text(plan)
+                : loss_sentence(link, *plan.loss) + loss_details(link, plan.loss->known);
     return text + "Lost records stay on the disks of " + link.from.value +
            ", and can be salvaged when it is back.\n";
 }
@@ -158,16 +148,12 @@ std::string failover_plan_text(const FailoverPlan& plan) {
 
 std::string failover_sync_text(const FailoverPlan& plan, const FailoverOutcome& outcome) {
     const std::string& to = plan.link.to.value;
-    if (outcome.lossless)
-        return "nothing lost" +
-               std::string(is_all_synchronous(plan.link) ? "" : " in synchronous topics") + ": " +
-               to + " was in sync" +
-               (plan.sync.kind == SyncEvidence::Kind::kUnlessWaived
-                    ? ", unless the link was waived\n"
-                    : "\n");
-    return plan.sync.is_in_sync()
-               ? "records may be lost: " + to + " is not known to have been in sync\n"
-               : "";
+    const failover::LossVerdict& verdict = outcome.verdict;
+    if (verdict.is_none())
+        return "nothing lost" + verdict.scope_text() + ": " + to + " was in sync" +
+               (verdict.unless_waived ? ", unless the link was waived\n" : "\n");
+    return plan.verdict.is_none() ? "records may be lost at " + to + ": " + verdict.reason + "\n"
+                                  : "";
 }
 
 boost::json::object failover_loss_json(const FailoverLoss& loss) {

@@ -2,6 +2,7 @@
 
 #include "common/link/leases.hpp"
 #include "topology/links/link_lease.hpp"
+#include "topology/links/pair_hold.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -31,6 +32,20 @@ Task<Status> resume_lease(ClusterPool& pool, const Link& link, Instant deadline)
         link.from.value + " gets no lease from " + link.to.value + ": the mirrors of link " +
             link.name.value + " must run"
     );
+}
+
+Task<Status> check_may_continue_alone(ClusterPool& pool, const Link& link, Instant deadline) {
+    const auto state =
+        co_await link_state(pool, link, std::min(deadline, pool.world().now() + kHolderPatience));
+    if (state && state->is_taken() && !state->switching_over && state->taken_back_by.empty())
+        co_return fail(
+            ErrorCode::kPolicyViolation,
+            link.to.value + " is running and has taken over, so " + link.from.value +
+                " is outdated. Nothing was changed; see: " + SuggestedCommand{"link status"}.text()
+        );
+    if (co_await has_unheard_takeover(pool, link, deadline))
+        co_return fail(ErrorCode::kPolicyViolation, unheard_takeover_text(link));
+    co_return Status{};
 }
 
 Task<Status> waive_lease(ClusterPool& pool, const Link& link, Instant deadline) {

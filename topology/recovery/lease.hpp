@@ -10,6 +10,10 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<Status> resume_lease(
     ClusterPool& pool, const Link& link, Instant deadline
 );
+// Refuses if the target or the witness knows that the target has taken over.
+[[nodiscard]] runtime::Task<Status> check_may_continue_alone(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
 // Lets the source accept writes without a lease until it hears from the target again.
 [[nodiscard]] runtime::Task<Status> waive_lease(
     ClusterPool& pool, const Link& link, Instant deadline

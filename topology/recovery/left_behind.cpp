@@ -1,7 +1,7 @@
 #include "topology/recovery/left_behind.hpp"
 
 #include "common/link/fenced_ends.hpp"
-#include "topology/recovery/record_stream.hpp"
+#include "common/link/missing_records.hpp"
 #include "topology/recovery/salvage.hpp"
 
 #include <algorithm>
@@ -12,24 +12,6 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kFencedLogsRest = 3s;
-
-// The target aborts a transaction whose commit marker it never got, so the records of that
-// transaction are lost although they were replicated.
-Task<Result<std::int64_t>> count_aborted_at_target(
-    client::ClusterClient& source, const SalvagePart& part, Instant deadline
-) {
-    if (part.unended.empty()) co_return 0;
-    RecordStream records(
-        source, part.partition, part.begin(), part.from, client::Isolation::kReadCommitted
-    );
-    std::int64_t count = 0;
-    auto next = co_await records.next(deadline);
-    for (; next && *next; next = co_await records.next(deadline))
-        if (part.holds(**next)) ++count;
-    co_await records.stop();
-    if (!next) co_return fail(next.error());
-    co_return count;
-}
 
 Task<Result<std::int64_t>> count_at_fenced_source(
     ClusterPool& pool, const Link& link, const FenceOutcome& fence, Instant deadline
@@ -51,9 +33,14 @@ Task<Result<std::int64_t>> count_at_fenced_source(
         co_await find_salvage(*source, *target, status.ends, status.bound, deadline)
     );
     std::int64_t records = status.fence->records;
+    // The target aborts a transaction whose commit marker it never got, so the records of that
+    // transaction are lost although they were replicated.
     for (const SalvagePart& part : parts) {
         SEALANE_CO_TRY(
-            const auto aborted, co_await count_aborted_at_target(*source, part, deadline)
+            const auto aborted,
+            co_await client::count_missing_records(
+                *source, part, part.from, deadline - pool.world().now()
+            )
         );
         records += aborted;
     }

@@ -43,6 +43,17 @@ Task<Result<MissingAtTarget>> ask_source(
 }  // namespace
 
 Task<Result<Answer>> promote_link(ClusterPool& pool, const Link& link, Instant deadline) {
+    // Brokers refuse this too, unless they are an earlier version.
+    if (!link.pair.empty())
+        co_return fail(
+            ErrorCode::kPolicyViolation,
+            "promoting link " + link.name.value + " would leave pair " + link.pair +
+                " with two primaries. Nothing was changed.\nTo make " + link.to.value +
+                " the primary: " +
+                SuggestedCommand{"pair switchover", {link.pair, link.to.value}}.text() + "\nIf " +
+                link.from.value +
+                " is lost: " + SuggestedCommand{"pair failover", {link.pair, link.to.value}}.text()
+        );
     SEALANE_CO_TRY(const LinkStatus before, co_await link_state(pool, link, deadline));
     const bool open = before.state != LinkState::kPromoted && before.state != LinkState::kPromoting;
     if (open && before.state != LinkState::kAbsent && before.bound.empty()) {

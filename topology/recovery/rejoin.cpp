@@ -1,10 +1,8 @@
 #include "topology/recovery/rejoin.hpp"
 
-#include "common/base/mutants.hpp"
-#include "common/client/admin.hpp"
-#include "common/client/topic_settings.hpp"
+#include "common/config/log_start.hpp"
+#include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
-#include "common/link/fenced_ends.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -19,6 +17,7 @@
 namespace sealane::topology {
 namespace {
 
+using failover::RejoinTopic;
 using runtime::Task;
 using Stage = RejoinPlan::Stage;
 using Action = RejoinTopic::Action;
@@ -26,18 +25,13 @@ using Action = RejoinTopic::Action;
 struct RejoinClusters {
     ClusterPool& pool;
     client::ClusterClient& old_primary;
-    client::ClusterClient& new_primary;
+    client::ConnectedPrimary new_primary;
 };
 
 Result<RejoinClusters> clusters_of(ClusterPool& pool, const RejoinPlan& plan) {
     SEALANE_TRY(client::ClusterClient* const old_primary, pool.get(plan.link.from.value));
     SEALANE_TRY(client::ClusterClient* const new_primary, pool.get(plan.link.to.value));
-    return RejoinClusters{pool, *old_primary, *new_primary};
-}
-
-Task<Status> lower_groups(const RejoinClusters& at, const RejoinPlan& plan, Instant deadline) {
-    if (plan.cuts_nothing || SEALANE_MUTANT("groups-above-cut")) co_return Status{};
-    co_return co_await set_groups_back(at.old_primary, plan.common, deadline);
+    return RejoinClusters{pool, *old_primary, client::ConnectedPrimary(*new_primary)};
 }
 
 client::SalvagedFailover failover_of(const RejoinPlan& plan) {
@@ -83,104 +77,15 @@ Task<Result<std::vector<kafka::MirrorLinkTopic>>> fence_old_primary(
     co_return std::move(fence.topics);
 }
 
-Task<Result<TopicShapes>> topic_shapes(client::ClusterClient& cluster, Instant deadline) {
-    client::Admin admin(cluster);
-    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
-    TopicShapes shapes;
-    for (const client::TopicInfo& topic : topics)
-        shapes[topic.name] = {topic.id, static_cast<std::int32_t>(topic.partitions.size())};
-    co_return shapes;
-}
-
-// Plans each topic, and returns where the old primary's logs end. By then it acknowledges nothing
-// any more, and no transaction is open in them.
-Task<Result<LinkEnds>> match_topics(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
-    SEALANE_CO_TRY(const auto fenced, co_await fence_old_primary(at, plan, deadline));
-    client::FencedTopics asked{plan.link.name.value, plan.moved.authority_epoch, fenced};
-    auto ends = co_await client::fenced_ends(at.old_primary, std::move(asked), deadline);
-    if (!ends) co_return fail(ends.error().in(plan.link.from.value));
-    TopicShapes at_old;
-    for (const kafka::MirrorLinkEnd& end : *ends) ++at_old[end.topic].partitions;
-    for (const kafka::MirrorLinkTopic& topic : fenced)
-        if (at_old.contains(topic.source_topic))
-            at_old[topic.source_topic].id = topic.source_topic_id;
-    SEALANE_CO_TRY(const TopicShapes at_new, co_await topic_shapes(at.new_primary, deadline));
-    plan.topics = plan_rejoin_topics(at_old, at_new, plan.shared, plan.back.topics);
-    co_return ends;
-}
-
-Task<Status> create_at_new_primary(
-    const RejoinClusters& at, const RejoinTopic& topic, Instant deadline
-) {
-    client::Admin old_admin(at.old_primary);
-    client::ConfigResource resource;
-    resource.name = topic.name;
-    SEALANE_CO_TRY(const auto all, co_await old_admin.describe_configs(resource, deadline));
-    std::vector<std::string> keys;
-    // Replication throttles name brokers of the old primary.
-    for (const auto& [key, entry] : all)
-        if (!key.ends_with(".throttled.replicas")) keys.push_back(key);
-    SEALANE_CO_TRY(
-        auto settings,
-        co_await client::read_topic_settings(at.old_primary, {topic.name}, keys, deadline)
-    );
-    client::NewTopic wanted{topic.name, topic.at_old.partitions, -1, {}};
-    for (const auto& [key, setting] : settings[topic.name])
-        if (setting.own) wanted.configs[key] = setting.value;
-    client::Admin new_admin(at.new_primary);
-    const Status created = co_await new_admin.create_topic(std::move(wanted), deadline);
-    if (!created && created.error().code() == ErrorCode::kTopicAlreadyExists) co_return Status{};
-    co_return created;
-}
-
-// The old primary may have taken over again while the operator read the plan.
-Task<Status> check_still_fenced(
-    const RejoinClusters& at, const RejoinPlan& plan, Instant deadline
-) {
-    kafka::MirrorLinksRequest request;
-    request.link_name = plan.link.name.value;
-    SEALANE_CO_TRY(const auto links, co_await at.old_primary.send_any(request, deadline));
-    std::set<Uuid> fenced;
-    for (const auto& fence : links.fences)
-        for (const kafka::MirrorLinkTopic& topic : fence.topics)
-            fenced.insert(topic.source_topic_id);
-    for (const RejoinTopic& topic : plan.topics)
-        if (topic.action != Action::kLeave && !fenced.contains(topic.at_old.id))
-            co_return fail(
-                ErrorCode::kInvalidRequest,
-                topic.name + " is not fenced at " + plan.link.from.value +
-                    ", so nothing is changed there; see: " + SuggestedCommand{"link status"}.text()
-            );
-    co_return Status{};
-}
-
-Task<Status> align_topic(const RejoinClusters& at, const RejoinTopic& topic, Instant deadline) {
-    if (topic.grows_at_new()) {
-        client::Admin admin(at.new_primary);
-        const Status grown =
-            co_await admin.create_partitions(topic.name, topic.at_old.partitions, deadline);
-        const bool has_them = !grown && grown.error().code() == ErrorCode::kInvalidPartitions;
-        co_return has_them ? Status{} : grown;
-    }
-    if (topic.action == Action::kCreate)
-        SEALANE_CO_CHECK(co_await create_at_new_primary(at, topic, deadline));
-    client::Admin admin(at.old_primary);
-    const Status deleted = co_await admin.delete_topic(topic.name, deadline);
-    const bool is_gone = !deleted && deleted.error().code() == ErrorCode::kUnknownTopicOrPartition;
-    co_return is_gone ? Status{} : deleted;
-}
-
-// Runs after the salvage is kept. The reverse link then copies anew what is deleted here.
-Task<Status> align_topics(const RejoinClusters& at, const RejoinPlan& plan, Instant deadline) {
-    bool checked = false;
-    for (const RejoinTopic& topic : plan.topics) {
-        if (!topic.deletes_at_old() && !topic.grows_at_new()) continue;
-        if (!std::exchange(checked, true))
-            SEALANE_CO_CHECK(co_await check_still_fenced(at, plan, deadline));
-        const Status aligned = co_await align_topic(at, topic, deadline);
-        if (!aligned) co_return fail(aligned.error().in(topic.name));
-    }
-    co_return Status{};
+client::Rejoin rejoin_of(RejoinClusters& at, const RejoinPlan& plan, Duration timeout) {
+    client::RejoinOrder order{
+        .failover = failover_of(plan),
+        .reverse_link = plan.back.name.value,
+        .shared = plan.shared,
+        .replicates = [&plan](const std::string& name) { return plan.back.topics.selects(name); },
+        .follows_log_start = config::follows_log_start(plan.back.pair, plan.back.topic_policy)
+    };
+    return {at.old_primary, at.new_primary, std::move(order), timeout};
 }
 
 std::int64_t offsets_to_salvage(const std::vector<SalvagePart>& parts) {
@@ -189,74 +94,58 @@ std::int64_t offsets_to_salvage(const std::vector<SalvagePart>& parts) {
     return offsets;
 }
 
-Task<Status> look(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
-    SEALANE_CO_TRY(const LinkEnds there, co_await match_topics(at, plan, deadline));
-    plan.common.clear();
-    LinkEnds tails;
-    LinkEnds truncated;
-    std::vector<kafka::MirrorLinkTopic> salvaged;
-    for (const RejoinTopic& topic : plan.topics) {
-        // The tails of topics that do not rejoin are kept too: the link forgets where they begin.
-        tails.insert(tails.end(), topic.common.begin(), topic.common.end());
-        salvaged.push_back({topic.name, topic.at_old.id, topic.name});
-        if (topic.action == Action::kLeave) continue;
-        plan.common.insert(plan.common.end(), topic.common.begin(), topic.common.end());
-        if (topic.action == Action::kTruncate)
-            truncated.insert(truncated.end(), topic.common.begin(), topic.common.end());
-    }
-    SEALANE_CO_TRY(
-        plan.cuts,
-        co_await check_common_history(
-            at.old_primary,
-            client::digests_of(at.new_primary, deadline),
-            std::move(truncated),
-            deadline
-        )
-    );
-    std::map<TopicPartition, Offset> ends;
-    for (const kafka::MirrorLinkEnd& end : there)
-        ends[{end.topic, end.partition_index}] = end.end_offset;
-    plan.cuts_nothing = std::ranges::all_of(plan.cuts, [&ends](const kafka::MirrorLinkEnd& cut) {
-        return ends[{cut.topic, cut.partition_index}] == cut.end_offset;
-    });
-    if (!plan.cuts_nothing)
-        SEALANE_CO_CHECK(co_await idle_groups(at.old_primary, plan.common, deadline));
-    SEALANE_CO_TRY(
-        plan.parts, co_await find_salvage(at.old_primary, at.new_primary, tails, salvaged, deadline)
-    );
+Task<Status> exclude_recoverable(
+    const RejoinClusters& at, RejoinPlan& plan, std::vector<SalvagePart>& parts, Duration timeout
+) {
     if (!plan.moved.closed.empty()) {
         const std::string takeover =
             plan.moved.link + "@" + std::to_string(plan.moved.authority_epoch - 1);
-        SEALANE_CO_CHECK(co_await exclude_replayed(
-            at.old_primary, takeover, plan.parts, deadline - at.pool.world().now()
-        ));
+        SEALANE_CO_CHECK(co_await exclude_replayed(at.old_primary, takeover, parts, timeout));
     }
-    plan.refetched = offsets_to_salvage(plan.parts);
-    SEALANE_CO_CHECK(co_await exclude_refetched(at.pool, plan.link, plan.parts, deadline));
-    plan.refetched -= offsets_to_salvage(plan.parts);
-    co_return co_await client::drop_empty_tails(at.old_primary, plan.parts, deadline);
+    plan.refetched = offsets_to_salvage(parts);
+    SEALANE_CO_CHECK(
+        co_await exclude_refetched(at.pool, plan.link, parts, at.pool.world().now() + timeout)
+    );
+    plan.refetched -= offsets_to_salvage(parts);
+    co_return Status{};
 }
 
-// Cuts and follows. Groups are looked at again behind the cut: one may have come meanwhile.
-Task<Status> follow(const RejoinClusters& at, const RejoinPlan& plan, Instant deadline) {
-    kafka::AlterMirrorLinkRequest request;
-    request.link_name = plan.back.name.value;
-    request.operation = kafka::kLinkRejoin;
-    request.ends = plan.cuts;
-    for (const RejoinTopic& topic : plan.topics) {
-        if (topic.action != Action::kTruncate) continue;
-        request.topics.push_back({topic.name, topic.at_new.id, topic.name});
-        SEALANE_CO_TRY(
-            const LeaderEpoch newest,
-            co_await client::newest_leader_epoch(
-                at.new_primary, topic.name, topic.at_new.partitions, deadline
-            )
-        );
-        request.source_epoch = std::max(request.source_epoch, newest);
-    }
-    SEALANE_CO_CHECK(co_await alter_link(at.pool, plan.back, std::move(request), deadline));
-    SEALANE_CO_CHECK(co_await lower_groups(at, plan, deadline));
+Task<Status> look(RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
+    SEALANE_CO_TRY(auto fenced, co_await fence_old_primary(at, plan, deadline));
+    const Duration timeout = deadline - at.pool.world().now();
+    client::Rejoin steps = rejoin_of(at, plan, timeout);
+    const auto exclude = [&](std::vector<SalvagePart>& parts) {
+        return exclude_recoverable(at, plan, parts, timeout);
+    };
+    client::RejoinComparison& compared = plan;
+    SEALANE_CO_TRY(compared, co_await steps.compare(std::move(fenced), exclude));
     co_return Status{};
+}
+
+// Returns an empty text for a topic that is only truncated.
+std::string rejoin_topic_text(const RejoinTopic& topic, const Link& reverse) {
+    const std::string& old = reverse.to.value;
+    const std::string& now = reverse.from.value;
+    if (config::is_pair_log(topic.name)) return "";
+    switch (topic.action) {
+        case Action::kTruncate:
+            if (!topic.grows_at_new()) return "";
+            return topic.name + " has " + std::to_string(topic.at_old.partitions) +
+                   " partitions at " + old + " and " + std::to_string(topic.at_new.partitions) +
+                   " at " + now + ": the others are added at " + now;
+        case Action::kCreate:
+            return topic.name + " never reached " + now +
+                   ": it is created there, empty, and replicated from there";
+        case Action::kReplace:
+            return topic.name + " is a different topic at " + now + ": it is deleted at " + old +
+                   " and replicated from " + now;
+        case Action::kDelete:
+            return topic.name + " was deleted at " + now + ": it is deleted at " + old + " too";
+        case Action::kLeave:
+            return topic.name + " is not covered by link " + reverse.name.value + ": " + old +
+                   " keeps it as it is";
+    }
+    return "";
 }
 
 }  // namespace
@@ -292,7 +181,7 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
         !moved.is_taken() && moved.authority_epoch > 0 &&
         (moved.rejoined || !moved.bound.empty()) &&
         (moved.state == LinkState::kRunning || moved.state == LinkState::kPromoting);
-    plan.shared = shared_topics(moved.bound, moved.ends, !moved.closed.empty());
+    plan.shared = failover::shared_topics(moved.bound, moved.ends, !moved.closed.empty());
     if (!moved.closed.empty()) {
         // The source has continued without the target, which rejoins over the link itself.
         std::swap(plan.link.from, plan.link.to);
@@ -310,7 +199,7 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
                 link.from.value + "; add one with the same topics, apply the topology, and rerun"
         );
     }
-    SEALANE_CO_TRY(const RejoinClusters at, clusters_of(pool, plan));
+    SEALANE_CO_TRY(RejoinClusters at, clusters_of(pool, plan));
     SEALANE_CO_TRY(plan.stage, co_await find_stage(at, plan, deadline));
     plan.common = moved.ends;
     if (plan.stage == Stage::kNotBegun) SEALANE_CO_CHECK(co_await look(at, plan, deadline));
@@ -333,7 +222,7 @@ Task<void> add_differences(ClusterPool& pool, RejoinPlan& plan, Instant deadline
 Task<Result<RejoinOutcome>> run_rejoin(
     ClusterPool& pool, const RejoinPlan& plan, Instant deadline
 ) {
-    SEALANE_CO_TRY(const RejoinClusters at, clusters_of(pool, plan));
+    SEALANE_CO_TRY(RejoinClusters at, clusters_of(pool, plan));
     RejoinOutcome outcome;
     if (plan.stage == Stage::kFollows) {
         // An old primary with new disks has begun to follow by itself, without a lease in force.
@@ -341,34 +230,18 @@ Task<Result<RejoinOutcome>> run_rejoin(
             SEALANE_CO_CHECK(co_await resume_lease(pool, plan.back, deadline));
         co_return outcome;
     }
+    const Duration timeout = deadline - pool.world().now();
+    client::Rejoin steps = rejoin_of(at, plan, timeout);
     if (plan.stage == Stage::kNotBegun) {
-        if (!plan.cuts_nothing) SEALANE_CO_CHECK(co_await check_still_fenced(at, plan, deadline));
-        SEALANE_CO_CHECK(co_await lower_groups(at, plan, deadline));
+        SEALANE_CO_TRY(outcome.salvaged, co_await steps.save(plan));
         // The salvage takes as long as its records need, which does not count against the timeout.
-        const Duration timeout = deadline - pool.world().now();
-        SEALANE_CO_TRY(
-            outcome.salvaged,
-            co_await client::keep_salvage(at.old_primary, failover_of(plan), plan.parts, timeout)
-        );
         deadline = pool.world().now() + timeout;
-        SEALANE_CO_CHECK(co_await align_topics(at, plan, deadline));
         if (const Link* outbound = reverse_link(pool.topology(), plan.back))
             SEALANE_CO_CHECK(co_await hand_over_acls(at.old_primary, *outbound, plan.back, deadline)
             );
         SEALANE_CO_CHECK(co_await resume_lease(pool, plan.back, deadline));
     }
-    // Since the plan was made, compaction may have dropped common records in favour of newer ones
-    // that are truncated now. Such a partition is copied whole.
-    RejoinPlan current = plan;
-    if (plan.stage == Stage::kNotBegun && !plan.cuts_nothing) {
-        SEALANE_CO_TRY(
-            current.cuts,
-            co_await check_common_history(
-                at.old_primary, client::digests_of(at.new_primary, deadline), plan.cuts, deadline
-            )
-        );
-    }
-    SEALANE_CO_CHECK(co_await follow(at, current, deadline));
+    SEALANE_CO_CHECK(co_await steps.truncate(plan));
     co_return outcome;
 }
 
@@ -378,8 +251,9 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
     std::string text;
     std::int64_t offsets = 0;
     for (const SalvagePart& part : plan.parts) {
-        const std::int64_t count = part.to - part.from - part.refetched.size();
-        offsets += part.to - part.from;
+        const std::int64_t span = (part.to - part.from) + (part.head_to - part.head_from);
+        const std::int64_t count = span - part.refetched.size();
+        offsets += span;
         text += "  " + part.partition.to_string() + ": " + count_text(count) +
                 " records, to be saved in " +
                 failover_of(plan).salvage_topic_of(part.partition.topic) + "\n";
@@ -391,6 +265,10 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
             "These counts include transaction markers and aborted records, which are not saved.\n"
             "A transaction that only " +
             old + " has committed is saved whole, so it may add more.\n";
+    if (plan.missing_records > 0)
+        text += "WARNING: the failover lost " + count_text(*plan.missing_records) +
+                " committed records of the synchronous pair, whatever it reported. They are among "
+                "those that are saved.\n";
     if (plan.refetched > 0)
         text +=
             count_text(plan.refetched) +
@@ -410,7 +288,10 @@ Task<Status> rejoin_without_loss(ClusterPool& pool, const Link& link, Duration t
     SEALANE_CO_TRY(
         const RejoinPlan plan, co_await plan_rejoin(pool, link, pool.world().now() + timeout)
     );
-    if (!plan.parts.empty())
+    // The start of a log is saved without asking, because synchronous writers wait for this rejoin.
+    if (std::ranges::any_of(plan.parts, [](const SalvagePart& part) {
+            return part.from < part.to;
+        }))
         co_return fail(
             ErrorCode::kInvalidRequest, "it has records that " + link.to.value + " never got"
         );

@@ -1,15 +1,14 @@
 #pragma once
-// Lets the old primary of a replica link follow the new one. Records that only the old primary has
-// are salvaged, then its logs are truncated to where the two clusters diverge. Both steps may be
-// rerun after an interruption at any point.
+// The command line's part of a rejoin: it finds out which cluster has to rejoin, fences it, and
+// runs client::Rejoin. Both steps may be rerun after an interruption at any point.
 
+#include "common/link/rejoin.hpp"
 #include "topology/links/link_status.hpp"
-#include "topology/recovery/rejoin_topics.hpp"
 #include "topology/recovery/salvage.hpp"
 
 namespace sealane::topology {
 
-struct RejoinPlan {
+struct RejoinPlan : client::RejoinComparison {
     enum class Stage : std::uint8_t {
         kNotBegun,
         kTruncating,  // an earlier run has salvaged everything
@@ -19,14 +18,9 @@ struct RejoinPlan {
     Link link;         // from the old primary to the new one
     Link back;         // from the new primary to the old one
     LinkStatus moved;  // the link that has failed over
-    SharedTopics shared;
-    std::vector<RejoinTopic> topics;
-    LinkEnds common;  // where the logs diverge
-    LinkEnds cuts;    // where the old primary is truncated
-    std::vector<SalvagePart> parts;
+    failover::SharedTopics shared;
     std::int64_t refetched = 0;            // offsets that are left to aggregate links instead
     std::vector<std::string> differences;  // see rejoin_differences()
-    bool cuts_nothing = false;             // so no group offset can be above a truncation
 };
 
 struct RejoinOutcome {

@@ -2,7 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/config/scalar.hpp"
-#include "common/link/authority_epoch.hpp"
+#include "common/failover/authority_epoch.hpp"
 #include "topology/recovery/stranded_topics.hpp"
 
 #include <algorithm>

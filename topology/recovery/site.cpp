@@ -5,6 +5,7 @@
 #include "topology/model/name_sets.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/failover_report.hpp"
+#include "topology/recovery/working_primary.hpp"
 
 #include <algorithm>
 
@@ -152,6 +153,8 @@ Task<Status> plan_site_move(ClusterPool& pool, const SiteOrder& order, SiteMove&
     const auto primary = current_primary(pool.topology(), forward, reports);
     if (primary == link.to.value) {
         co_await check_left_primary(pool, order, move, deadline);
+        if (order.kind == SiteOrder::Kind::kFailover && !link.pair.empty())
+            co_return co_await check_working_primary(pool, link);
         co_return Status{};
     }
     if (const Error* silent = pool.silent(link.to.value))
@@ -195,10 +198,11 @@ Task<Status> fail_site_move(
         const FailoverOutcome outcome,
         co_await run_failover(pool, *move.failover, pool.world().now() + order.timeout)
     );
+    SEALANE_CO_CHECK(co_await check_working_primary(pool, *move.link));
     settle_move(
         move, MoveState::kMoved, failover_sync_text(*move.failover, outcome) + outcome.source.text
     );
-    if (!move.link->synchronous.include.empty()) move.lossless = outcome.lossless;
+    if (!move.link->synchronous.include.empty()) move.lossless = outcome.verdict.is_none();
     move.needs_rejoin = reverse_link(pool.topology(), *move.link) != nullptr;
     hooks.opened(move);
     co_return Status{};

@@ -1,8 +1,8 @@
 #include "topology/recovery/stranded_topics.hpp"
 
-#include "common/link/authority_epoch.hpp"
+#include "common/failover/authority_epoch.hpp"
+#include "common/failover/rejoin_plan.hpp"
 #include "common/link/pair_of_clusters.hpp"
-#include "topology/recovery/rejoin_topics.hpp"
 
 #include <algorithm>
 #include <set>
@@ -30,19 +30,19 @@ std::optional<StrandedTopics> without_rejoined(
 
 // The link's ends do not apply to a topic that the old primary has recreated: all of it is
 // stranded.
-LinkEnds shared_ends(
+failover::LinkEnds shared_ends(
     const kafka::MirrorLinksResponse::Link& link,
     const std::vector<kafka::MirrorLinkTopic>& fenced,
     bool target_is_old
 ) {
-    const SharedTopics shared = shared_topics(link.topics, link.ends, target_is_old);
+    const auto shared = failover::shared_topics(link.topics, link.ends, target_is_old);
     std::set<std::string_view> recreated;
     for (const kafka::MirrorLinkTopic& topic : fenced) {
         const auto found = shared.find(topic.source_topic);
         if (found == shared.end() || !found->second.old_id) continue;
         if (*found->second.old_id != topic.source_topic_id) recreated.insert(topic.source_topic);
     }
-    LinkEnds ends = link.ends;
+    failover::LinkEnds ends = link.ends;
     for (kafka::MirrorLinkEnd& end : ends)
         if (recreated.contains(end.topic)) end.end_offset = Offset(0);
     return ends;

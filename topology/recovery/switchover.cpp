@@ -221,6 +221,7 @@ Task<Status> abort_switchover(
     if (const Error* silent = pool.silent(link.to.value)) {
         if (!options.force) co_return fail(silent->in(link.to.value));
         SEALANE_CO_CHECK(check_target_is_off(link, options.other_side_is_off));
+        SEALANE_CO_CHECK(co_await check_may_continue_alone(pool, link, deadline));
         SEALANE_CO_CHECK(co_await take_back(pool, link, false, deadline));
         co_return co_await waive_lease(pool, link, deadline);
     }

@@ -9,13 +9,16 @@ using kafka::AlterConfigsRequest;
 using kafka::AlterConfigsResponse;
 using runtime::Task;
 
-Task<Reply<AlterConfigsResponse>> alter_configs(Services& services, AlterConfigsRequest request) {
+Task<Reply<AlterConfigsResponse>> alter_configs(
+    Services& services, std::string client_id, AlterConfigsRequest request
+) {
     const auto named = mentions_of(request.resources);
     AlterConfigsResponse response;
     for (const auto& resource : request.resources) {
         std::vector<ConfigEdit> edits;
         for (const auto& config : resource.configs) edits.push_back({config.name, 0, config.value});
         ConfigAlteration alteration;
+        alteration.client_id = client_id;
         alteration.resource_type = resource.resource_type;
         alteration.resource_name = resource.resource_name;
         alteration.decide = [edits](const ConfigOverrides& before) {
@@ -41,9 +44,9 @@ void add_alter_configs(ApiRegistry& registry, Services& services) {
     registry.add_controller<AlterConfigsRequest>(
         {0, 2},
         [&services](
-            RequestContext, AlterConfigsRequest request
+            RequestContext context, AlterConfigsRequest request
         ) -> Task<Reply<AlterConfigsResponse>> {
-            return alter_configs(services, std::move(request));
+            return alter_configs(services, std::move(context.client_id), std::move(request));
         }
     );
 }

@@ -9,8 +9,9 @@ namespace {
 using runtime::Task;
 
 Result<Records> decide(
-    const Image& image, const Controller& controller, const ConfigAlteration& alteration
+    const Image& image, const Services& services, const ConfigAlteration& alteration
 ) {
+    const Controller& controller = services.controller_duties;
     const std::string& name = alteration.resource_name;
     if (alteration.resource_type == kBrokerResource) {
         const auto broker = broker_of_resource(name);
@@ -39,6 +40,7 @@ Result<Records> decide(
             ErrorCode::kUnknownTopicOrPartition, "The topic '" + name + "' does not exist."
         );
     SEALANE_TRY(const ConfigChanges changes, alteration.decide(topic->configs));
+    SEALANE_CHECK(services.may_configure(image, *topic, changes, alteration.client_id));
     return configure_topic(image, controller.policy(image), name, changes);
 }
 
@@ -48,13 +50,12 @@ Task<Status> alter_config(Services& services, ConfigAlteration alteration) {
     if (alteration.repeated)
         co_return fail(ErrorCode::kInvalidRequest, "Each resource must appear at most once.");
     if (alteration.validate_only) {
-        const auto records =
-            decide(*services.metadata.newest(), services.controller_duties, alteration);
+        const auto records = decide(*services.metadata.newest(), services, alteration);
         if (!records) co_return fail(records.error());
         co_return Status{};
     }
     co_return co_await services.metadata.change([&services, alteration](const Image& newest) {
-        return decide(newest, services.controller_duties, alteration);
+        return decide(newest, services, alteration);
     });
 }
 

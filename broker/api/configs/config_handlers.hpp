@@ -23,6 +23,7 @@ void add_list_config_resources(ApiRegistry& registry, Services& services);
 struct ConfigAlteration {
     std::int8_t resource_type = 0;
     std::string resource_name;
+    std::string client_id;
     // From what is set now to what changes.
     std::function<Result<ConfigChanges>(const ConfigOverrides& before)> decide;
     bool validate_only = false;

@@ -20,7 +20,7 @@ bool alters_loggers(const IncrementalAlterConfigsRequest& request) {
 }
 
 Task<Reply<IncrementalAlterConfigsResponse>> incremental_alter_configs(
-    Services& services, IncrementalAlterConfigsRequest request
+    Services& services, std::string client_id, IncrementalAlterConfigsRequest request
 ) {
     const auto named = mentions_of(request.resources);
     const bool stayed_here = alters_loggers(request);
@@ -30,6 +30,7 @@ Task<Reply<IncrementalAlterConfigsResponse>> incremental_alter_configs(
         for (const auto& config : resource.configs)
             edits.push_back({config.name, config.config_operation, config.value});
         ConfigAlteration alteration;
+        alteration.client_id = client_id;
         alteration.resource_type = resource.resource_type;
         alteration.resource_name = resource.resource_name;
         alteration.decide = [edits](const ConfigOverrides& before) {
@@ -66,9 +67,11 @@ void add_incremental_alter_configs(ApiRegistry& registry, Services& services) {
     registry.add_controller<IncrementalAlterConfigsRequest>(
         {0, 1},
         [&services](
-            RequestContext, IncrementalAlterConfigsRequest request
+            RequestContext context, IncrementalAlterConfigsRequest request
         ) -> Task<Reply<IncrementalAlterConfigsResponse>> {
-            return incremental_alter_configs(services, std::move(request));
+            return incremental_alter_configs(
+                services, std::move(context.client_id), std::move(request)
+            );
         }
     );
     registry.keep_local(

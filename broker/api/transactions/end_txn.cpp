@@ -1,5 +1,5 @@
-// EndTxn: answered when the decision is durable; markers follow. Version 5 gives the producer its
-// next epoch (KIP-890).
+// EndTxn: answered when the decision is durable; markers follow, except as in await_standby().
+// Version 5 gives the producer its next epoch (KIP-890).
 
 #include "broker/api/transactions/transaction_handlers.hpp"
 #include "common/kafka/messages/transactions.hpp"
@@ -14,6 +14,8 @@ using kafka::EndTxnResponse;
 using runtime::Task;
 
 constexpr std::int16_t kEpochPerTransactionSince = 5;
+constexpr Duration kStandbyMarkersTimeout = 3s;
+constexpr Duration kLongestMarkerPoll = 20ms;
 
 // False: the transaction has records in topics that another cluster has taken over. It may still be
 // aborted; a commit that was decided before goes on.
@@ -27,6 +29,40 @@ Task<bool> may_commit(TransactionServicesPtr services, std::string id) {
     co_return std::ranges::all_of((*found)->partitions, [&](const TopicPartition& partition) {
         return broker.may_produce(*image, partition.topic).has_value();
     });
+}
+
+// The cluster's own transaction log is not replicated to a pair's standby, which learns of a commit
+// only from its markers. So the commit is acknowledged when the standby has confirmed them.
+Task<ErrorCode> await_standby(
+    TransactionServicesPtr services, std::string id, TransactionalProducer producer
+) {
+    const Services& broker = services->broker;
+    const Instant began = broker.world.now();
+    std::set<std::string> topics;
+    auto& unconfirmed = services->unconfirmed_commits;
+    if (const auto known = unconfirmed.find(id);
+        known != unconfirmed.end() && known->second.producer == producer)
+        topics = known->second.topics;
+    while (true) {
+        const auto found = co_await services->coordinator.describe(id);
+        if (!found) co_return wire_code(found.error());
+        if (!*found || (*found)->status != transactions::TransactionStatus::kPrepareCommit) break;
+        for (const TopicPartition& partition : (*found)->partitions)
+            if (broker.waits_for_standby(partition.topic)) topics.insert(partition.topic);
+        if (topics.empty()) break;
+        unconfirmed.insert_or_assign(id, TransactionServices::UnconfirmedCommit{producer, topics});
+        const Duration waited = broker.world.now() - began;
+        if (waited >= kStandbyMarkersTimeout ||
+            !co_await broker.tasks.sleep(std::clamp<Duration>(waited / 8, 1ms, kLongestMarkerPoll)))
+            co_return ErrorCode::kConcurrentTransactions;
+    }
+    // A cluster that was fenced meanwhile has written the markers without the standby.
+    const auto is_taken_over = [&broker](const std::string& topic) {
+        return broker.is_fenced(topic) && !broker.may_acknowledge(*broker.metadata.image(), topic);
+    };
+    if (std::ranges::any_of(topics, is_taken_over)) co_return ErrorCode::kProducerFenced;
+    unconfirmed.erase(id);
+    co_return ErrorCode::kNone;
 }
 
 Task<Reply<EndTxnResponse>> end_txn(
@@ -46,7 +82,16 @@ Task<Reply<EndTxnResponse>> end_txn(
         co_return refused;
     }
     const auto reply = co_await services->coordinator.end(std::move(request));
-    const ErrorCode error = reply ? reply->error : wire_code(reply.error());
+    ErrorCode error = reply ? reply->error : wire_code(reply.error());
+    const bool is_decided =
+        error == ErrorCode::kNone || error == ErrorCode::kConcurrentTransactions;
+    if (is_decided && wire.committed && services->pair == nullptr &&
+        services->broker.has_synchronous_pair()) {
+        const ErrorCode confirmed = co_await await_standby(
+            services, wire.transactional_id, {wire.producer_id, wire.producer_epoch}
+        );
+        if (confirmed != ErrorCode::kNone) error = confirmed;
+    }
     EndTxnResponse response;
     response.error_code =
         wire_code(commit_code(error, context.client_id), kafka::ApiKey::kEndTxn, version);

@@ -23,6 +23,13 @@ struct TransactionServices {
     ProducerIds ids;  // a pair's coordinator draws its ids instead
     InternalTopic topic;
     transactions::TransactionCoordinator coordinator;
+    // By transactional id: commits that a pair's standby has not confirmed. The coordinator forgets
+    // a transaction's topics when it ends, and a client may retry later.
+    struct UnconfirmedCommit {
+        TransactionalProducer producer;
+        std::set<std::string> topics;
+    };
+    std::map<std::string, UnconfirmedCommit> unconfirmed_commits;
 };
 using TransactionServicesPtr = std::shared_ptr<TransactionServices>;
 using TransactionCoordinators = CoordinatorSet<TransactionServices>;

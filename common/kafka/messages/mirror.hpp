@@ -144,6 +144,10 @@ struct MirrorLinksResponse {
         std::vector<MirrorLinkEnd> ends;
         LeaderEpoch since = kNoLeaderEpoch;  // the first one here after that
         std::vector<MirrorCut> cuts;         // of turns that it had before
+        // The topics that were synchronous when the fence was set, and whether the cluster may have
+        // acknowledged records in them without its standby.
+        TopicPatterns synchronous = {};
+        bool was_alone = false;
         static void fields(auto& io, auto& m) {
             io.field("Link", m.link, Since{0});
             io.field("AuthorityEpoch", m.authority_epoch, Since{0});
@@ -153,6 +157,8 @@ struct MirrorLinksResponse {
             io.field("Ends", m.ends, Since{0}, Tagged{0});
             io.field("SinceEpoch", m.since, Since{0}, Tagged{1});
             io.field("Cuts", m.cuts, Since{0}, Tagged{2});
+            io.field("Synchronous", m.synchronous, Since{0}, Tagged{3});
+            io.field("WasAlone", m.was_alone, Since{0}, Tagged{4});
         }
         friend bool operator==(const Fence&, const Fence&) = default;
     };
@@ -202,6 +208,15 @@ inline constexpr std::int8_t kLinkSplit = 20;
 // The target is the standby of a pair: ReverseScopes has the scopes of the idle links that lead
 // back. Clients cannot create topics there under names that both directions cover.
 inline constexpr std::int8_t kLinkStandBy = 21;
+// The source has recreated the one topic in Topics, which has its present id. The target
+// deletes its copy, and its brokers set the logs aside. For a fenced topic, AuthorityEpoch names
+// the fence.
+inline constexpr std::int8_t kLinkSetAside = 22;
+// The same for a copy whose original, with that id, the source has deleted.
+inline constexpr std::int8_t kLinkSetAsideDeleted = 23;
+
+// The client ID of a mirror begins with this.
+inline constexpr std::string_view kMirrorClientIdPrefix = "sealane-mirror-";
 
 struct AlterMirrorLinkRequest {
     using Response = AlterMirrorLinkResponse;
@@ -243,6 +258,8 @@ struct AlterMirrorLinkRequest {
     // Promote by force: the target has all that was acknowledged of a pair's coordinator logs and
     // transactions, so group members and open transactions continue.
     bool lossless = false;
+    bool was_waived = false;  // promote by force: the source had continued without the target
+    bool follows_log_start = false;  // upsert: the mirror applies the source's retention
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0});
         io.field("Operation", m.operation, Since{0});
@@ -268,6 +285,8 @@ struct AlterMirrorLinkRequest {
         io.field("ReverseScopes", m.reverse_scopes, Since{0}, Tagged{22});
         io.field("TargetAuthority", m.target_authority, Since{0}, Tagged{30});
         io.field("Lossless", m.lossless, Since{0}, Tagged{45});
+        io.field("WasWaived", m.was_waived, Since{0}, Tagged{46});
+        io.field("FollowsLogStart", m.follows_log_start, Since{0}, Tagged{47});
     }
     friend bool operator==(const AlterMirrorLinkRequest&, const AlterMirrorLinkRequest&) = default;
 };

@@ -118,6 +118,8 @@ inline constexpr std::int8_t kWitnessResume = 55;
 inline constexpr std::int8_t kStandbyDescribe = 56;
 inline constexpr std::int8_t kStandbyWatch = 57;     // from its mirror, with Watch
 inline constexpr std::int8_t kStandbyTakeOver = 58;  // with Grant
+// From the rejoin after the failover of AuthorityEpoch, with MissingRecords.
+inline constexpr std::int8_t kStandbyCompared = 59;
 
 struct AlterMirrorLeaseRequest {
     using Response = AlterMirrorLeaseResponse;
@@ -137,6 +139,7 @@ struct AlterMirrorLeaseRequest {
     FailoverGrant grant;   // take over; consent, if the link belongs to a pair
     SyncRound sync_round;  // these two for the operations in pair_sync.hpp
     SyncState sync_state;
+    std::int64_t missing_records = -1;  // as in Takeover
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0});
         io.field("Operation", m.operation, Since{0});
@@ -149,6 +152,7 @@ struct AlterMirrorLeaseRequest {
         io.field("Watch", m.watch, Since{0}, Tagged{54});
         io.field("Grant", m.grant, Since{0}, Tagged{55});
         io.field("Memory", m.memory, Since{0}, Tagged{56});
+        io.field("MissingRecords", m.missing_records, Since{0}, Tagged{57});
         io.field("SyncRound", m.sync_round, Since{0}, Tagged{70});
         io.field("SyncState", m.sync_state, Since{0}, Tagged{71});
     }

@@ -60,6 +60,8 @@ struct MirrorPromoteResponse {
         LeaderEpoch last_record_epoch = kNoLeaderEpoch;  // of the source
         std::int64_t next_producer_id = 0;               // above every one in the log
         Offset open_since = kNoOffset;                   // as in MirrorLinkEnd
+        Offset start_offset = kNoOffset;                 // likewise
+        bool has_ordinary_transaction = false;           // one that no pair coordinates is open
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
             io.field("ErrorCode", m.error_code, Since{0});
@@ -70,6 +72,8 @@ struct MirrorPromoteResponse {
             io.field("LastRecordEpoch", m.last_record_epoch, Since{0});
             io.field("NextProducerId", m.next_producer_id, Since{0});
             io.field("OpenSince", m.open_since, Since{0}, Tagged{0});
+            io.field("StartOffset", m.start_offset, Since{0}, Tagged{1});
+            io.field("HasOrdinaryTransaction", m.has_ordinary_transaction, Since{0}, Tagged{2});
         }
         friend bool operator==(const Partition&, const Partition&) = default;
     };

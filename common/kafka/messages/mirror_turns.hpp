@@ -17,12 +17,15 @@ struct MirrorLinkEnd {
     Uuid topic_id = {};  // at the target, in what it tells of promoted links
     // Where the first transaction begins that was open there, and is aborted; kNoOffset: none was.
     Offset open_since = kNoOffset;
+    // The target's log start when it took over; kNoOffset: an earlier version did not record it.
+    Offset start_offset = kNoOffset;
     static void fields(auto& io, auto& m) {
         io.field("Topic", m.topic, Since{0});
         io.field("PartitionIndex", m.partition_index, Since{0});
         io.field("EndOffset", m.end_offset, Since{0});
         io.field("TopicId", m.topic_id, Since{0}, Tagged{0});
         io.field("OpenSince", m.open_since, Since{0}, Tagged{1});
+        io.field("StartOffset", m.start_offset, Since{0}, Tagged{2});
     }
     friend bool operator==(const MirrorLinkEnd&, const MirrorLinkEnd&) = default;
 };

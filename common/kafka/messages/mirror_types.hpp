@@ -23,6 +23,11 @@ inline constexpr std::int8_t kLinkBroken = 4;
 inline constexpr std::int8_t kLinkFenced = 5;  // the source's answer: clients do not write there
 inline constexpr std::int8_t kLinkAbsent = -1;
 
+// Whether the target of a link in this state follows its source, even if the link is paused.
+[[nodiscard]] constexpr bool follows_source(std::int8_t state) {
+    return state != kLinkPromoting && state != kLinkPromoted;
+}
+
 // Values of HoleReason: why an appended run does not start at the expected source offset.
 inline constexpr std::int8_t kNoHole = 0;
 inline constexpr std::int8_t kHoleControlBatches = 1;  // markers, or records that came from here

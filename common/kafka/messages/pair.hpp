@@ -82,6 +82,9 @@ struct PairView {
     std::optional<BufferSlice> identities;
     bool certificate_is_invalid = false;  // that of the pair listener, because of its dates
     bool has_coordinator_logs = false;    // its own or copies: the pair has been in use
+    // A standby lists the originals of its copies that the primary's view lacks. The primary lists
+    // those of them that it has deleted, which tells a deletion from lost or restored disks.
+    std::vector<Uuid> deleted_topics;
     static void fields(auto& io, auto& m) {
         io.field("ClusterId", m.cluster_id, Since{0});
         io.field("NodeIdOffset", m.node_id_offset, Since{0});
@@ -95,6 +98,7 @@ struct PairView {
         io.field("Identities", m.identities, Since{0}, NullableSince{0}, Tagged{31});
         io.field("CertificateIsInvalid", m.certificate_is_invalid, Since{0}, Tagged{32});
         io.field("HasCoordinatorLogs", m.has_coordinator_logs, Since{0}, Tagged{72});
+        io.field("DeletedTopics", m.deleted_topics, Since{0}, Tagged{73});
     }
     friend bool operator==(const PairView&, const PairView&) = default;
 };
@@ -176,6 +180,7 @@ struct DescribePairResponse {
     // Neither cluster is the primary, and this one has never been promoted or fenced. That is how a
     // rebuilt primary looks, also after it has copied the topics from its standby.
     bool awaits_takeover = false;
+    std::vector<Uuid> deleted_at_primary = {};  // at a standby, as in the primary's PairView
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{0});
@@ -191,6 +196,7 @@ struct DescribePairResponse {
         io.field("DeletionRefusal", m.deletion_refusal, Since{0}, Tagged{72});
         io.field("IsRebuilt", m.is_rebuilt, Since{0}, Tagged{73});
         io.field("AwaitsTakeover", m.awaits_takeover, Since{0}, Tagged{74});
+        io.field("DeletedAtPrimary", m.deleted_at_primary, Since{0}, Tagged{75});
     }
     friend bool operator==(const DescribePairResponse&, const DescribePairResponse&) = default;
 };

@@ -54,6 +54,8 @@ struct SyncState {
     std::string reason;
     std::int32_t join_after_ms = 0;  // how long the standby must keep up before leaders wait again
     std::int64_t joined_ms = -1;     // when they last began to
+    // An operator has waived the standby since it was last in sync. The witness may not know that.
+    bool waived = false;
 
     [[nodiscard]] bool is_on() const { return terms.is_on(); }
     [[nodiscard]] SyncPhase phase() const { return static_cast<SyncPhase>(number % kSyncPhases); }
@@ -69,6 +71,7 @@ struct SyncState {
         io.field("Reason", m.reason, Since{0});
         io.field("JoinAfterMs", m.join_after_ms, Since{0});
         io.field("JoinedMs", m.joined_ms, Since{0});
+        io.field("Waived", m.waived, Since{0}, Tagged{0});
     }
     friend bool operator==(const SyncState&, const SyncState&) = default;
 };

@@ -3,6 +3,7 @@
 // pair, and what the standby knows about taking over (broker/mirrored/README.md).
 
 #include "common/kafka/codec/codec.hpp"
+#include "common/kafka/messages/mirror_scope.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -81,10 +82,13 @@ struct StandbyMemory {
     std::int64_t standby_id = 0;    // as in StandbyClaim
     std::int64_t leases_given = 0;  // to the primary; only a restore from a snapshot lowers it
     PairHold hold = {};             // as the witness last reported it
+    // The primary's epoch before a switchover that did not open the standby; -1: there is none.
+    std::int32_t interrupted_epoch = -1;
     static void fields(auto& io, auto& m) {
         io.field("StandbyId", m.standby_id, Since{0});
         io.field("LeasesGiven", m.leases_given, Since{0});
         io.field("Hold", m.hold, Since{0});
+        io.field("InterruptedEpoch", m.interrupted_epoch, Since{0}, Tagged{0});
     }
     friend bool operator==(const StandbyMemory&, const StandbyMemory&) = default;
 };
@@ -149,17 +153,51 @@ struct WitnessAnswer {
     friend bool operator==(const WitnessAnswer&, const WitnessAnswer&) = default;
 };
 
-// The last failover of a link that its witness has granted, as the link's target stores it.
+// What "in sync" is worth at a standby, judged from its own topics and the primary's running terms.
+struct SyncCoverage {
+    std::int32_t synchronous_topics =
+        -1;  // -1: the standby does not know, or is an earlier version
+    std::int32_t asynchronous_topics = 0;
+    bool is_complete = false;  // the patterns leave no topic of the pair asynchronous
+    std::vector<std::string> unmatched_patterns = {};
+    std::string deleted_copy = {};  // a synchronous topic that the link binds and the standby lacks
+    std::string weakness = {};      // why the standby may have lost records that it had confirmed
+    // After a failover: the partitions in which it aborted transactions of ordinary listeners.
+    std::int32_t aborted_partitions = 0;
+    TopicPatterns patterns = {};  // of the synchronous topics
+    static void fields(auto& io, auto& m) {
+        io.field("SynchronousTopics", m.synchronous_topics, Since{0});
+        io.field("AsynchronousTopics", m.asynchronous_topics, Since{0});
+        io.field("IsComplete", m.is_complete, Since{0});
+        io.field("UnmatchedPatterns", m.unmatched_patterns, Since{0});
+        io.field("DeletedCopy", m.deleted_copy, Since{0});
+        io.field("Weakness", m.weakness, Since{0});
+        io.field("AbortedPartitions", m.aborted_partitions, Since{0});
+        io.field("Patterns", m.patterns, Since{0});
+    }
+    friend bool operator==(const SyncCoverage&, const SyncCoverage&) = default;
+};
+
+// The last failover of a pair's link, as the link's target stores it.
 struct Takeover {
     FailoverGrant grant;
     std::int64_t last_heard_ms = -1;  // when the old primary last renewed its lease; -1: unknown
     std::int64_t began_ms = -1;       // -1: there has been no such failover
     std::int64_t opened_ms = -1;      // when clients could write; -1: not yet, or unknown
+    SyncCoverage coverage = {};       // when it opened
+    bool was_waived = false;          // the old primary is known to have continued under a waiver
+    // The protected records that the rejoin found only at the old primary; -1: it has not counted.
+    std::int64_t missing_records = -1;
+    std::int64_t compared_ms = -1;  // when the rejoin reported that
     static void fields(auto& io, auto& m) {
         io.field("Grant", m.grant, Since{0});
         io.field("LastHeardMs", m.last_heard_ms, Since{0});
         io.field("BeganMs", m.began_ms, Since{0});
         io.field("OpenedMs", m.opened_ms, Since{0});
+        io.field("Coverage", m.coverage, Since{0}, Tagged{0});
+        io.field("WasWaived", m.was_waived, Since{0}, Tagged{1});
+        io.field("MissingRecords", m.missing_records, Since{0}, Tagged{2});
+        io.field("ComparedMs", m.compared_ms, Since{0}, Tagged{3});
     }
     friend bool operator==(const Takeover&, const Takeover&) = default;
 };
@@ -191,6 +229,9 @@ struct StandbyReport {
     Takeover takeover;
     std::string rejoin_problem;  // as in MirrorWatch
     StandbyMemory memory;
+    SyncCoverage coverage = {};  // for kStandbyDescribe only
+    StandbyClaim held = {};      // the epoch in which this cluster is the primary; none: it is not
+    StandbyClaim idle = {};      // what `claim` will be once the link replicates a topic
     static void fields(auto& io, auto& m) {
         io.field("Claim", m.claim, Since{0});
         io.field("Awaited", m.awaited, Since{0});
@@ -201,6 +242,9 @@ struct StandbyReport {
         io.field("Takeover", m.takeover, Since{0});
         io.field("RejoinProblem", m.rejoin_problem, Since{0});
         io.field("Memory", m.memory, Since{0}, Tagged{0});
+        io.field("Coverage", m.coverage, Since{0}, Tagged{1});
+        io.field("Held", m.held, Since{0}, Tagged{2});
+        io.field("Idle", m.idle, Since{0}, Tagged{3});
     }
     friend bool operator==(const StandbyReport&, const StandbyReport&) = default;
 };

@@ -331,6 +331,28 @@ TEST(TopologyLimits, RefuseMoreClustersOrLinks) {
     EXPECT_TRUE(problems_with(2, 5001).contains("links: there are 5001, and the limit is 5000"));
 }
 
+TEST(TopologyPairs, SynchronousTrueMeansAllTopics) {
+    const auto selects_orders = [](const std::string& value) {
+        const std::string file = R"(version: 1
+name: t
+domains: [{name: d}]
+clusters: [{name: a, domain: d, brokers: [{id: 1}]}, {name: b, domain: d, brokers: [{id: 1}]}]
+pairs:
+  - name: shop
+    clusters: [a, b]
+    topics: ["*"]
+    clients: {tls: none, ports: [9095, 9096]}
+    synchronous: )";
+        return parse_topology(file + value, "t.yaml")
+            .value()
+            .links.at(0)
+            .synchronous.selects("orders");
+    };
+    EXPECT_TRUE(selects_orders("true"));
+    EXPECT_FALSE(selects_orders("false"));
+    EXPECT_FALSE(selects_orders("['true']"));
+}
+
 TEST(TopologyLookups, FollowChangesAfterParsing) {
     Topology topology = *parse_topology(kFull, "t.yaml");
     const std::string second = topology.clusters.at(1).name.value;

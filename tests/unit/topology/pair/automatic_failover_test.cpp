@@ -1,6 +1,6 @@
 // A pair with a witness loses sites, mirrors and lines, and nobody types a command.
 #include "common/link/leases.hpp"
-#include "tests/unit/topology/pair/three_sites.hpp"
+#include "tests/unit/topology/pair/site_steps.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/recovery/failover_report.hpp"
 
@@ -12,7 +12,6 @@ namespace {
 using ::testing::Contains;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
-using SiteProcess = ThreeSites::Process;
 
 constexpr std::string_view kReadyGauge = "sealane_pair_automatic_failover_ready";
 const TopicPartition kClicks{"clicks", PartitionId(0)};
@@ -68,33 +67,6 @@ class SteadyWriter {
 
 const Texts kBothSites{"korea-1", "tokyo-1"};
 
-Task<Texts> values_at(ThreeSites& sites, std::string name, TopicPartition partition) {
-    Texts values;
-    const auto add = [&values](client::ConsumerRecord& one) -> Result<Reading> {
-        values.emplace_back(one.record.value->text());
-        return Reading::kContinue;
-    };
-    client::ClusterClient& cluster = sites.cluster(name);
-    const LogRange range = must(co_await log_range(cluster, partition, false, sites.soon()));
-    must(co_await read_committed(cluster, partition, range, add, 30s));
-    co_return values;
-}
-
-Task<bool> has_taken_over(ThreeSites& sites, std::string name = "tokyo") {
-    kafka::MirrorLinksRequest request;
-    request.link_name = name == "tokyo" ? "korea->tokyo" : "tokyo->korea";
-    const auto told = must(co_await sites.cluster(name).send_any(request, sites.soon()));
-    co_return !told.links.empty() && told.links.at(0).state == kafka::kLinkPromoted;
-}
-
-// How long it takes, or 90 s if it does not happen.
-Task<Duration> time_to_takeover(ThreeSites& sites, std::string name = "tokyo") {
-    const Instant began = sites.world().now();
-    while (sites.world().now() < began + 90s && !co_await has_taken_over(sites, name))
-        co_await sites.sleep(200ms);
-    co_return std::min<Duration>(sites.world().now() - began, 90s);
-}
-
 Task<void> expect_no_takeover(ThreeSites& sites) {
     co_await sites.sleep(40s);
     EXPECT_FALSE(co_await has_taken_over(sites));
@@ -114,7 +86,8 @@ TEST(AutomaticFailover, AKilledPrimaryIsReplacedAndRejoinsByItself) {
     ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
         EXPECT_EQ(
             (co_await sites.status()).if_lost.text,
-            "tokyo takes over by itself in about 17 s; nothing is lost in the synchronous topics"
+            "tokyo takes over by itself in about 17 s; nothing is lost in the synchronous topics "
+            "(1 of 2)"
         );
         SteadyWriter writer(sites, kBothSites, kOrders);
         co_await sites.sleep(3s);
@@ -348,37 +321,6 @@ TEST(AutomaticFailover, AHoldLeavesTheDecisionToAnOperator) {
     });
 }
 
-TEST(AutomaticFailover, ATopicThatTheStandbyNeverGotLeavesTheRejoinToAnOperator) {
-    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
-        sites.cut("korea", "tokyo");
-        sites.cut("korea", "region");
-        client::Admin admin(sites.cluster("korea"));
-        must(co_await admin.create_topic({"orders2", 1, -1, {}}, sites.soon()));
-        EXPECT_LT(co_await time_to_takeover(sites), 18s);
-        sites.heal();
-        co_await sites.becomes([](const PairStatus& now) {
-            return pair_status_text({now}).contains("topic orders2 was created, grown or deleted");
-        });
-        const Link& link = *sites.topology.find_link("korea->tokyo");
-        const RejoinPlan plan = must(co_await plan_rejoin(*sites.pool, link, sites.soon()));
-        must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
-        must(co_await resume_pair(*sites.pool, sites.pair(), sites.soon()));
-        co_await sites.becomes_protected("tokyo");
-    });
-}
-
-// The cluster's brokers return with empty disks, well within a lease. Its mirrors keep running.
-Task<void> rebuild_brokers(ThreeSites& sites, std::string site, int brokers = 1) {
-    for (int id = 1; id <= brokers; ++id) {
-        const std::string host = site + "-" + std::to_string(id);
-        co_await sites.apply(host, &SiteProcess::crash);
-        sites.disk(host).wipe();
-    }
-    co_await sites.sleep(2s);
-    for (int id = 1; id <= brokers; ++id)
-        co_await sites.apply(site + "-" + std::to_string(id), &SiteProcess::start);
-}
-
 TEST(AutomaticFailover, APrimaryThatReturnsWithEmptyDisksBecomesTheStandby) {
     for (const int brokers : {1, 3}) {
         ThreeSites(brokers).play([brokers](ThreeSites& sites) -> Task<void> {
@@ -442,8 +384,9 @@ TEST(AutomaticFailover, AStandbyFromASnapshotDoesNotClaimThatNothingWasLost) {
         EXPECT_THAT(status.risks, Contains(HasSubstr("tokyo was restored from a snapshot")));
         const Link& link = *sites.topology.find_link("korea->tokyo");
         const auto plan = must(co_await plan_failover(*sites.pool, link, {}, sites.soon()));
-        EXPECT_FALSE(plan.sync.is_in_sync());
-        EXPECT_FALSE(must(co_await run_failover(*sites.pool, plan, sites.soon())).lossless);
+        EXPECT_FALSE(plan.verdict.in_sync);
+        EXPECT_FALSE(must(co_await run_failover(*sites.pool, plan, sites.soon())).verdict.is_none()
+        );
     });
 }
 

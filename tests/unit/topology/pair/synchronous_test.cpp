@@ -4,6 +4,7 @@
 #include "common/kafka/messages/topics.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "tests/unit/topology/pair/listening_pair.hpp"
+#include "topology/links/pair_loss.hpp"
 #include "topology/recovery/failover_report.hpp"
 #include "topology/recovery/lease.hpp"
 
@@ -293,7 +294,7 @@ TEST(Synchronous, CommitsAndOpenTransactionsSurviveAFailover) {
         pair.cut_off("source");
         EXPECT_FALSE(co_await commit(2));
         co_await pair.set_running(pair.bench.broker("source"), false);
-        EXPECT_TRUE((co_await pair.force_failover()).lossless);
+        EXPECT_TRUE((co_await pair.force_failover()).verdict.is_none());
         auto committed =
             must(co_await client::fetch_committed(*pair.clients, "billing", {}, pair.soon()));
         EXPECT_EQ(committed[kOrders].offset, Offset(1));
@@ -325,7 +326,7 @@ TEST(Synchronous, AFailoverKeepsAllThatClientsWereTold) {
         co_await pair.set_running(pair.bench.broker("source"), false);
         const Texts acknowledged = clients.acknowledged;
         const Texts consumed = clients.consumed;
-        EXPECT_TRUE((co_await pair.force_failover()).lossless);
+        EXPECT_TRUE((co_await pair.force_failover()).verdict.is_none());
         EXPECT_THAT(pair.printed, HasSubstr("unless the link was waived after"));
         EXPECT_THAT(pair.printed, HasSubstr("nothing lost"));
         const Texts kept = co_await pair.bench.read("target", kOrders);
@@ -350,10 +351,10 @@ TEST(Synchronous, AFencedPrimaryAcknowledgesNothingThatWasWaiting) {
         co_await pair.set_running(pair.bench.mirror(), false);
         co_await pair.bench.sleep(1s);
         const FailoverOutcome outcome = co_await pair.force_failover();
-        EXPECT_TRUE(outcome.lossless);
+        EXPECT_TRUE(outcome.verdict.is_none());
         EXPECT_EQ(outcome.left_behind, 1);
         EXPECT_THAT(pair.printed, Not(HasSubstr("waived")));
-        EXPECT_THAT(pair.printed, HasSubstr("nothing lost in synchronous topics"));
+        EXPECT_THAT(pair.printed, HasSubstr("nothing lost in the synchronous topics (1 of 2)"));
         co_await pair.set_running(pair.bench.mirror(), true);
         co_await clients.expect_all_at("target");
     });
@@ -582,11 +583,12 @@ TEST(Synchronous, AWaiverLetsThePrimaryContinueAlone) {
         co_await pair.reach("source", SyncPhase::kAlone);
         co_await pair.set_running(pair.bench.mirror(), false);
         co_await pair.restart("target");
-        const auto evidence =
-            co_await sync_evidence(*pair.pool, pair.link("link"), false, pair.soon());
+        const auto evidence = failover::judge_loss(
+            co_await read_loss_facts(*pair.pool, pair.link("link"), pair.soon())
+        );
         EXPECT_EQ(evidence.reason, "an operator waived the standby") << "the primary knows it";
         co_await pair.set_running(pair.bench.broker("source"), false);
-        EXPECT_FALSE((co_await pair.force_failover({.was_waived = true})).lossless);
+        EXPECT_FALSE((co_await pair.force_failover({.was_waived = true})).verdict.is_none());
         EXPECT_THAT(pair.printed, Not(HasSubstr("othing")));
     });
 }
@@ -615,7 +617,7 @@ TEST(Synchronous, DegradesOnceTheWitnessHasRecordedItAndJoinsAgain) {
         co_await pair.reach("source", SyncPhase::kInSync, 60s);
         co_await pair.bench.sleep(2s);
         co_await pair.set_running(pair.bench.broker("source"), false);
-        EXPECT_TRUE((co_await pair.force_failover()).lossless);
+        EXPECT_TRUE((co_await pair.force_failover()).verdict.is_none());
         EXPECT_THAT(pair.printed, HasSubstr("as witness witness has recorded"));
         co_await clients.expect_all_at("target");
     });
@@ -634,7 +636,7 @@ TEST(Synchronous, KeepsWaitingWithoutTheWitness) {
         // The standby has heard only "in sync". The witness knows better.
         co_await pair.set_running(pair.bench.broker("source"), false);
         co_await pair.restart("target");
-        EXPECT_FALSE((co_await pair.force_failover()).lossless);
+        EXPECT_FALSE((co_await pair.force_failover()).verdict.is_none());
         EXPECT_THAT(pair.printed, HasSubstr("not known to be in sync: orders-0 was unconfirmed"));
     });
 }

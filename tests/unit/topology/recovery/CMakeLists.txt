@@ -1,7 +1,7 @@
 sealane_test(topology_recovery_test
     SOURCES content_match_test.cpp failover_cost_test.cpp failover_report_test.cpp last_word_test.cpp latest_values_test.cpp
             salvage_rules_test.cpp
-            rejoin_topics_test.cpp
+            rejoin_acls_test.cpp
     DEPS sealane_topology_recovery)
 # The scenario's processes are compiled here too: its library also drags in its main program.
 sealane_test(topology_verify_test

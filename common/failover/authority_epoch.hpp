@@ -3,6 +3,7 @@
 // the link's source and odd ones to its target, so two clusters that take over without hearing from
 // each other never take the same epoch. The higher epoch wins.
 
+#include <compare>
 #include <cstdint>
 
 namespace sealane {
@@ -20,6 +21,7 @@ struct AuthorityEpoch {
     [[nodiscard]] constexpr AuthorityEpoch next_of_target() const {
         return {of_source().value + 1};
     }
+    friend constexpr auto operator<=>(AuthorityEpoch, AuthorityEpoch) = default;
 };
 
 }  // namespace sealane

@@ -1,10 +1,10 @@
-#include "topology/recovery/rejoin_topics.hpp"
+// What a rejoin does with each topic, and which offsets it saves.
 
-#include "topology/recovery/rejoin_acls.hpp"
+#include "common/failover/rejoin_plan.hpp"
 
 #include <gtest/gtest.h>
 
-namespace sealane::topology {
+namespace sealane::failover {
 namespace {
 
 using Action = RejoinTopic::Action;
@@ -13,12 +13,6 @@ Uuid topic_id(std::uint8_t number) {
     Uuid id;
     id.bytes[15] = number;
     return id;
-}
-
-Selection selection_of(std::string pattern) {
-    Selection selection;
-    selection.include.emplace_back().value = std::move(pattern);
-    return selection;
 }
 
 // The topic has id 1 at the link's source and id 2 at its target, which took over at offset 7.
@@ -35,7 +29,9 @@ RejoinTopic planned(
 ) {
     TopicShapes there;
     if (at_new) there["log"] = *at_new;
-    return plan_rejoin_topics({{"log", at_old}}, there, shared, selection_of("*")).at(0);
+    return plan_rejoin_topics(
+               {{"log", at_old}}, there, shared, [](const auto&) { return true; }
+    ).at(0);
 }
 
 TEST(RejoinTopics, ASharedTopicIsTruncatedAndLaterPartitionsHaveNoHistory) {
@@ -76,40 +72,34 @@ TEST(RejoinTopics, AnIdThatAnEarlierVersionDidNotRecordIsNoReasonToDelete) {
 }
 
 TEST(RejoinTopics, ATopicOutsideTheReverseLinkIsLeftAlone) {
-    const auto topics = plan_rejoin_topics({{"log", {topic_id(1), 1}}}, {}, {}, selection_of("x*"));
+    const auto topics =
+        plan_rejoin_topics({{"log", {topic_id(1), 1}}}, {}, {}, [](const auto&) { return false; });
     EXPECT_EQ(topics.at(0).action, Action::kLeave);
     EXPECT_FALSE(topics.at(0).deletes_at_old());
 }
 
-identity::AclEntry read_acl(std::string user, std::string topic, bool prefixed = false) {
-    return {
-        identity::ResourceType::kTopic,
-        std::move(topic),
-        prefixed ? identity::PatternType::kPrefixed : identity::PatternType::kLiteral,
-        "User:" + user,
-        "*",
-        identity::AclOperation::kRead,
-        identity::AclPermission::kAllow
-    };
-}
-
-TEST(RejoinAcls, OnlyEntriesThatCrossInBothDirectionsAreHandedOver) {
-    Link outbound;
-    outbound.topics = selection_of("log*");
-    outbound.acl_principals = "RULE:^app-(.*)$/a-$1/";
-    Link reverse;
-    reverse.topics = selection_of("*");
-    reverse.acl_principals = "RULE:^a-(.*)$/app-$1/";
-    const std::set<identity::AclEntry> at_old{
-        read_acl("app-1", "log"),
-        read_acl("app-1", "log", true),
-        read_acl("app-1", "local"),
-        read_acl("auditor", "log")
-    };
-    EXPECT_EQ(
-        acls_of_both_links(at_old, outbound, reverse), std::vector({read_acl("app-1", "log")})
-    );
+TEST(MissingOffsets, AreExactlyThoseThatOnlyTheOldPrimaryHolds) {
+    std::vector<std::pair<Offset, Offset>> logs;
+    for (int from = 0; from < 5; ++from)
+        for (int to = from; to < 5; ++to) logs.emplace_back(Offset(from), Offset(to));
+    for (const auto& [start, end] : logs) {
+        for (const auto& [new_start, new_end] : logs) {
+            const MissingOffsets missing = missing_offsets(
+                start, end, {"log", PartitionId(0), new_end, {}, kNoOffset, new_start}
+            );
+            for (int i = 0; i < 5; ++i) {
+                const auto is_in = [at = Offset(i)](Offset from, Offset to) {
+                    return from <= at && at < to;
+                };
+                EXPECT_EQ(
+                    is_in(missing.head_from, missing.head_to) ||
+                        is_in(missing.tail_from, missing.tail_to),
+                    is_in(start, end) && !is_in(new_start, new_end)
+                );
+            }
+        }
+    }
 }
 
 }  // namespace
-}  // namespace sealane::topology
+}  // namespace sealane::failover

@@ -2,15 +2,18 @@
 // Decides what a rejoin does with each fenced topic of the old primary. Topics may have been
 // created, grown, deleted or recreated on either side since the clusters last agreed. Pure.
 
-#include "common/link/rejoin_steps.hpp"
-#include "topology/model/topology.hpp"
+#include "common/kafka/messages/mirror_turns.hpp"
+#include "common/kafka/messages/mirror_types.hpp"
 
+#include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
-namespace sealane::topology {
+namespace sealane::failover {
 
-using client::LinkEnds;
+using LinkEnds = std::vector<kafka::MirrorLinkEnd>;
+using TopicTest = std::function<bool(const std::string&)>;
 
 struct TopicShape {
     Uuid id;
@@ -22,7 +25,7 @@ using TopicShapes = std::map<std::string, TopicShape>;
 struct SharedTopic {
     std::optional<Uuid> old_id;  // none: an earlier version did not record it
     std::optional<Uuid> new_id;
-    std::map<PartitionId, Offset> ends;  // where the logs diverge
+    std::map<PartitionId, kafka::MirrorLinkEnd> ends;  // where the logs diverge
 };
 using SharedTopics = std::map<std::string, SharedTopic>;
 
@@ -54,15 +57,25 @@ struct RejoinTopic {
     }
 };
 
-// `fenced`: the fenced topics that the old primary still has.
+// `fenced`: the fenced topics that the old primary still has. `rejoins` selects those that the
+// reverse link replicates.
 [[nodiscard]] std::vector<RejoinTopic> plan_rejoin_topics(
     const TopicShapes& fenced,
     const TopicShapes& at_new,
     const SharedTopics& shared,
-    const Selection& reverse_topics
+    const TopicTest& rejoins
 );
 
-// A line for the operator. It is empty for a topic that is only truncated.
-[[nodiscard]] std::string rejoin_topic_text(const RejoinTopic& topic, const Link& reverse);
+// The offsets of one of the old primary's logs that the new primary lacks.
+struct MissingOffsets {
+    Offset head_from{};  // the new primary had deleted these before it took over
+    Offset head_to{};
+    Offset tail_from{};  // and it never got these
+    Offset tail_to{};
+};
+// The old primary's log holds the offsets from `start` up to `end`.
+[[nodiscard]] MissingOffsets missing_offsets(
+    Offset start, Offset end, const kafka::MirrorLinkEnd& common
+);
 
-}  // namespace sealane::topology
+}  // namespace sealane::failover

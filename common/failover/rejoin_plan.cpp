@@ -1,8 +1,10 @@
-#include "topology/recovery/rejoin_topics.hpp"
+#include "common/failover/rejoin_plan.hpp"
 
-#include "common/config/pair_logs.hpp"
+#include "common/base/assert.hpp"
 
-namespace sealane::topology {
+#include <algorithm>
+
+namespace sealane::failover {
 namespace {
 
 using Action = RejoinTopic::Action;
@@ -24,7 +26,7 @@ LinkEnds common_ends_of(const RejoinTopic& topic, const SharedTopic* shared) {
     for (std::int32_t i = 0; i < topic.at_old.partitions; ++i) {
         kafka::MirrorLinkEnd& end = ends.emplace_back(topic.name, PartitionId(i), Offset(0));
         if (!has_history || !shared->ends.contains(end.partition_index)) continue;
-        end.end_offset = shared->ends.at(end.partition_index);
+        end = shared->ends.at(end.partition_index);
         end.topic_id = shared->new_id.value_or(Uuid{});
     }
     return ends;
@@ -43,7 +45,13 @@ SharedTopics shared_topics(
         const auto source_id = source_ids.find(end.topic);
         if (source_id == source_ids.end()) continue;
         SharedTopic& topic = shared[end.topic];
-        topic.ends[end.partition_index] = end.end_offset;
+        // The log start and the open transactions of an abandoned target say nothing about its
+        // source.
+        topic.ends[end.partition_index] =
+            target_is_old
+                ? kafka::
+                      MirrorLinkEnd{end.topic, end.partition_index, end.end_offset, {}, kNoOffset, Offset(0)}
+                : end;
         (target_is_old ? topic.new_id : topic.old_id) = source_id->second;
         if (!end.topic_id.is_zero()) (target_is_old ? topic.old_id : topic.new_id) = end.topic_id;
     }
@@ -54,7 +62,7 @@ std::vector<RejoinTopic> plan_rejoin_topics(
     const TopicShapes& fenced,
     const TopicShapes& at_new,
     const SharedTopics& shared,
-    const Selection& reverse_topics
+    const TopicTest& rejoins
 ) {
     std::vector<RejoinTopic> topics;
     for (const auto& [name, shape] : fenced) {
@@ -65,36 +73,22 @@ std::vector<RejoinTopic> plan_rejoin_topics(
             topic.at_new = there->second;
         const auto found = shared.find(name);
         const SharedTopic* const history = found == shared.end() ? nullptr : &found->second;
-        const bool rejoins = reverse_topics.selects(name) || config::is_pair_log(name);
-        topic.action = rejoins ? action_for(topic, history) : Action::kLeave;
+        topic.action = rejoins(name) ? action_for(topic, history) : Action::kLeave;
         topic.common = common_ends_of(topic, history);
     }
     return topics;
 }
 
-std::string rejoin_topic_text(const RejoinTopic& topic, const Link& reverse) {
-    const std::string& old = reverse.to.value;
-    const std::string& now = reverse.from.value;
-    if (config::is_pair_log(topic.name)) return "";
-    switch (topic.action) {
-        case Action::kTruncate:
-            if (!topic.grows_at_new()) return "";
-            return topic.name + " has " + std::to_string(topic.at_old.partitions) +
-                   " partitions at " + old + " and " + std::to_string(topic.at_new.partitions) +
-                   " at " + now + ": the others are added at " + now;
-        case Action::kCreate:
-            return topic.name + " never reached " + now +
-                   ": it is created there, empty, and replicated from there";
-        case Action::kReplace:
-            return topic.name + " is a different topic at " + now + ": it is deleted at " + old +
-                   " and replicated from " + now;
-        case Action::kDelete:
-            return topic.name + " was deleted at " + now + ": it is deleted at " + old + " too";
-        case Action::kLeave:
-            return topic.name + " is not covered by link " + reverse.name.value + ": " + old +
-                   " keeps it as it is";
-    }
-    return "";
+MissingOffsets missing_offsets(Offset start, Offset end, const kafka::MirrorLinkEnd& common) {
+    end = std::max(start, end);
+    const Offset tail = std::clamp(common.end_offset, start, end);
+    const MissingOffsets missing{start, std::clamp(common.start_offset, start, tail), tail, end};
+    // Whatever lies between the two ranges is at the new primary.
+    SEALANE_ASSERT(
+        missing.head_to == tail ||
+        (missing.head_to >= common.start_offset && tail <= common.end_offset)
+    );
+    return missing;
 }
 
-}  // namespace sealane::topology
+}  // namespace sealane::failover

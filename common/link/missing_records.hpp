@@ -1,0 +1,30 @@
+#pragma once
+// Finds the records that an old primary has and the new primary lacks. `timeout` limits each
+// request.
+
+#include "common/link/new_primary.hpp"
+#include "common/link/salvage_keeper.hpp"
+
+namespace sealane::client {
+
+// Returns the offsets after `ends`, the transactions that only the old primary has committed, and
+// the unexpired offsets before each `start_offset`. A topic that the old primary has deleted or
+// recreated has none. The topic need not exist at the new primary.
+[[nodiscard]] runtime::Task<Result<std::vector<SalvagePart>>> find_missing_records(
+    ClusterClient& old_primary,
+    NewPrimary& new_primary,
+    failover::LinkEnds ends,
+    std::vector<kafka::MirrorLinkTopic> topics,
+    Duration timeout
+);
+
+// Counts the part's committed records below `end`, and stops at `limit`.
+[[nodiscard]] runtime::Task<Result<std::int64_t>> count_missing_records(
+    ClusterClient& old_primary,
+    const SalvagePart& part,
+    Offset end,
+    Duration timeout,
+    std::int64_t limit = INT64_MAX
+);
+
+}  // namespace sealane::client

@@ -1,0 +1,63 @@
+#pragma once
+// What a rejoin needs of the new primary. The command line has a client there. The old primary's
+// mirror has no credentials in that security domain, and asks that domain's mirror.
+
+#include "common/client/admin.hpp"
+#include "common/failover/rejoin_plan.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
+
+namespace sealane::client {
+
+using OpenTransactions = std::map<ProducerId, Offset>;  // with the first offset of each
+
+class NewPrimary {
+ public:
+    struct Finding {
+        std::string link;  // that has failed over
+        std::int32_t authority_epoch = 0;
+        std::int64_t missing_records = -1;  // as in kafka::Takeover
+    };
+
+    virtual ~NewPrimary() = default;
+
+    [[nodiscard]] virtual runtime::Task<Result<failover::TopicShapes>> topics(Instant deadline) = 0;
+    // Of `end`'s partition, from an offset up to `end`.
+    [[nodiscard]] virtual runtime::Task<Result<kafka::PartitionDigestResponse>> digest(
+        kafka::MirrorLinkEnd end, Offset from, Instant deadline
+    ) = 0;
+    // The transactions that were open at `end`, where it took over, and that it has aborted.
+    [[nodiscard]] virtual runtime::Task<Result<OpenTransactions>> aborted_at(
+        kafka::MirrorLinkEnd end, Instant deadline
+    ) = 0;
+    // At least the highest leader epoch in these topics.
+    [[nodiscard]] virtual runtime::Task<Result<LeaderEpoch>> newest_epoch(
+        failover::TopicShapes topics, Instant deadline
+    ) = 0;
+    // Creates the topic, or adds the partitions that it lacks.
+    [[nodiscard]] virtual runtime::Task<Status> ensure_topic(NewTopic topic, Instant deadline) = 0;
+    // Stores the finding with its record of the failover.
+    [[nodiscard]] virtual runtime::Task<Status> report(Finding finding, Instant deadline) = 0;
+};
+
+class ConnectedPrimary final : public NewPrimary {
+ public:
+    explicit ConnectedPrimary(ClusterClient& cluster) : cluster_(cluster) {}
+
+    [[nodiscard]] runtime::Task<Result<failover::TopicShapes>> topics(Instant deadline) override;
+    [[nodiscard]] runtime::Task<Result<kafka::PartitionDigestResponse>> digest(
+        kafka::MirrorLinkEnd end, Offset from, Instant deadline
+    ) override;
+    [[nodiscard]] runtime::Task<Result<OpenTransactions>> aborted_at(
+        kafka::MirrorLinkEnd end, Instant deadline
+    ) override;
+    [[nodiscard]] runtime::Task<Result<LeaderEpoch>> newest_epoch(
+        failover::TopicShapes topics, Instant deadline
+    ) override;
+    [[nodiscard]] runtime::Task<Status> ensure_topic(NewTopic topic, Instant deadline) override;
+    [[nodiscard]] runtime::Task<Status> report(Finding finding, Instant deadline) override;
+
+ private:
+    ClusterClient& cluster_;
+};
+
+}  // namespace sealane::client

@@ -1,0 +1,223 @@
+#include "common/link/rejoin.hpp"
+
+#include "common/base/mutants.hpp"
+#include "common/client/topic_settings.hpp"
+#include "common/config/name_scope.hpp"
+#include "common/link/fenced_ends.hpp"
+#include "common/link/link_order.hpp"
+#include "common/link/missing_records.hpp"
+#include "common/link/rejoin_steps.hpp"
+
+namespace sealane::client {
+
+using failover::RejoinTopic;
+using runtime::Task;
+
+Task<Result<RejoinComparison>> Rejoin::compare(
+    std::vector<kafka::MirrorLinkTopic> fenced, Exclusion exclude
+) {
+    // When this returns, the old primary acknowledges nothing, and its transactions have ended.
+    FencedTopics asked{order_.failover.link, order_.failover.authority_epoch, fenced};
+    const auto own_ends = co_await fenced_ends(old_, std::move(asked), deadline());
+    if (!own_ends) co_return fail(own_ends.error().in("the old primary"));
+    failover::TopicShapes at_old;
+    std::map<TopicPartition, Offset> ends;
+    for (const kafka::MirrorLinkEnd& end : *own_ends) {
+        ++at_old[end.topic].partitions;
+        ends[{end.topic, end.partition_index}] = end.end_offset;
+    }
+    for (kafka::MirrorLinkTopic& topic : fenced) {
+        topic.target_topic = topic.source_topic;
+        if (at_old.contains(topic.source_topic))
+            at_old[topic.source_topic].id = topic.source_topic_id;
+    }
+    SEALANE_CO_TRY(const auto at_new, co_await new_.topics(deadline()));
+    RejoinComparison plan;
+    plan.topics = failover::plan_rejoin_topics(
+        at_old,
+        at_new,
+        order_.shared,
+        [this](const std::string& name) {
+            return order_.replicates(name) || config::is_pair_log(name);
+        }
+    );
+    // The tails of topics that do not rejoin are kept too: the link forgets where they begin.
+    LinkEnds searched;
+    for (const RejoinTopic& topic : plan.topics) {
+        const bool is_truncated = topic.action == RejoinTopic::Action::kTruncate;
+        for (kafka::MirrorLinkEnd end : topic.common) {
+            if (topic.action != RejoinTopic::Action::kLeave) plan.common.push_back(end);
+            if (is_truncated) plan.cuts.push_back(end);
+            if (!is_truncated || !order_.follows_log_start) end.start_offset = Offset(0);
+            searched.push_back(std::move(end));
+        }
+    }
+    SEALANE_CO_TRY(plan.cuts, co_await check_common_history(old_, new_, plan.cuts, timeout_));
+    plan.cuts_nothing = std::ranges::all_of(plan.cuts, [&ends](const kafka::MirrorLinkEnd& cut) {
+        return ends[{cut.topic, cut.partition_index}] == cut.end_offset;
+    });
+    if (!plan.cuts_nothing) SEALANE_CO_CHECK(co_await idle_groups(old_, plan.common, deadline()));
+    SEALANE_CO_TRY(
+        plan.parts,
+        co_await find_missing_records(old_, new_, std::move(searched), std::move(fenced), timeout_)
+    );
+    if (exclude) SEALANE_CO_CHECK(co_await exclude(plan.parts));
+    SEALANE_CO_CHECK(co_await count_parts(plan));
+    co_return plan;
+}
+
+Task<Result<kafka::MirrorLinksResponse::Fence>> Rejoin::read_fence() {
+    kafka::MirrorLinksRequest request;
+    request.link_name = order_.failover.link;
+    SEALANE_CO_TRY(const auto links, co_await old_.send_any(std::move(request), deadline()));
+    co_return links.fences.empty() ? kafka::MirrorLinksResponse::Fence{} : links.fences.front();
+}
+
+// Also drops the parts that hold only transaction markers and aborted records.
+Task<Status> Rejoin::count_parts(RejoinComparison& plan) {
+    SEALANE_CO_TRY(const auto fence, co_await read_fence());
+    if (!fence.synchronous.include.empty() &&
+        fence.authority_epoch == order_.failover.authority_epoch)
+        plan.missing_records = 0;
+    std::vector<SalvagePart> found = std::exchange(plan.parts, {});
+    for (SalvagePart& part : found) {
+        SEALANE_CO_TRY(
+            const auto any, co_await count_missing_records(old_, part, part.to, timeout_, 1)
+        );
+        if (any == 0) continue;
+        if (plan.missing_records) {
+            // A primary that waited for its standby has acknowledged nothing of a synchronous tail.
+            const bool counts_tail =
+                fence.was_alone && config::patterns_select(fence.synchronous, part.partition.topic);
+            SEALANE_CO_TRY(
+                const auto count,
+                co_await count_missing_records(
+                    old_, part, counts_tail ? part.to : part.from, timeout_
+                )
+            );
+            *plan.missing_records += count;
+        }
+        plan.parts.push_back(std::move(part));
+    }
+    co_return Status{};
+}
+
+Task<Result<std::int64_t>> Rejoin::save(const RejoinComparison& plan) {
+    if (!plan.cuts_nothing) SEALANE_CO_CHECK(co_await check_still_fenced(plan));
+    SEALANE_CO_CHECK(co_await lower_groups(plan));
+    SEALANE_CO_TRY(
+        const std::int64_t salvaged,
+        co_await keep_salvage(old_, order_.failover, plan.parts, timeout_)
+    );
+    const auto differs = [](const RejoinTopic& topic) {
+        return topic.deletes_at_old() || topic.grows_at_new();
+    };
+    if (std::ranges::any_of(plan.topics, differs))
+        SEALANE_CO_CHECK(co_await check_still_fenced(plan));
+    for (const RejoinTopic& topic : plan.topics) {
+        if (topic.action != RejoinTopic::Action::kCreate && !topic.grows_at_new()) continue;
+        const Status added = co_await add_to_new_primary(topic);
+        if (!added) co_return fail(added.error().in(topic.name));
+    }
+    // A rerun could not count the records of a topic that is deleted below.
+    if (plan.missing_records || order_.is_unattended) {
+        NewPrimary::Finding finding{
+            order_.failover.link, order_.failover.authority_epoch, plan.missing_records.value_or(-1)
+        };
+        SEALANE_CO_CHECK(co_await new_.report(std::move(finding), deadline()));
+    }
+    for (const RejoinTopic& topic : plan.topics) {
+        if (!topic.deletes_at_old()) continue;
+        const Status removed = co_await remove_from_old_primary(topic.name);
+        if (!removed) co_return fail(removed.error().in(topic.name));
+    }
+    co_return salvaged;
+}
+
+// The old primary may have taken over again while the operator read the plan.
+Task<Status> Rejoin::check_still_fenced(const RejoinComparison& plan) {
+    SEALANE_CO_TRY(const auto fence, co_await read_fence());
+    std::set<Uuid> fenced;
+    for (const kafka::MirrorLinkTopic& topic : fence.topics) fenced.insert(topic.source_topic_id);
+    for (const RejoinTopic& topic : plan.topics)
+        if (topic.action != RejoinTopic::Action::kLeave && !fenced.contains(topic.at_old.id))
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                topic.name +
+                    " is not fenced at the old primary, so nothing is changed there; see: sealane "
+                    "link status"
+            );
+    co_return Status{};
+}
+
+Task<Status> Rejoin::lower_groups(const RejoinComparison& plan) {
+    if (plan.cuts_nothing || SEALANE_MUTANT("groups-above-cut")) co_return Status{};
+    co_return co_await set_groups_back(old_, plan.common, deadline());
+}
+
+Task<Status> Rejoin::add_to_new_primary(const RejoinTopic& topic) {
+    Admin admin(old_);
+    ConfigResource resource;
+    resource.name = topic.name;
+    SEALANE_CO_TRY(const auto all, co_await admin.describe_configs(resource, deadline()));
+    std::vector<std::string> keys;
+    // Replication throttles name brokers of the old primary.
+    for (const auto& [key, entry] : all)
+        if (!key.ends_with(".throttled.replicas")) keys.push_back(key);
+    SEALANE_CO_TRY(
+        auto settings, co_await read_topic_settings(old_, {topic.name}, keys, deadline())
+    );
+    NewTopic wanted{topic.name, topic.at_old.partitions, -1, {}};
+    for (const auto& [key, setting] : settings[topic.name])
+        if (setting.own) wanted.configs[key] = setting.value;
+    co_return co_await new_.ensure_topic(std::move(wanted), deadline());
+}
+
+// The reverse link then replicates the new primary's topic of that name, if there is one.
+Task<Status> Rejoin::remove_from_old_primary(std::string topic) {
+    if (order_.is_unattended) {
+        kafka::AlterMirrorLinkRequest request;
+        request.operation = kafka::kLinkSetAside;
+        request.topics.push_back({topic, Uuid{}, topic});
+        co_return co_await alter_reverse_link(std::move(request));
+    }
+    Admin admin(old_);
+    const Status deleted = co_await admin.delete_topic(std::move(topic), deadline());
+    const bool is_gone = !deleted && deleted.error().code() == ErrorCode::kUnknownTopicOrPartition;
+    co_return is_gone ? Status{} : deleted;
+}
+
+Task<Status> Rejoin::truncate(const RejoinComparison& plan) {
+    kafka::AlterMirrorLinkRequest request;
+    request.operation = kafka::kLinkRejoin;
+    request.ends = plan.cuts;
+    // Since the comparison, compaction may have dropped common records in favour of newer ones that
+    // are truncated now. Such a partition is copied whole.
+    if (!plan.cuts_nothing) {
+        SEALANE_CO_TRY(
+            request.ends, co_await check_common_history(old_, new_, plan.cuts, timeout_)
+        );
+    }
+    failover::TopicShapes truncated;
+    for (const RejoinTopic& topic : plan.topics) {
+        if (topic.action != RejoinTopic::Action::kTruncate) continue;
+        request.topics.push_back({topic.name, topic.at_new.id, topic.name});
+        truncated[topic.name] = topic.at_new;
+    }
+    SEALANE_CO_TRY(
+        request.source_epoch, co_await new_.newest_epoch(std::move(truncated), deadline())
+    );
+    SEALANE_CO_CHECK(co_await alter_reverse_link(std::move(request)));
+    // A group may have committed meanwhile.
+    co_return co_await lower_groups(plan);
+}
+
+Task<Status> Rejoin::alter_reverse_link(kafka::AlterMirrorLinkRequest request) {
+    request.link_name = order_.reverse_link;
+    // A mirror may have been suspended since it made the plan.
+    if (order_.is_unattended) request.authority_epoch = order_.failover.authority_epoch;
+    SEALANE_CO_CHECK(co_await send_link_order(old_, std::move(request), deadline()));
+    co_return Status{};
+}
+
+}  // namespace sealane::client

@@ -1,0 +1,402 @@
+// A synchronous pair keeps what it has acknowledged, or says that it has not.
+
+#include "common/kafka/messages/mirror_append.hpp"
+#include "common/kafka/messages/pair.hpp"
+#include "tests/unit/topology/pair/site_steps.hpp"
+#include "topology/links/pair_hold.hpp"
+#include "topology/recovery/lease.hpp"
+#include "topology/recovery/promotion.hpp"
+#include "topology/recovery/working_primary.hpp"
+
+namespace sealane::topology::testing {
+namespace {
+
+using ::testing::Contains;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+const Link& outward(ThreeSites& sites) {
+    return *sites.topology.find_link("korea->tokyo");
+}
+
+template <class T>
+std::string refusal_of(const Result<T>& result) {
+    return result ? "" : result.error().detail();
+}
+
+Task<PairFailover> last_failover(ThreeSites& sites) {
+    co_return (co_await sites.status()).last_failover.value_or(PairFailover{});
+}
+
+Task<failover::LossVerdict> fail_over_to_tokyo(ThreeSites& sites, FailoverOptions options = {}) {
+    const auto plan =
+        must(co_await plan_failover(*sites.pool, outward(sites), options, sites.soon()));
+    co_return must(co_await run_failover(*sites.pool, plan, sites.soon())).verdict;
+}
+
+Task<void> await_rejoin(ThreeSites& sites) {
+    co_await sites.becomes([](const PairStatus& now) {
+        return now.primary == "tokyo" && now.is_ready() && now.sync.state == SyncHealth::kInSync;
+    });
+}
+
+// Loses korea after `prepare`, and lets it rejoin: once by itself and once by the commands. Both
+// must salvage the same records, and correct the failover's report.
+void expect_salvage(const ThreeSites::Script& prepare, const Texts& salvage) {
+    for (const bool by_command : {false, true}) {
+        SCOPED_TRACE(by_command ? "by command" : "unattended");
+        ThreeSites().play([&](ThreeSites& sites) -> Task<void> {
+            if (by_command)
+                must(co_await hold_pair(*sites.pool, sites.pair(), "", "", sites.soon()));
+            co_await prepare(sites);
+            if (by_command) co_await fail_over_to_tokyo(sites);
+            EXPECT_LT(co_await time_to_takeover(sites), 40s);
+            co_await sites.apply("korea", &SiteProcess::start);
+            if (by_command) {
+                co_await sites.sleep(10s);
+                co_await sites.pool->call({"korea"}, sites.soon());
+                const auto plan =
+                    must(co_await plan_rejoin(*sites.pool, outward(sites), sites.soon()));
+                EXPECT_THAT(rejoin_plan_text(plan), HasSubstr("WARNING: the failover lost"));
+                must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
+            }
+            co_await await_rejoin(sites);
+            EXPECT_EQ(co_await values_at(sites, "korea", kSalvagedOrders), salvage);
+            const PairFailover last = co_await last_failover(sites);
+            EXPECT_FALSE(last.lossless) << last.text;
+            EXPECT_EQ(last.missing_records, std::ssize(salvage));
+            EXPECT_THAT((co_await sites.status()).risks, Contains(HasSubstr("CORRECTION")));
+            must(co_await resume_pair(*sites.pool, sites.pair(), sites.soon()));
+            co_await sites.becomes_protected("tokyo");
+        });
+    }
+}
+
+Task<void> lose_korea_during_a_commit(ThreeSites& sites) {
+    client::TransactionalProducer producer(sites.cluster("korea"), "billing", 60s);
+    must(co_await begin_order(sites, producer, "acknowledged"));
+    must(co_await producer.commit(sites.soon()));
+    EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"acknowledged"});
+    must(co_await begin_order(sites, producer, "in doubt"));
+    co_await sites.apply("korea-m", &SiteProcess::crash);
+    EXPECT_FALSE(co_await producer.commit(sites.world().now() + 8s));
+    co_await sites.apply("korea-1", &SiteProcess::crash);
+}
+
+Task<void> lose_korea_after_a_waiver(ThreeSites& sites) {
+    co_await sites.apply("tokyo", &SiteProcess::crash);
+    co_await sites.apply("region", &SiteProcess::crash);
+    must(co_await check_may_continue_alone(*sites.pool, outward(sites), sites.soon()));
+    must(co_await waive_lease(*sites.pool, outward(sites), sites.soon()));
+    EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "alone"));
+    co_await sites.apply("korea", &SiteProcess::crash);
+    co_await sites.apply("region", &SiteProcess::start);
+    co_await sites.apply("tokyo", &SiteProcess::start);
+    co_await sites.sleep(5s);
+}
+
+// An earlier version applied the standby's own retention. Here the private API moves its log start.
+Task<void> lose_korea_after_tokyo_deleted_records(ThreeSites& sites) {
+    for (const char* text : {"a", "b", "c"})
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", text));
+    const LinkStatus link = must(co_await link_state(*sites.pool, outward(sites), sites.soon()));
+    const Uuid id = must(co_await sites.cluster("korea").topic("orders", sites.soon())).id;
+    const kafka::MirrorOrigin origin{
+        sites.cluster("korea").metadata().cluster_id(), id, "orders", PartitionId(0)
+    };
+    kafka::MirrorAppendRequest trim;
+    trim.link_name = link.link;
+    trim.link_epoch = link.epoch;
+    trim.timeout_ms = 3000;
+    kafka::MirrorAppendRequest::Run run;
+    run.expected_source_offset = Offset(3);
+    run.source_base_offset = Offset(2);
+    trim.topics.push_back({"orders", {{PartitionId(0), origin, {run}}}});
+    must(co_await sites.cluster("tokyo").send_any(trim, sites.soon()));
+    EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"c"});
+    co_await sites.apply("korea", &SiteProcess::crash);
+}
+
+std::size_t count_set_aside(
+    ThreeSites& sites, const std::string& host, const std::string& path = "/var"
+) {
+    std::size_t count = 0;
+    for (const runtime::DirectoryEntry& entry : must(sites.disk(host).list(path))) {
+        if (entry.name.starts_with("orders-0.") && entry.name.ends_with("-diverged")) ++count;
+        if (entry.is_directory) count += count_set_aside(sites, host, path + "/" + entry.name);
+    }
+    return count;
+}
+
+Task<void> recreate_orders(ThreeSites& sites, std::string name) {
+    client::Admin admin(sites.cluster(name));
+    must(co_await admin.delete_topic("orders", sites.soon()));
+    must(co_await admin.create_topic({"orders", 2, -1, {}}, sites.soon()));
+    EXPECT_TRUE(co_await is_acknowledged(sites, name, "new"));
+}
+
+TEST(OneRejoin, SalvagesATransactionThatOnlyTheOldPrimaryCommitted) {
+    expect_salvage(lose_korea_during_a_commit, {"in doubt"});
+}
+
+TEST(OneRejoin, SalvagesWhatWasAcknowledgedUnderAWaiver) {
+    expect_salvage(lose_korea_after_a_waiver, {"alone"});
+}
+
+TEST(OneRejoin, SalvagesTheStartOfALogThatTheNewPrimaryLacks) {
+    expect_salvage(lose_korea_after_tokyo_deleted_records, {"a", "b"});
+}
+
+TEST(OneRejoin, ConfirmsTheVerdictDespiteAnUnacknowledgedTailAndALaterTrim) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "trimmed"));
+        co_await sites.apply("korea-m", &SiteProcess::crash);
+        EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "waits"));
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        client::Admin admin(sites.cluster("tokyo"));
+        must(co_await admin.delete_records(kOrders, Offset(1), sites.soon()));
+        co_await sites.apply("korea-m", &SiteProcess::start);
+        co_await await_rejoin(sites);
+        EXPECT_EQ(co_await values_at(sites, "korea", kSalvagedOrders), Texts{"waits"});
+        const PairFailover last = co_await last_failover(sites);
+        EXPECT_TRUE(last.lossless) << last.text;
+        EXPECT_EQ(last.missing_records, 0);
+    });
+}
+
+TEST(OneRejoin, NeedsNoOperatorForCreatedGrownAndRecreatedTopics) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "old"));
+        co_await sites.apply("korea-m", &SiteProcess::crash);
+        client::Admin admin(sites.cluster("korea"));
+        must(co_await admin.create_topic({"orders2", 1, -1, {}}, sites.soon()));
+        must(co_await admin.create_partitions("clicks", 3, sites.soon()));
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        co_await recreate_orders(sites, "tokyo");
+        co_await sites.apply("korea-m", &SiteProcess::start);
+        co_await await_rejoin(sites);
+        EXPECT_EQ(co_await values_at(sites, "korea", kOrders), Texts{"new"});
+        EXPECT_EQ(count_set_aside(sites, "korea-1"), 1U);
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "a", {"orders2", PartitionId(0)}));
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "a", {"clicks", PartitionId(2)}));
+    });
+}
+
+TEST(LossVerdict, NamesAbortedTransactions) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await lose_korea_during_a_commit(sites);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        EXPECT_THAT((co_await last_failover(sites)).text, HasSubstr("aborted transactions"));
+    });
+}
+
+TEST(LossVerdict, BelievesTheOperatorAboutAWaiver) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await hold_pair(*sites.pool, sites.pair(), "", "", sites.soon()));
+        co_await lose_korea_after_a_waiver(sites);
+        EXPECT_FALSE((co_await fail_over_to_tokyo(sites, {.was_waived = true})).is_none());
+        EXPECT_THAT((co_await last_failover(sites)).text, HasSubstr("the link was waived"));
+    });
+}
+
+TEST(LossVerdict, SeesSettingsThatTheTopologyFileDoesNotHave) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await configure_orders(sites, "tokyo", "unclean.leader.election.enable", "true"));
+        EXPECT_THAT((co_await sites.status()).risks, Contains(HasSubstr("unclean.leader")));
+        must(co_await configure_orders(sites, "korea", "sealane.flush", "os"));
+        co_await sites.sleep(3s);
+        EXPECT_EQ((co_await sites.status()).if_lost.loss, Loss::kUnknown);
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        EXPECT_THAT((co_await last_failover(sites)).text, HasSubstr("sealane.flush=os"));
+    });
+}
+
+TEST(LossVerdict, ReportsARunningPatternThatMatchesNothing) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        for (Link& link : sites.topology.links) link.synchronous.include.front().value = "true";
+        co_await sites.apply("korea-m", &SiteProcess::crash);
+        co_await sites.apply("korea-m", &SiteProcess::start);
+        co_await sites.sleep(15s);
+        const PairStatus status = co_await sites.status();
+        EXPECT_EQ(status.if_lost.loss, Loss::kUnreplicated);
+        EXPECT_THAT(status.risks, Contains(HasSubstr("no topic matches")));
+        EXPECT_THAT(status.warnings, Contains(HasSubstr("'true' matches no topic")));
+    });
+}
+
+TEST(Standby, DeletesOnlyWhatThePrimaryDeletes) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "kept"));
+        EXPECT_THAT(
+            refusal_of(co_await configure_orders(sites, "tokyo", "retention.ms", "1")),
+            HasSubstr("at the primary")
+        );
+        client::Admin admin(sites.cluster("tokyo"));
+        const client::ConfigResource brokers{client::ConfigResource::Type::kBroker, ""};
+        const client::ConfigChange change{.key = "log.retention.ms", .value = "1"};
+        must(co_await admin.alter_configs(brokers, {change}, sites.soon()));
+        sites.topology.clusters.at(1).options.push_back(
+            {{"log.retention.check.interval.ms", {}}, "500"}
+        );
+        co_await sites.apply("tokyo-1", &SiteProcess::crash);
+        co_await sites.apply("tokyo-1", &SiteProcess::start);
+        co_await sites.sleep(10s);
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"kept"});
+    });
+}
+
+TEST(Standby, FollowsARecreatedTopicAndSetsTheOldCopyAside) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "old"));
+        const Instant began = sites.world().now();
+        co_await recreate_orders(sites, "korea");
+        EXPECT_LT(sites.world().now() - began, 3s);
+        EXPECT_EQ((co_await sites.status()).sync.state, SyncHealth::kInSync);
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"new"});
+        EXPECT_EQ(count_set_aside(sites, "tokyo-1"), 1U);
+    });
+}
+
+TEST(Standby, SetsTheCopyOfADeletedTopicAside) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "old"));
+        client::Admin admin(sites.cluster("korea"));
+        must(co_await admin.delete_topic("orders", sites.soon()));
+        co_await sites.sleep(20s);
+        EXPECT_EQ(count_set_aside(sites, "tokyo-1"), 1U);
+        must(co_await plan_switchover(*sites.pool, outward(sites), sites.soon()));
+    });
+}
+
+TEST(Standby, KeepsATopicThatAPrimaryFromASnapshotNeverHad) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const TopicPartition later{"orders2", PartitionId(0)};
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk("korea-1"), snapshot, "/var");
+        client::Admin admin(sites.cluster("korea"));
+        must(co_await admin.create_topic({later.topic, 1, -1, {}}, sites.soon()));
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "only copy", later));
+        co_await sites.apply("korea-1", &SiteProcess::crash);
+        sites.disk("korea-1").wipe();
+        copy_disk_tree(snapshot, sites.disk("korea-1"), "/var");
+        co_await sites.apply("korea-1", &SiteProcess::start);
+        co_await sites.sleep(40s);
+        EXPECT_EQ(co_await values_at(sites, "tokyo", later), Texts{"only copy"});
+    });
+}
+
+TEST(OrdinaryCommit, IsNotAcknowledgedToARetryAfterTheFailover) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        client::TransactionalProducer producer(sites.cluster("korea"), "billing", 60s);
+        must(co_await begin_order(sites, producer, "in doubt"));
+        co_await sites.apply("korea-m", &SiteProcess::crash);
+        EXPECT_FALSE(co_await producer.commit(sites.world().now() + 8s));
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        co_await sites.apply("korea-m", &SiteProcess::start);
+        co_await await_rejoin(sites);
+        const Status retried = co_await producer.commit(sites.soon());
+        EXPECT_EQ(retried ? ErrorCode::kNone : retried.error().code(), ErrorCode::kProducerFenced);
+    });
+}
+
+TEST(Standby, RefusesAPromotionEvenFromAFileThatLacksThePair) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        Link link = outward(sites);
+        EXPECT_THAT(
+            refusal_of(co_await promote_link(*sites.pool, link, sites.soon())),
+            HasSubstr("pair switchover shop tokyo")
+        );
+        link.pair.clear();
+        EXPECT_THAT(
+            refusal_of(co_await promote_link(*sites.pool, link, sites.soon())),
+            HasSubstr("two primaries")
+        );
+        EXPECT_FALSE(co_await has_taken_over(sites));
+    });
+}
+
+TEST(Standby, TakesOverFromAPrimaryThatDiesDuringASwitchover) {
+    for (const Duration delay : {0ms, 1200ms}) {
+        ThreeSites().play([delay](ThreeSites& sites) -> Task<void> {
+            EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "kept"));
+            // The switchover waits a second for this transaction.
+            client::TransactionalProducer producer(sites.cluster("korea"), "billing", 60s);
+            must(co_await begin_order(sites, producer, "open"));
+            kafka::AlterMirrorLinkRequest request;
+            request.link_name = "korea->tokyo";
+            request.operation = kafka::kLinkSwitchOver;
+            must(co_await alter_link(*sites.pool, outward(sites), request, sites.soon()));
+            co_await sites.sleep(delay);
+            co_await sites.apply("korea", &SiteProcess::crash);
+            EXPECT_LT(co_await time_to_takeover(sites), 40s);
+            co_await sites.apply("korea", &SiteProcess::start);
+            co_await await_rejoin(sites);
+            EXPECT_TRUE((co_await last_failover(sites)).lossless);
+            EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"kept"});
+        });
+    }
+}
+
+TEST(Witness, LearnsOfAForcedFailoverAndStopsTheOutdatedPrimary) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("korea", &SiteProcess::crash);
+        co_await sites.apply("region", &SiteProcess::crash);
+        EXPECT_FALSE((co_await fail_over_to_tokyo(sites, {.other_side_is_off = true})).is_none());
+        co_await sites.apply("region", &SiteProcess::start);
+        co_await sites.sleep(10s);
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.sleep(10s);
+        EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "outdated"));
+        const std::string status = pair_status_text({co_await sites.status()});
+        EXPECT_THAT(status, HasSubstr("tokyo has taken over"));
+        EXPECT_THAT(status, Not(HasSubstr("link waive")));
+        EXPECT_THAT(
+            refusal_of(co_await check_may_continue_alone(*sites.pool, outward(sites), sites.soon())
+            ),
+            HasSubstr("korea is outdated")
+        );
+        const Link& back = *sites.topology.find_link("tokyo->korea");
+        EXPECT_THAT(
+            refusal_of(co_await check_working_primary(*sites.pool, back)),
+            HasSubstr("--force --other-side-is-off")
+        );
+        const auto plan = must(co_await plan_failover(
+            *sites.pool, back, {.force = true, .other_side_is_off = true}, sites.soon()
+        ));
+        must(co_await run_failover(*sites.pool, plan, sites.soon()));
+        must(co_await check_working_primary(*sites.pool, back));
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "resumed"));
+    });
+}
+
+TEST(Witness, GivesNoLeaseAfterARebuildUntilItHasHeardTheStandby) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        sites.cut("tokyo", "korea");
+        sites.cut("tokyo", "region");
+        co_await rebuild_brokers(sites, "region");
+        co_await sites.apply("korea", &SiteProcess::start);
+        EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "outdated", kOrders, 40s));
+    });
+}
+
+TEST(Witness, ConfirmsARestartedPrimary) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await sites.apply("korea", &SiteProcess::crash);
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.sleep(8s);
+        const auto pair = must(co_await sites.cluster("korea").send_any(
+            kafka::DescribePairRequest{"shop"}, sites.soon()
+        ));
+        EXPECT_EQ(pair.route, kafka::kPairServes);
+    });
+}
+
+}  // namespace
+}  // namespace sealane::topology::testing

@@ -1,0 +1,71 @@
+#include "topology/links/pair_loss.hpp"
+
+#include "common/kafka/messages/pair.hpp"
+#include "common/link/leases.hpp"
+
+namespace sealane::topology {
+
+namespace {
+
+using runtime::Task;
+
+constexpr Duration kLossFactTimeout = 3s;
+
+Task<Result<kafka::DescribePairResponse>> describe_sync_at(
+    ClusterPool& pool, const Link& link, std::string cluster, Instant deadline
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const client, pool.get(cluster));
+    deadline = std::min(deadline, pool.world().now() + kLossFactTimeout);
+    SEALANE_CO_TRY(
+        auto response, co_await client->send_any(kafka::DescribePairRequest{link.pair}, deadline)
+    );
+    if (response.error_code != ErrorCode::kNone) co_return fail(response.error_code);
+    co_return response;
+}
+
+}  // namespace
+
+Task<std::optional<kafka::StandbyReport>> standby_report(
+    ClusterPool& pool, const Link& link, Instant deadline
+) {
+    const auto cluster = pool.get(link.to.value);
+    if (!cluster) co_return std::nullopt;
+    auto response = co_await client::alter_lease(
+        **cluster,
+        client::lease_order(link.name.value, kafka::kStandbyDescribe),
+        std::min(deadline, pool.world().now() + kLossFactTimeout)
+    );
+    co_return response ? std::optional(std::move(response->standby)) : std::nullopt;
+}
+
+Task<failover::LossFacts> read_loss_facts(ClusterPool& pool, const Link& link, Instant deadline) {
+    PairFacts facts;
+    const auto state = co_await link_state(pool, link, deadline);
+    if (!state) co_return facts.for_loss(link);
+    facts.authority_epoch = state->authority_epoch;
+    facts.at_standby = co_await standby_report(pool, link, deadline);
+    if (const auto standby = co_await describe_sync_at(pool, link, link.to.value, deadline))
+        facts.noted_at_standby = standby->primary_sync;
+    if (pool.silent(link.from.value) != nullptr) co_return facts.for_loss(link);
+    const auto primary = co_await describe_sync_at(pool, link, link.from.value, deadline);
+    // A cluster that has lost its disks knows no more than a silent one.
+    if (primary && !primary->is_rebuilt && !primary->awaits_takeover)
+        facts.reports.push_back(primary->sync);
+    co_return facts.for_loss(link);
+}
+
+Task<failover::LossFacts> read_takeover_facts(
+    ClusterPool& pool, const Link& link, failover::LossFacts before, Instant deadline
+) {
+    const auto state = co_await link_state(pool, link, deadline);
+    const auto report = co_await standby_report(pool, link, deadline);
+    failover::LossFacts facts;
+    if (state && report && report->takeover.grant.claim.authority_epoch == state->authority_epoch)
+        facts = failover::facts_of(report->takeover);
+    facts.is_witnessed = before.is_witnessed || link.witness;
+    facts.primary = std::move(before.primary);
+    facts.was_waived = facts.was_waived || before.was_waived;
+    co_return facts;
+}
+
+}  // namespace sealane::topology

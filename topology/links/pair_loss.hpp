@@ -1,0 +1,26 @@
+#pragma once
+// Collects the facts for failover::judge_loss() from a pair's clusters. What cannot be read is left
+// out, and proves nothing.
+
+#include "topology/links/link_status.hpp"
+#include "topology/links/pair_protection.hpp"
+
+namespace sealane::topology {
+
+// What the link's target reports about taking over. Empty if it does not respond.
+[[nodiscard]] runtime::Task<std::optional<kafka::StandbyReport>> standby_report(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+// Before a failover over the link. Call its source first, so that `pool` knows whether it is
+// silent.
+[[nodiscard]] runtime::Task<failover::LossFacts> read_loss_facts(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
+
+// After that failover, from the new primary's record of it. `before` are the facts just before it.
+[[nodiscard]] runtime::Task<failover::LossFacts> read_takeover_facts(
+    ClusterPool& pool, const Link& link, failover::LossFacts before, Instant deadline
+);
+
+}  // namespace sealane::topology

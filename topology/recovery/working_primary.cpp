@@ -1,0 +1,57 @@
+#include "topology/recovery/working_primary.hpp"
+
+#include "common/kafka/messages/pair.hpp"
+#include "topology/links/link_lease.hpp"
+#include "topology/model/reverse_link.hpp"
+
+namespace sealane::topology {
+
+namespace {
+
+using runtime::Task;
+
+constexpr Duration kServesWithin = 10s;
+constexpr Duration kLookAtPrimaryEvery = 250ms;
+
+// Returns an empty text if the link's target serves clients.
+Task<std::string> why_not_serving(ClusterPool& pool, const Link& link, Instant deadline) {
+    std::string why;
+    if (!link.pair.empty()) {
+        const auto cluster = pool.get(link.to.value);
+        if (!cluster) co_return cluster.error().to_string();
+        const auto pair =
+            co_await (*cluster)->send_any(kafka::DescribePairRequest{link.pair}, deadline);
+        const ErrorCode error = pair ? pair->error_code : pair.error().code();
+        if (error != ErrorCode::kNone)
+            co_return "its pair listener does not respond: " + std::string(name_of(error));
+        if (pair->is_rebuilt || pair->awaits_takeover) co_return "it has lost the pair's data";
+        // A broker that has just started waits for the other cluster for a limited time.
+        const bool is_starting = pair->route == kafka::kPairWaits && pair->other_view_age_ms < 0;
+        if (pair->route == kafka::kPairServes) co_return "";
+        if (!is_starting)
+            why =
+                "it turns the pair's clients away; see: " + SuggestedCommand{"pair status"}.text();
+    }
+    const Link* const outward = reverse_link(pool.topology(), link);
+    if (outward == nullptr || !outward->lease) co_return why;
+    const LeaseStatus lease = co_await lease_status(pool, *outward, deadline);
+    co_return lease.state == "expired" ? lease.words : why;
+}
+
+}  // namespace
+
+Task<Status> check_working_primary(ClusterPool& pool, const Link& link) {
+    runtime::World& world = pool.world();
+    const Instant end = world.now() + kServesWithin;
+    while (true) {
+        const std::string why = co_await why_not_serving(pool, link, world.now() + kServesWithin);
+        if (why.empty()) co_return Status{};
+        if (world.now() >= end)
+            co_return fail(
+                ErrorCode::kPolicyViolation, link.to.value + " is not a working primary: " + why
+            );
+        co_await world.sleep(kLookAtPrimaryEvery);
+    }
+}
+
+}  // namespace sealane::topology
