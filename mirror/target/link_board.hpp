@@ -54,6 +54,7 @@ struct CarriedPartition {
     // In a pair: the source's log start, and where the target's was moved during this assignment.
     Offset source_start{};
     Offset target_start{};
+    Offset confirmed_end{};  // in a synchronous pair: what was last confirmed to the source
 };
 
 struct LinkBoard {
@@ -155,9 +156,10 @@ struct LinkBoard {
         if (carried.copy.state() != PartitionCopy::State::kReading) changed.notify_all();
     }
     // The target has committed the copy up to `end`.
-    void confirm(const CarriedPartition& carried, Offset end, LeaderEpoch last_epoch) {
+    void confirm(CarriedPartition& carried, Offset end, LeaderEpoch last_epoch) {
         if (!confirms || carried.copy.state() != PartitionCopy::State::kReading) return;
         const kafka::MirrorOrigin& origin = carried.origin;
+        carried.confirmed_end = end;
         confirmations.push_back({{origin.topic_id, origin.partition_index}, end, last_epoch});
         flow.notify_all();
     }

@@ -16,6 +16,8 @@ constexpr Duration kReadPatience = 60s;
 constexpr std::size_t kMostAsked = 1000;  // partitions at once
 constexpr Duration kPause = 500ms;        // before those without an answer are asked for again
 constexpr Duration kSynchronousPause = 50ms;
+constexpr Duration kRecheckEvery = 2s;
+constexpr Duration kRecheckTimeout = 3s;
 
 // Where a target partition continues for one origin.
 PartitionCopy::TargetPosition position_in(
@@ -77,6 +79,7 @@ Instant PositionKeeper::next_wake() const {
 }
 
 Task<void> PositionKeeper::loop() {
+    if (board_.confirms && !tasks_.stopping()) tasks_.spawn([this] { return recheck_loop(); });
     while (!tasks_.stopping()) {
         if (!board_.running() || !has_work()) {
             co_await board_.changed.wait_until(next_wake());
@@ -84,6 +87,42 @@ Task<void> PositionKeeper::loop() {
         }
         co_await write_gaps();
         if (board_.running()) co_await ask_positions();
+    }
+}
+
+Task<void> PositionKeeper::recheck_loop() {
+    while (co_await tasks_.sleep(kRecheckEvery)) {
+        std::map<TopicPartition, Offset> confirmed;
+        // In a pair, a topic has the same name on both clusters.
+        for (const auto& [key, carried] : board_.copies)
+            if (carried.copy.is_placed() && carried.copy.at_rest() &&
+                carried.confirmed_end > Offset(0))
+                confirmed[{key.first, key.second}] = carried.confirmed_end;
+        if (board_.running() && !confirmed.empty()) co_await recheck(std::move(confirmed));
+    }
+}
+
+Task<void> PositionKeeper::recheck(std::map<TopicPartition, Offset> confirmed) {
+    std::set<TopicPartition> asked;
+    for (const auto& [partition, end] : confirmed) asked.insert(partition);
+    const TargetPositions found = co_await ask_target_positions(
+        board_, std::move(asked), board_.world().now() + kRecheckTimeout
+    );
+    for (const auto& [partition, log] : found.partitions) {
+        if (log.error_code != ErrorCode::kNone || log.log_end_offset >= confirmed[partition])
+            continue;
+        const auto carried = board_.copies.find({partition.topic, partition.partition});
+        if (carried == board_.copies.end() || carried->second.confirmed_end != confirmed[partition])
+            continue;
+        board_.world()
+            .log("mirror.pair")
+            .warning(
+                "the standby has lost confirmed records, which are replicated again",
+                {{"partition", partition.to_string()}, {"end", log.log_end_offset.value}}
+            );
+        carried->second.copy.restart();
+        board_.stir(carried->second);
+        board_.tell();
     }
 }
 

@@ -22,6 +22,11 @@ class PositionKeeper {
     [[nodiscard]] Instant next_wake() const;
     [[nodiscard]] runtime::Task<void> write_gaps();
     [[nodiscard]] runtime::Task<void> ask_positions();
+    // A standby can lose confirmed records to a snapshot or an unclean election. An append would
+    // reveal that, but an idle partition gets none.
+    [[nodiscard]] runtime::Task<void> recheck_loop();
+    // Restarts the copies whose logs end below these confirmed offsets.
+    [[nodiscard]] runtime::Task<void> recheck(std::map<TopicPartition, Offset> confirmed);
     // Where MirrorMaker stopped, if the link is to go on there.
     [[nodiscard]] runtime::Task<void> read_mirrormaker();
     // Of what was there when the link began; null: it came later.

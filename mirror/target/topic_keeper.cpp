@@ -262,6 +262,13 @@ void TopicKeeper::add_copies(const Topics::Topic& topic) {
         const std::pair key{topic.name, PartitionId(i)};
         const auto known = board_.copies.find(key);
         if (known != board_.copies.end() && known->second.origin.topic_id == topic.id) {
+            // A source that was rebuilt and refilled has its old topic ids under a new cluster id.
+            if (board_.context.half.kind == LinkKind::kReplica &&
+                std::exchange(known->second.origin.cluster_id, board_.source_cluster_id) !=
+                    board_.source_cluster_id) {
+                known->second.copy.forgive();
+                known->second.copy.restart();
+            }
             if (compacts(topic.configs)) known->second.copy.source_compacts();
             continue;
         }

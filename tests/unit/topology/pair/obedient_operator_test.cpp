@@ -122,10 +122,7 @@ class ObedientOperator {
         copy_disk_tree(sites_.disk(host), snapshot, "/var");
         co_await write();
         co_await sites_.sleep(15s);
-        co_await sites_.apply(host, &SiteProcess::crash);
-        sites_.disk(host).wipe();
-        copy_disk_tree(snapshot, sites_.disk(host), "/var");
-        co_await sites_.apply(host, &SiteProcess::start);
+        co_await restore_broker(sites_, host, snapshot);
     }
 
     Task<void> make_mistake() {

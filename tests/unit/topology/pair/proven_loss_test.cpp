@@ -279,12 +279,32 @@ TEST(Standby, KeepsATopicThatAPrimaryFromASnapshotNeverHad) {
         client::Admin admin(sites.cluster("korea"));
         must(co_await admin.create_topic({later.topic, 1, -1, {}}, sites.soon()));
         EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "only copy", later));
-        co_await sites.apply("korea-1", &SiteProcess::crash);
-        sites.disk("korea-1").wipe();
-        copy_disk_tree(snapshot, sites.disk("korea-1"), "/var");
-        co_await sites.apply("korea-1", &SiteProcess::start);
+        co_await restore_broker(sites, "korea-1", snapshot);
         co_await sites.sleep(40s);
         EXPECT_EQ(co_await values_at(sites, "tokyo", later), Texts{"only copy"});
+    });
+}
+
+TEST(Standby, GetsTheRecordsOfAnIdlePartitionAgainAfterARestore) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk("tokyo-1"), snapshot, "/var");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "last"));
+        co_await restore_broker(sites, "tokyo-1", snapshot);
+        co_await sites.sleep(8s);
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"last"});
+    });
+}
+
+TEST(Standby, FollowsARebuiltClusterAfterTheFailback) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await rebuild_brokers(sites, "korea");
+        co_await await_rejoin(sites);
+        const Link& back = *sites.topology.find_link("tokyo->korea");
+        const auto plan = must(co_await plan_switchover(*sites.pool, back, sites.soon()));
+        must(co_await run_switchover(*sites.pool, plan, 30s));
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "after"));
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"after"});
     });
 }
 

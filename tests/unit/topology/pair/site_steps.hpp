@@ -48,6 +48,13 @@ inline Task<void> rebuild_brokers(ThreeSites& sites, std::string site, int broke
         co_await sites.apply(site + "-" + std::to_string(id), &SiteProcess::start);
 }
 
+inline Task<void> restore_broker(ThreeSites& sites, std::string host, simulation::Disk& snapshot) {
+    co_await sites.apply(host, &SiteProcess::crash);
+    sites.disk(host).wipe();
+    copy_disk_tree(snapshot, sites.disk(host), "/var");
+    co_await sites.apply(host, &SiteProcess::start);
+}
+
 // Whether the cluster acknowledges the record at its ordinary listener.
 inline Task<bool> is_acknowledged(
     ThreeSites& sites,
