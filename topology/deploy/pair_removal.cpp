@@ -1,5 +1,6 @@
 #include "topology/deploy/pair_removal.hpp"
 
+#include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
 #include "topology/links/link_status.hpp"
@@ -16,6 +17,7 @@ using runtime::Task;
 constexpr Duration kRemovalStepTimeout = 30s;
 // A mirror takes up a new file, and restores what was released, in a fraction of this time.
 constexpr Duration kMirrorsReactWithin = 1s;
+constexpr Duration kLookAtKeptLinksEvery = 100ms;
 
 Instant removal_deadline(ClusterPool& pool) {
     return pool.world().now() + kRemovalStepTimeout;
@@ -91,6 +93,29 @@ Task<Status> check_no_mirror_is_left(ClusterPool& pool, const PairChanges& chang
     co_return Status{};
 }
 
+// A link that stays belongs to the pair until its mirrors have registered it again. If they do not
+// run, `sealane topology drift` keeps reporting the pair.
+Task<void> await_kept_links(ClusterPool& pool, const PairChanges& changes) {
+    const auto is_of_removed_pair = [&changes](const kafka::MirrorLinksResponse::Link& link) {
+        return kafka::follows_source(link.state) &&
+               std::ranges::any_of(changes.removed, [&link](const auto& entry) {
+                   const auto names_log = [log = config::pair_groups_log(entry.first)](
+                                              const auto& side
+                                          ) { return std::ranges::count(side.include, log) > 0; };
+                   return entry.second.kept_links.contains(link.name) &&
+                          std::ranges::any_of(link.scope.patterns, names_log);
+               });
+    };
+    const Instant deadline = removal_deadline(pool);
+    for (const std::string& cluster : changes.clusters) {
+        while (pool.world().now() < deadline) {
+            const auto report = co_await stored_links_of(pool, cluster);
+            if (!report || std::ranges::none_of(report->links, is_of_removed_pair)) break;
+            co_await pool.world().sleep(kLookAtKeptLinksEvery);
+        }
+    }
+}
+
 }  // namespace
 
 Task<Status> begin_pair_removal(ClusterPool& pool, const PairChanges& changes) {
@@ -124,6 +149,7 @@ Task<Status> release_removed_links(ClusterPool& pool, const PairChanges& changes
 
 Task<Status> finish_pair_removal(ClusterPool& pool, const PairChanges& changes) {
     SEALANE_CO_CHECK(co_await check_no_mirror_is_left(pool, changes));
+    co_await await_kept_links(pool, changes);
     for (const std::string& cluster : changes.clusters) {
         SEALANE_CO_TRY(const auto links, co_await removed_links_at(pool, changes, cluster));
         for (const auto& link : links) {
