@@ -146,7 +146,8 @@ def age_time_index(first, _):
 
 
 @pytest.mark.parametrize("damage", [
-    flip_different_batches, flip_last_segment_and_delete_another, delete_first_segments, raise_log_start, raise_leader_epoch, age_time_index,
+    flip_different_batches, flip_last_segment_and_delete_another, delete_first_segments,
+    raise_log_start, raise_leader_epoch, age_time_index,
 ])  # fmt: skip
 def test_replicas_repair_each_other(start_cluster, damage):
     cluster = start_cluster(settings="log.retention.check.interval.ms: 100\n")

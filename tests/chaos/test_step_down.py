@@ -1,5 +1,6 @@
 """A broker that cannot commit gives up its leadership, and its clients continue elsewhere without a restart."""
 import contextlib
+import re
 import time
 
 import confluent_kafka
@@ -85,6 +86,16 @@ def choose(cluster, role):
     return next(node for node in cluster.all if (node.number == controller) == (role == "controller"))
 
 
+def wait_until_reached(node):
+    """A broker that no peer has ever reached leaves its readiness to the address check."""
+
+    def requests():
+        return sum(map(float, re.findall(r'^sealane_server_requests_total{.*"NodeStatus".*} (\S+)', node.admin("/metrics"), re.M)))
+
+    before = requests()
+    wait_for("the peers reach the broker", lambda: requests() > before)
+
+
 def assert_reported(cluster, node, cause, words):
     def health():
         return cluster.sealane("cluster", "health", of=cluster.nodes[others(cluster, node)[0]])[1]
@@ -137,6 +148,7 @@ def test_firewall(sandboxed, start_cluster, blocked, role, words):
     cluster = start_cluster(IsolatedCluster, brokers=3, megabytes=256)
     node = choose(cluster, role)
     with contextlib.closing(Application(cluster, node)) as application:
+        wait_until_reached(node)
         if blocked != "outbound":
             cluster.network.block_port(others(cluster, node), [node.number], PORT)
         if blocked != "inbound":
@@ -156,7 +168,7 @@ def test_an_unreachable_leader_keeps_only_the_partitions_without_another_replica
     cluster.create_assigned("orders", [node.number, follower])
     cluster.create_assigned("local", [node.number])
     assert kcat.kcat_produce(cluster.bootstrap, "orders", ["before"])[0] == 0
-    wait_for("the peers reach the broker", lambda: 'api="NodeStatus"' in node.admin("/metrics"))
+    wait_until_reached(node)
     cluster.network.block_port(others(cluster, node), [node.number], PORT)
     for topic in ("orders", "local"):
         assert kcat.kcat_produce(cluster.bootstrap, topic, ["during"])[0] == 0
