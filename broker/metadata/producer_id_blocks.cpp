@@ -11,7 +11,10 @@ namespace {
 constexpr std::string_view kFamily = "producer-ids";
 constexpr std::string_view kLowestFree = "lowest-free";
 
-// Four million ranges, each of which lasts for 17 years of a thousand producers a second.
+// Two histories that continue from the same metadata share two in a million IDs.
+constexpr std::uint64_t kLargestGap = 1U << 30U;
+
+// Four million ranges. A cluster that has used up its own continues in the next one.
 constexpr int kRangeBits = 40;
 constexpr std::uint32_t kRanges = 1U << 22U;
 
@@ -33,7 +36,7 @@ std::int64_t start_in_range(const Image& image) {
 }  // namespace
 
 ProducerIdsDecision allocate_producer_ids(
-    const Image& image, const kafka::AllocateProducerIdsRequest& request
+    const Image& image, const kafka::AllocateProducerIdsRequest& request, const Uuid& random
 ) {
     ProducerIdsDecision decision;
     const BrokerState* broker = image.broker(request.broker_id);
@@ -45,11 +48,12 @@ ProducerIdsDecision allocate_producer_ids(
         decision.response.error_code = ErrorCode::kStaleBrokerEpoch;
         return decision;
     }
-    const std::int64_t first = image.next_producer_id();
-    if (first > INT64_MAX - kProducerIdBlock) {
+    const auto gap = static_cast<std::int64_t>(crc32c(as_bytes(random.to_string())) % kLargestGap);
+    if (image.next_producer_id() > INT64_MAX - kProducerIdBlock - gap) {
         decision.response.error_code = ErrorCode::kUnknownServerError;
         return decision;
     }
+    const std::int64_t first = image.next_producer_id() + gap;
     kafka::ProducerIdsRecord record;
     record.broker_id = request.broker_id;
     record.broker_epoch = request.broker_epoch;
@@ -71,8 +75,8 @@ std::int64_t lowest_own_producer_id(const Image& image) {
 }
 
 bool is_own_producer_id(const Image& image, ProducerId id) {
-    const std::int64_t lowest = lowest_own_producer_id(image);
-    return id.value >= lowest && id.value >> kRangeBits == lowest >> kRangeBits;
+    return id.value >= lowest_own_producer_id(image) &&
+           id.value >> kRangeBits <= image.next_producer_id() >> kRangeBits;
 }
 
 Records keep_producer_ids_apart(

@@ -13,9 +13,12 @@ struct ProducerIdsDecision {
     Records records;
     kafka::AllocateProducerIdsResponse response;
 };
+// Each block begins at a random distance from the last one. Logs may hold IDs that the metadata do
+// not know, after a restore or a loss of metadata. A new producer with such an ID would have its
+// first batches acknowledged and dropped as duplicates.
 // In the response: kBrokerIdNotRegistered, kStaleBrokerEpoch.
 [[nodiscard]] ProducerIdsDecision allocate_producer_ids(
-    const Image& image, const kafka::AllocateProducerIdsRequest& request
+    const Image& image, const kafka::AllocateProducerIdsRequest& request, const Uuid& random
 );
 // Clusters that replicate topics to each other must not know two producers by one id: a mirrored
 // log would take one for the other. So each of them goes on in a range of its own. Nobody gets ids

@@ -8,7 +8,6 @@ namespace {
 
 constexpr std::int32_t kSkippedLeaderEpochs = 1000;
 constexpr std::int32_t kSkippedPartitionEpochs = 100'000;
-constexpr std::int64_t kSkippedProducerIds = 1'000'000'000;
 
 // The next range of epochs may belong to the other cluster of a link.
 LeaderEpoch skip_leader_epochs(LeaderEpoch epoch, std::int32_t generations) {
@@ -74,11 +73,6 @@ Result<RecoveryPlan> plan_recovery(const Image& image, const RecoveryFacts& fact
         }
     }
     for (const auto& [id, topic_id] : unassigned) plan.unknown.push_back(id);
-    kafka::ProducerIdsRecord skipped;
-    skipped.broker_id = kNoBroker;
-    skipped.next_producer_id =
-        ProducerId(image.next_producer_id() + kSkippedProducerIds * facts.generations);
-    SEALANE_CHECK(plan.image.apply(skipped));
     return plan;
 }
 

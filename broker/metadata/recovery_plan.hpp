@@ -27,8 +27,8 @@ struct RecoveryPlan {
     std::vector<TopicPartition> unknown;
 };
 
-// Fences every broker, leaves the surviving replicas eligible, and skips the producer IDs, leader
-// epochs and partition epochs that the lost voters may have issued.
+// Fences every broker, leaves the surviving replicas eligible, and skips the leader epochs and
+// partition epochs that the lost voters may have issued.
 [[nodiscard]] Result<RecoveryPlan> plan_recovery(const Image& image, const RecoveryFacts& facts);
 
 }  // namespace sealane::broker

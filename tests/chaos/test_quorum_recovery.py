@@ -115,7 +115,7 @@ def test_old_voters_join_an_outdated_survivor_and_keep_what_it_lacks(cluster):
     assert recover(survivor, "--yes")[0] == 0
     survivor.start()
     assert kcat.values(survivor.bootstrap, "orders") == records
-    assert Ledger(cluster, "orders").producer[0] > producer + 1000
+    assert Ledger(cluster, "orders").producer[0] != producer
     assert min(part.epoch for part in cluster.partitions()) > epoch + 100
     start(*old)
     cluster.wait_whole()

@@ -21,10 +21,12 @@ void add_alter_partition(ApiRegistry& registry, Services& services) {
 }
 
 void add_allocate_producer_ids(ApiRegistry& registry, Services& services) {
-    const auto decide = [](const Image& image,
-                           const ClusterPolicy&,
-                           const kafka::AllocateProducerIdsRequest& request) {
-        return allocate_producer_ids(image, request);
+    const auto decide = [&services](
+                            const Image& image,
+                            const ClusterPolicy&,
+                            const kafka::AllocateProducerIdsRequest& request
+                        ) {
+        return allocate_producer_ids(image, request, services.world.random_uuid());
     };
     registry.add_cluster<kafka::AllocateProducerIdsRequest>(
         {0, 0}, deciding<kafka::AllocateProducerIdsRequest>(services, decide)

@@ -10,16 +10,45 @@ namespace {
 TEST(ProducerIdBlocks, AreHandedOutOnce) {
     ClusterImage cluster;
     cluster.add_brokers(1, 2);
+    ProducerId unused(0);
     for (std::int32_t i = 0; i < 3; ++i) {
         kafka::AllocateProducerIdsRequest request;
         request.broker_id = BrokerId(1 + i % 2);
         request.broker_epoch = cluster.image.broker(request.broker_id)->epoch;
-        const auto decision = allocate_producer_ids(cluster.image, request);
+        const auto decision = allocate_producer_ids(cluster.image, request, {});
         EXPECT_EQ(decision.response.error_code, ErrorCode::kNone);
-        EXPECT_EQ(decision.response.producer_id_start, ProducerId(i * kProducerIdBlock));
+        EXPECT_GE(decision.response.producer_id_start, unused);
+        unused = ProducerId(decision.response.producer_id_start.value + kProducerIdBlock);
         EXPECT_EQ(decision.response.producer_id_len, kProducerIdBlock);
         cluster.apply(decision.records);
     }
+}
+
+TEST(ProducerIdBlocks, HistoriesThatContinueFromTheSameMetadataGetDifferentOnes) {
+    ClusterImage start;
+    start.add_brokers(1, 1);
+    start.apply(keep_producer_ids_apart(start.image, "alpha-id"));
+    kafka::AllocateProducerIdsRequest request;
+    request.broker_id = BrokerId(1);
+    request.broker_epoch = start.image.broker(request.broker_id)->epoch;
+    std::vector<std::int64_t> firsts;
+    for (std::uint8_t history = 0; history < 2; ++history) {
+        Image image = start.image;
+        // That many blocks lead beyond the cluster's first range.
+        for (unsigned block = 0; block < 3000; ++block) {
+            Uuid random;
+            random.bytes[0] = history;
+            random.bytes[1] = static_cast<std::uint8_t>(block);
+            random.bytes[2] = static_cast<std::uint8_t>(block >> 8U);
+            const auto decision = allocate_producer_ids(image, request, random);
+            ASSERT_TRUE(image.apply(decision.records.at(0)));
+            ASSERT_TRUE(is_own_producer_id(image, decision.response.producer_id_start));
+            firsts.push_back(decision.response.producer_id_start.value);
+        }
+    }
+    std::ranges::sort(firsts);
+    for (std::size_t i = 1; i < firsts.size(); ++i)
+        ASSERT_GE(firsts[i] - firsts[i - 1], kProducerIdBlock);
 }
 
 TEST(ProducerIdBlocks, AreForRegisteredBrokersOnly) {
@@ -27,11 +56,11 @@ TEST(ProducerIdBlocks, AreForRegisteredBrokersOnly) {
     kafka::AllocateProducerIdsRequest request;
     request.broker_id = BrokerId(1);
     EXPECT_EQ(
-        allocate_producer_ids(cluster.image, request).response.error_code,
+        allocate_producer_ids(cluster.image, request, {}).response.error_code,
         ErrorCode::kBrokerIdNotRegistered
     );
     cluster.add_brokers(1, 1);
-    const auto stale = allocate_producer_ids(cluster.image, request);
+    const auto stale = allocate_producer_ids(cluster.image, request, {});
     EXPECT_EQ(stale.response.error_code, ErrorCode::kStaleBrokerEpoch);
     EXPECT_TRUE(stale.records.empty());
 }

@@ -74,7 +74,6 @@ TEST_F(QuorumRecoveryPlan, SkipsWhatAnEarlierRecoveryThatTheSurvivorMissedHasIss
         const PartitionState& is = *after->partition(orders_.front());
         EXPECT_GE(is.leader_epoch, was.leader_epoch + 1000);
         EXPECT_GE(is.partition_epoch, was.partition_epoch + 100'000);
-        EXPECT_GE(after->next_producer_id(), before->next_producer_id() + 1'000'000'000);
     }
 }
 
