@@ -15,6 +15,7 @@
 #include "broker/app/lifecycle.hpp"
 #include "broker/app/live_config.hpp"
 #include "broker/app/log_cleaner.hpp"
+#include "broker/app/metadata_loss.hpp"
 #include "broker/app/metadata_repair.hpp"
 #include "broker/app/node_health.hpp"
 #include "broker/app/quorum_recovery.hpp"
@@ -94,8 +95,8 @@ class Broker::Impl {
           admission_(world, forwarding_, config_.cluster.has(NodeRole::kBroker)),
           lifecycle_(world, config_, controller_, metadata_),
           hold_(services_),
-          housekeeping_(world, config_, partitions_, hold_),
-          cleaner_(world, config_.cleaner, partitions_, hold_),
+          housekeeping_(world, config_, partitions_, hold_, metadata_loss_),
+          cleaner_(world, config_.cleaner, partitions_, hold_, metadata_loss_),
           disk_watch_(world, partitions_, quorum_),
           addresses_(world, metadata_, config_.node_id, peer_options(config_)),
           step_down_(services_, world.disk_timer(), peer_options(config_), step_down_ports()),
@@ -247,6 +248,7 @@ class Broker::Impl {
                    (heard && metadata_.applied() >= quorum_.high_watermark());
         });
         controller_duties_.on_active([this] {
+            metadata_loss_.record_epoch();
             for (const auto& callback : services_.on_active) callback();
         });
     }
@@ -301,6 +303,7 @@ class Broker::Impl {
         return {
             .is_serving = [this] { return serving_; },
             .is_out_of_connections = [this] { return server_.is_out_of_descriptors(); },
+            .pauses_cleanup = [this] { return metadata_loss_.pauses_cleanup(); },
         };
     }
 
@@ -416,30 +419,12 @@ class Broker::Impl {
         co_return Status{};
     }
 
-    // The quorum may set its log aside before the first image, or before it loads a snapshot.
-    Task<void> find_set_aside_metadata() {
-        const auto entries = co_await world_.files().list(config_.log_dir);
-        if (!entries) co_return;
-        SetAsideStore& store = directory_.set_aside_store();
-        for (const auto& entry : *entries) {
-            if (!entry.name.starts_with(quorum::kMetadataLogTopic)) continue;
-            if (std::ranges::count(store.entries(), entry.name, &SetAsideStore::Entry::name) > 0)
-                continue;
-            co_await store.load(entry.name);
-            const auto kind = set_aside_kind(entry.name);
-            if (kind == SetAsideKind::kLost)
-                partitions_.set_history(PartitionTable::History::kReplaced);
-            if (kind == SetAsideKind::kDiverged)
-                partitions_.set_history(PartitionTable::History::kRecovered);
-        }
-    }
-
     Task<Status> follow_image(MetadataStore::ImagePtr before, MetadataStore::ImagePtr after) {
         // Between two images that the log connects, a replica goes only because a record says so.
         const Offset log_start = directory_.find(metadata_partition())->log_start_offset();
         std::set<TopicPartition> strays;
         if (before == nullptr || metadata_.applied() < log_start) {
-            co_await find_set_aside_metadata();
+            partitions_.set_history(co_await metadata_loss_.examine());
             strays = co_await find_stray_replicas(
                 directory_, after, config_.node_id, metadata_.applied()
             );
@@ -507,6 +492,7 @@ class Broker::Impl {
     Forwarding forwarding_;
     Admission admission_;
     BrokerLifecycle lifecycle_;
+    MetadataLoss metadata_loss_{services_};
     RetentionHold hold_;
     Housekeeping housekeeping_;
     LogCleaner cleaner_;

@@ -13,12 +13,14 @@ Housekeeping::Housekeeping(
     runtime::World& world,
     const BrokerConfig& config,
     PartitionTable& partitions,
-    RetentionHold& hold
+    RetentionHold& hold,
+    const MetadataLoss& loss
 )
     : world_(world),
       config_(config),
       partitions_(partitions),
       hold_(hold),
+      loss_(loss),
       log_(world.log("broker.housekeeping")),
       tasks_(world) {}
 
@@ -98,7 +100,7 @@ Task<void> Housekeeping::free_space() {
 }
 
 Task<Status> Housekeeping::expire(PartitionPtr partition, WallTime now) {
-    if (partition->closed()) co_return Status{};
+    if (partition->closed() || loss_.pauses_cleanup_of(*partition)) co_return Status{};
     const auto gone = co_await hold_.expire(partition, now);
     if (!gone && (gone.error().is_stopped() || partition->closed())) co_return Status{};
     SEALANE_CO_CHECK(gone);

@@ -4,6 +4,7 @@
 // wait for it: on a full disk, where deleted files also go at once, and at the leader of an
 // under-replicated partition, whose followers may be full.
 
+#include "broker/app/metadata_loss.hpp"
 #include "broker/config/broker_config.hpp"
 #include "broker/mirrored/retention_hold.hpp"
 #include "broker/replication/partition_table.hpp"
@@ -20,7 +21,8 @@ class Housekeeping {
         runtime::World& world,
         const BrokerConfig& config,
         PartitionTable& partitions,
-        RetentionHold& hold
+        RetentionHold& hold,
+        const MetadataLoss& loss
     );
     void start();
     [[nodiscard]] runtime::Task<void> stop() { return tasks_.stop_and_join(); }
@@ -38,6 +40,7 @@ class Housekeeping {
     const BrokerConfig& config_;
     PartitionTable& partitions_;
     RetentionHold& hold_;
+    const MetadataLoss& loss_;
     std::weak_ptr<const Image> examined_;
     std::vector<TopicPartition> under_replicated_;  // in that image
     runtime::Log log_;

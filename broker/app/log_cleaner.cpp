@@ -10,12 +10,14 @@ LogCleaner::LogCleaner(
     runtime::World& world,
     const CleanerConfig& config,
     PartitionTable& partitions,
-    const RetentionHold& hold
+    const RetentionHold& hold,
+    const MetadataLoss& loss
 )
     : world_(world),
       config_(config),
       partitions_(partitions),
       hold_(hold),
+      loss_(loss),
       log_(world.log("broker.cleaner")),
       tasks_(world) {}
 
@@ -33,7 +35,7 @@ Task<void> LogCleaner::run() {
 Task<PartitionPtr> LogCleaner::dirtiest() {
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : partitions_.all()) {
-        if (!partition->config().cleanup_compact) continue;
+        if (!partition->config().cleanup_compact || loss_.pauses_cleanup_of(*partition)) continue;
         // What coordinators keep must not grow for ever.
         if (!config_.enable && !is_internal_topic(id.topic)) continue;
         const auto failed = uncleanable_.find(id);

@@ -3,6 +3,7 @@
 // followers alike, the dirtiest first, one at a time. Each replica does so on its own; what a
 // cleaning may touch is below the high watermark, so replicas never disagree on latest values.
 
+#include "broker/app/metadata_loss.hpp"
 #include "broker/config/broker_config.hpp"
 #include "broker/mirrored/retention_hold.hpp"
 #include "broker/replication/partition_table.hpp"
@@ -19,7 +20,8 @@ class LogCleaner final : public runtime::MetricSource {
         runtime::World& world,
         const CleanerConfig& config,
         PartitionTable& partitions,
-        const RetentionHold& hold
+        const RetentionHold& hold,
+        const MetadataLoss& loss
     );
     void start();
     [[nodiscard]] runtime::Task<void> stop() { return tasks_.stop_and_join(); }
@@ -44,6 +46,7 @@ class LogCleaner final : public runtime::MetricSource {
     const CleanerConfig& config_;
     PartitionTable& partitions_;
     const RetentionHold& hold_;
+    const MetadataLoss& loss_;
     runtime::Log log_;
     std::map<TopicPartition, Uncleanable> uncleanable_;
     std::uint64_t cleanings_ = 0;

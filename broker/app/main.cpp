@@ -279,7 +279,8 @@ Task<int> recover_quorum(
         std::puts(
             "The quorum is recovered, with this node as its only voter. Start this node, and then "
             "the\n"
-            "lost voters. They become voters again when they have caught up."
+            "lost voters. They become voters again when they have caught up. Retention and\n"
+            "compaction are paused until you resume them, as sealane cluster health explains."
         );
         co_return kStopped;
     }

@@ -14,7 +14,7 @@ using runtime::Task;
 namespace {
 
 struct Loss {
-    enum class Extent : std::uint8_t { kVote, kLog };
+    enum class Extent : std::uint8_t { kVote, kLog, kDivergedLog };
     Error cause;
     Extent extent = Extent::kLog;
     quorum::LogEnd end = quorum::kUnknownLogEnd;
@@ -49,6 +49,7 @@ Task<Result<std::optional<Loss>>> find_loss(
     if (stored.damage || diverged) {
         const Error conflict(ErrorCode::kCorrupt, path + " has diverged from the leader's log");
         Loss loss{stored.damage.value_or(conflict)};
+        if (diverged) loss.extent = Loss::Extent::kDivergedLog;
         loss.election = election.value_or(std::nullopt);
         if (loss.election && log != nullptr && !log->offline_cause())
             loss.end = diverged.value_or(quorum::LogEnd{loss.election->epoch, log->end_offset()});
@@ -77,7 +78,9 @@ Task<Result<std::string>> set_aside(
         SEALANE_CO_CHECK(co_await files.rename(file, file + ".damaged"));
         co_return file + ".damaged";
     }
-    const SetAsideReason reason{SetAsideKind::kDamaged, "a damaged or diverged metadata log"};
+    SetAsideReason reason{SetAsideKind::kDamaged, "a damaged metadata log"};
+    if (extent == Loss::Extent::kDivergedLog)
+        reason = {SetAsideKind::kLost, "its metadata log, with changes that the quorum has lost"};
     auto kept = co_await directory.set_aside(metadata_partition(), reason);
     if (!kept && kept.error().code() == ErrorCode::kUnknownTopicOrPartition)
         co_return std::string();

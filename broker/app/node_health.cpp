@@ -66,6 +66,21 @@ void add_set_aside(
         conditions.back().message += concat(", and ", count - kNamed, " more beside it");
 }
 
+// A recovery leaves one voter, and the quorum does not miss the others.
+void add_few_voters(std::vector<NodeHealth::Condition>& conditions, const Services& services) {
+    const auto& cluster = services.config.cluster;
+    const std::size_t listed =
+        cluster.voters.empty() ? cluster.bootstrap_servers.size() : cluster.voters.size();
+    const std::size_t voters = services.quorum.voters().size();
+    if (quorum::generation_of(services.quorum.epoch()) == 0 || voters >= listed) return;
+    conditions.push_back(condition_of(
+        kafka::condition::kFewVoters,
+        concat(
+            "the recovered metadata quorum has ", voters, " of its ", listed, " configured voters"
+        )
+    ));
+}
+
 }  // namespace
 
 Status NodeHealth::check_alive() const {
@@ -217,6 +232,13 @@ std::vector<NodeHealth::Condition> NodeHealth::conditions() const {
         all.push_back(condition_of(kafka::condition::kMetadataFailed, alive.error().detail()));
     if (const Status votes = check_vote(); !votes)
         all.push_back(condition_of(kMissingVoteCondition, votes.error().detail()));
+    add_few_voters(all, services_);
+    if (ports_.pauses_cleanup()) {
+        all.push_back(condition_of(
+            kafka::condition::kCleanupPaused,
+            "retention and compaction are paused, so the disks will fill"
+        ));
+    }
     add_disk_conditions(all);
     add_log_conditions(all);
     add_set_aside(all, services_, kafka::condition::kRecordsLost);
@@ -302,6 +324,11 @@ void NodeHealth::collect(runtime::MetricSink& sink) const {
         "sealane_log_lost_record_sets",
         "Set-aside directories with records that their partition has lost.",
         static_cast<double>(lost)
+    );
+    sink.gauge(
+        "sealane_log_cleanup_paused",
+        "1 while retention and compaction are paused.",
+        ports_.pauses_cleanup() ? 1 : 0
     );
     sink.gauge("sealane_broker_ready", "1 while /readyz answers 200.", is_ready() ? 1 : 0);
     sink.gauge(

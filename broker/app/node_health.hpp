@@ -25,6 +25,7 @@ class NodeHealth {
         std::function<bool()> is_serving;
         // Whether connections have reached their share of the file descriptors.
         std::function<bool()> is_out_of_connections;
+        std::function<bool()> pauses_cleanup;
     };
     NodeHealth(
         Services& services,

@@ -10,6 +10,7 @@
 #include "broker/quorum/stored_metadata.hpp"
 #include "common/base/text.hpp"
 #include "common/identity/certificate_facts.hpp"
+#include "common/runtime/task_group.hpp"
 
 namespace sealane::broker {
 
@@ -29,6 +30,7 @@ struct Situation {
     bool can_vote = false;  // this node would take part in an election as it is
     std::map<BrokerId, quorum::ServerView> running;
     std::map<runtime::Endpoint, Error> silent;
+    std::map<BrokerId, Offset> other_brokers;  // their log ends; kNoOffset if they do not respond
 };
 
 Error no_metadata(const std::optional<Error>& damage) {
@@ -38,7 +40,9 @@ Error no_metadata(const std::optional<Error>& damage) {
             "this node holds no readable metadata",
             damage ? " (" + damage->detail() + ")" : "",
             ". Run the command on another survivor, or put a copy of __cluster_metadata-0 into "
-            "log.dir: from another node of this cluster, from a backup, or one that was set aside"
+            "log.dir: from another node of this cluster, from a backup, or one that was set aside. "
+            "If there is none, "
+            "sealane cluster read-set-aside prints the records in each partition's directory"
         )
     };
 }
@@ -73,6 +77,21 @@ Task<Result<Situation>> read_situation(
     co_return found;
 }
 
+Task<Result<quorum::ServerView>> ask_node(
+    runtime::World& world, Peers& peers, const quorum::QuorumConfig& config, runtime::Endpoint at
+) {
+    SEALANE_CO_TRY(
+        const auto response,
+        co_await peers.send_to(
+            std::move(at),
+            PeerLane::kQuorum,
+            quorum::server_view_request(),
+            world.now() + kAskTimeout
+        )
+    );
+    co_return quorum::server_view(response, config.cluster_id, {});
+}
+
 Task<void> ask_voters(
     runtime::World& world, Peers& peers, const quorum::QuorumConfig& config, Situation& found
 ) {
@@ -84,12 +103,7 @@ Task<void> ask_voters(
         for (const auto& at : voter.endpoints) servers.insert({at.host, at.port, {}});
     }
     for (const runtime::Endpoint& server : servers) {
-        const auto response = co_await peers.send_to(
-            server, PeerLane::kQuorum, quorum::server_view_request(), world.now() + kAskTimeout
-        );
-        const Result<quorum::ServerView> view =
-            response ? quorum::server_view(*response, config.cluster_id, {})
-                     : fail(response.error());
+        const auto view = co_await ask_node(world, peers, config, server);
         if (!view) {
             found.silent.emplace(server, view.error());
             continue;
@@ -97,6 +111,49 @@ Task<void> ask_voters(
         found.epoch = std::max(found.epoch, view->epoch);
         found.running.emplace(view->node.key.id, *view);
     }
+}
+
+// A broker without a vote keeps a copy of the metadata too. Only one of its listeners may accept
+// this node.
+Task<void> ask_other_brokers(
+    runtime::World& world, Peers& peers, const quorum::QuorumConfig& config, Situation& found
+) {
+    runtime::TaskGroup round(world);
+    for (const auto& [id, broker] : found.image.brokers()) {
+        if (id == found.self.id || found.voters.find(id) != nullptr) continue;
+        found.other_brokers.emplace(id, kNoOffset);
+        for (const auto& listener : broker.listeners) {
+            round.spawn(
+                [&, at = runtime::Endpoint{listener.host, listener.port, {}}]() -> Task<void> {
+                    const auto view = co_await ask_node(world, peers, config, at);
+                    if (!view || !found.other_brokers.contains(view->node.key.id)) co_return;
+                    found.other_brokers[view->node.key.id] = view->log_end;
+                    found.epoch = std::max(found.epoch, view->epoch);
+                }
+            );
+        }
+    }
+    co_await round.join();
+}
+
+Status check_other_brokers(const Situation& found) {
+    const auto newest = std::ranges::max_element(found.other_brokers, {}, [](const auto& entry) {
+        return entry.second;
+    });
+    if (newest == found.other_brokers.end() || newest->second <= found.stored.end.offset) return {};
+    return fail(
+        ErrorCode::kInvalidRequest,
+        concat(
+            "broker ",
+            newest->first.value,
+            " has more metadata (up to offset ",
+            newest->second.value,
+            ", this node up to ",
+            found.stored.end.offset.value,
+            "): move __cluster_metadata-0 out of this node's log.dir, put a copy of that broker's "
+            "in its place, and rerun this command. Nothing was changed"
+        )
+    );
 }
 
 Status check_needed(const Situation& found) {
@@ -211,6 +268,10 @@ std::string report(const Situation& found, const BrokerIds& lost, const Recovery
         text +=
             concat("  ", server.to_string(), " may still be running: ", error.to_string(), "\n");
     }
+    for (const auto& [id, end] : found.other_brokers) {
+        if (end != kNoOffset) continue;
+        text += concat("Broker ", id.value, " does not respond, and may hold newer metadata.\n");
+    }
     text += concat(
         "\nPartitions:\n  ",
         plan.in_sync.size(),
@@ -275,7 +336,9 @@ Task<Status> recover_quorum(
     }
     SEALANE_CO_TRY(Situation found, co_await read_situation(world.files(), directory, config));
     co_await ask_voters(world, peers, config, found);
+    co_await ask_other_brokers(world, peers, config, found);
     SEALANE_CO_CHECK(check_needed(found));
+    SEALANE_CO_CHECK(check_other_brokers(found));
     const std::int32_t generation = quorum::generation_of(found.epoch) + 1;
     RecoveryFacts facts{
         config.node,
@@ -298,7 +361,7 @@ Task<Status> recover_quorum(
     const std::string path = directory.find(metadata_partition())->directory();
     if (found.stored.damage) {
         const SetAsideReason reason{
-            SetAsideKind::kLost, "the damaged metadata log from which the quorum was recovered"
+            SetAsideKind::kDamaged, "the damaged metadata log from which the quorum was recovered"
         };
         SEALANE_CO_CHECK(co_await directory.set_aside(metadata_partition(), reason));
         SEALANE_CO_CHECK(co_await directory.create(

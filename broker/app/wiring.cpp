@@ -1,6 +1,7 @@
 #include "broker/app/wiring.hpp"
 
 #include "broker/api/rights.hpp"
+#include "broker/app/metadata_loss.hpp"
 #include "broker/app/resource_plan.hpp"
 #include "broker/metadata/topic_decisions.hpp"
 #include "broker/quorum/reserve.hpp"
@@ -108,6 +109,7 @@ quorum::QuorumConfig quorum_config(const BrokerConfig& config) {
         quorum.listener = config.cluster.controller_listeners.front();
     quorum.fetch_timeout = config.cluster.quorum_fetch_timeout;
     quorum.election_timeout = config.cluster.quorum_election_timeout;
+    quorum.lacks_committed = snapshot_lacks_committed;
     return quorum;
 }
 

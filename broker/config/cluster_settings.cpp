@@ -138,6 +138,12 @@ constexpr auto kClusterRows = std::to_array<Setting>({
      .unkept = "false",
      .meaning = "The controller moves all replicas off this broker. It can be set only at run "
                 "time, and only for a single broker."},
+    {.broker = {{{"sealane.log.cleanup.paused"}}},
+     .type = Type::kBoolean,
+     .dynamic = true,
+     .unkept = "false",
+     .meaning = "Pauses retention and compaction. The cluster sets it when it may have lost "
+                "metadata. It can be set only at run time, and only for all brokers."},
     {.broker = {{{"sealane.set.aside.retention.ms"}}},
      .type = Type::kLong,
      .unit = kMillis,

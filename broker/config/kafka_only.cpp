@@ -125,6 +125,7 @@ constexpr auto kPromises = std::to_array<Promise>({
      kJava},
     {"remote.log.storage.system.enable", "false", "there is no tiered storage"},
     {"sealane.broker.drain", "false", "set it at run time, for the broker that shall be drained"},
+    {"sealane.log.cleanup.paused", "false", "set it at run time, for all brokers"},
     {"ssl.cipher.suites", "", "the ciphers are chosen by this broker: take the line out"},
     {"ssl.engine.factory.class", "", kJava},
     {"zookeeper.connect",

@@ -1,6 +1,7 @@
 #include "broker/metadata/dynamic_config.hpp"
 
 #include "broker/metadata/auto_balance.hpp"
+#include "broker/metadata/cleanup_pause.hpp"
 #include "broker/metadata/partition_change.hpp"
 
 namespace sealane::broker {
@@ -27,7 +28,7 @@ Result<std::string> checked(BrokerId broker, std::string_view key, std::string_v
             name + " cannot be set while brokers run: set " + std::string(setting.broker[0].name)
         );
     }
-    if (broker != kNoBroker && setting.is_default_of_topics()) {
+    if (broker != kNoBroker && (setting.is_default_of_topics() || key == kCleanupPausedSetting)) {
         return refused(
             name +
             " is the same for all brokers: set it for all (sealane without --broker, or "

@@ -1,6 +1,7 @@
 #include "broker/metadata/recovery_plan.hpp"
 
 #include "broker/log/epoch_turns.hpp"
+#include "broker/metadata/cleanup_pause.hpp"
 
 namespace sealane::broker {
 
@@ -73,6 +74,8 @@ Result<RecoveryPlan> plan_recovery(const Image& image, const RecoveryFacts& fact
         }
     }
     for (const auto& [id, topic_id] : unassigned) plan.unknown.push_back(id);
+    SEALANE_CHECK(plan.image.apply(config_record(kBrokerResource, "", kCleanupPausedSetting, "true")
+    ));
     return plan;
 }
 

@@ -28,7 +28,8 @@ struct RecoveryPlan {
 };
 
 // Fences every broker, leaves the surviving replicas eligible, and skips the leader epochs and
-// partition epochs that the lost voters may have issued.
+// partition epochs that the lost voters may have issued. Pauses retention and compaction, whose
+// settings may have reverted.
 [[nodiscard]] Result<RecoveryPlan> plan_recovery(const Image& image, const RecoveryFacts& facts);
 
 }  // namespace sealane::broker

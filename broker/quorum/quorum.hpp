@@ -49,6 +49,9 @@ struct QuorumConfig {
     Duration request_timeout = 1s;      // of votes and epoch announcements
     std::int32_t fetch_bytes = 8 << 20;
     std::int32_t snapshot_chunk_bytes = 1 << 20;
+    // Whether a leader's snapshot lacks some of this node's committed batches, which end at `end`.
+    using Batches = std::vector<BufferSlice>;
+    bool (*lacks_committed)(const Batches& snapshot, const Batches& own, SnapshotId end) = nullptr;
 };
 
 // For metrics and health.

@@ -155,6 +155,8 @@ struct Quorum::Inner : LogListener {
     runtime::Task<Status> copy_directory_to(std::string target);
     // Sets a copy of the log and its snapshot aside. If that fails, this node leaves the quorum.
     runtime::Task<bool> keep_copy(std::string_view reason);
+    // Call before `snapshot` replaces the log. False: this node has left the quorum.
+    runtime::Task<bool> keep_what_snapshot_lacks(const SnapshotContent& snapshot);
     runtime::Task<void> leave_diverged(std::string conflict);
     runtime::Task<void> hand_over_if_damaged(Error cause);
     Offset remembered_committed() const {

@@ -189,6 +189,33 @@ Task<bool> Quorum::Inner::keep_copy(std::string_view reason) {
     co_return copied.has_value();
 }
 
+Task<bool> Quorum::Inner::keep_what_snapshot_lacks(const SnapshotContent& snapshot) {
+    const Offset committed = remembered_committed();
+    if (config.lacks_committed == nullptr || committed == Offset(0)) co_return true;
+    QuorumConfig::Batches own;
+    Offset next{0};
+    if (const auto id = raft->snapshot()) {
+        // The leader's snapshot repairs metadata that cannot be read.
+        auto content = co_await snapshots.read(*id);
+        if (!content) co_return true;
+        own = std::move(content->batches);
+        next = id->end;
+    }
+    const auto collect = [&own](const kafka::RecordBatch& batch) {
+        own.push_back(batch.bytes());
+        return Status{};
+    };
+    if (!co_await for_each_batch(*log, next, committed, collect)) co_return true;
+    if (!config.lacks_committed(snapshot.batches, own, {committed, raft->epoch_before(committed)}))
+        co_return true;
+    const std::string conflict = "the leader's snapshot lacks committed metadata";
+    if (!co_await keep_copy(conflict)) co_return false;
+    if (!raft->has_caught_up()) co_return true;
+    // The replicas are open, and only a start compares them with their leaders.
+    give_up(Error(ErrorCode::kCorrupt, conflict + ". To follow the leader, restart this node"));
+    co_return false;
+}
+
 // The image in memory holds the conflicting records, so only a restart can replace the log.
 Task<void> Quorum::Inner::leave_diverged(std::string conflict) {
     // Without a formation time, the leader may be that of an empty cluster with the same ID.
@@ -202,8 +229,10 @@ Task<void> Quorum::Inner::leave_diverged(std::string conflict) {
             ". Another voter has lost metadata. To follow the leader, ",
             is_noted ? "restart this node, which sets its metadata log aside"
                      : "move " + directory + " away and restart this node",
-            ". To keep this node's metadata, stop the other voters and run sealane-broker "
-            "--config=FILE --recover_quorum here"
+            ". To keep this node's metadata, stop this node and all voters, ",
+            config.is_controller ? "" : "replace one voter's copy of " + directory + " with it, ",
+            "and run sealane-broker --config=FILE --recover_quorum ",
+            config.is_controller ? "here" : "on that voter"
         )
     ));
 }

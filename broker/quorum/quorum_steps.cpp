@@ -179,6 +179,7 @@ Task<void> Quorum::Inner::write_snapshot_part(const Effects& fx, BufferSlice byt
         co_return;
     const auto content = co_await snapshots.finish_parts(*fx.install);
     if (!content) co_return refused_write(content.error(), next);
+    if (!is_superseded && !co_await keep_what_snapshot_lacks(*content)) co_return;
     const auto restarted = co_await cut_log([&] { return log->restart_at(fx.install->end); });
     if (!restarted) {
         co_return give_up(restarted.error());

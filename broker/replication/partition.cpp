@@ -150,6 +150,7 @@ Task<Status> Partition::follow(PartitionState state) {
 void Partition::note_membership(const PartitionState& state) {
     replica_count_ = state.replicas.size();
     tail_ = state.tail_of(context_.self);
+    if (state.leader == context_.self) guards_log_start_ = false;
     was_in_sync_ = was_in_sync_ || std::ranges::count(state.isr, context_.self) > 0;
     if (has_suspect_epochs_ && !was_in_sync_ && !is_decided(tail_)) tail_ = ReplicaTail::kCompared;
 }

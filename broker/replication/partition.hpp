@@ -285,6 +285,10 @@ class Partition final : public LogListener {
     // The cluster may have reused this log's leader epochs for other records, so no election can
     // rank it. It is compared byte for byte, and what differs is set aside.
     void suspect_epochs() { has_suspect_epochs_ = true; }
+    // The leader may have deleted records under a reverted retention. If its first response has a
+    // higher log start, this log is set aside whole, like a damaged one.
+    void guard_log_start() { guards_log_start_ = log_start() < log_end(); }
+    [[nodiscard]] bool guards_log_start() const { return guards_log_start_; }
     // Whether it has been in the ISR since it was opened.
     [[nodiscard]] bool was_in_sync() const { return was_in_sync_; }
     [[nodiscard]] runtime::Task<Status> cut_fetched(Offset end, LeaderEpoch epoch);
@@ -327,6 +331,7 @@ class Partition final : public LogListener {
     [[nodiscard]] Status check_follows(LeaderEpoch epoch) const;
     [[nodiscard]] PartitionLeader::Position position() const;
     [[nodiscard]] Offset follower_start(BrokerId replica) const;
+    [[nodiscard]] Status check_may_start_at(Offset start);
     void note_membership(const PartitionState& state);
     void end_reign();
     void advance();
@@ -355,6 +360,7 @@ class Partition final : public LogListener {
     ReplicaTail tail_ = ReplicaTail::kUncommitted;
     Offset checkpointed_commit_ = kNoOffset;
     bool has_suspect_epochs_ = false;
+    bool guards_log_start_ = false;
     bool was_in_sync_ = false;
     PartitionTraffic traffic_;
     bool closed_ = false;

@@ -181,6 +181,20 @@ Status Partition::check_may_drop(Offset from) {
     return fail(ErrorCode::kBusy);
 }
 
+Status Partition::check_may_start_at(Offset start) {
+    if (!guards_log_start_ || start <= log_start()) {
+        guards_log_start_ = false;
+        return {};
+    }
+    const Error cause(
+        ErrorCode::kOffsetOutOfRange,
+        "the leader has deleted the records below offset " + std::to_string(start.value) +
+            ", and the cluster has lost metadata"
+    );
+    note_damage(cause);
+    return fail(cause);
+}
+
 std::optional<LogTailRange> Partition::contested_tail() const {
     const bool holds = contested_ && contested_ != released_ && contested_->end == log_end() &&
                        check_follows(contested_->leader_epoch);
@@ -199,6 +213,7 @@ Task<Status> Partition::cut_fetched(Offset end, LeaderEpoch epoch) {
 
 Task<Status> Partition::restart_fetched(Offset start, LeaderEpoch epoch) {
     SEALANE_CO_CHECK(check_follows(epoch));
+    SEALANE_CO_CHECK(check_may_start_at(start));
     SEALANE_CO_CHECK(co_await log_->restart_at(start));
     if (closed_) co_return Status{};
     high_watermark_ = start;
@@ -211,6 +226,7 @@ Task<Status> Partition::take_bounds(
     Offset leaders_high_watermark, Offset leaders_log_start, LeaderEpoch epoch
 ) {
     SEALANE_CO_CHECK(check_follows(epoch));
+    SEALANE_CO_CHECK(check_may_start_at(leaders_log_start));
     const bool moves = leaders_log_start > log_start() && leaders_log_start <= log_end();
     if (moves) {
         SEALANE_CO_CHECK(co_await log_->delete_records(leaders_log_start));

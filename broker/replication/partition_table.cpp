@@ -257,7 +257,7 @@ Task<Status> PartitionTable::open(const Change& change) {
     SEALANE_ASSERT(!states.empty());
     // One replica has only itself to ask. Of several, nobody knows more than was kept.
     const bool is_replicated = change.state.replicas.size() > 1;
-    const bool is_suspect = is_replicated && history_ == History::kReplaced;
+    const bool is_suspect = is_replicated && history_ >= History::kReplaced;
     if (is_suspect) log->distrust();
     const Offset committed =
         is_replicated ? directory_.high_watermark(change.id).value_or(log->log_start_offset())
@@ -268,6 +268,7 @@ Task<Status> PartitionTable::open(const Change& change) {
         std::make_shared<Partition>(context_, *log, std::move(states.mapped()), high_watermark);
     partition->remember_committed(committed);
     if (is_suspect) partition->suspect_epochs();
+    if (is_suspect && history_ == History::kLost) partition->guard_log_start();
     // As the leader, it would make the other replicas delete those segments too.
     if (log->lacks_first_segments() && is_replicated) {
         partition->note_damage(Error(

@@ -78,7 +78,8 @@ class PartitionTable {
     enum class History : std::uint8_t {
         kContinued,
         kRecovered,  // a recovered quorum may lack topics, and has skipped the old leader epochs
-        kReplaced,   // it may lack topics and reuse leader epochs, or this broker cannot tell
+        kReplaced,   // this broker has lost its own metadata, and cannot tell
+        kLost,       // it may lack topics, reuse leader epochs and have a shorter retention
     };
     void set_history(History history) { history_ = std::max(history_, history); }
     // Does what follow() could not for want of space, with the image as it is; there may be room

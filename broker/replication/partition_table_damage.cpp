@@ -112,7 +112,15 @@ Task<Status> PartitionTable::rebuild(TopicPartition id) {
         );
     }
     const PartitionPtr partition = withdraw(id);
-    auto kept = co_await directory_.set_aside(id, reason_for_rebuild(id, state.tail_of(node_)));
+    SetAsideReason reason = reason_for_rebuild(id, state.tail_of(node_));
+    if (partition != nullptr && partition->guards_log_start()) {
+        reason = {
+            SetAsideKind::kLost,
+            "a log of " + id.to_string() +
+                " with records that its leader may have deleted under a reverted retention"
+        };
+    }
+    auto kept = co_await directory_.set_aside(id, std::move(reason));
     if (!kept) {
         if (partition != nullptr) not_removed_.push_back(partition);
         co_return fail(std::move(kept).error());

@@ -77,6 +77,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has set aside records that their partition has lost"
           description: Run sealane cluster health, which names the records, when they expire, and the command that reads them.
+      - alert: SealaneCleanupPaused
+        expr: sealane_log_cleanup_paused > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Retention and compaction are paused on {{ $labels.instance }}"
+          description: Check the settings of the topics, then run the command that sealane cluster health prints.
       - alert: SealaneCompactionStuck
         expr: sealane_cleaner_uncleanable_partitions > 0
         for: 10m

@@ -15,6 +15,8 @@ from harness.waiting import wait_for
 MANUAL = (pathlib.Path(__file__).parents[2] / "ops/docs/cluster/troubleshooting.md").read_text()
 METADATA = "__cluster_metadata-0"
 SNAPSHOTS = "metadata.log.max.record.bytes.between.snapshots: 1024\n"
+FREQUENT_RETENTION = "log.retention.check.interval.ms: 100\n"
+SHORT_RETENTION = [("retention.ms", "1")]
 
 
 class SelfManagedCluster(Cluster):
@@ -24,6 +26,19 @@ class SelfManagedCluster(Cluster):
         super().configure(number, voters=[node.bootstrap for node in self.all], **changes)
         config = self.places[number].config
         config.write_text(config.read_text().replace("quorum.voters", "quorum.bootstrap.servers"))
+
+
+class DedicatedCluster(Cluster):
+    """Nodes 1 to 3 are controllers, and node 4 is the broker."""
+
+    def configure(self, number, **changes):
+        super().configure(number, voters=self.voters[:3], **changes)
+        config = self.places[number].config
+        config.write_text(f"process.roles: {'broker' if number == 4 else 'controller'}\n{config.read_text()}")
+
+    @property
+    def bootstrap(self):
+        return self.nodes[4].bootstrap
 
 
 def recover(node, *flags, typed=None):
@@ -72,6 +87,27 @@ def kept_bytes(node, partition):
     return b"".join(log.read_bytes() for log in node.data.glob(f"{partition}.*/*.log") if not log.parent.name.endswith("-delete"))
 
 
+def run(cluster, command):
+    code, out = cluster.sealane(*command.split())
+    assert code == 0, out
+
+
+def wait_for_finding(cluster, pattern):
+    def health():
+        return " ".join(cluster.sealane("cluster", "health")[1].split())
+
+    return wait_for(pattern, lambda: re.search(pattern, health()), 60, health)
+
+
+def resume_cleanup(cluster):
+    run(cluster, wait_for_finding(cluster, r"are paused.*? sealane (cluster config set --unset.\S+)")[1])
+
+
+def raise_retention(cluster, *nodes):
+    run(cluster, "topic set orders retention.ms=123456789")
+    wait_for("the setting", lambda: all("123456789" in cluster.sealane("topic", "describe", "orders", of=node)[1] for node in nodes))
+
+
 @pytest.mark.parametrize("kind", [Cluster, SelfManagedCluster])
 def test_the_survivor_of_three_serves_and_the_others_vote_again(start_cluster, kind):
     cluster = start_cluster(kind)
@@ -95,6 +131,7 @@ def test_the_survivor_of_three_serves_and_the_others_vote_again(start_cluster, k
 
     start(*lost)
     cluster.wait_whole()
+    resume_cleanup(cluster)
     code, out = cluster.sealane("cluster", "health", "--exit-when-healthy", "--timeout=30s")
     assert code == 0, out
     lose_disks(survivor)
@@ -164,6 +201,76 @@ def test_of_two_survivors_the_newer_one_recovers_and_the_other_follows(start_clu
     cluster.wait_whole()
     assert kcat.values(cluster.bootstrap, "early") == early
     assert kcat.values(cluster.bootstrap, "late") == late
+
+
+def test_a_reverted_retention_deletes_nothing_until_the_operator_resumes_it(start_cluster):
+    cluster = start_cluster(settings=FREQUENT_RETENTION)
+    survivor, *old = cluster.all
+    cluster.create_assigned("orders", [2, 3], SHORT_RETENTION)
+    cluster.wait_whole()
+    survivor.stop()
+    raise_retention(cluster, *old)
+    records = write(cluster, "orders", "kept")
+    cluster.kill()
+    assert recover(survivor, "--yes")[0] == 0
+    survivor.start()
+    start(*old)
+    cluster.wait_whole()
+    assert kcat.values(cluster.bootstrap, "orders") == records
+    resume_cleanup(cluster)
+    wait_for("retention resumes", lambda: "segments expired" in old[0].logged() + old[1].logged())
+
+
+@pytest.mark.parametrize("settings", ["", SNAPSHOTS], ids=["log", "snapshot"])
+def test_the_complete_voter_keeps_what_a_restored_majority_deletes(start_cluster, settings):
+    cluster = start_cluster(settings=FREQUENT_RETENTION + settings)
+    complete, *restored = cluster.all
+    cluster.create_assigned("orders", [2, 3, 1], SHORT_RETENTION)
+    cluster.wait_whole()
+    cluster.kill()
+    copies = [shutil.copytree(node.data, f"{node.data}-copy") for node in restored]
+    cluster.start().wait_whole()
+    raise_retention(cluster, *cluster.all)
+    write(cluster, "orders", "kept")
+    cluster.wait_whole()
+    complete.stop()
+    cluster.kill()
+    for node, copy in zip(restored, copies, strict=True):
+        shutil.rmtree(node.data)
+        shutil.move(copy, node.data)
+    start(*restored)
+    cluster.create_topic("filler", 60, replicas=1)
+    write(cluster, "orders", "expiring")
+    wait_for("the reverted retention", lambda: any("segments expired" in node.logged() for node in restored))
+    complete.start()
+    wait_for("the records are set aside", lambda: b"kept99" in kept_bytes(complete, "orders-0"), 60)
+    wait_for_finding(cluster, r"orders-0\S+-lost")
+    wait_for("all brokers pause", lambda: all(node.metric("sealane_log_cleanup_paused") for node in cluster.all))
+    resume_cleanup(cluster)
+    wait_for("all brokers resume", lambda: not any(node.metric("sealane_log_cleanup_paused") for node in cluster.all))
+    complete.stop()
+    complete.start()
+    assert complete.metric("sealane_log_cleanup_paused") == 0
+
+
+def test_an_outdated_controller_recovers_with_the_metadata_of_a_broker(start_cluster):
+    cluster = start_cluster(DedicatedCluster, brokers=4)
+    survivor, *lost, broker = cluster.all
+    wait_for("node 1 knows the broker", lambda: any(b"rack4" in log.read_bytes() for log in (survivor.data / METADATA).glob("*.log")))
+    survivor.stop()
+    run(cluster, "topic create orders")
+    records = write(cluster, "orders", "order")
+    lose_disks(*lost)
+    assert "broker 4 has more metadata" in recover(survivor, "--yes")[1]
+    shutil.rmtree(survivor.data / METADATA)
+    shutil.copytree(broker.data / METADATA, survivor.data / METADATA)
+    assert recover(survivor, "--yes")[0] == 0
+    survivor.start()
+    wait_for_finding(cluster, "1 of its 3 configured voters")
+    start(*lost)
+    resume_cleanup(cluster)
+    run(cluster, "cluster health --exit-when-healthy --timeout=60s")
+    assert kcat.values(cluster.bootstrap, "orders") == records
 
 
 def flip_last_byte(directory, pattern):

@@ -153,9 +153,23 @@ class Judge {
         }
     }
 
+    void judge_cluster_condition(const ReportedCondition& reported) {
+        if (std::ranges::count(found_, reported.kind, &HealthFinding::kind) > 0) return;
+        const std::string advice =
+            reported.kind == kafka::condition::kFewVoters
+                ? "start the other voters, or remove them from every node's file"
+                : "a quorum recovery or a restored voter can revert settings, so check each "
+                  "topic's retention and cleanup.policy, then run: " +
+                      line_of({"cluster config set", {}, {{"unset", "sealane.log.cleanup.paused"}}}
+                      );
+        find(ClusterVerdict::kDegraded, reported.kind, reported.message, advice);
+    }
+
     void judge_condition(BrokerId broker, const ReportedCondition& reported) {
         namespace kind = kafka::condition;
         if (kind::names_its_broker(reported.kind)) return;
+        if (reported.kind == kind::kCleanupPaused || reported.kind == kind::kFewVoters)
+            return judge_cluster_condition(reported);
         const std::string free_space =
             "enlarge the disk, delete a topic, or lower retention: "
             "sealane topic set TOPIC retention.ms=MS" +

@@ -22,6 +22,9 @@ inline constexpr std::string_view kRecordsLost = "records-lost";
 // The broker has set aside other records: a damaged log, or some that may not have been committed.
 inline constexpr std::string_view kRecordsSetAside = "records-set-aside";
 inline constexpr std::string_view kLogDamaged = "log-damaged";  // and waiting for a repair
+// These two concern the whole cluster, so every broker reports them.
+inline constexpr std::string_view kCleanupPaused = "cleanup-paused";
+inline constexpr std::string_view kFewVoters = "few-voters";
 // These two are about the advertised address of another broker.
 inline constexpr std::string_view kWrongAddress = "wrong-address";
 inline constexpr std::string_view kUnreachableAddress = "unreachable-address";
