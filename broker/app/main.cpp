@@ -11,6 +11,7 @@
 #include "common/identity/secret_file.hpp"
 #include "common/runtime/shards.hpp"
 #include "common/runtime_asio/cgroup_limits.hpp"
+#include "common/runtime_asio/stall_watchdog.hpp"
 #include "common/runtime_asio/start_world.hpp"
 #include "common/telemetry/admin_server.hpp"
 #include "common/telemetry/configuration_file.hpp"
@@ -62,10 +63,16 @@ constexpr int kFailed = 1;
 constexpr int kWrongUse = 2;
 // Blocks of large requests come and go: give them back to the system rarely.
 constexpr int kKeepBytes = 256 * 1024 * 1024;
+// After the session of a silent broker has ended, others lead within this time.
+constexpr Duration kFailoverTime = 3s;
 
 int complain(const Error& error, int code) {
     std::fprintf(stderr, "sealane-broker: %s\n", error.to_string().c_str());
     return code;
+}
+
+int complain(const Error& error) {
+    return complain(error, error.code() == ErrorCode::kBadConfig ? kWrongUse : kFailed);
 }
 
 // What messages call the place that the settings came from.
@@ -219,18 +226,18 @@ Task<int> serve(
     stop.on_request(nullptr);
     int code = kStopped;
     if (started) {
+        asio_runtime::StallWatchdog watchdog(world, config.cluster.session_timeout + kFailoverTime);
         std::printf("%s%s\n", ready_line(broker, config).c_str(), admin_at.c_str());
         std::fflush(stdout);
         service.ready("serving clients");
         co_await stop.wait();
+        co_await watchdog.stop();
         doing = "stopping";
         service.stopping("handing over leaderships, then closing the logs");
         world.log("broker").info("stopping");
     } else if (!stop.requested() || !started.error().is_stopped()) {
         service.say(started.error().to_string());
-        code = complain(
-            started.error(), started.error().code() == ErrorCode::kBadConfig ? kWrongUse : kFailed
-        );
+        code = complain(started.error());
     }
     co_await broker.stop();
     co_await admin.stop();
@@ -288,9 +295,7 @@ Task<int> recover_quorum(
         std::fputs("Nothing was changed. To recover the quorum, rerun with --yes.\n", stderr);
         co_return kWrongUse;
     }
-    co_return complain(
-        done.error(), done.error().code() == ErrorCode::kBadConfig ? kWrongUse : kFailed
-    );
+    co_return complain(done.error());
 }
 
 // Under a memory limit, the allocator keeps at most a sixteenth of it for later requests.

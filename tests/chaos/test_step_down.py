@@ -19,11 +19,17 @@ RESUME_SECONDS = 28
 
 
 class SlowDiskCluster(Cluster):
+    calls = "syncs"
+
     def create_nodes(self, brokers):
         for node in super().create_nodes(brokers):
-            node.syncs = SlowSyncs()
+            node.syncs = SlowSyncs(self.calls)
             node.wrapper = node.syncs.wrapper
             yield node
+
+
+class FrozenDiskCluster(SlowDiskCluster):
+    calls = "writes"
 
 
 class Application:
@@ -129,6 +135,18 @@ def test_stalled_disk(start_cluster, role):
         node.syncs.hang()
         application.pass_record("during")
         assert_reported(cluster, node, "disk-stalled", "has a stalled disk")
+        node.syncs.heal()
+        assert_recovers(cluster, node, application)
+
+
+@pytest.mark.parametrize("role", ["controller", pytest.param("broker", marks=pytest.mark.long)])
+def test_frozen_file_system(start_cluster, role):
+    cluster = start_cluster(FrozenDiskCluster)
+    node = choose(cluster, role)
+    with contextlib.closing(Application(cluster, node)) as application:
+        node.syncs.hang()
+        application.pass_record("during")
+        wait_for("the log names the cause", lambda: "frozen file system" in node.logged())
         node.syncs.heal()
         assert_recovers(cluster, node, application)
 

@@ -16,7 +16,10 @@ import threading
 import time
 import uuid
 
-SYSCALLS = {"x86_64": {"seccomp": 317, "syncs": (74, 75)}, "aarch64": {"seccomp": 277, "syncs": (82, 83)}}
+SYSCALLS = {
+    "x86_64": {"seccomp": 317, "syncs": (74, 75), "writes": (296,)},
+    "aarch64": {"seccomp": 277, "syncs": (82, 83), "writes": (70,)},
+}
 PR_SET_NO_NEW_PRIVS, SET_MODE_FILTER, FLAG_NEW_LISTENER, FLAG_CONTINUE = 38, 1, 8, 1
 BPF_LOAD, BPF_JUMP_IF_EQUAL, BPF_RETURN = 0x20, 0x15, 0x06
 RET_ALLOW, RET_USER_NOTIF = 0x7FFF0000, 0x7FC00000
@@ -24,11 +27,11 @@ NOTIF_RECV, NOTIF_SEND, NOTIF_BYTES = 0xC0502100, 0xC0182101, 80
 
 
 class SlowSyncs:
-    """Put `wrapper` before the program's command, for one start. Each sync then takes `seconds`."""
+    """Put `wrapper` before the program's command, for one start. Each of the `calls` (syncs or writes) then takes `seconds`."""
 
-    def __init__(self):
+    def __init__(self, calls="syncs"):
         name = uuid.uuid4().hex
-        self.wrapper = [sys.executable, "-I", __file__, name]
+        self.wrapper = [sys.executable, "-I", __file__, name, calls]
         self.seconds = 0
         self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         self._socket.bind(f"\0{name}")
@@ -55,11 +58,11 @@ class SlowSyncs:
         os.close(listener)
 
 
-def install_filter():
-    """Returns the descriptor on which the kernel announces this process's syncs."""
+def install_filter(calls):
+    """Returns the descriptor on which the kernel announces these calls."""
     numbers, instruction = SYSCALLS[platform.machine()], struct.Struct("HBBI")
     code = instruction.pack(BPF_LOAD, 0, 0, 0)
-    for number in numbers["syncs"]:
+    for number in numbers[calls]:
         code += instruction.pack(BPF_JUMP_IF_EQUAL, 0, 1, number) + instruction.pack(BPF_RETURN, 0, 0, RET_USER_NOTIF)
     code += instruction.pack(BPF_RETURN, 0, 0, RET_ALLOW)
     buffer, libc = ctypes.create_string_buffer(code), ctypes.CDLL(None, use_errno=True)
@@ -74,5 +77,5 @@ def install_filter():
 if __name__ == "__main__":
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as test:
         test.connect(f"\0{sys.argv[1]}")
-        socket.send_fds(test, [b"\0"], [install_filter()])
-    os.execvp(sys.argv[2], sys.argv[2:])
+        socket.send_fds(test, [b"\0"], [install_filter(sys.argv[2])])
+    os.execvp(sys.argv[3], sys.argv[3:])
