@@ -60,8 +60,9 @@ std::optional<std::string_view> value_of(
     return line->substr(key_and_separator.size());
 }
 
-std::string checksum_line(std::string_view lines) {
-    return "checksum: " + hex32(crc32c(as_bytes(lines))) + "\n";
+std::string checksum_line(std::string_view lines, const BoundsOwner& owner) {
+    const std::string covered = concat(lines, owner.topic_id.to_string(), owner.partition.value);
+    return "checksum: " + hex32(crc32c(as_bytes(covered))) + "\n";
 }
 
 }  // namespace
@@ -123,17 +124,17 @@ Result<Uuid> decode_partition_metadata(std::string_view text) {
     return *id;
 }
 
-std::string encode_log_bounds(const LogBounds& bounds) {
+std::string encode_log_bounds(const LogBounds& bounds, const BoundsOwner& owner) {
     const std::string lines =
         "version: 0\nlog_start: " + std::to_string(bounds.log_start.value) +
         "\nrecovery_point_limit: " + std::to_string(bounds.recovery_point_limit.value) +
         "\nfirst_dirty: " + std::to_string(bounds.first_dirty.value) +
         "\nrewritten_to: " + std::to_string(bounds.rewritten_to.value) +
         "\npurged_to: " + std::to_string(bounds.purged_to.value) + "\n";
-    return lines + checksum_line(lines);
+    return lines + checksum_line(lines, owner);
 }
 
-Result<LogBounds> decode_log_bounds(std::string_view text) {
+Result<LogBounds> decode_log_bounds(std::string_view text, const BoundsOwner& owner) {
     const std::string_view whole = text;
     if (next_line(text) != "version: 0") return damaged("log-bounds", 1);
     const auto start_text = value_of(next_line(text), "log_start: ");
@@ -162,7 +163,7 @@ Result<LogBounds> decode_log_bounds(std::string_view text) {
     bounds.purged_to = Offset(*purged);
     // A flipped digit in the log start would make every replica delete records.
     if (!text.empty() &&
-        !text.starts_with(checksum_line(whole.substr(0, whole.size() - text.size()))))
+        !text.starts_with(checksum_line(whole.substr(0, whole.size() - text.size()), owner)))
         return damaged("log-bounds", 7);
     return bounds;
 }

@@ -42,8 +42,13 @@ struct LogBounds {
     Offset purged_to{0};
     friend bool operator==(const LogBounds&, const LogBounds&) = default;
 };
-[[nodiscard]] std::string encode_log_bounds(const LogBounds& bounds);
-[[nodiscard]] Result<LogBounds> decode_log_bounds(std::string_view text);
+// The checksum covers the log's identity, so a file that was copied from another log is damaged.
+struct BoundsOwner {
+    Uuid topic_id;
+    PartitionId partition{0};
+};
+[[nodiscard]] std::string encode_log_bounds(const LogBounds& bounds, const BoundsOwner& owner);
+[[nodiscard]] Result<LogBounds> decode_log_bounds(std::string_view text, const BoundsOwner& owner);
 
 // meta.properties: version=1, cluster.id, node.id, directory.id. Unknown keys are ignored.
 struct DirectoryIdentity {

@@ -124,7 +124,8 @@ Task<Status> PartitionLog::Inner::read_bounds() {
     const auto text =
         co_await runtime::read_file(shared.world.files(), path(kBoundsFile), kMaxLogTextFile);
     if (!text) co_return fail(text.error());
-    const auto decoded = decode_log_bounds(text->text());
+    const auto decoded =
+        decode_log_bounds(text->text(), {opening.topic_id, opening.topic_partition.partition});
     if (!decoded) {
         // Replaced atomically: damage is not a crash's. Guessing could show deleted records.
         co_return fail(decoded.error().in(
@@ -260,7 +261,11 @@ Task<Status> PartitionLog::Inner::note_empty_epochs(bool have_changed) {
 Task<Status> PartitionLog::Inner::save_bounds(LogBounds next) {
     if (next == bounds) co_return Status{};
     SEALANE_CO_CHECK(co_await runtime::write_file_atomically(
-        shared.world.files(), path(kBoundsFile), BufferSlice::copy_of(encode_log_bounds(next))
+        shared.world.files(),
+        path(kBoundsFile),
+        BufferSlice::copy_of(
+            encode_log_bounds(next, {opening.topic_id, opening.topic_partition.partition})
+        )
     ));
     bounds = next;
     co_return Status{};

@@ -185,7 +185,9 @@ Task<Status> LogRepair::write_text_files() {
         );
     };
     SEALANE_CO_CHECK(co_await replace(kMetadataFile, encode_partition_metadata(log_.topic_id)));
-    co_return co_await replace(kBoundsFile, encode_log_bounds(bounds));
+    co_return co_await replace(
+        kBoundsFile, encode_log_bounds(bounds, {log_.topic_id, log_.partition.partition})
+    );
 }
 
 Task<Status> LogRepair::apply(Loss loss, SetAsideStore& store) {

@@ -11,13 +11,22 @@ using runtime::Task;
 Task<Result<std::uint64_t>> PartitionLog::Inner::scrub_segment(
     SegmentPtr segment, const LogPace& pace
 ) {
+    const Offset next_base = end_of(segment_index(segment->base));
+    Offset reached = segment->base;
     SEALANE_CO_TRY(auto stream, co_await CheckedStream::open(files, segment, opening.topic_id));
     std::uint64_t paced = 0;
     for (;;) {
         const auto batch = co_await stream.next();
         if (segment->dropped || closed) co_return stream.position();
         if (!batch) co_return fail(batch.error());
+        if (!*batch && reached < next_base) {
+            co_return fail(
+                ErrorCode::kCorrupt,
+                files.directory() + ": no segment holds offset " + std::to_string(reached.value)
+            );
+        }
         if (!*batch) co_return stream.position();
+        reached = (*batch)->view().next_offset();
         if (stream.position() - paced < kScrubStep) continue;
         const std::uint64_t read = stream.position() - paced;
         paced = stream.position();

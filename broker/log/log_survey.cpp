@@ -54,7 +54,8 @@ class Surveyor {
                 ErrorCode::kInconsistentTopicId, log_.directory + " belongs to another topic"
             );
         SEALANE_CO_TRY(const auto bounds, co_await read_text(kBoundsFile));
-        found_.bounds = decode_log_bounds(bounds.text()).value_or(LogBounds{});
+        found_.bounds = decode_log_bounds(bounds.text(), {log_.topic_id, log_.partition.partition})
+                            .value_or(LogBounds{});
         SEALANE_CO_TRY(const auto epochs, co_await read_text(kEpochsFile));
         found_.epochs = decode_epoch_checkpoint(epochs.text()).value_or(EpochCache{});
         if (const Offset limit = found_.bounds.recovery_point_limit; limit != kNoOffset) {

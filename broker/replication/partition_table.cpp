@@ -50,6 +50,18 @@ Task<Status> set_aside_cut_batches(
     co_return Status{};
 }
 
+// There are no records to keep, but health must name the loss.
+Task<Status> note_lost_replica(SetAsideStore& store, const TopicPartition& partition) {
+    const SetAsideReason reason{
+        SetAsideKind::kLost,
+        "a note that all records of " + partition.to_string() +
+            " are lost, because the directory of its only replica was missing"
+    };
+    return store.save(partition, reason, [](SegmentWriter&) -> Task<Status> {
+        co_return Status{};
+    });
+}
+
 }  // namespace
 
 PartitionTable::PartitionTable(
@@ -231,6 +243,7 @@ Task<Status> PartitionTable::open(const Change& change) {
                 "the only replica of a partition is gone; it begins anew",
                 {{"partition", change.id.to_string()}, {"cause", failed->second}}
             );
+            SEALANE_CO_CHECK(co_await note_lost_replica(directory_.set_aside_store(), change.id));
             is_there = false;
         }
         // Room may have been made since.

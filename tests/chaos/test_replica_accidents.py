@@ -5,6 +5,7 @@ import shutil
 import signal
 
 import pytest
+from cluster import batches
 from cluster.ledger import RECORDS, Ledger
 from harness.waiting import wait_for, wait_resolved
 from harness.workspace import Workspace
@@ -160,6 +161,42 @@ def test_replicas_repair_each_other(start_cluster, damage):
     cluster.wait_whole()
     ledger.write(1)
     wait_served(ledger, 1, 2)
+
+
+def test_the_scrub_finds_a_missing_segment_that_no_client_reads(start_cluster):
+    cluster = start_cluster(brokers=1, settings="sealane.scrub.interval.ms: 1000\n")
+    filled(cluster, [1])
+    cluster.end()
+    segments(cluster.nodes[1])[1].unlink()
+    cluster.start()
+    wait_for_output(cluster, "cluster health", "no segment holds offset")
+
+
+def test_health_names_a_partition_that_has_lost_its_only_replica(start_cluster):
+    cluster = start_cluster(brokers=1)
+    filled(cluster, [1])
+    cluster.end()
+    shutil.rmtree(cluster.nodes[1].data / f"{TOPIC}-0")
+    cluster.start()
+    wait_for_output(cluster, "cluster health", f"DEGRADED.*all records of {TOPIC}-0 are lost")
+
+
+def test_a_flipped_leader_epoch_after_a_crash_costs_no_record(cluster):
+    """A batch's checksum does not cover its epoch, and above the recovery point no digest does."""
+    ledger = filled(cluster, [1, 2, 3])
+    for node in cluster.all:
+        node.send(signal.SIGSTOP)
+    cluster.kill()
+    last = segments(cluster.nodes[1])[-1]
+    flip(last, list(batches.frames(last.read_bytes()))[-1][0] + 14)
+    cluster.start().wait_whole()
+    ledger.write(2)
+    wait_served(ledger, 1, 2, 3)
+    cluster.nodes[1].stop()
+    ledger.write(2)
+    cluster.nodes[1].start()
+    wait_served(ledger, 1, 2, 3)
+    assert not list(cluster.directory.glob("data*/*-lost"))
 
 
 def test_a_batch_that_is_damaged_everywhere_costs_only_its_own_records(cluster):

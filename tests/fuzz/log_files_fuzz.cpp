@@ -34,7 +34,7 @@ void decode_all(ByteView bytes) {
         SEALANE_ASSERT(again && again->entries() == cache->entries());
     }
     (void)decode_partition_metadata(text);
-    (void)decode_log_bounds(text);
+    (void)decode_log_bounds(text, {});
     (void)decode_directory_identity(text);
 }
 

@@ -196,7 +196,7 @@ TEST(PurgeOffset, RisesWhenAnEarlyMarkerOutlastsAHold) {
 
 TEST(PurgeOffset, IsZeroInTheFileOfAnEarlierRelease) {
     const auto bounds = decode_log_bounds(
-        "version: 0\nlog_start: 1\nrecovery_point_limit: -1\nfirst_dirty: 5\nrewritten_to: 6\n"
+        "version: 0\nlog_start: 1\nrecovery_point_limit: -1\nfirst_dirty: 5\nrewritten_to: 6\n", {}
     );
     EXPECT_EQ(bounds.value(), (LogBounds{Offset(1), kNoOffset, Offset(5), Offset(6), Offset(0)}));
 }
