@@ -46,6 +46,7 @@ Task<Status> put_question(
         if (good) co_return Status();
         Error error = good.error();
         if (answer) refusal = error;
+        if (whom == Whom::kController) to_controller = true;
         if (whom == Whom::kAnyone) {
             to_controller = !to_controller && error.code() == ErrorCode::kNotController;
             if (!to_controller) broker.reset();

@@ -48,8 +48,9 @@ struct Question {
 // Whom to ask. `kAnyone`: whichever broker answers, as brokers hand on what only the controller may
 // decide. A broker that says that it cannot (NOT_CONTROLLER, before KRaft) names nobody, so the
 // metadata is asked; and another one is tried after each failure, so that a dead or paused one
-// costs one attempt.
-enum class Whom : std::uint8_t { kOne, kAnyone };
+// costs one attempt. `kController`: the broker that the metadata names, which is refreshed after
+// each failure.
+enum class Whom : std::uint8_t { kOne, kAnyone, kController };
 
 [[nodiscard]] runtime::Task<Status> put_question(
     ClusterClient& cluster,
@@ -112,8 +113,8 @@ template <class Request, class Judge>
     std::int16_t cap = INT16_MAX
 ) {
     SEALANE_CO_TRY(const auto controller, co_await known_controller(cluster, deadline));
-    co_return co_await ask(
-        cluster, controller, std::move(request), std::move(judge), deadline, cap
+    co_return co_await ask_whom(
+        cluster, Whom::kController, controller, std::move(request), std::move(judge), deadline, cap
     );
 }
 
