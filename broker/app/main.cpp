@@ -180,6 +180,7 @@ Task<int> serve(
     runtime::World& world,
     const broker::BrokerConfig& config,
     const telemetry::ConfigurationFile& file,
+    runtime::LogSink& watchdog_sink,
     asio_runtime::StopSignal& stop
 ) {
     broker::Broker broker(world, config);
@@ -226,7 +227,9 @@ Task<int> serve(
     stop.on_request(nullptr);
     int code = kStopped;
     if (started) {
-        asio_runtime::StallWatchdog watchdog(world, config.cluster.session_timeout + kFailoverTime);
+        asio_runtime::StallWatchdog watchdog(
+            world, watchdog_sink, config.cluster.session_timeout + kFailoverTime
+        );
         std::printf("%s%s\n", ready_line(broker, config).c_str(), admin_at.c_str());
         std::fflush(stdout);
         service.ready("serving clients");
@@ -364,13 +367,14 @@ int main(int argc, char** argv) {
     }
     keep_freed_memory();
     telemetry::SpdlogSink sink(log_options);
+    telemetry::SpdlogSink watchdog_sink(log_options);
     const auto made = asio_runtime::start_world(
         sink, {.tls = tls_versions(config->tls_protocols), .shards = config->limits.shards}
     );
     if (!made) return complain(made.error(), kFailed);
     asio_runtime::AsioWorld& world = **made;
-    return world.run([&world, &config, &file](asio_runtime::StopSignal& stop) {
+    return world.run([&world, &config, &file, &watchdog_sink](asio_runtime::StopSignal& stop) {
         if (FLAGS_recover_quorum) return recover_quorum(world, *config, stop);
-        return serve(world, *config, file, stop);
+        return serve(world, *config, file, watchdog_sink, stop);
     });
 }

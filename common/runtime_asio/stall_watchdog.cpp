@@ -32,8 +32,8 @@ void shut_down_connections() {
 
 }  // namespace
 
-StallWatchdog::StallWatchdog(runtime::World& world, Duration limit)
-    : log_(world.log("runtime")), tasks_(world) {
+StallWatchdog::StallWatchdog(runtime::World& world, runtime::LogSink& sink, Duration limit)
+    : log_(sink, "runtime"), tasks_(world) {
     try {
         thread_ = std::jthread([this, limit](const std::stop_token& stop) { watch(stop, limit); });
     } catch (const std::system_error& error) {

@@ -12,8 +12,9 @@ namespace sealane::asio_runtime {
 
 class StallWatchdog {
  public:
-    // Starts a thread. If a limit forbids that, it logs a warning and does nothing.
-    StallWatchdog(runtime::World& world, Duration limit);
+    // Starts a thread, which must be the only user of `sink`. If a limit forbids the thread, it
+    // logs a warning and does nothing.
+    StallWatchdog(runtime::World& world, runtime::LogSink& sink, Duration limit);
     [[nodiscard]] runtime::Task<void> stop();
 
  private:
