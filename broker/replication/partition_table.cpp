@@ -50,6 +50,27 @@ Task<Status> set_aside_cut_batches(
     co_return Status{};
 }
 
+// Damage with which a log opens, but must not lead.
+std::optional<Error> damage_found_at_opening(const PartitionLog& log, LeaderEpoch last_issued) {
+    // The other replicas would delete those segments too.
+    if (log.lacks_first_segments()) {
+        return Error(
+            ErrorCode::kCorrupt,
+            log.directory() + " has lost its segments below offset " +
+                std::to_string(log.log_start_offset().value)
+        );
+    }
+    // No checksum covers the epoch of a batch above the recovery point.
+    const EpochCache& epochs = log.epochs();
+    if (epochs.latest() <= last_issued || epochs.entries().back().start < log.trusted_end())
+        return std::nullopt;
+    return Error(
+        ErrorCode::kCorrupt,
+        log.directory() + " has a batch of leader epoch " + std::to_string(epochs.latest().value) +
+            ", which the controller has not issued"
+    );
+}
+
 // There are no records to keep, but health must name the loss.
 Task<Status> note_lost_replica(SetAsideStore& store, const TopicPartition& partition) {
     const SetAsideReason reason{
@@ -282,13 +303,13 @@ Task<Status> PartitionTable::open(const Change& change) {
     partition->remember_committed(committed);
     if (is_suspect) partition->suspect_epochs();
     if (is_suspect && history_ == History::kLost) partition->guard_log_start();
-    // As the leader, it would make the other replicas delete those segments too.
-    if (log->lacks_first_segments() && is_replicated) {
-        partition->note_damage(Error(
-            ErrorCode::kCorrupt,
-            log->directory() + " has lost its segments below offset " +
-                std::to_string(log->log_start_offset().value)
-        ));
+    if (is_replicated) {
+        const bool knows_epochs = change.epochs == LogEpochs::kOwn &&
+                                  history_ == History::kContinued && !failures_.contains(change.id);
+        const auto damage = damage_found_at_opening(
+            *log, knows_epochs ? change.state.leader_epoch : LeaderEpoch(INT32_MAX)
+        );
+        if (damage) partition->note_damage(*damage);
     }
     if (policy_of_) partition->set_standby_policy(policy_of_(*change.topic));
     insert(change.id, std::move(partition));

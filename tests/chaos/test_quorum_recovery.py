@@ -40,6 +40,10 @@ class DedicatedCluster(Cluster):
     def bootstrap(self):
         return self.nodes[4].bootstrap
 
+    def problem(self):
+        status, text = self.nodes[4].page("/readyz")
+        return "" if status == 200 else f"the broker is not ready: {text}"
+
 
 def recover(node, *flags, typed=None):
     """Runs the manual's command, on a terminal if something is `typed`. Returns the exit code and the output."""
