@@ -48,16 +48,18 @@ class Application:
         self.pass_record("before")
         cluster.wait_whole()
 
-    def pass_record(self, value):
+    def write(self, value):
         began = time.monotonic()
         self.producer.begin_transaction()
         self.producer.produce("orders", value)
         self.producer.commit_transaction(RESUME_SECONDS)
-        written = time.monotonic()
+        self.values.append(value)
+        print(f"{value}: written after {time.monotonic() - began:.1f} s")
+
+    def pass_record(self, value):
+        self.write(value)
         wait_for(f"the consumer reads {value}", lambda: self.poll() == value.encode(), RESUME_SECONDS)
         wait_for("the group commits its offset", self.commit, RESUME_SECONDS)
-        self.values.append(value)
-        print(f"{value}: written after {written - began:.1f} s, consumed after {time.monotonic() - began:.1f} s")
 
     def poll(self):
         message = self.consumer.poll(0.2)
@@ -171,9 +173,11 @@ def test_firewall(sandboxed, start_cluster, blocked, role, words):
             cluster.network.block_port(others(cluster, node), [node.number], PORT)
         if blocked != "inbound":
             cluster.network.block_port([node.number], others(cluster, node), PORT)
-        application.pass_record("during")
+        # A broker that hears from no peer may be the last survivor, so it serves a consumer that returns to it.
+        use = application.write if blocked == "both" else application.pass_record
+        use("during")
         assert_reported(cluster, node, "isolated", words)
-        application.pass_record("after the step-down")
+        use("after the step-down")
         cluster.network.heal()
         assert_recovers(cluster, node, application)
 
