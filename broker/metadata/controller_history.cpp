@@ -8,7 +8,7 @@ namespace sealane::broker {
 
 namespace {
 
-// An entry's name is the epoch in 8 hexadecimal digits, and its value is "<start offset> <random>".
+// An entry's name is the epoch in 8 hexadecimal digits, and its value is the offset and a UUID.
 constexpr std::string_view kControllerEpochFamily = "controller-epoch";
 constexpr std::size_t kKeptControllerEpochs = 256;
 
