@@ -383,7 +383,7 @@ class Broker::Impl {
         // Its records carry the quorum's own checks: epochs, and offsets without a hole.
         log->trust_to(log->end_offset());
         if (log->end_offset() == Offset(0) && directory_.logs().size() > 1)
-            partitions_.set_history(PartitionTable::History::kReplaced);
+            opened_history_ = PartitionTable::History::kReplaced;
         metadata_.open(*log);
         co_return co_await quorum_.open(*log, log->directory());
     }
@@ -420,17 +420,25 @@ class Broker::Impl {
     }
 
     Task<Status> follow_image(MetadataStore::ImagePtr before, MetadataStore::ImagePtr after) {
-        // Between two images that the log connects, a replica goes only because a record says so.
+        using History = PartitionTable::History;
         const Offset log_start = directory_.find(metadata_partition())->log_start_offset();
-        std::set<TopicPartition> strays;
-        if (before == nullptr || metadata_.applied() < log_start) {
-            partitions_.set_history(co_await metadata_loss_.examine());
-            strays = co_await find_stray_replicas(
-                directory_, after, config_.node_id, metadata_.applied()
+        const Offset applied = metadata_.applied();
+        StraySearch search{config_.node_id, before, after, applied, quorum_.high_watermark()};
+        if (before == nullptr || applied < log_start) {
+            const History history = std::max(
+                co_await metadata_loss_.examine(),
+                std::exchange(opened_history_, History::kContinued)
             );
+            partitions_.set_history(history);
+            search = {
+                config_.node_id, nullptr, after, log_start, applied, history == History::kContinued
+            };
         }
+        StrayReplicas strays = co_await find_stray_replicas(directory_, std::move(search));
+        // As after a recovery, the strays then count as lost records.
+        if (strays.missed_election) partitions_.set_history(History::kRecovered);
         co_return co_await partitions_.follow(
-            std::move(before), std::move(after), std::move(strays)
+            std::move(before), std::move(after), std::move(strays.all)
         );
     }
 
@@ -501,6 +509,7 @@ class Broker::Impl {
     StepDown step_down_;
     NodeHealth health_;
     std::function<void(const std::string&)> told_ = [](const std::string&) {};
+    PartitionTable::History opened_history_ = PartitionTable::History::kContinued;
     bool opened_ = false;
     bool serving_ = false;
     bool stopped_ = false;

@@ -1,7 +1,8 @@
 #pragma once
-// A stray replica is a log that the metadata does not assign to this broker, although the broker
-// has seen no record that deletes its topic or moves it away. The metadata may be outdated or
-// recovered, so the log is set aside instead of deleted.
+// A stray replica is a log that the metadata no longer assign to this broker, and that may hold the
+// last copy of some records. It is set aside instead of deleted. A log is deleted only on evidence:
+// a record that deletes its topic, or one that moves it away while every election since its time in
+// the ISR has kept the committed records.
 
 #include "broker/log/log_directory.hpp"
 #include "broker/metadata/image.hpp"
@@ -10,9 +11,25 @@
 
 namespace sealane::broker {
 
-// Looks for such records in the metadata log below `committed`. An empty log is never a stray.
-[[nodiscard]] runtime::Task<std::set<TopicPartition>> find_stray_replicas(
-    LogDirectory& directory, std::shared_ptr<const Image> image, BrokerId node, Offset committed
+struct StraySearch {
+    BrokerId node;
+    // Null if no log connects the last image with `after`: at the start, and after a snapshot.
+    std::shared_ptr<const Image> before;
+    std::shared_ptr<const Image> after;
+    Offset from;  // the range of the metadata log that may hold the evidence
+    Offset to;
+    // False after a loss of metadata, when a move may be older than the log.
+    bool trusts_moves = true;
+};
+
+struct StrayReplicas {
+    std::set<TopicPartition> all;
+    bool missed_election = false;  // one of them may have records that its partition has lost
+};
+
+// An empty log is never a stray.
+[[nodiscard]] runtime::Task<StrayReplicas> find_stray_replicas(
+    LogDirectory& directory, StraySearch search
 );
 
 }  // namespace sealane::broker

@@ -398,7 +398,8 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, std::set<Top
             const SetAsideReason stray{
                 history_ == History::kContinued ? SetAsideKind::kDamaged : SetAsideKind::kLost,
                 "a log of " + id.to_string() +
-                    " that the metadata neither assign to this broker nor delete"
+                    " that this broker no longer serves, and that may hold the last copy of some "
+                    "records"
             };
             kept = co_await directory_.set_aside(id, stray);
         }
