@@ -2,12 +2,73 @@
 
 #include "broker/replication/set_aside_records.hpp"
 #include "common/base/text.hpp"
+#include "common/kafka/records/batch_cursor.hpp"
 
 #include <algorithm>
 
 namespace sealane::broker {
 
 using runtime::Task;
+
+namespace {
+
+// Ends early if the log cannot be read.
+Task<void> visit_transactional(
+    PartitionPtr partition,
+    Offset from,
+    Offset to,
+    runtime::TaskGroup& owner,
+    std::function<void(const kafka::RecordBatch&)> visit
+) {
+    constexpr std::size_t kVisitedAtOnce = 1U << 20U;
+    // A long log in the page cache must not keep other work waiting.
+    while (from < to && co_await owner.sleep(Duration(1))) {
+        const auto read =
+            co_await partition->read(from, kVisitedAtOnce, true, Partition::UpTo::kLogEnd);
+        if (!read || read->records.empty()) co_return;
+        const auto batches =
+            kafka::split_batches(read->records.joined(), kafka::Truncation::kIsError);
+        if (!batches) co_return;
+        for (const kafka::RecordBatch& batch : *batches) {
+            if (batch->is_transactional() && batch->base_offset() < to) visit(batch);
+        }
+        from = read->next_offset;
+    }
+}
+
+// The first offset of the transactions that have their markers at or above `tail`, and at most
+// `tail`. Without its marker, a transaction may end the other way at the leader.
+Task<Offset> start_of_split_transactions(
+    PartitionPtr partition, Offset tail, runtime::TaskGroup& owner
+) {
+    std::map<ProducerId, Offset> starts;
+    co_await visit_transactional(
+        partition,
+        tail,
+        partition->log_end(),
+        owner,
+        [&](const kafka::RecordBatch& batch) {
+            if (batch->is_control()) starts.emplace(batch->producer_id(), tail);
+        }
+    );
+    if (starts.empty() || partition->closed()) co_return tail;
+    co_await visit_transactional(
+        partition,
+        partition->log_start(),
+        tail,
+        owner,
+        [&](const kafka::RecordBatch& batch) {
+            const auto start = starts.find(batch->producer_id());
+            if (start == starts.end()) return;
+            start->second =
+                batch->is_control() ? tail : std::min(start->second, batch->base_offset());
+        }
+    );
+    for (const auto& [producer, start] : starts) tail = std::min(tail, start);
+    co_return tail;
+}
+
+}  // namespace
 
 void ContestedTails::start() {
     tasks_.on_stop([this] { table_.context().contested.notify_all(); });
@@ -63,6 +124,9 @@ Task<Status> ContestedTails::set_aside(PartitionPtr partition) {
     const LogTailRange tail = *partition->contested_tail();
     const Offset first = std::max(tail.from, partition->log_start());
     if (first < tail.end) {
+        const Offset split = co_await start_of_split_transactions(partition, first, tasks_);
+        if (partition->closed() || partition->contested_tail() != tail) co_return Status{};
+        const Offset from = std::max(split, partition->log_start());
         const bool was_committed = first < partition->committed();
         const bool was_forced = partition->tail() == ReplicaTail::kOverruled;
         const SetAsideReason reason{
@@ -81,11 +145,17 @@ Task<Status> ContestedTails::set_aside(PartitionPtr partition) {
                                     partition->committed().value - 1,
                                     " at least)"
                                 )
-                              : " (it is not known whether they were acknowledged)"
+                              : " (it is not known whether they were acknowledged)",
+                from < first ? concat(
+                                   "; they end transactions that may now have the opposite "
+                                   "outcome, so the copy begins at offset ",
+                                   from.value
+                               )
+                             : ""
             )
         };
         SEALANE_CO_CHECK(
-            co_await set_aside_records(table_.directory(), partition, first, reason, tasks_)
+            co_await set_aside_records(table_.directory(), partition, from, reason, tasks_)
         );
     }
     partition->release_tail(tail);

@@ -4,6 +4,7 @@ import re
 import shutil
 import signal
 
+import confluent_kafka
 import pytest
 from cluster import batches
 from cluster.ledger import RECORDS, Ledger
@@ -240,3 +241,40 @@ def test_a_forced_loss_is_set_aside_named_and_readable_until_it_expires(cluster)
     cluster.nodes[1].start()
     wait_for_output(cluster, "cluster health", "HEALTHY")
     assert not list(cluster.nodes[1].data.glob("*-lost"))
+
+
+@pytest.mark.parametrize("absence", ["killed", "paused"])
+def test_a_drained_broker_keeps_what_an_election_gave_up_in_its_absence(cluster, absence):
+    ledger = filled(cluster, [1, 2])
+    complete = cluster.nodes[1]
+    cluster.nodes[2].stop()
+    ledger.write(3)
+    leave, come_back = (complete.kill, complete.start) if absence == "killed" else (complete.pause, complete.resume)
+    leave()
+    del cluster.nodes[1]
+    cluster.nodes[2].start()
+    force_election(cluster, "candidate +broker 2")
+    code, out = cluster.sealane("cluster", "drain", "1")
+    assert code == 0, out
+    come_back()
+    directory = wait_for_output(cluster, "cluster health", r"DEGRADED.* in (\S+-lost)")[1]
+    assert len(read_set_aside(cluster, directory)) == ledger.end
+
+
+def test_a_lost_commit_marker_is_set_aside_with_the_records_of_its_transaction(cluster):
+    cluster.create_assigned(TOPIC, [1, 2])
+    producer = confluent_kafka.Producer({"bootstrap.servers": cluster.bootstrap, "transactional.id": "till", "log_level": 0})
+    producer.init_transactions(30)
+    cluster.wait_whole()
+    producer.begin_transaction()
+    producer.produce(TOPIC, "paid")
+    assert producer.flush(30) == 0
+    cluster.nodes[2].stop()
+    producer.commit_transaction(30)
+    wait_for("the marker", lambda: cluster.end_offsets(TOPIC)[0] >= 2)
+    cluster.nodes[1].stop()
+    cluster.nodes[2].start()
+    force_election(cluster, "candidate +broker 2")
+    cluster.nodes[1].start()
+    directory = wait_for_output(cluster, "cluster health", rf"transactions.*? in (\S+/{TOPIC}-0\S+-lost)")[1]
+    assert [(record["value"], record["transaction"]) for record in read_set_aside(cluster, directory)] == [("paid", "committed")]
