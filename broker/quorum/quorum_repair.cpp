@@ -229,7 +229,7 @@ Task<void> Quorum::Inner::leave_diverged(std::string conflict) {
             ". Another voter has lost metadata. To follow the leader, ",
             is_noted ? "restart this node, which sets its metadata log aside"
                      : "move " + directory + " away and restart this node",
-            ". To keep this node's metadata, stop this node and all voters, ",
+            ". To keep this node's metadata, stop all nodes, ",
             config.is_controller ? "" : "replace one voter's copy of " + directory + " with it, ",
             "and run sealane-broker --config=FILE --recover_quorum ",
             config.is_controller ? "here" : "on that voter"

@@ -168,6 +168,10 @@ std::optional<StepDown::Condition> StepDown::own_fault() const {
         case StepDownVerdict::Fault::kNone:
             return std::nullopt;
         case StepDownVerdict::Fault::kLostController:
+            if (services_.quorum.figures().failed)
+                return fault(
+                    kind::kMetadataFailed, "has left the metadata quorum until it is restarted"
+                );
             return fault(
                 kind::kIsolated, "is cut off from the active controller, which other nodes reach"
             );

@@ -339,6 +339,7 @@ class Judge {
         for (const ClusterBroker& broker : state_.brokers) {
             if (!broker.fenced) active.push_back(broker.id);
         }
+        if (active.size() < 2) return;
         std::vector<TopicPartition> internal;
         std::vector<TopicPartition> others;
         for (const ClusterPartition& partition : state_.partitions) {
