@@ -137,7 +137,7 @@ class CoordinatorShard {
     // `effects` must outlive the task.
     [[nodiscard]] runtime::Task<Status> append(const Effects& effects);
     // Writes what `decide` wants, a batch at a time, until it wants nothing more.
-    using Sweep = std::function<void(const Core&, Effects&)>;
+    using Sweep = std::function<void(const Core&, std::size_t limit, Effects&)>;
     [[nodiscard]] runtime::Task<void> sweep(std::string_view done, Sweep decide);
     [[nodiscard]] runtime::Task<void> follow_topics();
     [[nodiscard]] runtime::Task<void> expire();

@@ -387,24 +387,33 @@ void CoordinatorShard<Machine>::fail_undurable(const Error& cause) {
 
 template <class Machine>
 runtime::Task<void> CoordinatorShard<Machine>::sweep(std::string_view done, Sweep decide) {
-    while (!tasks_.stopping()) {
+    for (std::size_t limit = shard::kExpiryRecords; !tasks_.stopping();) {
         Effects effects;
-        decide(*core_, effects);
+        decide(*core_, limit, effects);
         if (!Machine::writes(effects)) co_return;
-        log_lines_.info(
-            done, {{"partition", place_.partition}, {"records", effects.records.size()}}
-        );
         const Status appended = co_await append(effects);
-        if (!appended) co_return;  // the next look tries again
+        if (appended) {
+            log_lines_.info(
+                done, {{"partition", place_.partition}, {"records", effects.records.size()}}
+            );
+        } else if (appended.error().code() == ErrorCode::kRecordListTooLarge && limit > 1) {
+            limit /= 2;  // a batch must fit a segment
+        } else {
+            log_lines_.warning(
+                "records not written",
+                {{"partition", place_.partition}, {"error", appended.error()}}
+            );
+            co_return;  // the next look tries again
+        }
     }
 }
 
 template <class Machine>
 runtime::Task<void> CoordinatorShard<Machine>::follow_topics() {
     next_topics_ = Instant::never();
-    return sweep("followed topics", [this](const Core& core, Effects& effects) {
+    return sweep("followed topics", [this](const Core& core, std::size_t limit, Effects& effects) {
         const TopicIds ids = [this](const std::string& topic) { return topic_.topic_id(topic); };
-        Machine::follow_topics(core, ids, shard::kExpiryRecords, effects);
+        Machine::follow_topics(core, ids, limit, effects);
     });
 }
 
@@ -412,8 +421,8 @@ template <class Machine>
 runtime::Task<void> CoordinatorShard<Machine>::expire() {
     next_expiry_ = world_.now() + std::chrono::milliseconds(limits_.expiry_check_ms);
     next_topics_ = world_.now();
-    return sweep("expired", [this](const Core& core, Effects& effects) {
-        Machine::expire(core, world_.wall(), shard::kExpiryRecords, effects);
+    return sweep("expired", [this](const Core& core, std::size_t limit, Effects& effects) {
+        Machine::expire(core, world_.wall(), limit, effects);
     });
 }
 
