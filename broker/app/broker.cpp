@@ -383,7 +383,7 @@ class Broker::Impl {
         // Its records carry the quorum's own checks: epochs, and offsets without a hole.
         log->trust_to(log->end_offset());
         if (log->end_offset() == Offset(0) && directory_.logs().size() > 1)
-            opened_history_ = PartitionTable::History::kReplaced;
+            partitions_.set_history(PartitionTable::History::kReplaced);
         metadata_.open(*log);
         co_return co_await quorum_.open(*log, log->directory());
     }
@@ -425,14 +425,8 @@ class Broker::Impl {
         const Offset applied = metadata_.applied();
         StraySearch search{config_.node_id, before, after, applied, quorum_.high_watermark()};
         if (before == nullptr || applied < log_start) {
-            const History history = std::max(
-                co_await metadata_loss_.examine(),
-                std::exchange(opened_history_, History::kContinued)
-            );
-            partitions_.set_history(history);
-            search = {
-                config_.node_id, nullptr, after, log_start, applied, history == History::kContinued
-            };
+            partitions_.set_history(co_await metadata_loss_.examine());
+            search = {config_.node_id, nullptr, after, log_start, applied};
         }
         StrayReplicas strays = co_await find_stray_replicas(directory_, std::move(search));
         // As after a recovery, the strays then count as lost records.
@@ -509,7 +503,6 @@ class Broker::Impl {
     StepDown step_down_;
     NodeHealth health_;
     std::function<void(const std::string&)> told_ = [](const std::string&) {};
-    PartitionTable::History opened_history_ = PartitionTable::History::kContinued;
     bool opened_ = false;
     bool serving_ = false;
     bool stopped_ = false;

@@ -63,7 +63,8 @@ class StrayFinder {
     [[nodiscard]] StrayReplicas finish() {
         for (const auto& [topic, partitions] : candidates_) {
             for (const auto& [number, one] : partitions) {
-                if (one.was_moved && search_.trusts_moves && one.standing == Standing::kCovered)
+                if (one.was_moved && search_.before != nullptr &&
+                    one.standing == Standing::kCovered)
                     continue;
                 strays_.all.insert(one.id);
                 strays_.missed_election |= one.standing == Standing::kMissedElection;

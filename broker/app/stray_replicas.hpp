@@ -1,8 +1,9 @@
 #pragma once
 // A stray replica is a log that the metadata no longer assign to this broker, and that may hold the
 // last copy of some records. It is set aside instead of deleted. A log is deleted only on evidence:
-// a record that deletes its topic, or one that moves it away while every election since its time in
-// the ISR has kept the committed records.
+// a record that deletes its topic, or one that moves it away from the running broker while every
+// election since its time in the ISR has kept the committed records. A move before the start is no
+// evidence, because it may have concerned another disk or an earlier log.
 
 #include "broker/log/log_directory.hpp"
 #include "broker/metadata/image.hpp"
@@ -18,8 +19,6 @@ struct StraySearch {
     std::shared_ptr<const Image> after;
     Offset from;  // the range of the metadata log that may hold the evidence
     Offset to;
-    // False after a loss of metadata, when a move may be older than the log.
-    bool trusts_moves = true;
 };
 
 struct StrayReplicas {

@@ -116,6 +116,13 @@ class Reassignments {
                 "only replicas that are being added are in sync"
             );
         }
+        if (now.isr.empty() && !only(joined(now.elr, now.last_known_elr), now.adding).empty()) {
+            return fail(
+                ErrorCode::kInvalidReplicaAssignment,
+                "the partition has no leader, and a replica that is being added may be its only "
+                "complete one; start its brokers first"
+            );
+        }
         change.set_reassignment({}, {});
         change.set_replicas(original);
         return {};

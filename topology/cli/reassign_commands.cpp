@@ -246,7 +246,10 @@ Task<Result<ExitCode>> cancel(ClusterSession& session) {
             Error(outcome.error, outcome.message).to_string()
         );
     }
-    note("cancelled the reassignment of " + std::to_string(ongoing.size()) + " partition(s)");
+    const auto cancelled = std::ranges::count_if(outcomes, [](const auto& outcome) {
+        return outcome.error == ErrorCode::kNone;
+    });
+    note("cancelled the reassignment of " + std::to_string(cancelled) + " partition(s)");
     co_return code;
 }
 

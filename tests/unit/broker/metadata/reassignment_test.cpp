@@ -100,6 +100,9 @@ TEST(Reassignment, CannotBeCancelledWhenOnlyTheNewReplicasAreInSync) {
     cluster.fence(1);
     EXPECT_EQ(cluster.at("t").leader, BrokerId(4));
     EXPECT_EQ(cluster.reassign("t", std::nullopt), ErrorCode::kInvalidReplicaAssignment);
+    cluster.fence(4);
+    EXPECT_EQ(cluster.at("t").leader, kNoBroker);
+    EXPECT_EQ(cluster.reassign("t", std::nullopt), ErrorCode::kInvalidReplicaAssignment);
 }
 
 TEST(Reassignment, AnotherTargetDropsWhatTheFirstBroughtIn) {
