@@ -81,7 +81,10 @@ Task<Result<CleaningResult>> PartitionLog::Inner::clean(CleaningOrder order) {
         work->purged_before = bounds.purged_to;
         cleaning = true;
     }
-    const Status done = co_await clean_groups(*work);
+    Status done = co_await clean_groups(*work);
+    // Retention may delete a segment while the cleaning opens it.
+    if (!done && done.error().code() == ErrorCode::kNotFound && cuts != work->cuts)
+        done = goes_on(*work);
     cleaning = false;
     work->out.reset();
     if (!closed) (void)co_await shared.world.files().remove_tree(path(kCleaningDirectory));
