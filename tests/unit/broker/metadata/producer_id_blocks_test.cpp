@@ -1,5 +1,6 @@
 #include "broker/metadata/producer_id_blocks.hpp"
 
+#include "common/base/rng.hpp"
 #include "tests/unit/broker/metadata/cluster_image.hpp"
 
 #include <gtest/gtest.h>
@@ -33,13 +34,12 @@ TEST(ProducerIdBlocks, HistoriesThatContinueFromTheSameMetadataGetDifferentOnes)
     request.broker_epoch = start.image.broker(request.broker_id)->epoch;
     std::vector<std::int64_t> firsts;
     for (std::uint8_t history = 0; history < 2; ++history) {
+        Rng rng(history);
         Image image = start.image;
         // That many blocks lead beyond the cluster's first range.
         for (unsigned block = 0; block < 3000; ++block) {
             Uuid random;
-            random.bytes[0] = history;
-            random.bytes[1] = static_cast<std::uint8_t>(block);
-            random.bytes[2] = static_cast<std::uint8_t>(block >> 8U);
+            for (auto& byte : random.bytes) byte = static_cast<std::uint8_t>(rng.next());
             const auto decision = allocate_producer_ids(image, request, random);
             ASSERT_TRUE(image.apply(decision.records.at(0)));
             ASSERT_TRUE(is_own_producer_id(image, decision.response.producer_id_start));

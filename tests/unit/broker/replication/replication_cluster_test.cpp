@@ -484,6 +484,8 @@ TEST_F(ReplicationTest, AReplicaWhoseProducersComeFromARottenBatchIsCopiedAnew) 
     ASSERT_TRUE(inode);
     constexpr std::size_t kInProducerId = 49;
     (*inode)->flip_bit(kInProducerId);
+    // While the partition has no leader, the replica would be repaired in place.
+    ASSERT_TRUE(run_until([&] { return leader() < 3 && in_sync(leader()) == 2; }));
     start(victim);
     ASSERT_TRUE(run_until([&] { return keeps_damaged_log(victim) && in_sync(leader()) == 3; }));
     expect_equal_logs();
