@@ -31,6 +31,20 @@ bool failed_on_full_disk(const Status& done) {
 
 }  // namespace
 
+// During a cut the log may have no active segment, or no segment at all, so readers wait.
+void PartitionLog::Inner::begin_cut() {
+    swapping = true;
+    ++cuts;
+    tail.clear();
+    hints.fill({});
+}
+
+void PartitionLog::Inner::end_cut() {
+    ++cuts;
+    swapping = false;
+    changed.notify_all();
+}
+
 Task<Status> PartitionLog::Inner::truncate_to(Offset to) {
     const auto turn = co_await turns.take();
     SEALANE_CO_CHECK(check_usable());
@@ -54,11 +68,9 @@ Task<Status> PartitionLog::Inner::truncate_to(Offset to) {
     next.first_dirty = std::min(bounds.first_dirty, limit);
     if (!SEALANE_MUTANT("recovery-point-not-cut")) SEALANE_CO_CHECK(co_await save_bounds(next));
     written_point = std::min(written_point, limit);
-    ++cuts;
-    tail.clear();
-    hints.fill({});
+    begin_cut();
     auto cut = co_await truncate_active(to);
-    ++cuts;
+    end_cut();
     // From here on what is left is promised again: damage in it is no torn end.
     if (cut && end > limit && bounds.recovery_point_limit == limit) {
         next.recovery_point_limit = end;
@@ -143,9 +155,7 @@ Task<Status> PartitionLog::Inner::restart_at(Offset start) {
     LogBounds next = bounds;
     next.recovery_point_limit = next.first_dirty = next.rewritten_to = Offset(0);
     SEALANE_CO_CHECK(co_await save_bounds(next));
-    ++cuts;
-    tail.clear();
-    hints.fill({});
+    begin_cut();
     auto done = co_await drop_last_segments(0);
     end = durable = log_start = start;
     note_durable_change();
@@ -170,7 +180,7 @@ Task<Status> PartitionLog::Inner::restart_at(Offset start) {
     if (done) done = co_await remove_snapshots_above(Offset(-1));
     if (done) done = co_await save_epochs();
     if (done) done = co_await restore_states();
-    ++cuts;
+    end_cut();
     if (!done) {
         go_offline(done.error().in("restarting " + files.directory()));
         co_return fail(ErrorCode::kKafkaStorageError, offline->to_string());

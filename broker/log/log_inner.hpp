@@ -250,6 +250,8 @@ struct PartitionLog::Inner {
 
     // log_cut.cpp
     runtime::Task<Status> truncate_to(Offset to);
+    void begin_cut();
+    void end_cut();
     runtime::Task<Status> truncate_active(Offset to);
     runtime::Task<Status> leave_lent_file();
     runtime::Task<Status> restart_at(Offset start);

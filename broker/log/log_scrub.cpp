@@ -37,12 +37,13 @@ Task<Result<std::uint64_t>> PartitionLog::Inner::scrub_segment(
 Task<Result<std::uint64_t>> PartitionLog::Inner::scrub(LogPace pace) {
     std::uint64_t total = 0;
     Offset next = log_start;
-    while (!closed && !offline) {
+    for (;;) {
         co_await wait_swapped();
+        if (closed || offline) break;
         next = std::max(next, log_start);
         const std::size_t at = segment_index(next);
         const SegmentPtr segment = segments[at];
-        if (segment->active != nullptr) break;
+        if (at + 1 == segments.size() || segment->active != nullptr) break;
         const std::uint64_t cuts_before = cuts;
         next = segments[at + 1]->base;
         const auto read = co_await scrub_segment(segment, pace);

@@ -30,6 +30,30 @@ TEST(LogScrub, ReadsAllSealedSegments) {
     EXPECT_EQ(*read, bench.sealed);
 }
 
+runtime::Task<void> scrub_and_read(ScrubBench& bench, int turns_before) {
+    for (int turn = 0; turn < turns_before; ++turn)
+        (void)co_await bench.world.files().list(bench.path(""));
+    const auto read = co_await bench.log->read({Offset(25), 200, Offset(31)});
+    EXPECT_TRUE(read || read.error().code() == ErrorCode::kOffsetOutOfRange)
+        << read.error().to_string();
+    const auto scrubbed =
+        co_await bench.log->scrub([](std::uint64_t) -> runtime::Task<bool> { co_return true; });
+    EXPECT_TRUE(scrubbed) << scrubbed.error().to_string();
+}
+
+TEST(LogScrub, NoMomentOfATruncationOrARestartLooksLikeDamage) {
+    for (const bool restarts : {false, true}) {
+        ScrubBench bench;
+        runtime::TaskGroup tasks(bench.world);
+        for (int turn = 0; turn < 100; ++turn)
+            tasks.spawn([&bench, turn] { return scrub_and_read(bench, turn); });
+        EXPECT_TRUE(bench.world.run(
+            restarts ? bench.log->restart_at(Offset(50)) : bench.log->truncate_to(Offset(15))
+        ));
+        bench.world.run(tasks.join());
+    }
+}
+
 TEST(LogScrub, FindsAFlippedBitAndSaysWhere) {
     ScrubBench bench;
     const std::string name = bench.path("00000000000000000010.log");
