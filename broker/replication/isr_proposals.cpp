@@ -1,5 +1,6 @@
 #include "broker/replication/isr_proposals.hpp"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -56,7 +57,7 @@ Task<void> IsrProposals::run() {
             );
             continue;
         }
-        const auto answer = co_await ports_.alter_partition(request_of(all));
+        const auto answer = co_await send(all);
         if (answer && take(all, *answer)) continue;
         for (const Proposed& proposed : all) proposed.partition->on_isr_unanswered();
         if (!answer && !answer.error().is_stopped()) {
@@ -64,6 +65,17 @@ Task<void> IsrProposals::run() {
         }
         (void)co_await tasks_.sleep(kRetryPause);
     }
+}
+
+// A leader that can send but not receive hears from no follower. If it became the only in-sync
+// replica, no other could take over, so it first shows with an empty request that it receives.
+Task<Result<AlterPartitionResponse>> IsrProposals::send(const std::vector<Proposed>& all) {
+    const auto leaves_leader_alone = [](const Proposed& one) {
+        return one.proposal.isr.size() == 1 && one.partition->leadership().isr().size() > 1;
+    };
+    if (std::ranges::any_of(all, leaves_leader_alone))
+        SEALANE_CO_CHECK(co_await ports_.alter_partition(request_of({})));
+    co_return co_await ports_.alter_partition(request_of(all));
 }
 
 // Fenced brokers and those that go down may not be in an in-sync set.

@@ -31,6 +31,9 @@ class IsrProposals {
         IsrProposal proposal;
     };
     [[nodiscard]] runtime::Task<void> run();
+    [[nodiscard]] runtime::Task<Result<kafka::AlterPartitionResponse>> send(
+        const std::vector<Proposed>& all
+    );
     [[nodiscard]] std::vector<Proposed> collect() const;
     [[nodiscard]] kafka::AlterPartitionRequest request_of(const std::vector<Proposed>& all) const;
     // False: it has to go out again.

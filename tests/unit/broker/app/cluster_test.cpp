@@ -166,6 +166,28 @@ TEST_P(StalledDisk, WritesResumeWithinFifteenSecondsAndTheBrokerReturns) {
 }
 INSTANTIATE_TEST_SUITE_P(EachNode, StalledDisk, testing::Values(0U, 1U, 2U));
 
+TEST_F(ClusterTest, ALeaderThatReceivesNothingDoesNotBecomeTheOnlyInSyncReplica) {
+    make(3);
+    for (const auto& node : nodes_) node->config.cluster.replica_lag_time_max = 700ms;
+    for (std::size_t i = 0; i < 3; ++i) start(i);
+    for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
+    create_topic(1, 2);
+    // Each replica leads once, so one of the leaders is not the controller. The first round of
+    // each opens its connection to the controller.
+    for (int round = 0; round < 4; ++round) {
+        write(1, "before-");
+        ASSERT_TRUE(run_until(
+            [&] { return all_in_sync(0, 2) && all_in_sync(1, 2) && all_in_sync(2, 2); }, 3min
+        ));
+        const auto leader = static_cast<std::size_t>(state(0, kTopic)->leader.value - 1);
+        for (const std::size_t other : {leader + 1, leader + 2})
+            network_.cut(host(other % 3), host(leader));
+        write(1, "during-");
+        network_.heal_all();
+    }
+    expect_all_there();
+}
+
 class SlowDisks : public ClusterTest, public testing::WithParamInterface<int> {};
 
 TEST_P(SlowDisks, MoveNoLeader) {
