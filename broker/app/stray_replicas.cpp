@@ -55,7 +55,9 @@ class StrayFinder {
             if (after == nullptr) return;
             const PartitionState& before = *search_.before->partition(id);
             candidate.missed_election = may_hold_lost_records(before.tail_of(search_.node));
-            candidate.may_delete = !leaves_one_unchecked(before, *after, search_.node);
+            const bool is_protected = after->isr.size() > 1 || after->isr == after->replicas;
+            candidate.may_delete =
+                is_protected && !leaves_one_unchecked(before, *after, search_.node);
         }
         // Two directories have one topic ID if an operator has copied one.
         if (!candidates_[log->topic_id()].emplace(id.partition, candidate).second) keep(id, kind_);

@@ -19,6 +19,12 @@ bool compares_logs(const PartitionState& state, const ActiveBrokers& active) {
            });
 }
 
+std::size_t copies_to_keep(const TopicRules& rules, std::size_t replicas) {
+    const auto minimum =
+        static_cast<std::size_t>(min_insync_replicas(rules.min_insync_replicas, replicas));
+    return std::max(minimum, std::min<std::size_t>(2, replicas));
+}
+
 PartitionChange::PartitionChange(
     const PartitionState& now, const TopicRules& rules, const ActiveBrokers& active
 )
@@ -128,10 +134,9 @@ void PartitionChange::finish_reassignment() {
     const BrokerIds targets = without(next_.replicas, next_.removing);
     if (targets.empty() || !has_all(next_.isr, next_.adding)) return;
     // A replica that stays and is out of sync is not waited for, unless finishing without it would
-    // leave fewer in-sync replicas than the original replicas have, or than acks=all needs.
+    // leave fewer in-sync replicas than the original replicas have, or than copies_to_keep().
     const std::size_t original = without(next_.isr, next_.adding).size();
-    const auto minimum =
-        static_cast<std::size_t>(min_insync_replicas(rules_.min_insync_replicas, targets.size()));
+    const std::size_t minimum = copies_to_keep(rules_, targets.size());
     const std::size_t needed = std::max(minimum, std::min(original, targets.size()));
     if (only(next_.isr, targets).size() < needed) return;
     set_replicas(targets);

@@ -122,4 +122,8 @@ void settle_topic(
     Records& records, const Image& image, const TopicState& topic, const TopicRules& rules
 );
 
+// How many of `replicas` must be in sync before a reassignment drops another one: enough for
+// acks=all, and to survive the loss of a disk.
+[[nodiscard]] std::size_t copies_to_keep(const TopicRules& rules, std::size_t replicas);
+
 }  // namespace sealane::broker

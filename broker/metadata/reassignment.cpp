@@ -30,6 +30,14 @@ Status check_targets(const Image& image, const BrokerIds& targets) {
     return {};
 }
 
+// Whether the original replicas depend on these added ones: without them, acknowledged records
+// would be on one disk, or acks=all would stop.
+bool are_needed(const PartitionState& now, const TopicRules& rules, const BrokerIds& added) {
+    const std::size_t left = without(now.isr, added).size();
+    return !only(joined(now.isr, now.elr), added).empty() &&
+           left < copies_to_keep(rules, without(now.replicas, now.adding).size());
+}
+
 class Reassignments {
  public:
     Reassignments(const Image& image, const ClusterPolicy& policy, const ReassignRequest& request)
@@ -80,13 +88,18 @@ class Reassignments {
         const Image::TopicPtr topic = image_.topic(id.topic);
         const TopicRules rules = rules_of(policy_, *topic);
         PartitionChange change(*now, rules, active_);
-        SEALANE_CHECK(targets ? start(*now, *targets, change) : cancel(*now, change));
+        SEALANE_CHECK(targets ? start(*now, rules, *targets, change) : cancel(*now, rules, change));
         return change.build(topic->id, id.partition);
     }
 
     // Whom a running reassignment has brought in leaves at once when the new one does not want it,
     // unless it is needed to keep the partition going: then it goes at the end.
-    Status start(const PartitionState& now, const BrokerIds& targets, PartitionChange& change) {
+    Status start(
+        const PartitionState& now,
+        const TopicRules& rules,
+        const BrokerIds& targets,
+        PartitionChange& change
+    ) {
         SEALANE_CHECK(check_targets(image_, targets));
         const BrokerIds original = without(now.replicas, now.adding);
         if (!request_.allow_replication_factor_change && targets.size() != original.size()) {
@@ -98,13 +111,14 @@ class Reassignments {
         BrokerIds dropped = without(now.adding, targets);
         const BrokerIds isr_left = without(now.isr, dropped);
         if (isr_left.empty() || !has_all(isr_left, only({now.leader}, now.replicas))) dropped = {};
+        if (are_needed(now, rules, dropped)) dropped = without(dropped, joined(now.isr, now.elr));
         const BrokerIds leaving = without(without(now.replicas, targets), dropped);
         change.set_replicas(joined(targets, leaving));
         change.set_reassignment(without(targets, original), leaving);
         return {};
     }
 
-    Status cancel(const PartitionState& now, PartitionChange& change) {
+    Status cancel(const PartitionState& now, const TopicRules& rules, PartitionChange& change) {
         if (!now.is_reassigning()) {
             return fail(ErrorCode::kNoReassignmentInProgress, "nothing is under way");
         }
@@ -121,6 +135,13 @@ class Reassignments {
                 ErrorCode::kInvalidReplicaAssignment,
                 "the partition has no leader, and a replica that is being added may be its only "
                 "complete one; start its brokers first"
+            );
+        }
+        if (are_needed(now, rules, now.adding)) {
+            return fail(
+                ErrorCode::kInvalidReplicaAssignment,
+                "too few of the original replicas are in sync to do without the added ones; start "
+                "their brokers first, or reassign the partition to brokers that run"
             );
         }
         change.set_reassignment({}, {});

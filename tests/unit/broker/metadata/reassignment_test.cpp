@@ -105,6 +105,27 @@ TEST(Reassignment, CannotBeCancelledWhenOnlyTheNewReplicasAreInSync) {
     EXPECT_EQ(cluster.reassign("t", std::nullopt), ErrorCode::kInvalidReplicaAssignment);
 }
 
+TEST(Reassignment, NeitherCancellingNorUndoingDropsTheSecondCopy) {
+    Five cluster;
+    ASSERT_EQ(cluster.reassign("t", ids({1, 4, 5})), ErrorCode::kNone);
+    ASSERT_EQ(cluster.set_isr("t", {1, 4}), ErrorCode::kNone);
+    EXPECT_EQ(cluster.reassign("t", std::nullopt), ErrorCode::kInvalidReplicaAssignment);
+    ASSERT_EQ(cluster.reassign("t", ids({1, 2, 3})), ErrorCode::kNone);
+    EXPECT_EQ(cluster.at("t").replicas, ids({1, 2, 3, 4}));
+    EXPECT_EQ(cluster.at("t").isr, ids({1, 4}));
+    ASSERT_EQ(cluster.set_isr("t", {1, 2, 3, 4}), ErrorCode::kNone);
+    EXPECT_EQ(cluster.at("t").replicas, ids({1, 2, 3}));
+}
+
+TEST(Reassignment, DoesNotFinishBecauseTheDepartingReplicaFails) {
+    Five cluster;
+    cluster.policy.topic_defaults.min_insync_replicas = kMinInsyncUnset;
+    cluster.fence(3);
+    ASSERT_EQ(cluster.reassign("t", ids({1, 3})), ErrorCode::kNone);
+    cluster.fence(2);
+    EXPECT_EQ(cluster.at("t").removing, ids({2}));
+}
+
 TEST(Reassignment, AnotherTargetDropsWhatTheFirstBroughtIn) {
     Five cluster;
     ASSERT_EQ(cluster.reassign("t", ids({1, 2, 4})), ErrorCode::kNone);
