@@ -1,5 +1,6 @@
 #include "topology/plan/pair_client_config.hpp"
 
+#include "common/base/text.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/model/quorum.hpp"
 
@@ -83,15 +84,24 @@ std::string client_timeout_lines(
                "\nsocket.connection.setup.timeout.ms=2000\nreconnect.backoff.max.ms=1000\n";
     // Bootstrapping again makes a consumer rebalance, which second addresses avoid.
     const char* trigger_ms = second_addresses_of(topology, pair).empty() ? "5000" : "30000";
-    return why + "request.timeout.ms=" + request_ms +
-           "\nsocket.connection.setup.timeout.ms=1000\nsocket.connection.setup.timeout.max.ms="
-           "2000\n"
-           "metadata.recovery.strategy=rebootstrap\nmetadata.recovery.rebootstrap.trigger.ms="
-           "" +
-           trigger_ms +
-           "\n# Kafka Streams waits this long for the lost site in a "
-           "rebalance.\nadmin.default.api.timeout.ms=" +
-           request_ms + "\n";
+    return concat(
+        why,
+        "request.timeout.ms=",
+        request_ms,
+        "\n",
+        "socket.connection.setup.timeout.ms=2000\n",
+        "socket.connection.setup.timeout.max.ms=2000\n",
+        "metadata.recovery.strategy=rebootstrap\n",
+        "metadata.recovery.rebootstrap.trigger.ms=",
+        trigger_ms,
+        "\n",
+        "# Kafka Streams waits this long for the lost site in a rebalance.\n",
+        "admin.default.api.timeout.ms=",
+        request_ms,
+        "\n",
+        "# With its default of 10 s, a primary that is handing over would fence Kafka Streams.\n",
+        "transaction.timeout.ms=60000\n"
+    );
 }
 
 }  // namespace
