@@ -78,11 +78,29 @@ Task<Result<OpenTransactions>> read_open_transactions(
     co_return open;
 }
 
+// Coordinators leave out the transactions that the caller may not describe, and those would look
+// hanging. Only a permission for all IDs covers an ID that no application uses.
+Task<Status> check_sees_all_transactions(client::ClusterClient& cluster, Instant deadline) {
+    kafka::DescribeTransactionsRequest request;
+    request.transactional_ids = {"?any transactional ID"};
+    SEALANE_CO_TRY(const auto response, co_await cluster.send_any(std::move(request), deadline));
+    for (const auto& state : response.transaction_states) {
+        if (state.error_code == ErrorCode::kTransactionalIdAuthorizationFailed)
+            co_return fail(
+                state.error_code,
+                "running transactions would look hanging to you; rerun as a principal with "
+                "Describe on the transactional ID *"
+            );
+    }
+    co_return Status{};
+}
+
 }  // namespace
 
 Task<Result<OpenTransactions>> find_hanging_transactions(
     client::ClusterClient& cluster, Instant deadline
 ) {
+    SEALANE_CO_CHECK(co_await check_sees_all_transactions(cluster, deadline));
     // A transaction that is open both before and after the listing cannot have ended in between.
     SEALANE_CO_TRY(const auto before, co_await read_open_transactions(cluster, deadline));
     SEALANE_CO_TRY(const auto listed, co_await client::list_transactions(cluster, deadline));
