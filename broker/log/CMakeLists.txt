@@ -8,7 +8,7 @@ sealane_core_library(sealane_broker_log_core
 # Shells: one log, and the data directory.
 sealane_library(sealane_broker_log
     SOURCES batch_stream.cpp checked_stream.cpp cleaned_segment.cpp digest_reader.cpp file_cache.cpp log_append.cpp
-            log_check_ahead.cpp log_checkpoint.cpp log_clean.cpp log_read.cpp log_recover.cpp log_scrub.cpp log_stretch.cpp log_sync.cpp
+            log_check_ahead.cpp log_checkpoint.cpp log_clean.cpp log_read.cpp log_recover.cpp log_check_files.cpp log_scrub.cpp log_stretch.cpp log_sync.cpp
             partition_log.cpp segment.cpp segment_search.cpp segment_times.cpp tail_cache.cpp
     SELDOM disk_space.cpp log_clean_swap.cpp log_cut.cpp log_directory.cpp log_directory_checkpoint.cpp log_directory_identity.cpp log_directory_open.cpp
            log_directory_promises.cpp log_directory_remove.cpp log_metrics.cpp log_open.cpp log_search.cpp log_states.cpp log_verify.cpp

@@ -201,6 +201,11 @@ struct PartitionLog::Inner {
         SegmentPtr segment, Offset from, Offset to, RangeDigest& digest
     );
 
+    // log_check_files.cpp
+    runtime::Task<Status> check_files();
+    runtime::Task<std::vector<SegmentPtr>> segments_without_files();
+    runtime::Task<Status> write_back(SegmentPtr segment);
+
     // log_scrub.cpp
     static constexpr std::uint64_t kScrubStep = 256U << 10U;
     runtime::Task<Result<std::uint64_t>> scrub(LogPace pace);

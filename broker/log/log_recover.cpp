@@ -3,6 +3,7 @@
 
 #include "broker/log/batch_stream.hpp"
 #include "broker/log/batch_time.hpp"
+#include "broker/log/copy_bytes.hpp"
 #include "broker/log/damage.hpp"
 #include "broker/log/digest_reader.hpp"
 #include "broker/log/log_inner.hpp"
@@ -66,24 +67,6 @@ Task<bool> is_displaced(
     const auto next = co_await file.read_at(next_position, sizeof(std::int64_t));
     if (!next || next->size() < sizeof(std::int64_t)) co_return false;
     co_return Offset(load_be<std::int64_t>(next->data())) == end + batch.last_offset_delta() + 1;
-}
-
-struct ByteRange {
-    std::uint64_t begin = 0;
-    std::uint64_t end = 0;
-};
-
-// Where a file is copied onto itself, its bytes are written again.
-Task<Status> copy_bytes(
-    runtime::File& from, ByteRange range, runtime::File& to, std::uint64_t position
-) {
-    constexpr std::uint64_t kCopiedAtOnce = 1U << 20U;
-    for (std::uint64_t at = range.begin; at < range.end; at += kCopiedAtOnce) {
-        const std::uint64_t size = std::min(kCopiedAtOnce, range.end - at);
-        SEALANE_CO_TRY(auto piece, co_await from.read_at(at, size));
-        SEALANE_CO_CHECK(co_await to.write_at(position + (at - range.begin), std::move(piece)));
-    }
-    co_return Status{};
 }
 
 }  // namespace

@@ -190,6 +190,9 @@ class PartitionLog {
     // many bytes that were. kCorrupt names file and position; the disk's errors. `pace` is awaited
     // now and then with the bytes read since; false ends early.
     [[nodiscard]] runtime::Task<Result<std::uint64_t>> scrub(LogPace pace);
+    // kCorrupt if a segment's file is missing or too short. Files that are still open are written
+    // back first. The log goes offline if that fails for the active segment.
+    [[nodiscard]] runtime::Task<Status> check_files();
 
     // What compaction has to do here below `bound` (the last stable offset). Nothing is due when
     // the topic is not compacted or the log is offline.

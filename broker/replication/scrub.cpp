@@ -7,6 +7,8 @@ using runtime::Task;
 namespace {
 // A node that has just started has better things to do.
 constexpr Duration kFirstPause = std::chrono::minutes(10);
+constexpr Duration kFileCheckInterval = 2s;
+constexpr std::size_t kSegmentsPerFileCheck = 200;
 }  // namespace
 
 Scrub::Scrub(
@@ -20,6 +22,7 @@ Scrub::Scrub(
       tasks_(world) {}
 
 void Scrub::start() {
+    tasks_.spawn([this] { return check_files(); });
     if (config_.scrub_interval <= Duration::zero() || config_.scrub_bytes <= 0) return;
     tasks_.spawn([this] { return run(); });
 }
@@ -38,6 +41,31 @@ Task<void> Scrub::run() {
     }
 }
 
+Task<void> Scrub::check_files() {
+    TopicPartition last;
+    while (co_await tasks_.sleep(kFileCheckInterval)) {
+        for (std::size_t checked = 0; checked < kSegmentsPerFileCheck && !tasks_.stopping();) {
+            const auto next = table_.all().upper_bound(std::exchange(last, {}));
+            if (next == table_.all().end()) break;
+            last = next->first;
+            const PartitionPtr partition = next->second;
+            if (partition->closed()) continue;
+            checked += partition->log().segment_count();
+            const Status present = co_await partition->log().check_files();
+            if (!present && !partition->closed()) report(*partition, present.error());
+        }
+    }
+}
+
+void Scrub::report(Partition& partition, const Error& damage) {
+    if (partition.damage()) return;
+    ++found_;
+    log_.error(
+        "stored records are damaged", {{"partition", partition.id().to_string()}, {"cause", damage}}
+    );
+    partition.note_damage(damage);
+}
+
 Task<void> Scrub::scrub_all() {
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : table_.all()) all.push_back(partition);
@@ -53,13 +81,8 @@ Task<void> Scrub::scrub_all() {
             done = fail(read.error());
         }
         if (done || partition->closed() || done.error().is_stopped()) continue;
-        ++found_;
-        log_.error(
-            "stored records are damaged",
-            {{"partition", partition->id().to_string()}, {"cause", done.error()}}
-        );
         if (read) partition->note_contradiction();
-        partition->note_damage(done.error());
+        report(*partition, done.error());
     }
 }
 

@@ -26,6 +26,9 @@ class Scrub {
  private:
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<void> scrub_all();
+    // Lists the directories of all logs in turn, which is cheap enough to do all the time.
+    [[nodiscard]] runtime::Task<void> check_files();
+    void report(Partition& partition, const Error& damage);
     [[nodiscard]] runtime::Task<bool> pace(std::uint64_t bytes);
 
     runtime::World& world_;

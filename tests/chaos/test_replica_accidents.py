@@ -407,6 +407,18 @@ def test_an_only_replica_continues_with_its_intact_records_when_the_operator_acc
     wait_for_output(cluster, "cluster health", "DEGRADED.*damaged bytes of offsets")
 
 
+@pytest.mark.parametrize("replicas", [[1], [1, 2, 3]], ids=["one", "three"])
+def test_open_segments_that_another_program_deletes_are_written_back(cluster, replicas):
+    ledger = filled(cluster, replicas)
+    nodes = [cluster.nodes[number] for number in replicas]
+    for node in nodes:
+        segments(node)[-1].unlink()
+    wait_for("every broker reports it", lambda: all("was deleted, replaced or truncated" in node.logged() for node in nodes), 30)
+    cluster.kill()
+    cluster.start()
+    wait_served(ledger, *replicas)
+
+
 def test_a_transaction_that_its_coordinator_has_lost_is_reported_and_can_be_aborted(start_cluster):
     cluster = start_cluster(brokers=1, settings="transaction.max.timeout.ms: 5000\n")
     filled(cluster, [1])
@@ -420,3 +432,16 @@ def test_a_transaction_that_its_coordinator_has_lost_is_reported_and_can_be_abor
     wait_for_output(cluster, "cluster health", "DEGRADED.*blocked in 1 partition.*transaction abort-hanging")
     assert "aborted the transaction" in cluster.sealane("transaction", "abort-hanging", "--yes")[1]
     wait_for_output(cluster, "cluster health", "HEALTHY")
+
+
+def test_a_principal_who_cannot_see_all_transactions_aborts_none(start_cluster):
+    cluster = start_cluster(brokers=1)
+    cluster.end()
+    authorizer = "authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer\nallow.everyone.if.no.acl.found: true"
+    config = cluster.nodes[1].config
+    config.write_text(re.sub("controller.quorum.voters.*\nbroker.principals.*", authorizer, config.read_text()))
+    cluster.start()
+    assert cluster.sealane("acl", "add", "--allow-principal=User:billing", "--operation=all", "--transactional-id=*")[0] == 0
+    code, output = cluster.sealane("transaction", "abort-hanging", "--yes")
+    assert code != 0
+    assert "Describe on the transactional ID *" in " ".join(output.split())
