@@ -15,6 +15,8 @@ constexpr Duration kSurveyInterval = 200ms;
 // A voter that holds the committed records wins within a few elections. If it does not, then the
 // logs have diverged already, or that voter is gone.
 constexpr Duration kCommittedElsewhereTime = 10s;
+// Voters that are started together do not listen at the same moment.
+constexpr Duration kWaitForAllVoters = 3s;
 constexpr Duration kSaveCommittedInterval = 200ms;
 constexpr Duration kReportNoLeaderInterval = 10s;
 constexpr Duration kHandOverInterval = 30s;
@@ -39,7 +41,7 @@ Task<Offset> Quorum::Inner::ask_committed(BrokerId voter) {
             core.on_epoch_answer(now, {ErrorCode::kNone, view}, fx);
         });
     }
-    co_return partition.high_watermark;
+    co_return std::max(partition.high_watermark, Offset(0));
 }
 
 // A starting node cannot tell whether its disk is an old copy. Until it has caught up with a
@@ -47,6 +49,8 @@ Task<Offset> Quorum::Inner::ask_committed(BrokerId voter) {
 Task<void> Quorum::Inner::survey_loop() {
     Offset committed{0};
     Instant counts_until = world.now();
+    const Instant waits_until =
+        world.now() + (raft->log_end() > Offset(0) ? kWaitForAllVoters : Duration(0));
     const auto require = [this](Offset offset) {
         return step([offset](Raft& core, Instant now, Effects& fx) {
             core.require_offset(now, offset, fx);
@@ -54,17 +58,21 @@ Task<void> Quorum::Inner::survey_loop() {
     };
     while (!raft->has_caught_up() && !figures.failed) {
         runtime::TaskGroup round(world);
+        bool have_all_responded = true;
         for (const auto& voter : raft->voters().nodes()) {
             if (voter.first == config.node) continue;
             round.spawn([&, id = voter.first]() -> Task<void> {
                 const Offset reported = co_await ask_committed(id);
+                if (reported == kNoOffset) have_all_responded = false;
                 if (reported <= committed) co_return;
                 committed = reported;
                 counts_until = world.now() + kCommittedElsewhereTime;
             });
         }
         co_await round.join();
-        (void)co_await require(world.now() < counts_until ? committed : Offset(0));
+        const Offset known = world.now() < counts_until ? committed : Offset(0);
+        const bool waits = !have_all_responded && world.now() < waits_until;
+        (void)co_await require(waits ? Offset(INT64_MAX) : known);
         has_surveyed = true;
         news.notify_all();
         if (!co_await tasks.sleep(kSurveyInterval)) co_return;

@@ -45,8 +45,9 @@ if(NOT SEALANE_SANITIZE)
     sealane_time_limit(simulation_forgotten_commit 120)
     # Each of these once broke: the election of a survivor that became the controller, a reused quorum
     # epoch, the repair of deleted first segments, a controller whose hung disk returns, and a client
-    # of an isolated broker. Then a reused epoch in a snapshot, a torn base offset, and a scrub during a truncation.
-    foreach(seed 1023 1092 3176 3280 4125 10092 10483 30004)
+    # of an isolated broker. Then a reused epoch in a snapshot, a torn base offset, a scrub during a truncation,
+    # and an election before the third voter listened.
+    foreach(seed 1023 1092 3176 3280 4125 10092 10483 30004 30232)
         add_test(NAME simulation_accidents_${seed}
             COMMAND sealane-simulation --scenario accidents --seeds ${seed}-${seed} --twice --shrink_seconds 0)
         sealane_time_limit(simulation_accidents_${seed} 120)
