@@ -5,13 +5,15 @@
 #include "common/base/ids.hpp"
 
 #include <map>
+#include <set>
 
 namespace sealane::broker {
 
 struct NodeFaults {
-    enum class Fault : std::uint8_t { kAbsent, kDiskStalled, kDiskFull };
+    enum class Fault : std::uint8_t { kAbsent, kDiskStalled, kDiskFull, kMetadataFailed };
     std::map<BrokerId, Fault> of_nodes;
     bool has_controller = true;
+    std::map<TopicPartition, std::set<BrokerId>> offline_logs = {};
     friend bool operator==(const NodeFaults&, const NodeFaults&) = default;
 };
 

@@ -9,31 +9,73 @@
 namespace sealane::broker {
 namespace {
 
+// Returns an empty text for a replica that works.
+std::string_view fault_of_replica(
+    const NodeFaults& faults, const TopicPartition& id, BrokerId broker
+) {
+    // In the order of NodeFaults::Fault.
+    constexpr std::array kFaults{
+        "does not respond", "has a stalled disk", "has a full disk", "has left the metadata quorum"
+    };
+    if (const auto node = faults.of_nodes.find(broker); node != faults.of_nodes.end())
+        return kFaults.at(std::to_underlying(node->second));
+    const auto log = faults.offline_logs.find(id);
+    return log != faults.offline_logs.end() && log->second.contains(broker)
+               ? "has taken the log offline"
+               : "";
+}
+
 bool can_commit_soon(
-    const PartitionState& state, const TopicRules& rules, const NodeFaults& faults
+    const TopicPartition& id,
+    const PartitionState& state,
+    const TopicRules& rules,
+    const NodeFaults& faults
 ) {
     const auto working =
-        static_cast<std::size_t>(std::ranges::count_if(state.isr, [&faults](BrokerId id) {
-            return !faults.of_nodes.contains(id);
+        static_cast<std::size_t>(std::ranges::count_if(state.isr, [&](BrokerId broker) {
+            return fault_of_replica(faults, id, broker).empty();
         }));
     return state.leader != kNoBroker &&
            working >= effective_min_isr(state, rules.min_insync_replicas) &&
            (faults.has_controller || working == state.isr.size());
 }
 
-std::string why_blocked(const PartitionState& state, const NodeFaults& faults) {
-    // In the order of NodeFaults::Fault.
-    constexpr std::array kFaults{" does not respond", " has a stalled disk", " has a full disk"};
+std::string why_blocked(
+    const TopicPartition& id, const PartitionState& state, const NodeFaults& faults
+) {
     std::string text;
-    for (const auto& [id, fault] : faults.of_nodes) {
-        if (std::ranges::count(state.replicas, id) > 0)
-            text += concat(
-                text.empty() ? "" : ", ", "broker ", id.value, kFaults.at(std::to_underlying(fault))
-            );
+    for (const BrokerId broker : std::set(state.replicas.begin(), state.replicas.end())) {
+        if (const auto fault = fault_of_replica(faults, id, broker); !fault.empty())
+            text += concat(text.empty() ? "" : ", ", "broker ", broker.value, " ", fault);
     }
     if (!text.empty()) return text;
     return state.leader == kNoBroker ? "it has no leader" : "it has too few in-sync replicas";
 }
+
+class BlockedCount {
+ public:
+    void add(const TopicState& topic, const TopicRules& rules, const NodeFaults& faults) {
+        TopicPartition id{topic.name, PartitionId(0)};
+        for (const PartitionState& state : topic.partitions) {
+            if (!can_commit_soon(id, state, rules, faults) && ++blocked_ == 1)
+                example_ = concat(id.to_string(), ": ", why_blocked(id, state, faults));
+            ++id.partition.value;
+            ++all_;
+        }
+    }
+    [[nodiscard]] BlockedPartitions result(std::string_view what) const {
+        if (blocked_ == 0) return {};
+        return {
+            concat(blocked_, " of ", all_, " ", what, " cannot commit (", example_, ")"),
+            2 * blocked_ >= all_
+        };
+    }
+
+ private:
+    std::size_t all_ = 0;
+    std::size_t blocked_ = 0;
+    std::string example_;
+};
 
 }  // namespace
 
@@ -43,23 +85,18 @@ BlockedPartitions blocked_partitions_of(
     const ClusterPolicy& policy,
     const NodeFaults& faults
 ) {
-    std::size_t all = 0;
-    std::size_t blocked = 0;
-    std::string example;
+    BlockedCount topics;
+    BlockedCount coordinators;
     for (const auto& [name, topic] : image.topics()) {
-        if (!pair.has_topic(name) || config::is_pair_log(name)) continue;
-        const TopicRules rules = rules_of(policy, *topic);
-        for (std::size_t i = 0; i < topic->partitions.size(); ++i, ++all) {
-            if (can_commit_soon(topic->partitions[i], rules, faults)) continue;
-            if (++blocked == 1)
-                example = concat(name, "-", i, ": ", why_blocked(topic->partitions[i], faults));
+        if (config::is_log_of_pair(name, pair.name)) {
+            coordinators.add(*topic, rules_of(policy, *topic), faults);
+        } else if (pair.has_topic(name) && !config::is_pair_log(name)) {
+            topics.add(*topic, rules_of(policy, *topic), faults);
         }
     }
-    if (blocked == 0) return {};
-    return {
-        concat(blocked, " of ", all, " partitions cannot commit (", example, ")"),
-        2 * blocked >= all
-    };
+    const BlockedPartitions records = topics.result("partitions");
+    const BlockedPartitions commits = coordinators.result("partitions of groups and transactions");
+    return records.text.empty() || (commits.is_outage && !records.is_outage) ? commits : records;
 }
 
 }  // namespace sealane::broker

@@ -9,8 +9,9 @@ namespace sealane::broker {
 
 struct BlockedPartitions {
     std::string text;  // how many, one of them, and its cause; empty: there is none
-    // At least half of the applications' partitions. Fewer do not justify moving every client, and
-    // the restart of one broker blocks the topics that have no second replica.
+    // At least half of the applications' or of the coordinators' partitions. Fewer do not justify
+    // moving every client, and the restart of one broker blocks the topics without a second
+    // replica.
     bool is_outage = false;
 };
 

@@ -53,6 +53,7 @@ Task<void> StepDown::stop() {
 
 void StepDown::decide() {
     using enum StepDownVerdict::Clients;
+    find_offline_logs();
     exchange_.add_new_nodes();
     const NodeViews nodes = exchange_.views();
     if (services_.metadata.is_active()) {
@@ -75,6 +76,20 @@ void StepDown::decide() {
     } else if (!demotion && demoted_since_) {
         log_.info("this broker is no longer demoted");
         demoted_since_.reset();
+    }
+}
+
+void StepDown::find_offline_logs() {
+    PartitionTable& table = services_.partitions;
+    const bool is_unchanged =
+        std::exchange(seen_upsets_, table.context().upsets) == table.context().upsets;
+    if (is_unchanged && offline_logs_.empty() && table.failures().empty()) return;
+    offline_logs_.clear();
+    for (const auto& [id, cause] : table.failures())
+        offline_logs_.push_back({id.topic, id.partition});
+    for (const auto& [id, partition] : table.all()) {
+        if (!partition->closed() && partition->log().offline_cause())
+            offline_logs_.push_back({id.topic, id.partition});
     }
 }
 
@@ -153,6 +168,7 @@ kafka::NodeStatus StepDown::own_status() const {
     status.disk_latency_ms = to_ms(disk_.latency(now));
     status.disk_synced = disk_.has_synced_within(now, kSyncEvidenceLifetime);
     status.disk_full = services_.partitions.context().disk_full;
+    status.offline_logs = offline_logs_;
     if (auto fault = own_fault()) {
         status.fault_kind = std::move(fault->kind);
         status.fault_message = std::move(fault->message);
@@ -165,14 +181,12 @@ std::optional<StepDown::Condition> StepDown::own_fault() const {
     const auto fault = [this](std::string_view name, const std::string& text) {
         return Condition{std::string(name), kind::about(services_.config.node_id) + text, {}};
     };
+    if (services_.quorum.figures().failed)
+        return fault(kind::kMetadataFailed, "has left the metadata quorum until it is restarted");
     switch (verdict_.fault) {
         case StepDownVerdict::Fault::kNone:
             return std::nullopt;
         case StepDownVerdict::Fault::kLostController:
-            if (services_.quorum.figures().failed)
-                return fault(
-                    kind::kMetadataFailed, "has left the metadata quorum until it is restarted"
-                );
             return fault(
                 kind::kIsolated, "is cut off from the active controller, which other nodes reach"
             );

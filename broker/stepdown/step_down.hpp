@@ -42,6 +42,7 @@ class StepDown {
 
  private:
     void decide();
+    void find_offline_logs();
     void log_change(const StepDownVerdict& before);
     [[nodiscard]] runtime::Task<void> resign_when_stalled();
     [[nodiscard]] runtime::Task<void> demote_as_controller();
@@ -58,6 +59,8 @@ class StepDown {
     StatusExchange exchange_;
     StepDownRule rule_;
     StepDownVerdict verdict_;
+    std::vector<kafka::NodeStatus::OfflineLog> offline_logs_;
+    std::uint64_t seen_upsets_ = 0;
     bool has_started_ = false;
     std::optional<Instant> demoted_since_;
     std::uint64_t step_downs_ = 0;

@@ -176,7 +176,12 @@ NodeFaults faults_of(const NodeViews& nodes) {
     const auto add = [&faults](const NodeView& node) {
         if (node_is_absent(node)) faults.of_nodes.emplace(node.id, kAbsent);
         if (node_is_stalled(node)) faults.of_nodes.emplace(node.id, kDiskStalled);
-        if (node.status && node.status->disk_full) faults.of_nodes.emplace(node.id, kDiskFull);
+        if (!node.status) return;
+        if (node.status->fault_kind == kafka::condition::kMetadataFailed)
+            faults.of_nodes.emplace(node.id, kMetadataFailed);
+        if (node.status->disk_full) faults.of_nodes.emplace(node.id, kDiskFull);
+        for (const auto& [topic, partition] : node.status->offline_logs)
+            faults.offline_logs[{topic, partition}].insert(node.id);
     };
     add(nodes.self);
     std::ranges::for_each(nodes.peers, add);

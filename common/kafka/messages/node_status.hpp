@@ -12,6 +12,17 @@
 namespace sealane::kafka {
 
 struct NodeStatus {
+    struct OfflineLog {
+        std::string topic;
+        PartitionId partition{};
+
+        static void fields(auto& io, auto& m) {
+            io.field("Topic", m.topic, Since{0});
+            io.field("Partition", m.partition, Since{0});
+        }
+        friend bool operator==(const OfflineLog&, const OfflineLog&) = default;
+    };
+
     std::string cluster_id;
     BrokerId node_id = kNoBroker;
     bool has_controller = false;
@@ -26,6 +37,8 @@ struct NodeStatus {
     std::string fault_kind;
     std::string fault_message;
     bool disk_full = false;  // or read-only: it takes no records of producers
+    // The metadata does not show these if they have no other replica, or if the quorum has failed.
+    std::vector<OfflineLog> offline_logs;
 
     static void fields(auto& io, auto& m) {
         io.field("ClusterId", m.cluster_id, Since{0});
@@ -40,6 +53,7 @@ struct NodeStatus {
         io.field("FaultKind", m.fault_kind, Since{0});
         io.field("FaultMessage", m.fault_message, Since{0});
         io.field("DiskFull", m.disk_full, Since{0}, Tagged{54});
+        io.field("OfflineLogs", m.offline_logs, Since{0}, Tagged{55});
     }
     friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };

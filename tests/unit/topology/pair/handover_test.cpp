@@ -87,6 +87,24 @@ TEST(Handover, APrimaryWhoseDisksAllHangIsReplaced) {
     });
 }
 
+TEST(Handover, APrimaryWhoseSyncsFailIsReportedAndReplaced) {
+    for (const auto& [brokers, paths] :
+         {std::pair(1, "/orders-"), std::pair(1, "/__cluster_metadata-"), std::pair(3, "/")}) {
+        ThreeSites(brokers).play([brokers, paths](ThreeSites& sites) -> Task<void> {
+            SteadyWriter writer(sites, kBothSites, kOrders);
+            SteadyWriter second(sites, kBothSites, {kOrders.topic, PartitionId(1)});
+            co_await sites.sleep(2s);
+            for (int id = 1; id <= brokers; ++id)
+                sites.disk("korea-" + std::to_string(id)).faults.bad_paths = paths;
+            co_await sites.sleep(8s);
+            EXPECT_THAT(sites.gauge("korea", "sealane_pair_impaired"), Contains(1)) << paths;
+            EXPECT_LT(co_await time_to_takeover(sites), 18s) << paths;
+            co_await second.stop();
+            co_await expect_no_loss_at_tokyo(sites, writer);
+        });
+    }
+}
+
 TEST(Handover, AFlappingPrimaryIsReplacedInsteadOfContinuingAlone) {
     for (const auto& [down, up] :
          {std::pair(4s, 2s),
