@@ -1,6 +1,6 @@
 #include "mirror/backup/backup_link.hpp"
 
-#include "common/backup/catalog.hpp"
+#include "common/backup/expiry.hpp"
 #include "common/base/text.hpp"
 #include "common/store/bucket_rules.hpp"
 #include "mirror/backup/generation_writer.hpp"
@@ -26,6 +26,7 @@ constexpr Duration kBucketRulesEvery = 12h;
 // A full copy waits so long for an offline partition, which only the generation before it has.
 constexpr Duration kFullCopyWaitsFor = 24h;
 constexpr Duration kDamageShownFor = 24h;
+constexpr Duration kDamagedGenerationRereadAfter = 24h;
 
 HalfContext named_after(HalfContext process, const std::string& link) {
     process.half.link = link;
@@ -142,6 +143,14 @@ class BackupLink::Impl {
                 "earlier restore points are damaged (" + history_damage_->detail() +
                 "); `sealane backup verify` shows what is lost"
             );
+        for (const auto& [number, damage] : damaged_successors_)
+            status.warnings.push_back(concat(
+                "expired generations are kept, because generation ",
+                number,
+                " is damaged (",
+                damage.detail(),
+                "); `sealane backup verify` shows what is lost"
+            ));
         if (expiry_error_)
             status.warnings.push_back(
                 "cannot delete expired objects: " + expiry_error_->to_string()
@@ -459,13 +468,32 @@ class BackupLink::Impl {
         }
     }
 
-    Task<Status> expire(const std::vector<backup::Generation>& all) {
+    Task<Status> expire(std::vector<backup::Generation> all) {
         // A folder has no clock of its own, so a mirror that starts with its clock far ahead would
         // find every generation expired. Their number limits the damage.
         const auto usual =
             static_cast<std::size_t>(config_.schedule.keep / config_.schedule.full_every);
-        for (const std::int64_t number :
-             backup::expired_generations(all, world_.wall(), config_.schedule.keep, usual + 1)) {
+        // Finding the same damage again can take as long as reading the whole generation.
+        const bool rereads = world_.now() >= next_reread_;
+        for (backup::Generation& one : all)
+            if (!rereads && damaged_successors_.contains(one.number))
+                one.problem = damaged_successors_.at(one.number);
+        const auto until_stopped = [this](std::int64_t) {
+            return tasks_.stopping() ? fail(Error::stopped()) : Status{};
+        };
+        SEALANE_CO_TRY(
+            auto plan,
+            co_await backup::plan_expiry(
+                *context_.archive, all, config_.schedule.keep, usual + 1, until_stopped
+            )
+        );
+        if (rereads) {
+            damaged_successors_.clear();
+            next_reread_ = world_.now() + kDamagedGenerationRereadAfter;
+        }
+        damaged_successors_.merge(plan.damaged);
+        for (const std::int64_t number : plan.replaced) {
+            damaged_successors_.erase(number);
             SEALANE_CO_TRY(const std::uint64_t bytes, co_await context_.archive->remove(number));
             log_.info(
                 "deleted an expired generation",
@@ -590,6 +618,8 @@ class BackupLink::Impl {
     std::map<std::pair<Uuid, PartitionId>, Offset> held_;
     std::optional<std::string> broken_;
     std::optional<Error> expiry_error_;
+    std::map<std::int64_t, Error> damaged_successors_;  // as in ExpiryPlan
+    Instant next_reread_;
     std::optional<Error> history_damage_;
     Instant next_key_check_;
     std::string key_problem_;

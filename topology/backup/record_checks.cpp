@@ -118,27 +118,4 @@ Task<Result<bool>> were_rolled_back(
     co_return is_explained;
 }
 
-Task<Status> check_generation_is_readable(
-    backup::Archive& archive, const backup::Generation& generation, backup::ByteProgress progress
-) {
-    backup::SectionWindow window;
-    std::int64_t bytes = 0;
-    const auto read_window = [&]() -> Task<Status> {
-        const auto sections = co_await archive.read_sections(window.take());
-        for (const auto& section : sections)
-            if (!section) co_return fail(section.error());
-        co_return progress(bytes);
-    };
-    const auto visit = [&](const backup::ChainedManifest& next) -> Task<Result<bool>> {
-        for (const backup::SectionEntry& entry : next.manifest.sections) {
-            if (window.is_full_before(entry)) SEALANE_CO_CHECK(co_await read_window());
-            window.add(entry);
-            bytes += entry.size;
-        }
-        co_return true;
-    };
-    SEALANE_CO_CHECK(co_await archive.walk(generation, 0, visit));
-    co_return co_await read_window();
-}
-
 }  // namespace sealane::topology

@@ -1,5 +1,5 @@
 #pragma once
-// Checks that read stored records before a command reports success or deletes anything.
+// Checks that read stored records before a command reports success.
 
 #include "common/backup/restore_plan.hpp"
 #include "common/client/cluster_client.hpp"
@@ -21,11 +21,6 @@ namespace sealane::topology {
     const backup::FoundPoint& found,
     const backup::RestoreChoice& choice,
     backup::ByteProgress progress
-);
-
-// Reads all of its objects. kCorrupt names the first one that is missing or damaged.
-[[nodiscard]] runtime::Task<Status> check_generation_is_readable(
-    backup::Archive& archive, const backup::Generation& generation, backup::ByteProgress progress
 );
 
 }  // namespace sealane::topology

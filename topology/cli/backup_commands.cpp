@@ -1,12 +1,12 @@
 // sealane backup init, list, verify, renew, expire, and the rows of restore and drill.
 
+#include "common/backup/expiry.hpp"
 #include "common/backup/pair_backup.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
 #include "common/identity/identity_files.hpp"
 #include "topology/backup/bucket_setup.hpp"
-#include "topology/backup/record_checks.hpp"
 #include "topology/cli/backup_store.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
@@ -356,35 +356,6 @@ Task<Result<ExitCode>> renew_backup(const CommandContext& context, const OpenBac
     co_return ExitCode::kOk;
 }
 
-// The expired generations that a readable one replaces.
-Task<Result<std::vector<std::int64_t>>> replaced_generations(
-    const CommandContext& context,
-    const OpenBackup& source,
-    std::vector<backup::Generation> all,
-    Duration keep
-) {
-    while (true) {
-        auto numbers = backup::expired_generations(all, context.world.wall(), keep);
-        if (numbers.empty()) co_return numbers;
-        backup::Generation& successor = all.at(numbers.size());
-        const std::string name = concat("generation ", successor.number, " of ", source.store.name);
-        Progress progress(context.invocation.enabled("quiet"));
-        const Status read = co_await check_generation_is_readable(
-            *source.archive, successor, byte_progress(context, progress, "verifying")
-        );
-        if (!read && read.error().code() != ErrorCode::kCorrupt) co_return fail(read.error());
-        progress.done("checked " + name);
-        if (read) co_return numbers;
-        print(concat(
-            name,
-            " is damaged, so it replaces no earlier one: ",
-            read.error().detail(),
-            "\nIf it is the newest, begin a full copy with `sealane backup renew`.\n"
-        ));
-        successor.problem = read.error();
-    }
-}
-
 Task<Result<ExitCode>> expire_backup(const CommandContext& context, const OpenBackups& backups) {
     const ChosenStore& chosen = backups.front().store;
     if (!chosen.link && !context.invocation.has("keep"))
@@ -396,14 +367,30 @@ Task<Result<ExitCode>> expire_backup(const CommandContext& context, const OpenBa
     ExitCode code = ExitCode::kOk;
     for (const OpenBackup& one : backups) {
         SEALANE_CO_TRY(const auto all, co_await one.archive->generations());
-        const auto due = backup::expired_generations(all, context.world.wall(), schedule.keep);
         // With a wrong key every generation looks as if it had no points.
         if (!all.empty() && all.back().problem && all.back().problem->code() != ErrorCode::kCorrupt)
             co_return fail(*all.back().problem);
+        Progress progress(context.invocation.enabled("quiet"));
         SEALANE_CO_TRY(
-            const auto numbers, co_await replaced_generations(context, one, all, schedule.keep)
+            const auto plan,
+            co_await backup::plan_expiry(
+                *one.archive, all, schedule.keep, 1, byte_progress(context, progress, "verifying")
+            )
         );
-        if (numbers.size() < due.size()) code = ExitCode::kBadData;
+        progress.done("checked " + one.store.name);
+        for (const auto& [number, damage] : plan.damaged) {
+            print(concat(
+                "generation ",
+                number,
+                " of ",
+                one.store.name,
+                " is damaged, so it replaces no earlier one: ",
+                damage.detail(),
+                "\nIf it is the newest, begin a full copy with `sealane backup renew`.\n"
+            ));
+            code = ExitCode::kBadData;
+        }
+        const std::vector<std::int64_t>& numbers = plan.replaced;
         if (numbers.empty()) continue;
         print(concat(
             "delete every restore point before ",

@@ -533,5 +533,33 @@ TEST(BackupExpiry, AFolderStopsGrowingAndKeepsEveryPointOfItsPeriod) {
     });
 }
 
+TEST(BackupExpiry, AFolderKeepsItsLastIntactGenerationUntilAnotherOneReplacesIt) {
+    BackupBench b;
+    b.link().store = {"/vault"};
+    b.link().schedule = {1s, 10s, 5s};
+    b.run([&](LinkBench&) -> Task<void> {
+        co_await b.create(kLive, "log", 1, {{"retention.ms", "-1"}});
+        must(co_await b.produce(kLive, kLog0, "a", 5));
+        Mirror mirror(b.world(), b.mirror_config());
+        must(co_await mirror.start());
+        const auto archive = b.archive();
+        for (int second = 0; second < 45; ++second) {
+            co_await b.sleep(1s);
+            for (const auto& pack : must(co_await archive->store().list("data/")))
+                if (!pack.key.starts_with(backup::packs_prefix(1)))
+                    must(co_await archive->store().remove(pack));
+        }
+        const backup::Generation oldest = must(co_await archive->generations()).at(0);
+        EXPECT_EQ(oldest.number, 1);
+        must(co_await b.restore(kSpare, oldest.last_point));
+        const auto is_named = ::testing::Contains(HasSubstr("expired generations are kept"));
+        EXPECT_THAT(mirror.status().links.at(0).warnings, is_named);
+        co_await b.sleep(60s);
+        EXPECT_GT(must(co_await archive->generations()).at(0).number, 1);
+        EXPECT_THAT(mirror.status().links.at(0).warnings, ::testing::Not(is_named));
+        co_await mirror.stop();
+    });
+}
+
 }  // namespace
 }  // namespace sealane::mirror::testing
