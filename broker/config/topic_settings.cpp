@@ -132,6 +132,11 @@ constexpr auto kTopicRows = std::to_array<Setting>({
      .meaning = "How much longer than delete.retention.ms tombstones and transaction markers stay "
                 "while a replica is out of sync. A replica that misses one is copied again.",
      .place = kOfTopic<&T::replica_hold_ms>},
+    {.topic = "sealane.unfinished.restore",
+     .one_of = "none|same-offsets|new-offsets",
+     .unkept = "none",
+     .meaning = "Set by `sealane backup restore` until the topic is complete. Its retention and "
+                "cleanup.policy cannot change meanwhile, and same-offsets also refuses producers."},
     {.topic = "min.cleanable.dirty.ratio",
      .broker = {{{"log.cleaner.min.cleanable.ratio"}}},
      .type = Type::kDouble,

@@ -8,6 +8,20 @@
 #include <set>
 
 namespace sealane::broker {
+namespace {
+
+std::string_view restore_mark_of(const TopicState& topic) {
+    const auto setting = topic.configs.find(kafka::kUnfinishedRestore);
+    return setting == topic.configs.end() ? kafka::kNoRestore : std::string_view(setting->second);
+}
+
+bool is_fixed_during_restore(std::string_view key) {
+    return key == kafka::kUnfinishedRestore || key == "cleanup.policy" ||
+           key == "max.message.bytes" || key == "message.timestamp.type" ||
+           key.starts_with("retention.");
+}
+
+}  // namespace
 
 Result<LinkDecision> replace_topics(
     const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
@@ -51,11 +65,43 @@ Result<LinkDecision> replace_topics(
     return decision;
 }
 
-bool has_restore_mark(const Image& image, std::string_view topic) {
+Status check_not_being_restored(
+    const Image& image, const LinkState* owner, std::string_view topic
+) {
     const Image::TopicPtr known = image.topic(topic);
-    if (known == nullptr) return false;
-    const auto setting = known->configs.find(kafka::kRestoreMarkSetting);
-    return setting != known->configs.end() && setting->second == kafka::kRestoreMark;
+    const bool is_closed = owner != nullptr ? owner->name.starts_with(kafka::kRestoreLinkPrefix)
+                                            : known != nullptr && restore_mark_of(*known) ==
+                                                                      kafka::kRestoreAtSameOffsets;
+    if (!is_closed) return {};
+    return fail(ErrorCode::kNotLeaderOrFollower, "the topic is being restored from a backup");
+}
+
+Status check_restore_settings(
+    const Image& image, const TopicState& topic, const ConfigChanges& changes
+) {
+    if (restore_mark_of(topic) == kafka::kNoRestore) return {};
+    const LinkTable links = LinkTable::of(image);
+    const bool is_owned = links.owner_of(topic.name) != nullptr;
+    for (const auto& [name, link] : links.links())
+        if (!is_owned && name.starts_with(kafka::kRestoreLinkPrefix) &&
+            std::ranges::count(link.topics, topic.name, &kafka::MirrorLinkTopic::target_topic) > 0)
+            return {};
+    for (const auto& [key, value] : changes) {
+        if (!is_fixed_during_restore(key)) continue;
+        const auto now = topic.configs.find(key);
+        if (now == topic.configs.end() ? !value : value == now->second) continue;
+        // A tool that replaces all settings of a topic must not remove the mark by accident.
+        const bool unmarks =
+            key == kafka::kUnfinishedRestore && (!value || *value == kafka::kNoRestore);
+        if (unmarks && !is_owned && changes.size() == 1) continue;
+        return fail(
+            ErrorCode::kPolicyViolation,
+            "the restore of " + topic.name + " is unfinished, so " + key +
+                " cannot change yet; finish it with `sealane backup restore`, or add --abort to "
+                "that"
+        );
+    }
+    return {};
 }
 
 Records end_restores_in(const Image& image, const kafka::TopicScope& scope) {

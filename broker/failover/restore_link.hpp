@@ -3,6 +3,7 @@
 // fenced.
 
 #include "broker/failover/link_state.hpp"
+#include "broker/metadata/topic_decisions.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
 
 namespace sealane::broker {
@@ -13,7 +14,14 @@ namespace sealane::broker {
     const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
 );
 
-[[nodiscard]] bool has_restore_mark(const Image& image, std::string_view topic);
+// Producers retry this error, and so continue when the restore is complete.
+[[nodiscard]] Status check_not_being_restored(
+    const Image& image, const LinkState* owner, std::string_view topic
+);
+// Until its restore has loaded all records, a topic keeps its mark and deletes nothing.
+[[nodiscard]] Status check_restore_settings(
+    const Image& image, const TopicState& topic, const ConfigChanges& changes
+);
 // Deletes the links of the restores that fill a topic in `scope`. A fenced cluster must append
 // nothing, and the new primary's link needs the names. The topics keep their marks.
 [[nodiscard]] Records end_restores_in(const Image& image, const kafka::TopicScope& scope);

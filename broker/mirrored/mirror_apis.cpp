@@ -115,10 +115,7 @@ Status may_produce(MirrorServices& mirror, std::string_view topic) {
     // First: an old writer that follows meanwhile may write again one day.
     SEALANE_CHECK(check_fences(mirror, topic));
     const LinkState* owner = mirror.table().owner_of(topic);
-    // Producers retry this, and so continue when the restore is complete.
-    if (owner == nullptr ? has_restore_mark(*mirror.broker.metadata.image(), topic)
-                         : owner->name.starts_with(kafka::kRestoreLinkPrefix))
-        return fail(ErrorCode::kNotLeaderOrFollower, "the topic is being restored from a backup");
+    SEALANE_CHECK(check_not_being_restored(*mirror.broker.metadata.image(), owner, topic));
     if (owner == nullptr) return mirror.leases.check(topic);
     if (owner->released)
         return fail(
@@ -132,7 +129,6 @@ Status may_produce(MirrorServices& mirror, std::string_view topic) {
     );
 }
 
-// Until its restore has loaded all records, a topic keeps its mark and deletes nothing.
 Status check_settings_change(
     const Image& image,
     const TopicState& topic,
@@ -140,29 +136,8 @@ Status check_settings_change(
     std::string_view client_id
 ) {
     SEALANE_CHECK(check_standby_settings(image, topic, changes, client_id));
-    if (!has_restore_mark(image, topic.name) || client_id.starts_with(kafka::kMirrorClientIdPrefix))
-        return {};
-    const LinkTable links = LinkTable::of(image);
-    const bool is_owned = links.owner_of(topic.name) != nullptr;
-    for (const auto& [name, link] : links.links())
-        if (!is_owned && name.starts_with(kafka::kRestoreLinkPrefix) &&
-            std::ranges::count(link.topics, topic.name, &kafka::MirrorLinkTopic::target_topic) > 0)
-            return {};
-    for (const auto& [key, value] : changes) {
-        const bool is_mark = key == kafka::kRestoreMarkSetting;
-        if (!is_mark && key != "cleanup.policy" && !key.starts_with("retention.")) continue;
-        const auto now = topic.configs.find(key);
-        if (now == topic.configs.end() ? !value : value == now->second) continue;
-        // After a failover, this is how an operator keeps the topic as it is.
-        if (is_mark && !value && !is_owned && changes.size() == 1) continue;
-        return fail(
-            ErrorCode::kPolicyViolation,
-            "the restore of " + topic.name + " is unfinished, so " + key +
-                " cannot change yet; finish it with `sealane backup restore`, or add --abort to "
-                "that"
-        );
-    }
-    return {};
+    if (client_id.starts_with(kafka::kMirrorClientIdPrefix)) return {};
+    return check_restore_settings(image, topic, changes);
 }
 
 // What somebody says of himself, and who he has proved to be.
@@ -262,8 +237,9 @@ void register_write_checks(Services& services, const std::shared_ptr<MirrorServi
     services.last_takeover = [mirror] {
         return last_takeover(mirror->table(), mirror->fences.at(mirror->broker.metadata.image()));
     };
-    services.may_acknowledge = [mirror](const Image&, std::string_view topic) -> Status {
+    services.may_acknowledge = [mirror](const Image& image, std::string_view topic) -> Status {
         SEALANE_CHECK(check_fences(*mirror, topic, true));
+        SEALANE_CHECK(check_not_being_restored(image, nullptr, topic));
         return mirror->leases.check(topic);
     };
     services.cuts_transactions = [mirror] {

@@ -1,6 +1,7 @@
 #include "common/backup/log_producer.hpp"
 
 #include "common/backup/log_reader.hpp"
+#include "common/base/text.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/client/producer.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
@@ -141,6 +142,41 @@ class LogProducer {
     OffsetTranslation translation_;
 };
 
+// The restore has written a record at every offset below `end`.
+Task<Status> check_produced_log(
+    client::RangeReader& reader,
+    Offset end,
+    bool may_have_holes,
+    std::int64_t& bytes,
+    const ByteProgress& progress
+) {
+    std::int64_t records = 0;
+    while (!reader.at_end()) {
+        const auto fetched = co_await reader.fetch(kProduceStepTimeout);
+        if (!fetched && fetched.error().code() == ErrorCode::kOffsetOutOfRange)
+            co_return fail(
+                ErrorCode::kOffsetOutOfRange, "retention or a client has deleted restored records"
+            );
+        SEALANE_CO_CHECK(fetched);
+        for (const kafka::RecordBatch& batch : fetched->batches) {
+            if (batch->base_offset() >= end) break;
+            if (batch->timestamp_type() != kafka::TimestampType::kCreateTime)
+                co_return fail(
+                    ErrorCode::kOffsetOutOfRange,
+                    "message.timestamp.type was changed and has replaced restored timestamps"
+                );
+            records += batch->record_count();
+            bytes += std::ssize(batch.bytes().view());
+        }
+        SEALANE_CO_CHECK(progress(bytes));
+    }
+    if (may_have_holes || records == end.value) co_return Status{};
+    co_return fail(
+        ErrorCode::kOffsetOutOfRange,
+        concat("compaction has deleted ", end.value - records, " restored records")
+    );
+}
+
 }  // namespace
 
 bool has_same_content(const kafka::Record& restored, const kafka::Record& original) {
@@ -155,6 +191,33 @@ Task<Result<OffsetTranslation>> produce_logs(
     SEALANE_ASSERT(plan.is_scanned);
     LogProducer producer(target, plan);
     co_return co_await producer.run(archive, std::move(progress));
+}
+
+Task<Status> check_produced_logs(
+    client::ClusterClient& target, const RestorePlan& plan, ByteProgress progress
+) {
+    std::set<std::string> compacted;
+    for (const PlannedTopic& topic : plan.topics)
+        if (saved_setting(topic.saved, "cleanup.policy").contains("compact"))
+            compacted.insert(topic.name);
+    std::map<TopicPartition, client::StartAt> asked;
+    for (const auto& [id, saved] : plan.partitions()) asked[id] = client::StartAt::latest();
+    const auto ends = co_await client::list_offsets(
+        target, std::move(asked), false, target.world().now() + kProduceStepTimeout
+    );
+    std::int64_t bytes = 0;
+    for (const auto& [id, end] : ends) {
+        SEALANE_CO_CHECK(end);
+        client::RangeReader reader(
+            target, id, Offset(0), end->offset, client::Isolation::kReadUncommitted
+        );
+        const Status intact = co_await check_produced_log(
+            reader, end->offset, compacted.contains(id.topic), bytes, progress
+        );
+        co_await reader.stop();
+        if (!intact) co_return fail(intact.error().in(id.to_string()));
+    }
+    co_return Status{};
 }
 
 }  // namespace sealane::backup

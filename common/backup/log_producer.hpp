@@ -17,6 +17,12 @@ using OffsetTranslation = std::map<TopicPartition, std::map<Offset, Offset>>;
     Archive& archive, client::ClusterClient& target, const RestorePlan& plan, ByteProgress progress
 );
 
+// Reads the logs back. kOffsetOutOfRange: the target has deleted records, or replaced their
+// timestamps. Compaction counts only in a topic whose original was not compacted.
+[[nodiscard]] runtime::Task<Status> check_produced_logs(
+    client::ClusterClient& target, const RestorePlan& plan, ByteProgress progress
+);
+
 // Compares all but the offsets.
 [[nodiscard]] bool has_same_content(const kafka::Record& restored, const kafka::Record& original);
 

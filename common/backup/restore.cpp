@@ -2,10 +2,12 @@
 
 #include "common/backup/log_loader.hpp"
 #include "common/backup/log_producer.hpp"
+#include "common/backup/restore_mark.hpp"
 #include "common/base/text.hpp"
 #include "common/client/access_rights.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/admin_request.hpp"
+#include "common/client/topic_settings.hpp"
 #include "common/runtime/at_once.hpp"
 
 #include <algorithm>
@@ -24,14 +26,13 @@ constexpr Duration kRestoreDiagnosisTimeout = 3s;
 constexpr int kRestoreCreationAttempts = 10;
 
 // While a topic is filled, nothing may delete or compact it, and every stored batch must fit.
-std::map<std::string, std::string> settings_while_loading(bool with_mark) {
+std::map<std::string, std::string> settings_while_loading() {
     return {
         {"cleanup.policy", "delete"},
         {"retention.ms", "-1"},
         {"retention.bytes", "-1"},
         {"message.timestamp.type", "CreateTime"},
-        {std::string(kafka::kRestoreMarkSetting),
-         std::string(with_mark ? kafka::kRestoreMark : kafka::kUnmarkedMessageBytes)}
+        {"max.message.bytes", "104857600"}
     };
 }
 
@@ -131,6 +132,13 @@ class Restoration {
  private:
     [[nodiscard]] Instant soon() { return restore_step_deadline(target_); }
 
+    [[nodiscard]] std::string mark() const {
+        return std::string(
+            plan_.choice.has_new_offsets ? kafka::kRestoreAtNewOffsets
+                                         : kafka::kRestoreAtSameOffsets
+        );
+    }
+
     Task<Status> replicate(Archive& archive, const RestoreTarget& found, ByteProgress progress) {
         for (const ReportedLink& aggregate : found.aggregates)
             SEALANE_CO_CHECK(co_await release_names(aggregate));
@@ -167,23 +175,27 @@ class Restoration {
             const auto wanted = static_cast<std::int32_t>(topic->saved.partitions.size());
             if (std::ssize(info.partitions) != wanted)
                 SEALANE_CO_CHECK(co_await admin_.create_partitions(topic->name, wanted, soon()));
-            SEALANE_CO_CHECK(co_await set_unmarked_loading_settings(topic->name));
+            SEALANE_CO_CHECK(co_await set_loading_settings(topic->name));
+            SEALANE_CO_CHECK(co_await set_restore_mark(target_, topic->name, mark(), soon()));
         }
         std::map<TopicPartition, client::CommittedOffset> marks;
         for (const PlannedTopic& topic : plan_.topics)
             marks[{topic.name, PartitionId(0)}].offset = Offset(0);
         SEALANE_CO_CHECK(co_await client::commit_offsets(target_, plan_.link, marks, {}, soon()));
-        SEALANE_CO_TRY(
-            translation_, co_await produce_logs(archive, target_, plan_, std::move(progress))
-        );
+        SEALANE_CO_TRY(translation_, co_await produce_logs(archive, target_, plan_, progress));
+        // Apache Kafka cannot refuse a change of settings, but stops compacting when it is undone.
+        SEALANE_CO_CHECK(co_await for_each_topic([this](const PlannedTopic& topic) {
+            return set_loading_settings(topic.name);
+        }));
+        SEALANE_CO_CHECK(co_await check_produced_logs(target_, plan_, std::move(progress)));
         SEALANE_CO_CHECK(co_await restore_groups(found.groups, false));
         SEALANE_CO_CHECK(co_await finish_topics());
         co_return co_await admin_.delete_group(plan_.link, soon());
     }
 
-    Task<Status> set_unmarked_loading_settings(std::string topic) {
+    Task<Status> set_loading_settings(std::string topic) {
         std::vector<client::ConfigChange> changes;
-        for (const auto& [name, value] : settings_while_loading(false))
+        for (const auto& [name, value] : settings_while_loading())
             changes.push_back({name, client::ConfigChange::Operation::kSet, value});
         return admin_.alter_configs({.name = std::move(topic)}, std::move(changes), soon());
     }
@@ -256,26 +268,40 @@ class Restoration {
         co_return Status{};
     }
 
-    // A record that arrives between the check and the replacement is set aside with its topic.
     Task<Status> replace_existing(std::set<std::string> names) {
         SEALANE_CO_TRY(
             const auto existing, co_await existing_topics(target_, std::move(names), soon())
         );
         if (existing.empty()) co_return Status{};
         kafka::AlterMirrorLinkRequest request;
+        std::vector<std::string> writable;  // by producers, although the plan takes them for empty
         for (const auto& [name, offsets] : existing) {
-            if (offsets > 0 && !plan_.choice.replaces_topics)
-                co_return fail(
-                    ErrorCode::kTopicAlreadyExists,
-                    name + " has got records since the plan was made; rerun the command"
-                );
             request.topics.push_back({name, target_.world().random_uuid(), name});
+            if (plan_.choice.replaces_topics) continue;
+            if (offsets > 0) co_return fail(has_got_records(name));
+            if (!pins_.contains(name)) writable.push_back(name);
         }
+        SEALANE_CO_TRY(
+            const auto were_marked, co_await incomplete_topics(target_, writable, soon())
+        );
+        Status done;
+        for (const std::string& name : writable)
+            if (done) done = co_await close_empty_topic(target_, name, soon());
+        if (done) done = co_await replace_topics(std::move(request));
+        if (done) co_return done;
+        const Instant deadline = soon();
+        for (const std::string& name : writable)
+            if (!were_marked.contains(name))
+                (void)co_await set_restore_mark(target_, name, std::nullopt, deadline);
+        co_return done;
+    }
+
+    Task<Status> replace_topics(kafka::AlterMirrorLinkRequest request) {
         const auto replaced =
             co_await alter_restore_link(target_, plan_.link, kafka::kLinkReplaceTopics, request);
         if (!replaced && replaced.error().code() == ErrorCode::kInvalidRequest)
             co_return fail(replaced.error().in(
-                "the brokers cannot replace " + existing.begin()->first +
+                "the brokers cannot replace " + request.topics.front().target_topic +
                 "; upgrade them, or delete the topic"
             ));
         SEALANE_CO_CHECK(replaced);
@@ -309,9 +335,20 @@ class Restoration {
                 {topic.name,
                  static_cast<std::int32_t>(topic.saved.partitions.size()),
                  replicas_at(target_, topic),
-                 settings_while_loading(!plan_.choice.has_new_offsets)}
+                 settings_while_loading()}
             );
-        const auto results = co_await admin_.create_topics(std::move(topics), soon());
+        std::vector<client::NewTopic> marked = topics;
+        for (client::NewTopic& topic : marked)
+            topic.configs[std::string(kafka::kUnfinishedRestore)] = mark();
+        auto results = co_await admin_.create_topics(std::move(marked), soon());
+        // Apache Kafka and older Sealane brokers do not know the mark.
+        std::erase_if(topics, [&results](const client::NewTopic& topic) {
+            const Status& created = results.at(topic.name);
+            return created || !client::refuses_settings(created.error().code());
+        });
+        if (!topics.empty())
+            for (const auto& [name, created] : co_await admin_.create_topics(topics, soon()))
+                results.at(name) = created;
         std::vector<const PlannedTopic*> existing;
         for (const PlannedTopic& topic : plan_.topics) {
             const Status& created = results.at(topic.name);
@@ -333,9 +370,10 @@ class Restoration {
                 SEALANE_CO_TRY(
                     auto settings, co_await admin_.describe_configs({.name = topic->name}, soon())
                 );
-                for (const char* const name : {"max.message.bytes", "retention.ms"})
-                    if (settings[name].value !=
-                        settings_while_loading(!plan_.choice.has_new_offsets).at(name))
+                auto wanted = settings_while_loading();
+                wanted[std::string(kafka::kUnfinishedRestore)] = mark();
+                for (const auto& [name, value] : wanted)
+                    if (settings.contains(name) && settings[name].value != value)
                         foreign.insert(topic->name);
             }
             // Records in a pinned topic are those of an earlier run.
@@ -438,19 +476,40 @@ class Restoration {
         }
     }
 
-    Task<Status> finish_topics() {
+    Task<Status> for_each_topic(std::function<Task<Status>(const PlannedTopic&)> step) {
         Status all;
-        const auto finish = [&](const PlannedTopic* topic) -> Task<void> {
-            Status done;
-            if (!plan_.choice.has_new_offsets) done = co_await trim(*topic);
-            if (done) done = co_await apply_settings(*topic);
+        const auto run_step = [&](const PlannedTopic* topic) -> Task<void> {
+            const Status done = co_await step(*topic);
             if (!done) all = fail(done.error().in(topic->name));
         };
         std::vector<const PlannedTopic*> topics;
         for (const PlannedTopic& topic : plan_.topics) topics.push_back(&topic);
-        starts_ = co_await offsets_at(client::StartAt::earliest());
-        co_await runtime::for_each_at_once<const PlannedTopic*>(target_.world(), topics, finish);
+        co_await runtime::for_each_at_once<const PlannedTopic*>(target_.world(), topics, run_step);
         co_return all;
+    }
+
+    Task<Status> finish_topics() {
+        starts_ = co_await offsets_at(client::StartAt::earliest());
+        co_return co_await for_each_topic([this](const PlannedTopic& topic) {
+            return finish_topic(topic);
+        });
+    }
+
+    // Only a promoted link lets settings change under the mark, which keeps producers out until
+    // they apply.
+    Task<Status> finish_topic(const PlannedTopic& topic) {
+        if (plan_.choice.has_new_offsets) {
+            SEALANE_CO_CHECK(co_await unmark(topic));
+            co_return co_await apply_settings(topic);
+        }
+        SEALANE_CO_CHECK(co_await trim(topic));
+        SEALANE_CO_CHECK(co_await apply_settings(topic));
+        SEALANE_CO_CHECK(co_await unmark(topic));
+        co_return Status{};
+    }
+
+    Task<Result<bool>> unmark(const PlannedTopic& topic) {
+        return set_restore_mark(target_, topic.name, std::nullopt, soon());
     }
 
     // A log that began in the middle of a batch got the whole batch.
@@ -462,8 +521,10 @@ class Restoration {
             SEALANE_CO_TRY(const client::ListedOffset start, starts_.at(id));
             if (start.offset >= saved.start) continue;
             // The mark forbids trimming, and so may the topic's own settings.
-            if (std::exchange(is_marked, false))
-                SEALANE_CO_CHECK(co_await set_unmarked_loading_settings(topic.name));
+            if (std::exchange(is_marked, false)) {
+                SEALANE_CO_CHECK(co_await set_loading_settings(topic.name));
+                SEALANE_CO_CHECK(co_await unmark(topic));
+            }
             SEALANE_CO_CHECK(co_await delete_records(id, saved.start));
         }
         co_return Status{};
@@ -484,7 +545,7 @@ class Restoration {
         using Change = client::ConfigChange;
         const client::ConfigResource resource{client::ConfigResource::Type::kTopic, topic.name};
         std::vector<Change> changes;
-        for (const auto& [name, value] : settings_while_loading(!plan_.choice.has_new_offsets))
+        for (const auto& [name, value] : settings_while_loading())
             if (!topic.settings.contains(name))
                 changes.push_back({name, Change::Operation::kDelete, {}});
         for (const auto& [name, value] : settings_at(target_, topic))
@@ -573,6 +634,26 @@ Task<Status> abort_restores(ClusterClient& target, UnfinishedRestores restores) 
         if (!unmarked && unmarked.error().code() != ErrorCode::kGroupIdNotFound) co_return unmarked;
     }
     co_return Status{};
+}
+
+Task<Status> set_topics_aside(ClusterClient& target, std::vector<std::string> topics) {
+    if (topics.empty()) co_return Status{};
+    const std::string link = concat(
+        kRestoreLinkPrefix,
+        "abort-",
+        hex32(static_cast<std::uint32_t>(target.world().rng().below(UINT32_MAX)))
+    );
+    kafka::AlterMirrorLinkRequest request;
+    request.source_cluster_id = "backup";
+    SEALANE_CO_CHECK(co_await alter_restore_link(target, link, kafka::kLinkUpsert, request));
+    for (const std::string& name : topics)
+        request.topics.push_back({name, target.world().random_uuid(), name});
+    const auto replaced =
+        co_await alter_restore_link(target, link, kafka::kLinkReplaceTopics, request);
+    UnfinishedRestores without_topics{{link, {}}};
+    const Status removed = co_await abort_restores(target, std::move(without_topics));
+    SEALANE_CO_CHECK(replaced);
+    co_return removed;
 }
 
 }  // namespace sealane::backup

@@ -29,5 +29,10 @@ using UnfinishedRestores = std::map<std::string, std::vector<std::string>>;
 [[nodiscard]] runtime::Task<Status> abort_restores(
     client::ClusterClient& target, UnfinishedRestores restores
 );
+// Deletes topics whose restore has lost its link, and has the brokers set their logs aside. They
+// can have clients' records, if an asynchronous failover has lost the removal of the mark.
+[[nodiscard]] runtime::Task<Status> set_topics_aside(
+    client::ClusterClient& target, std::vector<std::string> topics
+);
 
 }  // namespace sealane::backup

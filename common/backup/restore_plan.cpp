@@ -74,6 +74,7 @@ void plan_topic_settings(PlannedTopic& topic, bool keeps_retention) {
     for (const SavedSetting& setting : topic.saved.settings)
         if (!setting.is_default || setting.name == "cleanup.policy")
             topic.settings[setting.name] = setting.value;
+    topic.settings.erase(std::string(kafka::kUnfinishedRestore));
     // They name brokers of the source.
     topic.settings.erase("leader.replication.throttled.replicas");
     topic.settings.erase("follower.replication.throttled.replicas");

@@ -116,14 +116,17 @@ Task<Result<std::set<identity::AclEntry>>> acls_to_add(
     co_return missing;
 }
 
-Task<Status> check_is_complete(ClusterClient& target, std::string topic, Instant deadline) {
+Task<Status> check_is_complete(
+    ClusterClient& target, std::string topic, bool can_replace, Instant deadline
+) {
     SEALANE_CO_TRY(const auto marked, co_await incomplete_topics(target, {topic}, deadline));
     if (marked.empty()) co_return Status{};
     co_return fail(
         ErrorCode::kTopicAlreadyExists,
         topic +
-            " is left from a restore that a switchover or failover has ended, and refuses "
-            "producers; to restore it from the beginning, add --replace"
+            " is left from an unfinished restore that this command cannot resume, as after a "
+            "switchover or failover; to restore it from the beginning, " +
+            (can_replace ? "add --replace" : "first run this command with --abort")
     );
 }
 
@@ -208,8 +211,8 @@ Task<Result<RestoreTarget>> check_topic_names(
         const auto existing = found.replaced.find(topic.name);
         const bool has_records = existing != found.replaced.end() && existing->second > 0 &&
                                  !(has_link && plan.choice.replaces_topics);
-        if (has_records && has_link && filled_by[topic.name].empty())
-            SEALANE_CO_CHECK(co_await check_is_complete(target, topic.name, deadline));
+        if (has_records && filled_by[topic.name].empty())
+            SEALANE_CO_CHECK(co_await check_is_complete(target, topic.name, has_link, deadline));
         SEALANE_CO_CHECK(
             check_name_is_free(topic.name, has_records, has_link, filled_by[topic.name])
         );
@@ -333,13 +336,13 @@ Task<Result<std::set<std::string>>> topics_marked_by(
 Task<Result<std::set<std::string>>> incomplete_topics(
     ClusterClient& target, std::vector<std::string> names, Instant deadline
 ) {
-    const std::string key(kafka::kRestoreMarkSetting);
+    const std::string key(kafka::kUnfinishedRestore);
     SEALANE_CO_TRY(
         auto all, co_await client::read_topic_settings(target, std::move(names), {key}, deadline)
     );
     std::set<std::string> marked;
     for (auto& [name, settings] : all)
-        if (settings[key].value == kafka::kRestoreMark) marked.insert(name);
+        if (settings.contains(key) && settings[key].value != kafka::kNoRestore) marked.insert(name);
     co_return marked;
 }
 

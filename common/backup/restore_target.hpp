@@ -39,7 +39,7 @@ struct RestoreTarget {
 [[nodiscard]] runtime::Task<Result<std::set<std::string>>> topics_marked_by(
     client::ClusterClient& target, std::string group, Instant deadline
 );
-// Those of the topics that have kafka::kRestoreMark.
+// Those of the topics that kafka::kUnfinishedRestore marks.
 [[nodiscard]] runtime::Task<Result<std::set<std::string>>> incomplete_topics(
     client::ClusterClient& target, std::vector<std::string> names, Instant deadline
 );

@@ -129,8 +129,8 @@ Task<Result<SourceSurvey>> BackupSource::survey() {
     // A restore that a failover has ended has no link. A standby's copies are in no point anyway.
     std::erase_if(found.topics, [&found](const auto& entry) {
         return !found.roles.replicas.contains(entry.first) &&
-               backup::saved_setting(entry.second, kafka::kRestoreMarkSetting) ==
-                   kafka::kRestoreMark;
+               backup::saved_setting(entry.second, kafka::kUnfinishedRestore) ==
+                   kafka::kRestoreAtSameOffsets;
     });
     find_offline(found);
     if (!with_acls_) co_return found;

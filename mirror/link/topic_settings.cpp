@@ -1,13 +1,18 @@
 #include "mirror/link/topic_settings.hpp"
 
 #include "common/config/pair_logs.hpp"
+#include "common/kafka/messages/mirror_restore.hpp"
 
 #include <algorithm>
 
 namespace sealane::mirror {
 namespace {
 
+// No policy applies to this setting, because a failover must not open an incomplete topic.
+constexpr config::ReplicatedSetting kRestoreMark{kafka::kUnfinishedRestore};
+
 const config::ReplicatedSetting* replicated_setting(std::string_view name) {
+    if (name == kRestoreMark.name) return &kRestoreMark;
     const auto& all = config::kReplicatedSettings;
     const auto found = std::ranges::find(all, name, &config::ReplicatedSetting::name);
     return found == all.end() ? nullptr : &*found;
@@ -36,7 +41,7 @@ std::vector<Topics::Config> original_settings(const Topics::Topic& source) {
 }  // namespace
 
 std::vector<std::string> carried_setting_names(bool with_other_settings) {
-    std::vector<std::string> names;
+    std::vector<std::string> names{std::string(kRestoreMark.name)};
     for (const auto& one : config::kReplicatedSettings) names.emplace_back(one.name);
     if (with_other_settings)
         names.insert(names.end(), kOtherTopicSettings.begin(), kOtherTopicSettings.end());
@@ -78,7 +83,9 @@ std::vector<Topics::Config> wanted_settings(
     // may also be the cluster's default.
     if (!target.keeps_timestamps) values.erase(std::string(kTimestampType));
     if (target.kind == TargetKind::kForeign) values[std::string(kTimestampType)] = "CreateTime";
-    std::erase_if(values, [&policy](const auto& entry) { return policy.excludes(entry.first); });
+    std::erase_if(values, [&policy](const auto& entry) {
+        return entry.first != kRestoreMark.name && policy.excludes(entry.first);
+    });
     for (const auto& [name, value] : policy.overrides) values[name] = value;
     std::vector<Topics::Config> wanted;
     for (auto& [name, value] : values) wanted.push_back({name, std::move(value)});
@@ -147,7 +154,7 @@ void keep_following(
     const TargetSettings& there
 ) {
     std::erase_if(changes, [&](const SettingChange& change) {
-        if (!policy.follows(change.name)) return true;
+        if (change.name != kRestoreMark.name && !policy.follows(change.name)) return true;
         if (value_in(source.local_configs, change.name) != nullptr) return true;
         const auto found = there.find(change.name);
         if (found == there.end()) return false;

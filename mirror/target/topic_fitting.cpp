@@ -61,10 +61,10 @@ std::vector<Topics::Config> TopicKeeper::settings_for(const Topics::Topic& topic
     target.takes_other_settings = half.copies_all_topic_settings;
     std::vector<Topics::Config> wanted = wanted_settings(topic, half.topic_policy, target);
     // The mark of a restore is only for a copy that loses it together with its source.
-    if (half.kind != LinkKind::kReplica || !half.topic_policy.follows(kafka::kRestoreMarkSetting))
-        for (Topics::Config& setting : wanted)
-            if (setting.name == kafka::kRestoreMarkSetting && setting.value == kafka::kRestoreMark)
-                setting.value = kafka::kUnmarkedMessageBytes;
+    if (half.kind != LinkKind::kReplica)
+        std::erase_if(wanted, [](const Topics::Config& one) {
+            return one.name == kafka::kUnfinishedRestore;
+        });
     return wanted;
 }
 

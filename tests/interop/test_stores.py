@@ -134,7 +134,9 @@ def test_an_unfinished_restore_keeps_its_settings_and_is_aborted_alone(workspace
     for name in "mine", "other":
         backup("restore", f"--as={name}", "--yes", exits=65)
     # A switchover leaves the mark without the restore's link.
-    workspace.must("topic", "create", "orphan", "--config=max.message.bytes=104860057", "-b", live)
+    workspace.must("topic", "create", "orphan", "-b", live)
+    assert kcat.kcat_produce(live, "orphan", ["written after the restore"])[0] == 0
+    workspace.must("topic", "set", "orphan", "sealane.unfinished.restore=same-offsets", "-b", live)
     for name in "mine", "orphan":
         for setting in "retention.ms=1000", "cleanup.policy=compact", "max.message.bytes=2000000":
             assert "is unfinished" in workspace.sealane("topic", "set", name, setting, "-b", live)[1]
@@ -142,6 +144,7 @@ def test_an_unfinished_restore_keeps_its_settings_and_is_aborted_alone(workspace
     for name in "mine", "orphan":
         backup("restore", "--topics=orders", f"--as={name}", "--abort", "--yes")
     assert "unfinished restore of other\n" in workspace.must("cluster", "health", "-b", live)
+    wait_for("the orphan's log is set aside", lambda: list(workspace.directory.glob("live-data/orphan-0.*-diverged/*.log")), 30)
 
 
 def test_a_restore_that_has_lost_records_fails_with_advice_that_works(workspace):
@@ -159,6 +162,9 @@ def test_a_restore_that_has_lost_records_fails_with_advice_that_works(workspace)
     cloud.hook = lambda _: None
     assert "unfinished restore of copy" in workspace.must("cluster", "health", "-b", live)
     assert kcat.kcat_produce(live, "copy", lines[:5])[0] == 0
+    assert "is unfinished" in workspace.sealane("topic", "set", "copy", "retention.ms=1", "-b", live)[1]
+    # Apache Kafka has no such mark.
+    workspace.must("topic", "set", "copy", "sealane.unfinished.restore=none", "-b", live)
     workspace.must("topic", "set", "copy", "retention.ms=1", "-b", live)
     wait_for("retention deletes the records", lambda: not kcat.values(live, "copy"), 60)
     for line in backup("restore", "--as=copy", "--new-offsets", "--yes", exits=1).splitlines():

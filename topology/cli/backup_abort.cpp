@@ -2,7 +2,6 @@
 
 #include "common/backup/restore.hpp"
 #include "common/base/text.hpp"
-#include "common/client/admin.hpp"
 #include "common/config/scalar.hpp"
 #include "topology/cli/backup_store.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -34,7 +33,9 @@ struct MarkedTopics {
 };
 
 Task<Result<MarkedTopics>> marked_topics_among(
-    ClusterSession& session, const backup::RestoreChoice& names
+    ClusterSession& session,
+    const backup::RestoreChoice& names,
+    const backup::UnfinishedRestores& known
 ) {
     SEALANE_CO_CHECK(co_await session.cluster.refresh_all(session.deadline));
     std::vector<std::string> selected;
@@ -44,6 +45,8 @@ Task<Result<MarkedTopics>> marked_topics_among(
         auto marked,
         co_await backup::incomplete_topics(session.cluster, std::move(selected), session.deadline)
     );
+    for (const auto& [link, topics] : known)
+        for (const std::string& topic : topics) marked.erase(topic);
     MarkedTopics found;
     if (marked.empty()) co_return found;
     const auto links = co_await backup::links_of_target(session.cluster, session.deadline);
@@ -125,7 +128,9 @@ Task<Result<ExitCode>> abort_selected_restore(ClusterSession& session) {
     std::erase_if(restores, [&](const auto& restore) {
         return names_topics && std::ranges::none_of(restore.second, selects);
     });
-    SEALANE_CO_TRY(const MarkedTopics marked, co_await marked_topics_among(session, names));
+    SEALANE_CO_TRY(
+        const MarkedTopics marked, co_await marked_topics_among(session, names, restores)
+    );
     if (restores.empty() && marked.orphans.empty()) {
         if (!marked.obstacle.empty()) co_return fail(ErrorCode::kPolicyViolation, marked.obstacle);
         print(concat("there is no unfinished restore", names_topics ? " of these topics\n" : "\n"));
@@ -137,7 +142,10 @@ Task<Result<ExitCode>> abort_selected_restore(ClusterSession& session) {
         for (const std::string& topic : topics)
             print("delete the incomplete topic " + topic + "\n");
     for (const std::string& topic : marked.orphans)
-        print("delete the topic " + topic + ", whose restore a switchover or failover has ended\n");
+        print(
+            "delete the topic " + topic +
+            ", whose restore a switchover or failover has ended, and set its records aside\n"
+        );
     if (const auto ended = co_await confirm(
             session.context,
             concat(
@@ -149,11 +157,7 @@ Task<Result<ExitCode>> abort_selected_restore(ClusterSession& session) {
             )
         ))
         co_return *ended;
-    client::Admin admin(session.cluster);
-    for (const std::string& topic : marked.orphans) {
-        SEALANE_CO_TRY(const Instant deadline, command_deadline(session.context));
-        SEALANE_CO_CHECK(co_await admin.delete_topic(topic, deadline));
-    }
+    SEALANE_CO_CHECK(co_await backup::set_topics_aside(session.cluster, marked.orphans));
     SEALANE_CO_CHECK(co_await backup::abort_restores(session.cluster, std::move(restores)));
     print("aborted\n");
     co_return ExitCode::kOk;

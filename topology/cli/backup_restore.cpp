@@ -260,7 +260,20 @@ std::string lost_records_text(const std::set<std::string>& topics) {
     );
 }
 
-// Brokers do not protect the topics of a restore with new offsets.
+std::unexpected<Error> cannot_resume(const Invocation& pinned, const std::string& cause) {
+    return fail(
+        ErrorCode::kOffsetOutOfRange,
+        concat(
+            cause,
+            ", so the restore cannot resume. To begin again:\n  ",
+            pinned.command_line(),
+            " --abort\n  ",
+            pinned.command_line()
+        )
+    );
+}
+
+// Apache Kafka does not protect the topics of a restore with new offsets.
 Task<Status> check_can_resume(
     ClusterSession& session,
     const Invocation& pinned,
@@ -279,16 +292,7 @@ Task<Status> check_can_resume(
         )
     );
     if (lost.empty()) co_return Status{};
-    co_return fail(
-        ErrorCode::kOffsetOutOfRange,
-        concat(
-            lost_records_text(lost),
-            ", so the restore cannot resume. To begin again:\n  ",
-            pinned.command_line(),
-            " --abort\n  ",
-            pinned.command_line()
-        )
-    );
+    co_return cannot_resume(pinned, lost_records_text(lost));
 }
 
 // The topics are open to producers by now, so --abort no longer applies to them.
@@ -370,6 +374,8 @@ Task<Result<ExitCode>> report_failed_restore(
         co_await advise_on_damage(pinned, source, plan.time, plan.choice);
         co_return exit;
     }
+    if (code == ErrorCode::kOffsetOutOfRange && plan.choice.has_new_offsets)
+        co_return cannot_resume(pinned, error.detail());
     if (code != ErrorCode::kAlreadyExists && code != ErrorCode::kTopicAlreadyExists)
         note(
             "The restore is unfinished. To resume, rerun:\n  " + pinned.command_line() +

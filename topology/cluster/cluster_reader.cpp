@@ -89,11 +89,11 @@ Task<Status> read_partitions(client::ClusterAdmin& admin, ClusterState& state, I
     SEALANE_CO_TRY(
         const auto marks,
         co_await admin.topic_config(
-            {topics.begin(), topics.end()}, std::string(kafka::kRestoreMarkSetting), deadline
+            {topics.begin(), topics.end()}, std::string(kafka::kUnfinishedRestore), deadline
         )
     );
     for (const auto& [topic, value] : marks)
-        if (value == kafka::kRestoreMark) state.being_restored.push_back(topic);
+        if (value != kafka::kNoRestore) state.being_restored.push_back(topic);
     co_return Status{};
 }
 

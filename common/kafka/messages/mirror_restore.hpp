@@ -13,12 +13,14 @@ inline constexpr std::string_view kRestoreLinkPrefix = "restore+";
 // those that have their names. The brokers set their logs aside.
 inline constexpr std::int8_t kLinkReplaceTopics = 40;
 
-// A topic has this setting until its restore is complete, and brokers refuse its producers. The
-// restore's link exists in one cluster only, but this mark reaches the standby. It is a reserved
-// value of an ordinary setting, because brokers and mirrors of every release replicate that.
-inline constexpr std::string_view kRestoreMarkSetting = "max.message.bytes";
-inline constexpr std::string_view kRestoreMark = "104860057";
-// The value for topics that must fit every stored batch too, but must not refuse producers.
-inline constexpr std::string_view kUnmarkedMessageBytes = "104857600";
+// This topic setting marks an unfinished restore. Brokers then refuse changes of settings that
+// would delete or alter records. The restore's link exists in one cluster only, but the mark
+// reaches the standby.
+inline constexpr std::string_view kUnfinishedRestore = "sealane.unfinished.restore";
+inline constexpr std::string_view kNoRestore = "none";
+// Brokers also refuse the topic's producers.
+inline constexpr std::string_view kRestoreAtSameOffsets = "same-offsets";
+// The restore is itself a producer.
+inline constexpr std::string_view kRestoreAtNewOffsets = "new-offsets";
 
 }  // namespace sealane::kafka

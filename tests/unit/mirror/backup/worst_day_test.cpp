@@ -309,6 +309,85 @@ TEST(WorstDay, NewOffsetsHaveTheCommittedRecordsOnceAndGroupsFollow) {
     });
 }
 
+TEST(WorstDay, ARecordThatRacesWithTheReplacementOfAnEmptyTopicIsKept) {
+    BackupBench b(1, 3);
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 1);
+        must(co_await b.produce(kLive, kLog0, "a", 5));
+        const WallTime time = co_await b.backed_up();
+        co_await b.set_running(b.mirror(), false);
+        const auto archive = b.archive();
+        // The record comes later each time, until the restore has won a few times.
+        int restored = 0;
+        Duration delay{};
+        for (; restored < 5 && delay < 200ms; delay += 1ms) {
+            const TopicPartition copy{concat("copy", to_ms(delay)), PartitionId(0)};
+            const auto plan = must(co_await b.plan(time, {{}, copy.topic}));
+            co_await b.create(kLive, copy.topic, 1, {{"retention.ms", "-1"}});
+            co_await b.offset_at(kLive, copy, client::StartAt::latest());
+            runtime::TaskGroup clients(b.world());
+            clients.spawn([&]() -> Task<void> {
+                co_await b.sleep(delay);
+                must(co_await b.produce(kLive, copy, "new", 1));
+            });
+            const auto done =
+                co_await backup::run_restore(*archive, b.cluster(kLive), plan, no_interruption);
+            co_await clients.stop_and_join();
+            restored += done ? 1 : 0;
+            EXPECT_EQ((co_await b.records(kLive, copy))[done ? 5 : 0], "new0") << copy.topic;
+            must(co_await b.produce(kLive, copy, "later", 1));
+        }
+        EXPECT_EQ(restored, 5);
+        EXPECT_GT(delay, 5ms);
+    });
+}
+
+TEST(WorstDay, CompactionDuringARestoreWithNewOffsetsIsRefusedOrFound) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        client::ClusterClient& live = b.cluster(kLive);
+        const auto write_one_key = [&](std::string topic) -> Task<void> {
+            client::Producer producer(live, {.linger = 0ms});
+            const auto record =
+                kafka::text_record("key", std::string(600, 'v'), WallTime{1'000'000});
+            for (int i = 0; i < 5; ++i)
+                must(co_await producer.send(topic, PartitionId(0), record, b.soon()));
+            co_await producer.stop();
+        };
+        client::Admin admin(live);
+        const auto set = [&](std::string key, std::string value) {
+            return admin.alter_configs(
+                {.name = "copy"},
+                {{std::move(key), client::ConfigChange::Operation::kSet, std::move(value)}},
+                b.soon()
+            );
+        };
+        co_await b.create(kLive, "log", 1, {{"retention.ms", "-1"}});
+        co_await write_one_key("log");
+        const auto archive = b.archive();
+        auto plan = must(
+            co_await b.plan(co_await b.backed_up(), {.rename = "copy", .has_new_offsets = true})
+        );
+        must(co_await backup::scan_records(*archive, plan, no_interruption));
+        const auto interrupt = [](std::int64_t) -> Status { return fail(Error::stopped()); };
+        EXPECT_FALSE(co_await backup::run_restore(*archive, live, plan, interrupt));
+        must(co_await set("segment.bytes", "1024"));
+        co_await write_one_key("copy");
+        EXPECT_THAT(
+            error_text(co_await set("cleanup.policy", "compact")), HasSubstr("is unfinished")
+        );
+
+        // Apache Kafka has no such mark.
+        must(co_await set("sealane.unfinished.restore", "none"));
+        must(co_await set("cleanup.policy", "compact"));
+        co_await b.sleep(60s);
+        EXPECT_THAT(
+            error_text(co_await backup::run_restore(*archive, live, plan, no_interruption)),
+            HasSubstr("compaction has deleted")
+        );
+    });
+}
+
 TEST(WorstDay, ARestoreReadsEachPackOnce) {
     BackupBench b;
     b.play([&]() -> Task<void> {
