@@ -16,6 +16,23 @@ constexpr std::int64_t kSectionWindowBytes = 32 << 20;
 constexpr std::size_t kSectionWindowPacks = 128;
 constexpr std::size_t kProblemsListed = 100;
 
+// A generation's first manifest is stored before its packs, so packs alone prove a loss.
+Task<Status> find_lost_successor(Archive& archive, Generation& newest) {
+    const std::int64_t next = newest.number + 1;
+    bool has_packs = false;
+    const auto note = [&has_packs](const store::StoredObject&) { has_packs = true; };
+    SEALANE_CO_CHECK(co_await archive.store().for_each_object(packs_prefix(next), note));
+    if (!has_packs) co_return Status{};
+    // The mirror may have begun it since the first listing.
+    const auto listed = co_await archive.list_generation(next);
+    if (listed) co_return Status{};
+    if (listed.error().code() != ErrorCode::kCorrupt) co_return fail(listed.error());
+    newest.lost_end.emplace(
+        ErrorCode::kCorrupt, concat("generation ", next, " has lost all its manifests")
+    );
+    co_return Status{};
+}
+
 Task<Result<std::vector<Generation>>> existing_generations(Archive& archive) {
     SEALANE_CO_TRY(auto all, co_await archive.generations());
     if (all.empty())
@@ -25,6 +42,7 @@ Task<Result<std::vector<Generation>>> existing_generations(Archive& archive) {
         );
     if (std::ranges::all_of(all, &Generation::is_unreadable) && all.back().problem)
         co_return fail(*all.back().problem);
+    SEALANE_CO_CHECK(co_await find_lost_successor(archive, all.back()));
     co_return all;
 }
 
@@ -132,9 +150,15 @@ void note_topic_events(
                     name, ": ", was.empty() ? "default" : was, " -> ", is.empty() ? "default" : is
                 ));
         }
-        for (std::size_t i = 0; i < std::min(old.partitions.size(), topic.partitions.size()); ++i)
-            if (topic.partitions[i].end < old.partitions[i].end)
+        const bool begins_generation = manifest.first_point_ms == manifest.last_point_ms;
+        for (std::size_t i = 0; i < std::min(old.partitions.size(), topic.partitions.size()); ++i) {
+            const SavedPartition& was = old.partitions[i];
+            const SavedPartition& is = topic.partitions[i];
+            if (is.end < was.end)
                 add(topic.name, concat("partition ", i, " was truncated"));
+            else if (!begins_generation && is.log != was.log && is.start < was.end)
+                add(topic.name, concat("partition ", i, " was rewritten at the source"));
+        }
     }
     if (!changes.is_whole) return;
     for (const auto& [name, topic] : before.topics)

@@ -82,6 +82,7 @@ struct LogCursor {
     Offset next{};
     LeaderEpoch epoch = kNoLeaderEpoch;  // of the last batch
     std::vector<ProducerId> open_transactions;
+    std::int64_t last_crc = 0;  // of the last batch; 0 if it is not known
     static void fields(auto& io, auto& m) {
         io.field("TopicId", m.topic_id, kafka::Since{0});
         io.field("Partition", m.partition, kafka::Since{0});
@@ -90,6 +91,7 @@ struct LogCursor {
         io.field("Next", m.next, kafka::Since{0});
         io.field("Epoch", m.epoch, kafka::Since{0});
         io.field("OpenTransactions", m.open_transactions, kafka::Since{0});
+        io.field("LastCrc", m.last_crc, kafka::Since{0}, kafka::Tagged{0});
     }
     friend bool operator==(const LogCursor&, const LogCursor&) = default;
 };

@@ -450,7 +450,12 @@ class Restoration {
             if (code == ErrorCode::kUnknownMemberId || code == ErrorCode::kIllegalGeneration ||
                 code == ErrorCode::kRebalanceInProgress || code == ErrorCode::kStaleMemberEpoch)
                 refused_.push_back(concat(
-                    "group ", group.name, " has members, so its offsets were not set to", listed
+                    "group ",
+                    group.name,
+                    " has members, so its offsets were not set to",
+                    listed,
+                    "; it starts at its auto.offset.reset unless you stop it and set them with "
+                    "`sealane group reset`"
                 ));
             else
                 all = done;

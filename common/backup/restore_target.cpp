@@ -297,8 +297,25 @@ Task<Result<RestoreTarget>> check_restore_target(
         found.groups_losing_offsets = co_await groups_losing_offsets(
             target, found, std::move(existing), std::min(deadline, target.world().now() + 10s)
         );
-    for (const SavedGroup& group : found.groups)
-        if (active.contains(group.name)) found.active_groups.push_back(group.name);
+    for (const SavedGroup& group : found.groups) {
+        if (!active.contains(group.name)) continue;
+        found.active_groups.push_back(group.name);
+        for (const SavedOffset& offset : group.offsets)
+            if (const auto old = found.replaced.find(offset.topic);
+                old != found.replaced.end() && old->second > 0)
+                co_return fail(
+                    ErrorCode::kNonEmptyGroup,
+                    concat(
+                        "group ",
+                        group.name,
+                        " has members, so replacing ",
+                        offset.topic,
+                        " would delete its offsets without setting the point's. Nothing was "
+                        "changed. Stop its consumers and rerun the command, or add --skip-groups "
+                        "to let every group start at its auto.offset.reset"
+                    )
+                );
+    }
     co_return found;
 }
 

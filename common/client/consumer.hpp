@@ -84,6 +84,8 @@ class Consumer {
     // The end of what can be read, where its leader has answered for it since `since`.
     [[nodiscard]] std::optional<Offset> end(const TopicPartition& partition, Instant since) const;
     [[nodiscard]] std::size_t buffered_bytes() const { return buffered_bytes_; }
+    // With `ranges` at 1, every fetch uses this lane.
+    [[nodiscard]] Lane lane() const { return lane_; }
 
  private:
     using Wanted = FetchPositions::Wanted;

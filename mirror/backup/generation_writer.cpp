@@ -313,13 +313,20 @@ Status GenerationWriter::check_read() const {
             (found->second.has_diverged && !saved.is_offline))
             return fail(ErrorCode::kOffsetOutOfRange, id.to_string() + " was deleted or truncated");
         const CopiedLog& log = found->second;
-        if (log.cursor.next >= saved.end) continue;
-        if (log.error && !log.is_assigned)
+        if (saved.is_offline || (saved.start == saved.end && log.cursor.next >= saved.end))
+            continue;
+        if (!copier_.is_connected(id))
             return fail(
                 ErrorCode::kOffsetNotAvailable,
-                concat("cannot read ", id.to_string(), ": ", log.error->to_string())
+                concat(
+                    "cannot read ",
+                    id.to_string(),
+                    ": ",
+                    log.error ? log.error->to_string() : "the connection to its leader has changed"
+                )
             );
-        missing += saved.end - log.cursor.next;
+        missing +=
+            std::max<std::int64_t>(saved.end - log.cursor.next, log.awaits_last_batch ? 1 : 0);
     }
     if (missing == 0 || SEALANE_MUTANT("backup-point-before-records")) return {};
     return fail(

@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::int64_t kPackBytes = 8 << 20;
 constexpr std::int64_t kUploadingBytesMax = 4 * kPackBytes;
+constexpr Duration kLeaderConnectTimeout = 10s;
 
 client::ConsumerOptions backup_reading() {
     client::ConsumerOptions options;
@@ -91,9 +92,24 @@ void LogCopier::take(client::FetchedPartition& fetched) {
         log.error = std::move(why);
     };
     if (fetched.cut_at && !SEALANE_MUTANT("backup-misses-truncation")) log.has_diverged = true;
+    // Damage to a batch that the backup has already must not stop it.
+    if (fetched.error && fetched.error->code() == ErrorCode::kCorruptMessage &&
+        log.awaits_last_batch)
+        log.cursor.last_crc = 0;
     if (fetched.error) return pause(*fetched.error);
+    if (!is_connected(fetched.partition))
+        return pause({ErrorCode::kNetworkException, "the connection to its leader has changed"});
     if (!fetched.topic_id.is_zero() && fetched.topic_id != log.cursor.topic_id)
         return pause({ErrorCode::kInconsistentTopicId, "the topic was recreated"});
+    if (!fetched.batches.empty() && std::exchange(log.awaits_last_batch, false)) {
+        const kafka::RecordBatch& last = fetched.batches.front();
+        if (last->next_offset() != log.cursor.next || last->crc() != log.cursor.last_crc) {
+            log.has_diverged = true;
+            return pause(
+                {ErrorCode::kOffsetOutOfRange, "the source no longer has the last copied batch"}
+            );
+        }
+    }
     log.error.reset();
     log.source_end = fetched.high_watermark;
     const auto restart = [&] {
@@ -117,11 +133,13 @@ void LogCopier::take(client::FetchedPartition& fetched) {
         unpacked_bytes_ += std::ssize(batch.bytes().view());
         log.cursor.next = batch->next_offset();
         log.cursor.epoch = batch->leader_epoch();
+        log.cursor.last_crc = batch->crc();
     }
 }
 
 Task<Status> LogCopier::follow(const SourceSurvey& survey, WallTime last_point) {
     last_point_ = last_point;
+    connections_.clear();
     std::vector<TopicPartition> gone;
     for (const auto& [id, log] : logs_) {
         const auto topic = survey.topics.find(id.topic);
@@ -173,6 +191,10 @@ Task<Status> LogCopier::follow_log(
 ) {
     if (const auto found = logs_.find(id); found != logs_.end()) {
         CopiedLog& log = found->second;
+        if (log.is_assigned && !is_connected(id)) {
+            consumer_.unassign(id);
+            log.is_assigned = false;
+        }
         // While the consumer runs, it may still hold the records below the log start.
         const bool is_outside =
             !log.is_assigned &&
@@ -197,9 +219,43 @@ Task<Status> LogCopier::follow_log(
         log.tombstone_retention =
             std::chrono::milliseconds(std::min<std::int64_t>(*ms, to_ms(3650 * 24h)));
     if (log.cursor.next >= extent.end) log.error.reset();
-    if (!std::exchange(log.is_assigned, true))
-        consumer_.assign(id, client::StartAt::at(log.cursor.next, log.cursor.epoch));
+    if (!log.is_assigned) co_await assign(id);
     co_return Status{};
+}
+
+Task<void> LogCopier::assign(const TopicPartition& id) {
+    CopiedLog& log = logs_.at(id);
+    const auto leader = context_.cluster.metadata().leader(id);
+    if (!leader) {
+        log.error.emplace(ErrorCode::kLeaderNotAvailable, "it has no leader");
+        co_return;
+    }
+    if (!tasks_.stopping() && !connections_.contains(leader->broker)) {
+        auto opened = co_await context_.cluster.connection(
+            leader->broker, consumer_.lane(), context_.world.now() + kLeaderConnectTimeout
+        );
+        connections_.emplace(leader->broker, std::move(opened));
+    }
+    if (tasks_.stopping()) co_return;
+    const auto& connection = connections_.at(leader->broker);
+    if (!connection) {
+        log.error = connection.error();
+        co_return;
+    }
+    log.leader = leader->broker;
+    log.connection = *connection;
+    log.is_assigned = true;
+    log.awaits_last_batch = log.cursor.last_crc != 0 && log.cursor.next > log.source_start &&
+                            !SEALANE_MUTANT("backup-misses-truncation");
+    consumer_.assign(
+        id, client::StartAt::at(log.cursor.next - (log.awaits_last_batch ? 1 : 0), log.cursor.epoch)
+    );
+}
+
+bool LogCopier::is_connected(const TopicPartition& id) const {
+    const CopiedLog& log = logs_.at(id);
+    const auto leader = context_.cluster.metadata().leader(id);
+    return log.is_assigned && log.connection->is_open() && leader && leader->broker == log.leader;
 }
 
 // The points themselves stay exact, because each begins at the source's log start.

@@ -30,6 +30,11 @@ struct CopiedLog {
     bool has_diverged = false;  // the source no longer has what was read
     bool must_restart = false;
     std::optional<Error> error;  // why reading stopped, until it continues
+    // A broker that returns from a snapshot repeats its offsets and leader epochs. So a log is read
+    // over one connection only, and the next one must first return the last batch again.
+    BrokerId leader = kNoBroker;
+    std::shared_ptr<client::Connection> connection;
+    bool awaits_last_batch = false;
 };
 
 class LogCopier {
@@ -46,6 +51,8 @@ class LogCopier {
     [[nodiscard]] runtime::Task<Status> follow(const SourceSurvey& survey, WallTime last_point);
     [[nodiscard]] std::map<TopicPartition, CopiedLog>& logs() { return logs_; }
     [[nodiscard]] const std::map<TopicPartition, CopiedLog>& logs() const { return logs_; }
+    // Whether the consumer still reads the log over the connection on which it began.
+    [[nodiscard]] bool is_connected(const TopicPartition& id) const;
     // Notified whenever a log has moved or failed.
     [[nodiscard]] runtime::Event& progressed() { return progressed_; }
 
@@ -74,6 +81,7 @@ class LogCopier {
     [[nodiscard]] runtime::Task<Status> note_gap(
         const TopicPartition& id, client::LogExtent extent
     );
+    [[nodiscard]] runtime::Task<void> assign(const TopicPartition& id);
     void drop(const TopicPartition& id);
     void close_pack();
     [[nodiscard]] runtime::Task<Status> upload(Pack& pack);
@@ -88,6 +96,8 @@ class LogCopier {
     std::map<std::pair<Uuid, PartitionId>, backup::LogCursor> resumed_;
     std::map<TopicPartition, CopiedLog> logs_;
     std::deque<std::shared_ptr<Pack>> packs_;  // not yet flushed
+    // follow() tries each leader once.
+    std::map<BrokerId, Result<std::shared_ptr<client::Connection>>> connections_;
     WallTime last_point_;
     std::int64_t unpacked_bytes_ = 0;
     std::int64_t uploading_bytes_ = 0;

@@ -190,7 +190,8 @@ class SampleRestore {
                     "the restored ",
                     original.to_string(),
                     " differs from the source at offset ",
-                    difference->value
+                    difference->value,
+                    "; to copy the source again, run `sealane backup renew`"
                 ));
         }
         co_return Status{};

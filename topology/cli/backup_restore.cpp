@@ -171,7 +171,14 @@ std::string restore_plan_text(
             " will replicate again what came after the point, as far as its source still has it\n";
     for (const std::string& group : target.active_groups)
         text += "warning: group " + printable(group) +
-                " has members, so its offsets will not be set; stop its consumers first\n";
+                " has members, so its offsets will not be set and it starts at its "
+                "auto.offset.reset; stop its consumers first\n";
+    if (std::ranges::any_of(plan.topics, [&session](const backup::PlannedTopic& topic) {
+            return backup::replicas_at(session.cluster, topic) < topic.saved.replication_factor;
+        }))
+        text +=
+            "warning: too few brokers are running for the original replication factor; start the "
+            "others first, or add replicas with a reassignment afterwards\n";
     if (const std::string losses = losses_text(plan); !losses.empty())
         text += losses +
                 "Transactions with missing records are restored in part, and compacted topics may "
@@ -341,16 +348,19 @@ Task<void> advise_on_damage(
     const backup::RestoreChoice& choice
 ) {
     const auto selects = [&choice](const std::string& topic) { return choice.selects(topic); };
-    if (const auto complete =
-            co_await backup::newest_complete_point(*source.archive, time, selects);
-        complete && *complete) {
-        Invocation earlier = asked;
-        earlier.flags["time"] = {point_time_text(**complete)};
-        note(
-            "To restore the newest point at which these topics are complete:\n  " +
-            earlier.command_line()
-        );
-    }
+    const auto offer = [&asked](std::string_view which, WallTime point) {
+        Invocation other = asked;
+        other.flags["time"] = {point_time_text(point)};
+        note(concat(
+            "To restore ", which, " at which these topics are complete:\n  ", other.command_line()
+        ));
+    };
+    const auto earlier = co_await backup::newest_complete_point(*source.archive, time, selects);
+    if (earlier && *earlier)
+        offer(asked.has("time") ? "the newest earlier point" : "the newest point", **earlier);
+    const auto later =
+        co_await backup::newest_complete_point(*source.archive, std::nullopt, selects);
+    if (later && *later && time && **later > *time) offer("a later point", **later);
     note(
         "To restore all that is readable, with a list of what is missing:\n  " +
         asked.command_line() + (asked.enabled("accept-gaps") ? "" : " --accept-gaps")

@@ -3,7 +3,7 @@
 #include "common/backup/pair_backup.hpp"
 
 #include "common/backup/restore.hpp"
-#include "tests/unit/mirror/backup/simulated_s3.hpp"
+#include "tests/unit/mirror/backup/backup_bench.hpp"
 #include "tests/unit/topology/pair/listening_pair.hpp"
 
 #include <gmock/gmock.h>
@@ -203,6 +203,50 @@ TEST(PairBackup, AnIncompleteTopicStaysClosedAtTheNextPrimary) {
             co_await p.switch_over("back");
             co_await p.write("source", copy, {"c"});
             EXPECT_EQ(co_await p.read("source", copy), (Texts{"a", "b", "c"}));
+        });
+    }
+}
+
+TEST(RestoredSource, IsCopiedAgainAlthoughItRepeatsOffsetsAndLeaderEpochs) {
+    using mirror::kLog0;
+    using mirror::testing::kLive;
+    using mirror::testing::kSpare;
+    for (const bool restarts_mirror : {false, true}) {
+        SCOPED_TRACE(restarts_mirror);
+        mirror::testing::BackupBench b;
+        b.link().schedule.interval = 10s;
+        b.play([&]() -> Task<void> {
+            co_await b.create(kLive, "log", 1, {{"retention.ms", "-1"}});
+            must(co_await b.produce(kLive, kLog0, "base", 2));
+            simulation::SimProcess& broker = b.broker(kLive);
+            co_await b.set_running(broker, false);
+            simulation::Disk snapshot;
+            copy_disk_tree(broker.disk(), snapshot, "/data");
+            co_await b.set_running(broker, true);
+            must(co_await b.produce(kLive, kLog0, "old", 1));
+            const WallTime before = co_await b.backed_up();
+            if (restarts_mirror) co_await b.set_running(b.mirror(), false);
+            co_await b.set_running(broker, false);
+            broker.disk().wipe();
+            copy_disk_tree(snapshot, broker.disk(), "/data");
+            co_await b.set_running(broker, true);
+            must(co_await b.produce(kLive, kLog0, "new", restarts_mirror ? 1 : 3));
+            if (restarts_mirror) co_await b.set_running(b.mirror(), true);
+            must(co_await b.restore(kSpare, co_await b.backed_up()));
+            EXPECT_EQ(co_await b.records(kSpare, kLog0), co_await b.records(kLive, kLog0));
+            EXPECT_EQ(
+                (co_await b.verify()).events.back().change,
+                "partition 0 was rewritten at the source"
+            );
+            must(co_await b.restore(kSpare, before, {{}, "before"}));
+            EXPECT_EQ((co_await b.records(kSpare, {"before", PartitionId(0)}))[2], "old0");
+
+            // An ordinary restart costs no copy.
+            const auto packs = b.bucket.keys("data/");
+            co_await b.set_running(broker, false);
+            co_await b.set_running(broker, true);
+            co_await b.backed_up();
+            EXPECT_EQ(b.bucket.keys("data/"), packs);
         });
     }
 }

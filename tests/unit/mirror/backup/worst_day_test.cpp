@@ -2,6 +2,7 @@
 // running applications, and a target without the mirror API.
 
 #include "common/client/transactional_producer.hpp"
+#include "common/kafka/messages/groups.hpp"
 #include "tests/unit/mirror/backup/backup_bench.hpp"
 #include "topology/backup/sample_restore.hpp"
 
@@ -385,6 +386,52 @@ TEST(WorstDay, CompactionDuringARestoreWithNewOffsetsIsRefusedOrFound) {
             error_text(co_await backup::run_restore(*archive, live, plan, no_interruption)),
             HasSubstr("compaction has deleted")
         );
+    });
+}
+
+TEST(WorstDay, ReplaceDoesNotTakeTheOffsetsOfAGroupWithMembers) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        client::ClusterClient& live = b.cluster(kLive);
+        co_await b.create(kLive, "log", 1);
+        must(co_await b.produce(kLive, kLog0, "a", 5));
+        must(co_await client::commit_offsets(
+            live, "readers", {{kLog0, {Offset(3), {}, ""}}}, {}, b.soon()
+        ));
+        const WallTime time = co_await b.backed_up();
+        kafka::JoinGroupRequest join;
+        join.group_id = "readers";
+        join.group_instance_id = "reader";
+        join.session_timeout_ms = join.rebalance_timeout_ms = 60'000;
+        join.protocol_type = "consumer";
+        join.protocols.emplace_back().name = "range";
+        EXPECT_EQ(must(co_await live.send_any(join, b.soon())).error_code, ErrorCode::kNone);
+        EXPECT_THAT(
+            error_text(co_await b.restore(kLive, time, {.replaces_topics = true})),
+            HasSubstr("readers has members")
+        );
+        EXPECT_EQ((co_await b.committed(kLive, "readers", kLog0)).offset, Offset(3));
+        must(co_await b.restore(kLive, time, {.with_groups = false, .replaces_topics = true}));
+    });
+}
+
+TEST(WorstDay, PacksWithoutManifestsShowThatTheNewestGenerationIsLost) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 1);
+        must(co_await b.produce(kLive, kLog0, "a", 5));
+        const WallTime good = must(co_await b.plan(co_await b.backed_up())).time;
+        must(co_await b.archive()->close_newest_generation());
+        must(co_await b.produce(kLive, kLog0, "b", 5));
+        co_await b.backed_up();
+        co_await b.set_running(b.mirror(), false);
+        for (const std::string& key : b.bucket.keys("log/00000002/")) b.bucket.objects.erase(key);
+        EXPECT_FALSE((co_await b.verify()).generations.back().problems.empty());
+        EXPECT_THAT(
+            error_text(co_await b.plan(std::nullopt)),
+            HasSubstr("generation 2 has lost all its manifests")
+        );
+        must(co_await b.restore(kSpare, good));
     });
 }
 
