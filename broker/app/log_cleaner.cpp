@@ -36,6 +36,7 @@ Task<PartitionPtr> LogCleaner::dirtiest() {
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : partitions_.all()) {
         if (!partition->config().cleanup_compact || loss_.pauses_cleanup_of(*partition)) continue;
+        if (!hold_.may_compact(*partition)) continue;
         // What coordinators keep must not grow for ever.
         if (!config_.enable && !is_internal_topic(id.topic)) continue;
         const auto failed = uncleanable_.find(id);

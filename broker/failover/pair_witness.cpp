@@ -3,6 +3,7 @@
 #include "broker/failover/witness.hpp"
 #include "common/base/mutants.hpp"
 #include "common/failover/authority_epoch.hpp"
+#include "common/failover/lost_successor.hpp"
 #include "common/kafka/codec/instantiate.hpp"
 
 #include <algorithm>
@@ -18,6 +19,9 @@ using kafka::WitnessRecord;
 constexpr std::int16_t kWitnessRecordVersion = 0;
 // The requests of two mirrors overtake each other.
 constexpr std::int64_t kLeasesInFlight = 2;
+// More than a replaced primary can have added to its mark, and less than a promotion or a waiver
+// adds.
+constexpr std::int64_t kMarksOfSuccessor = 1'000;
 
 WitnessRecord::Link& witnessed_link(WitnessRecord& record, const std::string& link) {
     const auto found = std::ranges::find(record.links, link, &WitnessRecord::Link::name);
@@ -201,6 +205,11 @@ Result<WitnessDecision> PairWitness::claim_if_in_sync(
         claim.authority_epoch <=
             std::max(known.note.authority_epoch, witnessed_claim(image_, link));
     if (begins_again) {
+        // A source that has not taken over since lacks what its successor acknowledged.
+        if (known.note.mark > 0 && known.grant.claim.authority_epoch > known.note.authority_epoch) {
+            known.note.mark += kMarksOfSuccessor;
+            known.note.reason = failover::kLostSuccessor;
+        }
         known.note.authority_epoch = claim.authority_epoch - 1;
         known.grant = {};
     }

@@ -1,6 +1,7 @@
 #include "broker/failover/promotion_plan.hpp"
 
 #include "broker/failover/rejoin.hpp"
+#include "broker/failover/standby_retention.hpp"
 #include "broker/failover/sync_coverage.hpp"
 #include "broker/log/epoch_turns.hpp"
 #include "broker/metadata/producer_id_blocks.hpp"
@@ -142,6 +143,8 @@ Result<Records> end_promotion(
     if (!finished) return fail(ErrorCode::kUnknownServerError, "the link cannot be written");
     records.push_back(*std::move(finished));
     if (link->rejoining) return records;
+    for (MetadataRecord& record : keep_retention(image, *link, defaults))
+        records.push_back(std::move(record));
     SEALANE_TRY(auto lifted, lift_fences(image, *link));
     for (MetadataRecord& record : lifted) records.push_back(std::move(record));
     return records;

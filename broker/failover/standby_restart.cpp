@@ -12,12 +12,12 @@ struct RestartCheck {
     };
     BrokerEpoch checked = kNoBrokerEpoch;  // no registration up to this one began from a snapshot
     BrokerEpoch newest = kNoBrokerEpoch;
-    std::int64_t mark = 0;       // the primary's, when `newest` was first seen
+    std::int64_t marked_ms = 0;  // the primary's, when `newest` was first seen
     bool has_left_sync = false;  // since then
     static void fields(auto& io, auto& m) {
         io.field("Checked", m.checked, kafka::Since{0});
         io.field("Newest", m.newest, kafka::Since{0});
-        io.field("Mark", m.mark, kafka::Since{0});
+        io.field("MarkedMs", m.marked_ms, kafka::Since{0});
         io.field("HasLeftSync", m.has_left_sync, kafka::Since{0});
     }
     friend bool operator==(const RestartCheck&, const RestartCheck&) = default;
@@ -31,8 +31,8 @@ namespace sealane::broker {
 namespace {
 
 constexpr std::int16_t kRestartCheckVersion = 0;
-// The registrations that a snapshot brings back are fenced within this many marks.
-constexpr std::int64_t kMarksToOutliveSnapshot = 2;
+// The registrations that a snapshot brings back are fenced within this time.
+constexpr std::int64_t kOutliveSnapshotMs = 10'000;
 
 std::optional<RestartCheck> stored_restart_check(const Image& image, const std::string& link) {
     const auto& entries = image.extensions(kStandbyRestartFamily);
@@ -78,9 +78,9 @@ Result<Records> record_restart_check(
     const BrokerEpoch newest = newest_registration(image);
     const auto before = stored_restart_check(image, link);
     RestartCheck check = before.value_or(RestartCheck{newest});
-    if (check.newest != newest) check = {check.checked, newest, primary.mark};
-    const bool was_rolling =
-        has_checked_broker(image, check) && primary.mark - check.mark >= kMarksToOutliveSnapshot;
+    if (check.newest != newest) check = {check.checked, newest, primary.marked_ms};
+    const bool was_rolling = has_checked_broker(image, check) &&
+                             primary.marked_ms - check.marked_ms >= kOutliveSnapshotMs;
     if (!primary.is_in_sync()) {
         check.has_left_sync = true;
     } else if (check.has_left_sync || was_rolling) {

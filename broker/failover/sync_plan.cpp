@@ -24,6 +24,9 @@ constexpr std::int64_t kDropsOutSoonMs = 60'000;
 // Numbers of other clusters are not trusted to leave room for more.
 constexpr std::int64_t kLargestSyncNumber = INT64_MAX / 2;
 constexpr std::int64_t kRaiseMarkEveryMs = 5'000;
+// A restored primary may raise its mark once if the witness has missed a change.
+constexpr std::int64_t kMarksPerChange = 2;
+constexpr std::int64_t kRecentStartMs = 600'000;
 // A standby that responds may need this much longer for a change, such as many new partitions.
 constexpr std::int64_t kChangeGraceMs = 10'000;
 
@@ -272,7 +275,10 @@ SyncState next_sync_state(
 SyncState with_next_mark(
     SyncState state, const kafka::SyncRound& round, WallTime promoted, WallTime now
 ) {
-    if (!state.is_on()) return state;
+    if (!state.is_on()) {
+        if (round.reports.empty()) return state;
+        state.reverse_link = round.reports.front().reverse_link;
+    }
     std::int64_t seen = round.receipt.seen_mark;
     for (const SyncReport& report : round.reports) seen = std::max(seen, report.seen_mark);
     if (seen > state.mark && seen < kLargestSyncNumber)
@@ -289,8 +295,22 @@ SyncState with_next_mark(
     return state;
 }
 
+SyncState sync_after_change(SyncState state, std::int64_t seen) {
+    if (seen > 0 && seen <= state.mark && !state.is_restored()) state.mark += kMarksPerChange;
+    return state;
+}
+
+// A primary that has long been serving without its standby may have more to lose than the standby
+// has, so only the partition stops. A mark from after the start is that of a waiver or a promotion.
+SyncState sync_after_lost_records(SyncState state, WallTime started, WallTime now) {
+    const bool has_just_started = now.ms - started.ms < kRecentStartMs && state.mark < started.ms;
+    if (state.is_in_sync() || has_just_started)
+        state.seen_mark = std::max(state.seen_mark, state.mark + 1);
+    return state;
+}
+
 SyncState sync_after_waiver(const SyncState& state, WallTime now) {
-    if (!state.is_on()) return state;
+    if (!state.is_on()) return state.mark == 0 ? state : with_fresh_mark(state, now);
     SyncState next = enter_alone(state, "an operator waived the standby", kRejoinAfterMs, now);
     next.waived = true;
     return with_fresh_mark(std::move(next), now);
@@ -299,7 +319,7 @@ SyncState sync_after_waiver(const SyncState& state, WallTime now) {
 // The number rises even if the cluster was alone. Reports from its time as the standby would
 // otherwise make it wait for the cluster that it has lost.
 SyncState sync_after_failover(const SyncState& state, WallTime now) {
-    if (!state.is_on()) return state;
+    if (!state.is_on()) return state.mark == 0 ? state : with_fresh_mark(state, now);
     return enter_alone(
         with_fresh_mark(state, now),
         "the old primary has not caught up since the failover",
@@ -309,14 +329,15 @@ SyncState sync_after_failover(const SyncState& state, WallTime now) {
 }
 
 SyncState sync_after_removal(const SyncState& state, WallTime now) {
-    if (!state.is_on()) return state;
-    SyncState next = enter_alone(state, "", kFirstJoinAfterMs, now);
+    SyncState next = state.is_on() ? enter_alone(state, "", kFirstJoinAfterMs, now) : state;
+    next.mark = 0;
     next.terms = {};
     return next;
 }
 
 SyncState sync_at_standby(const SyncState& kept, const SyncState& noted, std::string_view own_id) {
     if (noted.is_behind(kept.mark)) return kept;
+    if (!noted.is_on() && !kept.is_on() && noted.mark > kept.mark) return noted;
     const bool is_later = std::tuple(noted.authority_epoch, noted.number, noted.mark) >
                           std::tuple(kept.authority_epoch, kept.number, kept.mark);
     const bool is_about_another = noted.is_in_sync() && noted.standby_cluster_id != own_id;

@@ -12,6 +12,7 @@
 // C  Whatever casts doubt on the standby leads to "joining", in which leaders keep waiting.
 // D  A primary raises its mark only when another site has shown it the present one. One that is
 //    shown a higher mark is from a snapshot, and changes nothing until it is promoted or waived.
+// E  The same applies to a primary that lacks records which its standby has.
 
 #include "common/base/time.hpp"
 #include "common/kafka/messages/pair_sync.hpp"
@@ -31,6 +32,12 @@ namespace sealane::broker {
 // Applies rule D before next_sync_state(). `promoted` is when this cluster last took over.
 [[nodiscard]] kafka::SyncState with_next_mark(
     kafka::SyncState state, const kafka::SyncRound& round, WallTime promoted, WallTime now
+);
+// Separates a change from every earlier snapshot. `seen` is the standby's mark.
+[[nodiscard]] kafka::SyncState sync_after_change(kafka::SyncState state, std::int64_t seen);
+// Applies rule E. `started` is when the controller's process started.
+[[nodiscard]] kafka::SyncState sync_after_lost_records(
+    kafka::SyncState state, WallTime started, WallTime now
 );
 [[nodiscard]] kafka::SyncState sync_after_waiver(const kafka::SyncState& state, WallTime now);
 [[nodiscard]] kafka::SyncState sync_after_failover(const kafka::SyncState& state, WallTime now);

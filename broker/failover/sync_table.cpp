@@ -73,7 +73,7 @@ Result<Records> record_sync_state(
 Result<Records> continue_alone(const Image& image, const std::string& taken, WallTime now) {
     for (const auto& [link, value] : image.extensions(kSyncFamily)) {
         const kafka::SyncState state = stored_sync_state(image, kSyncFamily, link);
-        if (state.is_on() && state.reverse_link == taken)
+        if (state.reverse_link == taken)
             return record_sync_state(image, kSyncFamily, link, sync_after_failover(state, now));
     }
     return Records{};

@@ -11,7 +11,8 @@ void CoordinatorCore::on_request(Step step, Ticket ticket, CommitRequest request
         step.out.answers.push_back({ticket, std::move(reply)});
         return;
     }
-    const ErrorCode checked = check_commit(step, request);
+    const ErrorCode checked =
+        request.ignores_members ? ErrorCode::kNone : check_commit(step, request);
     const bool retention_given = request.retention_ms >= 0;
     for (CommitRequest::Entry& entry : request.entries) {
         ErrorCode error = entry.error;
@@ -115,7 +116,9 @@ void CoordinatorCore::on_request(Step step, Ticket ticket, DeleteOffsetsRequest 
         for (TopicPartition& partition : request.partitions) {
             const bool consumed =
                 is_consumer(*group) && group->consumer->is_subscribed(partition.topic);
-            if (consumed || (live && (!subscribed || subscribed->contains(partition.topic)))) {
+            const bool is_read =
+                consumed || (live && (!subscribed || subscribed->contains(partition.topic)));
+            if (is_read && !request.ignores_members) {
                 reply.errors.push_back(ErrorCode::kGroupSubscribedToTopic);
                 continue;
             }

@@ -112,6 +112,7 @@ struct CommitRequest {
     bool reports_unknown_group = false;  // knows GROUP_ID_NOT_FOUND: v9 and later
     bool knows_member_epochs = false;    // STALE_MEMBER_EPOCH (KIP-848): v9 and later
     bool only_if_new = false;            // a group that exists keeps its offsets, without an error
+    bool ignores_members = false;        // at a standby, whose members cannot commit
     // TxnOffsetCommit: the offsets count when the transaction is committed.
     std::optional<TransactionalProducer> producer;
     struct Entry {
@@ -139,6 +140,7 @@ struct DeleteGroupReply {
 struct DeleteOffsetsRequest {
     std::string group_id;
     std::vector<TopicPartition> partitions;
+    bool ignores_members = false;  // as in CommitRequest
 };
 struct DeleteOffsetsReply {
     ErrorCode error = ErrorCode::kNone;

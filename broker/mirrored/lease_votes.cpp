@@ -66,6 +66,8 @@ Result<Records> serve_standby(
         report.coverage = sync_coverage(
             image, *link, mirror.broker.controller_duties.policy(image).topic_defaults
         );
+    if (!mirror.is_registered && mirror.broker.config.cluster.has(NodeRole::kBroker))
+        report.coverage.weakness = "the standby is still starting";
     const AuthorityEpoch next = AuthorityEpoch{link->authority_epoch}.next_of_target();
     report.primary_silent =
         mirror.broker.world.now() >= mirror.given().end(link->name, next.value, link->lease_ms);

@@ -9,6 +9,7 @@
 #include "broker/failover/restore_link.hpp"
 #include "broker/failover/standby.hpp"
 #include "broker/failover/standby_restart.hpp"
+#include "broker/failover/standby_retention.hpp"
 #include "broker/failover/sync_table.hpp"
 #include "broker/failover/witness.hpp"
 #include "broker/metadata/producer_id_blocks.hpp"
@@ -167,7 +168,12 @@ LinkDecision release_link(const Image& image, const kafka::AlterMirrorLinkReques
         return {std::move(unreadable), {}};
     LinkDecision decision = decide_hold(image, request);
     for (const std::string_view family :
-         {kLeaseFamily, kWitnessFamily, kSyncFamily, kPrimarySyncFamily, kStandbyRestartFamily})
+         {kLeaseFamily,
+          kWitnessFamily,
+          kSyncFamily,
+          kPrimarySyncFamily,
+          kStandbyRestartFamily,
+          kStandbyRetentionFamily})
         if (image.extensions(family).contains(request.link_name))
             decision.records.emplace_back(
                 ExtensionRecord{std::string(family), request.link_name, std::nullopt}
@@ -198,6 +204,7 @@ Task<Reply<kafka::MirrorLeaseResponse>> mirror_lease(
 
 void register_leases(ApiRegistry& registry, const std::shared_ptr<MirrorServices>& mirror) {
     serve(registry, mirror, &mirror_lease);
+    mirror->broker.on_ready.emplace_back([mirror] { mirror->is_registered = true; });
     registry.add_controller<kafka::AlterMirrorLeaseRequest>(
         ServedVersions(0, 0),
         [mirror](const RequestContext& context, kafka::AlterMirrorLeaseRequest request) {
@@ -256,16 +263,16 @@ void register_pair_checks(Services& services, const std::shared_ptr<MirrorServic
             mirror->table(), mirror->fences.at(mirror->broker.metadata.image()), topic
         );
     };
-    services.waits_for_standby =
-        [&services, view = std::make_shared<ImageView<SyncTable>>()](std::string_view name) {
-            const auto image = services.metadata.image();
-            const auto topic = image->topic(name);
-            if (topic == nullptr) return false;
-            const StandbyPolicy::Mode mode = view->at(image).policy_of(*topic).mode;
-            return mode == StandbyPolicy::Mode::kWaits || mode == StandbyPolicy::Mode::kRefuses;
-        };
-    services.has_synchronous_pair = [&services] {
-        return !services.metadata.image()->extensions(kSyncFamily).empty();
+    const auto view = std::make_shared<ImageView<SyncTable>>();
+    services.waits_for_standby = [&services, view](std::string_view name) {
+        const auto image = services.metadata.image();
+        const auto topic = image->topic(name);
+        if (topic == nullptr) return false;
+        const StandbyPolicy::Mode mode = view->at(image).policy_of(*topic).mode;
+        return mode == StandbyPolicy::Mode::kWaits || mode == StandbyPolicy::Mode::kRefuses;
+    };
+    services.has_synchronous_pair = [&services, view] {
+        return !view->at(services.metadata.image()).empty();
     };
     services.pair_log_mode = [mirror](std::string_view log) {
         const auto image = mirror->broker.metadata.image();

@@ -51,6 +51,8 @@ struct MirrorServices {
     AppendsUnderWay appends;
     // As the witness of a pair, by link: from when this process gives the source leases.
     std::map<std::string, Instant> leases_from;
+    WallTime started = broker.world.wall();
+    bool is_registered = false;  // this process, so that the image shows its restart
     std::map<std::string, std::shared_ptr<Promotion>, std::less<>> promotions;
 
     [[nodiscard]] const LinkTable& table() { return links.at(broker.metadata.image()); }

@@ -1,6 +1,7 @@
 #include "broker/mirrored/retention_hold.hpp"
 
 #include "broker/failover/standby.hpp"
+#include "broker/failover/standby_retention.hpp"
 
 #include <algorithm>
 
@@ -58,6 +59,16 @@ Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime
              {"disk", waits_ == 1 ? "has room" : "is nearly full"}}
         );
     co_return gone;
+}
+
+// A standby's own default must not compact what the primary keeps.
+bool RetentionHold::may_compact(const Partition& partition) const {
+    const auto image = broker_.metadata.image();
+    const LinkTable& links = links_.at(image);
+    const auto topic = image->topic(partition.id().topic);
+    return topic == nullptr || !follows_log_start(links, topic->name) ||
+           topic->configs.contains("cleanup.policy") ||
+           is_default_compaction_compared(*image, links.owner_of(topic->name)->name);
 }
 
 // Any replica may lead later, so both holds come from the metadata, which followers have too. It

@@ -16,6 +16,7 @@ class RetentionHold final : public runtime::MetricSource {
     [[nodiscard]] runtime::Task<void> look_at_disk();
     // Partition::apply_retention; how many segments went.
     [[nodiscard]] runtime::Task<Result<std::size_t>> expire(PartitionPtr partition, WallTime now);
+    [[nodiscard]] bool may_compact(const Partition& partition) const;
     // The holds on tombstones and markers, for links and for replicas outside the ISR.
     [[nodiscard]] std::vector<PurgeHold> purge_holds(const Partition& partition) const;
     void collect(runtime::MetricSink& sink) const override;
@@ -27,7 +28,7 @@ class RetentionHold final : public runtime::MetricSource {
     Services& broker_;
     runtime::Log log_;
     mutable HoldView view_;
-    LinkView links_;
+    mutable LinkView links_;
     double waits_ = 1;  // how much of a log may: less while the disk runs full
 };
 

@@ -2,6 +2,7 @@
 
 #include "broker/errors/error_map.hpp"
 #include "broker/failover/standby_restart.hpp"
+#include "broker/failover/standby_retention.hpp"
 #include "broker/failover/sync_plan.hpp"
 #include "broker/failover/sync_table.hpp"
 
@@ -17,12 +18,12 @@ std::vector<kafka::SyncPartition> sync_partitions_of(const Image& image, const s
 }
 
 kafka::SyncState changed_sync_state(
-    const Services& services,
-    const LinkTable& links,
+    MirrorServices& mirror,
     const Image& image,
     const kafka::SyncState& state,
     const kafka::AlterMirrorLeaseRequest& request
 ) {
+    const Services& services = mirror.broker;
     const WallTime now = services.world.wall();
     switch (request.operation) {
         case kafka::kSyncWaive:
@@ -31,18 +32,35 @@ kafka::SyncState changed_sync_state(
             return sync_after_removal(state, now);
         case kafka::kSyncRecord:
             return sync_at_standby(state, request.sync_state, services.cluster_id);
+        case kafka::kSyncMark:
+            return sync_after_change(state, request.sync_round.receipt.seen_mark);
+        case kafka::kSyncBehind:
+            return sync_after_lost_records(state, mirror.started, now);
         default:
             break;
     }
-    const LinkState* const incoming = links.find(state.reverse_link);
+    const LinkState* const incoming = mirror.table().find(state.reverse_link);
     const WallTime promoted{incoming == nullptr ? 0 : incoming->promoted_at_ms};
     const kafka::SyncState marked = with_next_mark(state, request.sync_round, promoted, now);
     // Most rounds find the pair in sync, and need no list of partitions.
-    if (state.phase() == kafka::SyncPhase::kInSync)
+    if (!state.is_on() || state.phase() == kafka::SyncPhase::kInSync)
         return next_sync_state(marked, request.sync_round, {}, now);
     return next_sync_state(
         marked, request.sync_round, sync_partitions_of(image, request.link_name), now
     );
+}
+
+// A restored cluster that follows a primary over `link` is an ordinary standby again.
+Result<Records> end_restore(const Image& image, const LinkState* link) {
+    if (link == nullptr || link->topics.empty() || !kafka::follows_source(link->state))
+        return Records{};
+    for (const auto& [name, value] : image.extensions(kSyncFamily)) {
+        kafka::SyncState own = stored_sync_state(image, kSyncFamily, name);
+        if (own.reverse_link != link->name || !own.is_restored()) continue;
+        own.mark = own.seen_mark;
+        return record_sync_state(image, kSyncFamily, name, std::move(own));
+    }
+    return Records{};
 }
 
 void log_sync_state(Services& services, const std::string& link, const kafka::SyncState& state) {
@@ -57,7 +75,7 @@ void log_sync_state(Services& services, const std::string& link, const kafka::Sy
 }  // namespace
 
 bool is_sync_operation(const kafka::AlterMirrorLeaseRequest& request) {
-    return request.operation >= kafka::kSyncRound && request.operation <= kafka::kSyncRecord;
+    return request.operation >= kafka::kSyncRound && request.operation <= kafka::kSyncBehind;
 }
 
 runtime::Task<Reply<kafka::AlterMirrorLeaseResponse>> alter_sync_state(
@@ -72,18 +90,22 @@ runtime::Task<Reply<kafka::AlterMirrorLeaseResponse>> alter_sync_state(
         co_await services.metadata.change([&](const Image& image) -> Result<Records> {
             SEALANE_CHECK(mirror.check_readable());
             const kafka::SyncState state = stored_sync_state(image, family, request.link_name);
-            response.sync_state =
-                changed_sync_state(services, mirror.table(), image, state, request);
+            response.sync_state = changed_sync_state(mirror, image, state, request);
             is_new = response.sync_state.number != state.number;
             SEALANE_TRY(
                 Records records,
                 record_sync_state(image, family, request.link_name, response.sync_state)
             );
             if (is_own || records.empty()) return records;
-            SEALANE_TRY(
-                Records check, record_restart_check(image, request.link_name, response.sync_state)
-            );
-            for (MetadataRecord& one : check) records.push_back(std::move(one));
+            const TopicConfig defaults = services.controller_duties.policy(image).topic_defaults;
+            for (const auto& more :
+                 {end_restore(image, mirror.table().find(request.link_name)),
+                  record_restart_check(image, request.link_name, response.sync_state),
+                  record_default_retention(image, request.link_name, defaults, response.sync_state)
+                 }) {
+                if (!more) return more;
+                records.insert(records.end(), more->begin(), more->end());
+            }
             return records;
         });
     if (changed && is_new && is_own)

@@ -313,7 +313,7 @@ Task<Result<kafka::DescribePairResponse>> Pair::poll_changes(kafka::ChangePoll p
     read_image();
     response.pending.may_be_restored =
         (is_restored_ && is_rebuilt()) ||
-        (role_.is_primary && sync_.state().is_on() && !is_confirmed_);
+        (role_.is_primary && sync_.state().mark > 0 && !is_confirmed_);
     co_return response;
 }
 
@@ -345,6 +345,17 @@ kafka::UpdatePairResponse Pair::update(const kafka::UpdatePairRequest& request) 
     changed_.notify_all();
     identities_.on_other_view();
     return response;
+}
+
+Status Pair::may_produce(std::string_view topic) {
+    read_image();
+    const bool is_behind =
+        is_restored_ || (!is_confirmed_ && other_ && sync_.state().is_behind(other_->seen_mark));
+    if (!is_behind || !role_.is_primary || !config().has_topic(topic)) return {};
+    return fail(
+        ErrorCode::kNotLeaderOrFollower,
+        "this cluster has lost data of pair " + config().name + "; see sealane pair status"
+    );
 }
 
 std::string Pair::deletion_refusal(const std::string& topic) {

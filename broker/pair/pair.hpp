@@ -45,6 +45,8 @@ class Pair {
     [[nodiscard]] runtime::Task<Result<kafka::DescribePairResponse>> poll_changes(
         kafka::ChangePoll poll
     );
+    // Also keeps the producers of ordinary listeners from a primary that has lost data.
+    [[nodiscard]] Status may_produce(std::string_view topic);
     // Why the topic must not be deleted at this cluster; empty if the pair does not need it.
     [[nodiscard]] std::string deletion_refusal(const std::string& topic);
 

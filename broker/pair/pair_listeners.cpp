@@ -130,6 +130,12 @@ void PairListeners::register_apis(ApiRegistry& ordinary) {
             if (changes.is_active()) all_groups.push_back({kafka::kOffsetsCommitted});
             return changes.await_standby(std::move(all_groups));
         });
+        services_.may_produce = [&pair = *listener.pair, inner = std::move(services_.may_produce)](
+                                    const Image& image, std::string_view topic
+                                ) -> Status {
+            SEALANE_CHECK(inner(image, topic));
+            return pair.may_produce(topic);
+        };
         add_client_apis(*listener.pair, listener.registry);
         services_.on_ready.emplace_back([&listener] { listener.pair->start(); });
     }

@@ -15,24 +15,47 @@ using runtime::Task;
 
 namespace {
 
+// Digests leave out the batch that holds `end`, and a truncation removes all of it.
+Task<Status> lower_to_batch(ClusterClient& cluster, kafka::MirrorLinkEnd& end, Duration timeout) {
+    for (std::int64_t span = 1'024; end.end_offset > Offset(0); span *= 2) {
+        const Offset from = std::max(Offset(0), end.end_offset - span);
+        SEALANE_CO_TRY(
+            const auto below,
+            co_await read_digest(cluster, end, from, cluster.world().now() + timeout)
+        );
+        if (below.batch_count == 0 && from > below.log_start_offset) continue;
+        end.end_offset = std::min(
+            end.end_offset, below.batch_count > 0 ? below.next_offset : below.log_start_offset
+        );
+        break;
+    }
+    co_return Status{};
+}
+
 // Lowers `end` until both clusters have the same records below it.
 Task<Status> lower_to_common(
     ClusterClient& old_primary, NewPrimary& new_primary, kafka::MirrorLinkEnd& end, Duration timeout
 ) {
-    for (std::int64_t step = 1;; step *= 2) {
+    const Offset reported = end.end_offset;
+    Offset equal_below(0);
+    Offset differs_below = end.end_offset + 1;
+    while (equal_below < end.end_offset) {
         const auto checked =
             co_await check_common_history(old_primary, new_primary, LinkEnds(1, end), timeout);
-        if (checked) break;
-        if (checked.error().code() != ErrorCode::kCorrupt || end.end_offset == Offset(0))
+        if (!checked && checked.error().code() != ErrorCode::kCorrupt)
             co_return fail(checked.error());
-        end.end_offset = std::max(Offset(0), end.end_offset - step);
+        (checked ? equal_below : differs_below) = end.end_offset;
+        end.end_offset = equal_below + (differs_below - equal_below) / 2;
     }
+    if (end.end_offset < reported)
+        SEALANE_CO_CHECK(co_await lower_to_batch(old_primary, end, timeout));
     if (end.open_since >= end.end_offset) end.open_since = kNoOffset;
     co_return Status{};
 }
 
 // An old primary that lacks records which it had replicated is from a snapshot. Its logs diverge
-// where the snapshot ends, because its coordinators may have written since it started.
+// where the snapshot ends, because it may have written since it started. If it has written past
+// those records, only the digests show that.
 Task<Status> allow_for_snapshot(
     ClusterClient& old_primary,
     NewPrimary& new_primary,
@@ -53,9 +76,11 @@ Task<Status> allow_for_snapshot(
             is_restored = true;
         }
     }
-    if (!is_restored) co_return Status{};
-    for (kafka::MirrorLinkEnd* end : ends)
-        end->start_offset = Offset(0);  // it had deleted that head itself
+    if (!is_restored && std::ranges::none_of(topics, config::is_pair_log, &RejoinTopic::name))
+        co_return Status{};
+    if (is_restored)
+        for (kafka::MirrorLinkEnd* end : ends)
+            end->start_offset = Offset(0);  // it had deleted that head itself
     LinkEnds all;
     for (const kafka::MirrorLinkEnd* end : ends) all.push_back(*end);
     if (co_await check_common_history(old_primary, new_primary, std::move(all), timeout))

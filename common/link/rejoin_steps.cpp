@@ -1,5 +1,6 @@
 #include "common/link/rejoin_steps.hpp"
 
+#include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
 
 #include <algorithm>
@@ -27,6 +28,11 @@ Status narrow_comparison(
     // What compaction may have rewritten, or retention has taken on one side, tells nothing.
     const Offset known =
         std::max({old.rewritten_to, now.rewritten_to, old.log_start_offset, now.log_start_offset});
+    // A digest covers only whole batches, and the last one may be longer than the range.
+    if (old.digest == now.digest && old.batch_count == 0 && known < range.from) {
+        range.from = std::max(known, range.from - (end.end_offset - range.from));
+        return {};
+    }
     if (known > range.from || old.digest == now.digest) {
         range.from = known > range.from ? known : end.end_offset;
         return {};
@@ -145,7 +151,9 @@ Task<Status> set_groups_back(ClusterClient& old_primary, LinkEnds ends, Instant 
         for (const auto& [partition, committed] : group.offsets) {
             const auto limit = limits.find(partition);
             if (limit != limits.end() && committed.offset > limit->second)
-                lowered[partition].offset = limit->second;
+                lowered[partition] = {
+                    limit->second, kNoLeaderEpoch, std::string(kafka::kRejoinCommitMetadata)
+                };
         }
         if (!lowered.empty()) commits.emplace_back(name, std::move(lowered));
     }

@@ -86,6 +86,7 @@ void RecordFeed::stop_assignment(std::int64_t assignment, Stopped why) {
          {"cause", name_of(static_cast<Cause>(why.cause))},
          {"detail", why.detail}}
     );
+    if (static_cast<Cause>(why.cause) == Cause::kTruncated) session_.on_truncation();
     why.assignment = assignment;
     out_.send(std::move(why));
     unassign(assignment);

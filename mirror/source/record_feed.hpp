@@ -34,6 +34,7 @@ struct FeedSession {
     const bool& has_pair_logs;
     std::function<Status()> check_source_id;
     std::function<std::int64_t()> bandwidth_limit;
+    std::function<void()> on_truncation;  // the source has lost records that were replicated
 };
 
 class RecordFeed {

@@ -134,6 +134,8 @@ Task<Status> SourceChanges::replicate(std::vector<kafka::Change> changes) {
         if (before != after) co_return fail(ErrorCode::kBusy, "a group coordinator has moved");
     } else {
         SEALANE_CO_CHECK(co_await report_groups(frame));
+        const auto is_commit = [](const auto& one) { return one.kind == kafka::kOffsetsCommitted; };
+        SEALANE_CO_CHECK(co_await sync_.mark_change(std::ranges::all_of(frame.changes, is_commit)));
     }
     stream_.send(std::move(frame));
     const Instant end = deadline();
@@ -225,7 +227,7 @@ Task<Status> SourceChanges::report_groups(const Changes& frame) {
 }
 
 Task<Status> SourceChanges::check_not_restored() {
-    if (!context_.half.is_synchronous()) co_return Status{};
+    if (context_.half.pair.empty()) co_return Status{};
     const auto response = co_await context_.cluster.send_any(
         change_poll(context_.half, kafka::kPollBroker), deadline()
     );

@@ -256,13 +256,15 @@ Task<void> SourceSession::tell_ends_at(BrokerId leader, std::map<TopicPartition,
         context_.half.reads_committed(),
         context_.world.now() + kPatience
     );
+    // The standby must not follow the retention of a snapshot.
+    const bool is_current = (co_await changes_.check_not_restored()).has_value();
     telling_.erase(leader);
     std::vector<Ends> report;
     for (const auto& [partition, log] : logs) {
         if (!log) continue;
         // A fetch also sees the records that wait for a synchronous standby.
         const Offset end = std::max(log->end, fetched_end(partition).value_or(log->end));
-        report.push_back(ends_of(partition, log->start, end));
+        report.push_back(ends_of(partition, is_current ? log->start : Offset(0), end));
     }
     send_ends(leader, std::move(report));
 }

@@ -117,7 +117,8 @@ void SourceSession::open_channels(const Hello& hello, Welcome& welcome) {
         configs_,
         has_pair_logs_,
         [this] { return check_source_id(); },
-        [this] { return bandwidth_limit(); }
+        [this] { return bandwidth_limit(); },
+        [this] { sync_.on_lost_records(); }
     };
     RecordFeed& main = feeds_.emplace_back(context_, shared, nullptr);
     if (hello.knows_channels) welcome.session = id_ = context_.world.random_uuid();

@@ -15,6 +15,10 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kSyncRoundEvery = 200ms;
+// The rounds of an asynchronous pair only compare and raise the mark.
+constexpr Duration kMarkRoundEvery = 1s;
+// A mark costs a record in the metadata log of each site.
+constexpr Duration kMarkCommitsEvery = 1s;
 constexpr Duration kSyncReportTimeout = 500ms;
 constexpr Duration kSyncRequestTimeout = 3s;
 constexpr Duration kConfirmTimeout = 1s;
@@ -127,6 +131,12 @@ Task<void> SourceSync::round_loop() {
         const bool is_primary =
             std::ranges::count(round.reports, kafka::kSyncPrimary, &kafka::SyncReport::role) > 0;
         const bool has_reports = !round.reports.empty();
+        if (has_reports) {
+            standby_mark_ =
+                std::ranges::max(round.reports, {}, &kafka::SyncReport::seen_mark).seen_mark;
+            if (std::exchange(has_lost_records_, false) && is_primary)
+                co_await report_lost_records();
+        }
         const Instant deadline = context_.world.now() + kSyncRequestTimeout;
         const auto response =
             co_await client::alter_lease(context_.cluster, std::move(request), deadline);
@@ -134,15 +144,51 @@ Task<void> SourceSync::round_loop() {
             const kafka::SyncState& stored = response->sync_state;
             // A state that was never stored, or that `cluster release` has removed, has no time.
             sets_terms = stored.terms != terms() && (sets_terms || stored.since_ms < 0);
-            const kafka::SyncState next = is_primary ? stored : kafka::SyncState{};
-            if (std::exchange(state_, next) != next) {
-                changed_.notify_all();
-                ping_();
-            }
-            if (!sets_terms && !context_.half.is_synchronous()) co_return;
+            adopt(is_primary ? stored : kafka::SyncState{});
         }
-        (void)co_await changed_.wait_until(context_.world.now() + kSyncRoundEvery);
+        const bool is_frequent = sets_terms || context_.half.is_synchronous() || has_lost_records_;
+        (void)co_await changed_.wait_until(
+            context_.world.now() + (is_frequent ? kSyncRoundEvery : kMarkRoundEvery)
+        );
     }
+}
+
+void SourceSync::adopt(const kafka::SyncState& state) {
+    if (std::exchange(state_, state) == state) return;
+    changed_.notify_all();
+    ping_();
+}
+
+void SourceSync::on_lost_records() {
+    has_lost_records_ = true;
+    changed_.notify_all();
+}
+
+Task<void> SourceSync::report_lost_records() {
+    const auto response = co_await client::alter_lease(
+        context_.cluster,
+        client::lease_order(context_.half.link, kafka::kSyncBehind),
+        context_.world.now() + kSyncRequestTimeout
+    );
+    // Earlier versions do not know the operation.
+    if (!response && response.error().code() != ErrorCode::kInvalidRequest)
+        has_lost_records_ = true;
+}
+
+Task<Status> SourceSync::mark_change(bool is_commit) {
+    const Instant now = context_.world.now();
+    if (state_.mark == 0 || (is_commit && now < next_commit_mark_)) co_return Status{};
+    if (is_commit) next_commit_mark_ = now + kMarkCommitsEvery;
+    auto request = client::lease_order(context_.half.link, kafka::kSyncMark);
+    request.sync_round.receipt.seen_mark = standby_mark_;
+    const auto response = co_await client::alter_lease(
+        context_.cluster, std::move(request), now + kSyncRequestTimeout
+    );
+    if (!response && response.error().code() != ErrorCode::kInvalidRequest)
+        co_return fail(response.error());
+    if (response && state_.mark > 0 && response->sync_state.mark > state_.mark)
+        adopt(response->sync_state);
+    co_return Status{};
 }
 
 Task<std::vector<kafka::SyncReport>> SourceSync::collect_reports() {

@@ -39,6 +39,10 @@ class SourceSync {
     // The state's number while the pair joins, and the standby lacks nothing but changes.
     [[nodiscard]] std::optional<std::int64_t> joining_number() const;
     void on_changes_joined(std::int64_t number);
+    // Call it when the standby has records that this cluster has lost.
+    void on_lost_records();
+    // Sends the standby a new mark, so that a snapshot from before a change is recognized.
+    [[nodiscard]] runtime::Task<Status> mark_change(bool is_commit);
     // Sleeps for `pause`, or less when the pair has new partitions: their writers are waiting.
     [[nodiscard]] runtime::Task<void> wait_for_topics(runtime::TaskGroup& session, Duration pause);
 
@@ -52,6 +56,8 @@ class SourceSync {
     [[nodiscard]] kafka::SyncTerms terms() const;
     [[nodiscard]] runtime::Task<void> end_sync();
     [[nodiscard]] runtime::Task<void> round_loop();
+    void adopt(const kafka::SyncState& state);
+    [[nodiscard]] runtime::Task<void> report_lost_records();
     [[nodiscard]] runtime::Task<std::vector<kafka::SyncReport>> collect_reports();
     [[nodiscard]] runtime::Task<void> ask_broker(
         BrokerId broker, std::vector<kafka::SyncReport>& reports
@@ -75,6 +81,9 @@ class SourceSync {
     std::int64_t changes_joined_ = -1;
     std::int32_t partitions_ = 0;
     Instant lists_topics_until_;
+    bool has_lost_records_ = false;
+    std::int64_t standby_mark_ = 0;
+    Instant next_commit_mark_;
 
     std::string standby_cluster_id_;  // with `epoch_`, whose confirmations `latest_` holds
     std::int32_t epoch_ = 0;

@@ -67,7 +67,9 @@ Task<Status> ChangeConfirmer::apply(const Changes& frame) {
     SEALANE_CO_CHECK(topics_.confirm(frame));
     SEALANE_CO_CHECK(co_await apply_log_starts(frame));
     if (is_join(frame)) SEALANE_CO_CHECK(co_await check_confirmed_ends(board_, frame));
-    co_return co_await groups_.confirm(frame);
+    SEALANE_CO_CHECK(co_await groups_.confirm(frame));
+    if (is_join(frame) || confirmer_.has_stored_mark()) co_return Status{};
+    co_return fail(ErrorCode::kBusy, "the standby has not stored the primary's mark yet");
 }
 
 Task<Status> ChangeConfirmer::apply_log_starts(const Changes& frame) {

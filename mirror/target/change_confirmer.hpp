@@ -2,6 +2,7 @@
 // ChangeConfirmer: responds to a Changes frame. It has the reconcilers of topics, log starts and
 // groups apply their last reports at once, and confirms only what the standby has committed.
 
+#include "mirror/target/confirmer.hpp"
 #include "mirror/target/group_keeper.hpp"
 #include "mirror/target/topic_keeper.hpp"
 
@@ -9,8 +10,10 @@ namespace sealane::mirror {
 
 class ChangeConfirmer {
  public:
-    ChangeConfirmer(LinkBoard& board, TopicKeeper& topics, GroupKeeper& groups)
-        : board_(board), topics_(topics), groups_(groups) {}
+    ChangeConfirmer(
+        LinkBoard& board, TopicKeeper& topics, GroupKeeper& groups, const Confirmer& confirmer
+    )
+        : board_(board), topics_(topics), groups_(groups), confirmer_(confirmer) {}
 
     void start(runtime::TaskGroup& session) { session_ = &session; }
     void end() { session_ = nullptr; }
@@ -24,6 +27,7 @@ class ChangeConfirmer {
     LinkBoard& board_;
     TopicKeeper& topics_;
     GroupKeeper& groups_;
+    const Confirmer& confirmer_;
     runtime::TaskGroup* session_ = nullptr;
 };
 

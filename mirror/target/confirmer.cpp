@@ -16,7 +16,7 @@ constexpr Duration kWatchForRejoinEvery = 100ms;
 
 void Confirmer::start(runtime::TaskGroup& session) {
     epoch_.reset();
-    recorded_ = {};
+    heard_ = recorded_ = {};
     is_recording_due_ = false;
     if (board_.confirms) session.spawn([this, &session] { return confirm_loop(session); });
     // Also without synchronous topics: the standby has to learn that there are none any more.
@@ -57,6 +57,12 @@ void Confirmer::on_primary_state(const kafka::SyncState& state) {
     heard_ = state;
     is_recording_due_ = true;
     board_.tell();
+}
+
+// A standby of an earlier version stores no mark, and any standby ignores an outdated number.
+bool Confirmer::has_stored_mark() const {
+    return recorded_.mark >= heard_.mark ||
+           (recorded_.is_on() && (recorded_.mark == 0 || recorded_.number > heard_.number));
 }
 
 // After a failure the next ping brings the state again.

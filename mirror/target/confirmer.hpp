@@ -16,6 +16,8 @@ class Confirmer {
     // Call it with every response of the target about the link, before the board follows it.
     void on_link(const kafka::MirrorLinksResponse::Link& link);
     void on_primary_state(const kafka::SyncState& state);
+    // Whether the standby has stored the last mark that the source side has sent.
+    [[nodiscard]] bool has_stored_mark() const;
 
  private:
     [[nodiscard]] runtime::Task<void> confirm_loop(runtime::TaskGroup& session);

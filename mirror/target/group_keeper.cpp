@@ -171,11 +171,6 @@ Task<Status> GroupKeeper::follow_deletions(const Changes& frame) {
         co_await client::fetch_all_committed(cluster, {groups.begin(), groups.end()}, deadline);
     for (auto& [group, offsets] : committed) {
         if (!offsets) co_return fail(offsets.error().in("group " + group));
-        // Consumers at the standby may have groups of their own.
-        if (!deleted.contains(group))
-            std::erase_if(*offsets, [this](const auto& one) {
-                return !marked_offset(one.second.metadata, board_.context.half.link);
-            });
         SEALANE_CO_CHECK(co_await follow_deletion(group, *std::move(offsets), frame));
     }
     co_return Status{};
@@ -215,7 +210,7 @@ void GroupKeeper::note_error(const std::string& group, const Error& error) {
 }
 
 Task<void> GroupKeeper::follow_groups(std::vector<std::string> groups) {
-    sync_.set_source_decides(board_.target_was_primary());
+    sync_.set_source_decides(board_.target_was_primary() || board_.confirms);
     compared_.clear();
     round_status_ = {};
     co_await read_target(std::move(groups));

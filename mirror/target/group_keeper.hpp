@@ -22,7 +22,7 @@ class GroupKeeper {
     // One round: reads what the target has, translates, writes.
     [[nodiscard]] runtime::Task<void> follow();
     // A round for the changed groups. It succeeds when the target has their offsets in the
-    // synchronous topics, or refuses them for good, as it does while a group has members there.
+    // synchronous topics, or refuses them for good.
     [[nodiscard]] runtime::Task<Status> confirm(const Changes& frame);
     [[nodiscard]] std::vector<GroupStatus> status() const;
     [[nodiscard]] std::vector<std::string> names() const;  // at the source

@@ -120,7 +120,7 @@ class ProducerHalf {
     FailoverWatch failover_{board_.context};
     Confirmer confirmer_{board_};
     UnattendedRejoin rejoin_{board_, failover_};
-    ChangeConfirmer changes_{board_, topics_, groups_};
+    ChangeConfirmer changes_{board_, topics_, groups_, confirmer_};
     SourceChoice sources_;
     std::optional<TargetPair> targets_;  // when the link's target is a pair
     std::int32_t period_ = 0;       // the pair's reign in which this half appends; 0: it does not

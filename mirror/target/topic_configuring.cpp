@@ -27,6 +27,16 @@ std::string setting_names(const std::vector<SettingChange>& changes) {
     return names;
 }
 
+bool resets_retention(
+    const std::vector<SettingChange>& changes,
+    const config::Retention& asked,
+    const std::map<std::string, Error>& refused
+) {
+    return std::ranges::any_of(changes, [&](const SettingChange& one) {
+        return !one.value && asked.contains(one.name) && !refused.contains(one.name);
+    });
+}
+
 std::string refusal_text(const std::map<std::string, Error>& refused, const std::string& cluster) {
     std::string names;
     const Error* why = nullptr;
@@ -159,6 +169,8 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
     SEALANE_CO_TRY(
         const Refusals refused, co_await change_settings(target_of(topic.name), changes)
     );
+    if (resets_retention(changes, asked, refused))
+        co_return fail(ErrorCode::kBusy, "the standby's default retention is not compared yet");
     if (!spared) note_applied(topic, there, refused);
     std::erase_if(changes, [&refused](const SettingChange& one) {
         return refused.contains(one.name);

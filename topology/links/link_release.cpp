@@ -13,12 +13,15 @@ using runtime::Task;
 Task<Status> check_pair_is_removed(
     client::ClusterClient& cluster, std::string link, Instant deadline
 ) {
-    // An empty round only reads the state. A link whose records are unreadable must be releasable.
-    const auto stored = co_await client::alter_lease(
-        cluster, client::lease_order(link, kafka::kSyncRound), deadline
-    );
-    if (!stored || !stored->sync_state.is_on()) co_return Status{};
-    const std::string& pair = stored->sync_state.terms.pair;
+    // Without a round or a state, these operations only read the state at the link's source and at
+    // its target. A link whose records are unreadable must be releasable.
+    std::string pair;
+    for (const std::int8_t operation : {kafka::kSyncRound, kafka::kSyncRecord}) {
+        const auto stored =
+            co_await client::alter_lease(cluster, client::lease_order(link, operation), deadline);
+        if (stored && stored->sync_state.is_on()) pair = stored->sync_state.terms.pair;
+    }
+    if (pair.empty()) co_return Status{};
     const auto served = co_await cluster.send_any(kafka::DescribePairRequest{pair}, deadline);
     const ErrorCode code = served ? served->error_code : served.error().code();
     if (code == ErrorCode::kUnsupportedVersion || code == ErrorCode::kResourceNotFound)

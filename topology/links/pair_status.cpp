@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/config/name_scope.hpp"
+#include "common/failover/lost_successor.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
 #include "topology/links/current_primary.hpp"
@@ -47,7 +48,35 @@ std::string why_no_primary(const Pair& pair, const PairDirection& direction) {
     if (!direction.is_switching_over)
         return "neither cluster accepts writes; see: " + SuggestedCommand{"link status"}.text();
     return "neither cluster accepts writes; to finish the move to " + standby +
-           ", run: " + SuggestedCommand{"pair switchover", {pair.name.value, standby}}.text();
+           ", run: " + SuggestedCommand{"pair switchover", {pair.name.value, standby}}.text() +
+           "; if that stalls, because a log or a mirror is down, add --abort, or run: " +
+           SuggestedCommand{"pair failover", {pair.name.value, standby}, {{"force"}}}.text();
+}
+
+PairStatus without_primary(const Pair& pair, std::string why) {
+    PairStatus status;
+    status.pair = pair.name.value;
+    status.problems.push_back(std::move(why));
+    status.risks.emplace_back("the pair has no primary");
+    return status;
+}
+
+// Returns an empty text unless the primary was replaced by a cluster that has lost its disks since.
+std::string lost_successor_advice(
+    const Pair& pair, const PairStatus& status, const PairFacts& facts
+) {
+    const auto* known = facts.witness() == nullptr
+                            ? nullptr
+                            : facts.witness()->record.find(pair.links.at(facts.primary).value);
+    const kafka::SyncState* const state = facts.primary_state();
+    if (known == nullptr || state == nullptr || known->note.reason != failover::kLostSuccessor ||
+        !state->is_behind(known->note.mark))
+        return {};
+    return status.standby + " had taken over and has returned with empty disks, so " +
+           status.primary + " is outdated and serves no clients. Start " + status.standby +
+           " with its disks. If they are gone, and you accept losing all that clients wrote to it, "
+           "run: " +
+           SuggestedCommand{"pair waive", {status.pair}}.text();
 }
 
 // Returns an empty text for a broker that does its part.
@@ -323,11 +352,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     status.pair = pair.name.value;
     const PairDirection direction = co_await pair_direction(pool, pair, deadline);
     const std::string& standby = pair.clusters.at(1 - direction.primary).value;
-    if (direction.lacks_primary) {
-        status.problems.push_back(why_no_primary(pair, direction));
-        status.risks.emplace_back("the pair has no primary");
-        co_return status;
-    }
+    if (direction.lacks_primary) co_return without_primary(pair, why_no_primary(pair, direction));
     status.primary = pair.clusters.at(direction.primary).value;
     status.standby = standby;
     if (direction.is_known_to_witness_only)
@@ -340,6 +365,8 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
         co_await check_pair_brokers(pool, pair, side, status, facts, deadline);
     if (pair.witness || !pair.synchronous.include.empty())
         co_await read_failover_facts(pool, pair, facts, deadline);
+    if (std::string advice = lost_successor_advice(pair, status, facts); !advice.empty())
+        co_return without_primary(pair, std::move(advice));
     std::vector links{pool.topology().find_link(pair.links.at(direction.primary).value)};
     auto asked = co_await ask_links(pool, std::move(links), deadline);
     status.link = std::move(asked.front());

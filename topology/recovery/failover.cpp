@@ -1,5 +1,6 @@
 #include "topology/recovery/failover.hpp"
 
+#include "common/link/leases.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/pair_loss.hpp"
 #include "topology/links/refetched_records.hpp"
@@ -48,11 +49,28 @@ Task<Source> look_at_source(ClusterPool& pool, const Link& link, Instant deadlin
     co_return source;
 }
 
+// Such a source may have written other records at the target's offsets, so its ends count nothing.
+Task<bool> has_lost_records(ClusterPool& pool, const Link& link) {
+    const auto source = pool.get(link.from.value);
+    if (link.pair.empty() || !source) co_return false;
+    const auto stored = co_await client::alter_lease(
+        **source,
+        client::lease_order(link.name.value, kafka::kSyncRound),
+        pool.world().now() + kLastLook
+    );
+    co_return stored && stored->sync_state.is_restored();
+}
+
 // Replaces what the mirror knew last with the ends of both clusters, if both report them.
 Task<void> count_loss(ClusterPool& pool, const Link& link, FailoverLoss& loss, Instant deadline) {
     const LinkStatus status =
         co_await link_status(pool, link, std::min(deadline, pool.world().now() + kCountPatience));
     if (!status.lag_is_known) co_return;
+    if (co_await has_lost_records(pool, link) ||
+        (!link.pair.empty() && status.verdict == LinkHealth::kBroken)) {
+        for (PartitionLoss& one : loss.known.partitions) one.records.reset();
+        co_return;
+    }
     loss = {{}, true};
     for (const LinkPartitionStatus& one : status.partitions) {
         PartitionLoss& counted = loss.known.partitions.emplace_back();
@@ -220,7 +238,8 @@ Task<Result<FailoverOutcome>> run_failover(
     FenceOutcome fence = co_await fence_source(pool, link, limit);
     // After both steps the source is fenced only if both have fenced it.
     if (!plan.abandon || !fence.fenced) outcome.source = std::move(fence);
-    if (!outcome.source.fenced || plan.abandon) co_return outcome;
+    if (!outcome.source.fenced || plan.abandon || co_await has_lost_records(pool, link))
+        co_return outcome;
     outcome.left_behind = co_await count_left_behind(pool, link, outcome.source, limit);
     co_return outcome;
 }

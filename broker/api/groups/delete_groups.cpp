@@ -12,6 +12,17 @@ using kafka::DeleteGroupsRequest;
 using kafka::DeleteGroupsResponse;
 using runtime::Task;
 
+Task<ErrorCode> delete_one_group(GroupServicesPtr services, std::string group_id) {
+    const auto offsets = co_await services->coordinator.fetch_all(group_id, {});
+    if (!offsets) co_return offsets.error().code();
+    for (const auto& one : *offsets)
+        if (const ErrorCode refusal = offsets_refusal(*services, group_id, one.partition.topic);
+            refusal != ErrorCode::kNone)
+            co_return refusal;
+    const auto reply = co_await services->coordinator.delete_group({std::move(group_id)});
+    co_return reply ? reply->error : reply.error().code();
+}
+
 Task<Reply<DeleteGroupsResponse>> delete_groups(
     GroupCoordinatorsPtr all, RequestContext context, DeleteGroupsRequest wire
 ) {
@@ -22,8 +33,7 @@ Task<Reply<DeleteGroupsResponse>> delete_groups(
         auto& result = response.results.emplace_back();
         result.group_id = group_id;
         const auto services = all->route(context, group_id);
-        const auto reply = co_await services->coordinator.delete_group({std::move(group_id)});
-        response.results.back().error_code = wire_code(reply ? reply->error : reply.error().code());
+        result.error_code = wire_code(co_await delete_one_group(services, std::move(group_id)));
     }
     co_return response;
 }

@@ -2,6 +2,7 @@
 
 #include "broker/api/groups/group_handlers.hpp"
 #include "broker/api/partition_lookup.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/offsets.hpp"
 
 namespace sealane::broker {
@@ -44,12 +45,20 @@ std::vector<Entry> entries_of(
     return entries;
 }
 
-// A rejoin lowers the offsets that lie beyond the records which it keeps, and may repeat that.
-Task<bool> does_not_advance(GroupServicesPtr services, std::string group_id, Entry entry) {
-    const auto found = co_await services->coordinator.fetch(std::move(group_id), {entry.partition});
-    if (!found) co_return false;
-    const auto& committed = found->front();
-    co_return committed.has_value() && entry.offset <= committed->offset;
+void check_pair_offsets(
+    const GroupServices& services, const RequestContext& context, groups::CommitRequest& request
+) {
+    for (Entry& entry : request.entries) {
+        const ErrorCode refusal =
+            offsets_refusal(services, request.group_id, entry.partition.topic);
+        if (refusal == ErrorCode::kNone) continue;
+        if (is_from_mirror(context)) {
+            request.ignores_members = refusal == ErrorCode::kPolicyViolation;
+        } else if (!context.private_apis || entry.metadata != kafka::kRejoinCommitMetadata) {
+            // A member retries, and so continues when its address leads to the primary.
+            entry.error = request.generation.value < 0 ? refusal : ErrorCode::kNotCoordinator;
+        }
+    }
 }
 
 Task<Reply<OffsetCommitResponse>> offset_commit(
@@ -65,12 +74,7 @@ Task<Reply<OffsetCommitResponse>> offset_commit(
     request.reports_unknown_group = version >= kGroupNotFound;
     request.knows_member_epochs = version >= kMemberEpochs;
     request.entries = entries_of(services->broker, wire, version);
-    const bool may_be_rejoin = context.private_apis && request.generation.value < 0;
-    for (Entry& entry : request.entries) {
-        if (!are_offsets_taken_over(*services, wire.group_id, entry.partition.topic)) continue;
-        if (!may_be_rejoin || !co_await does_not_advance(services, wire.group_id, entry))
-            entry.error = ErrorCode::kNotCoordinator;
-    }
+    check_pair_offsets(*services, context, request);
     Status migrated;
     if (request.generation.value < 0) migrated = co_await migrate_group(services, wire.group_id);
     Result<groups::CommitReply> reply;

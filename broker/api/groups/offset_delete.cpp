@@ -11,14 +11,15 @@ using kafka::OffsetDeleteResponse;
 using runtime::Task;
 
 Task<Reply<OffsetDeleteResponse>> offset_delete(
-    GroupServicesPtr services, OffsetDeleteRequest wire
+    GroupServicesPtr services, OffsetDeleteRequest wire, bool is_mirror
 ) {
     OffsetDeleteResponse response;
     for (const auto& topic : wire.topics)
-        if (are_offsets_taken_over(*services, wire.group_id, topic.name))
-            response.error_code = ErrorCode::kNotCoordinator;
-    if (response.error_code != ErrorCode::kNone) co_return response;
+        if (response.error_code == ErrorCode::kNone)
+            response.error_code = offsets_refusal(*services, wire.group_id, topic.name);
+    if (response.error_code != ErrorCode::kNone && !is_mirror) co_return response;
     groups::DeleteOffsetsRequest request;
+    request.ignores_members = response.error_code == ErrorCode::kPolicyViolation;
     request.group_id = std::move(wire.group_id);
     std::vector<bool> known;  // now; they may go while the request waits
     const auto image = services->broker.metadata.image();
@@ -56,7 +57,7 @@ void add_offset_delete(ApiRegistry& registry, GroupCoordinatorsPtr all) {
             RequestContext context, OffsetDeleteRequest wire
         ) -> Task<Reply<OffsetDeleteResponse>> {
             const auto services = all->route(context, wire.group_id);
-            return offset_delete(services, std::move(wire));
+            return offset_delete(services, std::move(wire), is_from_mirror(context));
         }
     );
 }

@@ -78,7 +78,7 @@ Task<Reply<TxnOffsetCommitResponse>> txn_offset_commit(
     Result<groups::CommitReply> reply;
     if (wire.group_id.empty()) all = ErrorCode::kInvalidGroupId;
     for (const auto& topic : wire.topics)
-        if (are_offsets_taken_over(*services, wire.group_id, topic.name))
+        if (offsets_refusal(*services, wire.group_id, topic.name) != ErrorCode::kNone)
             all = ErrorCode::kNotCoordinator;
     if (all == ErrorCode::kNone && wire.generation_id_or_member_epoch.value < 0) {
         const Status migrated = co_await migrate_group(services, wire.group_id);

@@ -217,6 +217,8 @@ inline constexpr std::int8_t kLinkSetAsideDeleted = 23;
 
 // The client ID of a mirror begins with this.
 inline constexpr std::string_view kMirrorClientIdPrefix = "sealane-mirror-";
+// The metadata of the offsets that a rejoin lowers, at a cluster that refuses other commits.
+inline constexpr std::string_view kRejoinCommitMetadata = "sealane-link rejoin";
 
 struct AlterMirrorLinkRequest {
     using Response = AlterMirrorLinkResponse;

@@ -18,11 +18,13 @@ namespace sealane::kafka {
 // other clients read only what the standby has confirmed.
 inline constexpr std::string_view kPairLinkClientId = "__pair_link";
 
-// Operations of AlterMirrorLease. The last one goes to the standby, the others to the primary.
+// Operations of AlterMirrorLease. kSyncRecord goes to the standby, the others to the primary.
 inline constexpr std::int8_t kSyncRound = 20;   // decides the next state from Round
 inline constexpr std::int8_t kSyncWaive = 21;   // the operator lets the primary continue alone
 inline constexpr std::int8_t kSyncEnd = 22;     // the link no longer belongs to a pair
 inline constexpr std::int8_t kSyncRecord = 23;  // stores State, the primary's
+inline constexpr std::int8_t kSyncMark = 24;  // raises the mark, which the standby has as in Round
+inline constexpr std::int8_t kSyncBehind = 25;  // the standby has records that the primary has lost
 
 struct Confirmations {
     std::string standby_cluster_id;  // empty: there are none

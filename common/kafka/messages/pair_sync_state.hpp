@@ -57,7 +57,7 @@ struct SyncState {
     // An operator has waived the standby since it was last in sync. The witness may not know that.
     bool waived = false;
     bool confirms_changes = false;  // changes wait too (pair_changes.hpp)
-    // Rises every few seconds at a primary, and the standby and the witness keep the highest one.
+    // Rises every few seconds at the primary of any pair. The other sites keep the highest one.
     std::int64_t mark = 0;  // 0: an earlier version has stored this state
     std::int64_t marked_ms = 0;
     std::int64_t seen_mark = 0;  // the last one that they have shown above `mark`
@@ -66,9 +66,7 @@ struct SyncState {
     [[nodiscard]] SyncPhase phase() const { return static_cast<SyncPhase>(number % kSyncPhases); }
     [[nodiscard]] bool is_in_sync() const { return is_on() && phase() == SyncPhase::kInSync; }
     // Whether this state is older than one that the same cluster has shown to another site.
-    [[nodiscard]] bool is_behind(std::int64_t seen) const {
-        return is_on() && mark > 0 && mark < seen;
-    }
+    [[nodiscard]] bool is_behind(std::int64_t seen) const { return mark > 0 && mark < seen; }
     [[nodiscard]] bool is_restored() const { return is_behind(seen_mark); }
     static void fields(auto& io, auto& m) {
         io.field("Terms", m.terms, Since{0});

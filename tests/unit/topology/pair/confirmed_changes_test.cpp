@@ -1,5 +1,6 @@
 // Changes other than records are acknowledged only when a synchronous standby has them.
 
+#include "common/kafka/messages/groups.hpp"
 #include "common/kafka/messages/topics.hpp"
 #include "common/kafka/messages/transaction_admin.hpp"
 #include "common/kafka/messages/transactions.hpp"
@@ -218,20 +219,18 @@ TEST(ConfirmedChanges, IncludeGroupsThatWereDeletedWhileThePairWasOutOfSync) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         must(co_await commit_at(sites, "korea", "forgotten", 0));
         must(co_await commit_at(sites, "korea", "kept", 0));
-        must(co_await commit_at(sites, "tokyo", "own", 0));
         co_await commit_with_metadata(sites, "streams", "state");
         co_await sites.apply("tokyo", &SiteProcess::crash);
         client::Admin admin(sites.cluster("korea"));
         must(co_await admin.delete_group("forgotten", sites.soon()));
+        must(co_await admin.delete_group("streams", sites.soon()));
         co_await sites.apply("korea", &SiteProcess::crash);
         co_await sites.apply("korea", &SiteProcess::start);
-        must(co_await admin.delete_group("streams", sites.soon()));
         co_await sites.apply("tokyo", &SiteProcess::start);
         co_await sites.becomes_protected("korea");
         for (const char* group : {"forgotten", "streams"})
             EXPECT_EQ(co_await committed_at(sites, "tokyo", group), -1) << group;
-        for (const char* group : {"kept", "own"})
-            EXPECT_EQ(co_await committed_at(sites, "tokyo", group), 0) << group;
+        EXPECT_EQ(co_await committed_at(sites, "tokyo", "kept"), 0);
     });
 }
 
@@ -250,7 +249,8 @@ TEST(ConfirmedChanges, AreRefusedByAFencedPrimaryWhoseRejoinStillLowersOffsets) 
         co_await sites.apply("korea", &SiteProcess::start);
         co_await sites.sleep(10s);
         co_await reconnect(sites);
-        EXPECT_FALSE(co_await commit_at(sites, "korea", "billing", 2));
+        for (const std::int64_t offset : {2, 0})
+            EXPECT_FALSE(co_await commit_at(sites, "korea", "billing", offset));
         EXPECT_EQ(co_await committed_at(sites, "korea", "billing"), 1);
         const auto is_refused = HasSubstr("no longer the primary");
         EXPECT_THAT(
@@ -261,22 +261,96 @@ TEST(ConfirmedChanges, AreRefusedByAFencedPrimaryWhoseRejoinStillLowersOffsets) 
             error_text(co_await admin.create_partitions("orders", 3, sites.soon())), is_refused
         );
         EXPECT_FALSE(co_await admin.delete_group_offsets("billing", {kOrders}, sites.soon()));
+        EXPECT_FALSE(co_await admin.delete_group("billing", sites.soon()));
         const auto rejoin = must(co_await plan_rejoin(*sites.pool, link, sites.soon()));
         must(co_await run_rejoin(*sites.pool, rejoin, sites.soon()));
         EXPECT_EQ(co_await committed_at(sites, "korea", "billing"), 0);
     });
 }
 
+TEST(ConfirmedChanges, ReachAGroupThatHasAMemberAtTheStandby) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "read"));
+        must(co_await commit_at(sites, "korea", "billing", 0));
+        kafka::JoinGroupRequest join;
+        join.group_id = "billing";
+        join.group_instance_id = "stray";
+        join.session_timeout_ms = join.rebalance_timeout_ms = 60'000;
+        join.protocol_type = "consumer";
+        join.protocols.emplace_back().name = "range";
+        EXPECT_EQ(
+            must(co_await sites.cluster("tokyo").send_any(join, sites.soon())).error_code,
+            ErrorCode::kNone
+        );
+        must(co_await commit_at(sites, "korea", "billing", 1));
+        EXPECT_EQ(co_await committed_at(sites, "tokyo", "billing"), 1);
+        client::Admin admin(sites.cluster("korea"));
+        must(co_await admin.delete_group("billing", sites.soon()));
+        EXPECT_EQ(co_await committed_at(sites, "tokyo", "billing"), -1);
+    });
+}
+
+TEST(StandbyDefaults, DoNotShortenTheRetentionAfterAFailover) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        client::Admin primary(sites.cluster("korea"));
+        client::Admin standby(sites.cluster("tokyo"));
+        const client::ConfigResource all{client::ConfigResource::Type::kBroker, ""};
+        must(co_await configure_orders(sites, "korea", "retention.ms", "-1"));
+        client::ConfigChange change{.key = "log.retention.ms", .value = "1000"};
+        must(co_await standby.alter_configs(all, {change}, sites.soon()));
+        change = {"retention.ms", client::ConfigChange::Operation::kDelete, std::nullopt};
+        must(co_await primary.alter_configs({.name = "orders"}, {change}, sites.soon()));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_EQ(co_await setting_of_orders(sites, "tokyo", "retention.ms"), "604800000");
+        co_await sites.sleep(5s);
+        change = {.key = "log.retention.bytes", .value = "1"};
+        must(co_await standby.alter_configs(all, {change}, sites.soon()));
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        EXPECT_EQ(co_await setting_of_orders(sites, "tokyo", "retention.bytes"), "-1");
+    });
+}
+
+TEST(StandbyDefaults, DoNotCompactACopy) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await configure_orders(sites, "korea", "segment.ms", "1000"));
+        client::Producer producer(sites.cluster("korea"), {.linger = 0ms});
+        const Texts values{"a", "b", "c", "d"};
+        for (const std::string& value : values) {
+            const auto record = kafka::text_record("key", value, sites.world().wall());
+            must(co_await producer.send(kOrders.topic, kOrders.partition, record, sites.soon()));
+            co_await sites.sleep(2s);
+        }
+        co_await producer.stop();
+        co_await sites.apply("korea", &SiteProcess::crash);
+        client::Admin standby(sites.cluster("tokyo"));
+        const client::ConfigResource all{client::ConfigResource::Type::kBroker, ""};
+        const client::ConfigChange change{.key = "log.cleanup.policy", .value = "compact"};
+        must(co_await standby.alter_configs(all, {change}, sites.soon()));
+        co_await sites.sleep(40s);
+        EXPECT_TRUE(co_await has_taken_over(sites));
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), values);
+    });
+}
+
 TEST(RunningPair, RefusesAReleaseAndChangesAtTheStandby) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         const PairSync before = (co_await sites.status()).sync;
-        EXPECT_THAT(
-            error_text(
-                co_await release_removed_link(sites.cluster("korea"), "korea->tokyo", sites.soon())
-            ),
-            HasSubstr("belongs to the synchronous pair shop")
-        );
+        for (const char* site : {"korea", "tokyo"})
+            EXPECT_THAT(
+                error_text(
+                    co_await release_removed_link(sites.cluster(site), "korea->tokyo", sites.soon())
+                ),
+                HasSubstr("belongs to the synchronous pair shop")
+            );
         client::Admin admin(sites.cluster("tokyo"));
+        must(co_await commit_at(sites, "korea", "billing", 0));
+        const auto is_refused = HasSubstr("POLICY_VIOLATION");
+        EXPECT_THAT(error_text(co_await commit_at(sites, "tokyo", "billing", 1)), is_refused);
+        EXPECT_THAT(error_text(co_await admin.delete_group("billing", sites.soon())), is_refused);
+        EXPECT_THAT(
+            error_text(co_await admin.delete_group_offsets("billing", {kOrders}, sites.soon())),
+            is_refused
+        );
         EXPECT_THAT(
             error_text(co_await admin.create_partitions("orders", 3, sites.soon())),
             HasSubstr("at the primary")

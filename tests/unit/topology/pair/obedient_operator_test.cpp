@@ -168,11 +168,12 @@ class ObedientOperator {
     Task<void> restore(std::string site) {
         note("restore " + site + " from a snapshot");
         const std::string host = site + "-1";
+        // A commit within 1 s of the one before it does not raise the mark.
+        co_await sites_.sleep(1s);
         simulation::Disk snapshot;
         copy_disk_tree(sites_.disk(host), snapshot, "/var");
         co_await write();
-        // Only a primary's snapshot has to be older than two marks.
-        if (site != (co_await read_status()).standby) co_await sites_.sleep(15s);
+        co_await sites_.sleep(std::chrono::seconds(draw(3) * 7));
         // A primary that has continued alone has the only copy.
         if (!is_healthy(co_await read_status())) co_return note("  not restored");
         co_await restore_broker(sites_, host, snapshot);

@@ -1,6 +1,7 @@
 // Clusters that start with less than they once had.
 
 #include "common/client/admin_cluster.hpp"
+#include "common/kafka/messages/produce.hpp"
 #include "tests/unit/topology/pair/listening_pair.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -86,6 +87,157 @@ TEST(RestoredPrimary, FromItsTimeAsTheStandbyIsTakenOver) {
         EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "later"));
         co_await restore_site(sites, "tokyo", snapshot);
         co_await await_sync_from(sites, "korea");
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"later"});
+    });
+}
+
+TEST(RestoredPrimary, IsRecognizedByOneRecordSettingOrCommit) {
+    for (const std::string change : {"record", "setting", "commit"}) {
+        SCOPED_TRACE(change);
+        ThreeSites().play([&change](ThreeSites& sites) -> Task<void> {
+            simulation::Disk snapshot;
+            copy_disk_tree(sites.disk("korea-1"), snapshot, "/var");
+            if (change == "record") EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "later"));
+            if (change == "setting")
+                must(co_await configure_orders(sites, "korea", "retention.ms", "-1"));
+            if (change == "commit") must(co_await commit_at(sites, "korea", "billing", 0));
+            co_await restore_broker(sites, "korea-1", snapshot);
+            co_await reconnect(sites);
+            EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "outdated"));
+            co_await await_sync_from(sites, "tokyo");
+            EXPECT_EQ(
+                co_await values_at(sites, "korea", kOrders) == Texts{"later"}, change == "record"
+            );
+            EXPECT_EQ(
+                co_await setting_of_orders(sites, "korea", "retention.ms") == "-1",
+                change == "setting"
+            );
+            EXPECT_EQ(co_await committed_at(sites, "korea", "billing") == 0, change == "commit");
+        });
+    }
+}
+
+// The primary starts without "later", and accepts two records before it hears the standby.
+Task<void> restore_asynchronous_primary(ListeningPair& pair, Duration age) {
+    SiteProcess& primary = pair.bench.broker("source");
+    co_await pair.write("source", kOrders, {"common"});
+    simulation::Disk snapshot;
+    copy_disk_tree(primary.disk(), snapshot, "/data");
+    co_await pair.write("source", kOrders, {"later"});
+    co_await pair.bench.sleep(age);
+    co_await pair.set_running(pair.bench.mirror(), false);
+    co_await pair.set_running(primary, false);
+    primary.disk().wipe();
+    copy_disk_tree(snapshot, primary.disk(), "/data");
+    co_await pair.set_running(primary, true);
+    co_await pair.write("source", kOrders, {"one", "two"});
+    co_await pair.set_running(pair.bench.mirror(), true);
+    co_await pair.replicate();
+    EXPECT_THAT(pair_status_text({co_await pair.status()}), HasSubstr("lost the pair's data"));
+}
+
+TEST(RestoredPrimary, OfAnAsynchronousPairStopsAndItsNewRecordsAreSalvaged) {
+    for (const Duration age : {200ms, 15'000ms}) {
+        ListeningPair().play([age](ListeningPair& pair) -> Task<void> {
+            co_await restore_asynchronous_primary(pair, age);
+            const auto plan = must(
+                co_await plan_failover(*pair.pool, pair.link("link"), {.force = true}, pair.soon())
+            );
+            EXPECT_FALSE(plan.loss.value_or(FailoverLoss{}).counted);
+            must(co_await run_failover(*pair.pool, plan, pair.soon()));
+            co_await pair.rejoin();
+            EXPECT_EQ(co_await pair.bench.read("source", kOrders), (Texts{"common", "later"}));
+            EXPECT_EQ(co_await pair.bench.read("source", kSalvagedOrders), (Texts{"one", "two"}));
+            co_await pair.switch_over("back");
+            EXPECT_TRUE((co_await pair.status()).is_ready());
+        });
+    }
+}
+
+TEST(RestoredPrimary, OfAnAsynchronousPairContinuesAfterAWaiver) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        co_await restore_asynchronous_primary(pair, 15s);
+        must(co_await waive_lease(*pair.pool, pair.link("link"), pair.soon()));
+        co_await pair.replicate();
+        co_await pair.write("source", kOrders, {"three"});
+        EXPECT_EQ(co_await pair.bench.read("target", kOrders), (Texts{"common", "later"}));
+    });
+}
+
+TEST(RestoredPrimary, HasAllOfALongDivergedBatchSalvaged) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        const auto write_batch = [&pair](std::string text, int records) -> Task<void> {
+            kafka::RecordBatchBuilder builder({});
+            for (int i = 0; i < records; ++i)
+                EXPECT_TRUE(builder.add(kafka::text_record(std::nullopt, text, pair.world().wall()))
+                );
+            kafka::ProduceRequest request;
+            request.acks = -1;
+            request.timeout_ms = 5'000;
+            request.topic_data.emplace_back().name = kOrders.topic;
+            client::ClusterClient& source = **pair.pool->get("source");
+            must(co_await source.refresh_all(pair.soon()));
+            request.topic_data.back().topic_id = source.metadata().topic(kOrders.topic)->id;
+            request.topic_data.back().partition_data.emplace_back().records =
+                std::move(builder).build()->bytes();
+            must(co_await source.send_any(request, pair.soon()));
+        };
+        SiteProcess& primary = pair.bench.broker("source");
+        co_await write_batch("common", 3);
+        simulation::Disk snapshot;
+        copy_disk_tree(primary.disk(), snapshot, "/data");
+        co_await write_batch("later", 1'500);
+        co_await pair.stop_mirror();
+        co_await pair.set_running(primary, false);
+        primary.disk().wipe();
+        copy_disk_tree(snapshot, primary.disk(), "/data");
+        co_await pair.set_running(primary, true);
+        co_await write_batch("diverged", 1'200);
+        co_await pair.fail_over();
+        co_await pair.rejoin();
+        EXPECT_EQ(co_await pair.bench.read("source", kSalvagedOrders), Texts(1'200, "diverged"));
+    });
+}
+
+TEST(EmptyNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
+    for (const bool has_disks : {true, false}) {
+        ThreeSites().play([has_disks](ThreeSites& sites) -> Task<void> {
+            co_await sites.apply("korea", &SiteProcess::crash);
+            EXPECT_LT(co_await time_to_takeover(sites), 40s);
+            EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "later"));
+            simulation::Disk unmounted;
+            copy_disk_tree(sites.disk("tokyo-1"), unmounted, "/var");
+            co_await sites.apply("tokyo-m", &SiteProcess::crash);
+            co_await rebuild_brokers(sites, "tokyo");
+            for (const char* hosts : {"tokyo-m", "korea"})
+                co_await sites.apply(hosts, &SiteProcess::start);
+            co_await reconnect(sites);
+            EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "outdated", kOrders, 30s));
+            EXPECT_THAT(
+                pair_status_text({co_await sites.status()}), HasSubstr("Start tokyo with its disks")
+            );
+            const Link& link = *sites.topology.find_link("korea->tokyo");
+            if (has_disks) {
+                co_await restore_broker(sites, "tokyo-1", unmounted);
+            } else {
+                must(co_await check_may_continue_alone(*sites.pool, link, sites.soon()));
+                must(co_await waive_lease(*sites.pool, link, sites.soon()));
+            }
+            co_await await_sync_from(sites, has_disks ? "tokyo" : "korea");
+            EXPECT_EQ(co_await values_at(sites, "korea", kOrders) == Texts{"later"}, has_disks);
+        });
+    }
+}
+
+TEST(RestoredStandby, DoesNotVouchForItsRecordsWhileItStarts) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk("tokyo-1"), snapshot, "/var");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "later"));
+        co_await restore_broker(sites, "tokyo-1", snapshot);
+        co_await reconnect(sites);
+        while ((co_await sites.status()).if_lost.loss != Loss::kAsynchronousTopics)
+            co_await sites.sleep(50ms);
         EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"later"});
     });
 }

@@ -546,7 +546,7 @@ TEST(Synchronous, WhatAFailoverReliesOnCannotBeDeleted) {
     });
 }
 
-TEST(Synchronous, APrimaryFromAnOldSnapshotIsBrokenUntilTheCopyIsDeleted) {
+TEST(Synchronous, AWaivedPrimaryFromASnapshotIsBrokenUntilTheCopyIsDeleted) {
     SyncPair({.has_witness = true}).play_in_sync([](SyncPair& pair) -> Task<void> {
         simulation::SimProcess& primary = pair.bench.broker("source");
         must(co_await pair.send(kOrders, "a"));
@@ -557,6 +557,8 @@ TEST(Synchronous, APrimaryFromAnOldSnapshotIsBrokenUntilTheCopyIsDeleted) {
         primary.disk().wipe();
         copy_disk_tree(snapshot, primary.disk(), "/data");
         co_await pair.restart("source");
+        EXPECT_FALSE(co_await pair.send(kOrders, "refused"));
+        must(co_await waive_lease(*pair.pool, pair.link("link"), pair.soon()));
         for (const char* text : {"c", "d"}) must(co_await pair.send(kOrders, text, 20s));
 
         LinkStatus status = co_await link_status(*pair.pool, pair.link("link"), pair.soon());
