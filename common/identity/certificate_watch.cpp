@@ -4,6 +4,7 @@
 #include "common/identity/secret_file.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 namespace sealane::identity {
 namespace {
@@ -22,26 +23,46 @@ Result<std::vector<CertificateFacts>> certificates_in(
     return all;
 }
 
+// The process does not trust the root in this file, but clients that use OpenSSL need it.
+std::string chain_file_of(const runtime::TlsIdentity& tls) {
+    return std::filesystem::path(tls.ca_file).replace_filename("chain.pem");
+}
+
+// Returns the CA that expires first on the way from `issuer` to the root. A bundle may hold expired
+// CAs that nothing uses, and both CAs of a rotation.
+std::optional<CertificateFacts> first_expiring_issuer(
+    std::vector<CertificateFacts> bundle, std::string issuer
+) {
+    std::ranges::sort(bundle, std::greater{}, &CertificateFacts::not_after);
+    std::optional<CertificateFacts> first;
+    for (std::size_t depth = 0; depth < bundle.size(); ++depth) {
+        const auto ca = std::ranges::find(bundle, issuer, &CertificateFacts::subject);
+        if (ca == bundle.end()) break;
+        if (!first || ca->not_after < first->not_after) first = *ca;
+        issuer = ca->issuer;
+    }
+    return first;
+}
+
 }  // namespace
 
 const CertificateWatch::ByFile& CertificateWatch::certificates() const {
     if (world_.now() < next_reading_) return certificates_;
     next_reading_ = world_.now() + kRereadCertificatesEvery;
+    for (const runtime::TlsIdentity& tls : identities_) certificates_.erase(chain_file_of(tls));
     for (const runtime::TlsIdentity& tls : identities_) {
         const auto chain =
             certificates_in(tls.certificate_file, {tls.key_store_password, tls.key_password});
         if (!chain || chain->empty()) continue;
         certificates_[tls.certificate_file] =
             std::ranges::min(*chain, {}, &CertificateFacts::not_after);
-        auto trusted = certificates_in(tls.ca_file, {tls.trust_store_password, "", false});
-        if (!trusted) continue;
-        // A bundle may hold expired CAs that nothing uses, and both CAs of a rotation.
-        std::erase_if(*trusted, [&chain](const auto& ca) {
-            return ca.subject != chain->back().issuer;
-        });
-        if (!trusted->empty() && tls.ca_file != tls.certificate_file)
-            certificates_[tls.ca_file] =
-                std::ranges::max(*trusted, {}, &CertificateFacts::not_after);
+        for (const std::string& file : {tls.ca_file, chain_file_of(tls)}) {
+            if (file == tls.certificate_file) continue;
+            const auto bundle = certificates_in(file, {tls.trust_store_password, "", false});
+            if (!bundle) continue;
+            if (const auto ca = first_expiring_issuer(*bundle, chain->back().issuer))
+                certificates_[file] = *ca;
+        }
     }
     return certificates_;
 }

@@ -3,6 +3,7 @@ import os
 import re
 
 import pytest
+import yaml
 from harness import kcat
 from harness.programs import ROOT
 
@@ -140,3 +141,35 @@ def test_kafka_dashboards_see_a_partition_below_its_minimum(cluster, stage):
     stage.checks.settles("it is below its minimum", lambda: values(*under), [1, 1])
     assert kcat.kcat_produce(cluster.nodes[1].bootstrap, "orders", ["two"], "-X", "retries=0")[0] != 0
     assert values(*(f"server_brokertopicmetrics_{kind}producerequests" for kind in ("total", "failed"))) == [2, 1]
+
+
+def test_a_root_is_known_by_its_signature_and_usage(reader):
+    reader.do("sealane topology init cluster one=a && export SEALANE_TOPOLOGY=topology.yaml")
+    reader.do(make_root(reader, ""))
+    expect_refusal(reader, make_root(reader, ""), "that root did not issue it")
+    reader.do("cat pki/one/ca.crt root.crt > pki/one/chain.pem")
+    for command in ("domain init", "topology render --to=out"):
+        expect_refusal(reader, f"sealane {command}", "up to the root")
+    reader.do("rm -r pki")
+    expect_refusal(reader, make_root(reader, "-addext extendedKeyUsage=clientAuth"), "lacks serverAuth")
+
+
+def test_people_keep_exactly_the_roles_of_the_file(reader):
+    reader.do("sealane topology init cluster one=a && export SEALANE_TOPOLOGY=topology.yaml")
+    file = yaml.safe_load((reader.work / "topology.yaml").read_text())
+
+    def change(rules="DEFAULT", **people):
+        file["domains"][0] |= people
+        file["clusters"][0]["options"] = {"ssl.principal.mapping.rules": rules}
+        reader.write("topology.yaml", yaml.safe_dump(file))
+
+    change(admins=["alice"], viewers=["bob"])
+    reader.do("sealane domain init")
+    change("RULE:^CN=([^,]*),.*$/$1/")
+    for command in ("validate", "render --to=out"):
+        expect_refusal(reader, f"sealane topology {command}", "rename or refuse User:CN=bob,O=one")
+    change("RULE:^(CN=bob,O=one)$/$1/, RULE:^CN=([^,]*),.*$/$1/", admins=[])
+    assert "alice.crt; if it is still in use" in reader.do("sealane topology validate && sealane domain issue one")
+    change(viewers=["User:O=one, CN=bob"])
+    expect_refusal(reader, "sealane topology validate", "write User:CN=bob,O=one")
+    expect_refusal(reader, "rm pki/one/broker.crt && sealane domain expiry --exit-code", "broker of one")

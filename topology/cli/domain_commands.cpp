@@ -1,6 +1,7 @@
 // sealane domain ca, issue, expiry, check: the certificates of security domains.
 
 #include "common/config/scalar.hpp"
+#include "common/identity/certificate_chain.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -114,11 +115,8 @@ Status check_root_applies(const CommandContext& context, const Domain& domain) {
     SEALANE_TRY(const auto root, root_authority(context.invocation));
     if (!root) return {};
     const std::string file = client_identity(domain).ca;
-    SEALANE_TRY(const auto roots, identity::read_certificates(root->certificate_pem));
-    SEALANE_TRY(const auto authorities, certificates_of_file(file));
-    if (std::ranges::count(
-            authorities, roots.front().subject, &identity::CertificateFacts::issuer
-        ) > 0)
+    SEALANE_TRY(const std::string authority, identity::read_pem_file(file));
+    if (identity::check_issuers(authority, root->certificate_pem, identity::CheckedUsage::kNone))
         return {};
     return fail(
         ErrorCode::kBadConfig,
@@ -126,18 +124,6 @@ Status check_root_applies(const CommandContext& context, const Domain& domain) {
             domain.secrets.value +
             " away and rerun; otherwise rotate the CA, or leave out --root-ca"
     );
-}
-
-// Clients that use OpenSSL accept an intermediate CA only together with its root.
-bool lacks_authority_chain(const Domain& domain) {
-    using Facts = identity::CertificateFacts;
-    const auto is_root = [](const Facts& facts) { return facts.issuer == facts.subject; };
-    const auto trusted = certificates_of_file(client_identity(domain).ca);
-    if (!trusted || std::ranges::any_of(*trusted, is_root)) return false;
-    const auto chain = certificates_of_file(authority_chain_file(domain));
-    return !chain || std::ranges::none_of(*chain, is_root) ||
-           std::ranges::count(*chain, trusted->front().key_fingerprint, &Facts::key_fingerprint) ==
-               0;
 }
 
 // What `domain init` cannot create, or could create only by replacing a file.
@@ -151,11 +137,8 @@ std::vector<std::string> domain_file_problems(
                 role.files.key + " is missing; restore it, or run: " +
                 SuggestedCommand{"domain issue", {domain.name.value, role.files.common_name}}.text()
             );
-    if (lacks_authority_chain(domain))
-        problems.push_back(
-            "librdkafka needs the intermediate CA followed by its root; put both into " +
-            authority_chain_file(domain)
-        );
+    if (const Status chain = check_authority_chain(domain); !chain)
+        problems.push_back(chain.error().detail());
     return problems;
 }
 
@@ -242,9 +225,10 @@ std::set<std::string> add_client_roles(const Domain& domain, std::vector<RoleKey
         const IdentityFiles files = role_identity(domain, file.stem());
         const auto chain = certificates_of_file(files.certificate);
         if (chain && chain->front().is_authority) continue;
-        const bool was_viewer = std::filesystem::exists(file.replace_extension(kViewerMark));
+        const bool has_left = std::filesystem::exists(file.replace_extension(kViewerMark)) ||
+                              std::filesystem::exists(file.replace_extension(kAdminMark));
         if (chain && chain->front().principal() == files.principal &&
-            chain->front().names.empty() && !was_viewer) {
+            chain->front().names.empty() && !has_left) {
             roles.push_back({files, {}});
         } else {
             skipped.insert(files.certificate);
@@ -309,6 +293,20 @@ bool needs_certificates(const Topology& topology, const Domain& domain) {
            std::ranges::any_of(topology.pairs, admits);
 }
 
+// Returns "east" or "broker, links of east". Empty: the certificates of all its servers were found.
+std::string unseen_certificates(
+    const Topology& topology, const Domain& domain, const std::vector<CertificateEnd>& found
+) {
+    if (!needs_certificates(topology, domain)) return "";
+    if (std::ranges::count(found, domain.name.value, &CertificateEnd::domain) == 0)
+        return domain.name.value;
+    std::string names;
+    for (const RoleKeys& role : roles_of(topology, domain))
+        if (!role.names.empty() && !std::filesystem::exists(role.files.certificate))
+            names += (names.empty() ? "" : ", ") + role.files.common_name;
+    return names.empty() ? "" : names + " of " + domain.name.value;
+}
+
 Result<ExitCode> expiry(const CommandContext& context) {
     SEALANE_TRY(const Topology topology, command_topology(context));
     const auto within = config::parse_duration(context.invocation.text("within"));
@@ -318,12 +316,11 @@ Result<ExitCode> expiry(const CommandContext& context) {
     boost::json::array rows;
     bool is_unknown = false;
     for (const Domain& domain : topology.domains) {
-        if (!needs_certificates(topology, domain) ||
-            std::ranges::count(all, domain.name.value, &CertificateEnd::domain) > 0)
-            continue;
+        const std::string missing = unseen_certificates(topology, domain, all);
+        if (missing.empty()) continue;
         note(
-            "warning: no certificate was found for " + domain.name.value +
-            "; run this command where " + domain.secrets.value + " is"
+            "warning: no certificate was found for " + missing + "; run this command where " +
+            domain.secrets.value + " is"
         );
         is_unknown = true;
     }

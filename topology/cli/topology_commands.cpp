@@ -6,6 +6,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/deploy/principal_names.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -26,6 +27,9 @@ Task<ExitCode> validate(CommandContext context) {
     const auto topology = argument_topology(context);
     if (!topology) co_return refused(topology.error());
     const Findings findings = judge(*topology);
+    if (!has_errors(findings))
+        if (const Status named = check_principal_names(*topology); !named)
+            co_return refused(named.error());
     if (context.invocation.json()) {
         boost::json::array rows;
         for (const Finding& finding : findings) {

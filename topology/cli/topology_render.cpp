@@ -113,12 +113,9 @@ Task<ExitCode> render(CommandContext context) {
     if (!folders) co_return refused(folders.error());
     for (const std::string& warning : shared_authority_warnings(*topology)) note(warning);
     // Missing keys are listed below.
-    for (const Status& usable :
-         {check_former_viewers(*topology),
-          check_separate_authorities(*topology),
-          check_certificate_names(*topology)})
-        if (!usable && usable.error().code() == ErrorCode::kBadConfig)
-            co_return refused(usable.error());
+    const Status usable = check_identities(*topology, *folders);
+    if (!usable && usable.error().code() == ErrorCode::kBadConfig)
+        co_return refused(usable.error());
     Table table({"FOLDER", "FILES", "CHANGED"});
     bool whole = true;
     const auto report = [&](const fs::path& place, std::size_t files, const Written& written) {

@@ -1,6 +1,7 @@
 #include "topology/deploy/certificate_names.hpp"
 
 #include "common/base/text.hpp"
+#include "common/identity/certificate_chain.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
 #include "common/identity/organization.hpp"
@@ -105,6 +106,31 @@ Status check_separate_authorities(const Topology& topology) {
                     )
                 );
     return {};
+}
+
+Status check_authority_chain(const Domain& domain) {
+    using Facts = identity::CertificateFacts;
+    const std::string file = authority_chain_file(domain);
+    const std::string bundle = identity::read_pem_file(file).value_or("");
+    if (bundle.contains("PRIVATE KEY"))
+        return fail(
+            ErrorCode::kBadConfig, file + " is copied to brokers and clients; remove its key"
+        );
+    const std::string authority = identity::read_pem_file(client_identity(domain).ca).value_or("");
+    const auto trusted = identity::read_certificates(authority);
+    const auto is_root = [](const Facts& facts) { return facts.issuer == facts.subject; };
+    if (!trusted || std::ranges::any_of(*trusted, is_root)) return {};
+    const auto chain = identity::read_certificates(bundle);
+    if (chain &&
+        std::ranges::count(*chain, trusted->front().key_fingerprint, &Facts::key_fingerprint) > 0 &&
+        identity::reaches_root(authority, bundle))
+        return {};
+    return fail(
+        ErrorCode::kBadConfig,
+        "librdkafka needs the intermediate CA followed by its issuers, up to the root; put them "
+        "into " +
+            file
+    );
 }
 
 std::vector<std::string> shared_authority_warnings(const Topology& topology) {

@@ -11,6 +11,9 @@ namespace sealane::topology {
 [[nodiscard]] Status check_certificate_names(const Topology& topology);
 // kBadConfig if a domain trusts the issuer of another domain's CA, and with it that whole domain.
 [[nodiscard]] Status check_separate_authorities(const Topology& topology);
+// kBadConfig if the domain's CA is an intermediate, and its chain.pem does not lead from that CA to
+// a root. Clients that use OpenSSL need that.
+[[nodiscard]] Status check_authority_chain(const Domain& domain);
 // One warning for any two domains that trust the same CA. Released versions deploy such domains.
 [[nodiscard]] std::vector<std::string> shared_authority_warnings(const Topology& topology);
 // kBadConfig if a viewer has left the file, and its certificate would gain a client's full access.

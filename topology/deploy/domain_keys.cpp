@@ -36,12 +36,13 @@ Status check_root_accepts(
         return {};
     issuers.erase(0, authority.certificate_pem.size());
     made.certificate_pem += authority.certificate_pem;
-    const Status accepted = identity::check_chain(made, issuers);
+    const Status accepted =
+        identity::check_issuers(made.certificate_pem, issuers, identity::CheckedUsage::kServer);
     if (accepted) return {};
     return fail(
         ErrorCode::kBadConfig,
         "clients that trust " + file + " would refuse it: " + accepted.error().detail() +
-            "; check that the root CA permits the topology's host names"
+            "; check that the root CA permits servers with the topology's host names"
     );
 }
 
@@ -139,6 +140,7 @@ Status issue_role(
                                 authority, subject, names, validity, role.is_client_too
                             )
         );
+        SEALANE_CHECK(identity::check_chain(made, authority.certificate_pem));
         SEALANE_CHECK(check_root_accepts(domain, authority, made));
         return made;
     };
@@ -152,6 +154,11 @@ Status issue_role(
         SEALANE_CHECK(identity::write_secret_file(
             std::filesystem::path(role.files.certificate).replace_extension(kViewerMark),
             "The certificate of this name was issued to a viewer.\n"
+        ));
+    if (std::ranges::count(domain.admins, role.files.principal) > 0)
+        SEALANE_CHECK(identity::write_secret_file(
+            std::filesystem::path(role.files.certificate).replace_extension(kAdminMark),
+            "The certificate of this name was issued to an admin.\n"
         ));
     return identity::write_credential(*made, role.files.certificate, role.files.key);
 }

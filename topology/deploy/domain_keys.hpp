@@ -14,6 +14,8 @@ namespace sealane::topology {
 inline constexpr const char* kConsoleRole = "console";
 // The extension of a file beside each certificate that was issued to a viewer.
 inline constexpr const char* kViewerMark = ".viewer";
+// The same for an admin, whose certificate is not renewed once the topology no longer lists it.
+inline constexpr std::string_view kAdminMark = ".admin";
 
 struct RoleKeys {
     IdentityFiles files;

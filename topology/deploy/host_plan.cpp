@@ -7,6 +7,7 @@
 #include "topology/base/text_format.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/host_access.hpp"
+#include "topology/deploy/principal_names.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/load.hpp"
@@ -120,11 +121,14 @@ Status check_shipped_chains(const Topology& topology, const HostFolder& folder) 
             });
         if (is_for_kafka) continue;
         const std::string ca = client_identity(*domain).ca;
-        identity::Credential credential;
-        SEALANE_TRY(credential.certificate_pem, read_copied(file));
-        SEALANE_TRY(credential.key_pem, read_copied(*key));
-        SEALANE_TRY(const std::string trusted, read_text_file(ca));
-        if (const Status good = identity::check_chain(credential, trusted); !good)
+        const auto certificate = read_copied(file);
+        const auto secret = read_copied(*key);
+        const auto trusted = read_text_file(ca);
+        if (!certificate || !secret || !trusted) continue;
+        if (const Status good = identity::check_chain(
+                {.certificate_pem = *certificate, .key_pem = *secret}, *trusted
+            );
+            !good)
             return fail(
                 ErrorCode::kBadConfig,
                 file.from.front() + " would be refused by those who trust " + ca + ": " +
@@ -136,6 +140,16 @@ Status check_shipped_chains(const Topology& topology, const HostFolder& folder) 
 }
 
 }  // namespace
+
+Status check_identities(const Topology& topology, const std::vector<HostFolder>& folders) {
+    SEALANE_CHECK(check_former_viewers(topology));
+    SEALANE_CHECK(check_principal_names(topology));
+    SEALANE_CHECK(check_separate_authorities(topology));
+    for (const Domain& domain : topology.domains)
+        if (!domain.chain_file.empty()) SEALANE_CHECK(check_authority_chain(domain));
+    for (const HostFolder& folder : folders) SEALANE_CHECK(check_shipped_chains(topology, folder));
+    return check_certificate_names(topology);
+}
 
 Result<std::string> read_copied(const CopiedFile& file) {
     std::string text;
@@ -213,10 +227,7 @@ Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
             one.wanted.push_back({key.to, *std::move(content), true, key.secret});
         }
     }
-    for (const HostFolder& folder : folders) SEALANE_CHECK(check_shipped_chains(topology, folder));
-    SEALANE_CHECK(check_certificate_names(topology));
-    SEALANE_CHECK(check_separate_authorities(topology));
-    SEALANE_CHECK(check_former_viewers(topology));
+    SEALANE_CHECK(check_identities(topology, folders));
     add_idle_mirrors(topology, all);
     return all;
 }

@@ -61,4 +61,10 @@ struct PlannedProcess {
 [[nodiscard]] std::string plan_text(const std::vector<PlannedProcess>& all);
 [[nodiscard]] boost::json::array plan_json(const std::vector<PlannedProcess>& all);
 
+// kBadConfig if a certificate would be refused, or would have another role than the topology says.
+// Missing files are reported when they are copied.
+[[nodiscard]] Status check_identities(
+    const Topology& topology, const std::vector<HostFolder>& folders
+);
+
 }  // namespace sealane::topology

@@ -91,6 +91,15 @@ std::vector<CopiedFile> keys_of(const IdentityFiles& here, const IdentityFiles& 
     };
 }
 
+// Brokers read this file only to report when the root CA expires.
+void add_authority_chain(const Domain& here, const Topology& hosts, std::vector<CopiedFile>& keys) {
+    if (here.chain_file.empty()) return;
+    CopiedFile file{
+        {here.chain_file}, authority_chain_file(*hosts.find_domain(here.name.value)), false
+    };
+    if (std::ranges::find(keys, file) == keys.end()) keys.push_back(std::move(file));
+}
+
 void add_store_files(
     const config::StoreAccess& here, const config::StoreAccess& there, std::vector<CopiedFile>& keys
 ) {
@@ -151,11 +160,13 @@ std::vector<CopiedFile> broker_keys(
     const Topology& topology, const Topology& hosts, const Cluster& cluster, const Broker& broker
 ) {
     std::vector<CopiedFile> keys;
-    if (cluster.has_tls_listener())
+    if (cluster.has_tls_listener()) {
         keys = keys_of(
             broker_identity(*topology.find_domain(cluster.domain.value), broker),
             broker_identity(*hosts.find_domain(cluster.domain.value), broker)
         );
+        add_authority_chain(*topology.find_domain(cluster.domain.value), hosts, keys);
+    }
     const std::vector<Broker>& as_written = topology.find_cluster(cluster.name.value)->brokers;
     const auto written = std::ranges::find(as_written, broker.id, &Broker::id);
     for (std::size_t i = 0; i < std::min(written->listeners.size(), broker.listeners.size()); ++i)
@@ -167,6 +178,7 @@ std::vector<CopiedFile> broker_keys(
         const Domain& there = *hosts.find_domain(here->name.value);
         for (CopiedFile& file : keys_of(side.identity(*here), side.identity(there)))
             if (std::ranges::find(keys, file) == keys.end()) keys.push_back(std::move(file));
+        add_authority_chain(*here, hosts, keys);
     }
     return keys;
 }
