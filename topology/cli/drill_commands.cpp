@@ -48,6 +48,11 @@ struct Order {
     PairLogin login = {};
 };
 
+std::string abort_command(const Order& order) {
+    if (!order.plan.pair.empty()) return SuggestedCommand{"drill abort", {order.plan.pair}}.text();
+    return SuggestedCommand{"drill abort", {}, {{"link", order.plan.link}}}.text();
+}
+
 // Nothing: go on with the state.
 Task<std::optional<ExitCode>> check_alone(const Order& order, const DrillResult& state) {
     const std::string& drill = state.plan.probes.topic;
@@ -76,8 +81,7 @@ Task<Result<DrillResult>> begin_or_go_on(const Order& order) {
     co_return fail(
         ErrorCode::kInvalidRequest,
         "a " + std::string(name_of(open->plan.move)) + " drill of link " + order.plan.link +
-            " has not ended: rerun it, or abort it: " +
-            SuggestedCommand{"drill abort", {}, {{"link", order.plan.link}}}.text()
+            " has not ended: rerun it, or abort it: " + abort_command(order)
     );
 }
 
@@ -193,10 +197,7 @@ Task<ExitCode> run_order(Order order) {
         const ExitCode code = interrupted ? ExitCode::kInterrupted : refused(result.error());
         if (can_resume_after(result.error()))
             note("To resume, rerun: " + order.context.invocation.command_line());
-        note(
-            "To abort it: " +
-            SuggestedCommand{"drill abort", {}, {{"link", order.plan.link}}}.text()
-        );
+        note("To abort it: " + abort_command(order));
         co_await record_failure(
             order, interrupted ? "interrupted" : "failed", result.error().detail()
         );
@@ -209,13 +210,14 @@ Task<ExitCode> run_order(Order order) {
     co_return missed_objectives(*result).empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
 }
 
+// The RTO is left for the drill to measure.
 Task<Status> check_pair_works(const Order& order) {
     if (!order.plan.probes_follow_pair()) co_return Status{};
     const Pair& pair = *order.pool.topology().find_pair(order.plan.pair);
     const Instant limit = order.context.world.now() + kLookLimit;
     for (const ReadinessCheck& check :
          co_await check_pair_readiness(order.pool, pair, order.login, limit))
-        if (check.verdict != ReadinessCheck::Verdict::kOk)
+        if (check.verdict != ReadinessCheck::Verdict::kOk && check.name != kRtoCheck)
             co_return fail(
                 ErrorCode::kInvalidRequest,
                 "pair " + order.plan.pair + " is not ready, so the drill was not started: " +
@@ -395,12 +397,23 @@ Task<ExitCode> run(CommandContext context) {
     co_return code;
 }
 
+Task<ExitCode> with_argument_as_pair(CommandContext context, CommandBody body) {
+    Invocation invocation = context.invocation;
+    if (!invocation.arguments.empty() && (invocation.has("pair") || invocation.has("link"))) {
+        print_error({ErrorCode::kBadConfig, "choose one of PAIR, --pair and --link"});
+        co_return ExitCode::kUsage;
+    }
+    if (!invocation.arguments.empty())
+        invocation.flags["pair"] = std::exchange(invocation.arguments, {});
+    co_return co_await body({context.world, invocation, context.interrupted, context.commit});
+}
+
 }  // namespace
 
 std::vector<CommandSpec> drill_commands() {
     std::vector<CommandSpec> commands{
         {.words = "drill run",
-         .arguments = "",
+         .arguments = "[PAIR]",
          .summary =
              "Rehearse or drill a failover or switchover, and measure data loss and recovery time",
          .details = "With --topology, the drill uses the running clusters. --rehearse, the "
@@ -416,7 +429,8 @@ std::vector<CommandSpec> drill_commands() {
                     "When a drill moves a pair, its probes know only the pair's addresses and are "
                     "never repointed. The\n"
                     "--sasl flags name their user. A pair with automatic failover is left to fail "
-                    "over by itself.\n"
+                    "over by itself, so\nthe fault may also be a network partition, lost brokers "
+                    "or full disks.\n"
                     "\n"
                     "Without --topology and these flags, the drill kills the demo's primary with "
                     "SIGKILL, fails over to\n"
@@ -442,9 +456,15 @@ std::vector<CommandSpec> drill_commands() {
               "sasl-mechanism",
               "sasl-user",
               "sasl-secret-file"},
+         .arguments_max = 1,
          .body = run},
     };
     std::ranges::move(evidence_commands(), std::back_inserter(commands));
+    for (CommandSpec& command : commands)
+        if (command.arguments == "[PAIR]")
+            command.body = [plain = command.body](CommandContext context) {
+                return with_argument_as_pair(std::move(context), plain);
+            };
     return commands;
 }
 

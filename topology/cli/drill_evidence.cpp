@@ -11,6 +11,7 @@
 #include "topology/drill/drill_run.hpp"
 #include "topology/drill/drill_verdict.hpp"
 #include "topology/drill/report.hpp"
+#include "topology/links/link_status.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/parse.hpp>
@@ -112,8 +113,8 @@ Task<ExitCode> list_drills(CommandContext context) {
              utc_text({state->started_at_ms}),
              plan.principal.starts_with("User:") ? plan.principal + " (" + plan.by + ")" : plan.by,
              plan.link,
-             move,
-             now,
+             plan.is_rehearsal ? "rehearsal" : move,
+             verdict == kDrillNotStarted ? "-" : now,
              verdict.empty() ? "-" : verdict}
         );
         rows.push_back(boost::json::object{
@@ -159,18 +160,20 @@ Task<ExitCode> show(CommandContext context) {
 std::vector<CommandSpec> evidence_commands() {
     return {
         {.words = "drill abort",
-         .arguments = "",
+         .arguments = "[PAIR]",
          .summary = "Abort an interrupted drill, and leave one cluster as the primary",
          .details = "An unfinished switchover is aborted. A standby that has taken over stays the "
                     "primary. The probe\n"
                     "topic is deleted.",
          .flags = {"topology", "link", "pair"},
+         .arguments_max = 1,
          .body = abort},
         {.words = "drill list",
-         .arguments = "",
+         .arguments = "[PAIR]",
          .summary = "List the drills that the topology's clusters have recorded",
          .details = "",
          .flags = {"topology", "pair"},
+         .arguments_max = 1,
          .body = list_drills},
         {.words = "drill show",
          .arguments = "DRILL",

@@ -32,7 +32,7 @@ Task<Status> run_shell(OperationContext context, std::string command) {
                                              : "signal " + std::to_string(WTERMSIG(ended));
     co_return fail(
         ErrorCode::kInvalidRequest,
-        "the command to stop the primary failed (" + how + "), and no failover was started"
+        "the --lose command failed (" + how + "); the drill has ordered no failover"
     );
 }
 
@@ -49,12 +49,12 @@ Task<Result<std::string>> lose(
     if (command.empty()) {
         instruct(
             "Now take " + primary +
-            " down. The drill continues by itself when no broker there answers."
+            " down. The drill continues by itself when that site has failed."
         );
         co_return primary + " is taken down by hand";
     }
     SEALANE_CO_CHECK(co_await run_shell(context, command));
-    co_return primary + " is stopped by the --lose command";
+    co_return "the --lose command for " + primary + " has ended";
 }
 
 }  // namespace

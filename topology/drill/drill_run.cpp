@@ -9,6 +9,8 @@
 #include "topology/drill/report.hpp"
 #include "topology/drill/stored_probes.hpp"
 #include "topology/links/kafka_standby.hpp"
+#include "topology/links/link_fence.hpp"
+#include "topology/links/pair_loss.hpp"
 #include "topology/recovery/failover.hpp"
 #include "topology/recovery/switchover.hpp"
 
@@ -22,6 +24,7 @@ constexpr Duration kLossLimit = 1h;  // whoever ends the primary by hand takes h
 constexpr Duration kMoveLimit = 60s;
 constexpr Duration kResumeLimit = 60s;
 constexpr Duration kCleanUpLimit = 10s;
+constexpr Duration kWatchStandbyEvery = 50ms;
 constexpr const char* kCannotResume = ", so the drill has nothing to measure and cannot continue";
 
 Opened opened_at(const LinkStatus& state) {
@@ -56,6 +59,7 @@ class DrillSession {
           background_(world_),
           has_opened_(world_.waits()),
           switching_(world_),
+          losing_(world_),
           clients_(world_, result_.plan.probes, result_.log, [this] { return note_probes(); }) {}
 
     Task<Result<DrillResult>> run() {
@@ -82,10 +86,15 @@ class DrillSession {
             mark("the drill resumes: " + std::string(name_of(result_.phase)));
             if (result_.phase != DrillPhase::kSetUp)
                 co_await learn_sent_probes(standby_, result_.plan.probes, result_.log);
+            // Probes must be in flight when the fault strikes, or none could be lost.
+            if (result_.phase == DrillPhase::kFault && loses_primary() &&
+                co_await answers(primary_))
+                result_.phase = DrillPhase::kBaseline;
         }
         Status status = co_await phases();
         co_await clients_.stop();
         co_await switching_.join();
+        co_await losing_.join();
         if (status) {
             result_.findings = analyze(result_.log);
             status = co_await notes_.close(primary_, report_json(result_));
@@ -117,27 +126,57 @@ class DrillSession {
         co_return Status{};
     }
 
+    [[nodiscard]] bool loses_primary() const {
+        return result_.plan.scope == DrillScope::kEverything &&
+               result_.plan.move == DrillMove::kFailover;
+    }
     [[nodiscard]] bool orders_failover() const {
-        const DrillPlan& plan = result_.plan;
-        return plan.scope == DrillScope::kEverything && plan.move == DrillMove::kFailover &&
-               !plan.awaits_takeover();
+        return loses_primary() && !result_.plan.awaits_takeover();
     }
 
-    // A link does not record why its target took over, so only a move that the drill saw counts.
+    [[nodiscard]] Error moved_by_operator() const {
+        return {
+            ErrorCode::kInvalidRequest,
+            "an operator has ordered a switchover or a failover to " + result_.plan.standby +
+                kCannotResume
+        };
+    }
+
+    // The witness's consent to the standby's present epoch. A switchover has none, and neither has
+    // a link without a witness.
+    Task<Result<std::optional<kafka::FailoverGrant>>> grant_of(std::int32_t epoch) {
+        if (link_.pair.empty() || !link_.witness) co_return std::nullopt;
+        const auto report = co_await standby_report(pool_, link_, world_.now() + kSetupLimit);
+        if (!report)
+            co_return fail(ErrorCode::kDeadlineExceeded, result_.plan.standby + " does not answer");
+        if (report->takeover.grant.claim.authority_epoch != epoch) co_return std::nullopt;
+        co_return report->takeover.grant;
+    }
+
+    // Whether an earlier run of this drill can have made the standby the primary.
+    Task<Result<bool>> may_be_own_move(std::int32_t epoch) {
+        if (!is_begun_ || result_.phase < DrillPhase::kFault) co_return false;
+        SEALANE_CO_TRY(const auto grant, co_await grant_of(epoch));
+        if (!loses_primary()) co_return !grant;
+        if (result_.phase == DrillPhase::kFault) co_return false;
+        if (result_.plan.awaits_takeover()) co_return grant && grant->automatic;
+        co_return grant || !co_await answers(primary_);
+    }
+
     Task<Status> check_primary_unchanged() {
-        const DrillPlan& plan = result_.plan;
-        const bool may_be_own_switchover = is_begun_ && plan.move == DrillMove::kSwitchover;
-        const bool is_due = result_.phase == DrillPhase::kFault
-                                ? !may_be_own_switchover
-                                : is_begun_ && result_.phase < DrillPhase::kFault;
-        if (plan.scope == DrillScope::kProbes || !is_due) co_return Status{};
+        const bool is_due = result_.phase == DrillPhase::kFault ||
+                            (is_begun_ && result_.phase <= DrillPhase::kMove);
+        if (result_.plan.scope == DrillScope::kProbes || !is_due) co_return Status{};
         SEALANE_CO_TRY(
             const LinkStatus state, co_await link_state(pool_, link_, world_.now() + kSetupLimit)
         );
+        epoch_before_fault_ = state.authority_epoch;
         if (!state.is_taken()) co_return Status{};
+        SEALANE_CO_TRY(const bool is_own, co_await may_be_own_move(state.authority_epoch));
+        if (is_own) co_return Status{};
         co_return fail(
             ErrorCode::kInvalidRequest,
-            plan.standby + " took over while the drill was not watching" + kCannotResume
+            result_.plan.standby + " took over while the drill was not watching" + kCannotResume
         );
     }
 
@@ -243,6 +282,7 @@ class DrillSession {
                 co_await clients_.writer().finish(world_.now() + kSetupLimit);
             co_return Status{};
         }
+        if (plan.awaits_takeover()) co_return co_await await_takeover_claim();
         if (result_.log.is_played) {
             mark("the probes' clients lose " + plan.primary);
             co_await clients_.lose_primary();
@@ -250,18 +290,8 @@ class DrillSession {
         } else {
             SEALANE_CO_TRY(std::string done, co_await hooks_.lose_primary());
             mark(std::move(done));
-            const auto loss = co_await wait_until_lost(
-                primary_, plan.detection, world_.now() + kLossLimit, hooks_.interrupted
-            );
-            if (!loss && hooks_.interrupted()) co_return fail(Error::stopped());
-            if (!loss)
-                co_return fail(
-                    ErrorCode::kDeadlineExceeded,
-                    plan.primary + " still answers, so no failover was started"
-                );
-            times.killed = last_sign_of_life(loss->last_answer.value_or(times.killed));
+            SEALANE_CO_CHECK(co_await await_silence());
             pool_.set_silent(plan.primary, {ErrorCode::kDeadlineExceeded, "it does not answer"});
-            if (plan.awaits_takeover()) co_return co_await await_takeover_claim();
             SEALANE_CO_CHECK(co_await plan_the_failover());
         }
         times.detected = world_.now();
@@ -269,46 +299,95 @@ class DrillSession {
         co_return Status{};
     }
 
-    Task<Result<LinkStatus>> await_standby(bool (LinkStatus::*has_happened)() const) {
-        const Instant limit = world_.now() + result_.plan.lease + kMoveLimit;
-        while (world_.now() < limit) {
+    [[nodiscard]] Instant outage_start() const {
+        return start_of_outage(result_.log)
+            .value_or(is_begun_ ? result_.log.times.killed : world_.now());
+    }
+
+    // A primary that has accepted no probe for this long should have been replaced.
+    [[nodiscard]] bool is_overdue(Instant watched_since) const {
+        const DrillPlan& plan = result_.plan;
+        return world_.now() - watched_since >= kLossLimit ||
+               world_.now() - std::max(outage_start(), watched_since) >=
+                   plan.detection.silence + plan.lease + kMoveLimit;
+    }
+
+    Task<Status> await_silence() {
+        const DrillPlan& plan = result_.plan;
+        for (const Instant since = world_.now(); !is_overdue(since);) {
+            const bool is_lost =
+                co_await stays_silent(primary_, plan.detection, hooks_.interrupted);
             if (hooks_.interrupted()) co_return fail(Error::stopped());
-            auto state = co_await link_state(pool_, link_, limit);
-            if (state && std::invoke(has_happened, *state)) co_return state;
-            co_await world_.sleep(20ms);
+            const auto state = co_await link_state(pool_, link_, world_.now() + kSetupLimit);
+            if (state && (state->switching_over || state->authority_epoch != epoch_before_fault_))
+                co_return fail(moved_by_operator());
+            if (state && is_lost) {
+                result_.log.times.killed = outage_start();
+                co_return Status{};
+            }
+            co_await world_.sleep(plan.detection.interval);
         }
         co_return fail(
             ErrorCode::kDeadlineExceeded,
-            result_.plan.standby + " has not taken over by itself; to see why, run: " +
-                SuggestedCommand{"pair status", {result_.plan.pair}}.text()
+            "no failover was started, because " + plan.primary + " still answers or " +
+                plan.standby +
+                " does not. Only automatic failover replaces a primary that has failed in part"
         );
     }
 
+    [[nodiscard]] Error no_takeover() const {
+        return {
+            ErrorCode::kDeadlineExceeded,
+            result_.plan.standby + " has not taken over by itself; to see why, run: " +
+                SuggestedCommand{"pair status", {result_.plan.pair}}.text()
+        };
+    }
+
+    Task<void> lose_primary() {
+        auto done = co_await hooks_.lose_primary();
+        lose_outcome_ = done ? Status{} : fail(done.error());
+        if (done) {
+            mark(*std::move(done));
+        } else if (result_.phase > DrillPhase::kFault) {
+            mark(done.error().detail());
+        }
+    }
+
+    // The primary may answer throughout, as it does when it is isolated or its disks are full. The
+    // hook may outlast the takeover, in order to repair the fault.
     Task<Status> await_takeover_claim() {
         const DrillPlan& plan = result_.plan;
+        losing_.spawn([this] { return lose_primary(); });
         hooks_.tell(
             "waiting until " + plan.standby + " takes over by itself; the lease of " +
             plan.primary + " lasts " + duration_text(plan.lease)
         );
-        SEALANE_CO_CHECK(co_await await_standby(&LinkStatus::is_taken));
-        result_.log.times.detected = world_.now();
-        mark(plan.standby + " has detected the loss of " + plan.primary);
-        co_return Status{};
+        for (const Instant since = world_.now(); !is_overdue(since);) {
+            co_await world_.sleep(kWatchStandbyEvery);
+            if (hooks_.interrupted()) co_return fail(Error::stopped());
+            SEALANE_CO_CHECK(lose_outcome_.value_or(Status{}));
+            const auto state = co_await link_state(pool_, link_, world_.now() + kSetupLimit);
+            if (!state || state->authority_epoch == epoch_before_fault_) continue;
+            const auto grant = co_await grant_of(state->authority_epoch);
+            if (!grant) continue;
+            if (!*grant || !(*grant)->automatic) co_return fail(moved_by_operator());
+            result_.log.times.killed = outage_start();
+            result_.log.times.detected = world_.now();
+            mark(plan.standby + " has detected the loss of " + plan.primary);
+            co_return Status{};
+        }
+        co_return fail(no_takeover());
     }
 
     Task<Result<Opened>> await_takeover() {
-        SEALANE_CO_TRY(
-            const LinkStatus state, co_await await_standby(&LinkStatus::writes_at_target)
-        );
-        co_return opened_at(state);
-    }
-
-    // Whatever was ordered before takes its time.
-    [[nodiscard]] Instant last_sign_of_life(Instant last_answer) const {
-        Instant last = std::max(result_.log.times.killed, last_answer);
-        for (const Probe& probe : result_.log.probes)
-            if (probe.acked && probe.acked_by_primary) last = std::max(last, *probe.acked);
-        return last;
+        const Instant limit = world_.now() + result_.plan.lease + kMoveLimit;
+        while (world_.now() < limit) {
+            if (hooks_.interrupted()) co_return fail(Error::stopped());
+            const auto state = co_await link_state(pool_, link_, limit);
+            if (state && state->writes_at_target()) co_return opened_at(*state);
+            co_await world_.sleep(kWatchStandbyEvery);
+        }
+        co_return fail(no_takeover());
     }
 
     // Fails if the link's mirrors still hear the primary: then only this machine has lost it.
@@ -406,6 +485,7 @@ class DrillSession {
         SEALANE_CO_CHECK(co_await clients_.move(standby_.options(), world_.now() + kResumeLimit));
         const Instant end = world_.now() + result_.plan.after;
         while (world_.now() < end && !hooks_.interrupted()) co_await world_.sleep(50ms);
+        co_await losing_.join();
         hooks_.tell("waiting for the last acknowledgements");
         co_await clients_.writer().finish(world_.now() + kResumeLimit);
         // The reader has until its position reaches the end; then everything is counted.
@@ -436,6 +516,12 @@ class DrillSession {
         co_return Status{};
     }
 
+    Task<Result<bool>> has_rejoined() {
+        const Instant limit = world_.now() + kCleanUpLimit;
+        SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool_, link_, limit));
+        co_return co_await follows_target(pool_, link_, state, limit);
+    }
+
     Task<Status> clean_up() {
         const DrillPlan& plan = result_.plan;
         const bool swaps_roles =
@@ -443,11 +529,14 @@ class DrillSession {
         // A resumed drill reruns the switchover, which then only lets the old primary rejoin.
         if (swaps_roles && !switchover_) SEALANE_CO_CHECK(co_await switch_over());
         co_await switching_.join();
+        const bool has_survived = plan.awaits_takeover() && co_await answers(primary_);
+        if (has_survived) result_.primary_follows = (co_await has_rejoined()).value_or(false);
         if (plan.leaves_topic) co_return Status{};
-        // After a switchover the reverse link would replicate the topic to the old primary again.
+        // The new primary goes first, or the reverse link would replicate the topic again.
+        const bool is_reversed = swaps_roles || has_survived;
         co_await remove_probes(
-            swaps_roles ? standby_ : primary_,
-            swaps_roles ? primary_ : standby_,
+            is_reversed ? standby_ : primary_,
+            is_reversed ? primary_ : standby_,
             plan.probes.topic,
             world_.now() + kCleanUpLimit
         );
@@ -468,6 +557,9 @@ class DrillSession {
     std::optional<Result<Opened>> opened_;  // by the switchover
     runtime::Event has_opened_;
     runtime::TaskGroup switching_;
+    std::optional<Status> lose_outcome_;  // nothing: the hook has not returned
+    runtime::TaskGroup losing_;
+    std::int32_t epoch_before_fault_ = 0;
     DrillClients clients_;
     bool is_begun_ = false;  // the phase, by an earlier run of the tool
 };

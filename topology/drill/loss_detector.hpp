@@ -5,7 +5,6 @@
 #include "common/client/cluster_client.hpp"
 
 #include <functional>
-#include <optional>
 
 namespace sealane::topology {
 
@@ -18,17 +17,10 @@ struct DetectionPlan {
 // Whether any broker answers now, asked for about a second.
 [[nodiscard]] runtime::Task<bool> answers(client::ClusterClient& cluster);
 
-struct DetectedLoss {
-    std::optional<Instant> last_answer;  // nothing: there was none since the question began
-};
-
-// Returns when the cluster is lost; nothing: it answered until the deadline, or until somebody
-// interrupted.
-[[nodiscard]] runtime::Task<std::optional<DetectedLoss>> wait_until_lost(
-    client::ClusterClient& cluster,
-    DetectionPlan plan,
-    Instant deadline,
-    std::function<bool()> interrupted
+// Returns true after a whole detection time without an answer, and false at the first answer or
+// when it is interrupted.
+[[nodiscard]] runtime::Task<bool> stays_silent(
+    client::ClusterClient& cluster, DetectionPlan plan, std::function<bool()> interrupted
 );
 
 }  // namespace sealane::topology

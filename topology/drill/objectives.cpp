@@ -3,6 +3,18 @@
 #include <algorithm>
 
 namespace sealane::topology {
+namespace {
+
+// A drill that resumes after the primary was lost had no records in flight that it could count.
+bool has_missed_the_fault(const DrillResult& result) {
+    const std::optional<Instant>& detected = result.log.times.detected;
+    if (result.runs == 1 || result.plan.scope == DrillScope::kProbes || !detected) return false;
+    return std::ranges::none_of(result.log.probes, [&](const Probe& probe) {
+        return probe.sent < *detected && *detected - probe.sent < result.plan.detection.silence;
+    });
+}
+
+}  // namespace
 
 std::vector<std::string> missed_objectives(const DrillResult& result) {
     std::vector<std::string> missed;
@@ -11,6 +23,10 @@ std::vector<std::string> missed_objectives(const DrillResult& result) {
     for (const ReadinessCheck& check : result.checks)
         if (check.verdict == ReadinessCheck::Verdict::kFailed)
             missed.push_back("the check '" + check.name + "' failed: " + check.what);
+    if (has_missed_the_fault(result))
+        missed.emplace_back(
+            "the RPO is unknown, because the drill was interrupted while the primary failed"
+        );
     // Whatever the RPO allows: somebody was promised these records.
     if (!findings.lost.empty())
         missed.push_back(

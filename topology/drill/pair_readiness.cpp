@@ -1,5 +1,6 @@
 #include "topology/drill/pair_readiness.hpp"
 
+#include "topology/drill/readiness.hpp"
 #include "topology/links/pair_status.hpp"
 
 #include <algorithm>
@@ -109,6 +110,11 @@ Task<std::vector<ReadinessCheck>> check_pair_readiness(
         checks.push_back(
             {"protection", kOk, "if " + status.primary + " is lost now, " + status.if_lost.text, ""}
         );
+    if (status.if_lost.takeover_time)
+        if (auto late = judge_takeover_time(
+                *pool.topology().find_link(pair.links[0].value), *status.if_lost.takeover_time
+            ))
+            checks.push_back(*std::move(late));
     for (const std::size_t side : {0U, 1U})
         checks.push_back(co_await try_pair_side(pool, pair, login, side, status.primary, deadline));
     co_return checks;

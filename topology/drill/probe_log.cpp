@@ -51,16 +51,27 @@ Duration DrillFindings::mirror_latency(double share) const {
     return mirror_latencies[std::min(at, mirror_latencies.size() - 1)];
 }
 
+std::optional<Instant> start_of_outage(const DrillLog& log) {
+    for (const Probe& probe : log.probes)
+        if (!probe.acked || !probe.acked_by_primary) return std::max(probe.sent, log.times.killed);
+    return std::nullopt;
+}
+
 DrillFindings analyze(const DrillLog& log) {
     DrillFindings findings;
     const auto copies = count_copies(log);
+    // A primary that fails in part acknowledges some partitions after the outage has begun.
+    Instant last_accepted = log.times.killed;
+    for (const Probe& probe : log.probes)
+        if (probe.acked && probe.acked_by_primary && !log.is_played)
+            last_accepted = std::max(last_accepted, *probe.acked);
     findings.sent = static_cast<std::int64_t>(log.probes.size());
     for (std::size_t i = 0; i < log.probes.size(); ++i) {
         const Probe& probe = log.probes[i];
         if (probe.acked) ++findings.acked;
         if (is_lost(log, probe, copies[i])) {
             findings.lost.push_back(static_cast<std::int64_t>(i));
-            findings.rpo = std::max(findings.rpo, log.times.killed - *probe.acked);
+            findings.rpo = std::max(findings.rpo, last_accepted - *probe.acked);
         }
         if (copies[i] > 1) {
             findings.duplicated.push_back(static_cast<std::int64_t>(i));

@@ -75,4 +75,8 @@ struct DrillFindings {
 
 [[nodiscard]] DrillFindings analyze(const DrillLog& log);
 
+// When the first probe was sent that the old primary has not acknowledged, but not before
+// `times.killed`. Nothing: it has acknowledged all.
+[[nodiscard]] std::optional<Instant> start_of_outage(const DrillLog& log);
+
 }  // namespace sealane::topology

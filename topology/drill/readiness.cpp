@@ -1,6 +1,7 @@
 #include "topology/drill/readiness.hpp"
 
 #include "topology/base/suggested_command.hpp"
+#include "topology/base/text_format.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -173,6 +174,17 @@ bool is_ready(const std::vector<ReadinessCheck>& checks) {
     return std::ranges::none_of(checks, [](const ReadinessCheck& check) {
         return check.verdict == Verdict::kFailed;
     });
+}
+
+std::optional<ReadinessCheck> judge_takeover_time(const Link& link, Duration time) {
+    if (!link.objectives.rto || time < *link.objectives.rto) return std::nullopt;
+    return ReadinessCheck{
+        kRtoCheck,
+        ReadinessCheck::Verdict::kFailed,
+        "a failover takes " + duration_text(time) +
+            " before clients can move, and the objective is " + duration_text(*link.objectives.rto),
+        "allow a longer rto, or shorten the lease and the detection time"
+    };
 }
 
 }  // namespace sealane::topology

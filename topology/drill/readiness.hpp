@@ -58,4 +58,9 @@ struct GroupsSeen {
 
 [[nodiscard]] bool is_ready(const std::vector<ReadinessCheck>& checks);
 
+// A rehearsal moves its probes without waiting for a failure to be detected, so its own RTO is too
+// short. Returns a failed check of this name if that wait alone misses the objective.
+inline constexpr const char* kRtoCheck = "rto";
+[[nodiscard]] std::optional<ReadinessCheck> judge_takeover_time(const Link& link, Duration time);
+
 }  // namespace sealane::topology

@@ -290,6 +290,10 @@ Task<std::vector<ReadinessCheck>> check_readiness(
     if (const Pair* const pair = pool.topology().find_pair(link.pair))
         for (ReadinessCheck& check : co_await check_pair_readiness(pool, *pair, login, deadline))
             checks.push_back(std::move(check));
+    if (std::ranges::count(checks, std::string_view(kRtoCheck), &ReadinessCheck::name) == 0)
+        if (auto late =
+                judge_takeover_time(link, std::max(link.detection, link.lease.value_or(0s))))
+            checks.push_back(*std::move(late));
     co_await check_groups(pool, link, checks, deadline);
     checks.push_back(co_await check_standby_disks(pool, link, deadline));
     for (ReadinessCheck& check : co_await check_applications(pool, link, deadline))

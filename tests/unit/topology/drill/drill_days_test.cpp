@@ -175,6 +175,15 @@ TEST(Drill, OfEverythingGoesOnWhereverTheToolDies) {
                 expect_whole(story);
                 if (story.result && move == DrillMove::kSwitchover)
                     EXPECT_TRUE(story.result->findings.lost.empty()) << "after " << kill_after;
+                if (story.result && kill_after > 0) {
+                    const auto missed = missed_objectives(*story.result);
+                    const bool is_unknown =
+                        !missed.empty() && missed.front().contains("RPO is unknown");
+                    const std::string& last =
+                        story.told.at(static_cast<std::size_t>(kill_after - 1));
+                    if (!last.starts_with("detected"))
+                        EXPECT_EQ(is_unknown, last == "killed source") << last;
+                }
                 EXPECT_TRUE(co_await b.produce("target", kLog, "new", 1));
                 if (move == DrillMove::kSwitchover)
                     EXPECT_FALSE(co_await b.produce("source", kLog, "late", 1));

@@ -9,13 +9,6 @@ namespace {
 using ::testing::Contains;
 using ::testing::HasSubstr;
 
-void fill_disk(simulation::Disk& disk) {
-    constexpr std::uint64_t kLeftInTheReserve = 1U << 20U;
-    const auto filler = must(disk.open("/filler", runtime::OpenMode::kCreate));
-    filler->write(0, std::vector<std::byte>(20 * kLeftInTheReserve));
-    disk.faults.capacity = disk.used() + kLeftInTheReserve;
-}
-
 Task<void> expect_no_loss_at_tokyo(ThreeSites& sites, SteadyWriter& writer) {
     co_await writer.stop();
     EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), writer.acknowledged);
@@ -35,7 +28,7 @@ Task<void> flap(ThreeSites& sites, std::string site, Texts others, Duration down
 TEST(Handover, AFullPrimaryIsReportedAndReplaced) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         SteadyWriter writer(sites, kBothSites, kOrders);
-        fill_disk(sites.disk("korea-1"));
+        sites.fill_disk("korea-1");
         co_await sites.sleep(2s);
         EXPECT_THAT(
             (co_await sites.status()).problems, Contains(HasSubstr("broker 1 has a full disk"))
@@ -49,7 +42,7 @@ TEST(Handover, AFullPrimaryIsReportedAndReplaced) {
 
 TEST(Handover, AStandbyThatIsFullTooLeavesThePrimaryItsConsumers) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
-        for (const char* host : {"korea-1", "tokyo-1"}) fill_disk(sites.disk(host));
+        for (const char* host : {"korea-1", "tokyo-1"}) sites.fill_disk(host);
         co_await expect_no_takeover(sites);
         EXPECT_THAT(sites.gauge("korea", "sealane_pair_primary"), Contains(1));
     });
@@ -57,7 +50,7 @@ TEST(Handover, AStandbyThatIsFullTooLeavesThePrimaryItsConsumers) {
 
 TEST(Handover, AFullPrimaryKeepsItsLeaseWhenTheStandbyIsLostMeanwhile) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
-        fill_disk(sites.disk("korea-1"));
+        sites.fill_disk("korea-1");
         co_await sites.sleep(5s);
         co_await sites.apply("tokyo", &SiteProcess::crash);
         co_await sites.sleep(12s);

@@ -99,6 +99,12 @@ class ThreeSites {
     [[nodiscard]] simulation::Disk& disk(const std::string& host) {
         return processes_.at(host)->disk();
     }
+    void fill_disk(const std::string& host) {
+        constexpr std::uint64_t kLeftInTheReserve = 1U << 20U;
+        const auto filler = must(disk(host).open("/filler", runtime::OpenMode::kCreate));
+        filler->write(0, std::vector<std::byte>(20 * kLeftInTheReserve));
+        disk(host).faults.capacity = disk(host).used() + kLeftInTheReserve;
+    }
     // Drops all packets between the two groups of hosts.
     void cut(std::string_view one, std::string_view other) {
         for (const auto& [from, first] : processes_) {

@@ -13,14 +13,14 @@ const LOOK_MS = 2000;
 const GROUPS_MS = 10_000;
 const SPAN_MS = 15 * 60 * 1000;
 const EVENTS_SHOWN = 30;
-const SOON_DAYS = 30;
+const SOON_DAYS = 15;  // as in the alert
 
 function actionsOf(link) {
   const isPaused = link.verdict === "PAUSED";
   const buttons = [isPaused
     ? action("Resume", { title: "Resume the link", path: "/v1/resume", link: link.name, explanation: "The link resumes from its last position. Nothing is lost unless records have expired at the source." })
     : action("Pause", { title: "Pause the link", path: "/v1/pause", link: link.name, explanation: `${link.writes ?? link.to} falls behind until the link is resumed. Records stay at ${link.reads}.` })];
-  if (link.kind === "replica") {
+  if (link.kind === "replica" && !isIdle(link) && !awaitsRejoin(link)) {
     buttons.push(action("Rehearse a failover", {
       title: "Rehearse with probes", path: "/v1/rehearse", link: link.name, done: () => { location.hash = "#/drills"; },
       explanation: `Checks whether ${link.to} could take over, and moves a probe topic there. Clients and their topics are not affected.`,

@@ -1,0 +1,104 @@
+// A failover drill of a pair passes only if the pair has failed over by itself.
+#include "tests/unit/topology/pair/three_sites.hpp"
+#include "topology/drill/drill_run.hpp"
+#include "topology/recovery/switchover.hpp"
+
+#include <gmock/gmock.h>
+
+namespace sealane::topology::testing {
+namespace {
+
+Task<Result<DrillResult>> drill_with(
+    ThreeSites& sites, ThreeSites::Script fault, bool is_automatic = true
+) {
+    const Link& link = *sites.topology.find_link("korea->tokyo");
+    DrillResult state{};
+    DrillPlan& plan = state.plan;
+    plan.link = link.name.value;
+    plan.primary = "korea";
+    plan.standby = "tokyo";
+    plan.pair = "shop";
+    plan.pair_is_automatic = is_automatic;
+    plan.lease = link.lease.value_or(0s);
+    plan.probes.topic = "orders.drill";
+    plan.probes.records_per_second = 10;
+    plan.after = 1s;
+    DrillHooks hooks;
+    hooks.tell = [](const std::string&) {};
+    hooks.interrupted = [] { return false; };
+    hooks.lose_primary = [&]() -> Task<Result<std::string>> {
+        co_await fault(sites);
+        co_return "the fault";
+    };
+    co_return co_await run_drill(*sites.pool, link, std::move(state), hooks);
+}
+
+void expect_passed_drill(int brokers, const ThreeSites::Script& fault) {
+    ThreeSites(brokers).play([&fault](ThreeSites& sites) -> Task<void> {
+        const DrillResult result = must(co_await drill_with(sites, fault));
+        EXPECT_EQ(missed_objectives(result), Texts{});
+        for (const auto& rto : {result.findings.rto_write, result.findings.rto_read}) {
+            EXPECT_GT(to_ms(rto.value_or(0s)), 10'000);
+            EXPECT_LT(to_ms(rto.value_or(0s)), 30'000);
+        }
+    });
+}
+
+Task<void> fill_primary(ThreeSites& sites) {
+    sites.fill_disk("korea-1");
+    co_return;
+}
+
+TEST(LiveDrill, MeasuresAnIsolatedPrimary) {
+    expect_passed_drill(1, [](ThreeSites& sites) -> Task<void> {
+        co_await sites.sleep(20s);
+        for (const char* other : {"tokyo", "region"}) sites.cut("korea", other);
+        co_await sites.sleep(40s);
+        sites.heal();
+    });
+}
+
+TEST(LiveDrill, MeasuresAFullDisk) {
+    expect_passed_drill(1, fill_primary);
+}
+
+TEST(LiveDrill, MeasuresTwoLostBrokers) {
+    expect_passed_drill(3, [](ThreeSites& sites) -> Task<void> {
+        for (const char* host : {"korea-2", "korea-3"})
+            co_await sites.apply(host, &ThreeSites::Process::crash);
+    });
+}
+
+TEST(LiveDrill, FailsIfThePairDoesNotReplaceThePrimary) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("region", &ThreeSites::Process::crash);
+        const auto result = co_await drill_with(sites, fill_primary);
+        EXPECT_THAT(
+            result ? "" : result.error().detail(), ::testing::HasSubstr("has not taken over")
+        );
+    });
+}
+
+Task<void> switch_over_and_stop_primary(ThreeSites& sites) {
+    const Link& link = *sites.topology.find_link("korea->tokyo");
+    const auto plan = must(co_await plan_switchover(*sites.pool, link, sites.soon()));
+    SwitchoverHooks hooks;
+    hooks.interrupted = [] { return false; };
+    must(co_await run_switchover(*sites.pool, plan, 30s, hooks));
+    co_await sites.apply("korea", &ThreeSites::Process::crash);
+}
+
+TEST(LiveDrill, TakesNoCreditForASwitchoverWhileItWaits) {
+    for (const bool is_automatic : {true, false})
+        ThreeSites().play([is_automatic](ThreeSites& sites) -> Task<void> {
+            const auto result =
+                co_await drill_with(sites, switch_over_and_stop_primary, is_automatic);
+            EXPECT_THAT(
+                result ? "" : result.error().detail(),
+                ::testing::HasSubstr("an operator has ordered")
+            );
+        });
+}
+
+}  // namespace
+}  // namespace sealane::topology::testing
