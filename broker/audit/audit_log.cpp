@@ -2,6 +2,7 @@
 
 #include "broker/api/rights.hpp"
 #include "broker/audit/request_filter.hpp"
+#include "common/base/own_topics.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/pair.hpp"
@@ -22,10 +23,11 @@ Task<RawReply> refuse_private(RequestContext context, Error why) {
     co_return response ? RawReply(*std::move(response)) : RawReply(std::move(why));
 }
 
-// On the wire, a reset equals the commit of a consumer that assigns its own partitions. Only the
-// client id tells them apart: that of `sealane`, of Kafka's Java admin client, or of rpk.
-bool is_admin_tool(std::string_view client_id) {
-    return client_id == "sealane-cli" || client_id == "rpk" || client_id.contains("adminclient");
+// A commit is certainly a reset if it comes from `sealane`, Kafka's Java admin client or rpk.
+bool may_be_consumer_commit(const RequestContext& context) {
+    const std::string& id = context.client_id;
+    return kafka::ApiKey{context.api_key} == kafka::ApiKey::kOffsetCommit && id != "sealane-cli" &&
+           id != "rpk" && !id.contains("adminclient");
 }
 
 audit::Event drill_event(const audit::DrillVerdict& verdict) {
@@ -47,7 +49,10 @@ audit::Event drill_event(const audit::DrillVerdict& verdict) {
 }  // namespace
 
 AuditLog::AuditLog(Services& services) : services_(services), writer_(services), drills_(services) {
-    if (!services.config.audit_enable) return;
+    if (!services.config.audit_enable) {
+        services.on_ready.emplace_back([this] { record_that_log_is_off(); });
+        return;
+    }
     services.metric_sources.push_back(&writer_);
     services.metric_sources.push_back(&drills_);
     services.on_ready.emplace_back([this] {
@@ -78,7 +83,7 @@ ApiRegistry::Detour AuditLog::around(ApiRegistry::Detour inner) {
             return inner(entry, context, body);
         };
         const EventReader reader = reader_for(context);
-        if (reader == nullptr) return detour();
+        if (reader == nullptr || is_routine_commit(context, body)) return detour();
         Watched request{context, body, reader};
         auto instead = detour();
         return watch(
@@ -93,7 +98,6 @@ EventReader AuditLog::reader_for(const RequestContext& context) const {
     const kafka::ApiKey api{context.api_key};
     const EventReader reader = config.audit_enable ? event_reader_of(api) : nullptr;
     if (reader == nullptr) return nullptr;
-    if (api == kafka::ApiKey::kOffsetCommit && !is_admin_tool(context.client_id)) return nullptr;
     // A pair listener passes requests on to the ordinary handlers, and has recorded them itself.
     const auto listener =
         std::ranges::find(config.listeners, context.listener, &ListenerConfig::name);
@@ -137,11 +141,53 @@ bool AuditLog::record_exchange(const Watched& request, const BufferChain* respon
     if (response != nullptr) exchange.response = response->joined();
     bool has_changed = false;
     for (audit::Event& event : request.reader(exchange)) {
+        if (may_be_consumer_commit(context)) {
+            record_commit(request, std::move(event));
+            continue;
+        }
         has_changed = has_changed || event.result == audit::kResultOk;
         record(context, std::move(event));
     }
     // Neither a failover nor replication ever waits for the log.
     return has_changed && !exchange.by_mirror && context.api_key < ApiRegistry::kFirstPrivateKey;
+}
+
+bool AuditLog::is_routine_commit(const RequestContext& context, const BufferSlice& body) {
+    if (!may_be_consumer_commit(context)) return false;
+    if (is_mirror(context)) return true;
+    const auto commit = audited_message<kafka::OffsetCommitRequest>(body, context.api_version);
+    if (!commit || !commit->member_id.empty()) return true;
+    if (!commits_.is_routine(context.connection, *commit, context.received)) return false;
+    commits_.remember(context.connection, *commit, context.received);
+    return true;
+}
+
+// A consumer never waits for the log, and its refused commits are not recorded.
+void AuditLog::record_commit(const Watched& request, audit::Event event) {
+    if (event.result != audit::kResultOk && event.result != audit::kResultUnknown) return;
+    if (!commit_events_.take(services_.world.now())) return writer_.drop();
+    const RequestContext& context = request.context;
+    if (const auto commit =
+            audited_message<kafka::OffsetCommitRequest>(request.body, context.api_version))
+        commits_.remember(context.connection, *commit, context.received);
+    event.action = "group.commit";
+    event.details.insert(0, "possibly a reset: ");
+    record(context, std::move(event));
+}
+
+void AuditLog::record_that_log_is_off() {
+    const auto& image = services_.metadata.image();
+    if (image == nullptr || image->topic(std::string_view(kAuditTopic)) == nullptr) return;
+    audit::Event gap;
+    gap.action = "audit.gap";
+    gap.details = concat(
+        "broker ",
+        services_.config.node_id.value,
+        " has started with sealane.audit.enable=false, and records nothing until its next start"
+    );
+    gap.result = audit::kResultOk;
+    gap.automatic = true;
+    writer_.add(std::move(gap));
 }
 
 void AuditLog::record(const RequestContext& context, audit::Event event) {
@@ -156,7 +202,8 @@ void AuditLog::record(const RequestContext& context, audit::Event event) {
     if (context.client_id.starts_with(kafka::kPairClientIdPrefix))
         event.pair = context.client_id.substr(kafka::kPairClientIdPrefix.size());
     if (context.pair != nullptr) event.pair = context.pair->name;
-    writer_.add(std::move(event));
+    if (is_limited) return writer_.add(std::move(event));
+    for (audit::Event& part : audit::split_details(std::move(event))) writer_.add(std::move(part));
 }
 
 bool AuditLog::is_repeated(const audit::Event& event) {

@@ -6,6 +6,7 @@
 #include "broker/audit/audit_writer.hpp"
 #include "broker/audit/change_events.hpp"
 #include "broker/audit/drill_verdicts.hpp"
+#include "broker/audit/standalone_commits.hpp"
 
 namespace sealane::broker {
 
@@ -35,6 +36,9 @@ class AuditLog {
     );
     // `response` is null if there is none. Returns whether it should wait for the log.
     bool record_exchange(const Watched& request, const BufferChain* response);
+    [[nodiscard]] bool is_routine_commit(const RequestContext& context, const BufferSlice& body);
+    void record_commit(const Watched& request, audit::Event event);
+    void record_that_log_is_off();
     void record(const RequestContext& context, audit::Event event);
     [[nodiscard]] bool is_repeated(const audit::Event& event);
 
@@ -42,6 +46,8 @@ class AuditLog {
     AuditWriter writer_;
     DrillVerdicts drills_;
     LineBudget refusals_;
+    StandaloneCommits commits_;
+    LineBudget commit_events_;
     std::map<std::string, Repetition> repetitions_;  // by resource and action
 };
 

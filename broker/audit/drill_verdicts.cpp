@@ -61,8 +61,10 @@ runtime::Task<void> DrillVerdicts::read_on(PartitionPtr partition) {
             latest.has_passed = verdict.verdict == audit::kDrillPassed;
             // A date from a wrong clock would keep the drill from ever being overdue.
             const WallTime now = services_.world.wall();
-            if (latest.has_passed && verdict.time.ms <= now.ms + to_ms(kVerdictClockSkew))
-                latest.passed_at = std::min(verdict.time, now);
+            const bool is_plausible = verdict.time.ms <= now.ms + to_ms(kVerdictClockSkew);
+            if (is_plausible || !latest.has_passed)
+                latest.attempted_at = std::min(verdict.time, now);
+            if (is_plausible && latest.has_passed) latest.passed_at = latest.attempted_at;
         }
     }
 }
@@ -74,6 +76,12 @@ void DrillVerdicts::collect(runtime::MetricSink& sink) const {
             "sealane_drill_passed",
             "1 if the last attempt met its objectives.",
             latest.has_passed ? 1 : 0,
+            labels
+        );
+        sink.gauge(
+            "sealane_drill_last_attempt_timestamp_seconds",
+            "When the last attempt that this cluster knows of ended.",
+            static_cast<double>(latest.attempted_at.ms) / 1000,
             labels
         );
         if (latest.passed_at.ms <= 0) continue;

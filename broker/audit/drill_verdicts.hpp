@@ -19,6 +19,7 @@ class DrillVerdicts final : public runtime::MetricSource {
  private:
     struct Latest {
         WallTime passed_at{0};
+        WallTime attempted_at{0};
         bool has_passed = false;  // the last attempt
     };
     [[nodiscard]] runtime::Task<void> read_on(PartitionPtr partition);

@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include <array>
+#include <utility>
 
 namespace sealane::audit {
 namespace {
@@ -67,6 +68,25 @@ std::optional<json::object> read_fields(std::string_view text, auto& record, con
 }
 
 }  // namespace
+
+std::vector<Event> split_details(Event event) {
+    constexpr std::string_view kSeparator = ", ";
+    const std::string details = std::exchange(event.details, {});
+    // Each part repeats the other texts, so they are shortened first.
+    for (const auto& [key, member] : kEventTexts)
+        event.*member = (event.*member).substr(0, kLongestAuditText + 1);
+    std::string_view rest = details;
+    std::vector<Event> parts;
+    do {
+        std::string_view part = rest.substr(0, kLongestAuditText);
+        if (part.size() < rest.size()) part = part.substr(0, part.rfind(kSeparator));
+        parts.emplace_back(event).details = part;
+        rest.remove_prefix(part.size());
+        if (rest.starts_with(kSeparator)) rest.remove_prefix(kSeparator.size());
+        event.id.clear();
+    } while (!rest.empty());
+    return parts;
+}
 
 std::string to_json(const Event& event) {
     json::object object = write_fields(event, kEventTexts);

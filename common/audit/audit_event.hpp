@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace sealane::audit {
 
@@ -31,6 +32,8 @@ struct Event {
     std::int32_t broker = -1;  // that received the request
     friend bool operator==(const Event&, const Event&) = default;
 };
+// to_json() shortens long texts. Returns as many events as a list of details needs to stay whole.
+[[nodiscard]] std::vector<Event> split_details(Event event);
 [[nodiscard]] std::string to_json(const Event& event);
 // Returns nothing if the text is not an event.
 [[nodiscard]] std::optional<Event> parse_event(std::string_view text);

@@ -42,7 +42,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.file }} of {{ $labels.instance }} expires soon"
-          description: Renew it with `sealane domain issue`, and deploy it with `sealane topology apply`.
+          description: >-
+            Renew it with `sealane domain issue`, and deploy it with `sealane topology apply`. For ca.crt or chain.pem, rotate the CA.
       - alert: SealaneWritesRefused
         expr: sealane_replication_under_min_isr_partitions > 0
         for: 1m
@@ -306,7 +307,11 @@ groups:
           summary: "{{ $labels.instance }} has audit events that are not in the audit log"
           description: The audit topic refuses writes, or a client sends many refused requests. See `sealane events`.
       - alert: SealaneDrillFailed
-        expr: min by (subject, kind) (sealane_drill_passed) == 0
+        # A site that was down has missed the latest verdict.
+        expr: |
+          min by (subject, kind) (
+            sealane_drill_passed and topk by (subject, kind) (1, sealane_drill_last_attempt_timestamp_seconds)
+          ) == 0
         labels: {severity: warning}
         annotations:
           summary: "the last {{ $labels.kind }} of {{ $labels.subject }} did not pass"

@@ -4,6 +4,7 @@ import re
 
 import pytest
 import yaml
+from confluent_kafka import Consumer, TopicPartition
 from harness import kcat
 from harness.certificates import CA_EXTENSIONS, certify
 from harness.waiting import wait_for
@@ -38,6 +39,27 @@ def test_every_broker_records_changes_once_and_clients_cannot_alter_the_log(star
     assert "user.set" in stored
     assert "ssl.key.password=[hidden]" in stored
     assert "secret-value" not in stored
+
+
+def test_neither_resets_nor_a_time_without_the_log_go_unnoticed(start_cluster):
+    cluster = start_cluster(brokers=1, settings="sealane.audit.enable: true\n")
+    cluster.create_topic("c" * 200, 20)
+    cluster.create_topic("payments", 1)
+    assert cluster.sealane("group", "reset", "big", f"--topic={'c' * 200},payments", "--offset=end", "--yes")[0] == 0
+    wait_for("every partition is recorded", lambda: cluster.sealane("events", "group.reset")[1].count("to offset 0") == 21)
+    consumer = Consumer({"bootstrap.servers": cluster.bootstrap, "group.id": "script"})
+    for offset in (5, 6, 7, 2):
+        consumer.commit(offsets=[TopicPartition("payments", 0, offset)], asynchronous=False)
+    consumer.close()
+    wait_for("the first commit and the rewind are recorded",
+             lambda: re.findall(r"script: .* offset (\d)", cluster.sealane("events", "group.reset")[1]) == ["5", "2"])
+    node = cluster.nodes[1]
+    node.stop()
+    cluster.settings = "sealane.audit.enable: false\n"
+    cluster.configure(1)
+    node.start()
+    wait_for("the gap is recorded", lambda: "records nothing" in cluster.sealane("events", "audit.gap")[1])
+    assert cluster.sealane("events", "--exit-code")[0] != 0
 
 
 def test_changes_continue_while_the_log_is_unavailable(start_cluster, work):
@@ -101,6 +123,10 @@ def check_commands_take_the_pair(reader):
     refused(reader, "sealane topic create __mine --pair=main", "does not replicate")
     reader.until("sealane pair verify main", r"^east->west +\d+ +\d+ +0 +0")
     reader.expect("sealane events unplanned", "... east topic.create OK User:CN=client,O=apps ... unplanned (pair main)...")
+    reader.do("sealane topic create elsewhere --cluster=third")
+    events = reader.do("sealane events --pair=main --since='2020-01-01 00:00:00 UTC'")
+    assert all(word in events for word in ("orders", "billing", "pair.sync"))
+    assert "elsewhere" not in events
 
 
 def check_viewer(reader):
@@ -142,7 +168,8 @@ def check_bundle(reader, topology):
 
 def check_drills(reader, topology):
     metrics = f"curl -s {topology['clusters'][0]['brokers'][0]['admin']}/metrics"
-    rehearse = "sealane drill run --rehearse --pair=main --report=report --topology=alice/topology.yaml"
+    reader.until(metrics, r"^sealane_tls_certificate_needs_renewal\S+apps/chain.pem")
+    rehearse = "sealane drill run main --rehearse --report=report --topology=alice/topology.yaml"
     reader.do(rehearse)
     assert "topic delete" not in reader.do("sealane pair status")
     reader.expect("sealane events drill.", "... drill.start OK ...", "... drill.probes OK ...", "... drill.rehearsal OK ...")
@@ -160,6 +187,12 @@ def check_drills(reader, topology):
               "... objectives missed", "... not started")
     reader.until(metrics, r"^sealane_drill_passed\S+ 0")
     reader.do("sealane link resume east:west && sealane pair resume main")
+
+
+def check_rehearsed_rto(reader, topology):
+    pair = topology["pairs"][0] | {"objectives": {"rpo": "1s", "rto": "16s"}}
+    reader.write("hasty.yaml", yaml.safe_dump(topology | {"pairs": [pair]}))
+    refused(reader, "sealane drill run main --topology=hasty.yaml --report=report", "before clients can move")
 
 
 def check_false_verdicts(reader, topology):
@@ -187,6 +220,7 @@ def test_a_drill_takes_no_credit_for_a_switchover(reader):
     assert "east follows it" in reader.do("sealane drill abort --pair=main")
     reader.until("sealane pair status", r"(?s)\A(?!.*topic delete).*in sync .* automatic")
     refused(reader, f"{drill} --lose=false", "exit code 1")
+    refused(reader, f"{drill} --lose='sealane pair switchover main east --yes'", "an operator has ordered")
 
 
 def test_a_pair_names_people_and_records_every_drill(reader, topology):
@@ -197,6 +231,7 @@ def test_a_pair_names_people_and_records_every_drill(reader, topology):
     check_drills(reader, topology)
     check_false_verdicts(reader, topology)
     reader.until("sealane pair status", r"(?s)\A(?!.*warning).*in sync .* automatic")
+    check_rehearsed_rto(reader, topology)
     reader.do("(cd alice && sealane pair switchover main west --yes && sealane topic delete orders --pair=main --yes)")
     reader.expect("sealane events CN=alice,O=west", "... west link.switchover OK ...", "... west topic.delete OK ... orders")
     reader.do("cat root.crt >> pki/east/ca.crt")

@@ -15,7 +15,8 @@ using runtime::Task;
 
 namespace {
 
-// A cluster creates the topic with its first event.
+constexpr Duration kAuditSettingTimeout = 1s;
+
 Task<Status> check_audit_is_on(client::ClusterClient& cluster, Instant deadline) {
     client::Admin admin(cluster);
     SEALANE_CO_CHECK(co_await cluster.refresh({}, deadline));
@@ -45,6 +46,7 @@ bool event_contains(
     std::string line;
     for (const std::string& column : event_columns(cluster, event)) line += column + " ";
     line += concat("\n", event.principal, "\n", event.address);
+    if (event.action == "group.commit") line += "\ngroup.reset";  // it may have been one
     return searchable_text(line).contains(searchable_text(text));
 }
 
@@ -82,6 +84,7 @@ Task<Status> Timeline::read_on(
     const Instant deadline = cluster.world().now() + timeout;
     client::Admin admin(cluster);
     const auto topic = co_await admin.describe_topic(kAuditTopic, deadline);
+    // A cluster creates the topic with its first event.
     if (!topic && topic.error().code() == ErrorCode::kUnknownTopicOrPartition)
         co_return co_await check_audit_is_on(cluster, deadline);
     if (!topic) co_return fail(topic.error());
@@ -101,6 +104,10 @@ Task<Status> Timeline::read_on(
         return Reading::kContinue;
     };
     SEALANE_CO_CHECK(co_await read_committed(cluster, log, range, visit, timeout));
+    // The log may have been turned off since. A reader need not be allowed to see that setting.
+    const Status is_on =
+        co_await check_audit_is_on(cluster, cluster.world().now() + kAuditSettingTimeout);
+    if (!is_on && is_on.error().code() == ErrorCode::kUnsupported) co_return is_on;
     if (position.unreadable == 0) co_return Status{};
     co_return fail(
         ErrorCode::kMalformed,
@@ -110,6 +117,7 @@ Task<Status> Timeline::read_on(
 
 void Timeline::add(const std::string& cluster, Offset offset, audit::Event event) {
     if (event.time < filter_.since || !event_contains(cluster, event, filter_.text)) return;
+    if (filter_.selects && !filter_.selects(cluster, event)) return;
     if (!ids_.emplace(cluster, event.id).second) return;
     const std::tuple key(event.time, cluster, offset);
     events_.emplace(key, std::move(event));

@@ -6,6 +6,7 @@
 
 #include <boost/json/object.hpp>
 
+#include <functional>
 #include <map>
 #include <set>
 #include <tuple>
@@ -28,6 +29,8 @@ class Timeline {
         WallTime since{0};
         std::string text = {};   // that the printed line or a field contains
         std::size_t newest = 0;  // older entries are dropped
+        std::function<bool(const std::string& cluster, const audit::Event&)> selects = {
+        };  // empty: all
     };
     explicit Timeline(Filter filter) : filter_(std::move(filter)) {}
 

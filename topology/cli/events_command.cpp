@@ -1,6 +1,7 @@
 // sealane events: the audit logs of all clusters as one timeline.
 
 #include "common/base/text.hpp"
+#include "common/config/pair_logs.hpp"
 #include "common/config/scalar.hpp"
 #include "common/runtime/task_group.hpp"
 #include "topology/audit/timeline.hpp"
@@ -9,6 +10,7 @@
 #include "topology/cli/environment.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
 
 namespace sealane::topology {
@@ -17,6 +19,46 @@ namespace {
 using runtime::Task;
 
 constexpr std::int64_t kMostEventsShown = 100'000;
+
+bool is_side_of(const Pair& pair, const std::string& cluster) {
+    return pair.clusters[0].value == cluster || pair.clusters[1].value == cluster;
+}
+
+// Changes to a whole cluster, such as its settings and ACLs, concern each of its pairs.
+bool concerns_pair(const Pair& pair, const std::string& cluster, const audit::Event& event) {
+    if (!event.pair.empty()) return event.pair == pair.name.value;
+    const std::string kind = event.action.substr(0, event.action.find('.'));
+    if (kind == "link" || kind == "pair" || kind == "witness" || kind == "drill") {
+        const std::string name = event.resource.substr(0, event.resource.find('/'));
+        return name == pair.name.value || name == pair.links[0].value ||
+               name == pair.links[1].value;
+    }
+    if (!is_side_of(pair, cluster)) return kind == "audit";
+    if (kind == "group")
+        return event.resource.starts_with(config::PairKey{pair.name.value, ""}.qualified());
+    // The resource of topic.replace is a restore.
+    return kind != "topic" || event.action == "topic.replace" ||
+           pair.topics.selects(event.resource);
+}
+
+Result<std::optional<Pair>> pair_of_events(const CommandContext& context) {
+    if (!context.invocation.has("pair")) return std::nullopt;
+    if (context.invocation.has("bootstrap"))
+        return fail(
+            ErrorCode::kBadConfig,
+            "--pair finds its clusters in the topology; leave out --bootstrap"
+        );
+    SEALANE_TRY(const Topology topology, command_topology(context));
+    SEALANE_TRY(const Pair* const pair, named_pair(topology, context.invocation.text("pair")));
+    return *pair;
+}
+
+// Also accepts the form of the TIME column.
+auto parse_event_time(std::string text) {
+    if (text.ends_with(" UTC")) text.replace(text.rfind(' '), std::string::npos, "Z");
+    std::ranges::replace(text, ' ', 'T');
+    return config::parse_time(text);
+}
 
 Result<Timeline::Filter> event_filter(const CommandContext& context) {
     const Invocation& invocation = context.invocation;
@@ -29,7 +71,7 @@ Result<Timeline::Filter> event_filter(const CommandContext& context) {
     if (!invocation.has("since")) return filter;
     if (const auto age = config::parse_duration(invocation.text("since"))) {
         filter.since.ms = context.world.wall().ms - to_ms(*age);
-    } else if (const auto time = config::parse_time(invocation.text("since"))) {
+    } else if (const auto time = parse_event_time(invocation.text("since"))) {
         filter.since = *time;
     } else {
         return fail(
@@ -78,10 +120,14 @@ Task<void> read_events_of(
 }
 
 Task<ExitCode> show_events(CommandContext context) {
-    const auto filter = event_filter(context);
+    auto filter = event_filter(context);
     const auto deadline = command_deadline(context);
     if (!filter || !deadline) co_return refused(!filter ? filter.error() : deadline.error());
     const Duration timeout = *deadline - context.world.now();
+    const auto chosen = pair_of_events(context);
+    if (!chosen) co_return refused(chosen.error());
+    const std::optional<Pair>& pair = *chosen;
+    if (pair) filter->selects = std::bind_front(concerns_pair, *pair);
     Timeline timeline(*filter);
     // SEALANE_CLUSTER must not hide the other sites.
     if (!has_topology(context.invocation) ||
@@ -99,6 +145,9 @@ Task<ExitCode> show_events(CommandContext context) {
     runtime::TaskGroup reads(context.world);
     std::size_t asked = 0;
     for (const Cluster& cluster : topology->clusters) {
+        const std::string& name = cluster.name.value;
+        if (pair && !is_side_of(*pair, name) && (!pair->witness || pair->witness->value != name))
+            continue;
         if (cluster.kind == ClusterKind::kKafka) {
             note(cluster.name.value + " is Apache Kafka, which has no audit log");
             continue;
@@ -120,8 +169,9 @@ std::vector<CommandSpec> events_commands() {
          .summary = "Show who changed what, from the audit logs of all clusters",
          .details = "sealane events failover --since=24h\n"
                     "TEXT selects the events that contain it. A warning names each cluster whose "
-                    "log could not be read.",
-         .flags = with_access({"since", "last", "exit-code"}),
+                    "log could not be read.\n--pair leaves out the topics, groups and links that "
+                    "do not belong to the pair.",
+         .flags = with_access({"pair", "since", "last", "exit-code"}),
          .arguments_max = 1,
          .body = show_events}
     };

@@ -271,6 +271,11 @@ tests:
     input_series:
       - {series: 'sealane_audit_pending_events{instance="a"}', values: "3x20"}
       - {series: 'sealane_drill_passed{subject="shop", kind="rehearsal"}', values: "0x20"}
+      - {series: 'sealane_drill_last_attempt_timestamp_seconds{subject="shop", kind="rehearsal"}', values: "5x20"}
+      - {series: 'sealane_drill_passed{kind="failover", instance="was down"}', values: "0x20"}
+      - {series: 'sealane_drill_last_attempt_timestamp_seconds{kind="failover", instance="was down"}', values: "5x20"}
+      - {series: 'sealane_drill_passed{kind="failover", instance="a"}', values: "1x20"}
+      - {series: 'sealane_drill_last_attempt_timestamp_seconds{kind="failover", instance="a"}', values: "9x20"}
       - {series: 'sealane_drill_last_passed_age_seconds{subject="shop", kind="rehearsal"}', values: "700000x20"}
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
