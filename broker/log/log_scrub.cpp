@@ -1,4 +1,4 @@
-// Re-reading what nobody reads: sealed segments, their checksums, and that every batch is the one
+// Re-reading what nobody reads: all segments, their checksums, and that every batch is the one
 // that its digest entry was made for.
 
 #include "broker/log/checked_stream.hpp"
@@ -11,7 +11,8 @@ using runtime::Task;
 Task<Result<std::uint64_t>> PartitionLog::Inner::scrub_segment(
     SegmentPtr segment, const LogPace& pace
 ) {
-    const Offset next_base = end_of(segment_index(segment->base));
+    const Offset next_base =
+        segment == segments.back() ? segment->base : end_of(segment_index(segment->base));
     Offset reached = segment->base;
     SEALANE_CO_TRY(auto stream, co_await CheckedStream::open(files, segment, opening.topic_id));
     std::uint64_t paced = 0;
@@ -43,9 +44,10 @@ Task<Result<std::uint64_t>> PartitionLog::Inner::scrub(LogPace pace) {
         next = std::max(next, log_start);
         const std::size_t at = segment_index(next);
         const SegmentPtr segment = segments[at];
-        if (at + 1 == segments.size() || segment->active != nullptr) break;
+        const bool is_last = at + 1 == segments.size();
+        if (is_last && segment->size == 0) break;
         const std::uint64_t cuts_before = cuts;
-        next = segments[at + 1]->base;
+        next = end_of(at);
         const auto read = co_await scrub_segment(segment, pace);
         // What was cut or dropped meanwhile is nobody's damage.
         if (!read && cuts == cuts_before && !segment->dropped) co_return fail(read.error());
@@ -58,7 +60,7 @@ Task<Result<std::uint64_t>> PartitionLog::Inner::scrub(LogPace pace) {
         }
         total += *read;
         const bool go_on = co_await pace(0);
-        if (!go_on) break;
+        if (!go_on || is_last) break;
     }
     co_return total;
 }

@@ -1,7 +1,7 @@
 #pragma once
 // Replication: the background work of a node with replicas. Fetches from the leaders of followed
 // partitions (one task for each leader), proposes in-sync sets of led ones, rebuilds replicas whose
-// logs are damaged from their leaders, and re-reads sealed segments (scrub).
+// logs are damaged from their leaders, and re-reads all segments (scrub).
 //
 // Owned by broker/app: made after the table, start() when the metadata is followed and peers know
 // addresses, stop() before the table closes.

@@ -1,5 +1,5 @@
 #pragma once
-// Scrub: re-reads the sealed segments of every replica, slowly, so that rot is found while other
+// Scrub: re-reads the segments of every replica, slowly, so that rot is found while other
 // replicas still have what it takes, and compares followers with their leaders. What it finds is
 // damage of the partition (Rebuilds mends it).
 

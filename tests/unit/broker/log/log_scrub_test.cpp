@@ -13,21 +13,19 @@ struct ScrubBench : LogBench {
             for (int i = 0; i < 10; ++i) EXPECT_TRUE(append(make_batch("r")));
             EXPECT_TRUE(world.run(log->roll()));
         }
-        sealed = log->size_bytes();
         EXPECT_TRUE(append(make_batch("active")));
         EXPECT_TRUE(sync());
     }
-    std::uint64_t sealed = 0;  // bytes
     Result<std::uint64_t> scrub() {
         return world.run(log->scrub([](std::uint64_t) -> runtime::Task<bool> { co_return true; }));
     }
 };
 
-TEST(LogScrub, ReadsAllSealedSegments) {
+TEST(LogScrub, ReadsAllSegments) {
     ScrubBench bench;
     const auto read = bench.scrub();
     ASSERT_TRUE(read) << read.error().to_string();
-    EXPECT_EQ(*read, bench.sealed);
+    EXPECT_EQ(*read, bench.log->size_bytes());
 }
 
 runtime::Task<void> scrub_and_read(ScrubBench& bench, int turns_before) {
@@ -62,6 +60,12 @@ TEST(LogScrub, FindsAFlippedBitAndSaysWhere) {
     ASSERT_FALSE(read);
     EXPECT_EQ(read.error().code(), ErrorCode::kCorrupt);
     EXPECT_NE(read.error().detail().find(name), std::string::npos) << read.error().to_string();
+}
+
+TEST(LogScrub, FindsAFlippedBitInTheActiveSegment) {
+    ScrubBench bench;
+    bench.world.files().content(bench.path("00000000000000000030.log")).back() ^= 0x10;
+    EXPECT_FALSE(bench.scrub());
 }
 
 TEST(LogScrub, FindsAHeaderFieldThatNoChecksumCovers) {
