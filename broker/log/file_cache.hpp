@@ -26,6 +26,8 @@ class CachedFile {
     // While pinned the file stays open once it is.
     void pin(bool on) { pinned_ = on; }
     [[nodiscard]] bool is_open() const { return file_ != nullptr; }
+    // The file must be open. This does not count as a use.
+    [[nodiscard]] runtime::FileStamp stamp() const { return file_->stamp(); }
     // Known while the file is open, so that as many files as may be open bound its memory.
     [[nodiscard]] VerifiedRuns& verified() {
         SEALANE_ASSERT(is_open());

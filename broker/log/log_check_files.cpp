@@ -12,6 +12,16 @@ namespace sealane::broker {
 
 using runtime::Task;
 
+Task<bool> PartitionLog::Inner::is_replaced(SegmentPtr segment) {
+    if (!segment->log_file.is_open()) co_return false;
+    const runtime::FileStamp held = segment->log_file.stamp();
+    if (held.inode == 0) co_return false;
+    const auto named = co_await shared.world.files().open(
+        files.path(segment->base, kLogSuffix), runtime::OpenMode::kRead
+    );
+    co_return named && !(*named)->stamp().same_file(held);
+}
+
 Task<std::vector<SegmentPtr>> PartitionLog::Inner::segments_without_files() {
     std::vector<std::pair<SegmentPtr, std::uint64_t>> expected;
     expected.reserve(segments.size());
@@ -24,35 +34,39 @@ Task<std::vector<SegmentPtr>> PartitionLog::Inner::segments_without_files() {
         const std::string name = segment_file_name(segment->base, kLogSuffix);
         const auto found =
             std::ranges::lower_bound(*listed, name, {}, &runtime::DirectoryEntry::name);
-        if (found == listed->end() || found->name != name || found->size < size)
+        if (found == listed->end() || found->name != name || found->size < size ||
+            co_await is_replaced(segment))
             missing.push_back(segment);
     }
+    std::erase_if(missing, [](const SegmentPtr& segment) { return segment->dropped; });
     co_return missing;
 }
 
+// If another file has taken the name, the longer of the two gets it, and the other stays beside it.
 Task<Status> PartitionLog::Inner::write_back(SegmentPtr segment) {
     auto& fs = shared.world.files();
     SEALANE_CO_TRY(const auto open, co_await files.log(*segment));
     SEALANE_CO_TRY(const std::uint64_t size, open->size());
-    if (size < segment->size) co_return fail(ErrorCode::kCorrupt);
-    const std::string name = files.path(segment->base, kLogSuffix);
-    const Status kept = co_await fs.rename(name, name + ".damaged");
-    if (!kept && kept.error().code() != ErrorCode::kNotFound) co_return kept;
-    SEALANE_CO_TRY(const auto copy, co_await fs.open(name, runtime::OpenMode::kCreate));
+    if (size < segment->size) co_return fail(ErrorCode::kCorrupt, "it was truncated");
+    std::string name = files.path(segment->base, kLogSuffix);
+    const std::string beside = name + ".damaged-" + shared.world.random_uuid().to_string();
+    if (const auto other = co_await fs.open(name, runtime::OpenMode::kRead); !other) {
+        if (open->stamp().is_deleted)
+            SEALANE_CO_CHECK(co_await fs.make_directories(files.directory()));
+    } else if ((*other)->size().value_or(0) < segment->size) {
+        SEALANE_CO_CHECK(co_await fs.rename(name, beside));
+    } else {
+        name = beside;
+    }
+    SEALANE_CO_TRY(const auto copy, co_await fs.open(name, runtime::OpenMode::kCreateExclusive));
     SEALANE_CO_CHECK(co_await copy_bytes(*open, {0, segment->size}, *copy, 0));
     SEALANE_CO_CHECK(co_await copy->sync());
-    SEALANE_CO_CHECK(co_await fs.sync_directory(files.directory()));
-    shared.file_cache.forget(segment->log_file);
-    co_return Status{};
+    co_return co_await fs.sync_directory(files.directory());
 }
 
-Task<Status> PartitionLog::Inner::check_files() {
-    // The first look does not delay appends, but may see the log's own changes.
-    if (closed || offline || (co_await segments_without_files()).empty()) co_return Status{};
-    const auto turn = co_await turns.take();
-    co_await wait_sync_idle();
-    if (closed || offline) co_return Status{};
-    const std::vector<SegmentPtr> missing = co_await segments_without_files();
+// Only a restart or a repair can tell what the directory holds now. So the log goes offline, unless
+// the files are merely old ones that it does not have open.
+Task<Status> PartitionLog::Inner::rescue(std::vector<SegmentPtr> missing) {
     if (missing.empty()) co_return Status{};
     const Error damage(
         ErrorCode::kCorrupt,
@@ -61,11 +75,27 @@ Task<Status> PartitionLog::Inner::check_files() {
             "the data directory. Without another replica, restart the broker, which then checks "
             "the log"
     );
+    bool is_in_use = false;
     for (const SegmentPtr& segment : missing) {
-        const bool is_back = segment->log_file.is_open() && co_await write_back(segment);
-        if (!is_back && segment->active != nullptr) go_offline(damage);
+        is_in_use = is_in_use || segment->active != nullptr || segment->log_file.is_open();
+        if (!segment->log_file.is_open() || segment->dropped) continue;
+        if (const Status written = co_await write_back(segment); !written)
+            log.error(
+                "an open segment cannot be written back",
+                {{"file", files.path(segment->base, kLogSuffix)}, {"error", written.error()}}
+            );
     }
+    if (is_in_use) go_offline(damage);
     co_return fail(damage);
+}
+
+Task<Status> PartitionLog::Inner::check_files() {
+    // The first look does not delay appends, but may see the log's own changes.
+    if (closed || offline || (co_await segments_without_files()).empty()) co_return Status{};
+    const auto turn = co_await turns.take();
+    co_await wait_sync_idle();
+    if (closed || offline) co_return Status{};
+    co_return co_await rescue(co_await segments_without_files());
 }
 
 Task<Status> PartitionLog::check_files() {

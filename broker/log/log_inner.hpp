@@ -204,6 +204,8 @@ struct PartitionLog::Inner {
     // log_check_files.cpp
     runtime::Task<Status> check_files();
     runtime::Task<std::vector<SegmentPtr>> segments_without_files();
+    runtime::Task<bool> is_replaced(SegmentPtr segment);
+    runtime::Task<Status> rescue(std::vector<SegmentPtr> missing);
     runtime::Task<Status> write_back(SegmentPtr segment);
 
     // log_scrub.cpp

@@ -82,6 +82,17 @@ class Surveyor {
                (epoch > known && base >= epochs_saved_to_);
     }
 
+    // A checkpoint that points into an intact batch is not this log's, and would fail every
+    // opening.
+    void note_checkpoints_inside(const kafka::RecordBatchView& batch) {
+        Offset& limit = found_.bounds.recovery_point_limit;
+        for (const Offset point : {log_.recovery_point, log_.durable_end}) {
+            if (batch.base_offset() < point && point < batch.next_offset() &&
+                (limit == kNoOffset || point <= limit))
+                limit = batch.base_offset();
+        }
+    }
+
     Task<Status> scan(Offset base, Offset next_base) {
         SEALANE_CO_TRY(
             auto batches,
@@ -110,6 +121,7 @@ class Surveyor {
             }
             if (batch.leader_epoch() > found_.epochs.latest())
                 found_.epochs.assign(batch.leader_epoch(), batch.base_offset());
+            note_checkpoints_inside(batch);
             position = found->position + batch.size();
             found_.end = batch.next_offset();
         }

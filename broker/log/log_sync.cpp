@@ -36,7 +36,8 @@ Task<void> PartitionLog::Inner::run_sync() {
 
 Task<void> PartitionLog::Inner::note_failed_sync(Error cause) {
     // Without a descriptor the sync was never attempted, so the kernel has lost nothing.
-    const bool attempted = cause.code() != ErrorCode::kBusy;
+    // The same holds for a file that was synced, and found deleted.
+    const bool attempted = cause.code() != ErrorCode::kBusy && cause.code() != ErrorCode::kCorrupt;
     unsynced |= attempted;
     go_offline(std::move(cause));
     if (!attempted) co_return;
@@ -71,6 +72,8 @@ Task<Status> PartitionLog::Inner::sync_pass() {
         if (!synced && !SEALANE_MUTANT("failed-sync-counts")) {
             co_return fail(synced.error().in("syncing " + files.path(segment->base, kLogSuffix)));
         }
+        if ((*file)->stamp().is_deleted)
+            SEALANE_CO_CHECK(co_await rescue(co_await segments_without_files()));
         segment->synced_size = size;
         segment->log_file.pin(opening.config.flush == FlushMode::kSynced && size < segment->size);
     }

@@ -186,12 +186,12 @@ class PartitionLog {
     // Reads digest entries, not records.
     [[nodiscard]] runtime::Task<Result<RangeDigest>> digest_of_range(Offset from, Offset to);
 
-    // Re-reads every sealed segment: checksums, order, and the digest chain where it is there. How
+    // Re-reads every segment: checksums, order, and the digest chain where it is there. How
     // many bytes that were. kCorrupt names file and position; the disk's errors. `pace` is awaited
     // now and then with the bytes read since; false ends early.
     [[nodiscard]] runtime::Task<Result<std::uint64_t>> scrub(LogPace pace);
-    // kCorrupt if a segment's file is missing or too short. Files that are still open are written
-    // back first. The log goes offline if that fails for the active segment.
+    // kCorrupt if a segment's file is missing, too short or another one. Files that are still open
+    // are written back, and the log then goes offline.
     [[nodiscard]] runtime::Task<Status> check_files();
 
     // What compaction has to do here below `bound` (the last stable offset). Nothing is due when

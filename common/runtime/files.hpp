@@ -72,6 +72,8 @@ class FileSystem {
     [[nodiscard]] virtual Task<Result<std::uint64_t>> free_bytes(std::string path) = 0;
     [[nodiscard]] virtual Task<Result<std::uint64_t>> total_bytes(std::string path) = 0;
     // kLocked when another process (or another holder in this one) has it.
+    // While it is held, changes below its directory fail with kIo if another directory has taken
+    // that one's place.
     [[nodiscard]] virtual Task<Result<std::unique_ptr<FileLock>>> lock(std::string path) = 0;
     // While this is on, many syncs that wait together may be served by one of the whole file
     // system. That also waits for whatever others have written, so it is not for times of service.

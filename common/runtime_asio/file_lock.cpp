@@ -6,6 +6,7 @@
 #include <cctype>
 #include <cerrno>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 namespace sealane::asio_runtime {
@@ -13,10 +14,12 @@ namespace {
 
 class HeldLock final : public runtime::FileLock {
  public:
-    explicit HeldLock(std::shared_ptr<OpenFile> file) : file_(std::move(file)) {}
+    HeldLock(std::shared_ptr<OpenFile> file, std::shared_ptr<const LockedDirectory> directory)
+        : file_(std::move(file)), directory_(std::move(directory)) {}
 
  private:
     std::shared_ptr<OpenFile> file_;
+    std::shared_ptr<const LockedDirectory> directory_;
 };
 
 std::string holder_of(const OpenFile& file) {
@@ -30,9 +33,33 @@ std::string holder_of(const OpenFile& file) {
     return digits.empty() ? "another process" : "process " + digits;
 }
 
+std::optional<std::pair<std::uint64_t, std::uint64_t>> device_and_inode(const std::string& path) {
+    struct stat status{};
+    if (::stat(path.c_str(), &status) != 0) return std::nullopt;
+    return std::pair(status.st_dev, status.st_ino);
+}
+
 }  // namespace
 
-Result<std::unique_ptr<runtime::FileLock>> lock_file(const std::string& path) {
+LockedDirectory::LockedDirectory(const std::string& lock_path)
+    : prefix_(lock_path.substr(0, lock_path.rfind('/') + 1)),
+      identity_(device_and_inode(prefix_)) {}
+
+Status LockedDirectory::check(const std::string& path) const {
+    if (!path.starts_with(prefix_)) return {};
+    const auto now = device_and_inode(prefix_);
+    if (!now || now == identity_) return {};
+    return fail(
+        ErrorCode::kIo,
+        prefix_ +
+            " was replaced, mounted or unmounted after this process started, so the process does "
+            "not write there. Put the right directory in place, and restart the process"
+    );
+}
+
+Result<std::unique_ptr<runtime::FileLock>> lock_file(
+    const std::string& path, std::shared_ptr<const LockedDirectory> directory
+) {
     SEALANE_TRY(auto file, open_file(path, runtime::OpenMode::kCreate));
     if (::flock(file->fd, LOCK_EX | LOCK_NB) != 0) {
         if (errno != EWOULDBLOCK) return fail(file_error(errno, "lock " + path));
@@ -45,7 +72,7 @@ Result<std::unique_ptr<runtime::FileLock>> lock_file(const std::string& path) {
     if (!written && errno != ENOSPC && errno != EDQUOT) {
         return fail(file_error(errno, "write " + path));
     }
-    return std::make_unique<HeldLock>(std::move(file));
+    return std::make_unique<HeldLock>(std::move(file), std::move(directory));
 }
 
 }  // namespace sealane::asio_runtime

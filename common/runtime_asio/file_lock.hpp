@@ -5,9 +5,27 @@
 
 #include "common/runtime/files.hpp"
 
+#include <optional>
+#include <utility>
+
 namespace sealane::asio_runtime {
 
-// Blocks on the disk, never on the other holder.
-[[nodiscard]] Result<std::unique_ptr<runtime::FileLock>> lock_file(const std::string& path);
+// The directory of a lock file. A volume that is mounted on it later holds the data of another run,
+// which this process must not overwrite.
+class LockedDirectory {
+ public:
+    explicit LockedDirectory(const std::string& lock_path);
+    // Fails if `path` is inside, and the directory's name now leads to another one.
+    [[nodiscard]] Status check(const std::string& path) const;
+
+ private:
+    std::string prefix_;
+    std::optional<std::pair<std::uint64_t, std::uint64_t>> identity_;
+};
+
+// Blocks on the disk, never on the other holder. The lock keeps `directory` alive.
+[[nodiscard]] Result<std::unique_ptr<runtime::FileLock>> lock_file(
+    const std::string& path, std::shared_ptr<const LockedDirectory> directory
+);
 
 }  // namespace sealane::asio_runtime

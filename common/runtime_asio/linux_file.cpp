@@ -194,6 +194,9 @@ runtime::FileStamp LinuxFile::stamp() const {
         .changed_ns = status.st_ctim.tv_sec * kSecond + status.st_ctim.tv_nsec,
         .size = static_cast<std::uint64_t>(status.st_size),
         .cold_reads = cold_reads_,
+        .device = status.st_dev,
+        .inode = status.st_ino,
+        .is_deleted = status.st_nlink == 0,
     };
 }
 

@@ -72,6 +72,7 @@ Result<std::uint64_t> space_now(const std::string& path, fsblkcnt_t SpaceStatus:
 Task<Result<std::unique_ptr<runtime::File>>> LinuxFileSystem::open(
     std::string path, runtime::OpenMode mode
 ) {
+    if (mode != runtime::OpenMode::kRead) SEALANE_CO_CHECK(check_may_change(path));
     std::shared_ptr<OpenFile> file = open_cached(path, mode);
     if (file == nullptr) {
         SEALANE_CO_TRY(file, co_await pool_.run([path, mode] { return open_file(path, mode); }));
@@ -80,6 +81,7 @@ Task<Result<std::unique_ptr<runtime::File>>> LinuxFileSystem::open(
 }
 
 Task<Status> LinuxFileSystem::rename(std::string from, std::string to) {
+    SEALANE_CO_CHECK(check_may_change(to));
     co_return co_await pool_.run([from, to]() -> Status {
         if (::rename(from.c_str(), to.c_str()) == 0) return {};
         return fail(file_error(errno, "rename " + from + " to " + to));
@@ -87,6 +89,7 @@ Task<Status> LinuxFileSystem::rename(std::string from, std::string to) {
 }
 
 Task<Status> LinuxFileSystem::remove(std::string path) {
+    SEALANE_CO_CHECK(check_may_change(path));
     co_return co_await pool_.run([path]() -> Status {
         if (std::remove(path.c_str()) == 0) return {};
         return fail(file_error(errno, "remove " + path));
@@ -94,6 +97,7 @@ Task<Status> LinuxFileSystem::remove(std::string path) {
 }
 
 Task<Status> LinuxFileSystem::remove_tree(std::string path) {
+    SEALANE_CO_CHECK(check_may_change(path));
     co_return co_await pool_.run([path] {
         std::error_code error;
         fs::remove_all(path, error);
@@ -102,6 +106,7 @@ Task<Status> LinuxFileSystem::remove_tree(std::string path) {
 }
 
 Task<Status> LinuxFileSystem::make_directories(std::string path) {
+    SEALANE_CO_CHECK(check_may_change(path));
     co_return co_await pool_.run([path]() -> Status {
         std::error_code error;
         fs::create_directories(path, error);
@@ -130,7 +135,17 @@ Task<Result<std::uint64_t>> LinuxFileSystem::total_bytes(std::string path) {
 }
 
 Task<Result<std::unique_ptr<runtime::FileLock>>> LinuxFileSystem::lock(std::string path) {
-    co_return co_await pool_.run([path] { return lock_file(path); });
+    // On an overlay file system, the first change of a directory can give it another inode.
+    SEALANE_CO_TRY(const auto created, co_await open(path, runtime::OpenMode::kCreate));
+    const auto directory = std::make_shared<const LockedDirectory>(path);
+    auto held = co_await pool_.run([path, directory] { return lock_file(path, directory); });
+    if (held) locked_ = directory;
+    co_return held;
+}
+
+Status LinuxFileSystem::check_may_change(const std::string& path) const {
+    const auto directory = locked_.lock();
+    return directory == nullptr ? Status{} : directory->check(path);
 }
 
 runtime::ProcessLimits LinuxFileSystem::process_limits() {

@@ -7,6 +7,7 @@
 #include "common/runtime/resources.hpp"
 #include "common/runtime/shards.hpp"
 #include "common/runtime_asio/blocking_pool.hpp"
+#include "common/runtime_asio/file_lock.hpp"
 #include "common/runtime_asio/sync_queue.hpp"
 
 namespace sealane::asio_runtime {
@@ -38,9 +39,12 @@ class LinuxFileSystem final : public runtime::FileSystem, public runtime::Resour
     ) override;
 
  private:
+    [[nodiscard]] Status check_may_change(const std::string& path) const;
+
     BlockingPool& pool_;
     runtime::Shards& shards_;
     SyncQueue syncs_;
+    std::weak_ptr<const LockedDirectory> locked_;  // a process has one data directory
 };
 
 }  // namespace sealane::asio_runtime

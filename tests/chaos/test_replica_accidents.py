@@ -9,6 +9,7 @@ import pytest
 from cluster import batches
 from cluster.ledger import RECORDS, Ledger
 from confluent_kafka.admin import AdminClient
+from harness import kcat
 from harness.waiting import wait_for, wait_resolved
 from harness.workspace import Workspace
 
@@ -417,6 +418,46 @@ def test_open_segments_that_another_program_deletes_are_written_back(cluster, re
     cluster.kill()
     cluster.start()
     wait_served(ledger, *replicas)
+
+
+def test_no_record_is_acknowledged_into_a_segment_that_its_copy_has_replaced(cluster):
+    ledger = filled(cluster, [1, 2, 3])
+    for node in cluster.all:
+        last = segments(node)[-1]
+        shutil.copy(last, last.with_suffix(".copy")).rename(last)
+    assert kcat.kcat_produce(cluster.bootstrap, TOPIC, ["later"])[0] == 0
+    cluster.kill()
+    cluster.start().wait_whole()
+    assert "later" in kcat.values(cluster.bootstrap, TOPIC)[ledger.end :]
+
+
+def test_a_broker_does_not_write_to_a_volume_that_arrives_after_its_start(start_cluster):
+    cluster = start_cluster(brokers=1)
+    ledger, node = filled(cluster, [1]), cluster.nodes[1]
+    cluster.end()
+    volume = node.data.rename(cluster.directory / "volume")
+    before = {path.relative_to(volume): path.read_bytes() for path in volume.rglob("*") if path.is_file()}
+    cluster.start()
+    filled(cluster, [1])
+    node.data.rename(cluster.directory / "mount-point")
+    volume.rename(node.data)
+    wait_for_output(cluster, "cluster health", "UNAVAILABLE")
+    cluster.end()
+    assert {path.relative_to(node.data): path.read_bytes() for path in node.data.rglob("*") if path.is_file()} == before
+    cluster.start()
+    wait_served(ledger, 1)
+
+
+def test_a_checkpoint_that_points_into_a_batch_does_not_keep_intact_replicas_offline(cluster):
+    ledger = filled(cluster, [1, 2, 3])
+    cluster.end()
+    for node in cluster.all:
+        checkpoint = node.data / "recovery-point-offset-checkpoint"
+        text, count = re.subn(f"{TOPIC} 0 \\d+", f"{TOPIC} 0 1", checkpoint.read_text())
+        assert count == 1
+        checkpoint.write_text(text)
+    cluster.start()
+    wait_served(ledger, 1, 2, 3)
 
 
 def test_a_transaction_that_its_coordinator_has_lost_is_reported_and_can_be_aborted(start_cluster):
