@@ -36,7 +36,7 @@ AlterRequest::ScramCredentialUpsertion credential_of(
     return credential;
 }
 
-Task<Status> alter(ClusterClient& cluster, AlterRequest request, Instant deadline) {
+Task<Status> alter_at_once(ClusterClient& cluster, AlterRequest request, Instant deadline) {
     const auto judge = [](const kafka::AlterUserScramCredentialsResponse& answer) -> Status {
         for (const auto& one : answer.results) {
             if (one.error_code != ErrorCode::kNone)
@@ -46,6 +46,18 @@ Task<Status> alter(ClusterClient& cluster, AlterRequest request, Instant deadlin
     };
     const auto answer = co_await ask_controller(cluster, std::move(request), judge, deadline);
     if (!answer) co_return fail(answer.error());
+    co_return Status{};
+}
+
+// Apache Kafka takes only one change of a user in a request.
+Task<Status> alter(ClusterClient& cluster, AlterRequest request, Instant deadline) {
+    const Status all = co_await alter_at_once(cluster, request, deadline);
+    if (all || all.error().code() != ErrorCode::kDuplicateResource) co_return all;
+    std::vector<AlterRequest> singles;
+    for (const auto& one : request.deletions) singles.emplace_back().deletions.push_back(one);
+    for (const auto& one : request.upsertions) singles.emplace_back().upsertions.push_back(one);
+    for (const AlterRequest& one : singles)
+        SEALANE_CO_CHECK(co_await alter_at_once(cluster, one, deadline));
     co_return Status{};
 }
 
@@ -76,15 +88,7 @@ Task<Status> set_scram_password(
     AlterRequest request;
     for (const ScramMechanism mechanism : {ScramMechanism::kSha256, ScramMechanism::kSha512})
         request.upsertions.push_back(credential_of(cluster.world(), user, password, mechanism));
-    const Status both = co_await alter(cluster, request, deadline);
-    if (both || both.error().code() != ErrorCode::kDuplicateResource) co_return both;
-    // Apache Kafka takes one change of a user in a request.
-    for (const auto& upsertion : request.upsertions) {
-        AlterRequest one;
-        one.upsertions.push_back(upsertion);
-        SEALANE_CO_CHECK(co_await alter(cluster, std::move(one), deadline));
-    }
-    co_return Status{};
+    co_return co_await alter(cluster, std::move(request), deadline);
 }
 
 Task<Status> remove_scram_user(ClusterClient& cluster, ScramUser user, Instant deadline) {
@@ -98,7 +102,7 @@ Task<Status> remove_scram_user(ClusterClient& cluster, ScramUser user, Instant d
 }
 
 Task<Status> import_scram_credentials(
-    ClusterClient& cluster, ScramCredentials credentials, Instant deadline
+    ClusterClient& cluster, identity::ScramCredentials credentials, Instant deadline
 ) {
     AlterRequest request;
     for (const auto& [key, credential] : credentials) {

@@ -2,7 +2,7 @@
 // Users who prove themselves by a password (SCRAM, KIP-554): listed, made, removed.
 
 #include "common/client/cluster_client.hpp"
-#include "common/identity/scram_credential.hpp"
+#include "common/identity/scram_dump.hpp"
 
 #include <string>
 #include <vector>
@@ -25,12 +25,10 @@ struct ScramUser {
     ClusterClient& cluster, ScramUser user, Instant deadline
 );
 
-using ScramCredentials =
-    std::map<std::pair<std::string, identity::ScramMechanism>, identity::ScramCredential>;
 // Stores credentials that another cluster has derived. The upsertion has negated iterations, and
 // both keys in the place of the salted password. Apache Kafka and older brokers refuse that.
 [[nodiscard]] runtime::Task<Status> import_scram_credentials(
-    ClusterClient& cluster, ScramCredentials credentials, Instant deadline
+    ClusterClient& cluster, identity::ScramCredentials credentials, Instant deadline
 );
 
 }  // namespace sealane::client

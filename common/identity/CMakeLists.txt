@@ -10,6 +10,6 @@ sealane_library(sealane_certificate_watch SOURCES certificate_watch.cpp DEPS sea
 sealane_seldom(sealane_certificate_watch)
 # SASL, both sides: mechanisms as exchanges of messages, and the files their secrets come from.
 sealane_library(sealane_sasl
-    SOURCES jwks.cpp jwt.cpp plain_users.cpp sasl_exchange.cpp scram.cpp secret_file.cpp
+    SOURCES jwks.cpp jwt.cpp plain_users.cpp sasl_exchange.cpp scram.cpp scram_dump.cpp secret_file.cpp
     DEPS sealane_identity_core sealane_identity sealane_base OpenSSL::Crypto)
 target_link_libraries(sealane_sasl PRIVATE Boost::json)

@@ -5,9 +5,11 @@
 #include "common/base/base64.hpp"
 #include "common/identity/principal_rules.hpp"
 #include "common/identity/sasl_exchange.hpp"
+#include "common/identity/scram_dump.hpp"
 
 #include <algorithm>
 #include <cstdint>
+#include <sstream>
 
 namespace {
 
@@ -53,6 +55,10 @@ void client(std::string_view first, std::string_view second) {
 void files(std::string_view text) {
     (void)TokenKeys::parse(text);
     (void)PlainUsers::parse(text);
+    std::istringstream dump{std::string(text)};
+    if (const auto credentials = read_scram_dump(dump))
+        for (const auto& [user, one] : *credentials)
+            SEALANE_ASSERT(one.iterations >= kMinScramIterations && !one.stored_key.empty());
     if (text.size() <= 512) {
         const auto rules = PrincipalRules::parse(text);
         if (rules) (void)rules->name("CN=a,O=b");

@@ -3,7 +3,7 @@ sealane_client_library(sealane_topology_cli
             demo_commands.cpp domain_commands.cpp drift_commands.cpp drill_commands.cpp drill_evidence.cpp
             drill_plan.cpp environment.cpp everyday/acl_commands.cpp everyday/group_changes.cpp
             everyday/quota_commands.cpp everyday/topic_changes.cpp everyday/transaction_commands.cpp
-            everyday/user_commands.cpp everyday/scram_dump.cpp flags.cpp group_commands.cpp help.cpp link_choice.cpp link_commands.cpp link_hold.cpp link_recovery.cpp manual_page.cpp membership_commands.cpp output.cpp pair_commands.cpp parse.cpp
+            everyday/user_commands.cpp flags.cpp group_commands.cpp help.cpp link_choice.cpp link_commands.cpp link_hold.cpp link_recovery.cpp manual_page.cpp membership_commands.cpp output.cpp pair_commands.cpp parse.cpp
             question.cpp reassign_commands.cpp reassignment_file.cpp reassignment_run.cpp salvage_commands.cpp
             shell_commands.cpp topic_commands.cpp topic_records.cpp topology_commands.cpp
             topology_render.cpp topology_source.cpp upgrade_commands.cpp pair_session.cpp site_commands.cpp

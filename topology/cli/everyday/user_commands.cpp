@@ -3,10 +3,10 @@
 #include "common/base/base64.hpp"
 #include "common/base/text.hpp"
 #include "common/client/scram_users.hpp"
+#include "common/identity/scram_dump.hpp"
 #include "common/identity/secret_file.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
-#include "topology/cli/everyday/scram_dump.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 
@@ -116,7 +116,7 @@ Task<Result<ExitCode>> import_kafka_users(ClusterSession& session) {
     const std::string& file = session.context.invocation.arguments.front();
     std::ifstream dump(file);
     if (!dump) co_return fail(ErrorCode::kBadConfig, "cannot read " + file);
-    auto credentials = read_scram_dump(dump);
+    auto credentials = identity::read_scram_dump(dump);
     if (!credentials) co_return fail(credentials.error().in(file));
     if (credentials->empty())
         co_return fail(
