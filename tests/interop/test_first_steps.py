@@ -33,6 +33,7 @@ def test_the_programs_accept_what_init_writes(reader, sites):
 
 def test_no_ca_is_invented_for_apache_kafka(reader):
     reader.do("sealane topology init kafka old=k1:9093 new=a --mirror=old=m1")
+    assert (reader.work / "topology.yaml").read_text().count("kind: replica") == 2
     code, output = reader.terminal.type("sealane domain init topology.yaml")
     assert code != 0
     assert "old: its CA's key is not here" in output

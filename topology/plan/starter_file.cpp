@@ -160,22 +160,23 @@ std::string starter_links(const Starter& starter) {
     const StarterSite& target = starter.sites.back();
     std::string crossings(kCrossingsHeading);
     std::string links = "links:\n";
-    for (const StarterSite& source : starter.sites) {
-        if (&source == &target) break;
-        const std::string flow = starter_flow(source, target, starter.topics);
-        if (starter.kind == "aggregate") {
+    if (starter.kind == "kafka") {
+        const StarterSite& source = starter.sites.front();
+        std::vector<std::string> topics = starter.topics;
+        if (std::ranges::count(topics, "*") == 0) topics.emplace_back("drill.*");
+        const std::string forward = starter_flow(source, target, topics);
+        const std::string reverse = starter_flow(target, source, topics);
+        const std::string_view keys = ", groups: [\"*\"], kind: replica}";
+        crossings += concat(forward, ", why: standby}\n", reverse, ", why: failback}\n");
+        links += concat(forward, keys, "\n", reverse, keys, "  # for the failback\n");
+    } else {
+        for (const StarterSite& source : starter.sites) {
+            if (&source == &target) break;
+            const std::string flow = starter_flow(source, target, starter.topics);
             crossings += flow + ", why: aggregation}\n";
             links += flow +
                      ", kind: aggregate, target_topic: " + starter_word(source.name + ".{topic}") +
                      "}\n";
-        } else {
-            crossings += flow + ", why: replication}\n";
-            links += concat(
-                flow,
-                ", groups: [\"*\"], kind: ",
-                target.is_kafka() ? "aggregate" : "replica",
-                "}\n"
-            );
         }
     }
     return has_one_domain(starter) ? links : crossings + links;
