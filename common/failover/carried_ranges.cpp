@@ -63,6 +63,21 @@ Offset target_end(const std::vector<CarriedRange>& ranges) {
     return ranges.empty() ? Offset(0) : ranges.back().target + ranges.back().count;
 }
 
+void truncate_to_target(kafka::LinkPosition& position, Offset end) {
+    std::vector<CarriedRange>& ranges = position.ranges;
+    if (ranges.empty() || target_end(ranges) <= end) return;
+    position.next = translated_back(ranges, end).value_or(ranges.front().source);
+    std::erase_if(ranges, [end](const CarriedRange& range) { return range.target > end; });
+    if (!ranges.empty()) ranges.back().count = position.next - ranges.back().source;
+}
+
+Offset first_retained(const kafka::LinkPosition& position, Offset start) {
+    for (const CarriedRange& range : position.ranges)
+        if (range.target + range.count >= start)
+            return range.source + std::max<std::int64_t>(0, start - range.target);
+    return position.next;
+}
+
 kafka::LinkPosition reversed(const kafka::LinkPosition& position, Offset next) {
     kafka::LinkPosition reverse;
     reverse.next = next;

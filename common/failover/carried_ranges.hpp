@@ -26,6 +26,13 @@ void add_range(
 // The target offset after the last range, or 0 if there is none.
 [[nodiscard]] Offset target_end(const std::vector<kafka::CarriedRange>& ranges);
 
+// Forgets what a target whose log ends at `end` has lost. `next` may then be too low, never too
+// high.
+void truncate_to_target(kafka::LinkPosition& position, Offset end);
+
+// The source offset from which on a target whose log starts at `start` certainly has every record.
+[[nodiscard]] Offset first_retained(const kafka::LinkPosition& position, Offset start);
+
 // The same history for the link in the opposite direction, which continues at `next`.
 [[nodiscard]] kafka::LinkPosition reversed(const kafka::LinkPosition& position, Offset next);
 

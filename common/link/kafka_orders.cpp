@@ -74,6 +74,9 @@ Task<Status> seal_takeover(
     const auto starts = co_await list_offsets(
         cluster, places_in_topics(facts, link.topics, StartAt::earliest()), false, deadline
     );
+    const auto ends = co_await list_offsets(
+        cluster, places_in_topics(facts, link.topics, StartAt::latest()), false, deadline
+    );
     std::map<std::string, Uuid> source_ids;
     for (const kafka::MirrorLinkTopic& topic : link.topics)
         source_ids[topic.target_topic] = topic.source_topic_id;
@@ -83,8 +86,11 @@ Task<Status> seal_takeover(
         if (!start) co_return fail(start.error());
         const auto& [topic, index] = partition;
         const Uuid& id = facts.topics.at(topic).id;
-        const kafka::LinkPosition position =
+        kafka::LinkPosition position =
             kept.position_in({link.source_cluster_id, source_ids.at(topic), topic, index}, id);
+        // Kafka may have lost replicated records, which the rejoin then salvages.
+        SEALANE_CO_TRY(const auto end, ends.at(partition));
+        failover::truncate_to_target(position, end.offset);
         source_ends.push_back({topic, index, position.next, id});
         own_ends.push_back(
             {topic, index, std::max(failover::target_end(position.ranges), start->offset), id}

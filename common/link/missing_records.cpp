@@ -21,29 +21,6 @@ bool has_partition_of(
            partition.partition.value < topic->second.partitions;
 }
 
-// Clusters roll their segments at different offsets, so one may still hold expired records.
-Task<Status> skip_expired_head(ClusterClient& old_primary, SalvagePart& part, Instant deadline) {
-    const std::string& topic = part.partition.topic;
-    std::vector<std::string> keys{"retention.ms", "cleanup.policy"};
-    SEALANE_CO_TRY(
-        auto settings, co_await read_topic_settings(old_primary, {topic}, std::move(keys), deadline)
-    );
-    const std::int64_t retention_ms =
-        config::parse_int(settings[topic]["retention.ms"].value).value_or(-1);
-    const std::int64_t now_ms = old_primary.world().wall().ms;
-    if (retention_ms < 0 || retention_ms >= now_ms ||
-        !settings[topic]["cleanup.policy"].value.contains("delete"))
-        co_return Status{};
-    const auto oldest = StartAt::time(WallTime{now_ms - retention_ms});
-    SEALANE_CO_TRY(
-        const auto kept, co_await list_offset(old_primary, part.partition, oldest, deadline)
-    );
-    part.head_from = kept.offset == kNoOffset
-                         ? part.head_to
-                         : std::clamp(kept.offset, part.head_from, part.head_to);
-    co_return Status{};
-}
-
 // A partition that both clusters have. `part` begins as the range of the old primary's whole log.
 struct SharedPartition {
     kafka::MirrorLinkEnd end;
@@ -107,6 +84,28 @@ Task<Status> narrow_to_missing(
 }
 
 }  // namespace
+
+Task<Status> skip_expired_head(ClusterClient& old_primary, SalvagePart& part, Instant deadline) {
+    const std::string& topic = part.partition.topic;
+    std::vector<std::string> keys{"retention.ms", "cleanup.policy"};
+    SEALANE_CO_TRY(
+        auto settings, co_await read_topic_settings(old_primary, {topic}, std::move(keys), deadline)
+    );
+    const std::int64_t retention_ms =
+        config::parse_int(settings[topic]["retention.ms"].value).value_or(-1);
+    const std::int64_t now_ms = old_primary.world().wall().ms;
+    if (retention_ms < 0 || retention_ms >= now_ms ||
+        !settings[topic]["cleanup.policy"].value.contains("delete"))
+        co_return Status{};
+    const auto oldest = StartAt::time(WallTime{now_ms - retention_ms});
+    SEALANE_CO_TRY(
+        const auto kept, co_await list_offset(old_primary, part.partition, oldest, deadline)
+    );
+    part.head_from = kept.offset == kNoOffset
+                         ? part.head_to
+                         : std::clamp(kept.offset, part.head_from, part.head_to);
+    co_return Status{};
+}
 
 Task<Result<std::vector<SalvagePart>>> find_missing_records(
     ClusterClient& old_primary,

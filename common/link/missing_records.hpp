@@ -18,6 +18,12 @@ namespace sealane::client {
     Duration timeout
 );
 
+// Clusters roll their segments at different offsets, so one may still hold expired records. This
+// removes those from the part's head.
+[[nodiscard]] runtime::Task<Status> skip_expired_head(
+    ClusterClient& old_primary, SalvagePart& part, Instant deadline
+);
+
 // Counts the part's committed records below `end`, and stops at `limit`.
 [[nodiscard]] runtime::Task<Result<std::int64_t>> count_missing_records(
     ClusterClient& old_primary,

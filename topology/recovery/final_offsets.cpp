@@ -1,5 +1,6 @@
 #include "topology/recovery/final_offsets.hpp"
 
+#include "common/base/text.hpp"
 #include "common/client/committed_offsets.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/groups_of_topics.hpp"
@@ -36,7 +37,9 @@ class FinalOffsets {
             ids_[topic.source_topic] = topic.source_topic_id;
     }
 
-    Task<Status> commit(std::string group, client::GroupOffsets at_source) {
+    Task<Status> commit(
+        std::string group, client::GroupOffsets at_source, std::vector<std::string>& warnings
+    ) {
         SEALANE_CO_TRY(
             const auto there,
             co_await client::fetch_committed(target_, group, std::nullopt, deadline_)
@@ -46,9 +49,26 @@ class FinalOffsets {
         for (const auto& [partition, committed] : at_source) {
             if (!ends_.contains(partition) || !ids_.contains(partition.topic)) continue;
             Offset offset = std::min(committed.offset, ends_.at(partition).end_offset);
-            if (state_.kept)
-                if (const Status found = co_await translate(partition, offset); !found)
-                    exact = found;
+            Offset at_most = offset;
+            if (state_.kept) {
+                const Status found = co_await translate(partition, offset, at_most);
+                if (found) at_most = offset;
+                if (!found) exact = found;
+            }
+            // Its consumers may have moved to the standby on purpose, so the operator decides.
+            if (there.contains(partition) &&
+                co_await has_records(partition, {at_most, there.at(partition).offset}))
+                warnings.push_back(concat(
+                    "group ",
+                    group,
+                    " skips records of ",
+                    partition.to_string(),
+                    " unless it has read them at the new primary: it is at offset ",
+                    there.at(partition).offset.value,
+                    " there. To continue where it was at the old primary, stop its consumers and "
+                    "reset it to offset ",
+                    offset.value
+                ));
             if (!there.contains(partition) || there.at(partition).offset < offset)
                 commits[partition] = {offset, kNoLeaderEpoch, committed.metadata};
         }
@@ -60,8 +80,15 @@ class FinalOffsets {
     }
 
  private:
-    // Leaves a safe target offset in `offset` even if it fails.
-    Task<Status> translate(TopicPartition partition, Offset& offset) {
+    Task<bool> has_records(TopicPartition partition, client::LogRange range) {
+        if (range.from >= range.to) co_return false;
+        const auto first = co_await client::first_committed(target_, partition, range, 2s);
+        co_return !first || first->has_value();
+    }
+
+    // Leaves a safe target offset in `offset` even if it fails. The exact one is then `at_most`, or
+    // lower.
+    Task<Status> translate(TopicPartition partition, Offset& offset, Offset& at_most) {
         const kafka::MirrorOrigin origin{
             source_.metadata().cluster_id(),
             ids_.at(partition.topic),
@@ -74,6 +101,7 @@ class FinalOffsets {
         const auto after =
             std::ranges::upper_bound(ranges, wanted, {}, &kafka::CarriedRange::source);
         if (after == ranges.begin() || after == ranges.end()) co_return Status{};
+        at_most = after->target;
         const Offset known = std::prev(after)->source + std::prev(after)->count;
         RecordStream read(source_, partition, known, wanted, client::Isolation::kReadCommitted);
         RecordStream copies(
@@ -136,7 +164,7 @@ Task<Status> commit_all_groups(
     FinalOffsets offsets(*source, *target, state, deadline + kLongestOffsetSearch);
     const auto commit = [&](std::size_t i) -> Task<Status> {
         const client::GroupOfTopics& group = groups.at(names[i]);
-        const Status done = co_await offsets.commit(names[i], group.offsets);
+        const Status done = co_await offsets.commit(names[i], group.offsets, warnings);
         if (!done || group.has_members)
             warnings.push_back(
                 "group " + names[i] + " may reread records at " + link.to.value + ": " +

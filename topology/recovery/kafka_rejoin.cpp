@@ -6,6 +6,7 @@
 #include "common/link/kafka_orders.hpp"
 #include "common/link/link_topic.hpp"
 #include "common/link/many_partitions.hpp"
+#include "common/link/missing_records.hpp"
 #include "common/link/rejoin_steps.hpp"
 #include "common/link/role_topic.hpp"
 #include "topology/links/kafka_standby.hpp"
@@ -123,9 +124,10 @@ Task<Status> plan_positions(KafkaRejoin at, RejoinPlan& plan) {
         if (!plan.moved.closed.empty()) {
             position = kept.position_in(origin, topic->at_old.id);
         } else if (plan.back.from_kafka) {
-            const auto outbound = kept.position_in(
+            auto outbound = kept.position_in(
                 {old_id, topic->at_old.id, topic->name, end.partition_index}, topic->at_new.id
             );
+            failover::truncate_to_target(outbound, own_ends[partition]);
             position = failover::reversed(outbound, own_ends[partition]);
         } else {
             position.next = end.end_offset;
@@ -149,6 +151,47 @@ Task<Status> plan_positions(KafkaRejoin at, RejoinPlan& plan) {
     co_return co_await client::for_each_index(
         at.old_primary.world(), partitions.size(), client::kShortReadsAtOnce, plan_one
     );
+}
+
+// Adds the records that Kafka has deleted to the salvage of a partition that is copied again in
+// full.
+Task<Status> salvage_head(
+    KafkaRejoin at, RejoinPlan& plan, TopicPartition partition, LogRange at_old, Offset kafka_start
+) {
+    const auto topic =
+        std::ranges::find(plan.topics, partition.topic, &failover::RejoinTopic::name);
+    const auto common = std::ranges::find(
+        topic->common, partition.partition, &kafka::MirrorLinkEnd::partition_index
+    );
+    Offset retained = kafka_start;  // without a link into Kafka, the offsets are the same
+    if (plan.moved.kept)
+        retained = failover::first_retained(
+            plan.moved.kept->position_in(
+                {at.old_primary.metadata().cluster_id(),
+                 topic->at_old.id,
+                 topic->name,
+                 partition.partition},
+                topic->at_new.id
+            ),
+            kafka_start
+        );
+    retained = std::min({retained, common->end_offset, at_old.to});
+    if (retained <= at_old.from) co_return Status{};
+    SalvagePart head{partition, topic->at_old.id, retained, retained, common->end_offset};
+    head.head_from = at_old.from;
+    head.head_to = retained;
+    SEALANE_CO_CHECK(co_await client::skip_expired_head(at.old_primary, head, at.deadline()));
+    SEALANE_CO_TRY(
+        const auto any,
+        co_await client::count_missing_records(at.old_primary, head, head.to, at.timeout, 1)
+    );
+    if (any == 0) co_return Status{};
+    auto part = std::ranges::lower_bound(plan.parts, partition, {}, &SalvagePart::partition);
+    if (part == plan.parts.end() || part->partition != partition)
+        part = plan.parts.insert(part, head);
+    part->head_from = head.head_from;
+    part->head_to = head.head_to;
+    co_return Status{};
 }
 
 // Up to its own takeover, a Sealane cluster has Kafka's batches at Kafka's offsets.
@@ -182,7 +225,9 @@ Task<Status> plan_cuts(KafkaRejoin at, RejoinPlan& plan) {
     const auto check = [&](std::size_t i) -> Task<Status> {
         Offset& cut = plan.cuts[i].end_offset;
         const TopicPartition partition{plan.cuts[i].topic, plan.cuts[i].partition_index};
-        if (cut == Offset(0)) co_return Status{};
+        const auto topic =
+            std::ranges::find(plan.topics, partition.topic, &failover::RejoinTopic::name);
+        if (partition.partition.value >= topic->at_new.partitions) co_return Status{};
         SEALANE_CO_TRY(
             const LogRange here, co_await log_range(at.old_primary, partition, false, at.deadline())
         );
@@ -195,6 +240,8 @@ Task<Status> plan_cuts(KafkaRejoin at, RejoinPlan& plan) {
             co_await client::compacted_to(at.old_primary, partition, here.from, at.deadline())
         );
         if (std::max({here.from, there.from, compacted}) > cut) cut = Offset(0);
+        if (cut == Offset(0))
+            co_return co_await salvage_head(at, plan, partition, here, there.from);
         if (there.to >= cut) co_return Status{};
         co_return fail(
             ErrorCode::kCorrupt,
@@ -388,16 +435,20 @@ std::string kafka_rejoin_text(const RejoinPlan& plan) {
                " is truncated to that point, and" + follows + "\nUntil the lag is 0, only " + now +
                " has the records after that point.";
     std::string text;
+    std::set<std::string> deleted;
+    for (const failover::RejoinTopic& topic : plan.topics)
+        if (topic.deletes_at_old()) deleted.insert(topic.name);
     for (const SalvagePart& part : plan.parts)
-        text += concat(
-            "  ",
-            part.partition.to_string(),
-            ": offsets ",
-            part.begin().value,
-            " to ",
-            part.to.value - 1,
-            "\n"
-        );
+        if (!deleted.contains(part.partition.topic))
+            text += concat(
+                "  ",
+                part.partition.to_string(),
+                ": offsets ",
+                part.begin().value,
+                " to ",
+                part.to.value - 1,
+                "\n"
+            );
     if (!text.empty())
         text = "Kafka cannot truncate, so these also stay in the logs of " + old + ":\n" + text +
                "Groups that have passed this point skip them, and slower groups read them. In "

@@ -337,6 +337,12 @@ Task<Status> rejoin_without_loss(ClusterPool& pool, const Link& link, Duration t
         co_return fail(
             ErrorCode::kInvalidRequest, "it has records that " + link.to.value + " never got"
         );
+    if (link.has_kafka() && !plan.parts.empty())
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "it has records of " + plan.parts.front().partition.topic + " that " + link.to.value +
+                " has deleted, and the rejoin moves them into a salvage topic"
+        );
     for (const RejoinTopic& topic : plan.topics)
         if (topic.action == Action::kDelete || topic.action == Action::kReplace)
             co_return fail(

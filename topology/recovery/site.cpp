@@ -185,8 +185,10 @@ Task<Status> switch_site_move(
         co_await run_switchover(pool, *move.switchover, order.timeout, std::move(hooks))
     );
     move.needs_rejoin = outcome.rejoin_error.has_value();
+    if (!outcome.fence.empty()) move.reason = outcome.fence + "\n";
+    for (const std::string& warning : outcome.warnings) move.reason += "warning: " + warning + "\n";
     if (outcome.rejoin_error)
-        move.reason =
+        move.reason +=
             move.link->from.value + " has not rejoined: " + sentence_of(*outcome.rejoin_error);
     co_return Status{};
 }

@@ -13,6 +13,20 @@ CarriedRange range(std::int64_t source, std::int64_t target, std::int64_t count)
     return {Offset(source), Offset(target), count};
 }
 
+TEST(CarriedRanges, RecordsBetweenTwoRangesCountAsLostAtEitherEndOfTheTarget) {
+    kafka::LinkPosition position;
+    position.ranges = {range(0, 0, 10), range(30, 40, 10)};
+    position.next = Offset(41);
+    EXPECT_EQ(first_retained(position, Offset(4)), Offset(4));
+    EXPECT_EQ(first_retained(position, Offset(20)), Offset(30));
+    EXPECT_EQ(first_retained(position, Offset(51)), Offset(41));
+    for (const auto& [end, next] : {std::pair{50, 41}, {45, 35}, {20, 10}, {0, 0}}) {
+        truncate_to_target(position, Offset(end));
+        EXPECT_EQ(position.next, Offset(next));
+        EXPECT_LE(target_end(position.ranges), Offset(end));
+    }
+}
+
 TEST(CarriedRanges, WhatGoesOnWithoutAGapIsOneRange) {
     std::vector<CarriedRange> ranges;
     add_range(ranges, range(0, 5, 10));
