@@ -215,6 +215,15 @@ Task<Status> check_fenced(
     co_return fail(ErrorCode::kBusy, lacking.principal + " may still write " + lacking.topic);
 }
 
+std::string unfenced_standby_text(const std::string& standby, const Error& why) {
+    if (why.code() == ErrorCode::kPolicyViolation)
+        return standby + " is not fenced: " + why.detail();
+    const std::string cure =
+        "; fence: acls needs an authorizer, and a running mirror with Alter on the cluster";
+    if (why.code() == ErrorCode::kBusy) return standby + " is not fenced: " + why.detail() + cure;
+    return "the fence of " + standby + " cannot be checked: " + why.to_string() + cure;
+}
+
 Task<Result<std::set<AclEntry>>> read_acls_without_fence(ClusterClient& cluster, Instant deadline) {
     // An ACL is recorded before it is created and forgotten after it is removed, so one of the two
     // lists has it.

@@ -30,6 +30,8 @@ struct FencePlan {
 [[nodiscard]] runtime::Task<Status> check_fenced(
     ClusterClient& cluster, std::vector<kafka::MirrorLinkTopic> topics, Instant deadline
 );
+// Explains an error of check_fenced() as the cause of a link's verdict.
+[[nodiscard]] std::string unfenced_standby_text(const std::string& standby, const Error& why);
 
 // All ACLs of any cluster but those of its fence, which must never be replicated.
 [[nodiscard]] runtime::Task<Result<std::set<AclEntry>>> read_acls_without_fence(

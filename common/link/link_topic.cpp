@@ -10,7 +10,9 @@ using runtime::Task;
 
 namespace {
 
-// Only what lies behind the newest segment is compacted. Managed clusters take no less than 50 MiB.
+// Only what lies behind the newest segment is compacted. Managed clusters take no less than 50 MiB
+// and 4 hours.
+constexpr const char* kLinkSegmentMs = "14400000";
 constexpr const char* kSegmentBytes = "52428800";
 
 }  // namespace
@@ -90,7 +92,8 @@ Task<Status> make_link_topic(
     made.configs = {
         {"cleanup.policy", "compact"},
         {"min.cleanable.dirty.ratio", "0.1"},
-        {"segment.bytes", kSegmentBytes}
+        {"segment.bytes", kSegmentBytes},
+        {"segment.ms", kLinkSegmentMs}
     };
     Status created = co_await admin.create_topic(made, deadline);
     if (!created && refuses_settings(created.error().code())) {

@@ -6,6 +6,7 @@
 #include "common/runtime/world.hpp"
 #include "common/schemas/schema.hpp"
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -20,6 +21,12 @@ struct Registration {
     std::string subject;
     std::int32_t version = 0;
 };
+
+// A registry may be replaced or restored, so each of the schemas in use is read again after this
+// long. That makes at most 10 lookups a second.
+[[nodiscard]] inline Duration recheck_interval(std::int64_t schemas_in_use) {
+    return std::max<Duration>(1s, 100ms * schemas_in_use);
+}
 
 class Registry {
  public:

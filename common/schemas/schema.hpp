@@ -24,7 +24,7 @@ struct Schema {
     SchemaId id = 0;
     std::string subject;
     std::string type;  // AVRO, PROTOBUF or JSON
-    std::string text;
+    std::string text;  // empty: the registry has deleted the schema
     std::vector<Reference> references;
     static void fields(auto& io, auto& m) {
         io.field("Id", m.id, kafka::Since{0});

@@ -15,22 +15,26 @@ namespace sealane::mirror {
            code == ErrorCode::kTransactionalIdAuthorizationFailed;
 }
 
-class LastingError {
- public:
-    void note(Instant now, ErrorCode code) {
-        if (!since_) since_ = now;
-        is_denied_ = lacks_permission(code);
+struct LastingError {
+    std::optional<Error> error;  // the latest one since the last success
+    Instant since;
+
+    void note(const Error& failure, Instant now) {
+        if (failure.is_stopped()) return;
+        if (!error) since = now;
+        error = failure;
     }
-    void clear() { *this = {}; }
-    [[nodiscard]] bool is_denied() const { return is_denied_; }
+    template <class T>
+    void note(const Result<T>& result, Instant now) {
+        if (result) return clear();
+        note(result.error(), now);
+    }
+    void clear() { error.reset(); }
+    [[nodiscard]] bool is_denied() const { return error && lacks_permission(error->code()); }
     // A missing permission counts at once. Any other error may pass by itself.
     [[nodiscard]] bool stalls(Instant now, Duration stalled_after) const {
-        return since_ && (is_denied_ || now - *since_ >= stalled_after);
+        return error && (is_denied() || now - since >= stalled_after);
     }
-
- private:
-    std::optional<Instant> since_;
-    bool is_denied_ = false;
 };
 
 }  // namespace sealane::mirror

@@ -1,5 +1,6 @@
 #include "mirror/link/link_direction.hpp"
 
+#include "common/audit/audit_event.hpp"
 #include "common/config/name_scope.hpp"
 
 #include <algorithm>
@@ -55,7 +56,7 @@ void add_reverse_links(
         bool follows = !link.reverse_scopes.empty();
         for (const kafka::MirrorLinkTopic& topic : link.topics) {
             // A drill's probes never flow back, although they are promoted.
-            if (!promoted || link.name == link.split_from + "/drill")
+            if (!promoted || link.name == link.split_from + std::string(audit::kProbeLinkSuffix))
                 copies.insert(topic.target_topic);
             follows = follows || config::scope_covers(scope, topic.target_topic);
         }

@@ -277,7 +277,7 @@ void PartitionCopy::on_answer(Instant now, const Answer& answer) {
         assignment_ = 0;
     } else if (state_ == State::kReading) {
         if (trouble_.empty()) failure_.clear();
-        failure_.note(now, answer.error);
+        failure_.note(Error(answer.error, answer.detail), now);
         trouble(now, trouble_text(answer));
     }
     if (state_ == State::kReading && cause_ && queue_.empty() && in_flight_.empty())

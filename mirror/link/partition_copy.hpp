@@ -81,6 +81,10 @@ class PartitionCopy {
     };
     void on_answer(Instant now, const Answer& answer);
 
+    // Where the next Data frame should begin. Empty unless the partition is being read.
+    [[nodiscard]] std::optional<Offset> read_position() const {
+        return splitter_ ? std::optional(splitter_->read_position()) : std::nullopt;
+    }
     // A replica gets whole batches. If the source's log starts inside the first one, this is where.
     [[nodiscard]] Offset trimmed_start() const { return trimmed_start_; }
 

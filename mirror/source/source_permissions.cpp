@@ -1,7 +1,7 @@
 #include "mirror/source/source_permissions.hpp"
 
 #include "common/base/text.hpp"
-#include "common/config/scalar.hpp"
+#include "common/client/access_rights.hpp"
 #include "common/kafka/messages/group_admin.hpp"
 #include "mirror/link/link_types.hpp"
 
@@ -14,57 +14,83 @@ void SourcePermissions::note(Part part, const Status& outcome) {
     // A cluster without an authorizer has no ACLs that the target could lack.
     if (outcome || outcome.error().code() == ErrorCode::kSecurityDisabled)
         return state.failure.clear();
-    state.failure.note(context_.world.now(), outcome.error().code());
-    state.error = outcome.error().to_string();
+    state.failure.note(outcome, context_.world.now());
 }
 
 // Any broker checks the permission before it looks for the name, and neither request creates it.
-runtime::Task<Result<bool>> SourcePermissions::is_hidden(Part part, std::string name) {
+runtime::Task<Result<std::string>> SourcePermissions::first_hidden(
+    Part part, std::map<std::string, std::string> patterns
+) {
+    if (patterns.empty()) co_return "";
     const Instant deadline = context_.world.now() + kPatience;
-    const auto is_denied = [](const auto& one) { return lacks_permission(one.error_code); };
     if (part == Part::kGroups) {
         kafka::DescribeGroupsRequest request;
-        request.groups.push_back(std::move(name));
+        for (const auto& [name, pattern] : patterns) request.groups.push_back(name);
         SEALANE_CO_TRY(
             const auto response, co_await context_.cluster.send_any(std::move(request), deadline)
         );
-        co_return std::ranges::any_of(response.groups, is_denied);
+        for (const auto& group : response.groups)
+            if (lacks_permission(group.error_code)) co_return patterns[group.group_id];
+        co_return "";
     }
     kafka::MetadataRequest request;
     request.allow_auto_topic_creation = false;
-    request.topics->emplace_back().name = std::move(name);
+    for (const auto& [name, pattern] : patterns) request.topics->emplace_back().name = name;
     SEALANE_CO_TRY(
         const auto response, co_await context_.cluster.send_any(std::move(request), deadline)
     );
-    co_return std::ranges::any_of(response.topics, is_denied);
+    for (const auto& topic : response.topics)
+        if (lacks_permission(topic.error_code)) co_return patterns[topic.name.value_or("")];
+    co_return "";
+}
+
+// A DENY hides names inside a glob that the mirror may describe. So does any ACL for another
+// principal, where allow.everyone.if.no.acl.found is set.
+runtime::Task<void> SourcePermissions::read_acl_patterns(Part part) {
+    State& state = parts_[part];
+    const Instant began = context_.world.now();
+    if (began < state.next_acls) co_return;
+    const auto type =
+        part == Part::kGroups ? identity::ResourceType::kGroup : identity::ResourceType::kTopic;
+    const auto acls = co_await client::read_acls(context_.cluster, type, began + kPatience);
+    if (!acls) {
+        // The permission is optional, and the source logs each refusal.
+        if (lacks_permission(acls.error().code())) state.next_acls = began + 600s;
+        co_return;
+    }
+    state.next_acls = began + 5ms * std::ssize(*acls);
+    state.acl_patterns.clear();
+    for (const identity::AclEntry& entry : *acls)
+        state.acl_patterns.insert(
+            entry.resource_name +
+            (entry.pattern_type == identity::PatternType::kPrefixed ? "*" : "")
+        );
 }
 
 runtime::Task<void> SourcePermissions::find_hidden(
-    Part part, std::vector<std::string> listed, const NameFilter& asked
+    Part part, std::vector<std::string> listed, const NameFilter& own, const NameFilter& asked
 ) {
     constexpr int kProbeEvery = 5;  // rounds of topics
-    State& state = parts_[part];
-    if (context_.world.now() < state.next_probe) co_return;
-    state.next_probe = context_.world.now() + context_.config.topic_interval * kProbeEvery;
     const HalfConfig& half = context_.half;
-    for (const std::string& glob :
-         part == Part::kGroups ? half.groups_include : half.topics_include) {
-        const auto matches = [&glob](const std::string& name) {
-            return config::glob_matches(glob, name);
-        };
-        if (is_regex_pattern(glob) || glob.starts_with("__") ||
-            std::ranges::any_of(listed, matches))
-            continue;
+    State& state = parts_[part];
+    // ACLs do not bind a pair's mirrors, which are in mirror.principals.
+    if (context_.world.now() < state.next_probe || !half.pair.empty()) co_return;
+    state.next_probe = context_.world.now() + context_.config.topic_interval * kProbeEvery;
+    co_await read_acl_patterns(part);
+    std::map<std::string, std::string> patterns;
+    const auto add = [&](const std::string& glob) {
         std::string example = glob;
         std::ranges::replace_if(example, [](char c) { return c == '*' || c == '?'; }, 'x');
-        if (!asked.takes(example)) continue;
-        const auto hidden = co_await is_hidden(part, std::move(example));
-        if (!hidden) co_return;
-        if (!*hidden) continue;
-        state.hidden_pattern = glob;
-        co_return;
-    }
-    state.hidden_pattern.clear();
+        if (!glob.starts_with("__") && own.takes(example) && asked.takes(example))
+            patterns.emplace(example, glob);
+    };
+    for (const std::string& glob :
+         part == Part::kGroups ? half.groups_include : half.topics_include)
+        add(is_regex_pattern(glob) ? "*" : glob);
+    std::ranges::for_each(state.acl_patterns, add);
+    for (const std::string& name : listed) patterns.erase(name);
+    const auto hidden = co_await first_hidden(part, std::move(patterns));
+    if (hidden) state.hidden_pattern = *hidden;
 }
 
 std::vector<std::string> SourcePermissions::unreadable() const {
@@ -81,10 +107,13 @@ std::vector<std::string> SourcePermissions::unreadable() const {
                 what,
                 " '",
                 state.hidden_pattern,
-                "' from the mirror; grant it Describe on them, or remove the pattern from the link"
+                "' from the mirror, or some of them; grant it Describe on all of them, or narrow "
+                "the link's patterns"
             ));
         if (!state.failure.stalls(context_.world.now(), context_.config.stalled_after)) continue;
-        all.push_back(concat("the ", what, " of ", cluster, " cannot be read: ", state.error));
+        all.push_back(concat(
+            "the ", what, " of ", cluster, " cannot be read: ", state.failure.error->to_string()
+        ));
         if (state.failure.is_denied())
             all.back() += concat(
                 "; grant the mirror Describe on the ",

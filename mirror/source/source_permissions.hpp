@@ -6,6 +6,7 @@
 #include "mirror/link/name_filter.hpp"
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -19,10 +20,11 @@ class SourcePermissions {
 
     // Takes the outcome of each attempt to read a part.
     void note(Part part, const Status& outcome);
-    // Brokers list only the names that a client may describe. For each of the link's patterns that
-    // matches none of `listed`, this asks whether the mirror would see such a topic or group.
+    // Brokers list only the names that a client may describe. This asks whether the mirror would
+    // see a topic or group for each of the link's patterns, and for each pattern of an ACL that
+    // both filters select.
     [[nodiscard]] runtime::Task<void> find_hidden(
-        Part part, std::vector<std::string> listed, const NameFilter& asked
+        Part part, std::vector<std::string> listed, const NameFilter& own, const NameFilter& asked
     );
     // As in Ping.
     [[nodiscard]] std::vector<std::string> unreadable() const;
@@ -30,11 +32,17 @@ class SourcePermissions {
  private:
     struct State {
         LastingError failure;
-        std::string error;
         std::string hidden_pattern;
         Instant next_probe;
+        std::set<std::string> acl_patterns;
+        Instant next_acls;
     };
-    [[nodiscard]] runtime::Task<Result<bool>> is_hidden(Part part, std::string name);
+    // `patterns` are keyed by an example name. The result is empty if the mirror would see them
+    // all.
+    [[nodiscard]] runtime::Task<Result<std::string>> first_hidden(
+        Part part, std::map<std::string, std::string> patterns
+    );
+    [[nodiscard]] runtime::Task<void> read_acl_patterns(Part part);
 
     const HalfContext& context_;
     std::map<Part, State> parts_;

@@ -273,6 +273,7 @@ Task<std::size_t> RecordFeed::add_schemas(const Fetched& fetched, std::size_t en
         if (std::ranges::binary_search(*fetched.aborted, batch->base_offset())) continue;
         auto found =
             co_await schemas_->new_schemas(source.partition.topic, batch, source.from, sent);
+        if (schemas_->is_outdated()) tasks_.stop();
         if (!found && at == fetched.sent_batches && !tasks_.stopping())
             stop_assignment(
                 fetched.assignment,

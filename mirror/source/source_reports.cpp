@@ -90,6 +90,7 @@ Task<void> SourceSession::topic_loop() {
             co_await permissions_.find_hidden(
                 SourcePermissions::Part::kTopics,
                 std::vector<std::string>(names.begin(), names.end()),
+                topics_,
                 asked_topics_
             );
         if (told && co_await fence_.has_moved_on(context_.world.now() + kPatience))
@@ -329,7 +330,9 @@ Task<Status> SourceSession::tell_groups() {
         const std::string& state = group.group_state;
         if (!state.empty() && state != "Empty" && state != "Dead") with_members.insert(name);
     }
-    co_await permissions_.find_hidden(SourcePermissions::Part::kGroups, names, asked_groups_);
+    co_await permissions_.find_hidden(
+        SourcePermissions::Part::kGroups, names, groups_, asked_groups_
+    );
     const auto lock = groups_lock_;
     const auto turn = co_await lock->take();
     // A group may have been reported since the listing.

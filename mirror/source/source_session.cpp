@@ -201,7 +201,16 @@ Task<void> SourceSession::welcome_link(const Hello& hello, Welcome& welcome) {
                                in_use != hello.source_cluster_id;
     if (!in_use.empty() && (is_unexpected || in_use == hello.target_cluster_id))
         co_await client::recheck_bootstrap(context_.cluster);
-    const Status known = co_await context_.cluster.refresh_all(context_.world.now() + patience);
+    Status known = co_await context_.cluster.refresh_all(context_.world.now() + patience);
+    if (known && context_.half.pair.empty()) {
+        kafka::MirrorLinksRequest request;
+        request.link_name = context_.half.link;
+        const auto served =
+            co_await context_.cluster.send_any(request, context_.world.now() + patience);
+        welcome.lacks_hold = !served && (served.error().code() == ErrorCode::kUnsupportedVersion ||
+                                         lacks_permission(served.error().code()));
+        if (!served && !welcome.lacks_hold) known = fail(served.error());
+    }
     if (known) {
         source_cluster_id_ = context_.cluster.metadata().cluster_id();
         welcome.cluster_id = source_cluster_id_;

@@ -204,7 +204,7 @@ void GroupKeeper::note_error(const std::string& group, const Error& error) {
         code == ErrorCode::kUnknownMemberId || code == ErrorCode::kIllegalGeneration ||
         code == ErrorCode::kRebalanceInProgress || code == ErrorCode::kGroupSubscribedToTopic ||
         code == ErrorCode::kNonEmptyGroup;
-    status.failure.note(board_.world().now(), code);
+    status.failure.note(error, board_.world().now());
     if (status.is_held_back) status.failure.clear();
     if (!is_final_refusal(error)) round_status_ = fail(error.in("group " + group));
 }

@@ -119,6 +119,7 @@ struct LinkBoard {
     bool is_worker = false;     // it replicates a share of the partitions for the leading mirror
     bool has_channels = false;  // the source side knows them
     kafka::TopicPatterns synchronous;  // as in Welcome
+    bool source_lacks_hold = false;    // likewise
     std::int64_t gaps = 0;
     std::map<Route, std::int64_t> freed_bytes;  // credit to give back
     runtime::Event changed;                     // anything but what `flow` tells

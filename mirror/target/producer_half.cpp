@@ -1,5 +1,6 @@
 #include "mirror/target/producer_half.hpp"
 
+#include "common/base/loopback.hpp"
 #include "common/base/mutants.hpp"
 #include "common/client/backoff.hpp"
 #include "common/client/bootstrap_recheck.hpp"
@@ -66,6 +67,9 @@ void ProducerHalf::start() {
     }
     if (half.witness_socket) tasks_.spawn([this] { return failover_.loop(tasks_); });
     if (half.into_kafka) tasks_.spawn([this] { return kafka_roles_loop(); });
+    if (const auto& admin = board_.context.config.admin_address;
+        admin && (admin->port == 0 || is_loopback(admin->host)))
+        tasks_.spawn([this] { return report_loop(); });
     tasks_.spawn([this] { return run(); });
 }
 
@@ -135,6 +139,7 @@ Task<Status> ProducerHalf::run_session() {
     if (is_of_other_source(status) && was_refused_ && !board_.context.half.pair.empty())
         co_await relay_only_views(stream);
     if (status && targets_) status = co_await take_role(stream, session);
+    if (status) status = co_await intake_->watch_tombstones();
     if (status) {
         on_joined();
         if (board_.foreign != nullptr) {

@@ -69,6 +69,7 @@ class ProducerHalf {
     [[nodiscard]] runtime::Task<void> follow_foreign_target();
     [[nodiscard]] runtime::Task<Status> prepare_kafka_standby();
     [[nodiscard]] runtime::Task<void> kafka_roles_loop();
+    [[nodiscard]] runtime::Task<void> report_loop();
     void take_order();
     [[nodiscard]] runtime::Task<Result<bool>> began_foreign();
     void take_target(const std::string& cluster_id, bool foreign);
@@ -143,6 +144,7 @@ class ProducerHalf {
     std::string source_name_;
     Instant source_told_;
     std::vector<std::string> unreadable_;  // as in Ping
+    LastingError fence_error_;             // of a Kafka standby with fence: acls
     bool is_withheld_ = false;             // `notice_` is about something that this side asks for
     std::optional<Bandwidth> bandwidth_;   // as the source side reported it in this session
     AuthorityWord authority_;              // as the target has it

@@ -1,6 +1,7 @@
 // ProducerHalf: how the link stands, for people and scrapers.
 
 #include "common/config/scalar.hpp"
+#include "common/link/kafka_fence.hpp"
 #include "mirror/target/producer_half.hpp"
 
 #include <algorithm>
@@ -144,6 +145,8 @@ void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
     const std::string& target = board_.context.half.cluster;
     std::vector<std::string> omissions = unreadable_;
     if (is_withheld_) omissions.push_back(notice_);
+    if (fence_error_.stalls(now, limit))
+        omissions.push_back(client::unfenced_standby_text(target, *fence_error_.error));
     for (const auto& [name, topic] : board_.topics) {
         if (topic.cause || !topic.blocker.empty() || board_.direction.held_back.contains(name))
             continue;

@@ -19,10 +19,18 @@ constexpr Duration kRedialAfter = 5s;
 void RecordIntake::on_welcome(const Hello& hello, const Welcome& welcome) {
     board_.has_channels = !welcome.session.is_zero();
     board_.synchronous = welcome.synchronous;
+    board_.source_lacks_hold = welcome.lacks_hold;
     if (!board_.has_channels || !hello.opens_data_connections) return;
     data_hello_ = hello;
     data_hello_->known_topics.clear();
     data_hello_->session = welcome.session;
+}
+
+Task<Status> RecordIntake::watch_tombstones() {
+    if (!board_.source_lacks_hold) co_return Status{};
+    SEALANE_CO_CHECK(co_await tombstones_.emplace(board_).load());
+    if (!session_.stopping()) session_.spawn([this] { return tombstones_->loop(session_); });
+    co_return Status{};
 }
 
 void RecordIntake::start() {
@@ -112,28 +120,46 @@ bool RecordIntake::defer(const Frame& frame) {
     const auto* const stopped = std::get_if<Stopped>(&frame);
     if (data == nullptr && stopped == nullptr) return false;
     const std::int64_t assignment = data != nullptr ? data->assignment : stopped->assignment;
-    if (!deferred_.contains(assignment) && (data == nullptr || translator_->knows(data->schemas)))
-        return false;
-    const bool is_first = deferred_.empty();
-    deferred_[assignment].push_back(frame);
-    if (is_first) session_.spawn([this] { return schema_loop(); });
+    const bool needs_registry =
+        data != nullptr && framing_of(assignment).has_ids() &&
+        !translator_->is_ready(board_.by_id(assignment)->target_topic, data->schemas);
+    if (!deferred_.contains(assignment) && !needs_registry) return false;
+    enqueue(assignment, frame);
     return true;
 }
 
+void RecordIntake::enqueue(std::int64_t assignment, Frame frame) {
+    const bool is_first = deferred_.empty();
+    deferred_[assignment].push_back(std::move(frame));
+    if (is_first) session_.spawn([this] { return schema_loop(); });
+}
+
+void RecordIntake::recheck_schemas(std::int64_t assignment) {
+    if (framing_of(assignment).has_ids() && !deferred_.contains(assignment) &&
+        !translator_->is_ready(board_.by_id(assignment)->target_topic, {}))
+        enqueue(assignment, Ends{});
+}
+
 Task<void> RecordIntake::schema_loop() {
+    std::int64_t last = 0;
     while (!deferred_.empty()) {
-        const auto first = deferred_.begin();
+        auto first = deferred_.upper_bound(last);
+        if (first == deferred_.end()) first = deferred_.begin();
         auto& [assignment, frames] = *first;
-        if (const auto* const data = std::get_if<Data>(&frames.front())) {
-            Status learned;
-            if (framing_of(assignment).has_ids())
-                learned = co_await translator_->learn(data->schemas);
+        last = assignment;
+        const auto* const data = std::get_if<Data>(&frames.front());
+        if (const auto* const stopped = std::get_if<Stopped>(&frames.front())) {
+            take_stopped(*stopped);
+        } else if (framing_of(assignment).has_ids()) {
+            std::vector<schemas::Schema> sent;
+            if (data != nullptr) sent = data->schemas;
+            const Status ready = co_await translator_->prepare(
+                board_.by_id(assignment)->target_topic, std::move(sent)
+            );
             if (session_.stopping()) co_return;
-            if (!learned) stop_untranslated(assignment, learned.error().detail());
-            take_data(*data);
-        } else {
-            take_stopped(std::get<Stopped>(frames.front()));
+            if (!ready) stop_untranslated(assignment, ready.error().detail());
         }
+        if (data != nullptr) take_data(*data);
         frames.pop_front();
         if (frames.empty()) deferred_.erase(first);
     }
@@ -155,6 +181,8 @@ bool RecordIntake::take(const Frame& frame) {
         if (auto* carried = board_.by_id(started->assignment)) {
             carried->copy.on_started(board_.world().now(), *started);
             board_.stir(*carried);
+            if (tombstones_) tombstones_->on_started(*carried);
+            recheck_schemas(started->assignment);
         }
     } else if (const auto* ends = std::get_if<Ends>(&frame)) {
         take_ends(*ends);
@@ -173,11 +201,13 @@ config::SchemaFraming RecordIntake::framing_of(std::int64_t assignment) {
 }
 
 void RecordIntake::take_data(const Data& data) {
+    if (const auto* carried = tombstones_ ? board_.by_id(data.assignment) : nullptr)
+        if (const auto stop = tombstones_->check(*carried, data)) take_stopped(*stop);
     PartitionCopy::Translate translate;
     if (const auto framing = framing_of(data.assignment); framing.has_ids()) {
-        translate = [this, framing](const BufferSlice& batches) {
-            return translator_->translate(batches, framing);
-        };
+        translate = [this, framing, topic = board_.by_id(data.assignment)->target_topic](
+                        const BufferSlice& batches
+                    ) { return translator_->translate(topic, batches, framing); };
     } else if (!data.schemas.empty()) {
         stop_untranslated(
             data.assignment,
@@ -211,6 +241,7 @@ void RecordIntake::take_ends(const Ends& ends) {
     if (cause && cause->cause == Cause::kTopicRecreated) return;
     carried->copy.on_ends(board_.world().now(), ends.high_watermark);
     if (carried == board_.by_id(ends.assignment)) carried->source_start = ends.log_start;
+    recheck_schemas(ends.assignment);
 }
 
 void RecordIntake::take_stopped(const Stopped& stopped) {

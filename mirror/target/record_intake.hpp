@@ -4,6 +4,7 @@
 
 #include "mirror/target/link_board.hpp"
 #include "mirror/target/schema_translator.hpp"
+#include "mirror/target/tombstone_watch.hpp"
 #include "mirror/transport/report_changes.hpp"
 #include "mirror/transport/stripes.hpp"
 
@@ -32,6 +33,8 @@ class RecordIntake {
           on_recreated_(std::move(on_recreated)) {}
 
     void on_welcome(const Hello& hello, const Welcome& welcome);
+    // The leading mirror calls this before start().
+    [[nodiscard]] runtime::Task<Status> watch_tombstones();
     void start();
     // The next frame of the control connection that is not about records or log ends. A Topics
     // frame is returned whole. It also fails when a data connection does.
@@ -50,9 +53,12 @@ class RecordIntake {
     void end_session(const Error& why);
     // False: the frame is of another kind.
     bool take(const Frame& frame);
-    // Keeps the frame for schema_loop() if it, or an earlier one of its assignment, has new
-    // schemas.
+    // Keeps the frame for schema_loop() if it, or an earlier one of its assignment, needs the
+    // registry.
     [[nodiscard]] bool defer(const Frame& frame);
+    void enqueue(std::int64_t assignment, Frame frame);
+    // Has the registry checked for a partition that may get no records.
+    void recheck_schemas(std::int64_t assignment);
     [[nodiscard]] runtime::Task<void> schema_loop();
     [[nodiscard]] config::SchemaFraming framing_of(std::int64_t assignment);
     void stop_untranslated(std::int64_t assignment, std::string why);
@@ -71,6 +77,7 @@ class RecordIntake {
     std::vector<FrameStream*> streams_;
     std::optional<Error> failure_;
     ReportDecoder reports_;
+    std::optional<TombstoneWatch> tombstones_;            // if the source lacks a hold
     std::optional<SchemaTranslator> translator_;          // if the link translates schema IDs
     std::map<std::int64_t, std::deque<Frame>> deferred_;  // by assignment; the credit bounds them
 };

@@ -71,8 +71,7 @@ Task<void> RightsKeeper::loop(
             const Status done = co_await follow(groups());
             following_ = false;
             trouble_ = done ? "" : done.error().to_string();
-            if (done) failure_.clear();
-            if (!done) failure_.note(board_.world().now(), done.error().code());
+            failure_.note(done, board_.world().now());
             retries_ = !done && !refuses_acls(done.error().code());
             if (retries_) next = board_.world().now() + kRetryRightsAfter;
         }

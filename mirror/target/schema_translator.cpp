@@ -1,26 +1,119 @@
 #include "mirror/target/schema_translator.hpp"
 
+#include "common/base/crc32c.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
+#include "common/link/link_topic.hpp"
+#include "mirror/link/link_types.hpp"
 
 #include <algorithm>
 
 namespace sealane::mirror {
 
-bool SchemaTranslator::knows(const std::vector<schemas::Schema>& all) const {
-    return std::ranges::all_of(all, [this](const schemas::Schema& one) {
-        return subjects_.contains({one.id, one.subject});
-    });
+using runtime::Task;
+
+bool SchemaTranslator::is_ready(const std::string& topic, const std::vector<schemas::Schema>& sent)
+    const {
+    const auto found = topics_.find(topic);
+    return sent.empty() && found != topics_.end() &&
+           context_.world.now() < found->second.next_check;
 }
 
-runtime::Task<Status> SchemaTranslator::learn(const std::vector<schemas::Schema>& all) {
+std::vector<kafka::LinkUsedSchema> SchemaTranslator::used_in(const std::string& topic) const {
+    std::vector<kafka::LinkUsedSchema> used;
+    const auto found = notebook_.notes().schemas.find(topic);
+    if (found == notebook_.notes().schemas.end()) return used;
+    for (const auto& [id, one] : found->second)
+        if (one.topic_id == topics_.at(topic).id &&
+            one.subject_prefix == context_.half.schemas.subject_prefix)
+            used.push_back(one);
+    return used;
+}
+
+Task<Result<std::int64_t>> SchemaTranslator::checksum_of(schemas::SchemaId id) {
+    SEALANE_CO_TRY(const auto all, co_await registry_.fetch(id));
+    std::string texts;
+    for (const schemas::Schema& schema : all) texts += schema.text;
+    std::erase_if(texts, [](char c) { return c == ' ' || c == '\n'; });
+    co_return crc32c(BufferSlice::copy_of(texts).view());
+}
+
+Task<Status> SchemaTranslator::check_used(const std::string& topic) {
     const HalfConfig& half = context_.half;
-    for (const schemas::Schema& schema : all) {
-        if (subjects_.contains({schema.id, schema.subject})) continue;
-        const auto added = co_await registry_.add(
-            schema, half.schemas.subject_prefix + schema.subject, registered_
+    const Instant deadline = context_.world.now() + kPatience;
+    SEALANE_CO_CHECK(co_await client::make_link_topic(
+        context_.cluster, kafka::positions_topic_of(half.link), deadline
+    ));
+    SEALANE_CO_CHECK(co_await notebook_.read(deadline));
+    for (const kafka::LinkUsedSchema& used : used_in(topic)) {
+        const auto checksum = co_await checksum_of(used.id);
+        if (checksum && *checksum == used.checksum) continue;
+        if (!checksum && checksum.error().code() != ErrorCode::kNotFound)
+            co_return fail(checksum.error().in("cannot read the registry of " + half.cluster));
+        co_return fail(
+            ErrorCode::kNotFound,
+            concat(
+                "the registry of ",
+                half.cluster,
+                " has lost or changed schema ",
+                used.id,
+                ", which records in ",
+                topic,
+                " use. Restore the registry, or delete that topic to copy it again. To give up "
+                "these records and continue, change the link's subject_prefix"
+            )
         );
-        if (!added)
+    }
+    std::int64_t in_use = 0;
+    for (const auto& [name, ids] : notebook_.notes().schemas) in_use += std::ssize(ids);
+    topics_.at(topic).next_check = context_.world.now() + schemas::recheck_interval(in_use);
+    co_return Status{};
+}
+
+Task<Status> SchemaTranslator::add(const std::string& topic, const schemas::Schema& schema) {
+    Topic& state = topics_.at(topic);
+    // No registry assigns a negative ID, so no consumer decodes these records with a wrong schema.
+    if (schema.text.empty() && schema.id > 0) {
+        state.ids.emplace(schema.id, -schema.id);
+        co_return Status{};
+    }
+    const std::string& prefix = context_.half.schemas.subject_prefix;
+    SEALANE_CO_TRY(
+        const auto added, co_await registry_.add(schema, prefix + schema.subject, state.registered)
+    );
+    if (std::ranges::count(used_in(topic), added.id, &kafka::LinkUsedSchema::id) == 0) {
+        kafka::LinkUsedSchema used{topic, state.id, prefix, added.id};
+        SEALANE_CO_TRY(used.checksum, co_await checksum_of(added.id));
+        std::vector<kafka::Record> notes(1);
+        SEALANE_CO_TRY(notes.front(), kafka::note_of(used, context_.world.wall()));
+        SEALANE_CO_CHECK(
+            co_await notebook_.write(std::move(notes), context_.world.now() + kPatience)
+        );
+    }
+    context_.world.log("mirror.schemas")
+        .info(
+            "schema registered",
+            {{"link", context_.half.link},
+             {"subject", added.subject},
+             {"source_id", schema.id},
+             {"target_id", added.id}}
+        );
+    state.registered.emplace(schema.id, added);
+    state.ids.emplace(schema.id, added.id);
+    co_return Status{};
+}
+
+Task<Status> SchemaTranslator::prepare(std::string topic, std::vector<schemas::Schema> sent) {
+    SEALANE_CO_TRY(
+        const auto target, co_await context_.cluster.topic(topic, context_.world.now() + kPatience)
+    );
+    Topic& state = topics_[topic];
+    if (state.id != target.id) state = {};
+    state.id = target.id;
+    if (!is_ready(topic, {})) SEALANE_CO_CHECK(co_await check_used(topic));
+    for (const schemas::Schema& schema : sent) {
+        if (state.subjects.contains({schema.id, schema.subject})) continue;
+        if (const Status added = co_await add(topic, schema); !added)
             co_return fail(
                 added.error().code(),
                 concat(
@@ -29,34 +122,25 @@ runtime::Task<Status> SchemaTranslator::learn(const std::vector<schemas::Schema>
                     ": ",
                     added.error().detail(),
                     "; the partition continues once the registry of ",
-                    half.cluster,
+                    context_.half.cluster,
                     " accepts it"
                 )
             );
-        context_.world.log("mirror.schemas")
-            .info(
-                "schema registered",
-                {{"link", half.link},
-                 {"subject", added->subject},
-                 {"source_id", schema.id},
-                 {"target_id", added->id}}
-            );
-        subjects_.emplace(schema.id, schema.subject);
-        registered_.emplace(schema.id, *added);
-        ids_.emplace(schema.id, added->id);
+        state.subjects.emplace(schema.id, schema.subject);
     }
     co_return Status{};
 }
 
 Result<BufferSlice> SchemaTranslator::translate(
-    const BufferSlice& batches, config::SchemaFraming framing
+    const std::string& topic, const BufferSlice& batches, config::SchemaFraming framing
 ) const {
     BufferChain all;
     kafka::BatchCursor cursor(batches, kafka::Truncation::kIsError);
     while (true) {
         SEALANE_TRY(const auto batch, cursor.next());
         if (!batch) return all.joined();
-        const auto translated = schemas::with_ids(*batch, framing, ids_, (*batch)->codec());
+        const auto translated =
+            schemas::with_ids(*batch, framing, topics_.at(topic).ids, (*batch)->codec());
         if (!translated && translated.error().code() == ErrorCode::kNotFound)
             return fail(
                 ErrorCode::kNotFound,

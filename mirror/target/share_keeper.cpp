@@ -33,6 +33,8 @@ bool ShareKeeper::may_share() const {
 }
 
 bool ShareKeeper::is_shareable(const CarriedPartition& carried) const {
+    // Only the leading mirror has a TombstoneWatch.
+    if (board_.source_lacks_hold && carried.copy.compacts()) return false;
     const auto topic = board_.topics.find(carried.origin.topic_name);
     return topic != board_.topics.end() && topic->second.ready &&
            !carried.origin.topic_id.is_zero() &&

@@ -132,7 +132,7 @@ Task<void> TopicKeeper::fit_slice(std::vector<Topics::Topic> slice, TargetsNow& 
             if (carried == board_.topics.end()) co_return;
             if (fitted) co_return carried->second.failure.clear();
             carried->second.trouble = fitted.error().to_string();
-            carried->second.failure.note(board_.world().now(), fitted.error().code());
+            carried->second.failure.note(fitted, board_.world().now());
         }
     );
     board_.tell();

@@ -192,9 +192,8 @@ void TopicKeeper::note_remade() {
         carried.ready = false;
         carried.has_local_producers = false;
         for (auto& [key, copy] : board_.copies_of(name)) {
-            // The records that the source had lost are gone with the copy.
-            const auto& cause = copy.copy.cause();
-            if (cause && cause->cause == Cause::kTruncated) copy.copy.forgive();
+            // What stopped the old copy is found again if it also applies to the new one.
+            if (!carried.cause) copy.copy.forgive();
             copy.copy.restart();
         }
     }

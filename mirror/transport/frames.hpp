@@ -184,6 +184,7 @@ struct Welcome {
     Uuid session = {};                  // zero: one of the two sides does not know channels
     // The topics of kSynchronousChannel, beside the pair's logs. Empty: the link has one channel.
     kafka::TopicPatterns synchronous = {};
+    bool lacks_hold = false;  // the source neither holds tombstones nor reports their removal
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Refusal", m.refusal, kafka::Since{0}, kafka::NullableSince{0});
@@ -207,6 +208,7 @@ struct Welcome {
         io.field("WantsConfirmations", m.wants_confirmations, kafka::Since{0}, kafka::Tagged{70});
         io.field("Session", m.session, kafka::Since{0}, kafka::Tagged{80});
         io.field("Synchronous", m.synchronous, kafka::Since{0}, kafka::Tagged{81});
+        io.field("LacksHold", m.lacks_hold, kafka::Since{0}, kafka::Tagged{567});
     }
     friend bool operator==(const Welcome&, const Welcome&) = default;
 };

@@ -1,9 +1,12 @@
 """Switchover, failover, failback and waves with Apache Kafka on one side or both. librdkafka and kcat do the counting."""
 import collections
+import contextlib
+import os
 import random
 import re
 
 import pytest
+from confluent_kafka import Consumer, Producer
 from harness.kafka_jars import DUMP, set_up_broker
 from harness.waiting import wait_for
 from support.kafka_sites import OTHER, PARTITIONS, SECONDS, Application, KafkaSites
@@ -165,6 +168,12 @@ def test_an_unfenced_user_writes_to_the_standby(workspace, seed):
     assert "2 records written to east" in output
     estate.wait_in_sync("east")
     assert written | {"stray1", "stray2"} <= set(west.values(ORDERS)) & set(east.values(ORDERS))
+    estate.allow("west", "*", "write", f"--topic={PRICES}")
+    status = estate.status("east")
+    assert status["verdict"] == "STALLED"
+    assert "west is not fenced: User:* may write shop.prices" in status["cause"]
+    estate.at("west", "acl", "remove", "--allow-principal=User:*", "--operation=write", f"--topic={PRICES}")
+    estate.wait_in_sync("east")
     estate.allow("east", "*", "write", f"--topic={ORDERS}")
     assert "User:* may write shop.orders" in estate.run("link", "switchover", "east->west", "--yes")[1]
 
@@ -184,3 +193,111 @@ def test_the_new_primary_is_lost_before_the_rejoin(workspace, seed, west):
     trial.count()
     trial.switch_over()
     trial.end()
+
+
+@pytest.mark.long
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("kinds", [("stand-in", "stand-in"), ("stand-in", "sealane"), ("kafka", "kafka")], ids="+".join)
+def test_aborts_sites_and_a_failover_drill(workspace, seed, kinds):
+    trial = Trial(workspace, seed, kinds)
+    estate, app, east, west = trial.estate, trial.app, *trial.sites.values()
+    # An open transaction keeps the switchover from ending.
+    blocker = Producer(east.client() | {"transactional.id": "shop.blocker", "transaction.timeout.ms": 600_000})
+    blocker.init_transactions(SECONDS)
+    blocker.begin_transaction()
+    blocker.produce(ORDERS, "aborted", partition=0)
+    blocker.flush()
+    assert "transaction" in estate.run("link", "switchover", "east->west", "--yes", "--timeout=15s")[1]
+    assert not east.accepts(PRICES, "late", "tea")
+    estate.must("link", "switchover", "east->west", "--abort", "--yes")
+    assert east.accepts(PRICES, "1", "tea")
+    blocker.abort_transaction(SECONDS)
+    app.write(east, 4)
+    trial.count()
+
+    moved = estate.finish("site", "switchover", "east")
+    assert not east.accepts(ORDERS, "late")
+    trial.primary = "west"
+    app.write(west, 4)
+    trial.count()
+
+    west.kill()
+    estate.finish("site", "failover", "west")
+    trial.primary = "east"
+    app.write(east, 4)
+    west.start()
+    west.wait_ready()
+    estate.finish("link", "rejoin", "west->east")
+    trial.count()
+
+    lose = f"--lose=kill -9 {east.daemons[0].process.pid}"
+    code, output = estate.run("drill", "run", "--failover", "--link=east->west", lose, "--yes", f"--report={workspace.path('report')}")
+    assert code == (0 if " 0 lost" in output else 3)
+    assert workspace.path("report/report.html").exists()
+    trial.primary = "west"
+    app.write(west, 4)
+    east.kill()
+    east.start()
+    east.wait_ready()
+    estate.finish("link", "rejoin", "east->west")
+    trial.count()
+    trial.end()
+    assert "east is fenced with ACLs" in moved
+
+
+@pytest.mark.long
+def test_a_standby_that_kafka_or_its_admins_have_changed(workspace, seed):
+    trial = Trial(workspace, seed, ("stand-in", "kafka"))
+    estate, east, west = trial.estate, *trial.sites.values()
+    estate.at("west", "topic", "create", "shop.own")
+    assert west.accepts("shop.own", "stray")
+    assert "shop.own: only the standby west has" in estate.status("east")["cause"]
+    estate.at("west", "topic", "delete", "shop.own", "--yes")
+    estate.at("west", "topic", "trim", ORDERS, "--offset=end", "--yes")
+    assert "west has deleted unexpired records" in estate.run("link", "switchover", "east->west", "--yes")[1]
+    estate.at("west", "topic", "delete", ORDERS, "--yes")
+    trial.count()
+
+    # The standby loses the end of a log, but not the link's position.
+    segment = next(workspace.path(f"west0-data/{ORDERS}-0").glob("*.log"))
+    size = segment.stat().st_size
+    assert east.accepts(ORDERS, "lost")
+    estate.wait_in_sync("east")
+    west.kill()
+    os.truncate(segment, size)
+    west.start()
+    wait_for("the loss shows", lambda: "west has lost replicated" in (estate.status("east")["cause"] or ""), SECONDS, pause=0.5)
+    estate.must("link", "failover", "east->west", "--force", "--yes")
+    trial.primary, trial.tails["east"] = "west", {"lost"}
+    trial.app.committed.add("lost")
+    trial.app.write(west, 4)
+    estate.must("link", "rejoin", "east->west", "--yes")
+    trial.count()
+
+    estate.at("west", "user", "delete", "app")
+    wait_for("both mechanisms are removed", lambda: "app" not in estate.at("west", "user", "list"), SECONDS, pause=0.5)
+
+
+@pytest.mark.long
+def test_a_rollback_keeps_what_kafka_has_deleted_and_names_a_group_that_skips(workspace, seed):
+    trial = Trial(workspace, seed, ("stand-in", "sealane"))
+    estate, west = trial.estate, trial.sites["west"]
+    trial.switch_over()
+    estate.at("west", "group", "reset", "shop.replay", f"--topic={ORDERS}", "--offset=end", "--yes")
+    wait_for("the group is replicated", lambda: "shop.replay" in estate.at("east", "group", "list"), SECONDS, pause=0.5)
+    # A member at the standby keeps the link from rewinding its group.
+    with contextlib.closing(Consumer(trial.sites["east"].client() | {"group.id": "shop.replay", "enable.auto.commit": False})) as member:
+        member.subscribe([ORDERS])
+        wait_for("the member has joined", lambda: member.poll(0.2) or member.assignment(), SECONDS)
+        estate.at("west", "group", "reset", "shop.replay", f"--topic={ORDERS}", "--offset=beginning", "--yes")
+        assert "group shop.replay skips records of shop.orders-0" in estate.finish("link", "switchover", "west->east")
+    estate.wait_in_sync("east")
+    estate.finish("link", "switchover", "east->west")
+    trial.app.write(west, 4)
+    estate.wait_in_sync("west")
+    records = west.values(ORDERS)
+    estate.at("east", "topic", "trim", ORDERS, "--offset=end", "--yes")
+    estate.must("link", "failover", "west->east", "--force", "--yes")
+    estate.must("link", "rejoin", "west->east", "--yes")
+    assert sorted(west.values(f"salvage.{ORDERS}")) == sorted(records)
+    estate.wait_in_sync("east")

@@ -141,8 +141,8 @@ def documented_acls():
 class Restricted:
     """Two clusters at which the mirror and `sealane` have exactly the ACLs of the manual."""
 
-    def __init__(self, stage, space, version=None):
-        self.estate, self.at, self.topics, clusters = Estate(space), {}, 0, {}
+    def __init__(self, stage, space, version=None, has_admin=True):
+        self.estate, self.at, self.topics, clusters = Estate(space, has_admin), {}, 0, {}
         sasl = {"mechanism": "SCRAM-SHA-512", "user": "mirror", "secret_file": self.estate.secret("password", "pencil")}
         for name in ("east", "west"):
             self.at[name], login = self.start_kafka(stage, name, version) if version else self.start_sealane(name)
@@ -238,3 +238,50 @@ def test_each_missing_acl_changes_the_verdict(stage, workspace, version):
         # The link needs these two only when it begins.
         if "__sealane_link" not in acl[1] or acl[2] not in ("--operation=create", "--operation=alter"):
             sites.lose_and_regain(acl)
+
+
+@pytest.mark.long
+def test_partly_hidden_globs_and_a_dead_mirror_show_without_an_admin_address(stage, workspace):
+    sites = Restricted(stage, workspace, has_admin=False)
+    estate = sites.estate
+    sites.work()
+    sites.run("east", "acl", "add", "--allow-principal=User:mirror", "--operation=describe", "--cluster-wide")
+    estate.deploy(sites.clusters, [LINK | {"topics": ["o*"]}])
+    estate.wait_status("STALLED", "hides the topics 'o*'")
+    estate.deploy(sites.clusters, [LINK])
+    denial = ("--deny-principal=User:mirror", "--operation=all", "--topic=orders.secret")
+    sites.run("east", "acl", "add", *denial)
+    estate.wait_status("STALLED", "hides the topics 'orders.secret'")
+    sites.run("east", "acl", "remove", *denial)
+    estate.wait_verified(1)
+    estate.mirror.kill()
+    estate.wait_status("STALLED", "has not reported to west")
+
+
+@pytest.mark.long
+def test_a_link_that_may_have_missed_a_tombstone_stops(workspace):
+    estate = Estate(workspace)
+    east, west = estate.broker("east", "log.cleaner.backoff.ms: 200\n").address(), estate.broker("west").address()
+    clusters = {"east": {"bootstrap": east}, "west": {"bootstrap": west}}
+    settings = ("cleanup.policy=compact", "delete.retention.ms=1000", "segment.ms=100", "min.cleanable.dirty.ratio=0")
+    estate.at(east, "topic", "create", "orders", "--partitions=1", *(f"--config={one}" for one in settings))
+    kcat.kcat_produce(east, "orders", ["gone:1"], "-K:")
+    estate.deploy(clusters, [LINK])
+    estate.wait_verified(1)
+    notes = ("-C", "-t", "__sealane_link.east-_3ewest", "-p", 1, "-e", "-q", "-s", "key=>hb", "-f", "%k\n")
+    wait_for("a note of kind kCatchUp is stored", lambda: "06" in kcat.kcat(west, *notes).split(), 60, pause=0.5)
+    estate.mirror.kill()
+    kcat.kcat_produce(east, "orders", ["gone:"], "-K:", "-Z")
+
+    def keys(address):
+        return set(kcat.kcat(address, "-C", "-t", "orders", "-e", "-q", "-f", "%k\n").split())
+
+    def is_purged():
+        kcat.kcat_produce(east, "orders", ["kept:1"], "-K:")
+        return keys(east) == {"kept"}
+
+    wait_for("the tombstone is removed", is_purged, 60, pause=0.5)
+    estate.mirror.start()
+    estate.wait_status("BROKEN", "COMPACTED_AHEAD", "delete.retention.ms")
+    estate.at(west, "topic", "delete", "orders", "--yes")
+    wait_for("the copy is whole", lambda: estate.sealane("link", "status", "--exit-code")[0] == 0 and keys(west) == {"kept"}, 60, pause=0.5)

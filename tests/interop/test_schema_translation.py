@@ -101,7 +101,7 @@ def test_ids_are_translated_or_the_partition_waits(workspace, target):
     produce(site, framed(second + 1))
     produce(site, framed(first))
     estate.wait_status("STALLED", "cannot read schema 5 of offset 15", "404")
-    theirs.hook = lambda request: (503, "")
+    theirs.hook = lambda request: (503, "") if request.method == "POST" else None
     ours.add("orders-value", "third")
     estate.wait_status("STALLED", "cannot register", "503")
     assert len(decoded(hub, theirs)) == 15
@@ -119,6 +119,36 @@ def test_ids_are_translated_or_the_partition_waits(workspace, target):
     theirs.schemas[theirs.subjects["site.money"][0] - 1]["schema"] = "other money"
     code, out = estate.sealane("link", "verify", "--output=json")
     assert (code, json.loads(out)["links"][0]["different"]) == (65, 6), out
+    estate.wait_status("STALLED", "the registry of hub has lost or changed schema")
+
+
+@pytest.mark.long
+def test_replaced_registries(workspace):
+    estate, ours, theirs = Estate(workspace), workspace.add(MockRegistry()), workspace.add(MockRegistry())
+    site, hub = estate.broker("site").address(), workspace.broker("hub").start().address()
+    clusters = {"site": {"bootstrap": site, "schema_registry": {"url": ours.endpoint}},
+                "hub": {"bootstrap": hub, "schema_registry": {"url": theirs.endpoint}}}
+    link = {"from": "site", "to": "hub", "schemas": {"values": ["orders"]}}
+    produce(site, framed(ours.add("orders-value", "first")))
+    estate.deploy(clusters, [link])
+    estate.wait_verified(1)
+
+    theirs.schemas, theirs.subjects = [], {}
+    theirs.add("other", "the hub's own")
+    estate.wait_status("STALLED", "has lost or changed schema 1")
+    produce(site, framed(1))
+    estate.deploy(clusters, [link])
+    estate.wait_status("STALLED", "has lost or changed schema 1")
+    assert len(decoded(hub, theirs)) == 1
+    estate.at(hub, "topic", "delete", "orders", "--yes")
+    estate.wait_verified(2)
+
+    def is_translated_anew():
+        produce(site, framed(1))
+        return decoded(hub, theirs)[-1][1][0] == "second"
+
+    ours.schemas[0]["schema"] = "second"
+    wait_for("the source's new schema 1 arrives", is_translated_anew, 60, pause=1)
 
 
 def start_apicurio(stage, name):

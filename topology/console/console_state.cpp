@@ -269,6 +269,7 @@ Task<void> ConsoleState::watch_link(const Link& link) {
     while (!tasks_.stopping()) {
         const Instant begun = context_.world.now();
         LinkStatus status = co_await link_status(pool_, link, begun + kLinkPatience);
+        co_await add_stored_report(pool_, mirrors_, status, begun + kLinkPatience);
         if (tasks_.stopping()) break;
         add_mirror_word(topology_, mirrors_, pages_, status);
         std::optional<std::int64_t> records;

@@ -6,6 +6,7 @@
 #include "common/link/missing_records.hpp"
 #include "common/link/role_topic.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/kafka_logs.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 
@@ -58,12 +59,28 @@ Task<void> judge_kafka_standby(
 ) {
     constexpr std::int64_t kMostCounted = 100'000;
     const auto standby = pool.get(link.to.value);
-    if (!link.into_kafka || !standby || !status.target_follows() || status.bound.empty()) co_return;
+    if (!status.kept || !standby || !status.target_follows() || status.bound.empty()) co_return;
+    if (status.lag_is_known && !status.rests) {
+        const auto damage = co_await check_kafka_logs(pool, link, status, deadline);
+        if (status.verdict != LinkHealth::kBroken && (!damage || !damage->empty())) {
+            status.verdict = damage ? LinkHealth::kBroken : LinkHealth::kUnreachable;
+            status.cause = damage
+                               ? *damage
+                               : damage.error().in("checking the logs of " + status.to).to_string();
+            status.remedy.reset();
+        }
+    }
+    if (!link.into_kafka) co_return;
     const auto strays = co_await find_stray_records(**standby, status, deadline);
     if (strays && strays->empty()) {
-        if (!status.cause.empty() || is_fenced_by_hand(pool.topology(), link.to.value)) co_return;
+        const bool runs =
+            status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
+        if (!runs || is_fenced_by_hand(pool.topology(), link.to.value)) co_return;
         const Status fenced = co_await client::check_fenced(**standby, status.bound, deadline);
-        if (!fenced) status.cause = link.to.value + " is not fenced: " + fenced.error().detail();
+        if (fenced) co_return;
+        status.verdict = LinkHealth::kStalled;
+        status.cause = client::unfenced_standby_text(link.to.value, fenced.error());
+        status.remedy.reset();
         co_return;
     }
     std::string what = "records";

@@ -16,7 +16,7 @@ namespace sealane::topology {
 [[nodiscard]] runtime::Task<Result<std::vector<client::SalvagePart>>> find_stray_records(
     client::ClusterClient& standby, const LinkStatus& state, Instant deadline
 );
-// Such records make the link BROKEN, and a fence with a hole becomes its cause.
+// Such records make the link BROKEN, and a fence with a hole makes it STALLED.
 [[nodiscard]] runtime::Task<void> judge_kafka_standby(
     ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
 );

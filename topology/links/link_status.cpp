@@ -283,6 +283,9 @@ Task<void> find_stranded(
     std::set<std::string> topics;
     for (const LinkPartitionStatus& one : status.partitions) topics.insert(one.source.topic);
     auto found = co_await find_stranded_groups(**source, **target, std::move(topics), deadline);
+    // Kafka's offsets differ from those of the other cluster.
+    if (found && link.has_kafka())
+        std::erase_if(*found, [](const StrandedGroup& group) { return !group.has_members; });
     if (found) status.stranded = *std::move(found);
 }
 

@@ -2,8 +2,10 @@
 
 #include "common/audit/audit_event.hpp"
 #include "common/config/scalar.hpp"
+#include "common/link/link_notebook.hpp"
 #include "common/runtime/task_group.hpp"
 #include "common/telemetry/http.hpp"
+#include "topology/base/text_format.hpp"
 #include "topology/links/link_rpo.hpp"
 #include "topology/links/mirror_page.hpp"
 
@@ -90,6 +92,27 @@ void judge_hidden_topics(const json::object& entry, LinkStatus& status) {
     }
 }
 
+void judge_entry(const json::object& entry, std::string_view role, LinkStatus& status) {
+    take_lag(entry, status);
+    if (role == "producer") take_limit_and_warnings(entry, status);
+    judge_hidden_topics(entry, status);
+    const json::value* rights = entry.if_contains("acls");
+    if (rights != nullptr && rights->is_object())
+        status.rights_trouble = text_of(rights->get_object(), "trouble");
+    const auto verdict = link_health_named(text_of(entry, "verdict"));
+    // A way back that rests is refused the topics that clients write at its target. Only that
+    // target can tell whether it rests, and the mirror's advice would be to delete them.
+    if (verdict == LinkHealth::kBroken && status.kind == LinkKind::kReplica &&
+        status.state == LinkState::kUnknown)
+        return;
+    if (verdict == LinkHealth::kBroken || verdict == LinkHealth::kStalled ||
+        verdict == LinkHealth::kSourceLost || verdict == LinkHealth::kTargetLost) {
+        status.verdict = *verdict;
+        status.cause = text_of(entry, "cause");
+        status.remedy.reset();
+    }
+}
+
 void judge_half(
     const std::string& domain,
     const std::string& address,
@@ -115,24 +138,7 @@ void judge_half(
                        std::string(role) + " half";
         return;
     }
-    take_lag(*entry, status);
-    if (role == "producer") take_limit_and_warnings(*entry, status);
-    judge_hidden_topics(*entry, status);
-    const json::value* rights = entry->if_contains("acls");
-    if (rights != nullptr && rights->is_object())
-        status.rights_trouble = text_of(rights->get_object(), "trouble");
-    const auto verdict = link_health_named(text_of(*entry, "verdict"));
-    // A way back that rests is refused the topics that clients write at its target. Only that
-    // target can tell whether it rests, and the mirror's advice would be to delete them.
-    if (verdict == LinkHealth::kBroken && status.kind == LinkKind::kReplica &&
-        status.state == LinkState::kUnknown)
-        return;
-    if (verdict == LinkHealth::kBroken || verdict == LinkHealth::kStalled ||
-        verdict == LinkHealth::kSourceLost || verdict == LinkHealth::kTargetLost) {
-        status.verdict = *verdict;
-        status.cause = text_of(*entry, "cause");
-        status.remedy.reset();
-    }
+    judge_entry(*entry, role, status);
 }
 
 void add_registration_error(const json::value& page, LinkStatus& status) {
@@ -284,6 +290,42 @@ void add_mirror_word(
         judge_standby_half(topology, *link, pages, status);
 }
 
+Task<void> add_stored_report(
+    ClusterPool& pool, const MirrorAddresses& addresses, LinkStatus& status, Instant deadline
+) {
+    const std::string domain(pool.topology().domain_of(status.to));
+    const bool runs = status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
+    if (addresses.contains(domain) || status.rests || !runs) co_return;
+    client::ClusterClient& target = **pool.get(status.to);
+    client::LinkNotebook notebook(target, status.link);
+    Status read = co_await target.refresh({kafka::positions_topic_of(status.link)}, deadline);
+    if (read && notebook.is_listed()) read = co_await notebook.read(deadline);
+    const std::string mirror = "the mirror of domain " + domain;
+    const std::optional<kafka::LinkReport>& report = notebook.notes().report;
+    if (!read || !report) {
+        status.warnings.push_back(
+            "only the records were checked, because no status of " + mirror + " can be read at " +
+            status.to + (read ? "" : " (" + read.error().to_string() + ")") +
+            "; give that mirror an `admin` address"
+        );
+        co_return;
+    }
+    const std::int64_t age_ms = pool.world().wall().ms - report->at_ms;
+    if (age_ms > 3 * kafka::LinkReport::kRepeatMs) {
+        status.verdict = LinkHealth::kStalled;
+        status.cause = mirror + " has not reported to " + status.to + " for " +
+                       duration_text(std::chrono::milliseconds(age_ms)) +
+                       "; check that it runs, and that its clock is right";
+        status.remedy.reset();
+        co_return;
+    }
+    json::object entry{{"verdict", report->verdict}, {"cause", report->cause}};
+    entry["warnings"] = json::array(report->warnings.begin(), report->warnings.end());
+    entry["missing_topics"] =
+        json::array(report->missing_topics.begin(), report->missing_topics.end());
+    judge_entry(entry, "producer", status);
+}
+
 Task<std::vector<LinkStatus>> ask_links(
     ClusterPool& pool, std::vector<const Link*> links, Instant deadline
 ) {
@@ -301,6 +343,7 @@ Task<std::vector<LinkStatus>> ask_links(
         questions.spawn([&, i]() -> Task<void> {
             const Instant limit = std::min(deadline, pool.world().now() + kLinkPatience);
             all[i] = co_await link_status(pool, *links[i], limit);
+            co_await add_stored_report(pool, pool.mirrors(), all[i], limit);
         });
     }
     co_await questions.join();

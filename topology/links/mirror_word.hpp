@@ -34,6 +34,12 @@ void add_mirror_word(
     LinkStatus& status
 );
 
+// The same for a target's mirror that is not among `addresses`, which stores its status at the
+// target.
+[[nodiscard]] runtime::Task<void> add_stored_report(
+    ClusterPool& pool, const MirrorAddresses& addresses, LinkStatus& status, Instant deadline
+);
+
 // How the links stand, in their order: all clusters and mirrors are asked at once, and one that
 // does not answer keeps nobody else waiting.
 [[nodiscard]] runtime::Task<std::vector<LinkStatus>> ask_links(

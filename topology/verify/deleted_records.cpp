@@ -4,27 +4,12 @@
 #include "common/client/list_offsets.hpp"
 #include "common/config/retention.hpp"
 #include "common/config/scalar.hpp"
+#include "topology/links/retained_since.hpp"
 
 #include <algorithm>
 
 namespace sealane::topology {
 namespace {
-
-std::optional<std::int64_t> number_in(const client::TopicSettings& settings, const char* key) {
-    const auto found = settings.find(key);
-    if (found == settings.end()) return std::nullopt;
-    const auto number = config::parse_int(found->second.value);
-    return number ? std::optional(*number) : std::nullopt;
-}
-
-std::optional<WallTime> retained_since(const client::TopicSettings& settings, WallTime now) {
-    const auto policy = settings.find("cleanup.policy");
-    if (policy != settings.end() && !policy->second.value.contains("delete")) return WallTime{0};
-    const auto bytes = number_in(settings, "retention.bytes");
-    const auto millis = number_in(settings, "retention.ms");
-    if (bytes && *bytes >= 0) return std::nullopt;
-    return !millis || *millis < 0 || *millis > now.ms ? WallTime{0} : WallTime{now.ms - *millis};
-}
 
 config::Retention retention_in(const client::TopicSettings* settings) {
     config::Retention values;

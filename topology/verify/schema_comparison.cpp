@@ -52,9 +52,8 @@ runtime::Task<Status> SchemaComparison::learn(Side& side, schemas::SchemaId id) 
     const auto fetched = co_await side.registry.fetch(id);
     if (!fetched) {
         if (fetched.error().code() != ErrorCode::kNotFound) co_return fail(fetched.error());
-        // A record that cannot be decoded equals none of the other side.
-        side.numbers[id] =
-            number_of(&side == &source_ ? "unknown at the source" : "unknown at the target");
+        // The link negates the ID of a deleted schema, and never writes one that the target lacks.
+        side.numbers[id] = &side == &source_ ? -id : number_of("unknown at the target");
         co_return Status{};
     }
     for (const schemas::Schema& schema : *fetched) {

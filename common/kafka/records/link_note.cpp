@@ -9,6 +9,9 @@ template struct MessageCodec<LinkOrder>;
 template struct MessageCodec<LinkBeginning>;
 template struct MessageCodec<LinkRightSet>;
 template struct MessageCodec<LinkSettings>;
+template struct MessageCodec<LinkReport>;
+template struct MessageCodec<LinkUsedSchema>;
+template struct MessageCodec<LinkCatchUp>;
 
 namespace {
 
@@ -19,6 +22,12 @@ Result<Record> record_of(const LinkNoteKey& key, const Message& value, WallTime 
     SEALANE_TRY(record.key, versioned(key));
     SEALANE_TRY(record.value, versioned(value));
     return record;
+}
+
+LinkNoteKey note_key(LinkNoteKey::Kind kind, std::string subject) {
+    LinkNoteKey key{kind, {}};
+    key.right.resource_name = std::move(subject);
+    return key;
 }
 
 }  // namespace
@@ -35,6 +44,13 @@ Status LinkNotes::apply(const Record& record) {
         rights.erase(key.right);
     } else if (key.kind == LinkNoteKey::kSettings && record.value) {
         SEALANE_TRY(settings[key.right.resource_name], read_versioned<LinkSettings>(record.value));
+    } else if (key.kind == LinkNoteKey::kReport && record.value) {
+        SEALANE_TRY(report, read_versioned<LinkReport>(record.value));
+    } else if (key.kind == LinkNoteKey::kUsedSchema && record.value) {
+        SEALANE_TRY(const auto schema, read_versioned<LinkUsedSchema>(record.value));
+        schemas[schema.topic][schema.id] = schema;
+    } else if (key.kind == LinkNoteKey::kCatchUp && record.value) {
+        SEALANE_TRY(catch_ups[key.right.resource_name], read_versioned<LinkCatchUp>(record.value));
     }
     return {};
 }
@@ -48,9 +64,20 @@ Result<Record> note_of(const LinkBeginning& beginning, WallTime at) {
 }
 
 Result<Record> note_of(const std::string& source_topic, const LinkSettings& settings, WallTime at) {
-    LinkNoteKey key{LinkNoteKey::kSettings, {}};
-    key.right.resource_name = source_topic;
-    return record_of(key, settings, at);
+    return record_of(note_key(LinkNoteKey::kSettings, source_topic), settings, at);
+}
+
+Result<Record> note_of(const LinkReport& report, WallTime at) {
+    return record_of({LinkNoteKey::kReport, {}}, report, at);
+}
+
+Result<Record> note_of(const LinkUsedSchema& schema, WallTime at) {
+    const std::string subject = schema.topic + "/" + std::to_string(schema.id);
+    return record_of(note_key(LinkNoteKey::kUsedSchema, subject), schema, at);
+}
+
+Result<Record> note_of(const LinkCatchUp& catch_up, WallTime at) {
+    return record_of(note_key(LinkNoteKey::kCatchUp, catch_up.topic), catch_up, at);
 }
 
 Result<Record> note_of(const LinkRight& right, bool set, WallTime at) {

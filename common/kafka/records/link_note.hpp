@@ -40,9 +40,17 @@ struct LinkRight {
 struct LinkNoteKey {
     static constexpr MessageSchema kSchema{"LinkNoteKey", MessageKind::kData, 0x5EA5, {0, 0}, 0};
     // Readers pass over kinds that they do not know.
-    enum Kind : std::int8_t { kOrder = 0, kBeginning = 1, kRight = 2, kSettings = 3 };
+    enum Kind : std::int8_t {
+        kOrder = 0,
+        kBeginning = 1,
+        kRight = 2,
+        kSettings = 3,
+        kReport = 4,
+        kUsedSchema = 5,
+        kCatchUp = 6
+    };
     std::int8_t kind = kOrder;
-    LinkRight right;  // of that kind; of settings its resource is the source's topic
+    LinkRight right;  // for other kinds than kRight, its resource name is the note's subject
     static void fields(auto& io, auto& m) {
         io.field("Kind", m.kind, Since{0});
         io.field("Right", m.right, Since{0});
@@ -109,12 +117,63 @@ struct LinkSettings {
     friend bool operator==(const LinkSettings&, const LinkSettings&) = default;
 };
 
+// The link's status, from a mirror whose admin address other hosts cannot reach.
+struct LinkReport {
+    static constexpr MessageSchema kSchema{"LinkReport", MessageKind::kData, 0x5EAA, {0, 0}, 0};
+    static constexpr std::int64_t kRepeatMs = 15'000;
+    std::int64_t at_ms = -1;
+    std::string verdict;
+    std::string cause;
+    std::vector<std::string> warnings;
+    std::vector<std::string> missing_topics;
+    static void fields(auto& io, auto& m) {
+        io.field("AtMs", m.at_ms, Since{0});
+        io.field("Verdict", m.verdict, Since{0});
+        io.field("Cause", m.cause, Since{0});
+        io.field("Warnings", m.warnings, Since{0});
+        io.field("MissingTopics", m.missing_topics, Since{0});
+    }
+};
+
+// An ID of the target's schema registry that the link writes into the records of a target topic.
+struct LinkUsedSchema {
+    static constexpr MessageSchema kSchema{"LinkUsedSchema", MessageKind::kData, 0x5EAB, {0, 0}, 0};
+    std::string topic;
+    Uuid topic_id;
+    std::string subject_prefix;
+    std::int32_t id = 0;
+    std::int64_t checksum = 0;  // of the schema and its references, as that registry returns them
+    static void fields(auto& io, auto& m) {
+        io.field("Topic", m.topic, Since{0});
+        io.field("TopicId", m.topic_id, Since{0});
+        io.field("SubjectPrefix", m.subject_prefix, Since{0});
+        io.field("Id", m.id, Since{0});
+        io.field("Checksum", m.checksum, Since{0});
+    }
+};
+
+// The copy of a compacted source topic lacks no tombstone that was written before `at_ms`.
+struct LinkCatchUp {
+    static constexpr MessageSchema kSchema{"LinkCatchUp", MessageKind::kData, 0x5EAC, {0, 0}, 0};
+    std::string topic;
+    std::int32_t authority_epoch = 0;
+    std::int64_t at_ms = -1;
+    static void fields(auto& io, auto& m) {
+        io.field("Topic", m.topic, Since{0});
+        io.field("AuthorityEpoch", m.authority_epoch, Since{0});
+        io.field("AtMs", m.at_ms, Since{0});
+    }
+};
+
 // As the records tell it, in their order.
 struct LinkNotes {
     LinkOrder order;
     std::optional<LinkBeginning> beginning;
     std::set<LinkRight> rights;                    // that the link has set at the target
     std::map<std::string, LinkSettings> settings;  // by source topic
+    std::optional<LinkReport> report;
+    std::map<std::string, std::map<std::int32_t, LinkUsedSchema>> schemas;  // by topic and ID
+    std::map<std::string, LinkCatchUp> catch_ups;                           // by topic
     // kMalformed: no record of ours.
     [[nodiscard]] Status apply(const Record& record);
 };
@@ -124,6 +183,9 @@ struct LinkNotes {
 [[nodiscard]] Result<Record> note_of(
     const std::string& source_topic, const LinkSettings& settings, WallTime at
 );
+[[nodiscard]] Result<Record> note_of(const LinkReport& report, WallTime at);
+[[nodiscard]] Result<Record> note_of(const LinkUsedSchema& schema, WallTime at);
+[[nodiscard]] Result<Record> note_of(const LinkCatchUp& catch_up, WallTime at);
 // Without `set` it is none of the link's any more.
 [[nodiscard]] Result<Record> note_of(const LinkRight& right, bool set, WallTime at);
 

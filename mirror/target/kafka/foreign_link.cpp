@@ -3,6 +3,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/link/kafka_fence.hpp"
 #include "common/link/kafka_orders.hpp"
 #include "common/link/link_order.hpp"
 #include "common/link/link_topic.hpp"
@@ -60,7 +61,7 @@ Task<Status> ProducerHalf::prepare_kafka_standby() {
 Task<void> ProducerHalf::kafka_roles_loop() {
     constexpr Duration kSettleRolesEvery = 10s;
     std::string logged;
-    while (co_await tasks_.sleep(kSettleRolesEvery)) {
+    while (co_await tasks_.sleep(fence_error_.error ? Duration(2s) : kSettleRolesEvery)) {
         if (stands_by()) continue;
         const Status done =
             co_await client::settle_roles(board_.context.cluster, board_.world().now() + kPatience);
@@ -70,6 +71,13 @@ Task<void> ProducerHalf::kafka_roles_loop() {
                 "the target's fence cannot be updated",
                 {{"link", board_.context.half.link}, {"why", why}}
             );
+        Status fenced;
+        if (board_.running() && !board_.context.half.fence_principal.empty() &&
+            !board_.registered.topics.empty())
+            fenced = co_await client::check_fenced(
+                board_.context.cluster, board_.registered.topics, board_.world().now() + kPatience
+            );
+        fence_error_.note(fenced, board_.world().now());
     }
 }
 

@@ -51,24 +51,28 @@ Task<Status> StandbyGuard::check() {
     const auto ends =
         co_await client::list_offsets(cluster, places, false, board_.world().now() + kGuardTimeout);
     places.clear();
-    std::vector<TopicPartition> grown;
+    std::vector<TopicPartition> changed;
     for (const auto& [partition, end] : ends) {
         const auto clean = clean_ends_.find({partition.topic, partition.partition});
-        if (!end || (clean != clean_ends_.end() && end->offset <= clean->second)) continue;
-        grown.push_back(partition);
+        if (!end) continue;
+        // The marker of the last transaction may still be missing.
+        if (clean != clean_ends_.end() &&
+            (end->offset == clean->second || end->offset + 1 == clean->second))
+            continue;
+        changed.push_back(partition);
         places.emplace(partition, client::StartAt::earliest());
     }
-    if (grown.empty()) co_return Status{};
+    if (changed.empty()) co_return Status{};
     const auto starts =
         co_await client::list_offsets(cluster, places, false, board_.world().now() + kGuardTimeout);
     const auto scan_one = [&](std::size_t i) -> Task<Status> {
-        const TopicPartition& one = grown[i];
+        const TopicPartition& one = changed[i];
         if (starts.at(one))
             co_await scan({one.topic, one.partition}, starts.at(one)->offset, ends.at(one)->offset);
         co_return Status{};
     };
     SEALANE_CO_CHECK(co_await client::for_each_index(
-        board_.world(), grown.size(), client::kShortReadsAtOnce, scan_one
+        board_.world(), changed.size(), client::kShortReadsAtOnce, scan_one
     ));
     if (findings_.empty()) co_return Status{};
     // This fails if the cluster has taken over meanwhile, whose clients may write.

@@ -6,8 +6,8 @@ from harness.waiting import wait_for
 
 
 class Estate:
-    def __init__(self, space):
-        self.space, self.mirror, self.admin = space, None, f"127.0.0.1:{free_ports(1)[0]}"
+    def __init__(self, space, has_admin=True):
+        self.space, self.mirror, self.admin = space, None, f"127.0.0.1:{free_ports(1)[0] if has_admin else 0}"
 
     def broker(self, name, extra="", listeners=None):
         """Starts a Sealane broker that serves only Kafka's own APIs."""

@@ -61,7 +61,7 @@ class Site:
             daemon.kill()
 
     def described(self, fence):
-        cluster = {"name": self.name, "domain": "here"}
+        cluster = {"name": self.name, "domain": "here", "datacenter": self.name}
         if self.kind == "sealane":
             listeners = [
                 {"name": "tls", "address": f"127.0.0.1:{free_ports(1)[0]}"}, {"name": "plain", "tls": "none", "address": self.plain},
@@ -97,6 +97,7 @@ class KafkaSites:
         self.topology = workspace.write("topology.yaml", json.dumps({
             "version": 1, "name": "estate", "paths": {"data": str(workspace.directory), "run": str(workspace.directory)},
             "domains": [{"name": "here"}], "clusters": [site.described(fence) for site in self.sites.values()],
+            "datacenters": [{"name": name} for name in OTHER],
             "links": [{"from": source, "to": target} | link for source, target in OTHER.items()],
             "mirrors": [{"domain": "here", "admin": f"127.0.0.1:{free_ports(1)[0]}"}],
         }))  # fmt: skip
@@ -216,12 +217,16 @@ class Application:
             stop.set()
             writer.join()
 
+    def _offsets(self, consumer):
+        with contextlib.suppress(ck.KafkaException):
+            return consumer.committed([ck.TopicPartition(self.topic, index) for index in range(PARTITIONS)], SECONDS)
+
     def consume(self, site, count=None):
         """Reads on from the group's offsets, to the end or for `count` records, and commits. Returns the values."""
         settings = {"group.id": f"{self.topic}.readers", "enable.auto.commit": False, "enable.partition.eof": True, "fetch.wait.max.ms": 20}
         values, ended, offsets = [], set(), {}
         with contextlib.closing(ck.Consumer(site.client() | settings | {"auto.offset.reset": "error"})) as consumer:
-            places = consumer.committed([ck.TopicPartition(self.topic, index) for index in range(PARTITIONS)], SECONDS)
+            places = wait_for("the group has a coordinator", lambda: self._offsets(consumer), SECONDS, pause=0.5)
             consumer.assign([ck.TopicPartition(self.topic, place.partition, max(place.offset, 0)) for place in places])
             while len(ended) < PARTITIONS and len(values) != count:
                 record = consumer.poll(SECONDS)

@@ -1,0 +1,53 @@
+// ProducerHalf: stores the link's status at the target, where `sealane link status` finds it if it
+// cannot query this mirror.
+
+#include "mirror/target/producer_half.hpp"
+
+namespace sealane::mirror {
+namespace {
+
+kafka::LinkReport stored_report_of(const LinkStatus& status, WallTime now) {
+    constexpr std::size_t kMostListed = 10;
+    kafka::LinkReport report{
+        now.ms, std::string(name_of(status.verdict)), status.cause, status.warnings, {}
+    };
+    report.warnings.resize(std::min(report.warnings.size(), kMostListed));
+    for (const TopicStatus& topic : status.topics)
+        if (topic.cause.cause == Cause::kTopicDeleted && report.missing_topics.size() < kMostListed)
+            report.missing_topics.push_back(topic.source_topic);
+    return report;
+}
+
+}  // namespace
+
+runtime::Task<void> ProducerHalf::report_loop() {
+    client::LinkNotebook notebook(board_.context.cluster, board_.context.half.link);
+    kafka::LinkReport stored;
+    while (co_await tasks_.sleep(1s)) {
+        // A cluster that the link has never used may be the wrong one.
+        const bool is_target = board_.link_state != kafka::kLinkAbsent || notebook.is_listed();
+        if (stands_by() || !is_target) continue;
+        const LinkStatus current = status();
+        if (current.verdict == Verdict::kTargetLost) continue;
+        const WallTime now = board_.world().wall();
+        kafka::LinkReport report = stored_report_of(current, now);
+        const bool is_due = report.verdict != stored.verdict ||
+                            report.warnings.size() != stored.warnings.size() ||
+                            std::abs(now.ms - stored.at_ms) >= kafka::LinkReport::kRepeatMs;
+        auto note = kafka::note_of(report, now);
+        if (!is_due || !note) continue;
+        std::vector<kafka::Record> notes{*std::move(note)};
+        const Status written =
+            co_await notebook.write(std::move(notes), board_.world().now() + kPatience);
+        if (written) {
+            stored = std::move(report);
+        } else if (co_await tasks_.sleep(5s)) {
+            log_.info(
+                "the status was not stored at the target",
+                {{"link", current.link}, {"error", written.error()}}
+            );
+        }
+    }
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,15 @@
+#pragma once
+// Apache Kafka cannot protect a link's copies. It may lose their ends in a power failure, and lets
+// admins trim them and create topics beside them. The link's positions show none of that.
+
+#include "topology/links/link_status.hpp"
+
+namespace sealane::topology {
+
+// Returns the cause if the target's logs are not what the link has made them, and else an empty
+// text. Records that the target has lost from the end of a log are added to the lag.
+[[nodiscard]] runtime::Task<Result<std::string>> check_kafka_logs(
+    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+);
+
+}  // namespace sealane::topology
