@@ -197,6 +197,8 @@ Result<WitnessDecision> PairWitness::claim_if_in_sync(
     SEALANE_CHECK(check_standby_claim(claim));
     SEALANE_TRY(WitnessRecord record, stored());
     WitnessRecord::Link& known = witnessed_link(record, link);
+    // A rebuilt witness may know the target only from its time as the primary.
+    if (known.standby_id == 0) known.standby_id = known.grant.claim.standby_id;
     const bool is_rebuilt = known.standby_id != 0 && known.standby_id != claim.standby_id;
     // If the primary was rebuilt earlier, neither cluster remembers the link's epochs. The standby
     // that made the recorded claim no longer exists, so the link may begin again.

@@ -352,15 +352,20 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     status.pair = pair.name.value;
     const PairDirection direction = co_await pair_direction(pool, pair, deadline);
     const std::string& standby = pair.clusters.at(1 - direction.primary).value;
-    if (direction.lacks_primary) co_return without_primary(pair, why_no_primary(pair, direction));
+    PairFacts facts;
+    facts.primary = direction.primary;
+    if (direction.lacks_primary) {
+        status = without_primary(pair, why_no_primary(pair, direction));
+        if (direction.is_switching_over)
+            co_await check_pair_brokers(pool, pair, direction.primary, status, facts, deadline);
+        co_return status;
+    }
     status.primary = pair.clusters.at(direction.primary).value;
     status.standby = standby;
     if (direction.is_known_to_witness_only)
         status.problems.push_back(unheard_takeover_text(
             *pool.topology().find_link(pair.links.at(1 - direction.primary).value)
         ));
-    PairFacts facts;
-    facts.primary = direction.primary;
     for (const std::size_t side : {direction.primary, 1 - direction.primary})
         co_await check_pair_brokers(pool, pair, side, status, facts, deadline);
     if (pair.witness || !pair.synchronous.include.empty())

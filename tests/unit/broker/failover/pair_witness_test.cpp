@@ -154,6 +154,13 @@ TEST_F(PairWitnessTest, ALinkBeginsAgainIfBothClustersHaveForgottenItsEpoch) {
     EXPECT_EQ(claims(1), "granted");
 }
 
+TEST_F(PairWitnessTest, ALinkBeginsAgainAtAWitnessThatKnewItsTargetOnlyAsThePrimary) {
+    EXPECT_EQ(forces(1), "records may be lost");
+    ++standby_id_;
+    EXPECT_EQ(watches(1), "out of sync");
+    EXPECT_EQ(in_sync(0, 4), "accepted");
+}
+
 TEST_F(PairWitnessTest, AStandbyFromASnapshotIsNotInSync) {
     EXPECT_EQ(in_sync(0, 4), "accepted");
     memory_.leases_given = 10;
