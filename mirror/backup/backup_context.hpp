@@ -4,24 +4,11 @@
 #include "common/backup/archive.hpp"
 #include "mirror/backup/point_coverage.hpp"
 #include "mirror/backup/source_survey.hpp"
+#include "mirror/link/lasting_error.hpp"
 
 #include <optional>
 
 namespace sealane::mirror {
-
-// An error that lasts until the next success.
-struct OngoingError {
-    std::optional<Error> error;
-    Instant since;
-
-    template <class T>
-    void note(const Result<T>& result, Instant now) {
-        if (result) return error.reset();
-        if (result.error().is_stopped()) return;
-        if (!error) since = now;
-        error = result.error();
-    }
-};
 
 struct BackupContext {
     runtime::World& world;
@@ -30,8 +17,8 @@ struct BackupContext {
     PointCoverage coverage;
     BackupSource source;
     std::unique_ptr<backup::Archive> archive = nullptr;
-    OngoingError source_error = {};
-    OngoingError store_error = {};
+    LastingError source_error = {};
+    LastingError store_error = {};
     // The newest point that any writer has begun to store, and its generation.
     WallTime newest_point = {};
     std::int64_t newest_point_generation = 0;

@@ -512,7 +512,7 @@ class BackupLink::Impl {
         if (as_of.ms < 0) as_of = writer.end().began;
         lag.ms = std::max<std::int64_t>(0, world_.wall().ms - as_of.ms);
         // Points that cannot be restored do not count.
-        for (const OngoingError* const lasting : {&folder_error_, &writer.damage()})
+        for (const LastingError* const lasting : {&folder_error_, &writer.damage()})
             if (lasting->error) lag.ms = std::max(lag.ms, to_ms(world_.now() - lasting->since));
         for (const auto& [id, log] : writer.copier().logs()) {
             PartitionStatus& one = status.partitions.emplace_back();
@@ -583,7 +583,7 @@ class BackupLink::Impl {
         if (!has_point)
             status.cause =
                 "there is no restore point yet" + (status.cause.empty() ? "" : ": " + status.cause);
-        const auto blame = [&](const OngoingError& lasting, const std::string& name, Verdict lost) {
+        const auto blame = [&](const LastingError& lasting, const std::string& name, Verdict lost) {
             if (!lasting.error) return;
             const ErrorCode code = lasting.error->code();
             const bool may_pass =
@@ -626,7 +626,7 @@ class BackupLink::Impl {
     bool is_expiring_ = false;
     std::int64_t highest_claimed_ = 0;  // generation
     Instant next_store_check_;
-    OngoingError folder_error_;
+    LastingError folder_error_;
     std::vector<std::string> harmful_rules_;
     Duration repair_pause_{};
     std::string damage_;  // a warning

@@ -58,9 +58,9 @@ class GenerationWriter {
     [[nodiscard]] const std::optional<Error>& failure() const { return failure_; }
     // Set once an audit has found that the generation has lost an object. The writer continues,
     // because its points still serve the topics that do not need that object.
-    [[nodiscard]] const OngoingError& damage() const { return damage_; }
+    [[nodiscard]] const LastingError& damage() const { return damage_; }
     // Why the last audit could not tell.
-    [[nodiscard]] const OngoingError& audit_error() const { return audit_error_; }
+    [[nodiscard]] const LastingError& audit_error() const { return audit_error_; }
     [[nodiscard]] const std::optional<backup::RestorePoint>& stored_point() const {
         return stored_point_;
     }
@@ -101,8 +101,8 @@ class GenerationWriter {
     runtime::TaskGroup tasks_;
     LogCopier copier_;
     GenerationAudit audit_;
-    OngoingError damage_;
-    OngoingError audit_error_;
+    LastingError damage_;
+    LastingError audit_error_;
     bool requires_all_partitions_ = false;
     SourceSurvey survey_;
     std::set<ProducerId> known_producers_;
