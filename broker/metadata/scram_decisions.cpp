@@ -34,25 +34,30 @@ Status check_name(const std::string& name, ScramMechanism mechanism) {
     return {};
 }
 
-// `sealane user import` negates the iterations, and sends both keys as the salted password.
 bool is_imported(const ScramRequest::ScramCredentialUpsertion& asked) {
-    const std::size_t key_bytes =
-        ScramMechanism{asked.mechanism} == ScramMechanism::kSha256 ? 32 : 64;
-    return asked.iterations <= -identity::kMinScramIterations &&
-           asked.iterations >= -identity::kMaxScramIterations &&
-           asked.salted_password.size() == 2 * key_bytes;
+    return asked.imported_iterations != 0;
+}
+
+std::int32_t iterations_of(const ScramRequest::ScramCredentialUpsertion& asked) {
+    return is_imported(asked) ? asked.imported_iterations : asked.iterations;
 }
 
 Status check(const ScramRequest::ScramCredentialUpsertion& asked) {
     SEALANE_CHECK(check_name(asked.name, ScramMechanism{asked.mechanism}));
-    if (asked.iterations < identity::kMinScramIterations && !is_imported(asked)) {
+    if (iterations_of(asked) < identity::kMinScramIterations) {
         return unacceptable("Too few iterations: at least 4096");
     }
-    if (asked.iterations > identity::kMaxScramIterations) {
+    if (iterations_of(asked) > identity::kMaxScramIterations) {
         return unacceptable("Too many iterations: at most 16384");
     }
     if (asked.salt.empty() || asked.salt.size() > kMostSalt) {
         return unacceptable("The salt needs 1 to 1024 bytes");
+    }
+    if (is_imported(asked)) {
+        const std::size_t bytes =
+            ScramMechanism{asked.mechanism} == ScramMechanism::kSha256 ? 32 : 64;
+        if (asked.stored_key.size() == bytes && asked.server_key.size() == bytes) return {};
+        return unacceptable("Each imported key needs " + std::to_string(bytes) + " bytes");
     }
     // Of any length, as in Apache Kafka: it is a key of HMAC, and only what follows from it is
     // kept.
@@ -142,11 +147,12 @@ class ScramAlteration {
     [[nodiscard]] kafka::UserScramCredentialRecord record_of(
         const ScramRequest::ScramCredentialUpsertion& asked
     ) const {
-        const std::string_view secret = asked.salted_password.text();
-        ScramKeys keys = derive_(ScramMechanism{asked.mechanism}, secret);
+        ScramKeys keys;
         if (is_imported(asked)) {
-            keys.stored_key = secret.substr(0, secret.size() / 2);
-            keys.server_key = secret.substr(secret.size() / 2);
+            keys.stored_key = asked.stored_key.text();
+            keys.server_key = asked.server_key.text();
+        } else {
+            keys = derive_(ScramMechanism{asked.mechanism}, asked.salted_password.text());
         }
         kafka::UserScramCredentialRecord record;
         record.name = asked.name;
@@ -154,7 +160,7 @@ class ScramAlteration {
         record.salt = BufferSlice::copy_of(asked.salt.view());
         record.stored_key = BufferSlice::copy_of(keys.stored_key);
         record.server_key = BufferSlice::copy_of(keys.server_key);
-        record.iterations = std::abs(asked.iterations);
+        record.iterations = iterations_of(asked);
         return record;
     }
 

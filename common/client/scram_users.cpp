@@ -109,10 +109,10 @@ Task<Status> import_scram_credentials(
         auto& upsertion = request.upsertions.emplace_back();
         upsertion.name = key.first;
         upsertion.mechanism = static_cast<std::int8_t>(key.second);
-        upsertion.iterations = -credential.iterations;
+        upsertion.imported_iterations = credential.iterations;
         upsertion.salt = BufferSlice::copy_of(credential.salt);
-        upsertion.salted_password =
-            BufferSlice::copy_of(credential.stored_key + credential.server_key);
+        upsertion.stored_key = BufferSlice::copy_of(credential.stored_key);
+        upsertion.server_key = BufferSlice::copy_of(credential.server_key);
     }
     co_return co_await alter(cluster, std::move(request), deadline);
 }

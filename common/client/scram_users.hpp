@@ -25,8 +25,7 @@ struct ScramUser {
     ClusterClient& cluster, ScramUser user, Instant deadline
 );
 
-// Stores credentials that another cluster has derived. The upsertion has negated iterations, and
-// both keys in the place of the salted password. Apache Kafka and older brokers refuse that.
+// Stores credentials that another cluster has derived. Apache Kafka and older brokers refuse that.
 [[nodiscard]] runtime::Task<Status> import_scram_credentials(
     ClusterClient& cluster, identity::ScramCredentials credentials, Instant deadline
 );

@@ -171,6 +171,11 @@ struct AlterUserScramCredentialsRequest {
         std::int32_t iterations = 0;
         BufferSlice salt;
         BufferSlice salted_password;
+        // A credential that another cluster has derived. `iterations` is then 0, so that a broker
+        // which ignores these fields refuses the request.
+        std::int32_t imported_iterations = 0;
+        BufferSlice stored_key = {};
+        BufferSlice server_key = {};
 
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, Since{0});
@@ -178,6 +183,9 @@ struct AlterUserScramCredentialsRequest {
             io.field("Iterations", m.iterations, Since{0});
             io.field("Salt", m.salt, Since{0}, kSecret);
             io.field("SaltedPassword", m.salted_password, Since{0}, kSecret);
+            io.field("ImportedIterations", m.imported_iterations, Since{0}, Tagged{kPrivateTag});
+            io.field("StoredKey", m.stored_key, Since{0}, Tagged{kPrivateTag + 1}, kSecret);
+            io.field("ServerKey", m.server_key, Since{0}, Tagged{kPrivateTag + 2}, kSecret);
         }
         friend bool operator==(const ScramCredentialUpsertion&, const ScramCredentialUpsertion&) =
             default;
