@@ -194,9 +194,11 @@ Task<ExitCode> run_order(Order order) {
         co_await run_drill(order.pool, order.link, *std::move(state), std::move(hooks));
     if (!result) {
         const bool interrupted = result.error().is_stopped();
-        const ExitCode code = interrupted ? ExitCode::kInterrupted : refused(result.error());
-        if (can_resume_after(result.error()))
-            note("To resume, rerun: " + order.context.invocation.command_line());
+        const bool can_resume = result.error().code() != kPrimaryHasMoved;
+        const Error shown = can_resume ? result.error()
+                                       : Error(ErrorCode::kInvalidRequest, result.error().detail());
+        const ExitCode code = interrupted ? ExitCode::kInterrupted : refused(shown);
+        if (can_resume) note("To resume, rerun: " + order.context.invocation.command_line());
         note("To abort it: " + abort_command(order));
         co_await record_failure(
             order, interrupted ? "interrupted" : "failed", result.error().detail()

@@ -25,7 +25,10 @@ constexpr Duration kMoveLimit = 60s;
 constexpr Duration kResumeLimit = 60s;
 constexpr Duration kCleanUpLimit = 10s;
 constexpr Duration kWatchStandbyEvery = 50ms;
-constexpr const char* kCannotResume = ", so the drill has nothing to measure and cannot continue";
+
+Error moved_meanwhile(const std::string& what) {
+    return {kPrimaryHasMoved, what + ", so the drill has nothing to measure and cannot continue"};
+}
 
 Opened opened_at(const LinkStatus& state) {
     Opened opened;
@@ -135,11 +138,9 @@ class DrillSession {
     }
 
     [[nodiscard]] Error moved_by_operator() const {
-        return {
-            ErrorCode::kInvalidRequest,
-            "an operator has ordered a switchover or a failover to " + result_.plan.standby +
-                kCannotResume
-        };
+        return moved_meanwhile(
+            "an operator has ordered a switchover or a failover to " + result_.plan.standby
+        );
     }
 
     // The witness's consent to the standby's present epoch. A switchover has none, and neither has
@@ -175,8 +176,7 @@ class DrillSession {
         SEALANE_CO_TRY(const bool is_own, co_await may_be_own_move(state.authority_epoch));
         if (is_own) co_return Status{};
         co_return fail(
-            ErrorCode::kInvalidRequest,
-            result_.plan.standby + " took over while the drill was not watching" + kCannotResume
+            moved_meanwhile(result_.plan.standby + " took over while the drill was not watching")
         );
     }
 
@@ -565,10 +565,6 @@ class DrillSession {
 };
 
 }  // namespace
-
-bool can_resume_after(const Error& failure) {
-    return !failure.detail().ends_with(kCannotResume);
-}
 
 Task<Result<DrillResult>> run_drill(
     ClusterPool& pool, const Link& link, DrillResult state, DrillHooks hooks

@@ -26,8 +26,8 @@ struct DrillHooks {
     ClusterPool& pool, const Link& link, DrillResult state, DrillHooks hooks
 );
 
-// False if run_drill() failed because somebody else has moved the primary.
-[[nodiscard]] bool can_resume_after(const Error& failure);
+// The error of a drill that cannot be resumed, because the link has another authority epoch.
+inline constexpr ErrorCode kPrimaryHasMoved = ErrorCode::kFencedStateEpoch;
 
 // The newest drill of the link that has not ended, with its probes, as the standby has it.
 [[nodiscard]] runtime::Task<Result<std::optional<DrillResult>>> find_open_drill(
