@@ -75,9 +75,13 @@ std::string registry_line(const RegistryAccess& access) {
 
 std::string schemas_line(const SchemaTopics& topics) {
     if (topics.empty()) return "";
+    std::string deleted;
+    for (const std::int32_t id : topics.deleted_ids)
+        deleted += (deleted.empty() ? "" : ", ") + std::to_string(id);
     return "    schemas: {keys: " + flow_list(topics.keys) +
            ", values: " + flow_list(topics.values) +
            flow_entry("subject_prefix", topics.subject_prefix) +
+           (deleted.empty() ? "" : ", deleted.ids: [" + deleted + "]") +
            (topics.copies_unframed ? ", copy.unframed: true" : "") + "}\n";
 }
 

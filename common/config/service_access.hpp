@@ -50,6 +50,7 @@ struct SchemaTopics {
     std::vector<std::string> values = {};
     bool copies_unframed = false;
     std::string subject_prefix = {};
+    std::vector<std::int32_t> deleted_ids = {};  // that the source's registry may lack
     [[nodiscard]] bool empty() const { return keys.empty() && values.empty(); }
     [[nodiscard]] SchemaFraming framing_of(std::string_view topic) const;
     friend bool operator==(const SchemaTopics&, const SchemaTopics&) = default;

@@ -98,6 +98,7 @@ SchemaTopics read_schema_topics(
         topics.subject_prefix = source + ".";
         inner.optional("keys", topics.keys);
         inner.optional("values", topics.values);
+        inner.optional(service_key("deleted_ids", separator), topics.deleted_ids);
         inner.optional(service_key("copy_unframed", separator), topics.copies_unframed);
         inner.optional(
             service_key("subject_prefix", separator), topics.subject_prefix, not_empty()

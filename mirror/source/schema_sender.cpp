@@ -13,6 +13,9 @@ runtime::Task<Status> SchemaSender::refresh(schemas::SchemaId id) {
         // Producers also keep using a schema that the registry has lost.
         if (cached != fetched_.end()) {
             found = cached->second.all;
+        } else if (std::ranges::count(context_.half.schemas.deleted_ids, id) > 0) {
+            found = std::vector<schemas::Schema>(1);
+            found->front().id = id;
         }
     }
     if (!found) co_return fail(found.error());
@@ -53,7 +56,10 @@ runtime::Task<Result<std::vector<schemas::Schema>>> SchemaSender::new_schemas(
                     found.error().detail(),
                     "; the partition continues once the registry of ",
                     context_.half.cluster,
-                    " returns it"
+                    " returns it",
+                    found.error().code() == ErrorCode::kNotFound
+                        ? ", or the link lists the ID under schemas.deleted_ids"
+                        : ""
                 )
             );
     }

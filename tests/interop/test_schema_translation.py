@@ -52,7 +52,7 @@ class MockRegistry(WebServer):
 
     def decode(self, data):
         """Returns the schema's text and the payload, or else the data."""
-        return (self.schemas[int.from_bytes(data[1:5], "big") - 1]["schema"], data[5:]) if data and data[0] == 0 else data
+        return (self.schemas[int.from_bytes(data[1:5], "big") - 1]["schema"], data[5:]) if data and data[:2] == bytes(2) else data
 
 
 def framed(number, payload=b"payload"):
@@ -123,7 +123,7 @@ def test_ids_are_translated_or_the_partition_waits(workspace, target):
 
 
 @pytest.mark.long
-def test_replaced_registries(workspace):
+def test_replaced_registries_and_a_deleted_schema(workspace):
     estate, ours, theirs = Estate(workspace), workspace.add(MockRegistry()), workspace.add(MockRegistry())
     site, hub = estate.broker("site").address(), workspace.broker("hub").start().address()
     clusters = {"site": {"bootstrap": site, "schema_registry": {"url": ours.endpoint}},
@@ -142,6 +142,13 @@ def test_replaced_registries(workspace):
     assert len(decoded(hub, theirs)) == 1
     estate.at(hub, "topic", "delete", "orders", "--yes")
     estate.wait_verified(2)
+
+    produce(site, framed(7), framed(1))
+    estate.wait_status("STALLED", "cannot read schema 7", "deleted_ids")
+    link["schemas"]["deleted_ids"] = [7]
+    estate.deploy(clusters, [link])
+    estate.wait_verified(4)
+    assert decoded(hub, theirs)[2][1] == framed(-7)
 
     def is_translated_anew():
         produce(site, framed(1))
