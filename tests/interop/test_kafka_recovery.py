@@ -215,7 +215,7 @@ def test_aborts_sites_and_a_failover_drill(workspace, seed, kinds):
     app.write(east, 4)
     trial.count()
 
-    moved = estate.finish("site", "switchover", "east")
+    assert "east is fenced with ACLs" in estate.finish("site", "switchover", "east")
     assert not east.accepts(ORDERS, "late")
     trial.primary = "west"
     app.write(west, 4)
@@ -242,7 +242,7 @@ def test_aborts_sites_and_a_failover_drill(workspace, seed, kinds):
     estate.finish("link", "rejoin", "east->west")
     trial.count()
     trial.end()
-    assert "east is fenced with ACLs" in moved
+    estate.must("link", "status", "--exit-code")
 
 
 @pytest.mark.long

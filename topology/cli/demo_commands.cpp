@@ -363,7 +363,7 @@ Task<ExitCode> demo_status(CommandContext context) {
     for (const Link& link : topology->links) asked.push_back(&link);
     auto links = co_await ask_links(pool, std::move(asked), *deadline);
     co_await add_backup_links(pool, links, *deadline);
-    for (const LinkStatus& one : links) healthy = healthy && one.verdict == LinkHealth::kOk;
+    healthy = healthy && are_healthy(links);
     co_await pool.stop();
     const std::string console = demo_console_address(home, *state);
     if (context.invocation.json()) {

@@ -79,10 +79,8 @@ Task<ExitCode> status_once(CommandContext context, const Topology& topology) {
     } else {
         print(link_status_text(all));
     }
-    bool healthy = true;
-    for (const LinkStatus& one : all) healthy = healthy && one.verdict == LinkHealth::kOk;
-    co_return healthy || !context.invocation.enabled("exit-code") ? ExitCode::kOk
-                                                                  : ExitCode::kUnhealthy;
+    co_return are_healthy(all) || !context.invocation.enabled("exit-code") ? ExitCode::kOk
+                                                                           : ExitCode::kUnhealthy;
 }
 
 Task<ExitCode> status(CommandContext context) {

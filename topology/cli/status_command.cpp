@@ -129,7 +129,7 @@ class StatusReport {
 
     void add_links(const Topology& topology, std::vector<LinkStatus> links) {
         links_ = link_status_json(links).at("links").as_array();
-        for (const LinkStatus& one : links) is_ok_ = is_ok_ && one.verdict == LinkHealth::kOk;
+        is_ok_ = is_ok_ && are_healthy(links);
         std::erase_if(links, [&](const LinkStatus& one) {
             const Link* const link = topology.find_link(one.link);
             return for_person_ && link != nullptr && !link->pair.empty() &&

@@ -116,11 +116,9 @@ Task<ExitCode> status(CommandContext context) {
     auto links = co_await ask_links(pool, std::move(asked), *deadline);
     co_await add_backup_links(pool, links, *deadline);
     LinkNotes notes;
-    bool healthy = true;
-    for (const LinkStatus& one : links) {
+    const bool healthy = are_healthy(links);
+    for (const LinkStatus& one : links)
         notes[one.link] = std::string(name_of(one.verdict)) + ", " + lag_text(one) + " behind";
-        healthy = healthy && one.verdict == LinkHealth::kOk;
-    }
     co_await pool.stop();
     if (context.invocation.json()) {
         print_json(link_status_json(links));

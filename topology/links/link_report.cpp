@@ -172,4 +172,12 @@ boost::json::object altered_json(const Link& link, const kafka::AlterMirrorLinkR
     };
 }
 
+bool are_healthy(const std::vector<LinkStatus>& links) {
+    return std::ranges::all_of(links, [&links](const LinkStatus& one) {
+        return one.verdict == LinkHealth::kOk ||
+               (one.verdict == LinkHealth::kPromoted &&
+                std::ranges::count(links, one.followed_over, &LinkStatus::link) > 0);
+    });
+}
+
 }  // namespace sealane::topology
