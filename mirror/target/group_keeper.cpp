@@ -171,6 +171,11 @@ Task<Status> GroupKeeper::follow_deletions(const Changes& frame) {
         co_await client::fetch_all_committed(cluster, {groups.begin(), groups.end()}, deadline);
     for (auto& [group, offsets] : committed) {
         if (!offsets) co_return fail(offsets.error().in("group " + group));
+        // An earlier version let consumers at the standby store offsets of their own.
+        if (!deleted.contains(group))
+            std::erase_if(*offsets, [this](const auto& one) {
+                return !marked_offset(one.second.metadata, board_.context.half.link);
+            });
         SEALANE_CO_CHECK(co_await follow_deletion(group, *std::move(offsets), frame));
     }
     co_return Status{};

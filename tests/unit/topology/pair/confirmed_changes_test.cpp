@@ -223,9 +223,9 @@ TEST(ConfirmedChanges, IncludeGroupsThatWereDeletedWhileThePairWasOutOfSync) {
         co_await sites.apply("tokyo", &SiteProcess::crash);
         client::Admin admin(sites.cluster("korea"));
         must(co_await admin.delete_group("forgotten", sites.soon()));
-        must(co_await admin.delete_group("streams", sites.soon()));
         co_await sites.apply("korea", &SiteProcess::crash);
         co_await sites.apply("korea", &SiteProcess::start);
+        must(co_await admin.delete_group("streams", sites.soon()));
         co_await sites.apply("tokyo", &SiteProcess::start);
         co_await sites.becomes_protected("korea");
         for (const char* group : {"forgotten", "streams"})
