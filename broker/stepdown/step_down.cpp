@@ -250,7 +250,8 @@ void StepDown::add_conditions(std::vector<Condition>& conditions) const {
         }
     };
     const NodeViews nodes = exchange_.views();
-    add(nodes.self);
+    // NodeHealth reports this node's failed metadata log, with the cause.
+    if (!services_.quorum.figures().failed) add(nodes.self);
     std::ranges::for_each(nodes.peers, add);
 }
 
