@@ -15,7 +15,7 @@ using runtime::Task;
 Task<bool> PartitionLog::Inner::is_replaced(SegmentPtr segment) {
     if (!segment->log_file.is_open()) co_return false;
     const runtime::FileStamp held = segment->log_file.stamp();
-    if (held.inode == 0) co_return false;
+    if (held.is_deleted || held.inode == 0) co_return held.is_deleted;
     const auto named = co_await shared.world.files().open(
         files.path(segment->base, kLogSuffix), runtime::OpenMode::kRead
     );
@@ -29,13 +29,15 @@ Task<std::vector<SegmentPtr>> PartitionLog::Inner::segments_without_files() {
     auto listed = co_await shared.world.files().list(files.directory());
     if (!listed && listed.error().code() == ErrorCode::kNotFound) listed.emplace();
     std::vector<SegmentPtr> missing;
-    if (!listed) co_return missing;
-    for (const auto& [segment, size] : expected) {
-        const std::string name = segment_file_name(segment->base, kLogSuffix);
+    const auto is_listed = [&listed](Offset base, std::uint64_t size) {
+        const std::string name = segment_file_name(base, kLogSuffix);
         const auto found =
             std::ranges::lower_bound(*listed, name, {}, &runtime::DirectoryEntry::name);
-        if (found == listed->end() || found->name != name || found->size < size ||
-            co_await is_replaced(segment))
+        return found != listed->end() && found->name == name && found->size >= size;
+    };
+    // Open files are checked even if the listing fails, as it does without a free descriptor.
+    for (const auto& [segment, size] : expected) {
+        if ((listed && !is_listed(segment->base, size)) || co_await is_replaced(segment))
             missing.push_back(segment);
     }
     std::erase_if(missing, [](const SegmentPtr& segment) { return segment->dropped; });
@@ -68,24 +70,34 @@ Task<Status> PartitionLog::Inner::write_back(SegmentPtr segment) {
 // the files are merely old ones that it does not have open.
 Task<Status> PartitionLog::Inner::rescue(std::vector<SegmentPtr> missing) {
     if (missing.empty()) co_return Status{};
-    const Error damage(
-        ErrorCode::kCorrupt,
-        files.path(missing.front()->base, kLogSuffix) +
-            " was deleted, replaced or truncated while the broker ran. Keep other programs out of "
-            "the data directory. Without another replica, restart the broker, which then checks "
-            "the log"
-    );
+    std::string advice = "Without another replica, restart the broker, which then checks the log";
+    std::vector<SegmentPtr> unsaved;
     bool is_in_use = false;
     for (const SegmentPtr& segment : missing) {
         is_in_use = is_in_use || segment->active != nullptr || segment->log_file.is_open();
         if (!segment->log_file.is_open() || segment->dropped) continue;
-        if (const Status written = co_await write_back(segment); !written)
-            log.error(
-                "an open segment cannot be written back",
-                {{"file", files.path(segment->base, kLogSuffix)}, {"error", written.error()}}
-            );
+        const bool is_deleted = segment->log_file.stamp().is_deleted;
+        const Status written = co_await write_back(segment);
+        if (written) continue;
+        log.error(
+            "an open segment cannot be written back",
+            {{"file", files.path(segment->base, kLogSuffix)}, {"error", written.error()}}
+        );
+        if (!is_deleted) continue;
+        unsaved.push_back(segment);
+        advice = "Writing it back has failed (" + written.error().detail() +
+                 "), and its records end with this process. Without another replica, copy the "
+                 "deleted segments from /proc/PID/fd to their places before you restart the broker";
     }
+    const Error damage(
+        ErrorCode::kCorrupt,
+        files.path(missing.front()->base, kLogSuffix) +
+            " was deleted, replaced or truncated while the broker ran. Keep other programs out of "
+            "the data directory. " +
+            advice
+    );
     if (is_in_use) go_offline(damage);
+    for (const SegmentPtr& segment : unsaved) segment->log_file.pin(true);
     co_return fail(damage);
 }
 

@@ -37,10 +37,11 @@ Task<void> PartitionLog::Inner::run_sync() {
 Task<void> PartitionLog::Inner::note_failed_sync(Error cause) {
     // Without a descriptor the sync was never attempted, so the kernel has lost nothing.
     // The same holds for a file that was synced, and found deleted.
-    const bool attempted = cause.code() != ErrorCode::kBusy && cause.code() != ErrorCode::kCorrupt;
-    unsynced |= attempted;
+    const bool may_have_lost_pages =
+        cause.code() != ErrorCode::kBusy && cause.code() != ErrorCode::kCorrupt;
+    unsynced |= may_have_lost_pages;
     go_offline(std::move(cause));
-    if (!attempted) co_return;
+    if (!may_have_lost_pages) co_return;
     // Whoever opens the log next has to know, unless the machine restarts.
     (void)co_await shared.world.files().open(path(kUnsyncedFile), OpenMode::kCreate);
 }
