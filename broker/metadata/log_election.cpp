@@ -29,15 +29,17 @@ BrokerId first_unreported(
 Duration time_to_wait(
     const Image& image, const PartitionState& state, const ReplicaLogs& logs, const BestLog& best
 ) {
-    const bool is_in_doubt =
-        best.completeness == Completeness::kProbable && best.log->is(LogCondition::kCrashed);
-    const auto may_be_longer = [&best](const ReplicaLog& log) {
-        return log.is(LogCondition::kChecking) ||
-               (log.is(LogCondition::kDamaged) && log.end > best.log->end);
-    };
-    if (is_in_doubt &&
-        (logs.size() < state.replicas.size() || std::ranges::any_of(logs, may_be_longer)))
-        return kWaitForAbsentReplicas;
+    if (best.is_in_doubt()) {
+        const auto is_checking = [](const ReplicaLog& log) {
+            return log.is(LogCondition::kChecking);
+        };
+        const auto was_longer = [&](const ReplicaLog& log) {
+            return is_checking(log) && log.end > best.log->end;
+        };
+        if (std::ranges::any_of(logs, was_longer)) return kWaitForLongerLog;
+        if (logs.size() < state.replicas.size() || std::ranges::any_of(logs, is_checking))
+            return kWaitForAbsentReplicas;
+    }
     return first_unreported(image, state, logs) == kNoBroker ? Duration::zero()
                                                              : kWaitForActiveReplicas;
 }

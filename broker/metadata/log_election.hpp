@@ -16,6 +16,8 @@ namespace sealane::broker {
 inline constexpr Duration kWaitForActiveReplicas = 2s;
 // How long it waits for the other replicas if the only candidate has crashed.
 inline constexpr Duration kWaitForAbsentReplicas = 5s;
+// How long it then waits for the repair of a longer log, which reads all of that log.
+inline constexpr Duration kWaitForLongerLog = 10min;
 
 struct ElectionPartition {
     const TopicState& topic;

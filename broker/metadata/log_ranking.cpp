@@ -99,7 +99,13 @@ BestLog best_log(const PartitionState& state, const ReplicaLogs& logs) {
             best = &other;
         }
     }
-    return {best, completeness};
+    const BestLog chosen{best, completeness};
+    // Either choice can lose records then, so an operator decides.
+    const ReplicaLog* longer = newest_log(logs, [&](const ReplicaLog& log) {
+        return chosen.is_in_doubt() && log.is(LogCondition::kDamaged) &&
+               !is_decided(state.tail_of(log.broker)) && continues_log(log, *best, best->end);
+    });
+    return longer == nullptr ? chosen : BestLog{longer, Completeness::kUnknown};
 }
 
 }  // namespace sealane::broker

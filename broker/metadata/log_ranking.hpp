@@ -44,6 +44,10 @@ enum class Completeness : std::uint8_t {
 struct BestLog {
     const ReplicaLog* log = nullptr;  // null if no replica can lead
     Completeness completeness = Completeness::kUnknown;
+    // It may be a snapshot, or have taken damage to its last batch for a torn write.
+    [[nodiscard]] bool is_in_doubt() const {
+        return completeness == Completeness::kProbable && log->is(LogCondition::kCrashed);
+    }
 };
 // Among equal logs, the first wins. Only with kUnknown can the best log be a damaged one.
 [[nodiscard]] BestLog best_log(const PartitionState& state, const ReplicaLogs& logs);

@@ -60,7 +60,10 @@ LogCondition LogReporter::describe(const TopicPartition& id, const PartitionStat
     if (const Repairs::Progress* progress = repairs_.progress(id)) {
         if (std::holds_alternative<Repairs::Unusable>(*progress)) return LogCondition::kUnusable;
         const auto* incomplete = std::get_if<Repairs::Incomplete>(progress);
-        if (incomplete == nullptr) return LogCondition::kChecking;
+        if (incomplete == nullptr) {
+            log.end = repairs_.durable_end(id);
+            return LogCondition::kChecking;
+        }
         log.start = incomplete->survey.bounds.log_start;
         // Its high watermark is gone, and a shorter log must not win for knowing its own.
         log.committed = log.uncommitted = log.end = incomplete->prospect.end;

@@ -15,7 +15,7 @@ SetAsideReason reason_for_rebuild(const TopicPartition& id, ReplicaTail tail) {
     const std::string log = "a damaged or outdated log of " + id.to_string();
     if (tail == ReplicaTail::kOverruled)
         return {SetAsideKind::kLost, log + ", which an unclean election passed over"};
-    if (tail == ReplicaTail::kCompared)
+    if (tail == ReplicaTail::kCompared || tail == ReplicaTail::kUncompared)
         return {SetAsideKind::kDiverged, log + ", which may have records that its leader lacks"};
     return {SetAsideKind::kDamaged, log + ", which is copied anew from its leader"};
 }

@@ -46,6 +46,11 @@ const Repairs::Progress* Repairs::progress(const TopicPartition& id) const {
     return found == jobs_.end() ? nullptr : &found->second.progress;
 }
 
+Offset Repairs::durable_end(const TopicPartition& id) const {
+    const ClosedLog& log = jobs_.at(id).log;
+    return std::max(log.recovery_point, log.durable_end);
+}
+
 bool Repairs::can_repair(const TopicPartition& id) const {
     const PartitionPtr partition = table_.find(id);
     if (partition != nullptr && !partition->log().offline_cause()) return true;

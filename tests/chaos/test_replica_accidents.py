@@ -1,8 +1,10 @@
 """Accidents to data directories, with real brokers: intact replicas keep their records, and repair the others."""
 import json
+import os
 import re
 import shutil
 import signal
+from pathlib import Path
 
 import confluent_kafka
 import pytest
@@ -418,6 +420,47 @@ def test_open_segments_that_another_program_deletes_are_written_back(cluster, re
     cluster.kill()
     cluster.start()
     wait_served(ledger, *replicas)
+
+
+def test_a_deleted_segment_that_cannot_be_written_back_stays_open_for_the_operator(start_cluster):
+    cluster = start_cluster(brokers=1)
+    cluster.create_assigned(TOPIC, [1])
+    cluster.wait_whole()
+    ledger, node = Ledger(cluster, TOPIC), cluster.nodes[1]
+    ledger.write(3)
+    [segment] = segments(node)
+    node.pause()
+    segment.unlink()
+    segment.symlink_to("nowhere")
+    node.resume()
+    wait_for_output(cluster, "cluster health", "copy the deleted segments from /proc/PID/fd")
+    held = next(path for path in Path(f"/proc/{node.process.pid}/fd").iterdir() if os.path.realpath(path) == f"{segment} (deleted)")
+    segment.unlink()
+    shutil.copyfile(held, segment)
+    cluster.kill()
+    cluster.start()
+    wait_served(ledger, 1)
+
+
+def test_a_snapshot_is_not_elected_over_a_longer_log_with_one_damaged_batch(cluster):
+    ledger = filled(cluster, [1, 2])
+    restored = cluster.nodes[1]
+    restored.pause()
+    snapshot = shutil.copytree(restored.data, cluster.directory / "snapshot")
+    restored.resume()
+    ledger.write(40)
+    data, line = cluster.nodes[2].data, f"{TOPIC} 0 {ledger.end}".encode()
+    wait_for("the durable end is saved", lambda: any(line in path.read_bytes() for path in data.glob("durable-offset-*")), 60)
+    for node in cluster.all:
+        node.send(signal.SIGSTOP)
+    cluster.kill()
+    shutil.rmtree(restored.data)
+    snapshot.rename(restored.data)
+    flip(segments(cluster.nodes[2])[-1])
+    cluster.start()
+    force_election(cluster, "candidate +broker 2")
+    code, out = Workspace.run("kcat", "-b", cluster.bootstrap, "-C", "-t", TOPIC, "-e", "-q", "-f", "%o\\n")
+    assert (code, len(out.split())) == (0, ledger.end - RECORDS), out
 
 
 def test_no_record_is_acknowledged_into_a_segment_that_its_copy_has_replaced(cluster):

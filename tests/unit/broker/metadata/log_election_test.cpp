@@ -44,6 +44,7 @@ class LogElection : public testing::Test, public ClusterImage {
             log.epochs.push_back({LeaderEpoch(epoch), Offset(end)});
         log.end = epochs.empty() ? Offset(0) : log.epochs.back().end;
         log.committed = Offset(committed);
+        log.condition = std::to_underlying(condition_);
         log.uncommitted = uncommitted < 0 ? log.end : Offset(uncommitted);
         reports_.add(image, request, now_);
     }
@@ -71,6 +72,7 @@ class LogElection : public testing::Test, public ClusterImage {
     }
 
     TopicRules rules_;
+    LogCondition condition_ = LogCondition::kCrashed;
     LogReports reports_;
     Instant now_;
 };
@@ -95,6 +97,26 @@ TEST_F(LogElection, OneCrashedReplicaWaitsAndLeavesTheOthersUncompared) {
     restart(2);
     ASSERT_EQ(set_isr("t", {1, 2}), ErrorCode::kNone);
     EXPECT_EQ(at("t").tail_of(BrokerId(2)), ReplicaTail::kUncommitted);
+}
+
+TEST_F(LogElection, OneCrashedReplicaWaitsForTheRepairOfALongerLog) {
+    stop_all();
+    returns(1, {{0, 300}});
+    condition_ = LogCondition::kChecking;
+    returns(2, {{0, 600}});
+    EXPECT_EQ(leader_after(kWaitForLongerLog - 1ms), -1);
+    condition_ = LogCondition::kCrashed;
+    report(2, {{0, 600}});
+    EXPECT_EQ(leader_after(), 2);
+}
+
+TEST_F(LogElection, AnOperatorDecidesIfTheLongerLogCannotBeRepaired) {
+    stop_all();
+    returns(1, {{0, 300}});
+    condition_ = LogCondition::kDamaged;
+    returns(2, {{0, 600}});
+    EXPECT_EQ(leader_after(1h), -1);
+    EXPECT_EQ(force().value().record.leader, BrokerId(2));
 }
 
 TEST_F(LogElection, AnIneligibleLogWinsIfItContinuesTheEligibleOne) {
