@@ -500,6 +500,11 @@ Task<void> ProducerHalf::follow_link_state() {
         if (closed && board_.stream != nullptr) board_.stream->close();
         co_return;
     }
+    // The source would be fenced in the name of a cluster that is no longer at this address.
+    if (foreign_ == nullptr && answer->cluster_id != board_.target_cluster_id) {
+        if (board_.stream != nullptr) board_.stream->close();
+        co_return;
+    }
     board_.link_state_stale = false;
     if (answer->links.empty()) {
         // A broker may not know yet what was registered through another one. If it is deleted under
