@@ -3,6 +3,25 @@
 #include "broker/groups/coordinator_core.hpp"
 
 namespace sealane::broker::groups {
+namespace {
+
+// A commit that a synchronous standby refuses. A member retries, and so continues when its address
+// leads to the primary.
+ErrorCode standby_refusal(const CommitRequest& request) {
+    return request.generation.value < 0 && !request.producer ? ErrorCode::kPolicyViolation
+                                                             : ErrorCode::kNotCoordinator;
+}
+
+// The mirror also returns the outdated copy of an offset to a group that has read on at the
+// standby. That must not lock the group out.
+OffsetOrigin origin_after(const CommittedOffset* stored, const CommitRequest::Entry& entry) {
+    const bool has_read_on = stored != nullptr && origin_of(*stored) == OffsetOrigin::kLocal &&
+                             stored->offset > entry.offset;
+    return entry.origin == OffsetOrigin::kReplicated && has_read_on ? OffsetOrigin::kPrimary
+                                                                    : entry.origin;
+}
+
+}  // namespace
 
 void CoordinatorCore::on_request(Step step, Ticket ticket, CommitRequest request) {
     CommitReply reply;
@@ -14,7 +33,14 @@ void CoordinatorCore::on_request(Step step, Ticket ticket, CommitRequest request
     const ErrorCode checked =
         request.ignores_members ? ErrorCode::kNone : check_commit(step, request);
     const bool retention_given = request.retention_ms >= 0;
+    const Group* const group = find(request.group_id);
     for (CommitRequest::Entry& entry : request.entries) {
+        const bool is_stored = group != nullptr && group->offsets.contains(entry.partition);
+        const CommittedOffset* const stored =
+            is_stored ? &group->offsets.at(entry.partition) : nullptr;
+        if (entry.yields_to_replicated && stored != nullptr &&
+            origin_of(*stored) == OffsetOrigin::kReplicated)
+            entry.error = standby_refusal(request);
         ErrorCode error = entry.error;
         if (error == ErrorCode::kNone) error = checked;
         if (error == ErrorCode::kStaleMemberEpoch && had_then(request, entry))
@@ -33,6 +59,7 @@ void CoordinatorCore::on_request(Step step, Ticket ticket, CommitRequest request
         value.metadata = std::move(entry.metadata);
         value.committed = entry.timestamp.ms >= 0 ? entry.timestamp : step.clock.wall;
         value.topic_id = entry.topic_id;
+        value.origin = origin_after(stored, entry);
         if (retention_given) value.expires = {step.clock.wall.ms + request.retention_ms};
         step.out.records.push_back(
             OffsetRecord{request.group_id, std::move(entry.partition), std::move(value)}
@@ -118,12 +145,17 @@ void CoordinatorCore::on_request(Step step, Ticket ticket, DeleteOffsetsRequest 
                 is_consumer(*group) && group->consumer->is_subscribed(partition.topic);
             const bool is_read =
                 consumed || (live && (!subscribed || subscribed->contains(partition.topic)));
-            if (is_read && !request.ignores_members) {
+            if (is_read && !request.is_from_primary) {
                 reply.errors.push_back(ErrorCode::kGroupSubscribedToTopic);
                 continue;
             }
             reply.errors.push_back(ErrorCode::kNone);
-            if (group->offsets.contains(partition) || is_pending(*group, partition))
+            const auto stored = group->offsets.find(partition);
+            const bool is_stored = stored != group->offsets.end();
+            if (request.is_from_primary &&
+                (!is_stored || origin_of(stored->second) == OffsetOrigin::kLocal))
+                continue;
+            if (is_stored || is_pending(*group, partition))
                 step.out.records.push_back(
                     OffsetRecord{group->id, std::move(partition), std::nullopt}
                 );

@@ -2,6 +2,7 @@
 
 #include "broker/coordinator/record_frame.hpp"
 #include "common/kafka/messages/group_records.hpp"
+#include "common/kafka/messages/link_mark.hpp"
 
 namespace sealane::broker::groups {
 namespace {
@@ -88,6 +89,7 @@ Result<EncodedRecord> encode(const OffsetRecord& record) {
     value.commit_timestamp = record.value->committed.ms;
     value.expire_timestamp = record.value->expires.ms;
     value.topic_id = record.value->topic_id;
+    value.origin = static_cast<std::int8_t>(record.value->origin);
     SEALANE_TRY(encoded.value, framed(kOffsetValueVersion, value, kOffsetValueVersion));
     return encoded;
 }
@@ -118,7 +120,8 @@ Result<std::optional<CoordinatorRecord>> decode_offset(
             std::move(wire.metadata),
             {wire.commit_timestamp},
             {wire.expire_timestamp},
-            wire.topic_id
+            wire.topic_id,
+            static_cast<OffsetOrigin>(wire.origin)
         };
     }
     return std::optional<CoordinatorRecord>(std::move(record));
@@ -142,6 +145,12 @@ Result<std::optional<CoordinatorRecord>> decode_group(
 }
 
 }  // namespace
+
+OffsetOrigin origin_of(const CommittedOffset& offset) {
+    const bool is_marked = offset.metadata.starts_with(kafka::kLinkMark);
+    return offset.origin == OffsetOrigin::kLocal && is_marked ? OffsetOrigin::kReplicated
+                                                              : offset.origin;
+}
 
 bool is_about(const CommittedOffset& offset, const std::optional<Uuid>& topic) {
     return topic && (offset.topic_id.is_zero() || offset.topic_id == *topic);

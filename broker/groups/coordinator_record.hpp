@@ -6,6 +6,7 @@
 
 #include "broker/groups/consumer/consumer_record.hpp"
 #include "broker/groups/group_types.hpp"
+#include "broker/groups/offset_origin.hpp"
 #include "common/base/result.hpp"
 
 #include <optional>
@@ -45,8 +46,12 @@ struct CommittedOffset {
     WallTime expires;  // none: by the broker's retention
     // Of the topic it was committed for; zero: stored by a version that did not say.
     Uuid topic_id;
+    OffsetOrigin origin = OffsetOrigin::kLocal;
     friend bool operator==(const CommittedOffset&, const CommittedOffset&) = default;
 };
+
+// Also recognizes the replicated offsets of an earlier version, if they have a link's mark.
+[[nodiscard]] OffsetOrigin origin_of(const CommittedOffset& offset);
 
 // Whether it is about the topic that has this id now. Offsets go with their topic, so one that was
 // made again under its name begins without.

@@ -6,6 +6,7 @@
 
 #include "broker/coordinator/shard_types.hpp"
 #include "broker/groups/consumer/consumer_types.hpp"
+#include "broker/groups/offset_origin.hpp"
 #include "common/base/buffer.hpp"
 #include "common/base/error_code.hpp"
 #include "common/base/ids.hpp"
@@ -112,7 +113,7 @@ struct CommitRequest {
     bool reports_unknown_group = false;  // knows GROUP_ID_NOT_FOUND: v9 and later
     bool knows_member_epochs = false;    // STALE_MEMBER_EPOCH (KIP-848): v9 and later
     bool only_if_new = false;            // a group that exists keeps its offsets, without an error
-    bool ignores_members = false;        // at a standby, whose members cannot commit
+    bool ignores_members = false;        // the primary's offsets at a synchronous standby
     // TxnOffsetCommit: the offsets count when the transaction is committed.
     std::optional<TransactionalProducer> producer;
     struct Entry {
@@ -123,6 +124,8 @@ struct CommitRequest {
         std::string metadata;
         WallTime timestamp;                  // v1 only; none: now
         ErrorCode error = ErrorCode::kNone;  // set by the caller: already refused, and why
+        OffsetOrigin origin = OffsetOrigin::kLocal;
+        bool yields_to_replicated = false;  // it is refused where the offset is a replicated one
     };
     std::vector<Entry> entries;
 };
@@ -140,7 +143,7 @@ struct DeleteGroupReply {
 struct DeleteOffsetsRequest {
     std::string group_id;
     std::vector<TopicPartition> partitions;
-    bool ignores_members = false;  // as in CommitRequest
+    bool is_from_primary = false;  // at a standby: it ignores members, and keeps local offsets
 };
 struct DeleteOffsetsReply {
     ErrorCode error = ErrorCode::kNone;

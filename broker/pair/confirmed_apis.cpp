@@ -91,7 +91,7 @@ class UnconfirmedResults {
 
     void find(const kafka::OffsetDeleteRequest& request, kafka::OffsetDeleteResponse& response) {
         for (auto& topic : response.topics)
-            if (pair_.is_synchronous(topic.name))
+            if (pair_.config().has_topic(topic.name))
                 for (auto& partition : topic.partitions)
                     add_group(kafka::kOffsetsDeleted, request.group_id, partition);
     }

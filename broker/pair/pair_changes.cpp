@@ -11,7 +11,6 @@ using runtime::Task;
 
 // Less than the request timeout of clients.
 constexpr Duration kAwaitChangeTimeout = 20s;
-constexpr std::size_t kMostKeptDeletions = 1'000;
 
 Error unconfirmed_change(const std::string& pair) {
     return {
@@ -54,10 +53,7 @@ StandbyPolicy::Mode PairChanges::follow_mode() {
     const StandbyPolicy::Mode mode = policy_of(config::pair_groups_log(config_.name)).mode;
     if (mode == StandbyPolicy::Mode::kWaits) return mode;
     topics_.pending.clear();
-    const std::size_t room = mode == StandbyPolicy::Mode::kTracks ? kMostKeptDeletions : 0;
-    auto& offsets = offsets_.pending;
-    offsets.erase(offsets.begin(), offsets.lower_bound({kafka::kOffsetsDeleted}));
-    while (offsets.size() > room) offsets.erase(offsets.begin());
+    offsets_.pending.clear();
     return mode;
 }
 

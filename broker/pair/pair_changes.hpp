@@ -5,8 +5,6 @@
 // A  A change waits exactly while records in the pair's coordinator logs do.
 // B  Nothing here is stored. A change that is forgotten was not acknowledged, or was made while the
 //    primary was alone, and the pair joins again only when the standby has every change.
-// C  A primary that is alone keeps the deletions of offsets, because a join recognizes only those
-//    deleted offsets that have the link's mark.
 
 #include "broker/api/services.hpp"
 #include "broker/failover/sync_table.hpp"

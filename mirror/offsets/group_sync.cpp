@@ -1,30 +1,32 @@
 #include "mirror/offsets/group_sync.hpp"
 
+#include "common/kafka/messages/link_mark.hpp"
+
 #include <charconv>
 #include <set>
 
 namespace sealane::mirror {
 namespace {
 
-constexpr std::string_view kMark = "sealane-link ";
+using kafka::kLinkMark;
 
 std::string mark(const std::string& link, Offset source) {
-    return std::string(kMark) + link + " " + std::to_string(source.value);
+    return std::string(kLinkMark) + link + " " + std::to_string(source.value);
 }
 
 std::string_view application_metadata(std::string_view metadata) {
-    return metadata.starts_with(kMark) ? std::string_view() : metadata;
+    return metadata.starts_with(kLinkMark) ? std::string_view() : metadata;
 }
 
 }  // namespace
 
 bool is_link_mark(std::string_view metadata) {
-    return metadata.starts_with(kMark);
+    return metadata.starts_with(kLinkMark);
 }
 
 std::optional<Offset> marked_offset(std::string_view metadata, std::string_view link) {
-    if (!metadata.starts_with(kMark)) return std::nullopt;
-    metadata.remove_prefix(kMark.size());
+    if (!metadata.starts_with(kLinkMark)) return std::nullopt;
+    metadata.remove_prefix(kLinkMark.size());
     if (!metadata.starts_with(link) || metadata.size() <= link.size() + 1) return std::nullopt;
     metadata.remove_prefix(link.size() + 1);
     std::int64_t offset = 0;
@@ -73,7 +75,7 @@ bool GroupSync::was_set_back(const Entry& entry, const TargetCommit& there) cons
     if (const auto carried = marked_offset(there.metadata, link_))
         return *carried > entry.source.offset;
     // What the source's consumer had noted with it was carried too, and left no room for a mark.
-    const bool carried = !there.metadata.empty() && !there.metadata.starts_with(kMark);
+    const bool carried = !there.metadata.empty() && !there.metadata.starts_with(kLinkMark);
     return carried || entry.moved_back;
 }
 
@@ -98,7 +100,7 @@ std::optional<Offset> GroupSync::decide(
 }
 
 std::string GroupSync::metadata_for(const Committed& committed) const {
-    const bool own = !committed.metadata.empty() && !committed.metadata.starts_with(kMark);
+    const bool own = !committed.metadata.empty() && !committed.metadata.starts_with(kLinkMark);
     return own ? committed.metadata : mark(link_, committed.offset);
 }
 

@@ -1,8 +1,11 @@
 #include "mirror/target/group_keeper.hpp"
 
+#include "common/base/text.hpp"
 #include "common/client/admin.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/kafka/messages/link_mark.hpp"
+#include "common/kafka/messages/pair.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/link/changed_names.hpp"
 
@@ -30,6 +33,23 @@ void forget_error(GroupStatus& status) {
 
 GroupSync::Upstream upstream_in(const Groups::Upstream& told) {
     return {told.topic_id, told.committed, told.offset};
+}
+
+// Whether all brokers keep the offsets of the standby's own consumers when a mirror deletes them.
+// Those of an earlier version do not.
+Task<Result<bool>> keeps_local_offsets(HalfContext& context, Instant deadline) {
+    const kafka::DescribePairRequest request{
+        .pair = context.half.pair, .poll = {kafka::kPollBroker}
+    };
+    const std::vector<BrokerId> brokers = context.cluster.metadata().broker_ids();
+    for (const BrokerId broker : brokers) {
+        const auto response =
+            co_await context.cluster.send_to(broker, client::Lane::kControl, request, deadline);
+        if (!response && response.error().code() != ErrorCode::kUnsupportedVersion)
+            co_return fail(response.error());
+        if (!response || response->pending.metadata_offset < 0) co_return false;
+    }
+    co_return true;
 }
 
 }  // namespace
@@ -167,31 +187,30 @@ Task<Status> GroupKeeper::follow_deletions(const Changes& frame) {
     }
     std::erase_if(groups, [this](const std::string& group) { return !filter_.takes(group); });
     if (groups.empty()) co_return Status{};
+    bool deletes_all = !is_join(frame);
+    if (!deletes_all) {
+        SEALANE_CO_TRY(deletes_all, co_await keeps_local_offsets(board_.context, deadline));
+    }
     auto committed =
         co_await client::fetch_all_committed(cluster, {groups.begin(), groups.end()}, deadline);
     for (auto& [group, offsets] : committed) {
         if (!offsets) co_return fail(offsets.error().in("group " + group));
-        // An earlier version let consumers at the standby store offsets of their own.
-        if (!deleted.contains(group))
-            std::erase_if(*offsets, [this](const auto& one) {
-                return !marked_offset(one.second.metadata, board_.context.half.link);
+        if (!deletes_all)
+            std::erase_if(*offsets, [](const auto& one) {
+                return !is_link_mark(one.second.metadata);
             });
-        SEALANE_CO_CHECK(co_await follow_deletion(group, *std::move(offsets), frame));
+        SEALANE_CO_CHECK(co_await follow_deletion(group, *std::move(offsets)));
     }
     co_return Status{};
 }
 
-Task<Status> GroupKeeper::follow_deletion(
-    std::string group, client::GroupOffsets there, const Changes& frame
-) {
+Task<Status> GroupKeeper::follow_deletion(std::string group, client::GroupOffsets there) {
     client::ClusterClient& cluster = board_.context.cluster;
     const Instant deadline = board_.world().now() + kPatience;
     for (const GroupSync::Committed& kept : sync_.committed(group)) there.erase(kept.which.source);
     std::vector<TopicPartition> deleted;
     for (const auto& [partition, commit] : there)
-        if (board_.topics.contains(partition.topic) &&
-            config::covers_topic(frame.synchronous, partition.topic))
-            deleted.push_back(partition);
+        if (board_.topics.contains(partition.topic)) deleted.push_back(partition);
     if (deleted.empty()) co_return Status{};
     client::Admin admin(cluster);
     const Status done =
@@ -277,6 +296,14 @@ void GroupKeeper::decide(Compared& one) {
         // A later report may have arrived during the round, and must keep its group among the moved
         // ones.
         if (!sync_.is_current(one.source)) one.place->arrived = false;
+        // The primary only has a copy of what this group committed here, and the group has read on.
+        const bool is_own_copy =
+            board_.confirms && one.source.metadata.starts_with(
+                                   concat(kafka::kLinkMark, board_.context.half.cluster, "->")
+                               );
+        if (is_own_copy && one.there && !is_link_mark(one.there->metadata) &&
+            one.there->offset > one.place->offset)
+            one.place->only_first = true;
         one.commit = sync_.decide(one.source.which, one.there, *one.place);
         return;
     }

@@ -50,7 +50,7 @@ class GroupKeeper {
     [[nodiscard]] runtime::Task<Status> follow_deletions(const Changes& frame);
     // Deletes those of the target's offsets that the source lacks.
     [[nodiscard]] runtime::Task<Status> follow_deletion(
-        std::string group, client::GroupOffsets there, const Changes& frame
+        std::string group, client::GroupOffsets there
     );
     void note_error(const std::string& group, const Error& error);
     [[nodiscard]] runtime::Task<void> read_target(std::vector<std::string> groups);

@@ -1,6 +1,7 @@
 // DeleteGroups (KIP-229): empty groups go with their offsets.
 
 #include "broker/api/groups/group_handlers.hpp"
+#include "broker/api/groups/pair_offsets.hpp"
 #include "common/kafka/messages/group_admin.hpp"
 
 #include <set>
@@ -16,7 +17,7 @@ Task<ErrorCode> delete_one_group(GroupServicesPtr services, std::string group_id
     const auto offsets = co_await services->coordinator.fetch_all(group_id, {});
     if (!offsets) co_return offsets.error().code();
     for (const auto& one : *offsets)
-        if (const ErrorCode refusal = offsets_refusal(*services, group_id, one.partition.topic);
+        if (const ErrorCode refusal = offset_deletion_refusal(*services, group_id, one);
             refusal != ErrorCode::kNone)
             co_return refusal;
     const auto reply = co_await services->coordinator.delete_group({std::move(group_id)});

@@ -2,7 +2,6 @@
 
 #include "broker/api/groups/group_handlers.hpp"
 #include "common/base/assert.hpp"
-#include "common/kafka/messages/mirror.hpp"
 
 #include <algorithm>
 
@@ -128,27 +127,6 @@ void register_group_apis(ApiRegistry& registry, Services& services) {
         services.on_ready.push_back([one] {
             one->broker.tasks.spawn([one] { return run_coordinator(one); });
         });
-}
-
-ErrorCode offsets_refusal(
-    const GroupServices& services, std::string_view group_id, std::string_view topic
-) {
-    const Services& broker = services.broker;
-    const auto covers = [&](const ListenerConfig& listener) {
-        return listener.pair && listener.pair->has_topic(topic) &&
-               listener.pair->has_group(group_id);
-    };
-    if (services.pair != nullptr || std::ranges::none_of(broker.file_config.listeners, covers))
-        return ErrorCode::kNone;
-    if (broker.is_replica(topic) && broker.waits_for_standby(topic))
-        return ErrorCode::kPolicyViolation;
-    const auto known = broker.metadata.image()->topic(topic);
-    return known != nullptr && broker.is_taken_over(*known) ? ErrorCode::kNotCoordinator
-                                                            : ErrorCode::kNone;
-}
-
-bool is_from_mirror(const RequestContext& context) {
-    return context.private_apis && context.client_id.starts_with(kafka::kMirrorClientIdPrefix);
 }
 
 }  // namespace sealane::broker

@@ -56,15 +56,6 @@ using FetchedOffsets = std::vector<groups::CoordinatorCore::FetchedOffset>;
 // COORDINATOR_LOAD_IN_PROGRESS while the group still reads the pair's topics on ordinary listeners.
 [[nodiscard]] runtime::Task<Status> migrate_group(GroupServicesPtr services, std::string group_id);
 
-// Why a client may not change the group's offsets in the topic, or kNone. A pair's other cluster
-// decides them at a fenced primary (NOT_COORDINATOR) and at a synchronous standby
-// (POLICY_VIOLATION).
-[[nodiscard]] ErrorCode offsets_refusal(
-    const GroupServices& services, std::string_view group_id, std::string_view topic
-);
-// Mirrors are exempt from that refusal, which guards against mistakes and is no access control.
-[[nodiscard]] bool is_from_mirror(const RequestContext& context);
-
 // The error for a request of a group's member. A member that arrives from another cluster is
 // unknown here, and clients rejoin on UNKNOWN_MEMBER_ID but stop on GROUP_ID_NOT_FOUND.
 [[nodiscard]] ErrorCode error_for_member(const Services& broker, ErrorCode error);

@@ -1,8 +1,8 @@
 // OffsetCommit: topics by name (to v9) or by id (v10); the rest is the coordinator's.
 
 #include "broker/api/groups/group_handlers.hpp"
+#include "broker/api/groups/pair_offsets.hpp"
 #include "broker/api/partition_lookup.hpp"
-#include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/offsets.hpp"
 
 namespace sealane::broker {
@@ -45,22 +45,6 @@ std::vector<Entry> entries_of(
     return entries;
 }
 
-void check_pair_offsets(
-    const GroupServices& services, const RequestContext& context, groups::CommitRequest& request
-) {
-    for (Entry& entry : request.entries) {
-        const ErrorCode refusal =
-            offsets_refusal(services, request.group_id, entry.partition.topic);
-        if (refusal == ErrorCode::kNone) continue;
-        if (is_from_mirror(context)) {
-            request.ignores_members = refusal == ErrorCode::kPolicyViolation;
-        } else if (!context.private_apis || entry.metadata != kafka::kRejoinCommitMetadata) {
-            // A member retries, and so continues when its address leads to the primary.
-            entry.error = request.generation.value < 0 ? refusal : ErrorCode::kNotCoordinator;
-        }
-    }
-}
-
 Task<Reply<OffsetCommitResponse>> offset_commit(
     GroupServicesPtr services, RequestContext context, OffsetCommitRequest wire
 ) {
@@ -74,7 +58,7 @@ Task<Reply<OffsetCommitResponse>> offset_commit(
     request.reports_unknown_group = version >= kGroupNotFound;
     request.knows_member_epochs = version >= kMemberEpochs;
     request.entries = entries_of(services->broker, wire, version);
-    check_pair_offsets(*services, context, request);
+    check_pair_commit(*services, context, request);
     Status migrated;
     if (request.generation.value < 0) migrated = co_await migrate_group(services, wire.group_id);
     Result<groups::CommitReply> reply;

@@ -1,7 +1,10 @@
 // OffsetDelete (KIP-496).
 
 #include "broker/api/groups/group_handlers.hpp"
+#include "broker/api/groups/pair_offsets.hpp"
 #include "common/kafka/messages/offsets.hpp"
+
+#include <set>
 
 namespace sealane::broker {
 namespace {
@@ -10,16 +13,25 @@ using kafka::OffsetDeleteRequest;
 using kafka::OffsetDeleteResponse;
 using runtime::Task;
 
+Task<ErrorCode> check_offset_deletion(
+    GroupServicesPtr services, groups::DeleteOffsetsRequest request
+) {
+    const auto offsets = co_await services->coordinator.fetch_all(request.group_id, {});
+    if (!offsets) co_return offsets.error().code();
+    const std::set<TopicPartition> named(request.partitions.begin(), request.partitions.end());
+    for (const auto& one : *offsets) {
+        const ErrorCode refusal = offset_deletion_refusal(*services, request.group_id, one);
+        if (refusal != ErrorCode::kNone && named.contains(one.partition)) co_return refusal;
+    }
+    co_return ErrorCode::kNone;
+}
+
 Task<Reply<OffsetDeleteResponse>> offset_delete(
     GroupServicesPtr services, OffsetDeleteRequest wire, bool is_mirror
 ) {
     OffsetDeleteResponse response;
-    for (const auto& topic : wire.topics)
-        if (response.error_code == ErrorCode::kNone)
-            response.error_code = offsets_refusal(*services, wire.group_id, topic.name);
-    if (response.error_code != ErrorCode::kNone && !is_mirror) co_return response;
     groups::DeleteOffsetsRequest request;
-    request.ignores_members = response.error_code == ErrorCode::kPolicyViolation;
+    request.is_from_primary = is_mirror;
     request.group_id = std::move(wire.group_id);
     std::vector<bool> known;  // now; they may go while the request waits
     const auto image = services->broker.metadata.image();
@@ -30,6 +42,9 @@ Task<Reply<OffsetDeleteResponse>> offset_delete(
             if (known.back()) request.partitions.push_back(std::move(id));
         }
     }
+    if (!is_mirror)
+        response.error_code = wire_code(co_await check_offset_deletion(services, request));
+    if (response.error_code != ErrorCode::kNone) co_return response;
     const auto reply = co_await services->coordinator.delete_offsets(std::move(request));
 
     response.error_code = wire_code(reply ? reply->error : reply.error().code());

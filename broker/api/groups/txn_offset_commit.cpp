@@ -2,6 +2,7 @@
 // they are written the transaction's coordinator confirms that it goes on (KIP-890).
 
 #include "broker/api/groups/group_handlers.hpp"
+#include "broker/api/groups/pair_offsets.hpp"
 #include "common/kafka/messages/transactions.hpp"
 
 namespace sealane::broker {
@@ -77,9 +78,6 @@ Task<Reply<TxnOffsetCommitResponse>> txn_offset_commit(
     ErrorCode all = ErrorCode::kNone;
     Result<groups::CommitReply> reply;
     if (wire.group_id.empty()) all = ErrorCode::kInvalidGroupId;
-    for (const auto& topic : wire.topics)
-        if (offsets_refusal(*services, wire.group_id, topic.name) != ErrorCode::kNone)
-            all = ErrorCode::kNotCoordinator;
     if (all == ErrorCode::kNone && wire.generation_id_or_member_epoch.value < 0) {
         const Status migrated = co_await migrate_group(services, wire.group_id);
         if (!migrated) all = wire_code(migrated.error());
@@ -94,6 +92,7 @@ Task<Reply<TxnOffsetCommitResponse>> txn_offset_commit(
         request.instance_id = wire.group_instance_id;
         request.producer = TransactionalProducer{wire.producer_id, wire.producer_epoch};
         request.entries = entries_of(services->broker, wire);
+        check_pair_commit(*services, context, request);
         reply = co_await services->coordinator.commit(std::move(request));
         if (!reply) all = wire_code(reply.error());
     }

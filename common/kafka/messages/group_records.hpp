@@ -42,6 +42,7 @@ struct OffsetCommitValue {
     std::int64_t commit_timestamp = 0;
     std::int64_t expire_timestamp = -1;
     Uuid topic_id;
+    std::int8_t origin = 0;  // broker/groups/offset_origin.hpp
 
     static void fields(auto& io, auto& m) {
         io.field("offset", m.offset, Since{0});
@@ -52,6 +53,7 @@ struct OffsetCommitValue {
         io.field("topicId", m.topic_id, Since{4}, Tagged{0});
         // Sealane's own: Kafka has an expiry or a topic id.
         io.field("expiresAt", m.expire_timestamp, Since{4}, Tagged{kPrivateTag});
+        io.field("origin", m.origin, Since{4}, Tagged{kPrivateTag + 1});
     }
     friend bool operator==(const OffsetCommitValue&, const OffsetCommitValue&) = default;
 };

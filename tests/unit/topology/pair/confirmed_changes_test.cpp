@@ -223,14 +223,46 @@ TEST(ConfirmedChanges, IncludeGroupsThatWereDeletedWhileThePairWasOutOfSync) {
         co_await sites.apply("tokyo", &SiteProcess::crash);
         client::Admin admin(sites.cluster("korea"));
         must(co_await admin.delete_group("forgotten", sites.soon()));
+        must(co_await admin.delete_group("streams", sites.soon()));
         co_await sites.apply("korea", &SiteProcess::crash);
         co_await sites.apply("korea", &SiteProcess::start);
-        must(co_await admin.delete_group("streams", sites.soon()));
         co_await sites.apply("tokyo", &SiteProcess::start);
         co_await sites.becomes_protected("korea");
         for (const char* group : {"forgotten", "streams"})
             EXPECT_EQ(co_await committed_at(sites, "tokyo", group), -1) << group;
         EXPECT_EQ(co_await committed_at(sites, "tokyo", "kept"), 0);
+    });
+}
+
+TEST(ConfirmedChanges, SpareAGroupThatReadsAtTheStandby) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        for (const char* text : {"a", "b", "c"})
+            EXPECT_TRUE(co_await is_acknowledged(sites, "korea", text));
+        must(co_await commit_at(sites, "tokyo", "reports", 1));
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await sites.becomes_protected("korea");
+        EXPECT_EQ(co_await committed_at(sites, "tokyo", "reports"), 1);
+        // A switchover and its failback leave a copy of the group at the primary.
+        for (const char* name : {"korea->tokyo", "tokyo->korea"}) {
+            const Link& link = *sites.topology.find_link(name);
+            must(co_await commit_at(sites, link.from.value, "billing", 1));
+            const auto plan = must(co_await plan_switchover(*sites.pool, link, sites.soon()));
+            must(co_await run_switchover(*sites.pool, plan, 30s));
+            co_await sites.becomes_protected(link.to.value);
+        }
+        for (const std::int64_t offset : {2, 3}) {
+            must(co_await commit_at(sites, "tokyo", "reports", offset));
+            co_await sites.sleep(7s);
+            EXPECT_EQ(co_await committed_at(sites, "tokyo", "reports"), offset);
+        }
+        client::Admin primary(sites.cluster("korea"));
+        for (const char* group : {"reports", "billing"})
+            must(co_await primary.delete_group(group, sites.soon()));
+        EXPECT_EQ(co_await committed_at(sites, "tokyo", "reports"), 3);
+        EXPECT_EQ(co_await committed_at(sites, "tokyo", "billing"), -1);
+        client::Admin standby(sites.cluster("tokyo"));
+        EXPECT_TRUE(co_await standby.delete_group("reports", sites.soon()));
     });
 }
 
