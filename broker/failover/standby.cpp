@@ -4,7 +4,7 @@
 #include "broker/metadata/retired_topic_ids.hpp"
 #include "broker/metadata/set_aside_topics.hpp"
 #include "common/config/name_scope.hpp"
-#include "common/config/topic_policy.hpp"
+#include "common/config/retention.hpp"
 
 #include <algorithm>
 
@@ -27,10 +27,9 @@ bool stands_by_for(const LinkState& link, std::string_view topic) {
            std::ranges::any_of(link.reverse_scopes, covers);
 }
 
-bool deletes_records(std::string_view setting) {
-    return setting == "retention.ms" || setting == "retention.bytes" ||
-           setting == "cleanup.policy" || setting == "delete.retention.ms" ||
-           setting == "min.compaction.lag.ms";
+bool deletes_or_refuses_records(std::string_view setting) {
+    return config::is_retention_setting(setting) || config::is_pair_minimum(setting) ||
+           setting.starts_with("message.timestamp.");
 }
 
 Status check_not_taken_over(const Image& image, const LinkTable& links, const TopicState& topic) {
@@ -94,11 +93,11 @@ Status check_standby_settings(
         if (now == topic.configs.end() ? !value : value == now->second) continue;
         const LinkTable links = LinkTable::of(image);
         SEALANE_CHECK(check_not_taken_over(image, links, topic));
-        if (!deletes_records(key) || !follows_log_start(links, topic.name)) continue;
+        if (!deletes_or_refuses_records(key) || !follows_log_start(links, topic.name)) continue;
         return fail(
             ErrorCode::kPolicyViolation,
             "this cluster is a pair's standby, and a failover relies on its copy of " + topic.name +
-                ". Change " + key + " at the primary, which deletes the records on both clusters"
+                ". Change " + key + " at the primary, which changes it on both clusters"
         );
     }
     return {};

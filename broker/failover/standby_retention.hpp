@@ -1,7 +1,8 @@
 #pragma once
-// The mirror sets a copy's retention where the standby's default is shorter than the primary's. It
-// cannot do so while the primary is away, so a promotion sets the default that the mirror last
-// compared, if the standby's has been shortened since. Deciders.
+// The mirror gives a copy the primary's value where the standby's default is lower. It notices a
+// lowered default only later, and not while the primary is away. So the standby remembers its
+// defaults, and itself gives the copies the earlier value, which the mirror may then replace.
+// Deciders.
 
 #include "broker/failover/sync_coverage.hpp"
 #include "broker/failover/sync_table.hpp"
@@ -10,15 +11,14 @@ namespace sealane::broker {
 
 inline constexpr std::string_view kStandbyRetentionFamily = "standby-retention";
 
-// Call it for each state of the primary that the standby stores.
+// Call it for each state of the primary that the standby stores. `link` may be null.
 [[nodiscard]] Result<Records> record_default_retention(
-    const Image& image,
-    const std::string& link,
-    const TopicConfig& defaults,
-    const kafka::SyncState& primary
+    const Image& image, const LinkState* link, const TopicConfig& defaults
 );
-// Whether the mirror has had the time to override a default cleanup.policy that compacts.
-[[nodiscard]] bool is_default_compaction_compared(const Image& image, const std::string& link);
+// False while a lowered default applies to the copy, whose effective settings are `config`.
+[[nodiscard]] bool may_compact_copy(
+    const Image& image, const std::string& link, const TopicState& copy, const TopicConfig& config
+);
 // The settings that the link's copies need when they are opened.
 [[nodiscard]] Records keep_retention(
     const Image& image, const LinkState& link, const TopicConfig& defaults

@@ -67,8 +67,7 @@ bool RetentionHold::may_compact(const Partition& partition) const {
     const LinkTable& links = links_.at(image);
     const auto topic = image->topic(partition.id().topic);
     return topic == nullptr || !follows_log_start(links, topic->name) ||
-           topic->configs.contains("cleanup.policy") ||
-           is_default_compaction_compared(*image, links.owner_of(topic->name)->name);
+           may_compact_copy(*image, links.owner_of(topic->name)->name, *topic, partition.config());
 }
 
 // Any replica may lead later, so both holds come from the metadata, which followers have too. It

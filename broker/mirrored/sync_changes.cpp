@@ -98,11 +98,11 @@ runtime::Task<Reply<kafka::AlterMirrorLeaseResponse>> alter_sync_state(
             );
             if (is_own || records.empty()) return records;
             const TopicConfig defaults = services.controller_duties.policy(image).topic_defaults;
+            const LinkState* const link = mirror.table().find(request.link_name);
             for (const auto& more :
-                 {end_restore(image, mirror.table().find(request.link_name)),
+                 {end_restore(image, link),
                   record_restart_check(image, request.link_name, response.sync_state),
-                  record_default_retention(image, request.link_name, defaults, response.sync_state)
-                 }) {
+                  record_default_retention(image, link, defaults)}) {
                 if (!more) return more;
                 records.insert(records.end(), more->begin(), more->end());
             }

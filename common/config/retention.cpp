@@ -10,6 +10,11 @@ bool is_retention_setting(std::string_view name) {
     return std::ranges::count(kRetentionSettings, name) > 0;
 }
 
+bool is_pair_minimum(std::string_view name) {
+    return name == "delete.retention.ms" || name == "min.compaction.lag.ms" ||
+           name == "max.message.bytes";
+}
+
 Retention asked_retention(const Retention& source, const TopicPolicy& policy) {
     Retention asked;
     for (const auto& [name, value] : source)
@@ -31,6 +36,10 @@ std::vector<std::string> retention_shortfalls(const Retention& asked, const Rete
         names.push_back(key);
         policy = asked.at(key);  // the limits must suit the corrected policy
     }
+    for (const auto& [name, value] : asked)
+        if (is_pair_minimum(name) && target.contains(name) &&
+            parse_int(target.at(name)).value_or(0) < parse_int(value).value_or(0))
+            names.push_back(name);
     if (!policy.contains("delete")) return names;
     for (const char* name : {"retention.bytes", "retention.ms"}) {
         if (!asked.contains(name) || !target.contains(name)) continue;

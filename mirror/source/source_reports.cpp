@@ -129,7 +129,9 @@ Task<void> SourceSession::read_settings(const Topics& topics, bool all) {
         forbidden_settings_.erase(name);
         for (const auto& [key, setting] : settings) {
             const bool stays_here = !setting.own && context_.half.copies_all_topic_settings;
-            if (config::is_retention_setting(key) && (setting.is_default || stays_here))
+            const bool is_compared = config::is_retention_setting(key) ||
+                                     (!context_.half.pair.empty() && config::is_pair_minimum(key));
+            if (is_compared && (setting.is_default || stays_here))
                 retention_defaults_[name].push_back({key, setting.value});
             if (setting.is_default) continue;
             set.push_back({key, setting.value});

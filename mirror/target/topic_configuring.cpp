@@ -37,6 +37,17 @@ bool resets_retention(
     });
 }
 
+// Only the source of a pair reports these defaults. Other values are replicated as settings.
+config::Retention with_pair_minimums(
+    config::Retention asked, const Topics::Topic& topic, const config::TopicPolicy& policy
+) {
+    for (const auto& [name, value] : topic.defaults)
+        if (config::is_pair_minimum(name) && policy.follows(name) &&
+            std::ranges::count(topic.local_configs, name, &Topics::Config::name) == 0)
+            asked[name] = value;
+    return asked;
+}
+
 std::string refusal_text(const std::map<std::string, Error>& refused, const std::string& cluster) {
     std::string names;
     const Error* why = nullptr;
@@ -134,7 +145,8 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
 ) {
     const HalfConfig& half = board_.context.half;
     const config::TopicPolicy policy = policy_of(topic);
-    const config::Retention asked = asked_retention(topic, policy, half.kind);
+    const config::Retention asked =
+        with_pair_minimums(asked_retention(topic, policy, half.kind), topic, policy);
     const bool is_first = !passed_on(board_.topics[topic.name]);
     std::vector<SettingChange> changes = changes_from_source(topic, there, shared);
     keep_following(changes, topic, policy, there);

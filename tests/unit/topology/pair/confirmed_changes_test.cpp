@@ -342,6 +342,27 @@ TEST(StandbyDefaults, DoNotShortenTheRetentionAfterAFailover) {
     });
 }
 
+TEST(StandbyDefaults, DoNotLowerTheLimitsOfOldOrNewCopies) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        client::Admin primary(sites.cluster("korea"));
+        client::Admin standby(sites.cluster("tokyo"));
+        const client::ConfigResource all{client::ConfigResource::Type::kBroker, ""};
+        client::ConfigChange change{.key = "message.max.bytes", .value = "100000"};
+        must(co_await standby.alter_configs(all, {change}, sites.soon()));
+        EXPECT_FALSE(co_await configure_orders(sites, "tokyo", "max.message.bytes", "100"));
+        co_await sites.sleep(7s);
+        EXPECT_EQ(co_await setting_of_orders(sites, "tokyo", "max.message.bytes"), "1048588");
+        must(co_await primary.delete_topic("orders", sites.soon()));
+        must(co_await primary.create_topic({"orders", 1, -1, {}}, sites.soon()));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        change = {.key = "log.cleaner.delete.retention.ms", .value = "1"};
+        must(co_await standby.alter_configs(all, {change}, sites.soon()));
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        EXPECT_EQ(co_await setting_of_orders(sites, "tokyo", "max.message.bytes"), "1048588");
+        EXPECT_EQ(co_await setting_of_orders(sites, "tokyo", "delete.retention.ms"), "86400000");
+    });
+}
+
 TEST(StandbyDefaults, DoNotCompactACopy) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         must(co_await configure_orders(sites, "korea", "segment.ms", "1000"));
