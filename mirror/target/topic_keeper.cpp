@@ -385,8 +385,13 @@ Status TopicKeeper::confirm(const Changes& frame) {
     if (!told_) return fail(ErrorCode::kBusy, "the primary has not reported its topics");
     // The pair may be joining because the standby was restored, so its settings are read again.
     const Instant now = board_.world().now();
-    if (changed.is_all && std::exchange(joining_until_, now + kJoinRetriesWithin) <= now)
+    if (changed.is_all && std::exchange(joining_until_, now + kJoinRetriesWithin) <= now) {
+        if (following_) {
+            joining_until_ = now;
+            return fail(ErrorCode::kBusy, "an earlier comparison of the topics is running");
+        }
         for (auto& [name, topic] : board_.topics) topic.compared = false;
+    }
     const auto is_wanted = [&](const std::string& name) {
         return changed.contains(name) && config::covers_topic(frame.synchronous, name);
     };
@@ -404,7 +409,11 @@ Status TopicKeeper::confirm(const Changes& frame) {
     for (const std::string& name : unlisted)
         if (is_wanted(name) && !has_applied_deletion(name, !changed.is_all)) differing = name;
     // A round that is running may still apply an older report.
-    if (differing.empty() && !(following_ && is_round_outdated_)) return {};
+    if (differing.empty() && !(following_ && is_round_outdated_)) {
+        // A comparison vouches for one request only.
+        if (changed.is_all) joining_until_ = now;
+        return {};
+    }
     if (!following_) {
         fresh_ = is_awaited_ = true;
         board_.tell();

@@ -248,10 +248,12 @@ TEST(RestoredStandby, HasItsSettingsAgainBeforeItIsInSync) {
         copy_disk_tree(sites.disk("tokyo-1"), snapshot, "/var");
         EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "later"));
         must(co_await configure_orders(sites, "korea", "retention.ms", "-1"));
-        co_await sites.sleep(15s);
-        co_await restore_broker(sites, "tokyo-1", snapshot);
-        co_await sites.becomes_protected("korea");
-        EXPECT_EQ(co_await setting_of_orders(sites, "tokyo", "retention.ms"), "-1");
+        for (const Duration pause : {0s, 15s}) {
+            co_await sites.sleep(pause);
+            co_await restore_broker(sites, "tokyo-1", snapshot);
+            co_await sites.becomes_protected("korea");
+            EXPECT_EQ(co_await setting_of_orders(sites, "tokyo", "retention.ms"), "-1");
+        }
     });
 }
 
