@@ -140,7 +140,11 @@ failover::Event fence_event(const kafka::AlterMirrorLinkRequest& request, std::s
 void remember_sync_state(const Image& image, Fence& fence) {
     const kafka::SyncState state = stored_sync_state(image, kSyncFamily, fence.link);
     fence.synchronous = state.terms.topics;
-    fence.was_alone = state.is_on() && (state.waived || state.phase() == kafka::SyncPhase::kAlone);
+    // An empty cluster may have stood in for the new primary, and confirmed records in its place.
+    const bool had_other_standby =
+        !state.standby_cluster_id.empty() && state.standby_cluster_id != fence.writer_cluster_id;
+    fence.was_alone = state.is_on() && (state.waived || had_other_standby ||
+                                        state.phase() == kafka::SyncPhase::kAlone);
 }
 
 std::vector<kafka::MirrorLinkTopic> existing_topics(const Image& image, const Fence& fence) {

@@ -225,6 +225,16 @@ TEST(EmptyNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
             }
             co_await await_sync_from(sites, has_disks ? "tokyo" : "korea");
             EXPECT_EQ(co_await values_at(sites, "korea", kOrders) == Texts{"later"}, has_disks);
+            if (has_disks) co_return;
+            // The disks turn up after all, and lack what the empty cluster has confirmed.
+            EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "in sync"));
+            co_await restore_broker(sites, "tokyo-1", unmounted);
+            co_await reconnect(sites);
+            co_await await_sync_from(sites, "tokyo");
+            EXPECT_THAT(pair_status_text({co_await sites.status()}), HasSubstr("CORRECTION"));
+            EXPECT_THAT(
+                co_await values_at(sites, "korea", kSalvagedOrders), ::testing::Contains("in sync")
+            );
         });
     }
 }
