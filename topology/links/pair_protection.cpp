@@ -240,7 +240,8 @@ class ProtectionJudge {
             lost.text = "the pair is down, because " + standby_ + " has not rejoined";
         } else if (facts_.standby_is_empty) {
             lost.recovery = Recovery::kNone;
-            lost.text = "the pair is down, because " + standby_ + " has a copy of no topic";
+            lost.text =
+                "the pair is down, because " + standby_ + " does not replicate any topic yet";
         } else if (pair_.witness && !facts_.at_standby) {
             lost.text = "the outcome is unknown, because " + standby_ +
                         " does not report whether it can take over";

@@ -1,6 +1,9 @@
 #include "topology/recovery/switchover.hpp"
 
+#include "common/client/admin_cluster.hpp"
+#include "common/client/list_offsets.hpp"
 #include "common/config/name_scope.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/fenced_ends.hpp"
 #include "common/link/kafka_fence.hpp"
@@ -27,6 +30,7 @@ constexpr Duration kLookAtLink = 20ms;
 constexpr Duration kLookAtKafkaLink = 100ms;
 constexpr Duration kLookForCopies = 500ms;
 constexpr Duration kLastLookForCopies = 2s;
+constexpr Duration kLogRespondsWithin = 5s;
 constexpr Duration kMirrorNoticesRejoin = 5s;
 
 // `epoch`: of the switchover. A broker that answers may not have heard of it yet.
@@ -107,6 +111,59 @@ Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) 
         link.to.value + " does not follow " + link.from.value + " closely: link " +
             link.name.value + " is " + status.verdict_and_cause()
     );
+}
+
+// The error names a log that its leader does not serve, or serves only to readers.
+Task<Status> check_bound_logs(client::ClusterClient& cluster, const LinkStatus& state) {
+    const auto soon = [&cluster] { return cluster.world().now() + kLogRespondsWithin; };
+    SEALANE_CO_CHECK(co_await cluster.refresh_all(soon()));
+    std::map<TopicPartition, client::StartAt> logs;
+    for (const kafka::MirrorLinkTopic& bound : state.bound)
+        if (const client::TopicInfo* topic = cluster.metadata().topic(bound.source_topic))
+            for (const client::PartitionInfo& partition : topic->partitions)
+                logs.emplace(
+                    TopicPartition{topic->name, partition.id}, client::StartAt::earliest()
+                );
+    const auto starts = co_await client::list_offsets(cluster, std::move(logs), false, soon());
+    std::map<BrokerId, std::set<TopicPartition>> by_leader;
+    for (const auto& [log, start] : starts) {
+        if (!start) co_return fail(start.error().in(log.to_string()));
+        if (const auto leader = cluster.metadata().leader(log))
+            by_leader[leader->broker].insert(log);
+    }
+    client::ClusterAdmin admin(cluster);
+    for (const auto& [leader, led] : by_leader) {
+        SEALANE_CO_TRY(const auto conditions, co_await admin.conditions(leader, soon()));
+        for (const client::BrokerCondition& one : conditions)
+            for (const auto& [topic, index] : one.partitions)
+                if (const TopicPartition log{topic, index};
+                    one.kind == kafka::condition::kLogOffline && led.contains(log))
+                    co_return fail(ErrorCode::kKafkaStorageError, log.to_string() + " is offline");
+    }
+    co_return Status{};
+}
+
+// A switchover needs every log on both clusters, including a pair's groups and transactions.
+Task<Status> check_logs_are_online(ClusterPool& pool, const Link& link, const LinkStatus& state) {
+    if (link.has_kafka()) co_return Status{};
+    for (const std::string* side : {&link.from.value, &link.to.value}) {
+        const std::string& name = *side;
+        SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
+        const Status online = co_await check_bound_logs(*cluster, state);
+        if (online || online.error().code() == ErrorCode::kClusterAuthorizationFailed) continue;
+        std::string text = "a switchover needs every log of " + name + ": " +
+                           online.error().to_string() +
+                           ". Nothing was changed.\nTo find the cause, run: " +
+                           SuggestedCommand{"cluster health", {}, {{"cluster", name}}}.text();
+        const SuggestedCommand failover =
+            link.pair.empty() ? SuggestedCommand{"link failover", {link.name.value}}
+                              : SuggestedCommand{"pair failover", {link.pair, link.to.value}};
+        if (name == link.from.value)
+            text += "\nTo move without that log, after a preview of the loss, run: " +
+                    failover.with({{"force"}}).text();
+        co_return fail(ErrorCode::kInvalidRequest, std::move(text));
+    }
+    co_return Status{};
 }
 
 Error has_stale_copies(const SwitchoverPlan& plan) {
@@ -253,8 +310,10 @@ Task<Result<SwitchoverPlan>> plan_switchover(
         co_return plan;
     }
     if (plan.has_begun) co_return plan;
-    if (const Status close = co_await check_close(pool, link, deadline); !close) {
-        if (pool.silent(link.from.value) != nullptr) co_return fail(close.error());
+    const Status close = co_await check_close(pool, link, deadline);
+    if (!close && pool.silent(link.from.value) != nullptr) co_return fail(close.error());
+    SEALANE_CO_CHECK(co_await check_logs_are_online(pool, link, state));
+    if (!close) {
         SEALANE_CO_TRY(plan.stale_copies, co_await find_stale_copies(pool, link, state, deadline));
         if (plan.stale_copies.empty()) co_return fail(close.error());
         if (stale == StaleCopies::kRefuse) co_return fail(has_stale_copies(plan));

@@ -72,7 +72,9 @@ TEST(PairAdvice, AStandbyWithoutCopiesIsNoStandby) {
         co_await pair.set_running(pair.bench.broker("source"), false);
         const PairStatus status = co_await pair.status();
         EXPECT_EQ(status.if_lost.recovery, Recovery::kNone);
-        EXPECT_EQ(status.if_lost.text, "the pair is down, because target has a copy of no topic");
+        EXPECT_EQ(
+            status.if_lost.text, "the pair is down, because target does not replicate any topic yet"
+        );
     });
 }
 

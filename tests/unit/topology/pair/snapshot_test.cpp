@@ -239,6 +239,28 @@ TEST(EmptyNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
     }
 }
 
+TEST(OfflineLog, StopsASwitchoverBeforeThePrimaryIsFenced) {
+    for (const std::string site : {"korea", "tokyo"}) {
+        ThreeSites().play([site](ThreeSites& sites) -> Task<void> {
+            sites.disk(site + "-1").faults.bad_paths = "/clicks-";
+            (void)co_await is_acknowledged(sites, "korea", "click", {"clicks", PartitionId(0)}, 2s);
+            co_await sites.sleep(1s);
+            const Link& link = *sites.topology.find_link("korea->tokyo");
+            const auto plan = co_await plan_switchover(*sites.pool, link, sites.soon());
+            EXPECT_THAT(
+                plan ? "" : plan.error().detail(),
+                HasSubstr(site + ": KAFKA_STORAGE_ERROR: clicks-0 is offline")
+            );
+            EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "served"));
+            if (site == "tokyo") co_return;
+            const auto forced =
+                must(co_await plan_failover(*sites.pool, link, {.force = true}, sites.soon()));
+            must(co_await run_failover(*sites.pool, forced, sites.soon()));
+            EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"served"});
+        });
+    }
+}
+
 TEST(RestoredStandby, DoesNotVouchForItsRecordsWhileItStarts) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         simulation::Disk snapshot;
