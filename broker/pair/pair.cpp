@@ -187,7 +187,9 @@ Task<bool> Pair::follow_role() {
 // the fence arrives, and those records would end in the salvage.
 Task<void> Pair::confirm() {
     const Instant deadline = services_.world.now() + kConfirmationTimeout;
+    const bool began_as_primary = facts().own.is_primary;
     while (!is_confirmed_ && !holds_lease() && !co_await is_served_by_a_peer()) {
+        if (!began_as_primary && facts().own.is_primary) break;  // it has just taken over
         if (!is_confirmed_ && services_.world.now() >= deadline) {
             read_image();
             log_.warning(

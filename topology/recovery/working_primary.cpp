@@ -11,6 +11,9 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kServesWithin = 10s;
+constexpr Duration kStartsServingWithin = 35s;
+constexpr std::string_view kAwaitsOtherCluster =
+    "its clients wait until it has heard the other cluster";
 constexpr Duration kLookAtPrimaryEvery = 250ms;
 
 // Returns an empty text if the link's target serves clients.
@@ -28,9 +31,8 @@ Task<std::string> why_not_serving(ClusterPool& pool, const Link& link, Instant d
         // A broker that has just started waits for the other cluster for a limited time.
         const bool is_starting = pair->route == kafka::kPairWaits && pair->other_view_age_ms < 0;
         if (pair->route == kafka::kPairServes) co_return "";
-        if (!is_starting)
-            why =
-                "it turns the pair's clients away; see: " + SuggestedCommand{"pair status"}.text();
+        if (is_starting) co_return std::string(kAwaitsOtherCluster);
+        why = "it turns the pair's clients away; see: " + SuggestedCommand{"pair status"}.text();
     }
     const Link* const outward = reverse_link(pool.topology(), link);
     if (outward == nullptr || !outward->lease) co_return why;
@@ -42,11 +44,12 @@ Task<std::string> why_not_serving(ClusterPool& pool, const Link& link, Instant d
 
 Task<Status> check_working_primary(ClusterPool& pool, const Link& link) {
     runtime::World& world = pool.world();
-    const Instant end = world.now() + kServesWithin;
+    const Instant began = world.now();
     while (true) {
         const std::string why = co_await why_not_serving(pool, link, world.now() + kServesWithin);
         if (why.empty()) co_return Status{};
-        if (world.now() >= end)
+        if (world.now() - began >=
+            (why == kAwaitsOtherCluster ? kStartsServingWithin : kServesWithin))
             co_return fail(
                 ErrorCode::kPolicyViolation, link.to.value + " is not a working primary: " + why
             );
