@@ -4,10 +4,11 @@
 // (broker/failover/promotion_plan.hpp).
 
 #include "broker/log/epoch_cache.hpp"
+#include "common/kafka/messages/epochs_of_turn.hpp"
 
 namespace sealane::broker {
 
-inline constexpr std::int32_t kEpochsOfOneTurn = 65'536;
+using kafka::kEpochsOfOneTurn;
 
 // Where the turn of `epoch` begins; kNoOffset: no other cluster wrote the log before.
 [[nodiscard]] Offset turn_start(const EpochCache& epochs, LeaderEpoch epoch);

@@ -3,6 +3,7 @@
 #include "common/base/mutants.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/config/name_scope.hpp"
+#include "common/link/common_ends.hpp"
 #include "common/link/fenced_ends.hpp"
 #include "common/link/link_order.hpp"
 #include "common/link/missing_records.hpp"
@@ -15,50 +16,14 @@ using runtime::Task;
 
 namespace {
 
-// Digests leave out the batch that holds `end`, and a truncation removes all of it.
-Task<Status> lower_to_batch(ClusterClient& cluster, kafka::MirrorLinkEnd& end, Duration timeout) {
-    for (std::int64_t span = 1'024; end.end_offset > Offset(0); span *= 2) {
-        const Offset from = std::max(Offset(0), end.end_offset - span);
-        SEALANE_CO_TRY(
-            const auto below,
-            co_await read_digest(cluster, end, from, cluster.world().now() + timeout)
-        );
-        if (below.batch_count == 0 && from > below.log_start_offset) continue;
-        end.end_offset = std::min(
-            end.end_offset, below.batch_count > 0 ? below.next_offset : below.log_start_offset
-        );
-        break;
-    }
-    co_return Status{};
-}
-
-// Lowers `end` until both clusters have the same records below it.
-Task<Status> lower_to_common(
-    ClusterClient& old_primary, NewPrimary& new_primary, kafka::MirrorLinkEnd& end, Duration timeout
-) {
-    const Offset reported = end.end_offset;
-    Offset equal_below(0);
-    Offset differs_below = end.end_offset + 1;
-    while (equal_below < end.end_offset) {
-        const auto checked =
-            co_await check_common_history(old_primary, new_primary, LinkEnds(1, end), timeout);
-        if (!checked && checked.error().code() != ErrorCode::kCorrupt)
-            co_return fail(checked.error());
-        (checked ? equal_below : differs_below) = end.end_offset;
-        end.end_offset = equal_below + (differs_below - equal_below) / 2;
-    }
-    if (end.end_offset < reported)
-        SEALANE_CO_CHECK(co_await lower_to_batch(old_primary, end, timeout));
-    if (end.open_since >= end.end_offset) end.open_since = kNoOffset;
-    co_return Status{};
-}
-
 // An old primary that lacks records which it had replicated is from a snapshot. Its logs diverge
 // where the snapshot ends, because it may have written since it started. If it has written past
-// those records, only the digests show that.
-Task<Status> allow_for_snapshot(
+// those records, only the digests show that. Returns where the logs are to be truncated.
+Task<Result<LinkEnds>> find_cuts(
     ClusterClient& old_primary,
     NewPrimary& new_primary,
+    std::string link,
+    RejoinAfter after,
     std::vector<RejoinTopic>& topics,
     const std::map<TopicPartition, Offset>& own_ends,
     Duration timeout
@@ -76,24 +41,24 @@ Task<Status> allow_for_snapshot(
             is_restored = true;
         }
     }
-    if (!is_restored && std::ranges::none_of(topics, config::is_pair_log, &RejoinTopic::name))
-        co_return Status{};
+    const bool is_pair = std::ranges::any_of(topics, config::is_pair_log, &RejoinTopic::name);
+    if (!is_restored && (!is_pair || after == RejoinAfter::kSwitchover)) {
+        LinkEnds all;
+        for (const kafka::MirrorLinkEnd* end : ends) all.push_back(*end);
+        co_return co_await check_common_history(old_primary, new_primary, std::move(all), timeout);
+    }
     if (is_restored)
         for (kafka::MirrorLinkEnd* end : ends)
             end->start_offset = Offset(0);  // it had deleted that head itself
-    LinkEnds all;
-    for (const kafka::MirrorLinkEnd* end : ends) all.push_back(*end);
-    if (co_await check_common_history(old_primary, new_primary, std::move(all), timeout))
-        co_return Status{};
-    for (kafka::MirrorLinkEnd* end : ends)
-        SEALANE_CO_CHECK(co_await lower_to_common(old_primary, new_primary, *end, timeout));
-    co_return Status{};
+    co_return co_await lower_to_common_ends(
+        old_primary, new_primary, std::move(link), std::move(ends), is_restored, timeout
+    );
 }
 
 }  // namespace
 
 Task<Result<RejoinComparison>> Rejoin::compare(
-    std::vector<kafka::MirrorLinkTopic> fenced, Exclusion exclude
+    std::vector<kafka::MirrorLinkTopic> fenced, Exclusion exclude, RejoinAfter after
 ) {
     // When this returns, the old primary acknowledges nothing, and its transactions have ended.
     FencedTopics asked{order_.failover.link, order_.failover.authority_epoch, fenced};
@@ -121,20 +86,22 @@ Task<Result<RejoinComparison>> Rejoin::compare(
         }
     );
     plan.old_ends = ends;
-    if (!order_.has_kafka)
-        SEALANE_CO_CHECK(co_await allow_for_snapshot(old_, new_, plan.topics, ends, timeout_));
+    if (!order_.has_kafka) {
+        SEALANE_CO_TRY(
+            plan.cuts,
+            co_await find_cuts(old_, new_, order_.failover.link, after, plan.topics, ends, timeout_)
+        );
+    }
     // The tails of topics that do not rejoin are kept too: the link forgets where they begin.
     LinkEnds searched;
     for (const RejoinTopic& topic : plan.topics) {
         const bool is_truncated = topic.action == RejoinTopic::Action::kTruncate;
         for (kafka::MirrorLinkEnd end : topic.common) {
             if (topic.action != RejoinTopic::Action::kLeave) plan.common.push_back(end);
-            if (is_truncated && !order_.has_kafka) plan.cuts.push_back(end);
             if (!is_truncated || !order_.follows_log_start) end.start_offset = Offset(0);
             searched.push_back(std::move(end));
         }
     }
-    SEALANE_CO_TRY(plan.cuts, co_await check_common_history(old_, new_, plan.cuts, timeout_));
     plan.cuts_nothing = std::ranges::all_of(plan.cuts, [&ends](const kafka::MirrorLinkEnd& cut) {
         return ends[{cut.topic, cut.partition_index}] == cut.end_offset;
     });

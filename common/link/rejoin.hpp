@@ -34,6 +34,9 @@ struct RejoinComparison {
     std::optional<std::int64_t> missing_records;
 };
 
+// Writers wait for the rejoin of a switchover, whose logs the link has just found to be equal.
+enum class RejoinAfter : std::uint8_t { kFailover, kSwitchover };
+
 class Rejoin {
  public:
     // Removes the records that reach the new primary in another way.
@@ -45,7 +48,9 @@ class Rejoin {
 
     // Changes nothing.
     [[nodiscard]] runtime::Task<Result<RejoinComparison>> compare(
-        std::vector<kafka::MirrorLinkTopic> fenced, Exclusion exclude = {}
+        std::vector<kafka::MirrorLinkTopic> fenced,
+        Exclusion exclude = {},
+        RejoinAfter after = RejoinAfter::kFailover
     );
     // Salvages the parts, reports the missing records, and gives both clusters the same topics.
     // Returns how many records this run has salvaged.

@@ -1,5 +1,6 @@
 #include "mirror/source/source_hold.hpp"
 
+#include "common/config/pair_logs.hpp"
 #include "common/failover/authority_epoch.hpp"
 
 #include <algorithm>
@@ -30,6 +31,21 @@ Offset& held_offset(
     hold.topic_id = topic;
     return partition_of(hold, partition.partition).carried;
 }
+
+Task<Result<bool>> has_rejoined_pair(HalfContext& context) {
+    SEALANE_CO_TRY(
+        const auto response,
+        co_await context.cluster.send_any(
+            kafka::MirrorLinksRequest{}, context.world.now() + kPatience
+        )
+    );
+    const std::string log = config::pair_groups_log(context.half.pair);
+    co_return std::ranges::any_of(response.links, [&log](const auto& link) {
+        return kafka::follows_source(link.state) &&
+               std::ranges::count(link.topics, log, &kafka::MirrorLinkTopic::target_topic) > 0;
+    });
+}
+
 }  // namespace
 
 SourceHold::SourceHold(HalfContext& context, Takes takes)
@@ -180,6 +196,11 @@ Task<Status> SourceHold::release_former() {
 Task<Status> SourceHold::tell() {
     if (!asked_) SEALANE_CO_CHECK(co_await find_known());
     std::vector<MirrorHold> holds = released();
+    if (target_writes_ && !holds.empty() && !context_.half.pair.empty()) {
+        // The rejoin needs the holds, to know which records were replicated.
+        SEALANE_CO_TRY(const bool is_standby, co_await has_rejoined_pair(context_));
+        if (!is_standby) holds.clear();
+    }
     if (target_writes_) changed_.clear();
     const auto told = changed_;
     for (const auto& [id, hold] : told) {

@@ -130,7 +130,9 @@ Task<Status> exclude_recoverable(
     co_return Status{};
 }
 
-Task<Status> look(RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
+Task<Status> look(
+    RejoinClusters& at, RejoinPlan& plan, Instant deadline, client::RejoinAfter after
+) {
     SEALANE_CO_TRY(auto fenced, co_await fence_old_primary(at, plan, deadline));
     const Duration timeout = deadline - at.pool.world().now();
     client::Rejoin steps = rejoin_of(at, plan, timeout);
@@ -138,7 +140,7 @@ Task<Status> look(RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
         return exclude_recoverable(at, plan, parts, timeout);
     };
     client::RejoinComparison& compared = plan;
-    SEALANE_CO_TRY(compared, co_await steps.compare(std::move(fenced), exclude));
+    SEALANE_CO_TRY(compared, co_await steps.compare(std::move(fenced), exclude, after));
     if (plan.back.has_kafka())
         SEALANE_CO_CHECK(co_await plan_with_kafka(at.pool, plan, at.pool.world().now() + timeout));
     co_return Status{};
@@ -170,9 +172,9 @@ std::string rejoin_topic_text(const RejoinTopic& topic, const Link& reverse) {
     return "";
 }
 
-}  // namespace
-
-Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instant deadline) {
+Task<Result<RejoinPlan>> plan_rejoin_after(
+    client::RejoinAfter after, ClusterPool& pool, const Link& link, Instant deadline
+) {
     RejoinPlan plan;
     plan.link = link;
     plan.back = link;
@@ -228,8 +230,14 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
     SEALANE_CO_TRY(RejoinClusters at, clusters_of(pool, plan));
     SEALANE_CO_TRY(plan.stage, co_await find_stage(at, plan, deadline));
     plan.common = moved.ends;
-    if (plan.stage == Stage::kNotBegun) SEALANE_CO_CHECK(co_await look(at, plan, deadline));
+    if (plan.stage == Stage::kNotBegun) SEALANE_CO_CHECK(co_await look(at, plan, deadline, after));
     co_return plan;
+}
+
+}  // namespace
+
+Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instant deadline) {
+    return plan_rejoin_after(client::RejoinAfter::kFailover, pool, link, deadline);
 }
 
 Task<void> add_differences(ClusterPool& pool, RejoinPlan& plan, Instant deadline) {
@@ -328,7 +336,10 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
 
 Task<Status> rejoin_without_loss(ClusterPool& pool, const Link& link, Duration timeout) {
     SEALANE_CO_TRY(
-        const RejoinPlan plan, co_await plan_rejoin(pool, link, pool.world().now() + timeout)
+        const RejoinPlan plan,
+        co_await plan_rejoin_after(
+            client::RejoinAfter::kSwitchover, pool, link, pool.world().now() + timeout
+        )
     );
     // The start of a log is saved without asking, because synchronous writers wait for this rejoin.
     if (std::ranges::any_of(plan.parts, [](const SalvagePart& part) {

@@ -1,6 +1,8 @@
 #include "topology/recovery/salvage.hpp"
 
+#include "common/config/pair_logs.hpp"
 #include "common/config/scalar.hpp"
+#include "common/link/common_ends.hpp"
 #include "common/link/missing_records.hpp"
 #include "topology/recovery/salvage_journal.hpp"
 
@@ -33,6 +35,31 @@ Task<Result<std::vector<SalvagePart>>> find_salvage(
 ) {
     for (kafka::MirrorLinkEnd& end : ends) end.start_offset = Offset(0);
     client::ConnectedPrimary new_primary(new_writer, moved.into_kafka);
+    if (!moved.pair.empty()) {
+        client::ConnectedPrimary old_primary(old_writer);
+        SEALANE_CO_TRY(auto at_old, co_await old_primary.topics(deadline));
+        SEALANE_CO_TRY(auto at_new, co_await new_primary.topics(deadline));
+        std::map<std::string, Uuid> old_ids;
+        for (const kafka::MirrorLinkTopic& one : topics)
+            old_ids[one.target_topic] = one.source_topic_id;
+        std::vector<kafka::MirrorLinkEnd*> shared;
+        for (kafka::MirrorLinkEnd& end : ends) {
+            const auto& old = at_old[end.topic];
+            const auto& now = at_new[end.topic];
+            if (old.id == old_ids[end.topic] && now.id == end.topic_id &&
+                !config::is_pair_log(end.topic) &&
+                end.partition_index.value < std::min(old.partitions, now.partitions))
+                shared.push_back(&end);
+        }
+        SEALANE_CO_CHECK(co_await client::lower_to_common_ends(
+            old_writer,
+            new_primary,
+            moved.name.value,
+            std::move(shared),
+            false,
+            deadline - old_writer.world().now()
+        ));
+    }
     co_return co_await client::find_missing_records(
         old_writer,
         new_primary,

@@ -7,6 +7,8 @@
 #include "topology/links/pair_hold.hpp"
 #include "topology/recovery/last_word.hpp"
 #include "topology/recovery/lease.hpp"
+#include "topology/recovery/salvage.hpp"
+#include "topology/recovery/working_primary.hpp"
 
 #include <gmock/gmock.h>
 
@@ -197,6 +199,67 @@ TEST(RestoredPrimary, HasAllOfALongDivergedBatchSalvaged) {
         co_await pair.rejoin();
         EXPECT_EQ(co_await pair.bench.read("source", kSalvagedOrders), Texts(1'200, "diverged"));
     });
+}
+
+// The standby is away while the primary starts again and acknowledges `written`. Then the standby
+// takes over, and deletes all records with which the two logs could be compared.
+Task<void> fail_over_and_trim(ThreeSites& sites, bool is_restored, Texts written) {
+    must(co_await hold_pair(*sites.pool, sites.pair(), "", "", sites.soon()));
+    for (const auto action : {&SiteProcess::crash, &SiteProcess::start})
+        co_await sites.apply("korea-1", action);
+    EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "common"));
+    co_await sites.sleep(40s);  // until the primary has stored the link's position
+    simulation::Disk snapshot;
+    copy_disk_tree(sites.disk("korea-1"), snapshot, "/var");
+    for (const char* text : {"later", "last"})
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", text));
+    for (const char* site : {"korea", "tokyo"}) co_await sites.apply(site, &SiteProcess::crash);
+    if (is_restored) co_await restore_broker(sites, "korea-1", snapshot);
+    co_await sites.apply(is_restored ? "korea-m" : "korea", &SiteProcess::start);
+    co_await reconnect(sites);
+    for (const std::string& text : written)
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", text, kOrders, 40s));
+    co_await sites.apply("korea", &SiteProcess::crash);
+    co_await sites.apply("tokyo", &SiteProcess::start);
+    const Instant started = sites.world().now();
+    co_await sites.sleep(2s);
+    const Link& link = *sites.topology.find_link("korea->tokyo");
+    const auto plan =
+        must(co_await plan_failover(*sites.pool, link, {.force = true}, sites.soon()));
+    must(co_await run_failover(*sites.pool, plan, sites.soon()));
+    must(co_await check_working_primary(*sites.pool, link));
+    EXPECT_LT(sites.world().now() - started, 29s) << "it has waited for the lost primary";
+    client::Admin admin(sites.cluster("tokyo"));
+    must(co_await admin.delete_records(kOrders, Offset(3), sites.soon()));
+    co_await sites.apply("korea", &SiteProcess::start);
+    co_await sites.sleep(40s);
+    co_await reconnect(sites);
+}
+
+TEST(RestoredPrimary, HasRecordsSalvagedThatCanNoLongerBeCompared) {
+    for (const auto& [is_restored, written] :
+         {std::pair(true, Texts{"a"}),
+          std::pair(true, Texts{"a", "b", "c"}),
+          std::pair(false, Texts{"a"})}) {
+        ThreeSites().play([is_restored, written](ThreeSites& sites) -> Task<void> {
+            co_await fail_over_and_trim(sites, is_restored, written);
+            const Link& link = *sites.topology.find_link("korea->tokyo");
+            const LinkStatus state = must(co_await link_state(*sites.pool, link, sites.soon()));
+            const auto listed = must(co_await find_salvage(
+                link,
+                sites.cluster("korea"),
+                sites.cluster("tokyo"),
+                state.ends,
+                state.bound,
+                sites.soon()
+            ));
+            EXPECT_EQ(listed.empty() ? 0 : listed[0].to - listed[0].from, std::ssize(written));
+            const auto plan = must(co_await plan_rejoin(*sites.pool, link, sites.soon()));
+            must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
+            EXPECT_EQ(co_await values_at(sites, "korea", kSalvagedOrders), written);
+            co_await await_sync_from(sites, "tokyo");
+        });
+    }
 }
 
 TEST(EmptyNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
