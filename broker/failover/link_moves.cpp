@@ -154,7 +154,11 @@ Result<LinkDecision> call_off(
     if (!kafka::follows_source(link.state) && event.epoch > role.epoch)
         event.kind = RoleEvent::kAbandoned;
     SEALANE_TRY(const failover::Role next, failover::transition(role, event));
-    const LinkState changed = with_role(link, next);
+    LinkState changed = with_role(link, next);
+    if (next.kind == RoleKind::kFenced && changed.takeover.began_ms >= 0)
+        changed.takeover.coverage.weakness =
+            "an operator has since abandoned that primary, and with it the records that only it "
+            "had; see sealane salvage list";
     return next.kind == RoleKind::kFenced ? overrule(image, link, changed) : accept(&link, changed);
 }
 

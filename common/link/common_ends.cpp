@@ -95,10 +95,11 @@ Task<Result<std::map<TopicPartition, Offset>>> replicated_offsets(
 }
 
 // Records that either cluster has compacted or deleted cannot be compared. They count as common
-// only if the link is known to have replicated a record of their leader epoch.
+// only if the link is known to have replicated a record of their leader epoch. `new_primary` is
+// null if it has deleted these topics.
 Task<Status> lower_uncompared(
     ClusterClient& old_primary,
-    NewPrimary& new_primary,
+    NewPrimary* new_primary,
     std::vector<std::pair<kafka::MirrorLinkEnd*, Offset>> replicated_to,
     bool is_restored,
     Duration timeout
@@ -108,7 +109,11 @@ Task<Status> lower_uncompared(
     for (const auto& [end, replicated] : replicated_to) ranges.push_back({*end, end->end_offset});
     ConnectedPrimary own(old_primary);
     SEALANE_CO_TRY(const Digests old, co_await own.digests(ranges, timeout));
-    SEALANE_CO_TRY(const Digests now, co_await new_primary.digests(ranges, timeout));
+    Digests now(ranges.size());
+    for (auto& one : now) one.log_start_offset = Offset(INT64_MAX);
+    if (new_primary != nullptr) {
+        SEALANE_CO_TRY(now, co_await new_primary->digests(ranges, timeout));
+    }
     const auto lower = [&](std::size_t i) -> Task<Status> {
         kafka::MirrorLinkEnd& end = *replicated_to[i].first;
         // The first epoch of a trimmed log only seems to begin at the log start.
@@ -147,6 +152,7 @@ Task<Result<failover::LinkEnds>> lower_to_common_ends(
     NewPrimary& new_primary,
     std::string link,
     std::vector<kafka::MirrorLinkEnd*> ends,
+    std::vector<kafka::MirrorLinkEnd*> deleted,
     bool is_restored,
     Duration timeout
 ) {
@@ -169,22 +175,28 @@ Task<Result<failover::LinkEnds>> lower_to_common_ends(
     is_restored = is_restored || (stored && stored->sync_state.is_restored());
     const bool keeps_holds = stored && stored->sync_state.mark > 0;
     SEALANE_CO_TRY(const auto held, co_await replicated_offsets(old_primary, link, deadline));
-    std::vector<std::pair<kafka::MirrorLinkEnd*, Offset>> unconfirmed;
-    for (kafka::MirrorLinkEnd* end : ends) {
-        if (end->end_offset == Offset(0)) continue;  // the new primary may lack the partition
-        const auto found = held.find({end->topic, end->partition_index});
-        if (found != held.end() && found->second < end->end_offset) {
-            unconfirmed.emplace_back(end, found->second);
-        } else if (is_restored || (found == held.end() && keeps_holds)) {
-            // The link has no position yet, or one that may count records which this cluster has
-            // lost.
-            unconfirmed.emplace_back(end, Offset(0));
+    for (const bool is_deleted : {false, true}) {
+        std::vector<std::pair<kafka::MirrorLinkEnd*, Offset>> unconfirmed;
+        for (kafka::MirrorLinkEnd* end : is_deleted ? deleted : ends) {
+            if (end->end_offset == Offset(0)) continue;  // the new primary may lack the partition
+            const auto found = held.find({end->topic, end->partition_index});
+            if (found != held.end() && found->second < end->end_offset) {
+                unconfirmed.emplace_back(end, found->second);
+            } else if (is_restored || (found == held.end() && keeps_holds)) {
+                // The link has no position yet, or one that may count records which this cluster
+                // has lost.
+                unconfirmed.emplace_back(end, Offset(0));
+            }
         }
+        if (!unconfirmed.empty())
+            SEALANE_CO_CHECK(co_await lower_uncompared(
+                old_primary,
+                is_deleted ? nullptr : &new_primary,
+                std::move(unconfirmed),
+                is_restored,
+                timeout
+            ));
     }
-    if (!unconfirmed.empty())
-        SEALANE_CO_CHECK(co_await lower_uncompared(
-            old_primary, new_primary, std::move(unconfirmed), is_restored, timeout
-        ));
     if (equal && present_ends() == reported) co_return equal;
     co_return co_await check_common_history(old_primary, new_primary, present_ends(), timeout);
 }

@@ -8,12 +8,14 @@ namespace sealane::client {
 
 // Lowers each end until the records below it are known to be the same on both clusters. `link` has
 // failed over. `is_restored`: the old primary is already known to have lost records.
+// `deleted` has the ends of topics that the new primary has deleted since.
 // Returns where the old primary's logs are to be truncated.
 [[nodiscard]] runtime::Task<Result<failover::LinkEnds>> lower_to_common_ends(
     ClusterClient& old_primary,
     NewPrimary& new_primary,
     std::string link,
     std::vector<kafka::MirrorLinkEnd*> ends,
+    std::vector<kafka::MirrorLinkEnd*> deleted,
     bool is_restored,
     Duration timeout
 );

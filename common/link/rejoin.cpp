@@ -29,11 +29,12 @@ Task<Result<LinkEnds>> find_cuts(
     Duration timeout
 ) {
     std::vector<kafka::MirrorLinkEnd*> ends;
+    std::vector<kafka::MirrorLinkEnd*> deleted;
     bool is_restored = false;
     for (RejoinTopic& topic : topics) {
-        if (topic.action != RejoinTopic::Action::kTruncate) continue;
+        if (topic.action != RejoinTopic::Action::kTruncate && !topic.deletes_at_old()) continue;
         for (kafka::MirrorLinkEnd& end : topic.common) {
-            ends.push_back(&end);
+            (topic.deletes_at_old() ? deleted : ends).push_back(&end);
             const auto own = own_ends.find({end.topic, end.partition_index});
             if (own == own_ends.end() || own->second >= end.end_offset) continue;
             end.end_offset = own->second;
@@ -51,8 +52,21 @@ Task<Result<LinkEnds>> find_cuts(
         for (kafka::MirrorLinkEnd* end : ends)
             end->start_offset = Offset(0);  // it had deleted that head itself
     co_return co_await lower_to_common_ends(
-        old_primary, new_primary, std::move(link), std::move(ends), is_restored, timeout
+        old_primary,
+        new_primary,
+        std::move(link),
+        std::move(ends),
+        std::move(deleted),
+        is_restored,
+        timeout
     );
+}
+
+Offset takeover_offset(const failover::SharedTopics& shared, const SalvagePart& part) {
+    const auto topic = shared.find(part.partition.topic);
+    if (topic == shared.end() || topic->second.old_id != part.topic_id) return Offset(0);
+    const auto end = topic->second.ends.find(part.partition.partition);
+    return end == topic->second.ends.end() ? Offset(0) : end->second.end_offset;
 }
 
 }  // namespace
@@ -140,9 +154,11 @@ Task<Status> Rejoin::count_parts(RejoinComparison& plan) {
         // A primary that waited for its standby has acknowledged nothing of a synchronous tail.
         const bool counts_tail =
             fence.was_alone && config::patterns_select(fence.synchronous, part.partition.topic);
+        // The new primary should have had every record below the offset at which it took over.
+        const Offset taken_at = order_.has_kafka ? part.from : takeover_offset(order_.shared, part);
+        const Offset end = counts_tail ? part.to : std::max(part.from, std::min(taken_at, part.to));
         SEALANE_CO_TRY(
-            const auto records,
-            co_await count_missing_records(old_, part, counts_tail ? part.to : part.from, timeout_)
+            const auto records, co_await count_missing_records(old_, part, end, timeout_)
         );
         *plan.missing_records += records;
         co_return Status{};

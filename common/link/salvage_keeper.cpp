@@ -1,5 +1,6 @@
 #include "common/link/salvage_keeper.hpp"
 
+#include "common/base/crc32c.hpp"
 #include "common/base/mutants.hpp"
 #include "common/client/admin.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
@@ -50,7 +51,15 @@ Task<Status> create_salvage_topic(
         {"max.message.bytes", std::to_string(kLargestRecord)},
         {"segment.bytes", std::to_string(2 * kLargestRecord)}
     };
-    const Status made = co_await create_or_grow(cluster, std::move(kept), deadline);
+    // The cluster's defaults must neither refuse nor replace the records' timestamps.
+    kept.configs["message.timestamp.type"] = "CreateTime";
+    NewTopic unlimited = kept;
+    for (const char* limit : {"message.timestamp.before.max.ms", "message.timestamp.after.max.ms"})
+        unlimited.configs[limit] = std::to_string(INT64_MAX);
+    Status made = co_await create_or_grow(cluster, std::move(unlimited), deadline);
+    // Apache Kafka before 3.6 does not know these limits.
+    if (!made && made.error().code() == ErrorCode::kInvalidConfig)
+        made = co_await create_or_grow(cluster, std::move(kept), deadline);
     co_return made ? made : fail(made.error().in(name));
 }
 
@@ -82,7 +91,12 @@ bool SalvagePart::holds(const ConsumerRecord& record) const {
 
 // A topic that the link has replicated holds what an earlier rejoin has kept, and is fenced now.
 std::string SalvagedFailover::salvage_topic_of(const std::string& topic) const {
-    const std::string usual = "salvage." + topic;
+    constexpr std::size_t kLongestName = 249;
+    constexpr std::size_t kKeptOfLongName = 220;
+    std::string usual = "salvage." + topic;
+    if (usual.size() > kLongestName)
+        usual = usual.substr(0, kKeptOfLongName) + "-" +
+                std::to_string(crc32c(std::as_bytes(std::span(topic))));
     const bool is_fenced =
         std::ranges::find(topics, usual, &kafka::MirrorLinkTopic::source_topic) != topics.end();
     return is_fenced ? usual + "." + std::to_string(authority_epoch) : usual;

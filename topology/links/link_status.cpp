@@ -70,7 +70,12 @@ std::string stopped_by_topics(
     }
     for (const auto& bound : deleted) {
         std::string text =
-            bound.source_topic + ": deleted at the source; to delete the copy too: " +
+            bound.source_topic + ": deleted at the source" +
+            (link.pair.empty()
+                 ? "; "
+                 : ", or lost there in a restore from a snapshot, so " + link.to.value +
+                       " may have the only copy. Save its records first; ") +
+            "to delete the copy too: " +
             remedy_text(
                 status, {"topic delete", {bound.target_topic}, {{"cluster", link.to.value}}}
             );

@@ -43,19 +43,21 @@ Task<Result<std::vector<SalvagePart>>> find_salvage(
         for (const kafka::MirrorLinkTopic& one : topics)
             old_ids[one.target_topic] = one.source_topic_id;
         std::vector<kafka::MirrorLinkEnd*> shared;
+        std::vector<kafka::MirrorLinkEnd*> deleted;
         for (kafka::MirrorLinkEnd& end : ends) {
             const auto& old = at_old[end.topic];
             const auto& now = at_new[end.topic];
-            if (old.id == old_ids[end.topic] && now.id == end.topic_id &&
-                !config::is_pair_log(end.topic) &&
-                end.partition_index.value < std::min(old.partitions, now.partitions))
-                shared.push_back(&end);
+            if (old.id != old_ids[end.topic] || end.partition_index.value >= old.partitions ||
+                config::is_pair_log(end.topic))
+                continue;
+            (now.id == end.topic_id ? shared : deleted).push_back(&end);
         }
         SEALANE_CO_CHECK(co_await client::lower_to_common_ends(
             old_writer,
             new_primary,
             moved.name.value,
             std::move(shared),
+            std::move(deleted),
             false,
             deadline - old_writer.world().now()
         ));

@@ -239,11 +239,14 @@ Task<void> fail_over_and_trim(ThreeSites& sites, bool is_restored, Texts written
 TEST(RestoredPrimary, HasRecordsSalvagedThatCanNoLongerBeCompared) {
     for (const auto& [is_restored, written] :
          {std::pair(true, Texts{"a"}),
+          std::pair(true, Texts{"in a", "deleted topic"}),
           std::pair(true, Texts{"a", "b", "c"}),
           std::pair(false, Texts{"a"})}) {
         ThreeSites().play([is_restored, written](ThreeSites& sites) -> Task<void> {
             co_await fail_over_and_trim(sites, is_restored, written);
             const Link& link = *sites.topology.find_link("korea->tokyo");
+            client::Admin admin(sites.cluster("tokyo"));
+            if (written.size() == 2) must(co_await admin.delete_topic("orders", sites.soon()));
             const LinkStatus state = must(co_await link_state(*sites.pool, link, sites.soon()));
             const auto listed = must(co_await find_salvage(
                 link,
@@ -260,6 +263,65 @@ TEST(RestoredPrimary, HasRecordsSalvagedThatCanNoLongerBeCompared) {
             co_await await_sync_from(sites, "tokyo");
         });
     }
+}
+
+TEST(SalvageTopic, TakesOldRecordsOfATopicWithTheLongestName) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const TopicPartition longest{"orders" + std::string(243, 'x'), PartitionId(0)};
+        client::Admin admin(sites.cluster("korea"));
+        must(co_await admin.create_topic({longest.topic, 1, -1, {}}, sites.soon()));
+        const client::ConfigResource all{client::ConfigResource::Type::kBroker, ""};
+        const client::ConfigChange limit{
+            .key = "log.message.timestamp.before.max.ms", .value = "5000"
+        };
+        must(co_await admin.alter_configs(all, {limit}, sites.soon()));
+        co_await sites.apply("korea-m", &SiteProcess::crash);
+        EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "waits", longest));
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        co_await sites.apply("korea-m", &SiteProcess::start);
+        co_await await_sync_from(sites, "tokyo");
+        const TopicPartition kept{
+            client::SalvagedFailover{}.salvage_topic_of(longest.topic), PartitionId(0)
+        };
+        EXPECT_EQ(co_await values_at(sites, "korea", kept), Texts{"waits"});
+    });
+}
+
+TEST(LastFailover, IsCorrectedIfTheNewPrimaryHasLostItsFiles) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "in sync"));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        co_await sites.apply("tokyo-1", &SiteProcess::crash);
+        sites.disk("tokyo-1").remove_tree("/var/lib/sealane/tokyo-1/orders-0");
+        for (const char* hosts : {"tokyo-1", "korea"})
+            co_await sites.apply(hosts, &SiteProcess::start);
+        co_await await_sync_from(sites, "tokyo");
+        EXPECT_THAT(pair_status_text({co_await sites.status()}), HasSubstr("CORRECTION"));
+    });
+}
+
+TEST(LastFailover, IsNotLosslessOnceItsPrimaryWasAbandoned) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "abandoned"));
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.sleep(3s);
+        const Link& back = *sites.topology.find_link("tokyo->korea");
+        const auto plan =
+            must(co_await plan_failover(*sites.pool, back, {true, true}, sites.soon()));
+        must(co_await run_failover(*sites.pool, plan, sites.soon()));
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await sites.sleep(10s);
+        co_await reconnect(sites);
+        const auto rejoin = must(co_await plan_rejoin(*sites.pool, back, sites.soon()));
+        must(co_await run_rejoin(*sites.pool, rejoin, sites.soon()));
+        const PairFailover last = (co_await sites.status()).last_failover.value_or(PairFailover{});
+        EXPECT_FALSE(last.lossless);
+        EXPECT_THAT(last.text, HasSubstr("has since abandoned"));
+    });
 }
 
 TEST(EmptyNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
