@@ -6,7 +6,7 @@
 namespace sealane::broker {
 
 struct PairAdmission {
-    bool shakes_hands = true;  // false: the connection is closed before the TLS handshake
+    bool shakes_hands = true;  // false: it closes them before the TLS handshake, and open ones too
     bool reports_failed_logins = false;
     bool opens_second_addresses = false;
 };

@@ -26,7 +26,8 @@ bool only_reads_status(const RequestContext& context, const BufferSlice& body) {
         case kMirrorLease: {
             const auto request =
                 audited_message<kafka::MirrorLeaseRequest>(body, context.api_version);
-            return request && request->promise == kafka::LeasePromise{};
+            return request && request->promise == kafka::LeasePromise{} &&
+                   request->heartbeat.id == 0;
         }
         case kAlterMirrorLease: {
             const auto request =

@@ -193,17 +193,32 @@ LinkDecision release_link(const Image& image, const kafka::AlterMirrorLinkReques
 }
 
 Task<Reply<kafka::MirrorLeaseResponse>> mirror_lease(
-    MirrorServices& mirror, kafka::MirrorLeaseRequest request
+    MirrorServices& mirror, RequestContext context, kafka::MirrorLeaseRequest request
 ) {
     if (request.promise.seen_mark > 0 &&
         stored_sync_state(*mirror.broker.metadata.image(), kSyncFamily, request.link_name)
             .is_behind(request.promise.seen_mark))
         request.promise = {};
-    co_return mirror.leases.answer(request);
+    kafka::MirrorLeaseResponse response = mirror.leases.answer(request);
+    if (request.heartbeat.id != 0) {
+        const auto peer = runtime::Endpoint::parse(context.client_address);
+        request.heartbeat.host = peer ? peer->host : context.client_address;
+        mirror.live_mirrors.hear(std::move(request.heartbeat), context.received);
+    }
+    if (request.wants_risks) {
+        response.mirrors = mirror.live_mirrors.at(context.received);
+        response.expiring_certificate = mirror.broker.expiring_certificate();
+    }
+    co_return response;
 }
 
 void register_leases(ApiRegistry& registry, const std::shared_ptr<MirrorServices>& mirror) {
-    serve(registry, mirror, &mirror_lease);
+    registry.add<kafka::MirrorLeaseRequest>(
+        ServedVersions(0, 0),
+        [mirror](RequestContext context, kafka::MirrorLeaseRequest request) {
+            return mirror_lease(*mirror, std::move(context), std::move(request));
+        }
+    );
     mirror->broker.on_ready.emplace_back([mirror] { mirror->is_registered = true; });
     registry.add_controller<kafka::AlterMirrorLeaseRequest>(
         ServedVersions(0, 0),

@@ -9,6 +9,7 @@
 #include "broker/failover/hold.hpp"
 #include "broker/failover/lease_holder.hpp"
 #include "broker/failover/link_state.hpp"
+#include "broker/failover/live_mirrors.hpp"
 #include "broker/failover/ready_standbys.hpp"
 #include "broker/failover/standby_watch.hpp"
 #include "broker/failover/unreadable_records.hpp"
@@ -48,6 +49,7 @@ struct MirrorServices {
     LeaseHolder leases;
     StandbyWatch watch{broker, links};
     ReadyStandbys ready_standbys;
+    LiveMirrors live_mirrors;
     AppendsUnderWay appends;
     // As the witness of a pair, by link: from when this process gives the source leases.
     std::map<std::string, Instant> leases_from;

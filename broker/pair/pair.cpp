@@ -131,7 +131,6 @@ kafka::PairHealth Pair::health() {
         .impairment = blocked.text,
         .cannot_serve = blocked.is_outage || certificate_.is_invalid(),
         .other_is_impaired = other_ && (other_->is_impaired || other_->certificate_is_invalid),
-        .expiring_certificate = services_.expiring_certificate(),
     };
 }
 

@@ -177,7 +177,7 @@ void PairListeners::collect(runtime::MetricSink& sink) const {
     for (const auto& [name, listener] : listeners_) {
         const PairFacts facts = listener.pair->facts();
         const PairRoute route = route_of(facts);
-        listener.pair->sync().collect(sink, facts.own.is_primary);
+        listener.pair->sync().collect(sink, is_current_primary(facts) && facts.has_lease);
         sink.gauge(
             "sealane_pair_primary",
             "1 if this broker serves the pair's clients.",

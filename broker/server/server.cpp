@@ -11,7 +11,7 @@ constexpr Duration kProvisionalTime = 2s;
 constexpr Duration kBlockedProduceTime = 2s;
 constexpr Duration kClientReturnDelay = 500ms;
 constexpr Duration kTrustCheck = 2s;
-constexpr Duration kSecondAddressCheck = 200ms;
+constexpr Duration kPairAdmissionCheck = 200ms;
 constexpr std::size_t kTrustAtOnce = 10;
 constexpr Duration kAcceptRetry = 100ms;  // out of file descriptors: nothing to wait for but time
 
@@ -71,6 +71,7 @@ void Server::serve() {
     }
     for (const ListenerConfig& listener : config_.listeners) {
         if (!listener.pair) continue;
+        tasks_.spawn([this, listener] { return release_pair_clients(listener); });
         for (const runtime::Endpoint& address : listener.pair->second_addresses) {
             Bound& second = *second_addresses_.emplace_back(std::make_unique<Bound>(listener));
             second.config.address = address;
@@ -87,7 +88,7 @@ Task<void> Server::keep_second_address(Bound* bound) {
     };
     const std::string address = config.address.to_string();
     bool has_failed = false;
-    while (co_await tasks_.sleep(kSecondAddressCheck)) {
+    while (co_await tasks_.sleep(kPairAdmissionCheck)) {
         if (!is_wanted()) continue;
         auto listener = co_await world_.network().listen(config.address, config.tls);
         if (!std::exchange(has_failed, !listener) && !listener)
@@ -101,11 +102,19 @@ Task<void> Server::keep_second_address(Bound* bound) {
         runtime::TaskGroup accepting(world_);
         accepting.spawn([this, bound] { return accept_on(bound); });
         for (bool runs = true; runs && is_wanted();)
-            runs = co_await tasks_.sleep(kSecondAddressCheck);
+            runs = co_await tasks_.sleep(kPairAdmissionCheck);
         bound->listener->close();
         co_await accepting.join();
         bound->listener.reset();
         log_.info("second address closed", {{"listener", config.name}, {"address", address}});
+    }
+}
+
+Task<void> Server::release_pair_clients(ListenerConfig config) {
+    while (co_await tasks_.sleep(kPairAdmissionCheck)) {
+        if (ports_.pair_admission(*config.pair).shakes_hands) continue;
+        for (const auto& [number, connection] : connections_)
+            if (connection->listener() == config.name) connection->close();
     }
 }
 

@@ -70,6 +70,9 @@ class Server final : public runtime::MetricSource {
     [[nodiscard]] runtime::Task<void> watch_trust(const Bound* bound);
     // Listens at one of a pair listener's second addresses whenever the pair asks for it.
     [[nodiscard]] runtime::Task<void> keep_second_address(Bound* bound);
+    // Ends a pair listener's connections while it admits no new ones. Their requests may be waiting
+    // for a standby that has taken over.
+    [[nodiscard]] runtime::Task<void> release_pair_clients(ListenerConfig config);
     void close_listeners();
     void disconnect(Connection& connection);
     void admit(const Bound& bound, std::unique_ptr<runtime::Stream> stream);

@@ -7,6 +7,7 @@
 #include "common/login/managed_login.hpp"
 #include "mirror/backup/backup_link.hpp"
 #include "mirror/control/mirror_metrics.hpp"
+#include "mirror/link/heartbeat_sender.hpp"
 #include "mirror/source/consumer_half.hpp"
 #include "mirror/target/producer_half.hpp"
 #include "mirror/transport/link_door.hpp"
@@ -43,6 +44,14 @@ client::ClientOptions client_options(const MirrorConfig& config, const ClusterAc
     options.address_map = access.address_map;
     options.server_name = access.server_name;
     return options;
+}
+
+std::vector<runtime::TlsIdentity> tls_identities_of(const MirrorConfig& config) {
+    std::vector<runtime::TlsIdentity> identities;
+    if (config.links) identities.push_back(config.links->tls);
+    for (const ClusterAccess& cluster : config.clusters)
+        if (cluster.tls) identities.push_back(*cluster.tls);
+    return identities;
 }
 
 LinkStatus to_link_status(
@@ -133,6 +142,7 @@ class Mirror::Impl final : public runtime::MetricSource {
         next = with_pair_logs(std::move(next));
         SEALANE_CO_CHECK(validate(next));
         SEALANE_CO_CHECK(check_same_process(config(), next));
+        co_await stop_heartbeats();
         change_bandwidths(producers_, next);
         change_bandwidths(consumers_, next);
         const auto stays = [this, &next](const HalfConfig& half) {
@@ -168,6 +178,7 @@ class Mirror::Impl final : public runtime::MetricSource {
         for (const auto& half : consumers_) co_await half.side->stop();
         for (const auto& half : witnesses_) co_await half.side->stop();
         for (const auto& backup : backups_) co_await backup->stop();
+        co_await stop_heartbeats();
         lock_.reset();
     }
 
@@ -194,11 +205,7 @@ class Mirror::Impl final : public runtime::MetricSource {
 
     void collect(runtime::MetricSink& sink) const override {
         for (const LinkStatus& link : status().links) collect_link(link, sink);
-        std::vector<runtime::TlsIdentity> identities;  // a reload may have changed them
-        if (config().links) identities.push_back(config().links->tls);
-        for (const ClusterAccess& cluster : config().clusters)
-            if (cluster.tls) identities.push_back(*cluster.tls);
-        identity::CertificateWatch(world_, std::move(identities)).collect(sink);
+        identity::CertificateWatch(world_, tls_identities_of(config())).collect(sink);
     }
     [[nodiscard]] const GapLedger& ledger() const { return ledger_; }
     [[nodiscard]] bool serving() const { return serving_; }
@@ -239,6 +246,24 @@ class Mirror::Impl final : public runtime::MetricSource {
             co_await at->second->stop();
             at = clusters_.erase(at);
         }
+    }
+
+    void start_heartbeats() {
+        for (const HalfConfig& half : config().halves) {
+            if (half.pair.empty()) continue;
+            if (heartbeat_id_ == 0) heartbeat_id_ = world_.rng().between(1, INT64_MAX);
+            heartbeats_.try_emplace(
+                half.cluster,
+                *clusters_.at(half.cluster),
+                heartbeat_id_,
+                tls_identities_of(config()),
+                half.role == HalfRole::kWitness
+            );
+        }
+    }
+    Task<void> stop_heartbeats() {
+        auto ended = std::exchange(heartbeats_, {});
+        for (auto& [cluster, sender] : ended) co_await sender.stop();
     }
 
     Task<void> end_changed_backups(const MirrorConfig& next) {
@@ -309,6 +334,7 @@ class Mirror::Impl final : public runtime::MetricSource {
     // The halves of the configuration that do not run yet; how many.
     Task<Result<std::size_t>> begin_missing() {
         warn_of_unbound_peers(world_, config());
+        start_heartbeats();
         std::size_t begun = 0;
         for (const HalfConfig& half : config().halves) {
             if (runs(half)) continue;
@@ -377,6 +403,8 @@ class Mirror::Impl final : public runtime::MetricSource {
     std::unique_ptr<runtime::FileLock> lock_;
     GapLedger ledger_;
     std::map<std::string, std::unique_ptr<client::ClusterClient>, std::less<>> clusters_;
+    std::int64_t heartbeat_id_ = 0;
+    std::map<std::string, HeartbeatSender> heartbeats_;  // by cluster
     NearHalves near_;
     TargetReports targets_;
     std::vector<RunningHalf<ConsumerHalf>> consumers_;

@@ -13,6 +13,11 @@ constexpr Duration kFlappingWindow = 45s;
 constexpr Duration kFlappingIsolation = 8s;
 // Much longer than an election of the controller.
 constexpr Duration kLongestWithoutController = 30s;
+// Brokers are asked at every tick.
+constexpr Duration kBrokerLate = 1s;
+constexpr Duration kLongestWithoutMostBrokers = 3s;
+// Much longer than the cluster takes to replace a crashed leader.
+constexpr Duration kLongestWithoutOneLeader = 30s;
 
 }  // namespace
 
@@ -39,15 +44,40 @@ void HandoverRule::hear_witness(bool standby_would_take_over) {
     standby_would_take_over_ = standby_would_take_over;
 }
 
-void HandoverRule::hear_broker(
-    BrokerId broker, const kafka::PairHealth& health, bool lacks_controller
-) {
-    Broker& known = brokers_.try_emplace(broker, health, now_, now_).first->second;
-    known = {health, now_, lacks_controller ? known.had_controller : now_};
+void HandoverRule::list_brokers(const std::vector<BrokerId>& brokers) {
+    std::erase_if(reached_, [&brokers](const auto& entry) {
+        return std::ranges::count(brokers, entry.first) == 0;
+    });
+    for (const BrokerId broker : brokers) reached_.try_emplace(broker, now_);
 }
 
-// An isolated site cannot ask, so the witness's last word holds for longer than a failover takes.
+void HandoverRule::hear_broker(
+    BrokerId broker, const kafka::DescribePairResponse& report, bool lacks_controller
+) {
+    Broker& known = brokers_.try_emplace(broker, report.health, now_, now_).first->second;
+    const Instant had_controller = lacks_controller ? known.had_controller : now_;
+    known = {report.health, now_, had_controller, report.sync.led, report.sync.partitions};
+}
+
+std::size_t HandoverRule::unreachable_leaders(Duration silence) const {
+    std::size_t silent = 0;
+    std::int64_t led = 0;
+    std::int32_t partitions = 0;
+    for (const auto& [id, reached] : reached_) {
+        if (now_ - reached >= silence) {
+            ++silent;
+        } else if (const auto broker = brokers_.find(id); broker != brokers_.end()) {
+            led += broker->second.led;
+            partitions = std::max(partitions, broker->second.partitions);
+        }
+    }
+    return led < partitions ? silent : 0;
+}
+
+// An isolated site cannot ask, so the witness's last response holds for longer than a failover
+// takes. If only the witness is silent, it may be unable to grant one, and renewals resume in time.
 bool HandoverRule::has_successor() const {
+    if (isolations_.empty() && standby_heard_ - witness_heard_ > lease_ / 2) return false;
     const auto doubts_standby = [](const auto& entry) {
         return entry.second.health.other_is_impaired;
     };
@@ -67,6 +97,9 @@ std::string HandoverRule::fault_of(const Broker& broker) const {
                                                 : broker.health.impairment;
     if (broker.heard - broker.had_controller >= kLongestWithoutController)
         return "it has no controller";
+    if (2 * unreachable_leaders(kLongestWithoutMostBrokers) > reached_.size() ||
+        unreachable_leaders(kLongestWithoutOneLeader) > 0)
+        return "this mirror cannot reach other brokers that lead partitions of the pair";
     return is_flapping() ? "this site keeps losing both the standby and the witness" : "";
 }
 
@@ -80,6 +113,7 @@ bool HandoverRule::may_continue_alone() const {
     if (now_ - witness_heard_ >= kShortestIsolation) return false;
     // An older response may date from a join that has ended since.
     if (!has_successor()) return now_ - witness_heard_ <= kStandbyLate;
+    if (unreachable_leaders(kBrokerLate) > 0) return false;
     const bool is_steady = isolations_.empty() || now_ - isolations_.back().to > kSteadyAfter;
     return is_steady && std::ranges::any_of(brokers_, [this](const auto& entry) {
                return fault_of(entry.second).empty();

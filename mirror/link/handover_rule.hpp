@@ -8,6 +8,8 @@
 //    standby has none of these faults itself.
 // B  A site that keeps losing both other sites has the bad network. It does not continue alone,
 //    which would rule out the failover.
+// C  A leader that no mirror reaches gets no lease, and its cluster sees no reason to replace it.
+//    That counts as a fault of the other brokers too.
 
 #include "common/base/time.hpp"
 #include "common/kafka/messages/pair.hpp"
@@ -27,7 +29,12 @@ class HandoverRule {
     void tick();
     void hear_standby() { standby_heard_ = now_; }
     void hear_witness(bool standby_would_take_over);
-    void hear_broker(BrokerId broker, const kafka::PairHealth& health, bool lacks_controller);
+    // The brokers that the cluster counts as live.
+    void list_brokers(const std::vector<BrokerId>& brokers);
+    void reach_broker(BrokerId broker) { reached_[broker] = now_; }
+    void hear_broker(
+        BrokerId broker, const kafka::DescribePairResponse& report, bool lacks_controller
+    );
     // Whether writes have waited for the standby for so long that the pair wants to continue alone.
     void set_leaving(bool is_leaving) { is_leaving_ = is_leaving; }
 
@@ -42,6 +49,8 @@ class HandoverRule {
         kafka::PairHealth health;
         Instant heard;
         Instant had_controller;
+        std::int32_t led = 0;  // these two as in kafka::SyncReport
+        std::int32_t partitions = 0;
     };
     struct Isolation {
         Instant from;
@@ -51,6 +60,8 @@ class HandoverRule {
     [[nodiscard]] bool watches_contact() const { return standby_would_take_over_ || is_leaving_; }
     [[nodiscard]] bool has_successor() const;
     [[nodiscard]] bool is_flapping() const;
+    // Counts the live brokers that have been silent for so long. 0 if the others lead everything.
+    [[nodiscard]] std::size_t unreachable_leaders(Duration silence) const;
     [[nodiscard]] std::string fault_of(const Broker& broker) const;
 
     Duration lease_;
@@ -62,6 +73,8 @@ class HandoverRule {
     bool has_heard_witness_ = false;
     bool is_leaving_ = false;
     std::map<BrokerId, Broker> brokers_;
+    std::map<BrokerId, Instant>
+        reached_;                       // each live broker: when it responded or was first listed
     std::deque<Isolation> isolations_;  // the recent ones, in order
 };
 

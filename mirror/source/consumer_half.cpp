@@ -15,6 +15,7 @@ std::unique_ptr<client::ClusterClient> pair_link_client(const SourceContext& con
     if (context.half.pair.empty()) return nullptr;
     client::ClientOptions options = context.cluster.options();
     options.client_id = kafka::kPairLinkClientId;
+    options.reconnect_backoff_longest = 1s;  // a restarted broker waits for its lease
     return std::make_unique<client::ClusterClient>(context.world, std::move(options));
 }
 

@@ -58,7 +58,9 @@ Task<void> SourceLease::target_loop() {
             rounds_.erase(round_ - most_rounds);
             ask_target_({round_});
         }
-        for (const BrokerId broker : context_.cluster.metadata().broker_ids())
+        const std::vector<BrokerId> brokers = context_.cluster.metadata().broker_ids();
+        handover_.list_brokers(brokers);
+        for (const BrokerId broker : brokers)
             if (looked_at_.insert(broker).second)
                 tasks_.spawn([this, broker] { return look_at(broker); });
     }
@@ -88,6 +90,7 @@ Task<void> SourceLease::look_at(BrokerId broker) {
     const auto held = co_await context_.cluster.send_to(
         broker, lane_, std::move(question), context_.world.now() + kHolderPatience
     );
+    if (held) handover_.reach_broker(broker);
     const bool is_target_due = held && is_due(held->target_left_ms, held->terms);
     const bool is_witness_due =
         held && held->terms.witnessed && is_due(held->witness_left_ms, held->terms);
@@ -125,7 +128,7 @@ Task<bool> SourceLease::hands_over(BrokerId broker, bool lacks_controller) {
         context_.world.now() + kHolderPatience
     );
     if (response && response->awaits_takeover) co_return true;
-    if (response) handover_.hear_broker(broker, response->health, lacks_controller);
+    if (response) handover_.hear_broker(broker, *response, lacks_controller);
     const std::string why = handover_.why_withheld(broker);
     if (why.empty()) {
         withheld_.erase(broker);

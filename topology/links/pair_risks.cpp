@@ -1,9 +1,9 @@
 #include "topology/links/pair_risks.hpp"
 
+#include "common/base/text.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
-#include "common/kafka/messages/pair.hpp"
 #include "common/runtime/at_once.hpp"
 #include "topology/base/suggested_command.hpp"
 
@@ -14,29 +14,48 @@ namespace {
 
 using runtime::Task;
 
-// Leaves out the brokers that do not respond, which the status names elsewhere.
-template <class Request>
-Task<std::vector<typename Request::Response>> ask_each_broker(
-    ClusterPool& pool, std::string name, Request request, Instant deadline
+// What the brokers of one cluster know about themselves and their mirrors.
+struct SiteRisks {
+    std::string cluster;
+    std::map<BrokerId, kafka::MirrorLeaseResponse> brokers = {};
+    std::optional<Error> error = {};  // why a broker is missing; a TLS failure comes first
+};
+
+Task<SiteRisks> ask_for_risks(
+    ClusterPool& pool, std::string name, std::string link, Instant deadline
 ) {
     constexpr std::size_t kBrokersAtOnce = 64;
-    std::vector<typename Request::Response> responses;
+    SiteRisks site{name};
     const auto cluster = pool.get(name);
-    if (!cluster || pool.silent(name) != nullptr) co_return responses;
-    deadline = std::min(deadline, pool.world().now() + 1s);
+    if (!cluster) site.error = cluster.error();
+    if (pool.silent(name) != nullptr) site.error = *pool.silent(name);
+    if (site.error) co_return site;
+    deadline = std::min(deadline, pool.world().now() + 2s);
+    if ((*cluster)->metadata().broker_ids().empty()) {
+        if (const Status listed = co_await (*cluster)->refresh({}, deadline); !listed)
+            site.error = listed.error();
+    }
+    kafka::MirrorLeaseRequest request;
+    request.link_name = std::move(link);
+    request.wants_risks = true;
     const auto ask = [&](BrokerId broker) -> Task<void> {
         auto response =
             co_await (*cluster)->send_to(broker, client::Lane::kControl, request, deadline);
-        if (response && response->error_code == ErrorCode::kNone)
-            responses.push_back(*std::move(response));
+        if (response && response->error_code != ErrorCode::kNone) {
+            if (!site.error) site.error = Error(response->error_code);
+        } else if (response) {
+            site.brokers[broker] = *std::move(response);
+        } else if (!site.error || response.error().code() == ErrorCode::kTlsFailed) {
+            site.error = response.error();
+        }
     };
     co_await runtime::for_each_at_once<BrokerId>(
         pool.world(), (*cluster)->metadata().broker_ids(), ask, kBrokersAtOnce
     );
-    co_return responses;
+    co_return site;
 }
 
-// Mirrors and the witness do not report their certificates, so this reads the operator's copies.
+// The operator's copies also cover the processes that do not respond.
 std::string expiring_local_certificate(const Domain& domain, WallTime now) {
     std::error_code none;
     for (const auto& entry : std::filesystem::directory_iterator(domain.secrets.value, none)) {
@@ -52,54 +71,100 @@ std::string expiring_local_certificate(const Domain& domain, WallTime now) {
     return {};
 }
 
-Task<std::string> expiring_certificate_at(
-    ClusterPool& pool, const Pair& pair, std::string cluster, Instant deadline
-) {
-    if (pair.clusters[0] == cluster || pair.clusters[1] == cluster) {
-        const auto brokers = co_await ask_each_broker(
-            pool, cluster, kafka::DescribePairRequest{pair.name.value}, deadline
-        );
-        for (const auto& broker : brokers)
-            if (!broker.health.expiring_certificate.empty())
-                co_return broker.health.expiring_certificate;
+std::string expiring_certificate_at(ClusterPool& pool, const SiteRisks& site) {
+    for (const auto& [id, broker] : site.brokers) {
+        if (!broker.expiring_certificate.empty())
+            return concat(broker.expiring_certificate, " (broker ", id.value, ")");
+        for (const kafka::MirrorHeartbeat& mirror : broker.mirrors)
+            if (!mirror.expiring_certificate.empty())
+                return concat(mirror.expiring_certificate, " (the mirror on ", mirror.host, ")");
     }
-    const Domain* domain = pool.topology().find_domain(pool.topology().domain_of(cluster));
-    co_return domain == nullptr ? "" : expiring_local_certificate(*domain, pool.world().wall());
+    const Domain* domain = pool.topology().find_domain(pool.topology().domain_of(site.cluster));
+    return domain == nullptr ? "" : expiring_local_certificate(*domain, pool.world().wall());
+}
+
+// Leaves out the brokers that do not respond to the operator either.
+void add_unreachable_brokers(const SiteRisks& site, PairProtection& status) {
+    std::map<std::string, std::set<BrokerId>> by_host;
+    for (const auto& [id, broker] : site.brokers)
+        for (const kafka::MirrorHeartbeat& mirror : broker.mirrors)
+            for (const BrokerId other : mirror.unreachable)
+                if (site.brokers.contains(other)) by_host[mirror.host].insert(other);
+    for (const auto& [host, brokers] : by_host) {
+        std::string names;
+        for (const BrokerId id : brokers)
+            names += concat(names.empty() ? "" : ", ", site.cluster, "-", id.value);
+        status.risks.push_back(
+            "the mirror on " + host + " cannot reach " + names +
+            "; check the network and the firewall between them"
+        );
+    }
+}
+
+void add_site_risks(ClusterPool& pool, const SiteRisks& site, PairProtection& status) {
+    add_unreachable_brokers(site, status);
+    if (const std::string expiring = expiring_certificate_at(pool, site); !expiring.empty())
+        status.risks.push_back(
+            "at " + site.cluster + ", the certificate " + expiring +
+            "; renew it with sealane domain issue, and run: " +
+            SuggestedCommand{"topology apply"}.text()
+        );
+}
+
+// The status names silent brokers and missing mirrors of the pair's own clusters elsewhere.
+void add_witness_risks(const Topology& topology, const SiteRisks& witness, PairProtection& status) {
+    // The pair does not need the operator to reach the witness. But after a certificate has
+    // expired, the witness works only as long as its mirror's connections last.
+    if (witness.error)
+        (witness.error->code() == ErrorCode::kTlsFailed ? status.risks : status.warnings)
+            .push_back(
+                "the certificates and mirrors of witness " + witness.cluster +
+                " cannot be checked: " + witness.error->to_string()
+            );
+    std::map<std::int64_t, std::string> hosts;
+    for (const auto& [id, broker] : witness.brokers)
+        for (const kafka::MirrorHeartbeat& mirror : broker.mirrors) hosts[mirror.id] = mirror.host;
+    const std::string domain(topology.domain_of(witness.cluster));
+    if (hosts.size() == 1 && topology.mirrors_of(domain).size() > 1)
+        status.risks.push_back(
+            "domain " + domain + " lacks a mirror: only the one on " + hosts.begin()->second +
+            " reports to witness " + witness.cluster
+        );
+}
+
+bool lacks_witness_lease(const SiteRisks& primary) {
+    return !primary.brokers.empty() && std::ranges::all_of(primary.brokers, [](const auto& entry) {
+        return entry.second.terms.witnessed && entry.second.witness_left_ms == 0;
+    });
 }
 
 }  // namespace
 
-Task<std::vector<std::string>> latent_risks(
-    ClusterPool& pool, const Pair& pair, std::size_t primary, Instant deadline
+Task<void> add_latent_risks(
+    ClusterPool& pool,
+    const Pair& pair,
+    std::size_t primary,
+    PairProtection& status,
+    Instant deadline
 ) {
-    std::vector<std::string> risks;
-    std::vector clusters{pair.clusters.at(primary).value, pair.clusters.at(1 - primary).value};
-    if (pair.witness) {
-        clusters.push_back(pair.witness->value);
-        kafka::MirrorLeaseRequest question;
-        question.link_name = pair.links.at(primary).value;
-        const auto leases = co_await ask_each_broker(pool, clusters[0], question, deadline);
-        const auto has_expired = [](const auto& one) {
-            return one.terms.witnessed && one.witness_left_ms == 0;
-        };
-        if (!leases.empty() && std::ranges::all_of(leases, has_expired))
-            risks.push_back(
-                clusters[0] + " has no lease from witness " + clusters[2] + ", so writes stop if " +
-                clusters[1] + " is lost; check that the mirrors of " + clusters[0] +
-                " reach the witness"
-            );
-    }
-    for (const std::string& cluster : clusters) {
-        const std::string expiring =
-            co_await expiring_certificate_at(pool, pair, cluster, deadline);
-        if (!expiring.empty())
-            risks.push_back(
-                "at " + cluster + ", the certificate " + expiring +
-                "; renew it with sealane domain issue, and run: " +
-                SuggestedCommand{"topology apply"}.text()
-            );
-    }
-    co_return risks;
+    const auto ask = [&](const Text& cluster) {
+        return ask_for_risks(pool, cluster.value, pair.links.at(primary).value, deadline);
+    };
+    const SiteRisks source = co_await ask(pair.clusters.at(primary));
+    const SiteRisks standby = co_await ask(pair.clusters.at(1 - primary));
+    add_site_risks(pool, source, status);
+    add_site_risks(pool, standby, status);
+    if (!pair.witness) co_return;
+    const SiteRisks witness = co_await ask(*pair.witness);
+    add_site_risks(pool, witness, status);
+    add_witness_risks(pool.topology(), witness, status);
+    if (lacks_witness_lease(source))
+        status.risks.push_back(
+            source.cluster + " has no lease from witness " + witness.cluster +
+            ", so writes stop if " + standby.cluster + " is lost; check that the mirrors of " +
+            source.cluster + " reach the witness, and see: " +
+            SuggestedCommand{"cluster health", {}, {{"cluster", witness.cluster}}}.text()
+        );
 }
 
 }  // namespace sealane::topology

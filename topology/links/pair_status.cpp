@@ -389,8 +389,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     }
     static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
     co_await check_second_mirrors(pool, pair, status, deadline);
-    for (std::string& risk : co_await latent_risks(pool, pair, direction.primary, deadline))
-        status.risks.push_back(std::move(risk));
+    co_await add_latent_risks(pool, pair, direction.primary, status, deadline);
     const auto is_new = [&status](const LinkPartitionStatus& partition) {
         return !status.link->binds(partition.source.topic);
     };

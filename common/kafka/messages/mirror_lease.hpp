@@ -55,6 +55,23 @@ struct LeaseToken {
     friend bool operator==(const LeaseToken&, const LeaseToken&) = default;
 };
 
+// What each mirror of a pair's three sites sends to every broker of its own cluster, where the
+// operator reads it.
+struct MirrorHeartbeat {
+    std::int64_t id = 0;                    // drawn anew by every process; 0: there is no heartbeat
+    std::string expiring_certificate = {};  // the file and the date; empty: there is none
+    std::vector<BrokerId> unreachable = {
+    };                      // live brokers that the mirror has not reached for 10 s
+    std::string host = {};  // the broker fills it in
+    static void fields(auto& io, auto& m) {
+        io.field("Id", m.id, Since{0});
+        io.field("ExpiringCertificate", m.expiring_certificate, Since{0});
+        io.field("Unreachable", m.unreachable, Since{0});
+        io.field("Host", m.host, Since{0});
+    }
+    friend bool operator==(const MirrorHeartbeat&, const MirrorHeartbeat&) = default;
+};
+
 struct MirrorLeaseRequest {
     using Response = MirrorLeaseResponse;
     static constexpr MessageSchema kSchema =
@@ -64,11 +81,15 @@ struct MirrorLeaseRequest {
     LeasePromise promise;  // none: this is only a question
     bool of_witness = false;
     LeaseToken token;  // that the broker gave before the promise was asked for
+    MirrorHeartbeat heartbeat = {};
+    bool wants_risks = false;
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0});
         io.field("Promise", m.promise, Since{0});
         io.field("OfWitness", m.of_witness, Since{0});
         io.field("Token", m.token, Since{0});
+        io.field("Heartbeat", m.heartbeat, Since{0}, Tagged{540});
+        io.field("WantsRisks", m.wants_risks, Since{0}, Tagged{541});
     }
     friend bool operator==(const MirrorLeaseRequest&, const MirrorLeaseRequest&) = default;
 };
@@ -85,6 +106,9 @@ struct MirrorLeaseResponse {
     std::int32_t target_left_ms = 0;
     std::int32_t witness_left_ms = 0;
     bool lacks_controller = false;  // the broker has lost contact with its active controller
+    // These two are filled in for WantsRisks.
+    std::vector<MirrorHeartbeat> mirrors = {};
+    std::string expiring_certificate = {};  // the broker's own
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{0});
@@ -94,6 +118,8 @@ struct MirrorLeaseResponse {
         io.field("TargetLeftMs", m.target_left_ms, Since{0});
         io.field("WitnessLeftMs", m.witness_left_ms, Since{0});
         io.field("LacksController", m.lacks_controller, Since{0}, Tagged{50});
+        io.field("Mirrors", m.mirrors, Since{0}, Tagged{540});
+        io.field("ExpiringCertificate", m.expiring_certificate, Since{0}, Tagged{541});
     }
     friend bool operator==(const MirrorLeaseResponse&, const MirrorLeaseResponse&) = default;
 };

@@ -12,7 +12,9 @@ class HandoverRuleTest : public ::testing::Test {
     void pass(Duration span, Contact contact = Contact::kBoth) {
         for (; span > Duration(0); span -= HandoverRule::kTick) {
             rule.tick();
-            rule.hear_broker(BrokerId(1), health, lacks_controller);
+            rule.list_brokers(listed);
+            rule.reach_broker(BrokerId(1));
+            rule.hear_broker(BrokerId(1), report, lacks_controller);
             if (contact != Contact::kNone) rule.hear_witness(standby_is_ready);
             if (contact == Contact::kBoth) rule.hear_standby();
         }
@@ -20,17 +22,18 @@ class HandoverRuleTest : public ::testing::Test {
     [[nodiscard]] bool withholds() const { return !rule.why_withheld(BrokerId(1)).empty(); }
 
     HandoverRule rule{15s};
-    kafka::PairHealth health;
+    std::vector<BrokerId> listed{BrokerId(1)};
+    kafka::DescribePairResponse report;
     bool lacks_controller = false;
     bool standby_is_ready = true;
 };
 
 TEST_F(HandoverRuleTest, OnlyAReadyAndHealthyStandbyIsASuccessor) {
-    health.cannot_serve = true;
+    report.health.cannot_serve = true;
     for (const bool is_ready : {false, true}) {
         for (const bool is_impaired : {false, true}) {
             standby_is_ready = is_ready;
-            health.other_is_impaired = is_impaired;
+            report.health.other_is_impaired = is_impaired;
             pass(1s);
             EXPECT_EQ(withholds(), is_ready && !is_impaired);
             EXPECT_NE(rule.may_continue_alone(), withholds());
@@ -44,6 +47,20 @@ TEST_F(HandoverRuleTest, AnElectionOfTheControllerIsNoFault) {
     EXPECT_FALSE(withholds());
     pass(2s);
     EXPECT_TRUE(withholds());
+}
+
+TEST_F(HandoverRuleTest, UnreachableBrokersCountOnlyWhileTheyAreLiveAndLead) {
+    listed = {BrokerId(1), BrokerId(2), BrokerId(3)};
+    report.sync.led = report.sync.partitions = 6;
+    pass(60s);
+    EXPECT_FALSE(withholds());
+    report.sync.led = 2;
+    pass(1s);
+    EXPECT_TRUE(withholds());
+    EXPECT_FALSE(rule.may_continue_alone());
+    listed = {BrokerId(1)};
+    pass(1s);
+    EXPECT_FALSE(withholds());
 }
 
 TEST_F(HandoverRuleTest, APrimaryThatReachesTheWitnessSteadilyContinuesAlone) {

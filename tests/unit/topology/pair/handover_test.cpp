@@ -1,7 +1,12 @@
 // A primary that still responds, but cannot serve, leaves its role to a standby that can.
+#include "common/identity/identity_files.hpp"
+#include "common/identity/issue.hpp"
+#include "common/kafka/messages/list_offsets.hpp"
 #include "tests/unit/topology/pair/steady_writer.hpp"
 
 #include <gmock/gmock.h>
+
+#include <filesystem>
 
 namespace sealane::topology::testing {
 namespace {
@@ -98,6 +103,69 @@ TEST(Handover, APrimaryWhoseSyncsFailIsReportedAndReplaced) {
     }
 }
 
+TEST(Handover, APrimaryWhoseMirrorsCannotReachItsLeadersIsReportedAndReplaced) {
+    for (const auto& [brokers, limit] :
+         {std::pair(Texts{"korea-1", "korea-2"}, 25s),
+          std::pair(Texts{"korea-2", "korea-3"}, 25s),
+          std::pair(Texts{"korea-2"}, 50s)}) {
+        ThreeSites(3).play([&brokers, limit](ThreeSites& sites) -> Task<void> {
+            client::Admin admin(sites.cluster("korea"));
+            must(co_await admin.create_topic({"orders.wide", 3, -1, {}}, sites.soon()));
+            SteadyWriter writer(sites, kBothSites, kOrders);
+            co_await sites.sleep(4s);
+            for (const std::string& broker : brokers) sites.cut("korea-m", broker);
+            EXPECT_LT(co_await time_to_takeover(sites), limit) << brokers.front();
+            co_await sites.sleep(5s);
+            EXPECT_THAT(
+                (co_await sites.status()).risks,
+                Contains(HasSubstr("cannot reach " + brokers.front()))
+            );
+            sites.heal();
+            co_await expect_rejoin(sites, writer);
+        });
+    }
+}
+
+TEST(Handover, OneMirrorThatCannotReachTheLeadersMovesNothing) {
+    ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
+        SteadyWriter writer(sites, kBothSites, kOrders);
+        const std::string mirror = sites.active_mirror("korea");
+        for (const char* broker : {"korea-1", "korea-2"}) sites.cut(mirror, broker);
+        co_await expect_no_takeover(sites);
+        EXPECT_THAT((co_await sites.status()).risks, Contains(HasSubstr(mirror + " cannot reach")));
+        co_await writer.stop();
+        EXPECT_LT(writer.longest_pause, 15s);
+    });
+}
+
+TEST(Handover, APrimaryKeepsItsLeaseWhenTheWitnessHangsMeanwhile) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.sleep(4s);
+        sites.fill_disk("korea-1");
+        sites.disk("region-1").faults.sync_latency = 600s;
+        for (int second = 0; second < 30; ++second) {
+            co_await sites.sleep(1s);
+            EXPECT_THAT(sites.gauge("korea", "sealane_pair_primary"), Contains(1)) << second;
+        }
+    });
+}
+
+TEST(Handover, APrimaryWithoutTheLeaseClosesItsConnectionsAndClaimsNoSync) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        client::ClientOptions options;
+        options.bootstrap.push_back({"korea-1", 9095, ""});
+        client::ClusterClient application(sites.world(), options);
+        const auto connection = must(co_await application.any_connection(sites.soon()));
+        sites.cut("korea-m", "korea-1");
+        co_await sites.sleep(10s);
+        EXPECT_TRUE(co_await connection->send(kafka::ListOffsetsRequest{}, sites.soon()));
+        co_await sites.sleep(6s);
+        EXPECT_FALSE(co_await connection->send(kafka::ListOffsetsRequest{}, sites.soon()));
+        EXPECT_TRUE(sites.gauge("korea", "sealane_pair_sync_state").empty());
+        co_await application.stop();
+    });
+}
+
 TEST(Handover, AFlappingPrimaryIsReplacedInsteadOfContinuingAlone) {
     for (const auto& [down, up] :
          {std::pair(4s, 2s),
@@ -135,6 +203,50 @@ TEST(Handover, OneIsolationWithinTheLeaseMovesNothing) {
         EXPECT_FALSE(co_await has_taken_over(sites));
         co_await writer.stop();
     });
+}
+
+TEST(PairStatus, NamesTheExpiringCertificateOfAMirrorAtAnySite) {
+    const std::string file =
+        ::testing::TempDir() + "expiring-" + std::to_string(::getpid()) + ".crt";
+    ThreeSites().play([&file](ThreeSites& sites) -> Task<void> {
+        const auto issue = [&](Duration left) {
+            const WallTime now = sites.world().wall();
+            const identity::Validity validity{{now.ms - to_ms(20h)}, {now.ms + to_ms(left)}};
+            must(identity::write_credential(
+                must(identity::make_authority({"pair", "shop"}, validity)), file, file + ".key"
+            ));
+        };
+        issue(1h);
+        sites.change_mirror = [&file](mirror::MirrorConfig& config) {
+            mirror::ClusterAccess unused = config.clusters.front();
+            unused.name = "unused";
+            unused.tls->certificate_file = file;
+            config.clusters.push_back(unused);
+        };
+        for (const std::string host : {"korea-m2", "tokyo-m2", "region-m1"}) {
+            co_await sites.apply(host, &SiteProcess::crash);
+            co_await sites.apply(host, &SiteProcess::start);
+            co_await sites.sleep(6s);
+            EXPECT_THAT(
+                (co_await sites.status()).risks,
+                Contains(::testing::AllOf(HasSubstr(file + " expires at"), HasSubstr(host)))
+            );
+        }
+        issue(20h);
+        co_await sites.becomes_protected("korea");
+    });
+    for (const std::string& one : {file, file + ".key"}) std::filesystem::remove(one);
+}
+
+TEST(PairStatus, NamesTheLastMirrorOfTheWitness) {
+    ThreeSites(1, 1, "  - {domain: region, host: region-m2, address: 'region-m2:9790'}\n")
+        .play([](ThreeSites& sites) -> Task<void> {
+            co_await sites.apply("region-m2", &SiteProcess::crash);
+            co_await sites.sleep(9s);
+            EXPECT_THAT(
+                (co_await sites.status()).risks, Contains(HasSubstr("domain region lacks a mirror"))
+            );
+        });
 }
 
 TEST(PairStatus, NamesAPrimaryThatDoesNotReachTheWitness) {

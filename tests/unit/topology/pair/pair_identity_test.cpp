@@ -4,6 +4,7 @@
 #include "common/client/scram_users.hpp"
 #include "common/identity/identity_files.hpp"
 #include "common/identity/issue.hpp"
+#include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/producers.hpp"
 #include "tests/unit/topology/pair/pair_bench.hpp"
@@ -485,12 +486,12 @@ TEST(PairIdentity, ABrokerNamesACertificateInTheLastSixthOfItsLifetime) {
                 must(identity::make_authority({"pair", "shop"}, validity)), file, file + ".key"
             ));
             co_await pair.bench.sleep(11s);
-            const auto response = must(co_await pair.bench.cluster("target").send_any(
-                kafka::DescribePairRequest{"shop"}, pair.soon()
-            ));
-            EXPECT_EQ(
-                response.health.expiring_certificate.starts_with(file + " expires at"), is_named
-            ) << left.count();
+            kafka::MirrorLeaseRequest request;
+            request.wants_risks = true;
+            const auto response =
+                must(co_await pair.bench.cluster("target").send_any(request, pair.soon()));
+            EXPECT_EQ(response.expiring_certificate.starts_with(file + " expires at"), is_named)
+                << left.count();
         }
     });
 }

@@ -35,7 +35,9 @@ class ThreeSites {
             for (std::size_t i = 0; i < mirrors.size(); ++i) {
                 const auto config = [this, domain = cluster.domain.value, i] {
                     const auto text = must(render_mirror(topology, domain, {}, i));
-                    return must(mirror::parse_config(text, "mirror.yaml"));
+                    auto parsed = must(mirror::parse_config(text, "mirror.yaml"));
+                    if (change_mirror) change_mirror(parsed);
+                    return parsed;
                 };
                 add<mirror::Mirror>(mirrors[i]->host->value, config);
             }
@@ -148,6 +150,7 @@ class ThreeSites {
     Topology topology;
     std::optional<ClusterPool> pool;
     std::function<void(broker::BrokerConfig&)> change_broker;  // for the brokers that start later
+    std::function<void(mirror::MirrorConfig&)> change_mirror;  // likewise
 
  private:
     struct GaugeReader final : runtime::MetricSink {
