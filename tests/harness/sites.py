@@ -147,7 +147,8 @@ class Sites:
         for library in ("java", "librdkafka"):
             lines = self.reader.do(f"sealane pair client-config {PAIR} {library}").splitlines()
             settings = dict(line.split("=", 1) for line in lines if re.match(r"[\w.]+=", line))
-            printed[library] = {key: value for key, value in settings.items() if short_timeouts or not re.search("timeout|recovery", key)}
+            tuned = "timeout|recovery|backoff" if library == "java" else "timeout"
+            printed[library] = {key: value for key, value in settings.items() if short_timeouts or not re.search(tuned, key)}
         login = f'org.apache.kafka.common.security.scram.ScramLoginModule required username="{USER}" password="{self.password}";'
         printed["java"] |= {"sasl.jaas.config": login}
         printed["librdkafka"] |= {"sasl.username": USER, "sasl.password": self.password}
