@@ -206,6 +206,16 @@ class Mirror::Impl final : public runtime::MetricSource {
     void collect(runtime::MetricSink& sink) const override {
         for (const LinkStatus& link : status().links) collect_link(link, sink);
         identity::CertificateWatch(world_, tls_identities_of(config())).collect(sink);
+        std::size_t unreachable = 0;
+        for (const auto& [cluster, sender] : heartbeats_) {
+            const kafka::MirrorHeartbeat heartbeat = sender.heartbeat();
+            unreachable += heartbeat.unreachable.size() + heartbeat.unreachable_mirrors.size();
+        }
+        sink.gauge(
+            "sealane_mirror_unreachable_peers",
+            "Live brokers, and mirrors at a pair's other sites, not reached for 10 s.",
+            static_cast<double>(unreachable)
+        );
     }
     [[nodiscard]] const GapLedger& ledger() const { return ledger_; }
     [[nodiscard]] bool serving() const { return serving_; }
@@ -252,13 +262,13 @@ class Mirror::Impl final : public runtime::MetricSource {
         for (const HalfConfig& half : config().halves) {
             if (half.pair.empty()) continue;
             if (heartbeat_id_ == 0) heartbeat_id_ = world_.rng().between(1, INT64_MAX);
-            heartbeats_.try_emplace(
+            const auto entry = heartbeats_.try_emplace(
                 half.cluster,
                 *clusters_.at(half.cluster),
                 heartbeat_id_,
-                tls_identities_of(config()),
-                half.role == HalfRole::kWitness
+                tls_identities_of(config())
             );
+            entry.first->second.add(config(), half);
         }
     }
     Task<void> stop_heartbeats() {

@@ -1,26 +1,31 @@
 #include "mirror/link/heartbeat_sender.hpp"
 
-#include "common/kafka/messages/mirror_lease.hpp"
+#include "common/link/port_probe.hpp"
+#include "mirror/transport/dial.hpp"
 
 namespace sealane::mirror {
 
 using runtime::Task;
 
 namespace {
+
 constexpr Duration kMirrorHeartbeatPause = 2s;
 constexpr Duration kMirrorHeartbeatTimeout = 3s;
-constexpr Duration kBrokerUnreachableAfter = 10s;
+constexpr Duration kPeerProbePause = 5s;
+constexpr Duration kFailedPeerProbePause = 1s;
+constexpr Duration kPeerUnreachableAfter = 10s;
+
+void note_peer_call(Instant& failing_since, Instant began, bool has_succeeded) {
+    failing_since = has_succeeded ? Instant::never() : std::min(failing_since, began);
+}
+
 }  // namespace
 
 HeartbeatSender::HeartbeatSender(
-    client::ClusterClient& cluster,
-    std::int64_t id,
-    std::vector<runtime::TlsIdentity> identities,
-    bool lists_brokers
+    client::ClusterClient& cluster, std::int64_t id, std::vector<runtime::TlsIdentity> identities
 )
     : cluster_(cluster),
       id_(id),
-      lists_brokers_(lists_brokers),
       certificates_(cluster.world(), std::move(identities)),
       lane_(cluster.own_lane(client::Lane::kControl)),
       tasks_(cluster.world()) {
@@ -29,28 +34,74 @@ HeartbeatSender::HeartbeatSender(
     });
 }
 
+void HeartbeatSender::add(const MirrorConfig& config, const HalfConfig& half) {
+    if (half.role == HalfRole::kWitness) return;
+    lists_brokers_ = false;
+    const auto probe_site = [&](const runtime::Endpoint& first, const std::string& principal) {
+        if (principal.empty()) return;  // a socket on this host
+        for (std::size_t turn = 0; turn <= half.second_mirrors.size(); ++turn) {
+            const Peer peer{half.mirror_at(first, turn), principal, half.link};
+            if (mirrors_.try_emplace(peer.address, Instant::never()).second)
+                tasks_.spawn([this, all = &config, peer] { return probe_loop(*all, peer); });
+        }
+    };
+    if (half.role == HalfRole::kProducer) probe_site(half.socket, half.peer);
+    if (half.witness_socket) probe_site(*half.witness_socket, half.witness_peer);
+}
+
 Task<void> HeartbeatSender::stop() {
     co_await tasks_.stop_and_join();
     cluster_.close_lane(lane_);
 }
 
+kafka::MirrorHeartbeat HeartbeatSender::heartbeat() const {
+    const auto has_lasted = [now = cluster_.world().now()](Instant since) {
+        return since < now && now - since >= kPeerUnreachableAfter;
+    };
+    kafka::MirrorHeartbeat heartbeat{id_, certificates_.expiring()};
+    for (const auto& [broker, since] : brokers_)
+        if (has_lasted(since)) heartbeat.unreachable.push_back(broker);
+    for (const auto& [address, since] : mirrors_)
+        if (has_lasted(since)) heartbeat.unreachable_mirrors.push_back(address.to_string());
+    return heartbeat;
+}
+
 Task<void> HeartbeatSender::send_to_all() {
     const Instant began = cluster_.world().now();
     const Instant deadline = began + kMirrorHeartbeatTimeout;
+    std::erase_if(brokers_, [this](const auto& entry) {
+        return cluster_.metadata().broker(entry.first) == nullptr;
+    });
     kafka::MirrorLeaseRequest request;
-    request.heartbeat = {id_, certificates_.expiring()};
-    for (const auto& [broker, since] : failing_since_)
-        if (began - since >= kBrokerUnreachableAfter)
-            request.heartbeat.unreachable.push_back(broker);
-    const auto failing = std::exchange(failing_since_, {});
+    request.heartbeat = heartbeat();
     runtime::TaskGroup calls(cluster_.world());
-    for (const BrokerId broker : cluster_.metadata().broker_ids())
+    for (const BrokerId broker : cluster_.metadata().broker_ids()) {
+        brokers_.try_emplace(broker, Instant::never());
         calls.spawn([&, broker]() -> Task<void> {
-            if (co_await cluster_.send_to(broker, lane_, request, deadline)) co_return;
-            failing_since_[broker] = failing.contains(broker) ? failing.at(broker) : began;
+            const auto response = co_await cluster_.send_to(broker, lane_, request, deadline);
+            note_peer_call(brokers_.at(broker), began, response.has_value());
         });
+    }
     if (lists_brokers_) (void)co_await cluster_.refresh({}, deadline);
     co_await calls.join();
+}
+
+Task<void> HeartbeatSender::probe_loop(const MirrorConfig& config, Peer peer) {
+    runtime::World& world = cluster_.world();
+    bool admits = true;
+    while (co_await tasks_.sleep(admits ? kPeerProbePause : kFailedPeerProbePause)) {
+        const Instant began = world.now();
+        const Instant deadline = began + kMirrorHeartbeatTimeout;
+        admits = false;
+        const auto met = co_await connect_to(world, config, peer.address, peer.principal, deadline);
+        if (met) {
+            runtime::Stream& stream = *std::get<std::unique_ptr<runtime::Stream>>(*met);
+            const auto links = co_await client::probe_link_port(stream, deadline);
+            admits = links && links->contains(peer.link);
+            stream.close();
+        }
+        note_peer_call(mirrors_.at(peer.address), began, admits);
+    }
 }
 
 }  // namespace sealane::mirror

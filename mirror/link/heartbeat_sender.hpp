@@ -1,11 +1,13 @@
 #pragma once
 // HeartbeatSender: reports to every broker of a cluster that this mirror runs, which of its
-// certificates needs renewal, and which brokers it cannot reach. `sealane pair status` reads that
-// at the brokers, because a mirror need not have an admin address.
+// certificates needs renewal, and which brokers and mirrors it cannot reach. `sealane pair status`
+// reads that at the brokers, because a mirror need not have an admin address.
 
 #include "common/client/cluster_client.hpp"
 #include "common/identity/certificate_watch.hpp"
+#include "common/kafka/messages/mirror_lease.hpp"
 #include "common/runtime/task_group.hpp"
+#include "mirror/config/mirror_config.hpp"
 
 #include <map>
 
@@ -13,25 +15,35 @@ namespace sealane::mirror {
 
 class HeartbeatSender {
  public:
-    // Starts at once. `id` is as in kafka::MirrorHeartbeat. `lists_brokers`: nothing else refreshes
-    // the cluster's metadata.
+    // Starts at once. `id` is as in kafka::MirrorHeartbeat.
     HeartbeatSender(
         client::ClusterClient& cluster,
         std::int64_t id,
-        std::vector<runtime::TlsIdentity> identities,
-        bool lists_brokers
+        std::vector<runtime::TlsIdentity> identities
     );
+    // Probes every mirror that the half may have to call, because a spare path carries no traffic
+    // until it is needed. `config` outlives the sender.
+    void add(const MirrorConfig& config, const HalfConfig& half);
     [[nodiscard]] runtime::Task<void> stop();
+    [[nodiscard]] kafka::MirrorHeartbeat heartbeat() const;
 
  private:
+    struct Peer {
+        runtime::Endpoint address;
+        std::string principal;
+        std::string link;
+    };
     [[nodiscard]] runtime::Task<void> send_to_all();
+    [[nodiscard]] runtime::Task<void> probe_loop(const MirrorConfig& config, Peer peer);
 
     client::ClusterClient& cluster_;
     std::int64_t id_;
-    bool lists_brokers_;
+    bool lists_brokers_ = true;  // only a witness has nothing else that refreshes the metadata
     identity::CertificateWatch certificates_;
     client::Lane lane_;
-    std::map<BrokerId, Instant> failing_since_;
+    // Since when calls have failed; Instant::never() if the last one succeeded.
+    std::map<BrokerId, Instant> brokers_;
+    std::map<runtime::Endpoint, Instant> mirrors_;
     runtime::TaskGroup tasks_;
 };
 

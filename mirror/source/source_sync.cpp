@@ -30,15 +30,14 @@ constexpr Duration kListNewTopicsFor = 1s;
 constexpr Duration kListForWritersFor = 4s;
 constexpr std::size_t kMostConfirmations = 1U << 20U;
 
-// Whether the standby has come back before the leaders stopped waiting for it.
-bool resumes_directly(
-    const kafka::SyncState& in_sync, const kafka::SyncState& leaving, const kafka::SyncState& now
-) {
-    return in_sync.is_in_sync() && leaving.number == in_sync.number + 1 &&
-           now.phase() == kafka::SyncPhase::kJoining &&
-           now.number < in_sync.number + kafka::kSyncPhases &&
-           now.first_number == in_sync.first_number && now.joined_ms == in_sync.joined_ms &&
-           now.terms == in_sync.terms && !now.waived;
+// Whether `next` directly follows `last` through a stall or its end, so that the leaders have not
+// stopped waiting for the same standby. A flapping network repeats these two steps.
+bool is_stall_or_its_end(const kafka::SyncState& last, const kafka::SyncState& next) {
+    using enum kafka::SyncPhase;
+    return next.phase() == (last.phase() == kLeaving ? kJoining : kLeaving) &&
+           next.number > last.number && next.number < last.number + kafka::kSyncPhases &&
+           next.first_number == last.first_number && next.joined_ms == last.joined_ms &&
+           next.terms == last.terms && !next.waived;
 }
 
 bool has_joined_records(const std::vector<kafka::SyncReport>& reports, std::int64_t number) {
@@ -154,6 +153,9 @@ Task<void> SourceSync::round_loop() {
 }
 
 void SourceSync::adopt(const kafka::SyncState& state) {
+    if (state.number != state_.number)
+        has_only_stalled_ =
+            (has_only_stalled_ || state_.is_in_sync()) && is_stall_or_its_end(state_, state);
     if (std::exchange(state_, state) == state) return;
     changed_.notify_all();
     ping_();
@@ -230,17 +232,13 @@ Task<void> SourceSync::ask_broker(BrokerId broker, std::vector<kafka::SyncReport
 
 Task<void> SourceSync::note_loop() {
     WitnessCall witness(context_);
-    kafka::SyncState last_in_sync;
-    kafka::SyncState last_leaving;
     while (!tasks_.stopping()) {
         const kafka::SyncState noted = state_;
         const bool is_leaving = noted.phase() == kafka::SyncPhase::kLeaving;
         handover_.set_leaving(is_leaving);
-        if (noted.is_in_sync()) last_in_sync = noted;
-        if (is_leaving) last_leaving = noted;
         // In both states the standby has every acknowledged record, and a note would rule out the
         // failover.
-        const bool may_wait = is_leaving || resumes_directly(last_in_sync, last_leaving, noted);
+        const bool may_wait = is_leaving || has_only_stalled_;
         bool is_answered = !may_wait || handover_.may_continue_alone();
         if (noted.since_ms >= 0 && is_answered) {
             const auto answer = co_await witness.note(

@@ -75,6 +75,7 @@ class SourceSync {
     client::Lane confirm_lane_;
     client::Lane report_lane_;
     kafka::SyncState state_;
+    bool has_only_stalled_ = false;  // since the pair was last in sync
     kafka::SyncReceipt receipt_;
     std::int8_t change_support_ = kafka::kChangesUnknown;
     std::int64_t records_joined_ = -1;  // these two are numbers of the state

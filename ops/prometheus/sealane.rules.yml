@@ -251,6 +251,13 @@ groups:
         annotations:
           summary: "only one mirror still runs link {{ $labels.link }}"
           description: Its loss would stop replication. `sealane status` names the mirror that is down.
+      - alert: SealaneMirrorCannotReachPeer
+        expr: sealane_mirror_unreachable_peers > 0 unless on () sealane:link_end_down
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "mirror {{ $labels.instance }} cannot reach a broker or mirror of its pair"
+          description: The pair may not survive the loss of another mirror. `sealane pair status` names both ends.
       - alert: SealanePairDisconnected
         expr: min by (pair, cluster) (sealane_pair_connected) == 0
         for: 1m

@@ -83,26 +83,39 @@ std::string expiring_certificate_at(ClusterPool& pool, const SiteRisks& site) {
     return domain == nullptr ? "" : expiring_local_certificate(*domain, pool.world().wall());
 }
 
-// Leaves out the brokers that do not respond to the operator either.
-void add_unreachable_brokers(const SiteRisks& site, PairProtection& status) {
-    std::map<std::string, std::set<BrokerId>> by_host;
-    for (const auto& [id, broker] : site.brokers)
-        for (const kafka::MirrorHeartbeat& mirror : broker.mirrors)
+// Leaves out the brokers that do not respond to the operator either, and the other sites' mirrors
+// while a cluster is down.
+void add_unreachable_peers(const SiteRisks& site, bool both_respond, PairProtection& status) {
+    std::map<std::string, std::set<std::string>> by_host;
+    bool has_spare = false;
+    for (const auto& [id, broker] : site.brokers) {
+        for (const kafka::MirrorHeartbeat& mirror : broker.mirrors) {
+            has_spare =
+                has_spare || (mirror.unreachable.empty() && mirror.unreachable_mirrors.empty());
             for (const BrokerId other : mirror.unreachable)
-                if (site.brokers.contains(other)) by_host[mirror.host].insert(other);
-    for (const auto& [host, brokers] : by_host) {
+                if (site.brokers.contains(other))
+                    by_host[mirror.host].insert(concat(site.cluster, "-", other.value));
+            if (!both_respond) continue;
+            for (const std::string& address : mirror.unreachable_mirrors)
+                by_host[mirror.host].insert("the mirror at " + address);
+        }
+    }
+    for (const auto& [host, peers] : by_host) {
         std::string names;
-        for (const BrokerId id : brokers)
-            names += concat(names.empty() ? "" : ", ", site.cluster, "-", id.value);
+        for (const std::string& peer : peers) names += (names.empty() ? "" : ", ") + peer;
         status.risks.push_back(
-            "the mirror on " + host + " cannot reach " + names +
-            "; check the network and the firewall between them"
+            "at " + site.cluster + ", the mirror on " + host + " cannot reach " + names +
+            "; check both ends and the network" +
+            (has_spare ? ", or stop it so that another mirror of " + site.cluster + " takes over"
+                       : "")
         );
     }
 }
 
-void add_site_risks(ClusterPool& pool, const SiteRisks& site, PairProtection& status) {
-    add_unreachable_brokers(site, status);
+void add_site_risks(
+    ClusterPool& pool, const SiteRisks& site, bool both_respond, PairProtection& status
+) {
+    add_unreachable_peers(site, both_respond, status);
     if (const std::string expiring = expiring_certificate_at(pool, site); !expiring.empty())
         status.risks.push_back(
             "at " + site.cluster + ", the certificate " + expiring +
@@ -152,17 +165,19 @@ Task<void> add_latent_risks(
     };
     const SiteRisks source = co_await ask(pair.clusters.at(primary));
     const SiteRisks standby = co_await ask(pair.clusters.at(1 - primary));
-    add_site_risks(pool, source, status);
-    add_site_risks(pool, standby, status);
+    const bool both_respond = !source.brokers.empty() && !standby.brokers.empty();
+    add_site_risks(pool, source, both_respond, status);
+    add_site_risks(pool, standby, both_respond, status);
     if (!pair.witness) co_return;
     const SiteRisks witness = co_await ask(*pair.witness);
-    add_site_risks(pool, witness, status);
+    add_site_risks(pool, witness, both_respond, status);
     add_witness_risks(pool.topology(), witness, status);
     if (lacks_witness_lease(source))
         status.risks.push_back(
             source.cluster + " has no lease from witness " + witness.cluster +
-            ", so writes stop if " + standby.cluster + " is lost; check that the mirrors of " +
-            source.cluster + " reach the witness, and see: " +
+            ", so it cannot hand over, and writes stop if " + standby.cluster +
+            " is lost; check that the mirrors of " + source.cluster +
+            " reach the witness, and see: " +
             SuggestedCommand{"cluster health", {}, {{"cluster", witness.cluster}}}.text()
         );
 }

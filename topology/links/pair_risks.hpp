@@ -7,7 +7,7 @@
 namespace sealane::topology {
 
 // Adds risks with their remedies: the primary lacks the witness's lease, a certificate needs
-// renewal, a mirror cannot reach a broker, or the witness has one mirror left. `primary` is an
+// renewal, a mirror cannot reach a peer, or the witness has one mirror left. `primary` is an
 // index into Pair::clusters.
 [[nodiscard]] runtime::Task<void> add_latent_risks(
     ClusterPool& pool,

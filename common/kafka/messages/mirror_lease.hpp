@@ -60,13 +60,15 @@ struct LeaseToken {
 struct MirrorHeartbeat {
     std::int64_t id = 0;                    // drawn anew by every process; 0: there is no heartbeat
     std::string expiring_certificate = {};  // the file and the date; empty: there is none
-    std::vector<BrokerId> unreachable = {
-    };                      // live brokers that the mirror has not reached for 10 s
+    // What the mirror has not reached for 10 s: live brokers, and link ports at the other sites.
+    std::vector<BrokerId> unreachable = {};
+    std::vector<std::string> unreachable_mirrors = {};
     std::string host = {};  // the broker fills it in
     static void fields(auto& io, auto& m) {
         io.field("Id", m.id, Since{0});
         io.field("ExpiringCertificate", m.expiring_certificate, Since{0});
         io.field("Unreachable", m.unreachable, Since{0});
+        io.field("UnreachableMirrors", m.unreachable_mirrors, Since{0});
         io.field("Host", m.host, Since{0});
     }
     friend bool operator==(const MirrorHeartbeat&, const MirrorHeartbeat&) = default;

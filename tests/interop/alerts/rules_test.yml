@@ -302,6 +302,7 @@ tests:
     input_series:
       - {series: 'sealane_tls_certificate_needs_renewal{instance="a", file="cert.pem"}', values: "1x40"}
       - {series: 'sealane_pair_impaired{pair="shop", cluster="b"}', values: "1x40"}
+      - {series: 'sealane_mirror_unreachable_peers{instance="m"}', values: "1x40"}
       - {series: 'sealane_mirror_link_members{link="a->b"}', values: "2x5 1x35"}
       - {series: 'sealane_mirror_link_members{link="c->b"}', values: "1x40"}
     promql_expr_test:
@@ -310,4 +311,5 @@ tests:
         exp_samples:
           - {labels: '{alertname="SealaneCertificateExpiresSoon"}', value: 1}
           - {labels: '{alertname="SealanePairImpaired"}', value: 1}
+          - {labels: '{alertname="SealaneMirrorCannotReachPeer"}', value: 1}
           - {labels: '{alertname="SealaneLinkHasOneMirrorLeft"}', value: 1}

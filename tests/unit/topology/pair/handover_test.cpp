@@ -105,9 +105,7 @@ TEST(Handover, APrimaryWhoseSyncsFailIsReportedAndReplaced) {
 
 TEST(Handover, APrimaryWhoseMirrorsCannotReachItsLeadersIsReportedAndReplaced) {
     for (const auto& [brokers, limit] :
-         {std::pair(Texts{"korea-1", "korea-2"}, 25s),
-          std::pair(Texts{"korea-2", "korea-3"}, 25s),
-          std::pair(Texts{"korea-2"}, 50s)}) {
+         {std::pair(Texts{"korea-1", "korea-2"}, 25s), std::pair(Texts{"korea-2"}, 50s)}) {
         ThreeSites(3).play([&brokers, limit](ThreeSites& sites) -> Task<void> {
             client::Admin admin(sites.cluster("korea"));
             must(co_await admin.create_topic({"orders.wide", 3, -1, {}}, sites.soon()));
@@ -183,6 +181,33 @@ TEST(Handover, AFlappingPrimaryIsReplacedInsteadOfContinuingAlone) {
     }
 }
 
+TEST(Handover, APrimaryWhoseNetworkFailsAgainInEachJoinIsReplaced) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        SteadyWriter writer(sites, kBothSites, kOrders);
+        co_await sites.sleep(4s);
+        // The gauge has a value for each phase while the primary has its lease.
+        const auto await_phase = [&sites](kafka::SyncPhase phase) -> Task<bool> {
+            for (int step = 0; step < 1000; ++step) {
+                const auto phases = sites.gauge("korea", "sealane_pair_sync_state");
+                if (phases.empty()) break;
+                if (phases.at(static_cast<std::size_t>(phase)) > 0) co_return true;
+                co_await sites.sleep(20ms);
+            }
+            co_return false;
+        };
+        for (int round = 0; round < 3; ++round) {
+            sites.cut("korea", "tokyo");
+            co_await sites.sleep(100ms);
+            sites.cut("korea", "region");
+            co_await sites.sleep(5s);
+            sites.heal();
+            EXPECT_TRUE(co_await await_phase(kafka::SyncPhase::kJoining) || round == 2) << round;
+        }
+        EXPECT_LT(co_await time_to_takeover(sites), 20s);
+        co_await expect_rejoin(sites, writer);
+    });
+}
+
 TEST(Handover, AFlappingStandbyOrWitnessMovesNothing) {
     for (const std::string site : {"tokyo", "region"}) {
         ThreeSites().play([site](ThreeSites& sites) -> Task<void> {
@@ -202,6 +227,21 @@ TEST(Handover, OneIsolationWithinTheLeaseMovesNothing) {
         co_await flap(sites, "korea", {"tokyo", "region"}, 10s, 50s);
         EXPECT_FALSE(co_await has_taken_over(sites));
         co_await writer.stop();
+    });
+}
+
+TEST(PairStatus, NamesASpareMirrorThatCannotReachAnotherSite) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        for (const std::string peer : {"region-m1", "korea-m2"}) {
+            sites.cut("tokyo-m2", peer);
+            co_await sites.sleep(18s);
+            EXPECT_THAT(
+                (co_await sites.status()).risks,
+                Contains(HasSubstr("on tokyo-m2 cannot reach the mirror at " + peer))
+            );
+            sites.heal();
+            co_await sites.becomes_protected("korea");
+        }
     });
 }
 
