@@ -120,6 +120,10 @@ bool HandoverRule::may_continue_alone() const {
            });
 }
 
+bool HandoverRule::may_ask_witness_for_lease() const {
+    return !has_heard_witness_ || !watches_contact() || now_ - witness_heard_ < lease_;
+}
+
 bool HandoverRule::is_in_doubt() const {
     return is_leaving_ || (watches_contact() && now_ - standby_heard_ > kStandbyLate) ||
            std::ranges::any_of(brokers_, [this](const auto& entry) {

@@ -41,6 +41,9 @@ class HandoverRule {
     // Why the broker gets no more leases. Empty if it does.
     [[nodiscard]] std::string why_withheld(BrokerId broker) const;
     [[nodiscard]] bool may_continue_alone() const;
+    // Under heavy packet loss, requests for a lease reach the witness and put off the failover,
+    // although no response returns. So they pause until the witness has been heard again.
+    [[nodiscard]] bool may_ask_witness_for_lease() const;
     // Whether a decision may soon depend on the witness.
     [[nodiscard]] bool is_in_doubt() const;
 

@@ -76,6 +76,7 @@ void SourceLease::hear_target(const LeaseWord& word) {
 Task<void> SourceLease::witness_loop() {
     WitnessCall witness(context_);
     while (co_await tasks_.sleep(kLookAtLeases)) {
+        if (!handover_.may_ask_witness_for_lease()) witness_due_ms_ = 0;
         if (witness_due_ms_ == 0) continue;
         const Tokens tokens = tokens_;
         const auto answer = co_await witness.ask({witness_due_ms_});

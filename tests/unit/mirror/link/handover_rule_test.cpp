@@ -63,6 +63,16 @@ TEST_F(HandoverRuleTest, UnreachableBrokersCountOnlyWhileTheyAreLiveAndLead) {
     EXPECT_FALSE(withholds());
 }
 
+TEST_F(HandoverRuleTest, AWitnessThatWasSilentForALeaseMustBeHeardBeforeTheNextOne) {
+    pass(1s);
+    pass(14s, Contact::kNone);
+    EXPECT_TRUE(rule.may_ask_witness_for_lease());
+    pass(1s, Contact::kNone);
+    EXPECT_FALSE(rule.may_ask_witness_for_lease());
+    pass(HandoverRule::kTick, Contact::kWitness);
+    EXPECT_TRUE(rule.may_ask_witness_for_lease());
+}
+
 TEST_F(HandoverRuleTest, APrimaryThatReachesTheWitnessSteadilyContinuesAlone) {
     pass(3s, Contact::kWitness);
     rule.set_leaving(true);
