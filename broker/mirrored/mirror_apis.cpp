@@ -202,7 +202,8 @@ Task<Reply<kafka::MirrorLeaseResponse>> mirror_lease(
     kafka::MirrorLeaseResponse response = mirror.leases.answer(request);
     if (request.heartbeat.id != 0) {
         const auto peer = runtime::Endpoint::parse(context.client_address);
-        request.heartbeat.host = peer ? peer->host : context.client_address;
+        if (request.heartbeat.host.empty())
+            request.heartbeat.host = peer ? peer->host : context.client_address;
         mirror.live_mirrors.hear(std::move(request.heartbeat), context.received);
     }
     if (request.wants_risks) {

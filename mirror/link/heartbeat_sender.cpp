@@ -35,6 +35,8 @@ HeartbeatSender::HeartbeatSender(
 }
 
 void HeartbeatSender::add(const MirrorConfig& config, const HalfConfig& half) {
+    if (config.links && config.links->address) host_ = config.links->address->host;
+    if (host_ == "0.0.0.0" || host_ == "::") host_.clear();
     if (half.role == HalfRole::kWitness) return;
     lists_brokers_ = false;
     const auto probe_site = [&](const runtime::Endpoint& first, const std::string& principal) {
@@ -59,6 +61,7 @@ kafka::MirrorHeartbeat HeartbeatSender::heartbeat() const {
         return since < now && now - since >= kPeerUnreachableAfter;
     };
     kafka::MirrorHeartbeat heartbeat{id_, certificates_.expiring()};
+    heartbeat.host = host_;
     for (const auto& [broker, since] : brokers_)
         if (has_lasted(since)) heartbeat.unreachable.push_back(broker);
     for (const auto& [address, since] : mirrors_)

@@ -38,6 +38,7 @@ class HeartbeatSender {
 
     client::ClusterClient& cluster_;
     std::int64_t id_;
+    std::string host_;           // of the link port; empty if that listens on all addresses
     bool lists_brokers_ = true;  // only a witness has nothing else that refreshes the metadata
     identity::CertificateWatch certificates_;
     client::Lane lane_;
