@@ -25,9 +25,10 @@ void HandoverRule::tick() {
     now_ = now_ + kTick;
     in_contact_ = std::max({in_contact_, witness_heard_, is_leaving_ ? Instant{} : standby_heard_});
     if (watches_contact() && now_ - in_contact_ >= kShortestIsolation) {
-        if (isolations_.empty() || isolations_.back().from != in_contact_)
-            isolations_.push_back({in_contact_, now_});
-        isolations_.back().to = now_;
+        // Unless the witness was heard in between, it may be down while the standby flaps.
+        if (isolations_.empty() || witness_heard_ >= isolations_.back().to)
+            isolations_.emplace_back();
+        isolations_.back() = {in_contact_, now_};
     }
     // The window outlasts a lease, or withholding one would have no effect.
     std::erase_if(isolations_, [this](const Isolation& one) {
@@ -77,7 +78,8 @@ std::size_t HandoverRule::unreachable_leaders(Duration silence) const {
 // An isolated site cannot ask, so the witness's last response holds for longer than a failover
 // takes. If only the witness is silent, it may be unable to grant one, and renewals resume in time.
 bool HandoverRule::has_successor() const {
-    if (isolations_.empty() && standby_heard_ - witness_heard_ > lease_ / 2) return false;
+    const Instant isolated = isolations_.empty() ? Instant{} : isolations_.back().to;
+    if (standby_heard_ - std::max(witness_heard_, isolated) > lease_ / 2) return false;
     const auto doubts_standby = [](const auto& entry) {
         return entry.second.health.other_is_impaired;
     };

@@ -145,9 +145,11 @@ void add_witness_risks(const Topology& topology, const SiteRisks& witness, PairP
         );
 }
 
+// A primary without any lease may be handing over, and the status names that expiry elsewhere.
 bool lacks_witness_lease(const SiteRisks& primary) {
     return !primary.brokers.empty() && std::ranges::all_of(primary.brokers, [](const auto& entry) {
-        return entry.second.terms.witnessed && entry.second.witness_left_ms == 0;
+        return entry.second.terms.witnessed && entry.second.witness_left_ms == 0 &&
+               entry.second.target_left_ms > 0;
     });
 }
 

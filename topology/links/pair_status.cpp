@@ -103,7 +103,10 @@ std::string problem_of_broker(
         return "clients wait until " + other +
                " has been heard, because it may be the primary; check it and the mirrors";
     if (at_primary && response->route == kafka::kPairCloses)
-        return "clients are turned away, because the lease has expired";
+        return std::string("clients are turned away, because the lease has expired") +
+               (pair.automatic_failover
+                    ? "; if this is a handover, the mirrors' log gives its cause"
+                    : "");
     if (!has_heard || response->other_view_age_ms > kOldViewMs)
         return "no recent view of " + other +
                (at_primary ? ", so clients may not learn its addresses"

@@ -7,7 +7,7 @@ namespace {
 
 class HandoverRuleTest : public ::testing::Test {
  protected:
-    enum class Contact : std::uint8_t { kNone, kWitness, kBoth };
+    enum class Contact : std::uint8_t { kNone, kWitness, kStandby, kBoth };
 
     void pass(Duration span, Contact contact = Contact::kBoth) {
         for (; span > Duration(0); span -= HandoverRule::kTick) {
@@ -15,8 +15,9 @@ class HandoverRuleTest : public ::testing::Test {
             rule.list_brokers(listed);
             rule.reach_broker(BrokerId(1));
             rule.hear_broker(BrokerId(1), report, lacks_controller);
-            if (contact != Contact::kNone) rule.hear_witness(standby_is_ready);
-            if (contact == Contact::kBoth) rule.hear_standby();
+            if (contact == Contact::kWitness || contact == Contact::kBoth)
+                rule.hear_witness(standby_is_ready);
+            if (contact == Contact::kStandby || contact == Contact::kBoth) rule.hear_standby();
         }
     }
     [[nodiscard]] bool withholds() const { return !rule.why_withheld(BrokerId(1)).empty(); }
@@ -71,6 +72,21 @@ TEST_F(HandoverRuleTest, AWitnessThatWasSilentForALeaseMustBeHeardBeforeTheNextO
     EXPECT_FALSE(rule.may_ask_witness_for_lease());
     pass(HandoverRule::kTick, Contact::kWitness);
     EXPECT_TRUE(rule.may_ask_witness_for_lease());
+}
+
+TEST_F(HandoverRuleTest, OnlyLosingAndRegainingTheWitnessTooIsFlapping) {
+    for (const Contact between : {Contact::kStandby, Contact::kBoth}) {
+        pass(90s);
+        for (int flap = 0; flap < 3; ++flap) {
+            pass(6s, Contact::kNone);
+            pass(3s, between);
+        }
+        EXPECT_EQ(withholds(), between == Contact::kBoth);
+        pass(1s);
+        EXPECT_EQ(withholds(), between == Contact::kBoth);
+    }
+    pass(8s, Contact::kStandby);
+    EXPECT_FALSE(withholds());
 }
 
 TEST_F(HandoverRuleTest, APrimaryThatReachesTheWitnessSteadilyContinuesAlone) {
