@@ -3,11 +3,22 @@
 #include "broker/failover/roles.hpp"
 #include "broker/failover/takeover.hpp"
 
+#include <algorithm>
+
 namespace sealane::broker {
 namespace {
 
 // Mirrors call the witness every second, and wait 3 s for it.
 constexpr Duration kWatchHoldsFor = 5s;
+
+// Such a standby would only fence a primary that may return.
+bool has_mostly_full_disks(const Image& image, const NodeFaults& faults) {
+    const auto full = std::ranges::count_if(faults.of_nodes, [&image](const auto& entry) {
+        return entry.second == NodeFaults::Fault::kDiskFull &&
+               image.brokers().contains(entry.first);
+    });
+    return 2 * full > std::ssize(image.brokers());
+}
 
 }  // namespace
 
@@ -42,6 +53,8 @@ kafka::StandbyReport StandbyWatch::report(const Image& image, const LinkState& l
             return effective_config(broker_.config.topic_defaults, topic.configs)
                 .min_insync_replicas;
         });
+    if (report.claim.authority_epoch > 0 && has_mostly_full_disks(image, broker_.node_faults()))
+        report.obstacle = "most brokers have a full disk";
     report.memory.would_claim = report.automatic && report.obstacle.empty();
     const auto found = heard_.find(link.name);
     if (found == heard_.end()) return report;

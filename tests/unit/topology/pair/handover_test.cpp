@@ -53,6 +53,17 @@ TEST(Handover, AStandbyThatIsFullTooLeavesThePrimaryItsConsumers) {
     });
 }
 
+TEST(Handover, AFullStandbyTakesOverOnlyWhenItHasSpaceAgain) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        sites.fill_disk("tokyo-1");
+        co_await sites.apply("korea", &SiteProcess::crash);
+        co_await expect_no_takeover(sites);
+        EXPECT_THAT(sites.gauge("tokyo", "sealane_pair_automatic_failover_ready"), Contains(0));
+        sites.disk("tokyo-1").faults = {};
+        EXPECT_LT(co_await time_to_takeover(sites), 15s);
+    });
+}
+
 TEST(Handover, AFullPrimaryKeepsItsLeaseWhenTheStandbyIsLostMeanwhile) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         sites.fill_disk("korea-1");
