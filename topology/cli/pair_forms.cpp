@@ -114,11 +114,14 @@ Task<Status> await_ready_standby(CommandContext context, ClusterPool& pool, cons
         if (status.is_ready() && has_caught_up) co_return Status{};
         if (context.world.now() >= deadline) {
             note(pair_status_text({status}));
+            const std::string& home = pair.clusters[0].value;
+            const std::string& primary = pair.clusters[1].value;
             co_return fail(
                 ErrorCode::kDeadlineExceeded,
-                pair.clusters[0].value + " has rejoined but is not ready yet, so " +
-                    pair.clusters[1].value +
-                    " is still the primary. To resume, rerun: " + context.invocation.command_line()
+                home + " has rejoined but the pair is not ready yet, so " + primary +
+                    " is still the primary. If the fault is at " + primary + ", run: " +
+                    SuggestedCommand{"pair switchover", {pair.name.value, home}}.text() +
+                    ". To resume, rerun: " + context.invocation.command_line()
             );
         }
         co_await context.world.sleep(kFailbackPoll);

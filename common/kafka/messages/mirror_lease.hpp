@@ -63,7 +63,7 @@ struct MirrorHeartbeat {
     // What the mirror has not reached for 10 s: live brokers, and link ports at the other sites.
     std::vector<BrokerId> unreachable = {};
     std::vector<std::string> unreachable_mirrors = {};
-    std::string host = {};  // the broker fills it in
+    std::string host = {};  // empty: the broker fills in the peer's address
     static void fields(auto& io, auto& m) {
         io.field("Id", m.id, Since{0});
         io.field("ExpiringCertificate", m.expiring_certificate, Since{0});

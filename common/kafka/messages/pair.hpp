@@ -180,12 +180,10 @@ struct PairHealth {
     std::string impairment = {};     // which partitions cannot commit, and why; empty: all can
     bool cannot_serve = false;       // at least half of them, or clients refuse its certificate
     bool other_is_impaired = false;  // the other cluster's last view shows any of these faults
-    std::string expiring_certificate = {};  // the file and the date; empty: there is none
     static void fields(auto& io, auto& m) {
         io.field("Impairment", m.impairment, Since{0});
         io.field("CannotServe", m.cannot_serve, Since{0});
         io.field("OtherIsImpaired", m.other_is_impaired, Since{0});
-        io.field("ExpiringCertificate", m.expiring_certificate, Since{0});
     }
     friend bool operator==(const PairHealth&, const PairHealth&) = default;
 };
