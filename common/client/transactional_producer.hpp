@@ -41,7 +41,12 @@ class TransactionalProducer {
     // An error leaves open whether it was committed: begin_anew(), then look.
     [[nodiscard]] runtime::Task<Status> commit(Instant deadline);
 
+    [[nodiscard]] ProducerId id() const { return id_; }
     [[nodiscard]] ProducerEpoch epoch() const { return epoch_; }
+    // The partition must have been written since begin_anew().
+    [[nodiscard]] std::int32_t next_sequence(const TopicPartition& partition) const {
+        return sequences_.at(partition);
+    }
     // A quota of the cluster asked for a rest until then: what is written before waits there.
     [[nodiscard]] Instant rests_until() const { return rests_until_; }
 

@@ -1,9 +1,12 @@
 #include "common/link/kafka_orders.hpp"
 
 #include "common/client/list_offsets.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/kafka_fence.hpp"
+#include "common/link/kafka_tail.hpp"
 #include "common/link/link_positions.hpp"
+#include "common/link/many_partitions.hpp"
 #include "common/link/new_primary.hpp"
 #include "common/link/role_topic.hpp"
 
@@ -74,28 +77,40 @@ Task<Status> seal_takeover(
     const auto starts = co_await list_offsets(
         cluster, places_in_topics(facts, link.topics, StartAt::earliest()), false, deadline
     );
-    const auto ends = co_await list_offsets(
-        cluster, places_in_topics(facts, link.topics, StartAt::latest()), false, deadline
-    );
     std::map<std::string, Uuid> source_ids;
     for (const kafka::MirrorLinkTopic& topic : link.topics)
         source_ids[topic.target_topic] = topic.source_topic_id;
-    failover::LinkEnds source_ends;
-    failover::LinkEnds own_ends;
-    for (const auto& [partition, start] : starts) {
-        if (!start) co_return fail(start.error());
+    std::vector<TopicPartition> partitions;
+    for (const auto& [partition, start] : starts) partitions.push_back(partition);
+    failover::LinkEnds source_ends(partitions.size());
+    failover::LinkEnds own_ends(partitions.size());
+    const auto find_ends = [&](std::size_t i) -> Task<Status> {
+        const TopicPartition& partition = partitions[i];
+        SEALANE_CO_TRY(const auto start, starts.at(partition));
         const auto& [topic, index] = partition;
         const Uuid& id = facts.topics.at(topic).id;
         kafka::LinkPosition position =
             kept.position_in({link.source_cluster_id, source_ids.at(topic), topic, index}, id);
         // Kafka may have lost replicated records, which the rejoin then salvages.
-        SEALANE_CO_TRY(const auto end, ends.at(partition));
-        failover::truncate_to_target(position, end.offset);
-        source_ends.push_back({topic, index, position.next, id});
-        own_ends.push_back(
-            {topic, index, std::max(failover::target_end(position.ranges), start->offset), id}
+        SEALANE_CO_TRY(
+            const CopyTail tail,
+            co_await check_tail(cluster, partition, position, deadline - cluster.world().now())
         );
-    }
+        if (tail != CopyTail::kIntact) {
+            SEALANE_CO_TRY(
+                const Offset end, co_await surviving_end(cluster, partition, position, deadline)
+            );
+            failover::truncate_to_target(position, end);
+        }
+        source_ends[i] = {topic, index, position.next, id};
+        own_ends[i] = {
+            topic, index, std::max(failover::target_end(position.ranges), start.offset), id
+        };
+        co_return Status{};
+    };
+    SEALANE_CO_CHECK(
+        co_await for_each_index(cluster.world(), partitions.size(), kShortReadsAtOnce, find_ends)
+    );
     const auto seal = [&](KafkaRoles& roles) {
         KafkaRoles::Inbound* const now = roles.find(link.name);
         if (now == nullptr || now->link.epoch != link.epoch || now->is_sealed) return Status{};
@@ -162,8 +177,11 @@ Task<Result<kafka::AlterMirrorLinkResponse>> order_at_kafka(
 ) {
     SEALANE_CO_TRY(const KafkaRoles before, co_await read_roles(cluster, deadline));
     SEALANE_CO_TRY(KafkaFacts facts, co_await read_kafka_facts(cluster, deadline));
-    if (request.operation == kafka::kLinkPinTopics) {
+    if (request.operation == kafka::kLinkPinTopics || request.operation == kafka::kLinkStandBy) {
         auto added = request.topics;
+        for (const kafka::TopicScope& scope : request.reverse_scopes)
+            for (const auto& [name, shape] : facts.topics)
+                if (config::scope_covers(scope, name)) added.push_back({name, shape.id, name});
         std::erase_if(added, [&before](const auto& one) {
             return before.filler_of(one.target_topic) != nullptr;
         });
@@ -191,7 +209,8 @@ Task<Result<kafka::AlterMirrorLinkResponse>> order_at_kafka(
         );
     } else if (request.operation == kafka::kLinkFence || request.operation == kafka::kLinkCallOff) {
         SEALANE_CO_CHECK(co_await apply_fence(cluster, deadline));
-    } else if (request.operation == kafka::kLinkPinTopics) {
+    } else if (request.operation == kafka::kLinkPinTopics ||
+               request.operation == kafka::kLinkStandBy) {
         // A standby without a fence is better than none, and `link status` reports it.
         (void)co_await apply_fence(cluster, deadline);
     }

@@ -62,6 +62,23 @@ Status take_event(const KafkaRoles& roles, KafkaRoles::Inbound& inbound, failove
     return {};
 }
 
+// The topics of a standby that match both of its links, and belong to no link, wave or drill.
+std::set<std::string> unreplicated_topics(
+    const KafkaRoles& roles, const KafkaRoles::Inbound& inbound, const failover::TopicShapes& topics
+) {
+    std::set<std::string> names;
+    if (inbound.is_sealed) return names;
+    for (const kafka::TopicScope& reverse : inbound.link.reverse_scopes)
+        for (const auto& [name, shape] : topics)
+            if (config::scope_covers(inbound.link.scope, name) &&
+                config::scope_covers(reverse, name) &&
+                std::ranges::count(inbound.topics_in_use, shape.id) == 0)
+                names.insert(name);
+    for (const KafkaRoles::Inbound& one : roles.inbound)
+        for (const MirrorLinkTopic& topic : one.link.topics) names.erase(topic.target_topic);
+    return names;
+}
+
 class RoleOrder {
  public:
     RoleOrder(
@@ -132,7 +149,7 @@ class RoleOrder {
                 });
                 return {};
             case kafka::kLinkStandBy:
-                link().reverse_scopes = request_.reverse_scopes;
+                stand_by();
                 return {};
             case kafka::kLinkSwitchOver:
                 if (link().state == kafka::kLinkPaused || link().topics.empty())
@@ -153,6 +170,15 @@ class RoleOrder {
         }
     }
 
+    void stand_by() {
+        if (link().reverse_scopes == request_.reverse_scopes) return;
+        link().reverse_scopes = request_.reverse_scopes;
+        inbound().topics_in_use.clear();
+        for (const std::string& name : unreplicated_topics(roles_, inbound(), facts_.topics))
+            if (!facts_.unused.contains(name))
+                inbound().topics_in_use.push_back(facts_.topics.at(name).id);
+    }
+
     Status upsert() {
         StoredLink& own = link();
         const std::string& source = request_.source_cluster_id;
@@ -165,6 +191,7 @@ class RoleOrder {
                 "the link exists with source cluster " + own.source_cluster_id + ", not " + source
             );
         own.source_cluster_id = source;
+        if (own.scope != request_.scope) own.reverse_scopes.clear();
         own.scope = request_.scope;
         if (check_steady())
             own.authority_epoch = std::max(
@@ -296,7 +323,10 @@ class RoleOrder {
         SEALANE_TRY(role, failover::transition(role, {RoleEvent::kRejoin}));
         SEALANE_TRY(role, failover::transition(role, {RoleEvent::kLogsReady}));
         StoredLink& own = link();
-        if (kafka::has_opened(own.state)) own.topics.clear();
+        if (kafka::has_opened(own.state)) {
+            own.topics.clear();
+            own.reverse_scopes.clear();
+        }
         store_role(inbound(), role);
         own.topics.insert(own.topics.end(), request_.topics.begin(), request_.topics.end());
         own.source_cluster_id = request_.source_cluster_id;
@@ -385,6 +415,7 @@ const KafkaRoles::Inbound* KafkaRoles::filler_of(const std::string& topic) const
 
 std::set<std::string> KafkaRoles::closed_topics(const failover::TopicShapes& topics) const {
     std::set<std::string> closed;
+    for (const Inbound& one : inbound) closed.merge(unreplicated_topics(*this, one, topics));
     for (const Inbound& one : inbound)
         for (const MirrorLinkTopic& topic : one.link.topics)
             if (!one.is_sealed) closed.insert(topic.target_topic);

@@ -44,10 +44,14 @@ struct KafkaRoles {
         kafka::MirrorLinksResponse::Link link;
         failover::LinkEnds own_ends;
         bool is_sealed = false;  // the mirror can write no more, so the handover offsets are final
+        // Unreplicated topics that had records when the cluster became the standby. A mistake in a
+        // link's patterns must not lock their producers out.
+        std::vector<Uuid> topics_in_use;
         static void fields(auto& io, auto& m) {
             io.field("Link", m.link, kafka::Since{0});
             io.field("OwnEnds", m.own_ends, kafka::Since{0});
             io.field("IsSealed", m.is_sealed, kafka::Since{0});
+            io.field("TopicsInUse", m.topics_in_use, kafka::Since{0}, kafka::Tagged{0});
         }
         friend bool operator==(const Inbound&, const Inbound&) = default;
     };

@@ -22,6 +22,13 @@ class LinkPositionsReader {
     // The same until `owner`, which has just been written, is there: seen that, seen all that was
     // committed before it.
     [[nodiscard]] runtime::Task<Status> read_to(kafka::LinkOwner owner, Instant deadline);
+    // A record was just appended at `offset`. If that was read before, the topic has lost its tail,
+    // and is read again in full.
+    void on_appended(Offset offset) {
+        if (offset >= next_) return;
+        positions_.positions.clear();
+        next_ = Offset(0);
+    }
     [[nodiscard]] const kafka::LinkPositions& positions() const { return positions_; }
     [[nodiscard]] const TopicPartition& partition() const { return partition_; }
 

@@ -25,6 +25,63 @@ ConsumerOptions options_of_range(Isolation isolation, bool is_long) {
     return options;
 }
 
+struct SingleFetch {
+    TopicPartition partition;
+    Offset offset;
+    Isolation isolation;
+    bool is_one_batch = false;
+};
+
+Task<Result<FetchedPartition>> fetch_once(
+    ClusterClient& cluster, Leader leader, SingleFetch what, Duration timeout
+) {
+    runtime::World& world = cluster.world();
+    SEALANE_CO_TRY(
+        const auto connection,
+        co_await cluster.connection(leader.broker, Lane::kFetch, world.now() + timeout)
+    );
+    kafka::FetchRequest request;
+    request.max_wait_ms = 0;
+    request.min_bytes = 0;
+    request.max_bytes = static_cast<std::int32_t>(
+        std::max(kLeastSharedFetch, kSharedFetchBytes / (connection->open_requests() + 2))
+    );
+    if (what.is_one_batch) request.max_bytes = 1;  // brokers return the first batch whole
+    request.isolation_level = static_cast<std::int8_t>(what.isolation);
+    auto& topic = request.topics.emplace_back();
+    topic.topic = what.partition.topic;
+    topic.topic_id = leader.topic_id;
+    auto& asked = topic.partitions.emplace_back();
+    asked.partition = what.partition.partition;
+    asked.fetch_offset = what.offset;
+    asked.current_leader_epoch = leader.epoch;
+    asked.partition_max_bytes = request.max_bytes;
+    const std::int16_t version = leader.topic_id.is_zero() ? kLastFetchByName : INT16_MAX;
+    SEALANE_CO_TRY(
+        const RawAnswer raw,
+        co_await send_pipelined(
+            world, connection, kafka::MessageView::of(request), timeout, version
+        )
+    );
+    SEALANE_CO_TRY(const auto response, raw.decode<kafka::FetchResponse>());
+    if (response.responses.empty() || response.responses.front().partitions.empty())
+        co_return fail(ErrorCode::kMalformed, "the response lacks the partition");
+    FetchPositions position;
+    position.assign(what.partition, StartAt::at(what.offset));
+    auto fetched = position.take(
+        {what.partition,
+         what.offset,
+         leader.epoch,
+         kNoLeaderEpoch,
+         position.generation(what.partition)},
+        response.responses.front().partitions.front()
+    );
+    if (!fetched) co_return fail(ErrorCode::kBusy, "the records cannot be read yet");
+    if (fetched->error) co_return fail(*fetched->error);
+    fetched->topic_id = leader.topic_id;
+    co_return *std::move(fetched);
+}
+
 }  // namespace
 
 RangeReader::RangeReader(
@@ -57,52 +114,40 @@ Task<Result<FetchedPartition>> RangeReader::fetch(Duration timeout) {
 }
 
 Task<Result<FetchedPartition>> RangeReader::fetch_shared(Duration timeout) {
-    runtime::World& world = cluster_.world();
-    const Instant deadline = world.now() + timeout;
+    const Instant deadline = cluster_.world().now() + timeout;
     // A later leadership refuses the first one's epoch, and the Consumer checks for a truncation.
     std::optional<Leader> leader = leader_;
     if (!leader) {
         SEALANE_CO_TRY(leader, co_await cluster_.leader(partition_, deadline));
     }
+    auto fetched =
+        co_await fetch_once(cluster_, *leader, {partition_, next_.offset, isolation_}, timeout);
+    if (fetched) leader_ = leader;
+    co_return fetched;
+}
+
+Task<Result<FetchedPartition>> fetch_batch(
+    ClusterClient& cluster,
+    TopicPartition partition,
+    Offset offset,
+    Isolation isolation,
+    Duration timeout
+) {
     SEALANE_CO_TRY(
-        const auto connection, co_await cluster_.connection(leader->broker, Lane::kFetch, deadline)
+        const Leader leader, co_await cluster.leader(partition, cluster.world().now() + timeout)
     );
-    kafka::FetchRequest request;
-    request.max_wait_ms = 0;
-    request.min_bytes = 0;
-    request.max_bytes = static_cast<std::int32_t>(
-        std::max(kLeastSharedFetch, kSharedFetchBytes / (connection->open_requests() + 2))
-    );
-    request.isolation_level = static_cast<std::int8_t>(isolation_);
-    auto& topic = request.topics.emplace_back();
-    topic.topic = partition_.topic;
-    topic.topic_id = leader->topic_id;
-    auto& asked = topic.partitions.emplace_back();
-    asked.partition = partition_.partition;
-    asked.fetch_offset = next_.offset;
-    asked.current_leader_epoch = leader->epoch;
-    asked.partition_max_bytes = request.max_bytes;
-    const std::int16_t version = leader->topic_id.is_zero() ? kLastFetchByName : INT16_MAX;
-    SEALANE_CO_TRY(
-        const RawAnswer raw,
-        co_await send_pipelined(
-            world, connection, kafka::MessageView::of(request), timeout, version
-        )
-    );
-    SEALANE_CO_TRY(const auto response, raw.decode<kafka::FetchResponse>());
-    if (response.responses.empty() || response.responses.front().partitions.empty())
-        co_return fail(ErrorCode::kMalformed, "the response lacks the partition");
-    FetchPositions position;
-    position.assign(partition_, StartAt::at(next_.offset));
-    auto fetched = position.take(
-        {partition_, next_.offset, leader->epoch, next_.epoch, position.generation(partition_)},
-        response.responses.front().partitions.front()
-    );
-    if (!fetched) co_return fail(ErrorCode::kBusy, "the records cannot be read yet");
-    if (fetched->error) co_return fail(*fetched->error);
-    leader_ = leader;
-    fetched->topic_id = leader->topic_id;
-    co_return *std::move(fetched);
+    auto fetched =
+        co_await fetch_once(cluster, leader, {partition, offset, isolation, true}, timeout);
+    if (!fetched && fetched.error().code() != ErrorCode::kBusy &&
+        is_retriable(fetched.error().code()))
+        cluster.leader_changed(partition);
+    co_return fetched;
+}
+
+bool is_unreadable_batch(ErrorCode code) {
+    return code == ErrorCode::kOffsetOutOfRange || code == ErrorCode::kCorruptMessage ||
+           code == ErrorCode::kTopicAuthorizationFailed || code == ErrorCode::kInvalidRecord ||
+           code == ErrorCode::kMessageTooLarge;
 }
 
 Task<Result<FetchedPartition>> RangeReader::poll_consumer(Instant deadline) {

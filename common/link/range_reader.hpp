@@ -38,4 +38,16 @@ class RangeReader {
     std::unique_ptr<Consumer> consumer_;
 };
 
+// Fetches the batch with this offset, or the next one, without retries. kBusy: the readable log
+// ends before it.
+[[nodiscard]] runtime::Task<Result<FetchedPartition>> fetch_batch(
+    ClusterClient& cluster,
+    TopicPartition partition,
+    Offset offset,
+    Isolation isolation,
+    Duration timeout
+);
+// Whether a retry of fetch_batch() would fail with this error again.
+[[nodiscard]] bool is_unreadable_batch(ErrorCode code);
+
 }  // namespace sealane::client

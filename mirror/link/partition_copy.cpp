@@ -276,12 +276,16 @@ void PartitionCopy::on_answer(Instant now, const Answer& answer) {
         drop_queue();
         assignment_ = 0;
     } else if (state_ == State::kReading) {
-        if (trouble_.empty()) failure_.clear();
-        failure_.note(Error(answer.error, answer.detail), now);
-        trouble(now, trouble_text(answer));
+        retry_later(now, Error(answer.error, answer.detail));
     }
     if (state_ == State::kReading && cause_ && queue_.empty() && in_flight_.empty())
         state_ = State::kStopped;
+}
+
+void PartitionCopy::retry_later(Instant now, const Error& why) {
+    if (trouble_.empty()) failure_.clear();
+    failure_.note(why, now);
+    trouble(now, trouble_text({why.code(), why.detail()}));
 }
 
 void PartitionCopy::source_compacts() {

@@ -85,7 +85,7 @@ class PartitionCopy {
     [[nodiscard]] std::optional<Offset> read_position() const {
         return splitter_ ? std::optional(splitter_->read_position()) : std::nullopt;
     }
-    // A replica gets whole batches. If the source's log starts inside the first one, this is where.
+    // If the source's log starts inside a replica's first batch, this is where.
     [[nodiscard]] Offset trimmed_start() const { return trimmed_start_; }
 
     // The source compacts the topic from now on: offsets may be missing.
@@ -105,6 +105,8 @@ class PartitionCopy {
 
     // A connection or the link's state changed: ask again when everything in flight is answered.
     void restart();
+    // Shows a transient error of the target, and asks for the position again after a pause.
+    void retry_later(Instant now, const Error& why);
     // The parts in flight will never be answered (their connection is gone).
     void abandon_in_flight();
     // The topic or the whole source is in trouble.
@@ -132,6 +134,8 @@ class PartitionCopy {
 
     // Record bytes of Data frames that need no room any more, since the last call: new credit.
     [[nodiscard]] std::int64_t release();
+    // The position that the target has acknowledged last.
+    [[nodiscard]] Offset carried_end() const { return carried_end_; }
     [[nodiscard]] const LagGauge& lag() const { return lag_; }
     // Whether lag() is of the target as it is now: its log may have been cut since the position was
     // asked last.

@@ -27,9 +27,10 @@ bool may_have_been_compacted(const kafka::RecordBatch& behind_hole) {
     return first && (!*first || (*first)->key);
 }
 
-// The batch without the records below `from`; nothing when it has no others.
+// The batch without the records below `from`; nothing when it has no others. A replica's batch
+// keeps its offsets and sequences, as it would in a compaction.
 Result<std::optional<kafka::RecordBatch>> records_from(
-    const kafka::RecordBatch& batch, Offset from
+    const kafka::RecordBatch& batch, Offset from, LinkKind kind
 ) {
     SEALANE_TRY(const auto records, kafka::read_records(batch));
     const auto first = std::ranges::find_if(records, [from](const kafka::Record& record) {
@@ -37,7 +38,8 @@ Result<std::optional<kafka::RecordBatch>> records_from(
     });
     if (first == records.end()) return std::nullopt;
     kafka::BatchOptions options;
-    options.base_offset = first->offset;
+    options.base_offset = kind == LinkKind::kReplica ? batch->base_offset() : first->offset;
+    if (kind == LinkKind::kReplica) options.base_sequence = batch->base_sequence();
     options.leader_epoch = batch->leader_epoch();
     options.codec = batch->codec();
     options.timestamp_type = batch->timestamp_type();
@@ -124,8 +126,7 @@ RunSplitter::Outcome RunSplitter::split(BufferSlice records, Transactions transa
 
 // Leaves out what lies before the place to begin in the first batch.
 Status RunSplitter::begin_inside(BufferSlice& records, Transactions& transactions) {
-    // The log may start inside a batch. A replica needs it whole, and is trimmed afterwards.
-    const bool at_log_start = rules_.kind == LinkKind::kAggregate && expected_ != read_position_;
+    const bool at_log_start = expected_ != read_position_ || is_target_empty_;
     if (!first_ || (!passed_first_ && !at_log_start)) return {};
     kafka::BatchCursor cursor(records, kafka::Truncation::kIsError);
     std::optional<kafka::RecordBatch> batch;
@@ -133,7 +134,12 @@ Status RunSplitter::begin_inside(BufferSlice& records, Transactions& transaction
         SEALANE_TRY(batch, cursor.next());
     } while (batch && (*batch)->next_offset() <= read_position_);
     if (!batch || (*batch)->is_control() || (*batch)->base_offset() >= read_position_) return {};
-    SEALANE_TRY(const auto rest, records_from(*batch, read_position_));
+    SEALANE_TRY(const auto rest, records_from(*batch, read_position_, rules_.kind));
+    // A replica needs the batch's last offset, and its size limit. Failing that, LogStartKeeper
+    // hides the records.
+    const bool fits =
+        rest && (*rest)->last_offset() == (*batch)->last_offset() && rest->size() <= batch->size();
+    if (rules_.kind == LinkKind::kReplica && !fits) return {};
     BufferChain chain;
     if (rest) {
         const bool aborted =
@@ -151,7 +157,7 @@ std::optional<StopCause> RunSplitter::check_position(const kafka::RecordBatch& f
     const kafka::RecordBatchView batch = found.view();
     const bool first = std::exchange(first_, false);
     if (batch.base_offset() < read_position_) {
-        // Reading may begin inside a batch where the log start does; it is carried whole.
+        // Reading may begin inside a batch where the log start does.
         const bool fits =
             first && (!expected_ || is_target_empty_ || batch.base_offset() >= *expected_);
         if (fits) {

@@ -25,7 +25,7 @@ struct SourceRun {
     std::int64_t record_count = 0;
     LeaderEpoch last_epoch = kNoLeaderEpoch;  // before `end`
     bool torn = false;                        // a transaction goes on behind it
-    kafka::SourceMark mark = {};              // of topics without an id
+    kafka::SourceMark mark = {};              // as in Data
     Offset purged_to{0};                      // as in the fetch of the records
     friend bool operator==(const SourceRun&, const SourceRun&) = default;
 };

@@ -6,6 +6,7 @@
 #include "common/client/consumer.hpp"
 #include "common/client/log_extents.hpp"
 #include "mirror/link/fair_queue.hpp"
+#include "mirror/link/leader_session.hpp"
 #include "mirror/link/rate_limiter.hpp"
 #include "mirror/link/send_window.hpp"
 #include "mirror/source/schema_sender.hpp"
@@ -30,7 +31,6 @@ struct FeedSession {
     runtime::TaskGroup& tasks;  // stopping them ends the session
     SourceHold& hold;
     std::optional<SourcePair>& pair;
-    const std::map<std::string, std::vector<Topics::Config>>& configs;  // by topic
     const bool& has_pair_logs;
     std::function<Status()> check_source_id;
     std::function<std::int64_t()> bandwidth_limit;
@@ -83,6 +83,8 @@ class RecordFeed {
         std::optional<Instant> unknown_since;  // the topic
         std::string trouble;                   // as it was logged last
         std::set<schemas::SchemaId> sent_schemas;
+        LeaderSession leader;  // in which the mark was checked
+        std::optional<Instant> leader_lost_at;
     };
     // Starts reading when log start, end and topic id are known and right (source_assignments.cpp).
     [[nodiscard]] runtime::Task<void> begin_loop();
@@ -92,12 +94,22 @@ class RecordFeed {
     [[nodiscard]] std::optional<client::StartAt> unknown_place(
         const Assign& what, const client::LogExtent& log
     ) const;
-    // Partitions that do not hold what was carried of them: their topic has no id and was made
-    // again.
-    [[nodiscard]] runtime::Task<Result<std::set<TopicPartition>>> find_made_again(
-        const std::vector<Assign>& led
+    // These are in source_marks.cpp.
+    struct MarkCheck {
+        LeaderSession session;
+        bool is_contradicted = false;
+    };
+    [[nodiscard]] runtime::Task<Result<MarkCheck>> check_mark(Assign what);
+    [[nodiscard]] runtime::Task<std::vector<Result<MarkCheck>>> check_marks(std::vector<Assign> led
     );
-    void begin_reading(Assigned& assigned, const client::LogExtent& log, Offset place);
+    [[nodiscard]] bool needs_recheck(const TopicPartition& partition, const Assigned& assigned)
+        const;
+    void queue_recheck(const TopicPartition& partition, const Assigned& assigned);
+    void recheck_idle_partitions();
+
+    void begin_reading(
+        Assigned& assigned, const client::LogExtent& log, Offset place, const MarkCheck& mark
+    );
     [[nodiscard]] bool begins_in_common(Assigned& assigned, const client::LogExtent& log);
     void begin_later(Assigned& assigned, const Error& why);
     // The data path (source_records.cpp).
@@ -106,6 +118,7 @@ class RecordFeed {
         std::int64_t assignment = 0;
         Result<std::vector<Offset>> aborted;
         std::size_t sent_batches = 0;
+        bool is_recheck = false;  // it has no records, and starts the assignment again
     };
     [[nodiscard]] std::unique_ptr<client::Consumer> make_consumer() const;
     [[nodiscard]] runtime::Task<void> poll_loop();
@@ -158,6 +171,7 @@ class RecordFeed {
     // What was fetched for slow target brokers. Their partitions are paused until it has been sent.
     std::map<BrokerId, std::deque<Fetched>> parked_;
     std::int64_t sent_bytes_ = 0;
+    Instant next_recheck_;
     runtime::Event changed_;   // for assignments that have not started
     runtime::Event sendable_;  // for records that wait for credit or for a connection
     StripeSender out_{sendable_};

@@ -51,6 +51,20 @@ std::optional<Stopped> is_outside(Offset from, const LogExtent& log) {
     );
 }
 
+Stopped stopped_by_mark(const Assign& what) {
+    const std::string detail = "the source has a different record at offset " +
+                               std::to_string(what.mark.offset.value) +
+                               " than the one that was replicated";
+    if (what.topic_id.is_zero()) return stopped(Cause::kTopicRecreated, detail, what.offset);
+    return stopped(
+        Cause::kTruncated,
+        detail +
+            ", as after a restore from a snapshot. Save the records that only the target has, and "
+            "delete the topic there to copy it again",
+        what.mark.offset
+    );
+}
+
 // The offset of `what.begin`, which is `place` when it is a time. That may lie behind the end: of
 // what can be read, or as it was when that was asked for.
 Offset beginning(const Assign& what, const LogExtent& log, Offset place) {
@@ -188,8 +202,9 @@ Task<void> RecordFeed::begin_at(BrokerId leader, std::vector<Assign> led) {
         found = co_await client::list_offsets(
             context_.cluster, std::move(places), false, context_.world.now() + kPatience
         );
-    const auto made_again = co_await find_made_again(led);
-    for (const Assign& what : led) {
+    const auto marks = co_await check_marks(led);
+    for (std::size_t i = 0; i < led.size(); ++i) {
+        const Assign& what = led[i];
         const TopicPartition partition{what.topic, what.partition};
         Assigned* assigned = current(partition, what.assignment);
         if (assigned == nullptr) continue;
@@ -200,28 +215,19 @@ Task<void> RecordFeed::begin_at(BrokerId leader, std::vector<Assign> led) {
             begin_later(*assigned, log.error());
         } else if (place != found.end() && !place->second) {
             begin_later(*assigned, place->second.error());
-        } else if (!made_again) {
-            begin_later(*assigned, made_again.error());
-        } else if (made_again->contains(partition)) {
-            stop_assignment(
-                what.assignment,
-                stopped(
-                    Cause::kTopicRecreated,
-                    "the source has a different record at offset " +
-                        std::to_string(what.mark.offset.value) +
-                        " than the one that was replicated",
-                    what.offset
-                )
-            );
+        } else if (!marks[i]) {
+            begin_later(*assigned, marks[i].error());
         } else {
             begin_reading(
-                *assigned, *log, place == found.end() ? kNoOffset : place->second->offset
+                *assigned, *log, place == found.end() ? kNoOffset : place->second->offset, *marks[i]
             );
         }
     }
 }
 
-void RecordFeed::begin_reading(Assigned& assigned, const LogExtent& log, Offset place) {
+void RecordFeed::begin_reading(
+    Assigned& assigned, const LogExtent& log, Offset place, const MarkCheck& mark
+) {
     if (session_.pair && !begins_in_common(assigned, log)) return;
     const Assign what = assigned.what;
     const Offset from = what.offset == kNoOffset ? beginning(what, log, place) : what.offset;
@@ -231,6 +237,9 @@ void RecordFeed::begin_reading(Assigned& assigned, const LogExtent& log, Offset 
         );
     std::optional<Stopped> trouble = history_differs(what, log);
     if (!trouble) trouble = is_outside(from, log);
+    if (mark.is_contradicted && what.mark.offset != kNoOffset &&
+        (!trouble || what.topic_id.is_zero()))
+        trouble = stopped_by_mark(what);
     if (trouble) return stop_assignment(what.assignment, *std::move(trouble));
     Started started;
     started.assignment = what.assignment;
@@ -243,6 +252,8 @@ void RecordFeed::begin_reading(Assigned& assigned, const LogExtent& log, Offset 
     session_.hold.began({what.topic, what.partition}, what.topic_id, from);
     assigned.started = true;
     assigned.told = true;
+    assigned.leader = mark.session;
+    assigned.leader_lost_at.reset();
     assigned.asked = false;
     assigned.trouble.clear();
     assigned.backoff.reset();
@@ -289,6 +300,7 @@ bool RecordFeed::begins_in_common(Assigned& assigned, const LogExtent& log) {
     );
     assigned.what.offset = common.end;
     assigned.what.last_epoch = common.epoch;
+    assigned.what.mark = {};
     assigned.forked = true;
     return true;
 }

@@ -104,6 +104,16 @@ void SourceHold::raise_purge_baseline(const PartitionKey& key, Offset baseline) 
     raised_.insert(key.first);
 }
 
+Task<void> SourceHold::store_purge_baseline(TopicPartition partition, Uuid topic, Offset carried) {
+    if (!asked_ || target_writes_) co_return;
+    std::vector<MirrorHold> holds{{"", partition.topic, topic, {}}};
+    MirrorHold::Partition& held = partition_of(holds.front(), partition.partition);
+    held.carried = carried;
+    held.purge_baseline = baselines_.at({topic, partition.partition});
+    // After a failure, loop() stores it.
+    if (co_await send(name_, std::move(holds))) held_[topic] = partition.topic;
+}
+
 Task<Status> SourceHold::load() {
     if (asked_) co_return Status{};
     const Status found = co_await find_known();

@@ -37,6 +37,13 @@ class SourceHold {
     // Empty if the partition has no hold and has not been read in this session.
     [[nodiscard]] std::optional<Offset> purge_baseline(const PartitionKey& key) const;
     void raise_purge_baseline(const PartitionKey& key, Offset baseline);
+    // Stores the baseline now, so that a copy that is interrupted after its first records can
+    // continue.
+    [[nodiscard]] runtime::Task<void> store_purge_baseline(
+        TopicPartition partition, Uuid topic, Offset carried
+    );
+    // Valid after load().
+    [[nodiscard]] bool is_offered() const { return asked_; }
 
  private:
     [[nodiscard]] runtime::Task<Status> find_known();

@@ -1,55 +1,77 @@
-// RecordFeed: clusters older than Kafka 2.8 have no topic ids. Whether a topic is still the one
-// that was carried is told by a batch of it, which must be there as it was.
+// RecordFeed: notices a source that has other records at replicated offsets, although its leader
+// epochs fit. The brokers of a pair recognize a restored primary themselves.
 
-#include "mirror/link/topic_settings.hpp"
+#include "common/link/many_partitions.hpp"
+#include "common/link/range_reader.hpp"
+#include "mirror/link/source_mark.hpp"
 #include "mirror/source/record_feed.hpp"
 
 namespace sealane::mirror {
 
-using client::StartAt;
 using runtime::Task;
 
-Task<Result<std::set<TopicPartition>>> RecordFeed::find_made_again(const std::vector<Assign>& led) {
-    std::map<TopicPartition, kafka::SourceMark> marks;
-    for (const Assign& what : led) {
-        // Compaction writes batches anew.
-        const auto settings = session_.configs.find(what.topic);
-        const bool keeps_batches =
-            settings != session_.configs.end() && !compacts(settings->second);
-        if (what.topic_id.is_zero() && what.mark.offset != kNoOffset && keeps_batches)
-            marks.emplace(TopicPartition{what.topic, what.partition}, what.mark);
+Task<Result<RecordFeed::MarkCheck>> RecordFeed::check_mark(Assign what) {
+    MarkCheck check;
+    if (!context_.half.pair.empty()) co_return check;
+    if (tasks_.stopping()) co_return fail(Error::stopped());
+    const TopicPartition partition{what.topic, what.partition};
+    SEALANE_CO_TRY(
+        check.session,
+        co_await LeaderSession::open(
+            context_.cluster, partition, consumer_->lane(), context_.world.now() + kPatience
+        )
+    );
+    if (what.mark.offset == kNoOffset) co_return check;
+    const auto fetched = co_await client::fetch_batch(
+        context_.cluster,
+        partition,
+        what.mark.offset,
+        client::Isolation::kReadUncommitted,
+        context_.cluster.options().request_timeout
+    );
+    // The log's extent shows whether a missing batch has expired or was truncated.
+    if (!fetched && fetched.error().code() != ErrorCode::kBusy &&
+        !client::is_unreadable_batch(fetched.error().code()))
+        co_return fail(fetched.error());
+    check.is_contradicted = fetched && contradicts(what.mark, fetched->batches.front());
+    co_return check;
+}
+
+Task<std::vector<Result<RecordFeed::MarkCheck>>> RecordFeed::check_marks(std::vector<Assign> led) {
+    std::vector<Result<MarkCheck>> checks(led.size());
+    const auto check_one = [&](std::size_t i) -> Task<Status> {
+        checks[i] = co_await check_mark(led[i]);
+        co_return Status{};
+    };
+    (void)co_await client::for_each_index(
+        context_.world, led.size(), client::kShortReadsAtOnce, check_one
+    );
+    co_return checks;
+}
+
+bool RecordFeed::needs_recheck(const TopicPartition& partition, const Assigned& assigned) const {
+    return assigned.started && assigned.what.mark.offset != kNoOffset &&
+           context_.half.pair.empty() && !assigned.leader.lasts(context_.cluster, partition);
+}
+
+// The request waits in the backlog, because the records before it are still to be sent.
+void RecordFeed::queue_recheck(const TopicPartition& partition, const Assigned& assigned) {
+    consumer_->unassign(partition);
+    Fetched request{{}, assigned.what.assignment, {}, 0, true};
+    request.data.partition = partition;
+    backlog_.push(partition.topic, std::move(request), 0);
+}
+
+void RecordFeed::recheck_idle_partitions() {
+    const Instant now = context_.world.now();
+    if (now < next_recheck_) return;
+    next_recheck_ = now + 1s;
+    for (auto& [partition, assigned] : assigned_) {
+        if (!needs_recheck(partition, assigned)) continue;
+        // The consumer finds the next leader sooner than a new start would.
+        if (!assigned.leader_lost_at) assigned.leader_lost_at = now;
+        if (consumer_->end(partition, *assigned.leader_lost_at)) queue_recheck(partition, assigned);
     }
-    std::set<TopicPartition> changed;
-    if (marks.empty()) co_return changed;
-    client::ConsumerOptions options;
-    options.partition_fetch_bytes = 1;  // brokers give a whole batch at least
-    options.ranges = 1;
-    client::Consumer consumer(context_.cluster, options);
-    for (const auto& [partition, mark] : marks)
-        consumer.assign(partition, StartAt::at(mark.offset));
-    Status looked{};
-    const Instant deadline = context_.world.now() + kPatience;
-    while (looked && !marks.empty()) {
-        const auto fetched = co_await consumer.poll_batches(deadline);
-        if (!fetched || !*fetched) {
-            looked = fail(
-                fetched ? Error(ErrorCode::kDeadlineExceeded, "reading replicated records")
-                        : fetched.error()
-            );
-            break;
-        }
-        const client::FetchedPartition& found = **fetched;
-        const kafka::SourceMark mark = marks.at(found.partition);
-        // What has expired, or is not there any more, other checks judge.
-        const bool same = found.error || (found.batches.front()->base_offset() == mark.offset &&
-                                          found.batches.front()->crc() == mark.crc);
-        if (!same) changed.insert(found.partition);
-        consumer.unassign(found.partition);
-        marks.erase(found.partition);
-    }
-    co_await consumer.stop();
-    if (!looked) co_return fail(looked.error());
-    co_return changed;
 }
 
 }  // namespace sealane::mirror

@@ -55,7 +55,7 @@ runtime::Task<void> SourcePermissions::read_acl_patterns(Part part) {
     const auto acls = co_await client::read_acls(context_.cluster, type, began + kPatience);
     if (!acls) {
         // The permission is optional, and the source logs each refusal.
-        if (lacks_permission(acls.error().code())) state.next_acls = began + 600s;
+        if (lacks_permission(acls.error().code())) state.next_acls = began + 60s;
         co_return;
     }
     state.next_acls = began + 5ms * std::ssize(*acls);
@@ -84,9 +84,15 @@ runtime::Task<void> SourcePermissions::find_hidden(
         if (!glob.starts_with("__") && own.takes(example) && asked.takes(example))
             patterns.emplace(example, glob);
     };
-    for (const std::string& glob :
-         part == Part::kGroups ? half.groups_include : half.topics_include)
-        add(is_regex_pattern(glob) ? "*" : glob);
+    for (const std::string& pattern :
+         part == Part::kGroups ? half.groups_include : half.topics_include) {
+        const std::string glob = is_regex_pattern(pattern) ? "*" : pattern;
+        add(glob);
+        // A prefix also hides names of a glob that continues after a star, such as *.events.
+        for (std::size_t at = 0; at + 1 < glob.size(); ++at)
+            for (const std::string& prefix : state.acl_patterns)
+                if (glob[at] == '*' && prefix.ends_with('*')) add(prefix + glob.substr(at + 1));
+    }
     std::ranges::for_each(state.acl_patterns, add);
     for (const std::string& name : listed) patterns.erase(name);
     const auto hidden = co_await first_hidden(part, std::move(patterns));

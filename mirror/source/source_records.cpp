@@ -2,6 +2,7 @@
 // target side's credit and a connection with room let them go.
 
 #include "common/kafka/records/purge_offset.hpp"
+#include "mirror/link/source_mark.hpp"
 #include "mirror/source/record_feed.hpp"
 
 #include <algorithm>
@@ -38,6 +39,17 @@ BufferSlice one_slice(BufferChain batches) {
     return {std::shared_ptr<const std::byte[]>(std::move(owner), all.data()), all};
 }
 
+// A Kafka target stores this mark with its position, which may end before markers and aborted
+// records.
+kafka::SourceMark last_committed_mark(
+    std::span<const kafka::RecordBatch> batches, const std::vector<Offset>& aborted
+) {
+    for (const kafka::RecordBatch& batch : std::views::reverse(batches))
+        if (!batch->is_control() && !std::ranges::binary_search(aborted, batch->base_offset()))
+            return source_mark_of(batch.view()).value_or(kafka::SourceMark{});
+    return {};
+}
+
 }  // namespace
 
 // A replica is the source's log, open transactions included; an aggregate has no place for those.
@@ -70,6 +82,7 @@ Task<void> RecordFeed::poll_loop() {
             co_await change_limit();
             continue;
         }
+        recheck_idle_partitions();
         const Instant now = context_.world.now();
         const auto unparked = std::ranges::find_if(parked_, [this](const auto& entry) {
             return !window_.exceeds_share(entry.first);
@@ -155,6 +168,12 @@ Task<bool> RecordFeed::fetch_until(Instant deadline) {
     if (!*polled || !session_.check_source_id()) co_return false;
     const auto found = assigned_.find((*polled)->partition);
     if (found == assigned_.end() || !found->second.started) co_return false;
+    if ((*polled)->error) {
+        consumer_->unassign(found->first);
+    } else if (needs_recheck(found->first, found->second)) {
+        queue_recheck(found->first, found->second);
+        co_return true;
+    }
     Fetched fetched{**std::move(polled), found->second.what.assignment, {}, 0};
     if (!fetched.data.error) fetched.aborted = client::aborted_batches(fetched.data);
     const auto bytes = static_cast<std::int64_t>(fetched.data.bytes);
@@ -209,6 +228,11 @@ bool RecordFeed::accept_fetch(const Fetched& fetched, Assigned& assigned) {
     const auto stop = [this, &fetched](Cause cause, std::string detail, Offset position) {
         stop_assignment(fetched.assignment, stopped(cause, std::move(detail), position));
     };
+    if (fetched.is_recheck) {
+        assigned.started = false;
+        changed_.notify_all();
+        return false;
+    }
     if (data.error) {
         const ErrorCode code = data.error->code();
         if (code == ErrorCode::kFencedLeaderEpoch && data.cut_at && session_.pair) {
@@ -236,7 +260,8 @@ bool RecordFeed::accept_fetch(const Fetched& fetched, Assigned& assigned) {
 Task<bool> RecordFeed::accept_purges(const Fetched& fetched) {
     const client::FetchedPartition& data = fetched.data;
     Status loaded;
-    if (data.purged_to > data.from) loaded = co_await session_.hold.load();
+    if (std::max(data.purged_to, data.compacted_to) > data.from)
+        loaded = co_await session_.hold.load();
     Assigned* assigned = current(fetched);
     if (assigned == nullptr) co_return false;
     if (!loaded) {
@@ -249,11 +274,18 @@ Task<bool> RecordFeed::accept_purges(const Fetched& fetched) {
     }
     const Assign& what = assigned->what;
     const SourceHold::PartitionKey key{what.topic_id, what.partition};
-    Offset baseline = session_.hold.purge_baseline(key).value_or(data.purged_to);
+    const Offset stored = session_.hold.purge_baseline(key).value_or(Offset(0));
+    // If the source offers no holds, the target side infers missed tombstones. Otherwise a missing
+    // hold, such as at a new primary, excuses no purge.
+    Offset baseline = session_.hold.is_offered() ? stored : data.purged_to;
     if (what.offset == kNoOffset) baseline = std::max(data.purged_to, data.compacted_to);
     baseline = std::max(baseline, what.accepted_purges);
     session_.hold.raise_purge_baseline(key, baseline);
-    if (!kafka::has_missed_purge(data.from, baseline, data.purged_to)) co_return true;
+    if (!kafka::has_missed_purge(data.from, baseline, data.purged_to)) {
+        if (baseline > std::max(stored, data.from))
+            co_await session_.hold.store_purge_baseline(data.partition, key.first, data.from);
+        co_return current(fetched) != nullptr;
+    }
     const std::string detail =
         "compaction at the source may have removed tombstones between offsets " +
         std::to_string(data.from.value) + " and " + std::to_string(data.purged_to.value) +
@@ -307,6 +339,7 @@ Task<std::int64_t> RecordFeed::send_frame(Fetched& fetched) {
     if (schemas_ && context_.half.schemas.framing_of(source.partition.topic).has_ids())
         end = co_await add_schemas(fetched, end, data);
     BufferChain records;
+    const auto batches = std::span(source.batches).subspan(next, end - next);
     while (next < end) records.append(source.batches[next++].bytes());
     const auto bytes = static_cast<std::int64_t>(records.size());
     if (bytes == 0 || !co_await wait_to_send(fetched, bytes)) co_return 0;
@@ -326,7 +359,8 @@ Task<std::int64_t> RecordFeed::send_frame(Fetched& fetched) {
     data.aborted = *fetched.aborted;
     data.purged_to = source.purged_to;
     const kafka::RecordBatch& last = source.batches[next - 1];
-    if (assigned->what.topic_id.is_zero()) data.mark = {last->base_offset(), last->crc()};
+    data.mark = last_committed_mark(batches, data.aborted);
+    if (const auto mark = source_mark_of(last.view())) assigned->what.mark = *mark;
     out_.send(std::move(data));
     assigned->what.offset = next == source.batches.size() ? source.next : last->last_offset() + 1;
     assigned->what.last_epoch = last->leader_epoch();

@@ -114,7 +114,6 @@ void SourceSession::open_channels(const Hello& hello, Welcome& welcome) {
         tasks_,
         hold_,
         pair_,
-        configs_,
         has_pair_logs_,
         [this] { return check_source_id(); },
         [this] { return bandwidth_limit(); },

@@ -1,8 +1,9 @@
 #include "mirror/target/position_keeper.hpp"
 
 #include "common/config/name_scope.hpp"
+#include "common/link/many_partitions.hpp"
+#include "mirror/target/copied_mark.hpp"
 #include "mirror/target/existing_records.hpp"
-#include "mirror/target/kafka/foreign_target.hpp"
 
 #include <algorithm>
 #include <set>
@@ -17,7 +18,8 @@ constexpr Duration kReadPatience = 60s;
 constexpr std::size_t kMostAsked = 1000;  // partitions at once
 constexpr Duration kPause = 500ms;        // before those without an answer are asked for again
 constexpr Duration kSynchronousPause = 50ms;
-constexpr Duration kRecheckEvery = 2s;
+constexpr Duration kRecheckPairEvery = 2s;
+constexpr Duration kRecheckEvery = 5s;
 constexpr Duration kRecheckTimeout = 3s;
 
 Route route_of(const LinkBoard& board, const CarriedPartition& carried) {
@@ -32,6 +34,10 @@ Route route_of(const LinkBoard& board, const CarriedPartition& carried) {
     if (leader && board.foreign == nullptr && target.broker_ids().size() > 1)
         route.broker = leader->broker;
     return route;
+}
+
+Offset acknowledged_end(const LinkBoard& board, const CarriedPartition& carried) {
+    return board.context.half.pair.empty() ? carried.copy.carried_end() : carried.confirmed_end;
 }
 
 // MirrorMaker's positions: there are none, whoever is asked.
@@ -79,7 +85,7 @@ Instant PositionKeeper::next_wake() const {
 }
 
 Task<void> PositionKeeper::loop() {
-    if (!board_.context.half.pair.empty() && !tasks_.stopping())
+    if (board_.foreign == nullptr && !tasks_.stopping())
         tasks_.spawn([this] { return recheck_loop(); });
     while (!tasks_.stopping()) {
         if (!board_.running() || !has_work()) {
@@ -92,34 +98,40 @@ Task<void> PositionKeeper::loop() {
 }
 
 Task<void> PositionKeeper::recheck_loop() {
-    while (co_await tasks_.sleep(kRecheckEvery)) {
-        std::map<TopicPartition, Offset> confirmed;
-        // In a pair, a topic has the same name on both clusters.
+    while (
+        co_await tasks_.sleep(board_.context.half.pair.empty() ? kRecheckEvery : kRecheckPairEvery)
+    ) {
+        std::map<LinkBoard::Key, Offset> confirmed;
         for (const auto& [key, carried] : board_.copies)
             if (carried.copy.is_placed() && carried.copy.at_rest() &&
-                carried.confirmed_end > Offset(0))
-                confirmed[{key.first, key.second}] = carried.confirmed_end;
+                acknowledged_end(board_, carried) > Offset(0))
+                confirmed[key] = acknowledged_end(board_, carried);
         if (board_.running() && !confirmed.empty()) co_await recheck(std::move(confirmed));
     }
 }
 
-Task<void> PositionKeeper::recheck(std::map<TopicPartition, Offset> confirmed) {
+Task<void> PositionKeeper::recheck(std::map<LinkBoard::Key, Offset> confirmed) {
     std::set<TopicPartition> asked;
-    for (const auto& [partition, end] : confirmed) asked.insert(partition);
+    for (const auto& [key, end] : confirmed)
+        asked.insert({board_.copies.at(key).target_topic, key.second});
     const TargetPositions found = co_await ask_target_positions(
         board_, std::move(asked), board_.world().now() + kRecheckTimeout
     );
-    for (const auto& [partition, log] : found.partitions) {
-        if (log.error_code != ErrorCode::kNone || log.log_end_offset >= confirmed[partition])
+    for (const auto& [key, end] : confirmed) {
+        const auto carried = board_.copies.find(key);
+        if (carried == board_.copies.end() || acknowledged_end(board_, carried->second) != end)
             continue;
-        const auto carried = board_.copies.find({partition.topic, partition.partition});
-        if (carried == board_.copies.end() || carried->second.confirmed_end != confirmed[partition])
-            continue;
+        const auto log = found.partitions.find({carried->second.target_topic, key.second});
+        if (log == found.partitions.end() || log->second.error_code != ErrorCode::kNone) continue;
+        const Offset next =
+            position_in(board_.context.half.kind, carried->second.origin, log->second)
+                .next.value_or(Offset(0));
+        if (next >= end) continue;
         board_.world()
-            .log("mirror.pair")
+            .log("mirror.topics")
             .warning(
-                "the standby has lost confirmed records, which are replicated again",
-                {{"partition", partition.to_string()}, {"end", log.log_end_offset.value}}
+                "the target has lost confirmed records, which are replicated again",
+                {{"partition", log->first.to_string()}, {"end", next.value}}
             );
         carried->second.copy.restart();
         board_.stir(carried->second);
@@ -186,10 +198,18 @@ Task<void> PositionKeeper::ask_positions() {
             doubtful.emplace(key, target);
     }
     if (!doubtful.empty()) co_await stop_at_existing_records(std::move(doubtful));
+    const std::vector<std::pair<LinkBoard::Key, TopicPartition>> listed(asked.begin(), asked.end());
+    const auto take_one = [&](std::size_t i) -> Task<Status> {
+        const auto answer = positions.partitions.find(listed[i].second);
+        if (answer != positions.partitions.end())
+            co_await take_answer(listed[i].first, answer->second);
+        co_return Status{};
+    };
+    (void)co_await client::for_each_index(
+        board_.world(), listed.size(), client::kShortReadsAtOnce, take_one
+    );
     bool any_missing = false;
     for (const auto& [key, target] : asked) {
-        const auto answer = positions.partitions.find(target);
-        if (answer != positions.partitions.end()) take_answer(key, answer->second);
         // Whoever got no answer asks again.
         const auto found = board_.copies.find(key);
         if (found == board_.copies.end() ||
@@ -320,26 +340,24 @@ Task<void> PositionKeeper::stop_at_existing_records(
     board_.tell();
 }
 
-void PositionKeeper::take_answer(
-    const std::pair<std::string, PartitionId>& key,
-    const kafka::MirrorPositionsResponse::Partition& answer
+Task<void> PositionKeeper::take_answer(
+    LinkBoard::Key key, kafka::MirrorPositionsResponse::Partition answer
 ) {
+    const auto mark = co_await read_copied_mark(board_, key, answer);
     const auto found = board_.copies.find(key);
-    if (found == board_.copies.end()) return;
-    if (answer.error_code == ErrorCode::kNone) {
-        // No append may follow that would confirm an uncommitted end, so it is read again.
-        if (board_.confirms && answer.high_watermark < answer.log_end_offset) return;
-        begin(key, found->second, answer);
-        return;
-    }
-    if (answer.error_code != ErrorCode::kUnknownTopicOrPartition) return;
-    board_.target_changed = true;  // TopicKeeper makes it again
+    if (found == board_.copies.end()) co_return;
+    if (answer.error_code == ErrorCode::kUnknownTopicOrPartition)
+        board_.target_changed = true;  // TopicKeeper makes it again
+    // No append may follow that would confirm an uncommitted end, so it is read again.
+    if (board_.confirms && answer.high_watermark < answer.log_end_offset) co_return;
+    if (mark && answer.error_code == ErrorCode::kNone) begin(key, found->second, answer, *mark);
 }
 
 void PositionKeeper::begin(
     const std::pair<std::string, PartitionId>& key,
     CarriedPartition& carried,
-    const kafka::MirrorPositionsResponse::Partition& answer
+    const kafka::MirrorPositionsResponse::Partition& answer,
+    const kafka::SourceMark& mark
 ) {
     PartitionCopy& copy = carried.copy;
     if (board_.stream == nullptr || copy.state() != PartitionCopy::State::kAsking) return;
@@ -375,7 +393,7 @@ void PositionKeeper::begin(
         assign.accepted_purges = copy.accepted_purges();
     // Behind a gap nothing is known about the epochs before it.
     if (copy.read_from() == copy.target_position().next) assign.last_epoch = copy.last_epoch();
-    if (board_.foreign != nullptr) assign.mark = board_.foreign->mark_of(carried);
+    assign.mark = mark;
     board_.stream->send(assign);
 }
 

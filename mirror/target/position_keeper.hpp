@@ -22,11 +22,11 @@ class PositionKeeper {
     [[nodiscard]] Instant next_wake() const;
     [[nodiscard]] runtime::Task<void> write_gaps();
     [[nodiscard]] runtime::Task<void> ask_positions();
-    // A standby can lose confirmed records to a snapshot or an unclean election. An append would
+    // A target can lose confirmed records to a snapshot or an unclean election. An append would
     // reveal that, but an idle partition gets none.
     [[nodiscard]] runtime::Task<void> recheck_loop();
     // Restarts the copies whose logs end below these confirmed offsets.
-    [[nodiscard]] runtime::Task<void> recheck(std::map<TopicPartition, Offset> confirmed);
+    [[nodiscard]] runtime::Task<void> recheck(std::map<LinkBoard::Key, Offset> confirmed);
     // Where MirrorMaker stopped, if the link is to go on there.
     [[nodiscard]] runtime::Task<void> read_mirrormaker();
     // Of what was there when the link began; null: it came later.
@@ -52,14 +52,14 @@ class PositionKeeper {
     [[nodiscard]] runtime::Task<void> stop_at_existing_records(
         std::map<std::pair<std::string, PartitionId>, TopicPartition> partitions
     );
-    void take_answer(
-        const std::pair<std::string, PartitionId>& key,
-        const kafka::MirrorPositionsResponse::Partition& answer
+    [[nodiscard]] runtime::Task<void> take_answer(
+        LinkBoard::Key key, kafka::MirrorPositionsResponse::Partition answer
     );
     void begin(
         const std::pair<std::string, PartitionId>& key,
         CarriedPartition& carried,
-        const kafka::MirrorPositionsResponse::Partition& answer
+        const kafka::MirrorPositionsResponse::Partition& answer,
+        const kafka::SourceMark& mark
     );
 
     LinkBoard& board_;

@@ -179,9 +179,10 @@ bool RecordIntake::take(const Frame& frame) {
         take_data(*data);
     } else if (const auto* started = std::get_if<Started>(&frame)) {
         if (auto* carried = board_.by_id(started->assignment)) {
+            // The source side starts an assignment again when its leader changes.
+            if (tombstones_ && !carried->copy.is_placed()) tombstones_->on_started(*carried);
             carried->copy.on_started(board_.world().now(), *started);
             board_.stir(*carried);
-            if (tombstones_) tombstones_->on_started(*carried);
             recheck_schemas(started->assignment);
         }
     } else if (const auto* ends = std::get_if<Ends>(&frame)) {

@@ -237,7 +237,7 @@ struct Assign {
     Offset offset = kNoOffset;                // -1: from where `begin` says
     LeaderEpoch last_epoch = kNoLeaderEpoch;  // of the record before offset, to find truncation
     std::int64_t begin = kBeginEarliest;
-    kafka::SourceMark mark = {};  // carried before `offset`, of topics without an id
+    kafka::SourceMark mark = {};  // a batch that was replicated before `offset`
     // The gap ledger covers purges below this offset. -1: never stop with Cause::kPurged.
     Offset accepted_purges = kNoOffset;
     Route route = {};
@@ -365,7 +365,7 @@ struct Data {
     // batches, by their base offsets, belong to aborted ones.
     bool decided = false;
     std::vector<Offset> aborted = {};
-    kafka::SourceMark mark = {};  // the last of the batches, of topics without an id
+    kafka::SourceMark mark = {};  // the last of the batches with committed records
     Offset purged_to{0};          // as in the fetch of the records
     std::int64_t sequence = 0;    // on data connections
     Route route = {};             // as in Assign

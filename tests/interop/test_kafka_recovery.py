@@ -250,7 +250,8 @@ def test_a_standby_that_kafka_or_its_admins_have_changed(workspace, seed):
     trial = Trial(workspace, seed, ("stand-in", "kafka"))
     estate, east, west = trial.estate, *trial.sites.values()
     estate.at("west", "topic", "create", "shop.own")
-    assert west.accepts("shop.own", "stray")
+    wait_for("the new topic is fenced", lambda: not west.accepts("shop.own", "stray"), SECONDS, pause=0.5)
+    assert west.accepts("shop.own", "stray", user="mirror")
     assert "shop.own: only the standby west has" in estate.status("east")["cause"]
     estate.at("west", "topic", "delete", "shop.own", "--yes")
     estate.at("west", "topic", "trim", ORDERS, "--offset=end", "--yes")

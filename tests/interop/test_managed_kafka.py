@@ -245,6 +245,7 @@ def test_partly_hidden_globs_and_a_dead_mirror_show_without_an_admin_address(sta
     sites = Restricted(stage, workspace, has_admin=False)
     estate = sites.estate
     sites.work()
+    estate.wait_status("unknown whether a DENY ACL hides")
     sites.run("east", "acl", "add", "--allow-principal=User:mirror", "--operation=describe", "--cluster-wide")
     estate.deploy(sites.clusters, [LINK | {"topics": ["o*"]}])
     estate.wait_status("STALLED", "hides the topics 'o*'")
@@ -256,6 +257,20 @@ def test_partly_hidden_globs_and_a_dead_mirror_show_without_an_admin_address(sta
     estate.wait_verified(1)
     estate.mirror.kill()
     estate.wait_status("STALLED", "has not reported to west")
+    estate.mirror.start()
+    estate.deploy(sites.clusters, [LINK | {"name": "first", "topics": ["orders*.events"]}])
+    denial = ("--deny-principal=User:mirror", "--operation=all", "--topic=orders.secret", "--prefixed")
+    sites.run("east", "acl", "add", *denial)
+    estate.wait_status("STALLED", "hides the topics 'orders.secret*.events'")
+    # Like a mirror of an earlier version, one without an admin address stores no status.
+    config = estate.mirror.config
+    estate.mirror.stop()
+    config.write_text(re.sub("admin.address:.*", "", config.read_text()).replace("first", "silent"))
+    sites.run("east", "topic", "create", "orders.events")
+    topology = workspace.path("topology.yaml")
+    topology.write_text(topology.read_text().replace("first", "silent"))
+    estate.mirror.start()
+    estate.wait_status("UNREACHABLE", "only the records were checked")
 
 
 @pytest.mark.long

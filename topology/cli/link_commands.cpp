@@ -71,7 +71,7 @@ Task<ExitCode> status_once(CommandContext context, const Topology& topology) {
             !context.invocation.has("link") || context.invocation.text("link") == link.name.value;
         if (asked) links.push_back(&link);
     }
-    auto all = co_await ask_links(pool, std::move(links), *deadline);
+    auto all = co_await report_links(pool, std::move(links), *deadline);
     co_await add_backup_links(pool, all, *deadline, context.invocation.text("link"));
     co_await pool.stop();
     if (context.invocation.json()) {

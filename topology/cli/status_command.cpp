@@ -222,7 +222,7 @@ Task<ExitCode> glance_at_topology(CommandContext context) {
             pairs[i] = co_await pair_status(pool, topology->pairs[i], *deadline);
         });
     ask_with_own_pool(questions, context, *topology, [&](ClusterPool& pool) -> Task<void> {
-        links = co_await ask_links(pool, asked, *deadline);
+        links = co_await report_links(pool, asked, *deadline);
         co_await add_backup_links(pool, links, *deadline);
     });
     PairChanges changes;

@@ -113,7 +113,7 @@ Task<ExitCode> status(CommandContext context) {
     ClusterPool pool = open_pool(context, *topology);
     std::vector<const Link*> asked;
     for (const Link& link : topology->links) asked.push_back(&link);
-    auto links = co_await ask_links(pool, std::move(asked), *deadline);
+    auto links = co_await report_links(pool, std::move(asked), *deadline);
     co_await add_backup_links(pool, links, *deadline);
     LinkNotes notes;
     const bool healthy = are_healthy(links);

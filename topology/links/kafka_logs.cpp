@@ -6,6 +6,7 @@
 #include "common/client/topic_settings.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/failover/carried_ranges.hpp"
+#include "common/link/kafka_tail.hpp"
 #include "common/link/record_stream.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/retained_since.hpp"
@@ -41,18 +42,26 @@ class KafkaLogs {
         const auto ends = co_await list_copies(client::StartAt::latest());
         std::string cause;
         for (auto& [partition, copy] : copies_) {
-            SEALANE_CO_TRY(const auto end, ends.at(partition));
-            if (end.offset >= failover::target_end(copy.position.ranges)) continue;
+            // A position says nothing about a topic that was deleted since.
+            const client::TopicInfo* const topic = target_.metadata().topic(partition.topic);
+            const Uuid& id = copy.position.target_topic_id;
+            if (topic != nullptr && !id.is_zero() && topic->id != id) {
+                copy.status->next = copy.status->source_start;
+                continue;
+            }
+            SEALANE_CO_TRY(auto end, ends.at(partition));
+            if (!copy.position.has_lost_tail &&
+                end.offset >= failover::target_end(copy.position.ranges))
+                continue;
+            if (status_.kind == LinkKind::kReplica) {
+                SEALANE_CO_TRY(
+                    end.offset,
+                    co_await client::surviving_end(target_, partition, copy.position, deadline_)
+                );
+            }
             failover::truncate_to_target(copy.position, end.offset);
             copy.status->next = copy.position.next;
-            cause = concat(
-                partition.to_string(),
-                ": ",
-                status_.to,
-                " has lost replicated records from offset ",
-                end.offset.value,
-                " on; delete the topic there, and it is copied again"
-            );
+            cause = partition.to_string() + ": " + client::lost_tail_text(status_.to);
         }
         co_return cause;
     }
@@ -132,7 +141,7 @@ class KafkaLogs {
                     partition.topic,
                     ": only the standby ",
                     status_.to,
-                    " has this topic, so it is neither fenced nor replicated; exclude it from the "
+                    " has this topic, and its records are not replicated; exclude it from the "
                     "links, or save its records and delete it"
                 );
         co_return "";

@@ -1,6 +1,7 @@
 #include "topology/links/mirror_word.hpp"
 
 #include "common/audit/audit_event.hpp"
+#include "common/client/access_rights.hpp"
 #include "common/config/scalar.hpp"
 #include "common/link/link_notebook.hpp"
 #include "common/runtime/task_group.hpp"
@@ -26,6 +27,7 @@ namespace json = boost::json;
 constexpr Duration kMirrorPatience = 5s;
 constexpr Duration kLinkPatience = 10s;
 constexpr Duration kSourceReportsWithin = 2s;
+constexpr Duration kFirstReportWithin = 3s;
 
 // Only links that should move can be worse than they look. Of one whose cluster does not answer the
 // mirror may know more than we do.
@@ -290,24 +292,44 @@ void add_mirror_word(
         judge_standby_half(topology, *link, pages, status);
 }
 
-Task<void> add_stored_report(
-    ClusterPool& pool, const MirrorAddresses& addresses, LinkStatus& status, Instant deadline
+namespace {
+
+// Operations check the records themselves, and must work with mirrors of earlier versions.
+enum class MissingReport : std::uint8_t { kWarns, kIsNotOk };
+
+Task<void> judge_stored_report(
+    ClusterPool& pool,
+    const MirrorAddresses& addresses,
+    MissingReport missing,
+    LinkStatus& status,
+    Instant deadline
 ) {
     const std::string domain(pool.topology().domain_of(status.to));
     const bool runs = status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
     if (addresses.contains(domain) || status.rests || !runs) co_return;
     client::ClusterClient& target = **pool.get(status.to);
     client::LinkNotebook notebook(target, status.link);
-    Status read = co_await target.refresh({kafka::positions_topic_of(status.link)}, deadline);
-    if (read && notebook.is_listed()) read = co_await notebook.read(deadline);
-    const std::string mirror = "the mirror of domain " + domain;
     const std::optional<kafka::LinkReport>& report = notebook.notes().report;
+    const Instant last_try = std::min(deadline + -1s, pool.world().now() + kFirstReportWithin);
+    Status read;
+    do {
+        read = co_await target.refresh({kafka::positions_topic_of(status.link)}, deadline);
+        if (read && notebook.is_listed()) read = co_await notebook.read(deadline);
+    } while (!report && missing == MissingReport::kIsNotOk && pool.world().now() < last_try &&
+             co_await target.pause(250ms));
+    const std::string mirror = "the mirror of domain " + domain;
     if (!read || !report) {
-        status.warnings.push_back(
+        std::string text =
             "only the records were checked, because no status of " + mirror + " can be read at " +
             status.to + (read ? "" : " (" + read.error().to_string() + ")") +
-            "; give that mirror an `admin` address"
-        );
+            "; start or upgrade that mirror, or give it an `admin` address in the topology file";
+        if (missing == MissingReport::kWarns || status.verdict != LinkHealth::kOk) {
+            status.warnings.push_back(std::move(text));
+        } else {
+            status.verdict = LinkHealth::kUnreachable;
+            status.cause = std::move(text);
+            status.remedy.reset();
+        }
         co_return;
     }
     const std::int64_t age_ms = pool.world().wall().ms - report->at_ms;
@@ -326,8 +348,31 @@ Task<void> add_stored_report(
     judge_entry(entry, "producer", status);
 }
 
-Task<std::vector<LinkStatus>> ask_links(
-    ClusterPool& pool, std::vector<const Link*> links, Instant deadline
+// Kafka omits the names that a client may not describe, and only its ACLs reveal that.
+Task<void> warn_of_unseen_denials(
+    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+) {
+    const Cluster* const cluster = pool.topology().find_cluster(status.from);
+    const auto source = pool.get(status.from);
+    const auto has_glob = [](const auto& names) {
+        return std::ranges::any_of(names.include, [](const Text& name) {
+            return name.value.find_first_of("*?") != std::string::npos;
+        });
+    };
+    if (status.verdict != LinkHealth::kOk || status.rests || !source ||
+        cluster->kind != ClusterKind::kKafka || !(has_glob(link.topics) || has_glob(link.groups)))
+        co_return;
+    const auto acls =
+        co_await client::read_acls(**source, identity::ResourceType::kCluster, deadline);
+    if (!acls && acls.error().code() == ErrorCode::kClusterAuthorizationFailed)
+        status.warnings.push_back(
+            "it is unknown whether a DENY ACL hides matching topics or groups at " + status.from +
+            "; grant the mirror Describe on the cluster, or list the names without globs"
+        );
+}
+
+Task<std::vector<LinkStatus>> gather_links(
+    ClusterPool& pool, std::vector<const Link*> links, MissingReport missing, Instant deadline
 ) {
     std::set<std::string> clusters;
     for (const Link* link : links) clusters.insert({link->from.value, link->to.value});
@@ -343,11 +388,37 @@ Task<std::vector<LinkStatus>> ask_links(
         questions.spawn([&, i]() -> Task<void> {
             const Instant limit = std::min(deadline, pool.world().now() + kLinkPatience);
             all[i] = co_await link_status(pool, *links[i], limit);
-            co_await add_stored_report(pool, pool.mirrors(), all[i], limit);
+            co_await judge_stored_report(pool, pool.mirrors(), missing, all[i], limit);
         });
     }
     co_await questions.join();
     for (LinkStatus& one : all) add_mirror_word(pool.topology(), pool.mirrors(), pages, one);
+    co_return all;
+}
+
+}  // namespace
+
+Task<void> add_stored_report(
+    ClusterPool& pool, const MirrorAddresses& addresses, LinkStatus& status, Instant deadline
+) {
+    return judge_stored_report(pool, addresses, MissingReport::kIsNotOk, status, deadline);
+}
+
+Task<std::vector<LinkStatus>> ask_links(
+    ClusterPool& pool, std::vector<const Link*> links, Instant deadline
+) {
+    return gather_links(pool, std::move(links), MissingReport::kWarns, deadline);
+}
+
+Task<std::vector<LinkStatus>> report_links(
+    ClusterPool& pool, std::vector<const Link*> links, Instant deadline
+) {
+    auto all = co_await gather_links(pool, links, MissingReport::kIsNotOk, deadline);
+    runtime::TaskGroup requests(pool.world());
+    for (std::size_t i = 0; i < links.size(); ++i)
+        requests.spawn([&, i] { return warn_of_unseen_denials(pool, *links[i], all[i], deadline); }
+        );
+    co_await requests.join();
     co_return all;
 }
 

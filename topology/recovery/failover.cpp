@@ -2,6 +2,7 @@
 
 #include "common/link/leases.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_loss.hpp"
 #include "topology/links/refetched_records.hpp"
 #include "topology/model/kafka_fencing.hpp"
@@ -61,13 +62,26 @@ Task<bool> has_lost_records(ClusterPool& pool, const Link& link) {
     co_return stored && stored->sync_state.is_restored();
 }
 
+// Outside a pair, only the mirror knows of such a loss once the source's logs have grown again.
+Task<bool> is_source_truncated(ClusterPool& pool, const Link& link, LinkStatus status) {
+    if (std::ranges::any_of(status.partitions, [](const auto& one) {
+            return one.next > one.source_end;
+        }))
+        co_return true;
+    std::vector<const Link*> one{&link};
+    const auto asked =
+        co_await ask_links(pool, std::move(one), pool.world().now() + kCountPatience);
+    co_return asked.front().cause.contains("SOURCE_TRUNCATED");
+}
+
 // Replaces what the mirror knew last with the ends of both clusters, if both report them.
 Task<void> count_loss(ClusterPool& pool, const Link& link, FailoverLoss& loss, Instant deadline) {
     const LinkStatus status =
         co_await link_status(pool, link, std::min(deadline, pool.world().now() + kCountPatience));
     if (!status.lag_is_known) co_return;
-    if (co_await has_lost_records(pool, link) ||
-        (!link.pair.empty() && status.verdict == LinkHealth::kBroken)) {
+    bool has_diverged = status.verdict == LinkHealth::kBroken;
+    if (link.pair.empty()) has_diverged = co_await is_source_truncated(pool, link, status);
+    if (has_diverged || co_await has_lost_records(pool, link)) {
         for (PartitionLoss& one : loss.known.partitions) one.records.reset();
         co_return;
     }
@@ -239,6 +253,10 @@ Task<Result<FailoverOutcome>> run_failover(
     // After both steps the source is fenced only if both have fenced it.
     if (!plan.abandon || !fence.fenced) outcome.source = std::move(fence);
     if (!outcome.source.fenced || plan.abandon || co_await has_lost_records(pool, link))
+        co_return outcome;
+    // What the plan could not count at a running source cannot be counted now either.
+    if (link.pair.empty() && plan.loss && !plan.loss->counted &&
+        pool.silent(link.from.value) == nullptr)
         co_return outcome;
     outcome.left_behind = co_await count_left_behind(pool, link, outcome.source, limit);
     co_return outcome;

@@ -47,9 +47,9 @@ Task<Status> check_last_records(
     const Error lost(
         ErrorCode::kCorrupt,
         partition.to_string() +
-            ": the old primary has lost records that it had replicated; nothing was changed. Save "
-            "what you need of the topic, delete it there, "
-            "and rerun the command. It is then copied in full"
+            ": the last replicated records differ, so one of the clusters has lost some; nothing "
+            "was changed. Save the old primary's topic, which may have the only copy of them. Then "
+            "delete it there, and rerun the command. It is then copied in full"
     );
     SEALANE_CO_TRY(
         const LogRange at_old, co_await log_range(at.old_primary, partition, false, at.deadline())

@@ -24,12 +24,6 @@ Result<Record> record_of(const LinkNoteKey& key, const Message& value, WallTime 
     return record;
 }
 
-LinkNoteKey note_key(LinkNoteKey::Kind kind, std::string subject) {
-    LinkNoteKey key{kind, {}};
-    key.right.resource_name = std::move(subject);
-    return key;
-}
-
 }  // namespace
 
 Status LinkNotes::apply(const Record& record) {
@@ -50,7 +44,8 @@ Status LinkNotes::apply(const Record& record) {
         SEALANE_TRY(const auto schema, read_versioned<LinkUsedSchema>(record.value));
         schemas[schema.topic][schema.id] = schema;
     } else if (key.kind == LinkNoteKey::kCatchUp && record.value) {
-        SEALANE_TRY(catch_ups[key.right.resource_name], read_versioned<LinkCatchUp>(record.value));
+        SEALANE_TRY(const auto catch_up, read_versioned<LinkCatchUp>(record.value));
+        catch_ups[catch_up.topic] = catch_up;
     }
     return {};
 }
@@ -64,7 +59,9 @@ Result<Record> note_of(const LinkBeginning& beginning, WallTime at) {
 }
 
 Result<Record> note_of(const std::string& source_topic, const LinkSettings& settings, WallTime at) {
-    return record_of(note_key(LinkNoteKey::kSettings, source_topic), settings, at);
+    LinkNoteKey key{LinkNoteKey::kSettings, {}};
+    key.right.resource_name = source_topic;
+    return record_of(key, settings, at);
 }
 
 Result<Record> note_of(const LinkReport& report, WallTime at) {
@@ -73,11 +70,11 @@ Result<Record> note_of(const LinkReport& report, WallTime at) {
 
 Result<Record> note_of(const LinkUsedSchema& schema, WallTime at) {
     const std::string subject = schema.topic + "/" + std::to_string(schema.id);
-    return record_of(note_key(LinkNoteKey::kUsedSchema, subject), schema, at);
+    return record_of({LinkNoteKey::kUsedSchema, {}, subject}, schema, at);
 }
 
 Result<Record> note_of(const LinkCatchUp& catch_up, WallTime at) {
-    return record_of(note_key(LinkNoteKey::kCatchUp, catch_up.topic), catch_up, at);
+    return record_of({LinkNoteKey::kCatchUp, {}, catch_up.topic}, catch_up, at);
 }
 
 Result<Record> note_of(const LinkRight& right, bool set, WallTime at) {

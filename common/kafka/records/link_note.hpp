@@ -50,10 +50,13 @@ struct LinkNoteKey {
         kCatchUp = 6
     };
     std::int8_t kind = kOrder;
-    LinkRight right;  // for other kinds than kRight, its resource name is the note's subject
+    // Of kRight. Released versions also expect the topic of kSettings as its resource name.
+    LinkRight right;
+    std::string subject = {};  // distinguishes the notes of any later kind
     static void fields(auto& io, auto& m) {
         io.field("Kind", m.kind, Since{0});
         io.field("Right", m.right, Since{0});
+        io.field("Subject", m.subject, Since{0}, Tagged{0});
     }
 };
 

@@ -28,15 +28,38 @@ struct CarriedRange {
     friend bool operator==(const CarriedRange&, const CarriedRange&) = default;
 };
 
-// A batch of the source, as it was there: by that a topic is known again that has no id.
+// Identifies a replicated batch in the source's log. A source that was restored from a snapshot
+// repeats offsets and leader epochs, and so does a recreated topic without an ID.
 struct SourceMark {
     Offset offset = kNoOffset;  // its first one
+    // An aggregate's copy has another header, so its mark has the other two fields instead of
+    // `crc`. -1 means unknown.
     std::int64_t crc = 0;
+    std::int64_t records_crc = -1;
+    std::int64_t max_timestamp = -1;
     static void fields(auto& io, auto& m) {
         io.field("Offset", m.offset, Since{0});
         io.field("Crc", m.crc, Since{0});
+        io.field("RecordsCrc", m.records_crc, Since{0}, Tagged{0});
+        io.field("MaxTimestamp", m.max_timestamp, Since{0}, Tagged{1});
     }
     friend bool operator==(const SourceMark&, const SourceMark&) = default;
+};
+
+// Identifies the link's last batch in the target's log. Compaction and recompression change none of
+// these fields.
+struct TargetMark {
+    Offset last_offset = kNoOffset;
+    ProducerId producer = kNoProducerId;
+    ProducerEpoch epoch = kNoProducerEpoch;
+    std::int32_t next_sequence = 0;
+    static void fields(auto& io, auto& m) {
+        io.field("LastOffset", m.last_offset, Since{0});
+        io.field("Producer", m.producer, Since{0});
+        io.field("Epoch", m.epoch, Since{0});
+        io.field("NextSequence", m.next_sequence, Since{0});
+    }
+    friend bool operator==(const TargetMark&, const TargetMark&) = default;
 };
 
 struct LinkPositionKey {
@@ -57,9 +80,11 @@ struct LinkPosition {
     LeaderEpoch last_epoch = kNoLeaderEpoch;
     std::vector<CarriedRange> ranges;  // ascending
     Offset others = kNoOffset;         // the first record of somebody else behind the link's first
-    SourceMark mark;                   // one of the last batches carried, of sources without ids
+    SourceMark mark;                   // one of the last batches replicated
     // A replica link: below this source offset, one cluster keeps a tail that the other lacks.
     Offset equal_from = kNoOffset;
+    TargetMark written;
+    bool has_lost_tail = false;  // stored because retention and compaction erase the evidence
     static void fields(auto& io, auto& m) {
         io.field("TargetTopic", m.target_topic, Since{0});
         io.field("TargetTopicId", m.target_topic_id, Since{0});
@@ -69,6 +94,8 @@ struct LinkPosition {
         io.field("Others", m.others, Since{0}, Tagged{0});
         io.field("Mark", m.mark, Since{0}, Tagged{1});
         io.field("EqualFrom", m.equal_from, Since{0}, Tagged{2});
+        io.field("Written", m.written, Since{0}, Tagged{3});
+        io.field("HasLostTail", m.has_lost_tail, Since{0}, Tagged{4});
     }
     friend bool operator==(const LinkPosition&, const LinkPosition&) = default;
 };

@@ -39,7 +39,7 @@ std::size_t ForeignAppender::part_bytes() const {
 bool ForeignAppender::is_ready(const Key& key, const CarriedPartition& carried, Instant now) const {
     if (board_.context.half.into_kafka && (!guard_.allows(key) || board_.moved.contains(key.first)))
         return false;
-    return carried.copy.is_ready(now, part_bytes());
+    return carried.copy.is_ready(now, part_bytes()) && tails_.allows(key);
 }
 
 std::optional<std::size_t> ForeignAppender::ready_bytes() const {
@@ -53,6 +53,7 @@ std::optional<std::size_t> ForeignAppender::ready_bytes() const {
 }
 
 Task<void> ForeignAppender::loop() {
+    if (!tasks_.stopping()) tasks_.spawn([this] { return tails_.loop(tasks_); });
     Instant next;
     while (!tasks_.stopping()) {
         if (!board_.running()) {
@@ -67,11 +68,10 @@ Task<void> ForeignAppender::loop() {
             if (!joined) co_await tasks_.sleep(kPauseAfterJoin);
             continue;
         }
-        if (board_.context.half.into_kafka) {
-            if (const Status checked = co_await guard_.check(); !checked)
-                target.lose(checked.error().code());
-            if (!target.joined()) continue;
-        }
+        Status checked = co_await tails_.store_findings();
+        if (checked && board_.context.half.into_kafka) checked = co_await guard_.check();
+        if (!checked) target.lose(checked.error().code());
+        if (!target.joined()) continue;
         const std::optional<std::size_t> ready = ready_bytes();
         const Instant now = board_.world().now();
         if (!ready || (now < next && *ready < kWorthOne)) {
@@ -164,8 +164,11 @@ Task<Status> ForeignAppender::carry(ForeignTarget& target, std::vector<Part>& pa
     }
     if (refused) co_return fail(*refused);
     for (const Part* part : written)
-        if (board_.context.half.into_kafka && !guard_.admit(part->key, part->moved.ranges))
-            co_return fail(ErrorCode::kBusy, part->key.first + " has changed at the standby");
+        if (!tails_.allows(part->key) ||
+            (board_.context.half.into_kafka && !guard_.admit(part->key, part->moved.ranges)))
+            co_return fail(
+                ErrorCode::kBusy, part->key.first + " or its leader has changed at the target"
+            );
     std::vector<ForeignTarget::Moved> moved;
     for (Part& part : parts) moved.push_back(std::move(part.moved));
     co_return co_await target.end(std::move(moved), deadline);

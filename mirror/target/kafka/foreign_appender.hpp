@@ -7,6 +7,7 @@
 #include "mirror/target/kafka/foreign_batches.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
 #include "mirror/target/kafka/standby_guard.hpp"
+#include "mirror/target/kafka/tail_guard.hpp"
 
 namespace sealane::mirror {
 
@@ -38,6 +39,7 @@ class ForeignAppender {
     LinkBoard& board_;
     runtime::TaskGroup& tasks_;
     StandbyGuard guard_{board_};
+    TailGuard tails_{board_};
     std::set<Key> refused_;
     Key last_;  // the partition served last: the next transaction begins behind it
     AppendPace pace_{std::size_t{16} << 20U};  // of a transaction

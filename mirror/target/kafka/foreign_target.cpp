@@ -1,13 +1,14 @@
 #include "mirror/target/kafka/foreign_target.hpp"
 
 #include "common/client/consumer.hpp"
-#include "common/client/list_offsets.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/kafka_orders.hpp"
+#include "common/link/kafka_tail.hpp"
 #include "common/link/link_order.hpp"
 #include "common/link/link_topic.hpp"
+#include "common/link/many_partitions.hpp"
 #include "common/link/role_topic.hpp"
 #include "mirror/link/topic_settings.hpp"
 
@@ -67,7 +68,7 @@ Task<Status> ForeignTarget::join(Instant deadline) {
     records.push_back(std::move(said));
     SEALANE_CO_CHECK(co_await write_and_commit(std::move(records), deadline));
     SEALANE_CO_CHECK(co_await reader_.read_to(owner_, deadline));
-    if (is_standby && positions_ != reader_.positions().positions) board_.restart_copies();
+    if (positions_ != reader_.positions().positions) board_.restart_copies();
     positions_ = reader_.positions().positions;
     owned_ = true;
     joined_ = true;
@@ -93,18 +94,19 @@ Task<Result<std::int32_t>> ForeignTarget::check_standby(Instant deadline) {
 }
 
 Task<bool> ForeignTarget::has_all_records(std::set<TopicPartition> partitions) {
-    std::map<TopicPartition, client::StartAt> places;
-    for (const TopicPartition& partition : partitions)
-        places.emplace(partition, client::StartAt::latest());
-    const auto ends = co_await client::list_offsets(
-        board_.context.cluster, std::move(places), false, board_.world().now() + kForeignPatience
-    );
-    co_return std::ranges::all_of(ends, [this](const auto& entry) {
-        const auto& [partition, end] = entry;
-        const auto carried = board_.copies.find({partition.topic, partition.partition});
-        return end && carried != board_.copies.end() &&
-               end->offset >= failover::target_end(position_of(carried->second).ranges);
-    });
+    const std::vector<TopicPartition> listed(partitions.begin(), partitions.end());
+    const auto check = [&](std::size_t i) -> Task<Status> {
+        const auto carried = board_.copies.find({listed[i].topic, listed[i].partition});
+        if (carried == board_.copies.end()) co_return fail(ErrorCode::kNotFound);
+        const auto tail = co_await client::check_tail(
+            board_.context.cluster, listed[i], position_of(carried->second), kForeignPatience
+        );
+        co_return tail == client::CopyTail::kIntact ? Status{} : fail(ErrorCode::kBusy);
+    };
+    co_return (co_await client::for_each_index(
+                   board_.world(), listed.size(), client::kShortReadsAtOnce, check
+               ))
+        .has_value();
 }
 
 kafka::LinkPosition ForeignTarget::position_of(const CarriedPartition& carried) {
@@ -140,6 +142,7 @@ Task<Status> ForeignTarget::write_and_commit(std::vector<kafka::Record> records,
         producer_, reader_.partition(), std::move(records), deadline
     );
     if (!written) co_return fail(written.error().in("positions of the link"));
+    reader_.on_appended(*written);
     co_return co_await producer_.commit(deadline);
 }
 
@@ -290,7 +293,6 @@ Task<std::map<TopicPartition, Offset>> ForeignTarget::look_between(
 
 Task<Status> ForeignTarget::end(std::vector<Moved> moved, Instant deadline) {
     const auto others = co_await look_between(moved, deadline);
-    std::vector<kafka::Record> records;
     std::map<kafka::MirrorOrigin, kafka::LinkPosition> reached;
     for (Moved& one : moved) {
         const kafka::LinkPosition* before = position_in(one.target_topic, one.origin);
@@ -307,12 +309,32 @@ Task<Status> ForeignTarget::end(std::vector<Moved> moved, Instant deadline) {
         for (const kafka::CarriedRange& range : one.ranges)
             failover::add_range(now.ranges, range, now.equal_from);
         if (one.others != kNoOffset) now.others = one.others;
-        SEALANE_CO_TRY(auto record, kafka::position_record(one.origin, now, board_.world().wall()));
-        records.push_back(std::move(record));
+        if (!one.ranges.empty()) {
+            now.written = {
+                failover::target_end(one.ranges) - 1,
+                producer_.id(),
+                producer_.epoch(),
+                producer_.next_sequence({one.target_topic, one.origin.partition_index})
+            };
+            now.has_lost_tail = false;
+        }
         reached.emplace(one.origin, std::move(now));
     }
+    co_return co_await commit(std::move(reached), deadline);
+}
+
+Task<Status> ForeignTarget::commit(
+    std::map<kafka::MirrorOrigin, kafka::LinkPosition> positions, Instant deadline
+) {
+    std::vector<kafka::Record> records;
+    for (const auto& [origin, position] : positions) {
+        SEALANE_CO_TRY(
+            auto record, kafka::position_record(origin, position, board_.world().wall())
+        );
+        records.push_back(std::move(record));
+    }
     SEALANE_CO_CHECK(co_await write_and_commit(std::move(records), deadline));
-    for (auto& [origin, position] : reached) positions_[origin] = std::move(position);
+    for (auto& [origin, position] : positions) positions_[origin] = std::move(position);
     co_return Status{};
 }
 

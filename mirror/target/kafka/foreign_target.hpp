@@ -26,6 +26,8 @@ class ForeignTarget {
     [[nodiscard]] bool joined() const {
         return joined_ && (!board_.context.half.into_kafka || link_epoch_ == board_.link_epoch);
     }
+    // Rises with each join(), which reads the positions.
+    [[nodiscard]] std::int64_t turn() const { return owner_.turn; }
     // A transaction failed.
     void lose(ErrorCode why) {
         joined_ = false;
@@ -52,11 +54,10 @@ class ForeignTarget {
     );
     // The target topic is gone, and what was carried into it.
     void forget(const std::string& target_topic);
-    // By which the source's topic is known again, where it has no id.
     [[nodiscard]] kafka::SourceMark mark_of(const CarriedPartition& carried);
     // A partition of which nothing was committed has no ranges, and is where its copy began.
     [[nodiscard]] kafka::LinkPosition position_of(const CarriedPartition& carried);
-    // Whether these partitions of a standby still reach as far as the link has written.
+    // Whether these partitions of a standby still have what the link has written.
     [[nodiscard]] runtime::Task<bool> has_all_records(std::set<TopicPartition> partitions);
     // Fails if the cluster is no longer the link's standby. Returns the link's epoch.
     [[nodiscard]] runtime::Task<Result<std::int32_t>> check_standby(Instant deadline);
@@ -75,6 +76,9 @@ class ForeignTarget {
         Offset others = kNoOffset;  // as StandbyGuard has found it
     };
     [[nodiscard]] runtime::Task<Status> end(std::vector<Moved> moved, Instant deadline);
+    [[nodiscard]] runtime::Task<Status> commit(
+        std::map<kafka::MirrorOrigin, kafka::LinkPosition> positions, Instant deadline
+    );
 
  private:
     // Whether another mirror has taken the link over. Whoever fences this one says so a moment

@@ -87,38 +87,28 @@ Task<void> StandbyGuard::scan(LinkBoard::Key key, Offset start, Offset end) {
     if (carried == board_.copies.end()) co_return;
     const kafka::LinkPosition position = board_.foreign->position_of(carried->second);
     const Offset copied_to = failover::target_end(position.ranges);
-    StopCause cause{
-        Cause::kDiverged,
-        "the standby has lost replicated records; delete the topic there, and it is copied again"
-    };
-    if (end >= copied_to) {
-        const auto other = co_await client::first_committed(
-            board_.context.cluster,
-            {key.first, key.second},
-            {std::max(start, copied_to), end},
-            kGuardTimeout
-        );
-        carried = board_.copies.find(key);
-        if (!other || carried == board_.copies.end() || !board_.foreign->joined()) co_return;
-        if (!*other && position.others == kNoOffset) {
-            clean_ends_[key] = end;
-            co_return;
-        }
-        if (position.others == kNoOffset)
-            findings_.push_back(
-                {carried->second.origin,
-                 key.first,
-                 position.next,
-                 position.last_epoch,
-                 {},
-                 {},
-                 **other}
-            );
-        cause.detail =
-            "another producer has written to the standby; stop it, and run: sealane link rejoin '" +
-            board_.context.half.link + "'";
+    if (end < copied_to) co_return;  // TailGuard stops it
+    const auto other = co_await client::first_committed(
+        board_.context.cluster,
+        {key.first, key.second},
+        {std::max(start, copied_to), end},
+        kGuardTimeout
+    );
+    carried = board_.copies.find(key);
+    if (!other || carried == board_.copies.end() || !board_.foreign->joined()) co_return;
+    if (!*other && position.others == kNoOffset) {
+        clean_ends_[key] = end;
+        co_return;
     }
-    carried->second.copy.stop(std::move(cause));
+    if (position.others == kNoOffset)
+        findings_.push_back(
+            {carried->second.origin, key.first, position.next, position.last_epoch, {}, {}, **other}
+        );
+    carried->second.copy.stop(
+        {Cause::kDiverged,
+         "another producer has written to the standby; stop it, and run: sealane link rejoin '" +
+             board_.context.half.link + "'"}
+    );
     board_.stir(carried->second);
 }
 

@@ -16,6 +16,8 @@ class KafkaRolesTest : public testing::Test {
         request.authority_epoch = epoch;
         request.source_cluster_id = request.writer_cluster_id = "other";
         request.takes_authority = true;
+        request.scope.patterns = {{{"orders*"}, {}}};
+        request.reverse_scopes = {request.scope};
         request.topics = {{"orders", id, "orders"}};
         return apply_order(roles, facts, request);
     }
@@ -37,6 +39,18 @@ TEST_F(KafkaRolesTest, OnlyAnUnusedTopicBecomesAReplica) {
     facts.unused = {"orders"};
     EXPECT_EQ(order(kafka::kLinkPinTopics)->topics.at(0).error_code, ErrorCode::kNone);
     EXPECT_TRUE(is_closed());
+}
+
+TEST_F(KafkaRolesTest, AStandbyFencesNewMatchingTopicsButNotThoseThatWereInUse) {
+    ASSERT_TRUE(order(kafka::kLinkUpsert));
+    ASSERT_TRUE(order(kafka::kLinkStandBy));
+    facts.topics["orders.new"] =
+        facts.topics["other"] = {*Uuid::parse("BQYHCAkKCwwNDg8QERITFA"), 1};
+    ASSERT_TRUE(order(kafka::kLinkStandBy));
+    EXPECT_EQ(roles.closed_topics(facts.topics), std::set<std::string>{"orders.new"});
+    ASSERT_TRUE(order(kafka::kLinkPromote));
+    seal_link(roles, *roles.find("in"));
+    EXPECT_TRUE(roles.closed_topics(facts.topics).empty());
 }
 
 TEST_F(KafkaRolesTest, ARejoinNeedsAFenceAndHappensOnce) {

@@ -62,6 +62,22 @@ inline MirrorConfig on_host(MirrorConfig config, const std::string& host) {
     return config;
 }
 
+inline void copy_disk_tree(simulation::Disk& from, simulation::Disk& to, const std::string& path) {
+    to.make_directories(path);
+    const auto entries = from.list(path);
+    for (const runtime::DirectoryEntry& entry : entries.value()) {
+        const std::string name = path + "/" + entry.name;
+        if (entry.is_directory) {
+            copy_disk_tree(from, to, name);
+            continue;
+        }
+        const auto file = to.open(name, runtime::OpenMode::kCreate).value();
+        if (!from.find(name)->bytes().empty()) file->write(0, from.find(name)->bytes());
+        file->sync();
+    }
+    to.sync_directory(path);
+}
+
 class LinkBench {
  public:
     explicit LinkBench(

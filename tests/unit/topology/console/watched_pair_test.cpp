@@ -17,6 +17,10 @@ using ::testing::HasSubstr;
 class WatchedPair : public PairBench {
  public:
     void play(const std::function<Task<void>(WatchedPair&)>& script) {
+        // With this address, the mirror stores its status at the target.
+        bench.mirror_config().admin_address = runtime::Endpoint{"127.0.0.1", 0, ""};
+        bench.mirror().crash();
+        bench.mirror().start();
         run([this, &script](PairBench&) -> Task<void> {
             co_await bench.create("source", "orders", 2);
             state.emplace(ConsoleContext{context(), DemoHome::at("/no-demo")}, topology);

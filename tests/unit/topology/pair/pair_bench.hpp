@@ -24,20 +24,7 @@ inline void must(const Status& status) {
     EXPECT_TRUE(status) << status.error().to_string();
 }
 
-inline void copy_disk_tree(simulation::Disk& from, simulation::Disk& to, const std::string& path) {
-    to.make_directories(path);
-    for (const runtime::DirectoryEntry& entry : must(from.list(path))) {
-        const std::string name = path + "/" + entry.name;
-        if (entry.is_directory) {
-            copy_disk_tree(from, to, name);
-            continue;
-        }
-        const auto file = must(to.open(name, runtime::OpenMode::kCreate));
-        if (!from.find(name)->bytes().empty()) file->write(0, from.find(name)->bytes());
-        file->sync();
-    }
-    to.sync_directory(path);
-}
+using mirror::testing::copy_disk_tree;
 
 class PairBench {
  public:

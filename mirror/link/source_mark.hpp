@@ -1,0 +1,19 @@
+#pragma once
+// Decides whether a batch of the source is still the one that was replicated.
+
+#include "common/kafka/records/link_position.hpp"
+#include "common/kafka/records/record_batch.hpp"
+
+namespace sealane::mirror {
+
+// Both return no mark for a batch that compaction has changed, because each replica compacts at its
+// own time.
+[[nodiscard]] std::optional<kafka::SourceMark> source_mark_of(const kafka::RecordBatchView& batch);
+[[nodiscard]] std::optional<kafka::SourceMark> source_mark_of_aggregated(
+    const kafka::RecordBatchView& copy, Offset source_offset, bool is_translated
+);
+
+// `found` is what the source returns for the mark's offset.
+[[nodiscard]] bool contradicts(const kafka::SourceMark& mark, const kafka::RecordBatch& found);
+
+}  // namespace sealane::mirror
