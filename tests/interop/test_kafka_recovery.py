@@ -254,6 +254,8 @@ def test_a_standby_that_kafka_or_its_admins_have_changed(workspace, seed):
     assert west.accepts("shop.own", "stray", user="mirror")
     assert "shop.own: only the standby west has" in estate.status("east")["cause"]
     estate.at("west", "topic", "delete", "shop.own", "--yes")
+    for name in OTHER:
+        estate.at(name, "topic", "set", ORDERS, "retention.bytes=10000000000")
     estate.at("west", "topic", "trim", ORDERS, "--offset=end", "--yes")
     assert "west has deleted unexpired records" in estate.run("link", "switchover", "east->west", "--yes")[1]
     estate.at("west", "topic", "delete", ORDERS, "--yes")
@@ -301,4 +303,24 @@ def test_a_rollback_keeps_what_kafka_has_deleted_and_names_a_group_that_skips(wo
     estate.must("link", "failover", "west->east", "--force", "--yes")
     estate.must("link", "rejoin", "west->east", "--yes")
     assert sorted(west.values(f"salvage.{ORDERS}")) == sorted(records)
+    estate.wait_in_sync("east")
+
+
+@pytest.mark.long
+def test_a_rollback_salvages_history_that_kafka_compacts_and_is_not_ok_before_its_rejoin(workspace):
+    estate = KafkaSites(workspace, ("stand-in", "sealane"), outbound={"topic_config": {"override": {"cleanup.policy": "delete"}}})
+    east, west = estate.sites.values()
+    estate.at("east", "topic", "create", ORDERS)
+    estate.at("east", "topic", "create", PRICES, "--config=cleanup.policy=compact")
+    assert east.accepts(PRICES, "1", "tea")
+    estate.mirror.start()
+    estate.wait_in_sync("east")
+    estate.finish("link", "switchover", "east->west", f"--topic={PRICES}")
+    assert all(west.accepts(PRICES, price, "tea") for price in "23")
+    estate.wait_in_sync("west")
+    assert estate.run("link", "switchover", "west->east", f"--topic={PRICES}", "--yes")[0] == 3
+    assert f"link rejoin 'west->east' --topic={PRICES}" in estate.status("east")["cause"]
+    assert estate.run("link", "switchover", "east->west", "--yes")[0] == 1
+    estate.must("link", "rejoin", "west->east", f"--topic={PRICES}", "--yes")
+    assert west.values(f"salvage.{PRICES}") == ["2", "3"]
     estate.wait_in_sync("east")

@@ -122,6 +122,22 @@ def test_ids_are_translated_or_the_partition_waits(workspace, target):
     estate.wait_status("STALLED", "the registry of hub has lost or changed schema")
 
 
+@pytest.mark.parametrize("part", ["keys", "values"])
+def test_compaction_does_not_excuse_untranslated_records(workspace, part):
+    estate, clusters = Estate(workspace), {}
+    for name in ("site", "hub"):
+        registry = workspace.add(MockRegistry())
+        registry.add("orders-value", name)
+        clusters[name] = {"bootstrap": estate.broker(name).address(), "schema_registry": {"url": registry.endpoint}}
+    site, link = clusters["site"]["bootstrap"], {"from": "site", "to": "hub"}
+    estate.at(site, "topic", "create", "orders", "--config=cleanup.policy=compact")
+    produce(site, framed(1), key=framed(1))
+    estate.deploy(clusters, [link])
+    estate.wait_verified(1)
+    estate.deploy(clusters, [link | {"schemas": {part: ["orders"]}}])
+    assert estate.sealane("link", "verify")[0] == 65
+
+
 @pytest.mark.long
 def test_replaced_registries_and_a_deleted_schema(workspace):
     estate, ours, theirs = Estate(workspace), workspace.add(MockRegistry()), workspace.add(MockRegistry())

@@ -6,6 +6,7 @@
 #include "common/client/topic_settings.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/failover/carried_ranges.hpp"
+#include "common/kafka/messages/cluster.hpp"
 #include "common/link/kafka_tail.hpp"
 #include "common/link/record_stream.hpp"
 #include "topology/links/link_lag.hpp"
@@ -16,6 +17,14 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
+
+// -1 if there is none, or if compaction or tiered storage can leave a log smaller than that.
+std::int64_t size_limit(client::TopicSettings settings) {
+    if (settings["cleanup.policy"].value.contains("compact") ||
+        settings["remote.storage.enable"].value == "true")
+        return -1;
+    return config::parse_int(settings["retention.bytes"].value).value_or(-1);
+}
 
 class KafkaLogs {
  public:
@@ -81,16 +90,23 @@ class KafkaLogs {
                 topics.push_back(partition.topic);
         }
         if (deleted.empty()) co_return "";
-        const std::vector<std::string> keys{"cleanup.policy", "retention.bytes", "retention.ms"};
+        const std::vector<std::string> keys{
+            "cleanup.policy", "remote.storage.enable", "retention.bytes", "retention.ms"
+        };
         SEALANE_CO_TRY(
             auto settings, co_await client::read_topic_settings(target_, topics, keys, deadline_)
         );
         // The mirror judges the standby's retention, so it excuses records here.
         std::map<TopicPartition, client::StartAt> places;
-        for (const auto& [partition, range] : deleted)
-            if (const auto since =
-                    retained_since(settings[partition.topic], source_.world().wall()))
+        const auto sizes = co_await read_limited_sizes(deleted, settings);
+        for (const auto& [partition, range] : deleted) {
+            client::TopicSettings retention = settings[partition.topic];
+            // Kafka deletes by size only what leaves at least retention.bytes.
+            if (sizes.contains(partition) && sizes.at(partition) < size_limit(retention))
+                retention.erase("retention.bytes");
+            if (const auto since = retained_since(retention, source_.world().wall()))
                 places.emplace(partition, client::StartAt::time(*since));
+        }
         const auto unexpired = co_await client::list_offsets(source_, places, false, deadline_);
         for (const auto& [partition, found] : unexpired) {
             if (!found) co_return fail(found.error());
@@ -157,6 +173,40 @@ class KafkaLogs {
         std::map<TopicPartition, client::StartAt> places;
         for (const auto& [partition, copy] : copies_) places.emplace(partition, place);
         co_return co_await client::list_offsets(target_, std::move(places), false, deadline_);
+    }
+
+    // Returns the largest replica's size, because any replica may have been the leader that
+    // deleted.
+    Task<std::map<TopicPartition, std::int64_t>> read_limited_sizes(
+        const std::map<TopicPartition, client::LogRange>& partitions,
+        std::map<std::string, client::TopicSettings>& settings
+    ) {
+        std::map<TopicPartition, std::int64_t> sizes;
+        kafka::DescribeLogDirsRequest request;
+        auto& topics = request.topics.emplace();
+        for (const auto& [partition, range] : partitions) {
+            if (size_limit(settings[partition.topic]) < 0) continue;
+            if (topics.empty() || topics.back().topic != partition.topic)
+                topics.push_back({partition.topic, {}});
+            topics.back().partitions.push_back(partition.partition);
+        }
+        if (topics.empty()) co_return sizes;
+        for (const BrokerId broker : target_.metadata().broker_ids()) {
+            const auto response = co_await target_.send_to(
+                broker,
+                client::Lane::kControl,
+                request,
+                std::min(deadline_, target_.world().now() + 2s)
+            );
+            if (!response) continue;
+            for (const auto& directory : response->results)
+                for (const auto& topic : directory.topics)
+                    for (const auto& log : topic.partitions) {
+                        std::int64_t& size = sizes[{topic.name, log.partition_index}];
+                        size = std::max(size, log.partition_size);
+                    }
+        }
+        co_return sizes;
     }
 
     client::ClusterClient& source_;

@@ -7,12 +7,73 @@
 #include "common/link/role_topic.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/kafka_logs.hpp"
+#include "topology/links/wave_name.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 
 namespace sealane::topology {
 
 using runtime::Task;
+
+namespace {
+
+// Topics that a wave has moved from the link's target to its source, and that no link replicates
+// until the target has rejoined. Each has the name of its wave.
+Task<Result<std::map<std::string, std::string>>> find_topics_awaiting_rejoin(
+    ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
+) {
+    std::map<std::string, std::string> waves;
+    const Link* const reverse = reverse_link(pool.topology(), link);
+    if (!link.has_kafka() || reverse == nullptr || !status.target_follows()) co_return waves;
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
+    SEALANE_CO_TRY(
+        const auto report,
+        co_await client::send_link_request(*target, kafka::MirrorLinksRequest{}, deadline)
+    );
+    for (const auto& fence : report.fences) {
+        if (!fence.link.starts_with(concat(reverse->name.value, kWaveInfix))) continue;
+        Link wave = *reverse;
+        wave.name.value = fence.link;
+        wave.into_kafka = false;  // its positions are not needed
+        std::set<std::string> names;
+        for (const kafka::MirrorLinkTopic& topic : fence.topics)
+            if (!status.binds(topic.source_topic) && link.topics.selects(topic.source_topic))
+                names.insert(topic.source_topic);
+        if (names.empty()) continue;
+        SEALANE_CO_TRY(const LinkStatus moved, co_await link_state(pool, wave, deadline));
+        if (!moved.writes_at_target()) continue;
+        SEALANE_CO_CHECK(co_await target->refresh(names, deadline));
+        for (const std::string& name : names)
+            if (moved.binds(name) && target->metadata().topic(name) != nullptr)
+                waves[name] = fence.link;
+    }
+    co_return waves;
+}
+
+// Returns whether it has set the verdict.
+Task<bool> judge_waves(ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline) {
+    if (!status.lag_is_known) co_return false;
+    const auto waves = co_await find_topics_awaiting_rejoin(pool, link, status, deadline);
+    if (waves ? waves->empty() : status.verdict != LinkHealth::kOk) co_return false;
+    if (!waves) {
+        status.verdict = LinkHealth::kUnreachable;
+        status.cause = waves.error().in("checking the waves").to_string();
+        co_return true;
+    }
+    const auto& [topic, wave] = *waves->begin();
+    status.verdict = LinkHealth::kBroken;
+    status.remedy = command_for_link("link rejoin", wave);
+    status.cause = concat(
+        topic,
+        ": not replicated, because ",
+        status.to,
+        " does not follow yet; run: ",
+        status.remedy->text()
+    );
+    co_return true;
+}
+
+}  // namespace
 
 Task<Status> declare_if_kafka(ClusterPool& pool, std::string cluster, Instant deadline) {
     const Cluster* const described = pool.topology().find_cluster(cluster);
@@ -58,6 +119,7 @@ Task<void> judge_kafka_standby(
     ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
 ) {
     constexpr std::int64_t kMostCounted = 100'000;
+    if (co_await judge_waves(pool, link, status, deadline)) co_return;
     const auto standby = pool.get(link.to.value);
     if (!status.kept || !standby || !status.target_follows() || status.bound.empty()) co_return;
     if (status.lag_is_known && !status.rests) {
@@ -106,6 +168,9 @@ Task<void> add_reversed_topics(
 ) {
     const Link* const reverse = reverse_link(pool.topology(), link);
     if (!link.has_kafka() || reverse == nullptr || !status.target_follows()) co_return;
+    if (!status.drilled.empty())
+        if (const auto waves = co_await find_topics_awaiting_rejoin(pool, link, status, deadline))
+            for (const auto& [topic, wave] : *waves) status.drilled.erase(topic);
     const auto other = co_await link_state(pool, *reverse, deadline);
     if (!other || !other->target_follows()) co_return;
     for (const kafka::MirrorLinkTopic& topic : other->bound)

@@ -6,6 +6,7 @@
 #include "common/link/pair_of_clusters.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/link_topics.hpp"
+#include "topology/links/wave_name.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/links/written_side.hpp"
 
@@ -204,7 +205,7 @@ Task<Result<LinkStatus>> link_state(ClusterPool& pool, const Link& link, Instant
 }
 
 std::string link_command(std::string_view verb, const std::string& link, std::string_view flags) {
-    SuggestedCommand command{"link " + std::string(verb), {link}};
+    SuggestedCommand command = command_for_link("link " + std::string(verb), link);
     for (const auto name : std::views::split(flags, std::string_view(" --")))
         if (!name.empty()) command.flags.push_back({std::string(name.begin(), name.end())});
     return command.text();

@@ -75,13 +75,19 @@ Task<bool> is_source_truncated(ClusterPool& pool, const Link& link, LinkStatus s
 }
 
 // Replaces what the mirror knew last with the ends of both clusters, if both report them.
-Task<void> count_loss(ClusterPool& pool, const Link& link, FailoverLoss& loss, Instant deadline) {
+Task<void> count_loss(ClusterPool& pool, FailoverPlan& plan, Instant deadline) {
+    const Link& link = plan.link;
+    FailoverLoss& loss = *plan.loss;
     const LinkStatus status =
         co_await link_status(pool, link, std::min(deadline, pool.world().now() + kCountPatience));
     if (!status.lag_is_known) co_return;
     bool has_diverged = status.verdict == LinkHealth::kBroken;
-    if (link.pair.empty()) has_diverged = co_await is_source_truncated(pool, link, status);
+    // A broken Kafka link's target may lack records below its position.
+    if (link.pair.empty() && !(has_diverged && link.has_kafka()))
+        has_diverged = co_await is_source_truncated(pool, link, status);
     if (has_diverged || co_await has_lost_records(pool, link)) {
+        if (link.has_kafka() && status.verdict == LinkHealth::kBroken)
+            plan.source_text += ".\nThe link is " + status.verdict_and_cause();
         for (PartitionLoss& one : loss.known.partitions) one.records.reset();
         co_return;
     }
@@ -200,7 +206,7 @@ Task<Result<FailoverPlan>> plan_failover(
     if (!state.taken_back_by.empty()) co_return plan;
     plan.verdict = failover::judge_loss(co_await facts_before(pool, plan, deadline));
     if (source.word) loss.known = *std::move(source.word);
-    if (pool.silent(link.from.value) == nullptr) co_await count_loss(pool, link, loss, deadline);
+    if (pool.silent(link.from.value) == nullptr) co_await count_loss(pool, plan, deadline);
     if (!link.into_kafka) co_await add_unended(pool, link, loss.known, deadline);
     co_return plan;
 }

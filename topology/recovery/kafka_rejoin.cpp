@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/client/topic_settings.hpp"
+#include "common/config/scalar.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/kafka_orders.hpp"
 #include "common/link/link_topic.hpp"
@@ -153,8 +154,32 @@ Task<Status> plan_positions(KafkaRejoin at, RejoinPlan& plan) {
     );
 }
 
-// Adds the records that Kafka has deleted to the salvage of a partition that is copied again in
-// full.
+// The topics of which the old primary may have values that Kafka's compaction removes.
+Task<Result<std::set<std::string>>> find_topics_with_history(
+    KafkaRejoin at, const RejoinPlan& plan
+) {
+    std::set<std::string> found;
+    std::vector<std::string> names;
+    for (const failover::RejoinTopic& topic : plan.topics)
+        if (topic.action == failover::RejoinTopic::Action::kTruncate) names.push_back(topic.name);
+    if (names.empty()) co_return found;
+    const std::vector<std::string> keys{"cleanup.policy", "min.compaction.lag.ms"};
+    SEALANE_CO_TRY(
+        auto here, co_await client::read_topic_settings(at.old_primary, names, keys, at.deadline())
+    );
+    SEALANE_CO_TRY(
+        auto there, co_await client::read_topic_settings(at.new_primary, names, keys, at.deadline())
+    );
+    const auto history_ms = [](client::TopicSettings& settings) -> std::int64_t {
+        if (settings["cleanup.policy"].value == "delete") return INT64_MAX;
+        return config::parse_int(settings["min.compaction.lag.ms"].value).value_or(0);
+    };
+    for (const std::string& name : names)
+        if (history_ms(here[name]) > history_ms(there[name])) found.insert(name);
+    co_return found;
+}
+
+// Adds the records of `at_old` that precede Kafka's offset `kafka_start` to the salvage.
 Task<Status> salvage_head(
     KafkaRejoin at, RejoinPlan& plan, TopicPartition partition, LogRange at_old, Offset kafka_start
 ) {
@@ -221,6 +246,7 @@ Task<Status> plan_cuts(KafkaRejoin at, RejoinPlan& plan) {
                 {topic.name, end.partition_index, shared.ends[end.partition_index].end_offset}
             );
     }
+    SEALANE_CO_TRY(const auto with_history, co_await find_topics_with_history(at, plan));
     // A partition is copied in full if retention or compaction has passed that offset.
     const auto check = [&](std::size_t i) -> Task<Status> {
         Offset& cut = plan.cuts[i].end_offset;
@@ -240,8 +266,15 @@ Task<Status> plan_cuts(KafkaRejoin at, RejoinPlan& plan) {
             co_await client::compacted_to(at.old_primary, partition, here.from, at.deadline())
         );
         if (std::max({here.from, there.from, compacted}) > cut) cut = Offset(0);
-        if (cut == Offset(0))
-            co_return co_await salvage_head(at, plan, partition, here, there.from);
+        const bool has_history = with_history.contains(partition.topic);
+        if (cut == Offset(0) || has_history)
+            SEALANE_CO_CHECK(co_await salvage_head(
+                at,
+                plan,
+                partition,
+                {std::max(here.from, cut), here.to},
+                has_history ? there.to : there.from
+            ));
         if (there.to >= cut) co_return Status{};
         co_return fail(
             ErrorCode::kCorrupt,

@@ -43,6 +43,50 @@ std::optional<Beginning> common_beginning(
     return std::nullopt;
 }
 
+// Compaction excuses a missing record, but it keeps a record of each live key, and changes none.
+// Another producer's value of the key has another timestamp.
+class LiveKeys {
+ public:
+    void at_source(const kafka::Record& record) { note(record, &Sides::source); }
+    void at_target(const kafka::Record& record) { note(record, &Sides::target); }
+    void judge(Offset carried_to, PartitionVerdict& verdict) const {
+        for (const auto& [key, sides] : keys_) {
+            const auto& [source, target] = sides;
+            if (!source.value || source.offset >= carried_to) continue;
+            const bool is_missing = target.offset == kNoOffset;
+            if (is_missing ||
+                (target.timestamp == source.timestamp && target.value != source.value))
+                verdict.differs(
+                    "source offset " + std::to_string(source.offset.value) +
+                    (is_missing ? ": the target lacks its key" : ": value or its schema differs")
+                );
+        }
+    }
+
+ private:
+    static constexpr std::size_t kMostKeys = 500'000;  // later keys are not judged
+    struct Latest {
+        Offset offset = kNoOffset;
+        WallTime timestamp;
+        std::optional<std::size_t> value;
+    };
+    struct Sides {
+        Latest source;
+        Latest target;
+    };
+    void note(const kafka::Record& record, Latest Sides::* side) {
+        if (!record.key) return;
+        const auto hash = [](const BufferSlice& bytes) {
+            return std::hash<std::string_view>{}(bytes.text());
+        };
+        const std::size_t key = hash(*record.key);
+        if (keys_.size() < kMostKeys || keys_.contains(key))
+            keys_[key].*side = {record.offset, record.timestamp, record.value.transform(hash)};
+    }
+
+    boost::unordered_flat_map<std::size_t, Sides> keys_;
+};
+
 class Comparison {
  public:
     Comparison(const ComparedSides& sides, Offset carried_to, PartitionVerdict& verdict)
@@ -53,7 +97,12 @@ class Comparison {
           verdict_(verdict) {}
 
     [[nodiscard]] ContentMatch& match() { return match_; }
+    void note_source(const kafka::Record& record) {
+        if (compacted_) keys_.at_source(record);
+    }
+    void finish() { keys_.judge(carried_to_, verdict_); }
     void take(const kafka::Record& ours) {
+        if (compacted_) keys_.at_target(ours);
         const ContentMatch::Outcome outcome = match_.at_target(ours);
         for (const Offset offset : outcome.missing) missing(offset);
         if (outcome.restamped && compares_times_) {
@@ -91,6 +140,7 @@ class Comparison {
     }
 
     ContentMatch match_;
+    LiveKeys keys_;
     bool compares_times_;
     bool compacted_;
     Offset carried_to_;
@@ -113,6 +163,7 @@ Task<Status> walk_by_contents(
         if (target.front() == nullptr) break;
         if (source.front() != nullptr && both.match().wants_source()) {
             both.match().at_source(*source.front());
+            both.note_source(*source.front());
             source.pop();
         } else {
             both.take(*target.front());
@@ -124,6 +175,7 @@ Task<Status> walk_by_contents(
         if (!source.is_ready()) SEALANE_CO_CHECK(co_await source.fill());
         if (source.front() == nullptr) co_return Status{};
         both.rest(source.front()->offset);
+        both.note_source(*source.front());
     }
 }
 
@@ -192,6 +244,7 @@ Task<Status> compare_contents(
     Comparison both(sides, carried_to, verdict);
     const Status status =
         co_await walk_by_contents(source, target, both, verdict, std::move(progress));
+    if (status) both.finish();
     co_await source.stop();
     co_await target.stop();
     co_return status;
