@@ -307,7 +307,8 @@ def test_a_rollback_keeps_what_kafka_has_deleted_and_names_a_group_that_skips(wo
 
 
 @pytest.mark.long
-def test_a_rollback_salvages_history_that_kafka_compacts_and_is_not_ok_before_its_rejoin(workspace):
+@pytest.mark.parametrize("loses_kafka", [False, True])
+def test_a_rollback_salvages_history_that_kafka_compacts_and_is_not_ok_before_its_rejoin(workspace, loses_kafka):
     estate = KafkaSites(workspace, ("stand-in", "sealane"), outbound={"topic_config": {"override": {"cleanup.policy": "delete"}}})
     east, west = estate.sites.values()
     estate.at("east", "topic", "create", ORDERS)
@@ -321,6 +322,18 @@ def test_a_rollback_salvages_history_that_kafka_compacts_and_is_not_ok_before_it
     assert estate.run("link", "switchover", "west->east", f"--topic={PRICES}", "--yes")[0] == 3
     assert f"link rejoin 'west->east' --topic={PRICES}" in estate.status("east")["cause"]
     assert estate.run("link", "switchover", "east->west", "--yes")[0] == 1
+    if loses_kafka:
+        assert east.accepts(PRICES, "lost", "tea")
+        east.kill()
+        estate.must("link", "failover", "east->west", "--yes")
+        assert west.accepts(PRICES, "4", "tea")
+        east.start()
+        east.wait_ready()
+        estate.must("link", "rejoin", "east->west", "--yes")
+        assert "lost" in east.values(f"salvage.{PRICES}")
+        wait_for("the topic is copied again", lambda: east.values(PRICES) == list("1234"), 60, lambda: estate.status("west"), pause=0.5)
+        estate.wait_in_sync("west")
+        return
     estate.must("link", "rejoin", "west->east", f"--topic={PRICES}", "--yes")
     assert west.values(f"salvage.{PRICES}") == ["2", "3"]
     estate.wait_in_sync("east")

@@ -5,6 +5,7 @@
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_loss.hpp"
 #include "topology/links/refetched_records.hpp"
+#include "topology/links/wave_name.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
@@ -101,6 +102,45 @@ Task<void> count_loss(ClusterPool& pool, FailoverPlan& plan, Instant deadline) {
         const bool is_named = !missing.empty() && missing.back() == one.source.topic;
         if (!is_named && !status.binds(one.source.topic)) missing.push_back(one.source.topic);
     }
+}
+
+// A wave that has left the target is in no link until its rejoin, so a promotion would leave its
+// topics fenced. They are reopened as topics that the clusters do not share, which a rejoin
+// salvages whole.
+Task<Status> reopen_unfinished_waves(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Link* const reverse = reverse_link(pool.topology(), link);
+    if (!link.has_kafka() || reverse == nullptr) co_return Status{};
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
+    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
+    SEALANE_CO_TRY(
+        const auto report,
+        co_await client::send_link_request(*target, kafka::MirrorLinksRequest{}, deadline)
+    );
+    const auto is_replicated = [&state](const kafka::MirrorLinkTopic& topic) {
+        return state.binds(topic.source_topic);
+    };
+    for (const auto& fence : report.fences) {
+        if (!fence.link.starts_with(reverse->name.value + std::string(kWaveInfix)) ||
+            fence.topics.empty() || std::ranges::any_of(fence.topics, is_replicated))
+            continue;
+        for (const auto& earlier : report.links) {
+            if (earlier.split_from != link.name.value || fence.planned) continue;
+            kafka::AlterMirrorLinkRequest request;
+            request.link_name = earlier.name;
+            request.operation = kafka::kLinkUnpinTopics;
+            for (const kafka::MirrorLinkTopic& topic : earlier.topics)
+                if (std::ranges::count(
+                        fence.topics, topic.source_topic, &kafka::MirrorLinkTopic::source_topic
+                    ) > 0)
+                    request.topics.push_back(topic);
+            if (!request.topics.empty())
+                SEALANE_CO_CHECK(co_await send_link_order(*target, std::move(request), deadline));
+        }
+        Link wave = *reverse;
+        wave.name.value = fence.link;
+        SEALANE_CO_CHECK(co_await take_back(pool, wave, true, deadline));
+    }
+    co_return Status{};
 }
 
 Task<Error> explain_failure(ClusterPool& pool, const Link& link, Error why) {
@@ -207,6 +247,10 @@ Task<Result<FailoverPlan>> plan_failover(
     plan.verdict = failover::judge_loss(co_await facts_before(pool, plan, deadline));
     if (source.word) loss.known = *std::move(source.word);
     if (pool.silent(link.from.value) == nullptr) co_await count_loss(pool, plan, deadline);
+    if (link.has_kafka() && reverse != nullptr && !state.drilled.empty())
+        plan.source_text +=
+            ".\nIf a wave was rolled back without its rejoin, all of its records since then are "
+            "lost too";
     if (!link.into_kafka) co_await add_unended(pool, link, loss.known, deadline);
     co_return plan;
 }
@@ -237,6 +281,7 @@ Task<Result<FailoverOutcome>> run_failover(
         SEALANE_CO_TRY(outcome.source, co_await run_abandon_target(pool, *plan.abandon, deadline));
     }
     if (!plan.promotes) co_return outcome;
+    if (!plan.has_begun) SEALANE_CO_CHECK(co_await reopen_unfinished_waves(pool, link, deadline));
     const Instant limit = deadline + link.lease.value_or(Duration(0));
     kafka::AlterMirrorLinkRequest request;
     request.link_name = link.name.value;
