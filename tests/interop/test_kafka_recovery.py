@@ -337,3 +337,13 @@ def test_a_rollback_salvages_history_that_kafka_compacts_and_is_not_ok_before_it
     estate.must("link", "rejoin", "west->east", f"--topic={PRICES}", "--yes")
     assert west.values(f"salvage.{PRICES}") == ["2", "3"]
     estate.wait_in_sync("east")
+
+
+@pytest.mark.long
+def test_the_values_that_a_rejoin_restores_are_not_newer_than_the_salvage(workspace, seed):
+    trial = Trial(workspace, seed, ("stand-in", "stand-in"))
+    trial.fail_over()
+    assert trial.sites["west"].accepts(PRICES, "newer", "tea")
+    trial.switch_over()
+    trial.estate.must("salvage", "produce", "east->west", f"--topic={PRICES}", "--yes")
+    assert dict(pair.split("=") for pair in trial.sites["east"].values(PRICES, "%k=%s")) == {"tea": "newer", "coffee": "lost"}

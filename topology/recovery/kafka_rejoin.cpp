@@ -40,6 +40,31 @@ const SalvagePart* tail_in(const RejoinPlan& plan, const TopicPartition& partiti
     return found == plan.parts.end() ? nullptr : &*found;
 }
 
+// Settings cannot tell this, because they may have been different for a moment.
+Task<Result<bool>> was_compacted(
+    client::ClusterClient& cluster, TopicPartition partition, LogRange range, Duration timeout
+) {
+    client::RangeReader reader(
+        cluster, std::move(partition), range.from, range.to, client::Isolation::kReadUncommitted
+    );
+    Result<bool> found = false;
+    while (found && !*found && !reader.at_end()) {
+        const auto fetched = co_await reader.fetch(timeout);
+        if (!fetched) {
+            found = fail(fetched.error());
+            break;
+        }
+        for (const kafka::RecordBatch& batch : fetched->batches) {
+            if (batch->base_offset() > range.from ||
+                batch->record_count() <= batch->last_offset_delta())
+                found = true;
+            range.from = batch->next_offset();
+        }
+    }
+    co_await reader.stop();
+    co_return found;
+}
+
 // Kafka acknowledges from the page cache, so a power failure can cost it records that it had
 // replicated. The reverse link would never bring those back.
 Task<Status> check_last_records(
@@ -154,9 +179,17 @@ Task<Status> plan_positions(KafkaRejoin at, RejoinPlan& plan) {
     );
 }
 
-// The topics of which the old primary may have values that Kafka's compaction removes.
+struct CutLogs {
+    TopicPartition partition;
+    LogRange truncated;  // at the old primary
+    LogRange at_kafka;   // what replaces it
+    bool is_whole = false;
+};
+
+// The topics of which the old primary has values that Kafka's compaction has removed, or may
+// remove.
 Task<Result<std::set<std::string>>> find_topics_with_history(
-    KafkaRejoin at, const RejoinPlan& plan
+    KafkaRejoin at, const RejoinPlan& plan, const std::vector<CutLogs>& logs
 ) {
     std::set<std::string> found;
     std::vector<std::string> names;
@@ -176,6 +209,24 @@ Task<Result<std::set<std::string>>> find_topics_with_history(
     };
     for (const std::string& name : names)
         if (history_ms(here[name]) > history_ms(there[name])) found.insert(name);
+    const auto offsets = [&logs](std::size_t i) {
+        return logs[i].at_kafka.to - logs[i].at_kafka.from;
+    };
+    const auto scan = [&](std::size_t i) -> Task<Status> {
+        const std::string& name = logs[i].partition.topic;
+        if (found.contains(name) || history_ms(here[name]) != INT64_MAX ||
+            logs[i].truncated.from >= logs[i].truncated.to)
+            co_return Status{};
+        SEALANE_CO_TRY(
+            const bool compacted,
+            co_await was_compacted(at.new_primary, logs[i].partition, logs[i].at_kafka, at.timeout)
+        );
+        if (compacted) found.insert(name);
+        co_return Status{};
+    };
+    SEALANE_CO_CHECK(
+        co_await client::for_each_read(at.old_primary.world(), logs.size(), offsets, scan)
+    );
     co_return found;
 }
 
@@ -219,6 +270,25 @@ Task<Status> salvage_head(
     co_return Status{};
 }
 
+Task<Status> salvage_truncated(KafkaRejoin at, RejoinPlan& plan, const std::vector<CutLogs>& logs) {
+    SEALANE_CO_TRY(const auto with_history, co_await find_topics_with_history(at, plan, logs));
+    const auto salvage = [&](std::size_t i) -> Task<Status> {
+        const CutLogs& log = logs[i];
+        const bool has_history = with_history.contains(log.partition.topic);
+        if (!log.is_whole && !has_history) co_return Status{};
+        co_return co_await salvage_head(
+            at,
+            plan,
+            log.partition,
+            log.truncated,
+            has_history ? log.at_kafka.to : log.at_kafka.from
+        );
+    };
+    co_return co_await client::for_each_index(
+        at.old_primary.world(), logs.size(), client::kShortReadsAtOnce, salvage
+    );
+}
+
 // Up to its own takeover, a Sealane cluster has Kafka's batches at Kafka's offsets.
 Task<Status> plan_cuts(KafkaRejoin at, RejoinPlan& plan) {
     SEALANE_CO_TRY(
@@ -246,7 +316,7 @@ Task<Status> plan_cuts(KafkaRejoin at, RejoinPlan& plan) {
                 {topic.name, end.partition_index, shared.ends[end.partition_index].end_offset}
             );
     }
-    SEALANE_CO_TRY(const auto with_history, co_await find_topics_with_history(at, plan));
+    std::vector<CutLogs> logs;
     // A partition is copied in full if retention or compaction has passed that offset.
     const auto check = [&](std::size_t i) -> Task<Status> {
         Offset& cut = plan.cuts[i].end_offset;
@@ -266,15 +336,12 @@ Task<Status> plan_cuts(KafkaRejoin at, RejoinPlan& plan) {
             co_await client::compacted_to(at.old_primary, partition, here.from, at.deadline())
         );
         if (std::max({here.from, there.from, compacted}) > cut) cut = Offset(0);
-        const bool has_history = with_history.contains(partition.topic);
-        if (cut == Offset(0) || has_history)
-            SEALANE_CO_CHECK(co_await salvage_head(
-                at,
-                plan,
-                partition,
-                {std::max(here.from, cut), here.to},
-                has_history ? there.to : there.from
-            ));
+        logs.push_back(
+            {partition,
+             {std::max(here.from, cut), here.to},
+             {std::max(there.from, cut), there.to},
+             cut == Offset(0)}
+        );
         if (there.to >= cut) co_return Status{};
         co_return fail(
             ErrorCode::kCorrupt,
@@ -285,6 +352,7 @@ Task<Status> plan_cuts(KafkaRejoin at, RejoinPlan& plan) {
     SEALANE_CO_CHECK(co_await client::for_each_index(
         at.old_primary.world(), plan.cuts.size(), client::kShortReadsAtOnce, check
     ));
+    SEALANE_CO_CHECK(co_await salvage_truncated(at, plan, logs));
     plan.common = plan.cuts;
     plan.cuts_nothing = false;
     SEALANE_CO_CHECK(co_await client::idle_groups(at.old_primary, plan.common, at.deadline()));
@@ -309,11 +377,31 @@ Task<Result<std::vector<kafka::Record>>> find_repairs(
     SEALANE_CO_CHECK(co_await read_committed(
         at.old_primary, tail.partition, {tail.begin(), tail.to}, add_key, at.timeout
     ));
+    // Compaction may have removed a tombstone of the tail together with its key.
+    SEALANE_CO_TRY(
+        const bool may_lack_keys,
+        co_await was_compacted(at.old_primary, tail.partition, {tail.from, tail.to}, at.timeout)
+    );
+    std::set<std::string, std::less<>> old_keys;
+    if (may_lack_keys) {
+        const auto note_key = [&old_keys](const kafka::Record& record) {
+            if (record.key) old_keys.emplace(record.key->text());
+        };
+        SEALANE_CO_TRY(
+            const LogRange all,
+            co_await log_range(at.old_primary, tail.partition, true, at.deadline())
+        );
+        SEALANE_CO_CHECK(co_await client::visit_committed(
+            at.old_primary, tail.partition, all, note_key, at.timeout
+        ));
+    }
     // A slice would keep its whole fetch in memory.
     const auto detach = [](std::optional<BufferSlice>& bytes) {
         if (bytes) bytes = BufferSlice::copy_of(bytes->view());
     };
     const auto add_value = [&](const kafka::Record& record) {
+        if (may_lack_keys && record.key && !old_keys.contains(record.key->text()))
+            repairs.try_emplace(std::string(record.key->text()));
         const auto found = record.key ? repairs.find(record.key->text()) : repairs.end();
         if (found == repairs.end()) return;
         kafka::Record& repair = found->second = record;

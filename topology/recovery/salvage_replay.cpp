@@ -6,6 +6,7 @@
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/rejoin_steps.hpp"
+#include "common/link/role_topic.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/recovery/newer_values.hpp"
 #include "topology/recovery/replay_writer.hpp"
@@ -164,7 +165,32 @@ class TailReplayer {
         co_return history;
     }
 
+    // A rejoin of Kafka follows the tail with the values that its keys had at the failover. It
+    // writes them with the producer of the role topic.
+    Task<Status> find_repairers() {
+        if (!run_.catalog.link.from_kafka || tail_.cluster != run_.catalog.primary ||
+            run_.topics.at(partition_.topic).id != tail_.part.topic_id)
+            co_return Status{};
+        const TopicPartition roles{std::string(client::kRoleTopic), PartitionId(0)};
+        SEALANE_CO_TRY(const LogRange log, co_await log_range(run_.primary, roles, true, limit()));
+        const auto add = [this](client::ConsumerRecord& one) -> Result<Reading> {
+            repairers_.insert(one.producer);
+            return Reading::kContinue;
+        };
+        co_return co_await read_committed(run_.primary, roles, log, add, patience_);
+    }
+
+    // Takes the primary's records in order. The repairs of a later rejoin may be newer values.
+    bool is_repair(const client::ConsumerRecord& one) {
+        const std::int64_t past_tail = one.record.offset - tail_.part.to;
+        if (past_tail < 0) return false;
+        if (!repairers_.contains(one.producer) || past_tail > tail_.part.to - tail_.part.begin())
+            repairers_.clear();
+        return !repairers_.empty();
+    }
+
     Task<Status> collect_keys() {
+        SEALANE_CO_CHECK(co_await find_repairers());
         SEALANE_CO_TRY(const auto history, co_await read_history());
         newer_.emplace(history);
         const auto add = [this](const client::ConsumerRecord& one) {
@@ -183,7 +209,7 @@ class TailReplayer {
                 replayers.insert(journal.producers.begin(), journal.producers.end());
         const auto add = [&](client::ConsumerRecord& one) -> Result<Reading> {
             if (run_.context.interrupted()) return fail(Error::stopped());
-            newer_->add_at_primary(one.record, replayers.contains(one.producer));
+            newer_->add_at_primary(one.record, is_repair(one) || replayers.contains(one.producer));
             return Reading::kContinue;
         };
         SEALANE_CO_CHECK(
@@ -272,6 +298,7 @@ class TailReplayer {
     TailReplay result_;
     std::optional<NewerValues> newer_;  // in a compacted topic
     Offset scanned_{};
+    std::set<ProducerId> repairers_;
 };
 
 Result<std::string> replay_primary(const SalvageCatalog& catalog, const ReplayOptions& options) {

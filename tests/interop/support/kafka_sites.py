@@ -98,7 +98,8 @@ class KafkaSites:
             "version": 1, "name": "estate", "paths": {"data": str(workspace.directory), "run": str(workspace.directory)},
             "domains": [{"name": "here"}], "clusters": [site.described(fence) for site in self.sites.values()],
             "datacenters": [{"name": name} for name in OTHER],
-            "links": [{"from": source, "to": target} | link | dict(outbound if source == "east" else ()) for source, target in OTHER.items()],
+            "links": [{"from": source, "to": target} | link | dict(outbound if source == "east" else ())
+                      for source, target in OTHER.items()],
             "mirrors": [{"domain": "here", "admin": f"127.0.0.1:{free_ports(1)[0]}"}],
         }))  # fmt: skip
         if "sealane" in kinds:
