@@ -53,6 +53,17 @@ Task<Status> create_salvage_topic(
     };
     // The cluster's defaults must neither refuse nor replace the records' timestamps.
     kept.configs["message.timestamp.type"] = "CreateTime";
+    SEALANE_CO_CHECK(co_await cluster.refresh_all(deadline));
+    if (cluster.metadata().topic(name) != nullptr) {
+        // A topic from an earlier failover may have been given a retention since.
+        const ConfigResource resource{.name = name};
+        SEALANE_CO_TRY(auto present, co_await admin.describe_configs(resource, deadline));
+        std::vector<ConfigChange> changes;
+        for (const auto& [key, value] : kept.configs)
+            if (present[key].value != value) changes.push_back({.key = key, .value = value});
+        if (!changes.empty())
+            SEALANE_CO_CHECK(co_await admin.alter_configs(resource, changes, deadline));
+    }
     NewTopic unlimited = kept;
     for (const char* limit : {"message.timestamp.before.max.ms", "message.timestamp.after.max.ms"})
         unlimited.configs[limit] = std::to_string(INT64_MAX);

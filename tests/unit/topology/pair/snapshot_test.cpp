@@ -246,6 +246,11 @@ TEST(RestoredPrimary, HasRecordsSalvagedThatCanNoLongerBeCompared) {
             co_await fail_over_and_trim(sites, is_restored, written);
             const Link& link = *sites.topology.find_link("korea->tokyo");
             client::Admin admin(sites.cluster("tokyo"));
+            client::Admin old(sites.cluster("korea"));
+            const client::NewTopic earlier{
+                kSalvagedOrders.topic, 1, -1, {{"cleanup.policy", "compact"}}
+            };
+            must(co_await old.create_topic(earlier, sites.soon()));
             if (written.size() == 2) must(co_await admin.delete_topic("orders", sites.soon()));
             const LinkStatus state = must(co_await link_state(*sites.pool, link, sites.soon()));
             const auto listed = must(co_await find_salvage(
