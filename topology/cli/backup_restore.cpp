@@ -1,5 +1,6 @@
 // sealane backup restore, drill: the backup commands that work on a cluster.
 
+#include "common/backup/gap_copies.hpp"
 #include "common/backup/log_reader.hpp"
 #include "common/backup/pair_backup.hpp"
 #include "common/backup/restore.hpp"
@@ -367,6 +368,46 @@ Task<void> advise_on_damage(
     );
 }
 
+Task<void> advise_on_gap_copies(
+    Invocation other, const OpenBackup& source, const backup::RestorePlan& plan
+) {
+    const auto copies = co_await backup::find_gap_copies(*source.archive, plan);
+    if (!copies) {
+        note(
+            "warning: other generations may have the missing records, but cannot be read: " +
+            copies.error().detail()
+        );
+        co_return;
+    }
+    // In the store of a pair, another time could select the other cluster's part.
+    if (source.store.link) other.arguments = {source.store.name};
+    for (const char* const flag : {"replace", "keep-retention", "yes"}) other.flags.erase(flag);
+    if (other.has("pair")) other.flags.erase("cluster");
+    for (const char* const flag : {"accept-gaps", "skip-groups"}) other.flags[flag] = {"true"};
+    for (const backup::GapCopies& copy : *copies) {
+        std::string text =
+            concat("Generation ", copy.generation, " has records at missing offsets:\n");
+        std::set<std::string> topics;
+        std::string listed;
+        for (const auto& [id, from, to] : copy.ranges) {
+            text += concat(
+                "  ",
+                printable(id.to_string()),
+                ": offsets ",
+                from.value,
+                " to ",
+                to.value - 1,
+                "\n"
+            );
+            if (topics.insert(id.topic).second) listed += (listed.empty() ? "" : ",") + id.topic;
+        }
+        other.flags["topics"] = {listed};
+        other.flags["time"] = {point_time_text(copy.time)};
+        other.flags["as"] = {concat("{topic}.generation-", copy.generation)};
+        note(text + "To restore its copy under another name:\n  " + other.command_line());
+    }
+}
+
 Task<Result<ExitCode>> report_failed_restore(
     const Invocation& pinned, const OpenBackup& source, const backup::RestorePlan& plan, Error error
 ) {
@@ -411,6 +452,7 @@ Task<Result<ExitCode>> restore_into(
     for (const auto& [difference, topics] : differences)
         listed[difference] = boost::json::array(topics.begin(), topics.end());
     print(restore_plan_text(session, plan, target) + differences_text(differences));
+    co_await advise_on_gap_copies(context.invocation, source, plan);
     // The command that is offered for a rerun must name this point, whatever is newest by then.
     Invocation pinned = context.invocation;
     pinned.flags["time"] = {point_time_text(plan.time)};

@@ -1,6 +1,7 @@
 // Restores while other things are broken too: lost objects, offline partitions, a wiped source,
 // running applications, and a target without the mirror API.
 
+#include "common/backup/gap_copies.hpp"
 #include "common/client/transactional_producer.hpp"
 #include "common/kafka/messages/groups.hpp"
 #include "tests/unit/mirror/backup/backup_bench.hpp"
@@ -154,6 +155,37 @@ TEST(WorstDay, ALostPackAffectsOnlyWhatNeedsItAndTheRunningMirrorReplacesIt) {
         b.bucket.refusal.reset();
         must(co_await b.restore(kSpare, co_await b.backed_up(), {{"log"}}));
         EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 6U);
+    });
+}
+
+TEST(WorstDay, MissingOffsetsAreFoundInEarlierAndLaterGenerations) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 1, {{"retention.ms", "-1"}});
+        const auto archive = b.archive();
+        std::vector<WallTime> times;
+        for (int generation = 1; generation <= 3; ++generation) {
+            must(co_await b.produce(kLive, kLog0, "a", 5));
+            times.push_back(co_await b.backed_up());
+            if (generation == 2)
+                must(co_await client::Admin(b.cluster(kLive))
+                         .delete_records(kLog0, Offset(7), b.soon()));
+            must(co_await archive->close_newest_generation());
+            co_await b.restart_mirror();
+        }
+        for (const std::string& key : b.bucket.keys("data/00000002/")) b.bucket.objects.erase(key);
+        const auto plan = must(co_await b.plan(times[1]));
+        std::vector<std::string> found;
+        for (const auto& copy : must(co_await backup::find_gap_copies(*archive, plan))) {
+            const TopicPartition restored{concat("copy", copy.generation), PartitionId(0)};
+            must(co_await b.restore(kSpare, copy.time, {{}, restored.topic}));
+            const auto records = co_await b.records(kSpare, restored);
+            for (const auto& [id, from, to] : copy.ranges) {
+                found.push_back(concat(copy.generation, ": ", from.value, "-", to.value));
+                EXPECT_TRUE(records.contains(from.value) && records.contains(to.value - 1));
+            }
+        }
+        EXPECT_THAT(found, ::testing::ElementsAre("1: 0-5", "3: 7-10"));
     });
 }
 
