@@ -165,16 +165,23 @@ class DrillSession {
     }
 
     Task<Status> check_primary_unchanged() {
-        const bool is_due = result_.phase == DrillPhase::kFault ||
-                            (is_begun_ && result_.phase <= DrillPhase::kMove);
+        const bool is_due = result_.phase == DrillPhase::kFault || is_begun_;
         if (result_.plan.scope == DrillScope::kProbes || !is_due) co_return Status{};
         SEALANE_CO_TRY(
             const LinkStatus state, co_await link_state(pool_, link_, world_.now() + kSetupLimit)
         );
+        if (result_.phase > DrillPhase::kMove) {
+            if (!state.target_follows() && state.taken_back_by.empty()) co_return Status{};
+            co_return fail(moved_meanwhile("an operator has failed back to " + result_.plan.primary)
+            );
+        }
         epoch_before_fault_ = state.authority_epoch;
-        if (!state.is_taken()) co_return Status{};
+        if (!state.is_taken() && !state.switching_over) co_return Status{};
         SEALANE_CO_TRY(const bool is_own, co_await may_be_own_move(state.authority_epoch));
+        // Only the witness's grant of an automatic failover proves that no operator ordered it.
+        result_.has_missed_order = !result_.plan.awaits_takeover();
         if (is_own) co_return Status{};
+        if (!state.is_taken()) co_return fail(moved_by_operator());
         co_return fail(
             moved_meanwhile(result_.plan.standby + " took over while the drill was not watching")
         );
@@ -304,6 +311,18 @@ class DrillSession {
             .value_or(is_begun_ ? result_.log.times.killed : world_.now());
     }
 
+    // Probes that waited while no run was sending them show no outage.
+    void add_outages_between(Instant from, Instant to) {
+        result_.log.times.other_outages +=
+            stalled_between(result_.log, std::max(from, run_began_), to);
+    }
+
+    // The primary may have failed and recovered several times since the fault began.
+    void note_last_outage() {
+        const Instant start = outage_start();
+        add_outages_between(std::exchange(result_.log.times.killed, start), start);
+    }
+
     // A primary that has accepted no probe for this long should have been replaced.
     [[nodiscard]] bool is_overdue(Instant watched_since) const {
         const DrillPlan& plan = result_.plan;
@@ -322,7 +341,7 @@ class DrillSession {
             if (state && (state->switching_over || state->authority_epoch != epoch_before_fault_))
                 co_return fail(moved_by_operator());
             if (state && is_lost) {
-                result_.log.times.killed = outage_start();
+                note_last_outage();
                 co_return Status{};
             }
             co_await world_.sleep(plan.detection.interval);
@@ -371,7 +390,7 @@ class DrillSession {
             const auto grant = co_await grant_of(state->authority_epoch);
             if (!grant) continue;
             if (!*grant || !(*grant)->automatic) co_return fail(moved_by_operator());
-            result_.log.times.killed = outage_start();
+            note_last_outage();
             result_.log.times.detected = world_.now();
             mark(plan.standby + " has detected the loss of " + plan.primary);
             co_return Status{};
@@ -398,8 +417,14 @@ class DrillSession {
         co_return Status{};
     }
 
+    [[nodiscard]] Status check_own_order(bool is_ordered_already) const {
+        if (is_ordered_already && !result_.has_missed_order) return fail(moved_by_operator());
+        return {};
+    }
+
     Task<Result<Opened>> fail_over() {
         if (!failover_) SEALANE_CO_CHECK(co_await plan_the_failover());
+        SEALANE_CO_CHECK(check_own_order(failover_->has_begun));
         SEALANE_CO_TRY(
             const FailoverOutcome outcome,
             co_await run_failover(pool_, *failover_, world_.now() + kMoveLimit)
@@ -412,6 +437,8 @@ class DrillSession {
         SEALANE_CO_TRY(
             switchover_, co_await plan_switchover(pool_, link_, world_.now() + kMoveLimit)
         );
+        if (result_.phase == DrillPhase::kMove)
+            SEALANE_CO_CHECK(check_own_order(switchover_->has_begun));
         switching_.spawn([this] { return finish_switchover(); });
         while (!opened_) co_await has_opened_.wait_until(Instant::never());
         co_return *opened_;
@@ -488,6 +515,7 @@ class DrillSession {
         co_await losing_.join();
         hooks_.tell("waiting for the last acknowledgements");
         co_await clients_.writer().finish(world_.now() + kResumeLimit);
+        add_outages_between(result_.log.times.first_write.value_or(run_began_), world_.now());
         // The reader has until its position reaches the end; then everything is counted.
         const Instant limit = world_.now() + kResumeLimit;
         while (world_.now() < limit && !all_acknowledged_since_the_move_are_delivered())
@@ -560,6 +588,7 @@ class DrillSession {
     std::optional<Status> lose_outcome_;  // nothing: the hook has not returned
     runtime::TaskGroup losing_;
     std::int32_t epoch_before_fault_ = 0;
+    Instant run_began_ = world_.now();
     DrillClients clients_;
     bool is_begun_ = false;  // the phase, by an earlier run of the tool
 };

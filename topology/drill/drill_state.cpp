@@ -129,7 +129,8 @@ json::object write(const DrillTimes& times, const Clock& clock) {
         {"promoted", clock.write(times.promoted)},
         {"first_write", clock.write(times.first_write)},
         {"first_read", clock.write(times.first_read)},
-        {"end", clock.write(times.end)}
+        {"end", clock.write(times.end)},
+        {"other_outages", us(times.other_outages)}
     };
 }
 
@@ -142,6 +143,7 @@ DrillTimes read_times(const json::object& from, const Clock& clock) {
     times.first_write = clock.read(from.at("first_write"));
     times.first_read = clock.read(from.at("first_read"));
     times.end = *clock.read(from.at("end"));
+    if (from.contains("other_outages")) times.other_outages = *read_span(from.at("other_outages"));
     return times;
 }
 
@@ -157,6 +159,8 @@ DrillResult read_all(const json::object& from, Instant now, WallTime wall) {
     if (phase == kPhases.end()) throw std::invalid_argument("phase " + text(from, "phase"));
     state.phase = static_cast<DrillPhase>(phase - kPhases.begin());
     state.runs = from.at("runs").to_number<int>();
+    if (from.contains("has_missed_order"))
+        state.has_missed_order = from.at("has_missed_order").as_bool();
     state.host = text(from, "host");
     state.process = from.at("process").as_int64();
     if (!from.at("refused").is_null()) state.refused = from.at("refused").as_bool();
@@ -212,6 +216,7 @@ std::string state_json(const DrillResult& state) {
         {"plan", write(state.plan)},
         {"phase", name_of(state.phase)},
         {"runs", state.runs},
+        {"has_missed_order", state.has_missed_order},
         {"host", state.host},
         {"process", state.process},
         {"started_at_ms", state.started_at_ms},

@@ -101,6 +101,8 @@ struct DrillResult {
     std::optional<bool> refused = {};
     std::vector<ReadinessCheck> checks = {};
     bool primary_follows = false;  // the old primary has rejoined after a switchover
+    // A resumed run found the switchover or failover ordered, by an earlier run or by an operator.
+    bool has_missed_order = false;
 };
 
 // The state without the probes, as JSON; and back. Times are kept from the start on, so that

@@ -27,6 +27,11 @@ std::vector<std::string> missed_objectives(const DrillResult& result) {
         missed.emplace_back(
             "the RPO is unknown, because the drill was interrupted while the primary failed"
         );
+    if (result.has_missed_order)
+        missed.push_back(
+            "the drill was interrupted during the " + std::string(name_of(result.plan.move)) +
+            ", and cannot tell its own order from an operator's; run a new drill"
+        );
     // Whatever the RPO allows: somebody was promised these records.
     if (!findings.lost.empty())
         missed.push_back(

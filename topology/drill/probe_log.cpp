@@ -6,6 +6,9 @@
 namespace sealane::topology {
 namespace {
 
+// A shorter wait for an acknowledgement is latency.
+constexpr Duration kShortestOutage = 1s;
+
 std::vector<int> count_copies(const DrillLog& log) {
     std::vector<int> copies(log.probes.size());
     for (const StoredProbe& stored : log.stored) {
@@ -57,6 +60,18 @@ std::optional<Instant> start_of_outage(const DrillLog& log) {
     return std::nullopt;
 }
 
+Duration stalled_between(const DrillLog& log, Instant from, Instant to) {
+    Duration stalled{0};
+    Instant counted_to = from;
+    for (const Probe& probe : log.probes) {
+        const Instant end = std::min(probe.acked.value_or(to), to);
+        if (end <= counted_to || end - std::max(probe.sent, from) < kShortestOutage) continue;
+        stalled += end - std::max(probe.sent, counted_to);
+        counted_to = end;
+    }
+    return stalled;
+}
+
 DrillFindings analyze(const DrillLog& log) {
     DrillFindings findings;
     const auto copies = count_copies(log);
@@ -94,6 +109,8 @@ DrillFindings analyze(const DrillLog& log) {
     findings.move_writers = between(times.promoted, times.first_write);
     findings.rto_write = between(times.killed, times.first_write);
     findings.rto_read = between(times.killed, times.first_read);
+    if (findings.rto_write) *findings.rto_write += times.other_outages;
+    if (findings.rto_read) *findings.rto_read += times.other_outages;
     return findings;
 }
 

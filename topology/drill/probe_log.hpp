@@ -41,6 +41,8 @@ struct DrillTimes {
     std::optional<Instant> first_write;  // acknowledged by the standby
     std::optional<Instant> first_read;   // a record that the consumer had not received before
     Instant end;
+    // How long writes stalled before `killed` and after `first_write`, as when the primary flaps.
+    Duration other_outages{0};
 };
 
 struct DrillLog {
@@ -63,7 +65,7 @@ struct DrillFindings {
     std::int64_t redelivered = 0;          // deliveries beyond the first
     // RPO: how long before the kill the oldest lost record was acknowledged; 0 when none is lost.
     Duration rpo{};
-    // RTO of writers and readers since the kill, and its parts.
+    // RTO of writers and readers since the kill plus the other outages, and its parts.
     std::optional<Duration> detect;
     std::optional<Duration> promote;
     std::optional<Duration> move_writers;
@@ -78,5 +80,8 @@ struct DrillFindings {
 // When the first probe was sent that the old primary has not acknowledged, but not before
 // `times.killed`. Nothing: it has acknowledged all.
 [[nodiscard]] std::optional<Instant> start_of_outage(const DrillLog& log);
+
+// For how much of the period some probe was in a wait of at least 1 s for its acknowledgement.
+[[nodiscard]] Duration stalled_between(const DrillLog& log, Instant from, Instant to);
 
 }  // namespace sealane::topology

@@ -168,6 +168,12 @@ std::string time_rows(const DrillResult& result) {
                "from a writable standby to its first acknowledgement"
            ) +
            time(
+               "other outages",
+               result.log.times.other_outages,
+               "stalls of at least 1 s before the final loss and after that acknowledgement; both "
+               "RTOs include them"
+           ) +
+           time(
                "mirror latency p50",
                f.mirror_latency(0.5),
                "from the primary's acknowledgement until readable at the standby, during the "
@@ -311,11 +317,12 @@ std::string checks_text(const std::vector<ReadinessCheck>& checks) {
 std::string report_text(const DrillResult& result) {
     const DrillFindings& f = result.findings;
     const auto missed = missed_objectives(result);
+    const Duration others = result.log.times.other_outages;
     std::string text = checks_text(result.checks);
     text += fmt::format(
         "records  {} sent, {} acknowledged, {} lost, {} duplicated, {} reordered\n"
         "RPO      {}\n"
-        "RTO      writing {}, reading {} = detect {} + promote {} + move {}\n"
+        "RTO      writing {}, reading {} = detect {} + promote {} + move {}{}\n"
         "mirror   latency p50 {}, p99 {}\n",
         f.sent,
         f.acked,
@@ -328,6 +335,7 @@ std::string report_text(const DrillResult& result) {
         ms(f.detect),
         ms(f.promote),
         ms(f.move_writers),
+        others > 0s ? " + other outages " + ms(others) : "",
         ms(f.mirror_latency(0.5)),
         ms(f.mirror_latency(0.99))
     );

@@ -107,6 +107,7 @@ std::string report_json(const DrillResult& result) {
              {"detect", milliseconds(f.detect)},
              {"promote", milliseconds(f.promote)},
              {"move_writers", milliseconds(f.move_writers)},
+             {"other_outages", milliseconds(result.log.times.other_outages)},
          }},
         {"objectives_ms",
          json::object{

@@ -3,6 +3,7 @@
 #include "tests/unit/mirror/app/link_bench.hpp"
 #include "tests/unit/topology/recovery/bench_topology.hpp"
 #include "topology/drill/drill_run.hpp"
+#include "topology/recovery/switchover.hpp"
 
 #include <set>
 
@@ -190,6 +191,27 @@ TEST(Drill, OfEverythingGoesOnWhereverTheToolDies) {
             });
         }
     }
+}
+
+TEST(Drill, ResumedWithoutAWitnessTakesNoCreditForAnOperatorsSwitchover) {
+    LinkBench bench(mirror::LinkKind::kReplica);
+    bench.run([](LinkBench& b) -> Task<void> {
+        co_await begin(b);
+        Story story;
+        story.plan = plan_for(DrillMove::kSwitchover, DrillScope::kEverything);
+        story.kill_after = 4;
+        story.stays_dead = true;
+        co_await drill(b, story);
+        EXPECT_EQ(story.told.back(), "source begins the switchover");
+        ClusterPool pool(b.cluster("target").world(), bench_topology());
+        const auto plan = co_await plan_switchover(pool, bench_topology().links.front(), b.soon());
+        EXPECT_FALSE(plan.value().has_begun);
+        EXPECT_TRUE(co_await run_switchover(pool, *plan, 30s));
+        co_await pool.stop();
+        story.stays_dead = false;
+        co_await drill(b, story);
+        EXPECT_TRUE(missed_objectives(story.result.value()).at(0).contains("an operator's"));
+    });
 }
 
 // Gives up what the dead tool has left; the cluster that clients write to then.

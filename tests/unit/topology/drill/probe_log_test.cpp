@@ -80,6 +80,15 @@ TEST(DrillAnalysis, SplitsTheRecoveryTimeIntoItsParts) {
     EXPECT_EQ(findings.rto_read, Duration(3300ms));
 }
 
+TEST(DrillAnalysis, CountsOverlappingStallsOnceAndLatencyNotAtAll) {
+    DrillLog log = healthy(1000);
+    for (std::size_t n = 100; n < 300; ++n) log.probes[n].acked = at_ms(3000);
+    log.probes[400].acked = at_ms(4900);
+    log.probes[700].acked.reset();
+    EXPECT_EQ(stalled_between(log, at_ms(0), at_ms(10'000)), Duration(2s + 3s));
+    EXPECT_EQ(stalled_between(log, at_ms(1500), at_ms(7000)), Duration(1500ms));
+}
+
 TEST(DrillAnalysis, SeesWhatTheConsumerMissedOrGotTwice) {
     DrillLog log = healthy(10);
     log.probes[4].delivered = 0;

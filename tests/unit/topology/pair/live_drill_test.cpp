@@ -58,6 +58,28 @@ TEST(LiveDrill, MeasuresAnIsolatedPrimary) {
     });
 }
 
+TEST(LiveDrill, CountsEveryOutageOfAFlappingPrimary) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const auto flap = [](ThreeSites& all) -> Task<void> {
+            for (int i = 0; i < 3; ++i) {
+                for (const char* other : {"tokyo", "region"}) all.cut("korea", other);
+                co_await all.sleep(3s);
+                all.heal();
+                co_await all.sleep(15s);
+            }
+            co_await all.apply("korea", &ThreeSites::Process::crash);
+        };
+        const DrillResult result = must(co_await drill_with(sites, flap));
+        const DrillTimes& times = result.log.times;
+        EXPECT_GT(to_ms(times.other_outages), 8'000);
+        EXPECT_LT(to_ms(times.other_outages), 25'000);
+        EXPECT_EQ(
+            result.findings.rto_write,
+            times.first_write.value_or(times.killed) - times.killed + times.other_outages
+        );
+    });
+}
+
 TEST(LiveDrill, MeasuresAFullDisk) {
     expect_passed_drill(1, fill_primary);
 }

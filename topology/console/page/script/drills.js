@@ -89,6 +89,7 @@ function reportOf(report, clients) {
   const { records, rto_parts_ms: parts } = report;
   const against = (ms, objective) => measured(ms) + (objective === null ? "" : `, allowed ${measured(objective)}`);
   const steps = [[parts.detect, "detect"], [parts.promote, "promote"], [parts.move_writers, "move producers"]].filter(([ms]) => ms !== null);
+  if (parts.other_outages > 0) steps.push([parts.other_outages, "wait out other outages"]);
   const rows = [
     ["Records", `${count(records.acknowledged)} acknowledged, ${count(records.lost)} lost, ${count(records.duplicated)} duplicated, ${count(records.reordered)} out of order`],
     ["Lost (RPO)", against(report.rpo_ms, report.objectives_ms.rpo)],
