@@ -68,8 +68,8 @@ AuditLog::AuditLog(Services& services) : services_(services), writer_(services),
             record(context, std::move(event));
         };
     services.on_drill_records = [this](const RequestContext& context, const BufferSlice& batch) {
-        for (const audit::DrillVerdict& verdict : verdicts_in(batch))
-            record(context, drill_event(verdict));
+        for (const auto& [verdict, is_copy] : verdicts_in(batch))
+            if (!is_copy) record(context, drill_event(verdict));
     };
 }
 

@@ -14,8 +14,8 @@ constexpr std::size_t kMostDrillSeries = 1000;
 
 }  // namespace
 
-std::vector<audit::DrillVerdict> verdicts_in(const BufferSlice& batches) {
-    std::vector<audit::DrillVerdict> verdicts;
+std::vector<StoredVerdict> verdicts_in(const BufferSlice& batches) {
+    std::vector<StoredVerdict> verdicts;
     kafka::BatchCursor cursor(batches, kafka::Truncation::kIsEnd);
     for (auto batch = cursor.next(); batch && *batch; batch = cursor.next()) {
         const auto records = kafka::read_records(**batch, kVerdictReadBytes);
@@ -23,10 +23,12 @@ std::vector<audit::DrillVerdict> verdicts_in(const BufferSlice& batches) {
         for (const kafka::Record& record : *records) {
             if (!record.key || !record.value) continue;
             const std::string_view key = record.key->text();
-            if (!key.ends_with(audit::kVerdictKeySuffix) && !key.ends_with(audit::kStartKeySuffix))
+            const bool is_copy = key.ends_with(audit::kCopiedVerdictKeySuffix);
+            if (!is_copy && !key.ends_with(audit::kVerdictKeySuffix) &&
+                !key.ends_with(audit::kStartKeySuffix))
                 continue;
             if (auto verdict = audit::parse_verdict(record.value->text()))
-                verdicts.push_back(*std::move(verdict));
+                verdicts.push_back({*std::move(verdict), is_copy});
         }
     }
     return verdicts;
@@ -53,12 +55,17 @@ runtime::Task<void> DrillVerdicts::read_on(PartitionPtr partition) {
             co_await partition->read(next_, kVerdictReadBytes, true, Partition::UpTo::kLastStable);
         if (!read || read->records.empty()) co_return;
         next_ = read->next_offset;
-        for (const audit::DrillVerdict& verdict : verdicts_in(read->records.joined())) {
+        for (const auto& [verdict, is_copy] : verdicts_in(read->records.joined())) {
             if (verdict.verdict == audit::kDrillStarted) continue;
             const std::pair key(verdict.subject, verdict.kind);
             if (latest_.size() >= kMostDrillSeries && !latest_.contains(key)) continue;
             Latest& latest = latest_[key];
-            latest.has_passed = verdict.verdict == audit::kDrillPassed;
+            const bool has_passed = verdict.verdict == audit::kDrillPassed;
+            if (is_copy && verdict.time < latest.attempted_at) {
+                if (has_passed) latest.passed_at = std::max(latest.passed_at, verdict.time);
+                continue;
+            }
+            latest.has_passed = has_passed;
             // A date from a wrong clock would keep the drill from ever being overdue.
             const WallTime now = services_.world.wall();
             const bool is_plausible = verdict.time.ms <= now.ms + to_ms(kVerdictClockSkew);

@@ -7,7 +7,11 @@
 
 namespace sealane::broker {
 
-[[nodiscard]] std::vector<audit::DrillVerdict> verdicts_in(const BufferSlice& batches);
+struct StoredVerdict {
+    audit::DrillVerdict verdict;
+    bool is_copy = false;  // see audit::kCopiedVerdictKeySuffix
+};
+[[nodiscard]] std::vector<StoredVerdict> verdicts_in(const BufferSlice& batches);
 
 class DrillVerdicts final : public runtime::MetricSource {
  public:

@@ -40,6 +40,9 @@ struct Event {
 
 // In the drill topic, the key of a verdict is the drill's name with this suffix.
 inline constexpr std::string_view kVerdictKeySuffix = "/verdict";
+// A final verdict that was copied from the other cluster. It counts for the metrics, but causes no
+// event, because the principal that copies it has not run the drill.
+inline constexpr std::string_view kCopiedVerdictKeySuffix = "/copied-verdict";
 // A drill announces itself in the same form, so that one that is killed still leaves an event.
 inline constexpr std::string_view kStartKeySuffix = "/start";
 inline constexpr std::string_view kDrillStarted = "started";

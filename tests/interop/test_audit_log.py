@@ -206,6 +206,9 @@ def check_false_verdicts(reader, topology):
     metrics = f"curl -s {broker['admin']}/metrics | grep 'subject=.future'"
     reader.until(metrics, "^sealane_drill_passed")
     assert "age_seconds" not in reader.do(metrics)
+    reader.write("verdict", f"drill.2/start|{json.dumps(verdict | {'drill': 'drill.2', 'verdict': 'started'})}\n")
+    reader.do(f"{produce} --cluster=east")
+    reader.expect("sealane drill list", "drill.2 ... unknown")
 
 
 @pytest.mark.usefixtures("topology")
@@ -221,6 +224,20 @@ def test_a_drill_takes_no_credit_for_a_switchover(reader):
     reader.until("sealane pair status", r"(?s)\A(?!.*topic delete).*in sync .* automatic")
     refused(reader, f"{drill} --lose=false", "exit code 1")
     refused(reader, f"{drill} --lose='sealane pair switchover main east --yes'", "an operator has ordered")
+
+
+@pytest.mark.long
+def test_a_site_that_lacks_a_report_gets_it_without_a_second_event(reader, topology):
+    broker = topology["clusters"][0]["brokers"][0]
+    reader.do("sealane drill run main --rehearse --baseline=1s --report=report")
+    reader.do("sealane topic delete __sealane_drills --cluster=east --yes")
+    metrics = f"curl -s {broker['admin']}/metrics"
+    reader.until(metrics, r"(?s)\A(?!.*sealane_drill_passed)")
+    reader.do("sealane pair switchover main west --yes")
+    reader.until(metrics, r"^sealane_drill_passed\S+ 1")
+    reader.do("sealane topic delete __sealane_drills --cluster=west --yes")
+    reader.expect("sealane drill list", "... objectives met")
+    assert len(re.findall(r"east +drill.rehearsal", reader.do("sealane events drill.rehearsal"))) == 1
 
 
 def test_a_pair_names_people_and_records_every_drill(reader, topology):

@@ -11,6 +11,7 @@
 #include "topology/cli/question.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/demo/demo_daemons.hpp"
+#include "topology/drill/drill_history.hpp"
 #include "topology/drill/drill_loss.hpp"
 #include "topology/drill/drill_verdict.hpp"
 #include "topology/drill/pair_readiness.hpp"
@@ -176,6 +177,9 @@ Task<ExitCode> run_order(Order order) {
     auto state = co_await begin_or_go_on(order);
     if (!state) co_return co_await refuse_drill(order, state.error());
     order.plan = state->plan;
+    if (state->started_at_ms == 0)
+        if (const Status shared = co_await share_drill_history(order.pool, order.link); !shared)
+            note("warning: " + shared.error().to_string());
     if (state->started_at_ms != 0) {
         if (const auto end = co_await check_alone(order, *state)) co_return *end;
     } else if (const Status allowed = co_await announce_drill(order); !allowed) {
@@ -367,7 +371,8 @@ Task<ExitCode> drill_topology(CommandContext context, ClusterPool& pool) {
     order.plan.can_refuse = !(*link)->from_kafka;
     order.plan.move = planned ? DrillMove::kSwitchover : DrillMove::kFailover;
     if (!moves || asked.enabled("probes-only")) order.plan.scope = DrillScope::kProbes;
-    if (!moves) order.plan.baseline = order.plan.after = 2s;
+    if (!moves) order.plan.after = 2s;
+    if (!moves && !asked.has("baseline")) order.plan.baseline = 2s;
     order.lose = lose_by(context.operation(), pool, order.plan.primary, asked.text("lose"), note);
     if (moves) co_return co_await move_clusters(std::move(order));
     co_return co_await rehearse(std::move(order), std::move(plan));

@@ -48,6 +48,28 @@ Task<ExitCode> abort(CommandContext context) {
 
 using Entries = std::map<std::string, std::string>;
 
+// A drill has only its announcement if it was killed at once, or if the standby has lost the rest.
+void add_announced_drills(Entries& entries) {
+    for (const auto& [key, text] : entries) {
+        if (!key.ends_with(audit::kStartKeySuffix)) continue;
+        auto start = audit::parse_verdict(text);
+        if (!start || start->drill.contains('/') || entries.contains(start->drill)) continue;
+        DrillResult state{};
+        DrillPlan& plan = state.plan;
+        plan.probes.topic = start->drill;
+        plan.link = plan.subject = start->subject;
+        plan.by = start->by;
+        plan.version = start->version;
+        plan.is_rehearsal = start->kind == "rehearsal";
+        if (!start->kind.starts_with(name_of(plan.move))) plan.move = DrillMove::kSwitchover;
+        if (start->kind != name_of(plan.move)) plan.scope = DrillScope::kProbes;
+        state.started_at_ms = start->time.ms;
+        entries.emplace(start->drill, state_json(state));
+        start->verdict = "unknown";
+        entries.emplace(verdict_key(start->drill), to_json(*start));
+    }
+}
+
 // Of all clusters that answer: each keeps what it was told.
 Task<Entries> read_journals(CommandContext context, const Topology& topology, Instant deadline) {
     ClusterPool pool = open_pool(context, topology);
@@ -67,16 +89,22 @@ Task<Entries> read_journals(CommandContext context, const Topology& topology, In
         auto entries = co_await journal.read(deadline);
         co_await journal.stop();
         if (!entries) note(entries.error().in(name).to_string());
-        if (entries) all.merge(*entries);
+        if (!entries) continue;
+        // A cluster without a drill's state may have missed its last verdict.
+        for (const auto& [key, text] : *entries)
+            if (entries->contains(verdict_key(key))) all.erase(verdict_key(key));
+        all.merge(*entries);
     }
     co_await pool.stop();
+    add_announced_drills(all);
     co_return all;
 }
 
 // Returns an empty text for a drill in progress.
 std::string stored_verdict(const Entries& entries, const std::string& drill) {
     boost::system::error_code malformed;
-    for (const std::string& key : {report_key(drill), verdict_key(drill)})
+    for (const std::string& key :
+         {report_key(drill), copied_verdict_key(drill), verdict_key(drill)})
         if (const auto found = entries.find(key); found != entries.end())
             return verdict_of_report(boost::json::parse(found->second, malformed));
     return "";
@@ -114,7 +142,7 @@ Task<ExitCode> list_drills(CommandContext context) {
              plan.principal.starts_with("User:") ? plan.principal + " (" + plan.by + ")" : plan.by,
              plan.link,
              plan.is_rehearsal ? "rehearsal" : move,
-             verdict == kDrillNotStarted ? "-" : now,
+             verdict == kDrillNotStarted || plan.standby.empty() ? "-" : now,
              verdict.empty() ? "-" : verdict}
         );
         rows.push_back(boost::json::object{

@@ -6,6 +6,7 @@
 #include "topology/cli/question.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/drill/application_reader.hpp"
+#include "topology/drill/drill_history.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/kafka_fencing.hpp"
@@ -208,6 +209,11 @@ void note_unfinished_switchover(const LinkSession& session, const Error& why) {
     );
 }
 
+Task<void> copy_missed_drills(const LinkSession& session) {
+    if (const Status shared = co_await share_drill_history(session.pool, session.link); !shared)
+        note("warning: " + shared.error().to_string());
+}
+
 Task<Result<ExitCode>> switch_over(const LinkSession& session) {
     if (session.context.invocation.enabled("abort")) co_return co_await abort_switch(session);
     const std::string& from = session.link.from.value;
@@ -243,8 +249,10 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
     }
     for (const std::string& warning : outcome->warnings) note("warning: " + warning);
     if (!outcome->fence.empty()) session.tell(outcome->fence);
-    if (outcome->source_follows)
+    if (outcome->source_follows) {
         session.tell(from + " follows " + to + " over link " + outcome->reverse_link);
+        co_await copy_missed_drills(session);
+    }
     if (outcome->rejoin_error)
         note(
             from + " does not follow yet: " + outcome->rejoin_error->to_string() +
@@ -283,6 +291,7 @@ Task<Result<ExitCode>> rejoin(const LinkSession& session) {
         old + " follows " + plan.link.to.value +
         (was_done ? " already" : " over link " + plan.back.name.value)
     );
+    co_await copy_missed_drills(session);
     boost::json::object out{{"link", session.name}, {"follows", true}};
     if (plan.missing_records) out["missing_records"] = *plan.missing_records;
     if (session.context.invocation.json()) print_json(out);

@@ -94,7 +94,7 @@ void DrillWatch::take(const std::string& key, const std::string& text) {
         if (!broken) drills_[key.substr(0, key.size() - kReport.size())].report = std::move(report);
         return;
     }
-    if (key.ends_with(audit::kVerdictKeySuffix))
+    if (key.ends_with(audit::kVerdictKeySuffix) || key.ends_with(audit::kCopiedVerdictKeySuffix))
         if (const auto verdict = audit::parse_verdict(text))
             drills_[verdict->drill].was_not_started = verdict->verdict == kDrillNotStarted;
     if (key.contains('/')) return;

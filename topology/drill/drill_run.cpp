@@ -21,6 +21,7 @@ using runtime::Task;
 
 constexpr Duration kSetupLimit = 30s;
 constexpr Duration kLossLimit = 1h;  // whoever ends the primary by hand takes his time
+constexpr Duration kFirstProbeLimit = 10s;
 constexpr Duration kMoveLimit = 60s;
 constexpr Duration kResumeLimit = 60s;
 constexpr Duration kCleanUpLimit = 10s;
@@ -264,11 +265,14 @@ class DrillSession {
             primary_.options(), standby_.options(), world_.now() + kSetupLimit
         ));
         const Instant end = world_.now() + result_.plan.baseline;
-        while (world_.now() < end) {
+        const auto has_delivered = [this] {
+            return clients_.writer().acknowledged() > 0 && clients_.reader().delivered() > 0;
+        };
+        while (world_.now() < (has_delivered() ? end : end + kFirstProbeLimit)) {
             if (hooks_.interrupted()) co_return fail(Error::stopped());
             co_await world_.sleep(50ms);
         }
-        if (clients_.writer().acknowledged() == 0 || clients_.reader().delivered() == 0) {
+        if (!has_delivered()) {
             co_return fail(
                 ErrorCode::kDeadlineExceeded,
                 "no probe was delivered before the fault; the primary was not stopped"

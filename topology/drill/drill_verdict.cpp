@@ -16,6 +16,10 @@ std::string verdict_key(const std::string& drill) {
     return drill + std::string(audit::kVerdictKeySuffix);
 }
 
+std::string copied_verdict_key(const std::string& drill) {
+    return drill + std::string(audit::kCopiedVerdictKeySuffix);
+}
+
 audit::DrillVerdict drill_verdict(
     const DrillPlan& plan, std::string verdict, std::string reason, WallTime now
 ) {

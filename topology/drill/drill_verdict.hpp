@@ -13,6 +13,7 @@ namespace sealane::topology {
 inline constexpr const char* kDrillNotStarted = "not started";
 
 [[nodiscard]] std::string verdict_key(const std::string& drill);
+[[nodiscard]] std::string copied_verdict_key(const std::string& drill);
 [[nodiscard]] audit::DrillVerdict drill_verdict(
     const DrillPlan& plan, std::string verdict, std::string reason, WallTime now
 );
