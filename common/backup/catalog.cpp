@@ -359,7 +359,9 @@ Task<Result<FoundPoint>> find_point(
     if (last_intact.ms >= 0)
         detail += "; the last intact point before it: --time=" + point_time_text(last_intact);
     else if (!generation->has_beginning())
-        detail += ": that generation has expired; `sealane backup list` shows what is left";
+        detail +=
+            ": that generation has expired or lost its beginning; `sealane backup list` shows what "
+            "is left";
     co_return fail(ErrorCode::kCorrupt, std::move(detail));
 }
 

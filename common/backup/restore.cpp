@@ -641,6 +641,18 @@ Task<Status> abort_restores(ClusterClient& target, UnfinishedRestores restores) 
     co_return Status{};
 }
 
+Task<Status> set_pinned_topics_aside(
+    ClusterClient& target, std::string link, std::vector<std::string> topics
+) {
+    kafka::AlterMirrorLinkRequest request;
+    for (const std::string& name : topics)
+        request.topics.push_back({name, target.world().random_uuid(), name});
+    SEALANE_CO_CHECK(
+        co_await alter_restore_link(target, std::move(link), kafka::kLinkReplaceTopics, request)
+    );
+    co_return Status{};
+}
+
 Task<Status> set_topics_aside(ClusterClient& target, std::vector<std::string> topics) {
     if (topics.empty()) co_return Status{};
     const std::string link = concat(
@@ -651,10 +663,7 @@ Task<Status> set_topics_aside(ClusterClient& target, std::vector<std::string> to
     kafka::AlterMirrorLinkRequest request;
     request.source_cluster_id = "backup";
     SEALANE_CO_CHECK(co_await alter_restore_link(target, link, kafka::kLinkUpsert, request));
-    for (const std::string& name : topics)
-        request.topics.push_back({name, target.world().random_uuid(), name});
-    const auto replaced =
-        co_await alter_restore_link(target, link, kafka::kLinkReplaceTopics, request);
+    const Status replaced = co_await set_pinned_topics_aside(target, link, std::move(topics));
     UnfinishedRestores without_topics{{link, {}}};
     const Status removed = co_await abort_restores(target, std::move(without_topics));
     SEALANE_CO_CHECK(replaced);

@@ -29,6 +29,10 @@ using UnfinishedRestores = std::map<std::string, std::vector<std::string>>;
 [[nodiscard]] runtime::Task<Status> abort_restores(
     client::ClusterClient& target, UnfinishedRestores restores
 );
+// Deletes the topics, and has the brokers set their logs aside. The running link keeps their names.
+[[nodiscard]] runtime::Task<Status> set_pinned_topics_aside(
+    client::ClusterClient& target, std::string link, std::vector<std::string> topics
+);
 // Deletes topics whose restore has lost its link, and has the brokers set their logs aside. They
 // can have clients' records, if an asynchronous failover has lost the removal of the mark.
 [[nodiscard]] runtime::Task<Status> set_topics_aside(

@@ -507,6 +507,12 @@ class BackupLink::Impl {
         status.source_cluster_id = writer.end().source_cluster_id;
         status.cause = writer.obstacle();
         status.queued_bytes = writer.copier().queued_bytes();
+        if (const auto names = writer.topics_being_restored(); !names.empty())
+            status.warnings.push_back(concat(
+                "new points lack the topics of an unfinished restore: ",
+                names.front(),
+                names.size() > 1 ? concat(" and ", names.size() - 1, " more") : ""
+            ));
         Lag lag;
         WallTime as_of = std::max(writer.current_as_of(), context_.current_as_of);
         if (as_of.ms < 0) as_of = writer.end().began;

@@ -144,6 +144,31 @@ Task<void> GenerationWriter::audit_loop() {
     }
 }
 
+// A store may accept packs that it never returns, and the next audit may be an hour away. So a
+// writer reads one of its first sections before any point relies on them.
+Task<void> GenerationWriter::read_back(const std::vector<backup::SectionEntry>& uploaded) {
+    if (read_back_sample_ ? !read_back_error_.error : uploaded.empty()) co_return;
+    if (!read_back_sample_)
+        read_back_sample_ = std::ranges::max(uploaded, {}, &backup::SectionEntry::size);
+    const std::vector sample{*read_back_sample_};
+    const auto sections = co_await context_.archive->read_sections(sample);
+    const Result<backup::Section>& read = sections.front();
+    if (!read && read.error().code() == ErrorCode::kCorrupt &&
+        !co_await context_.is_folder_empty()) {
+        read_back_error_.clear();
+        damage_.note(read, context_.world.now());
+    } else {
+        read_back_error_.note(read, context_.world.now());
+    }
+}
+
+std::vector<std::string> GenerationWriter::topics_being_restored() const {
+    std::vector<std::string> names;
+    for (const auto& [name, topic] : survey_.layout)
+        if (!name.starts_with("__") && !survey_.topics.contains(name)) names.push_back(name);
+    return names;
+}
+
 Task<Status> GenerationWriter::survey() {
     auto found = co_await context_.source.survey();
     context_.source_error.note(found, context_.world.now());
@@ -441,6 +466,7 @@ Task<Status> GenerationWriter::commit(std::optional<backup::RestorePoint> point)
     if (point && !reserve(point->time)) point.reset();
     if (point) SEALANE_CO_CHECK(co_await context_.coverage.note_gaps_before(*point));
     SEALANE_CO_TRY(LogCopier::Flushed flushed, co_await copier_.flush());
+    co_await read_back(flushed.sections);
     backup::ChainedManifest next{end_.next_number, {}, {}};
     backup::Manifest& manifest = next.manifest;
     manifest = {

@@ -50,6 +50,8 @@ class GenerationWriter {
     [[nodiscard]] const ChainEnd& end() const { return end_; }
     [[nodiscard]] const LogCopier& copier() const { return copier_; }
     [[nodiscard]] const std::set<std::string>& replicas() const { return survey_.roles.replicas; }
+    // The selected topics that points leave out until their restore has finished.
+    [[nodiscard]] std::vector<std::string> topics_being_restored() const;
     // When the source was last as the newest stored point has it. -1: there is no point.
     [[nodiscard]] WallTime current_as_of() const { return current_as_of_; }
     // Why the last interval had no point. Empty if it had one.
@@ -60,7 +62,9 @@ class GenerationWriter {
     // because its points still serve the topics that do not need that object.
     [[nodiscard]] const LastingError& damage() const { return damage_; }
     // Why the last audit could not tell.
-    [[nodiscard]] const LastingError& audit_error() const { return audit_error_; }
+    [[nodiscard]] const LastingError& audit_error() const {
+        return read_back_error_.error ? read_back_error_ : audit_error_;
+    }
     [[nodiscard]] const std::optional<backup::RestorePoint>& stored_point() const {
         return stored_point_;
     }
@@ -78,6 +82,7 @@ class GenerationWriter {
     };
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<void> audit_loop();
+    [[nodiscard]] runtime::Task<void> read_back(const std::vector<backup::SectionEntry>& uploaded);
     [[nodiscard]] Status add_offline_partitions(Candidate& candidate);
     [[nodiscard]] runtime::Task<Status> add_offline_groups(backup::RestorePoint& point);
     void add_transactions_in_doubt();
@@ -103,6 +108,8 @@ class GenerationWriter {
     GenerationAudit audit_;
     LastingError damage_;
     LastingError audit_error_;
+    std::optional<backup::SectionEntry> read_back_sample_;
+    LastingError read_back_error_;
     bool requires_all_partitions_ = false;
     SourceSurvey survey_;
     std::set<ProducerId> known_producers_;

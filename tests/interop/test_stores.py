@@ -142,9 +142,23 @@ def test_an_unfinished_restore_keeps_its_settings_and_is_aborted_alone(workspace
             assert "is unfinished" in workspace.sealane("topic", "set", name, setting, "-b", live)[1]
     assert "several restores" in backup("restore", "--topics=*", "--abort", "--yes", exits=None)
     for name in "mine", "orphan":
-        backup("restore", "--topics=orders", f"--as={name}", "--abort", "--yes")
+        assert "set its records aside" in backup("restore", "--topics=orders", f"--as={name}", "--abort", "--yes")
     assert "unfinished restore of other\n" in workspace.must("cluster", "health", "-b", live)
     wait_for("the orphan's log is set aside", lambda: list(workspace.directory.glob("live-data/orphan-0.*-diverged/*.log")), 30)
+
+
+def test_an_abort_keeps_the_records_of_a_point_that_is_gone(workspace):
+    live, lines = broker_with_orders(workspace, 'super.users: ["User:ANONYMOUS"]\n')
+    cloud, store = mocked(workspace, "s3")
+    backup = Backup(workspace, store, live)
+    backup.start().stop()
+    cloud.hook = lambda request: xml_error(404, "NoSuchKey") if (
+        "/data/" in request.path and "copy" in workspace.must("topic", "list", "-b", live)) else None
+    backup("restore", "--as=copy", "--new-offsets", "--yes", exits=65)
+    assert kcat.kcat_produce(live, "copy", lines[:1])[0] == 0
+    backup("restore", "--abort", "--yes")
+    wait_for("the record is set aside", lambda: any(
+        lines[0].encode() in log.read_bytes() for log in workspace.directory.glob("live-data/copy-0.*-diverged/*.log")), 30)
 
 
 def test_a_restore_that_has_lost_records_fails_with_advice_that_works(workspace):

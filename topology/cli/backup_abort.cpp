@@ -116,6 +116,49 @@ Status check_selects_one_restore(
     );
 }
 
+// The point may have expired or been damaged since, so an incomplete topic can be the last copy.
+// Brokers that know the mark can set it aside for a super user.
+Task<Result<backup::UnfinishedRestores>> topics_to_set_aside(
+    ClusterSession& session, const backup::UnfinishedRestores& restores
+) {
+    backup::UnfinishedRestores kept;
+    const auto links = co_await backup::links_of_target(session.cluster, session.deadline);
+    if (!links && links.error().code() == ErrorCode::kUnsupportedVersion) co_return kept;
+    SEALANE_CO_CHECK(links);
+    for (const auto& [link, topics] : restores) {
+        std::vector<std::string> existing = topics;
+        std::erase_if(existing, [&session](const std::string& name) {
+            return name.starts_with("__") || session.cluster.metadata().topic(name) == nullptr;
+        });
+        SEALANE_CO_TRY(
+            const auto marked,
+            co_await backup::incomplete_topics(session.cluster, existing, session.deadline)
+        );
+        if (!marked.empty()) kept[link].assign(marked.begin(), marked.end());
+    }
+    // An earlier abort pauses the link after this step.
+    for (const auto& link : *links)
+        if (link.state != kafka::kLinkRunning) kept.erase(link.name);
+    co_return kept;
+}
+
+Task<Status> set_aside_and_abort(
+    client::ClusterClient& cluster,
+    backup::UnfinishedRestores restores,
+    const backup::UnfinishedRestores& kept
+) {
+    for (const auto& [link, topics] : kept) {
+        if (link.starts_with(backup::kRestoreLinkPrefix)) {
+            SEALANE_CO_CHECK(co_await backup::set_pinned_topics_aside(cluster, link, topics));
+            continue;
+        }
+        SEALANE_CO_CHECK(co_await backup::set_topics_aside(cluster, topics));
+        // Clients may recreate these at once, and write to them.
+        for (const std::string& topic : topics) std::erase(restores.at(link), topic);
+    }
+    co_return co_await backup::abort_restores(cluster, std::move(restores));
+}
+
 Task<Result<ExitCode>> abort_selected_restore(ClusterSession& session) {
     const Invocation& asked = session.context.invocation;
     const backup::RestoreChoice names = names_to_abort(asked);
@@ -138,9 +181,16 @@ Task<Result<ExitCode>> abort_selected_restore(ClusterSession& session) {
     }
     const bool aborts_all = !names_topics && !asked.has("time");
     if (!aborts_all) SEALANE_CO_CHECK(check_selects_one_restore(asked, restores, marked.orphans));
+    SEALANE_CO_TRY(const auto kept, co_await topics_to_set_aside(session, restores));
     for (const auto& [link, topics] : restores)
         for (const std::string& topic : topics)
-            print("delete the incomplete topic " + topic + "\n");
+            print(concat(
+                "delete the incomplete topic ",
+                topic,
+                kept.contains(link) && std::ranges::binary_search(kept.at(link), topic)
+                    ? ", and set its records aside\n"
+                    : "; consume its records first if the backup no longer has them\n"
+            ));
     for (const std::string& topic : marked.orphans)
         print(
             "delete the topic " + topic +
@@ -158,7 +208,7 @@ Task<Result<ExitCode>> abort_selected_restore(ClusterSession& session) {
         ))
         co_return *ended;
     SEALANE_CO_CHECK(co_await backup::set_topics_aside(session.cluster, marked.orphans));
-    SEALANE_CO_CHECK(co_await backup::abort_restores(session.cluster, std::move(restores)));
+    SEALANE_CO_CHECK(co_await set_aside_and_abort(session.cluster, std::move(restores), kept));
     print("aborted\n");
     co_return ExitCode::kOk;
 }

@@ -361,7 +361,13 @@ Task<void> advise_on_damage(
         offer(asked.has("time") ? "the newest earlier point" : "the newest point", **earlier);
     const auto later =
         co_await backup::newest_complete_point(*source.archive, std::nullopt, selects);
-    if (later && *later && time && **later > *time) offer("a later point", **later);
+    const bool has_later = later && *later && time && **later > *time;
+    if (has_later) offer("a later point", **later);
+    if (has_later || (earlier && *earlier))
+        note(
+            "The store lists the objects of such a point, but only `sealane backup verify` shows "
+            "whether they can be read."
+        );
     note(
         "To restore all that is readable, with a list of what is missing:\n  " +
         asked.command_line() + (asked.enabled("accept-gaps") ? "" : " --accept-gaps")
@@ -380,7 +386,7 @@ Task<void> advise_on_gap_copies(
         co_return;
     }
     // In the store of a pair, another time could select the other cluster's part.
-    if (source.store.link) other.arguments = {source.store.name};
+    other.arguments = {source.store.name};
     for (const char* const flag : {"replace", "keep-retention", "yes"}) other.flags.erase(flag);
     if (other.has("pair")) other.flags.erase("cluster");
     for (const char* const flag : {"accept-gaps", "skip-groups"}) other.flags[flag] = {"true"};
@@ -427,7 +433,8 @@ Task<Result<ExitCode>> report_failed_restore(
     }
     if (code == ErrorCode::kOffsetOutOfRange && plan.choice.has_new_offsets)
         co_return cannot_resume(pinned, error.detail());
-    if (code != ErrorCode::kAlreadyExists && code != ErrorCode::kTopicAlreadyExists)
+    if (code != ErrorCode::kAlreadyExists && code != ErrorCode::kTopicAlreadyExists &&
+        code != ErrorCode::kNonEmptyGroup)
         note(
             "The restore is unfinished. To resume, rerun:\n  " + pinned.command_line() +
             "\nTo delete its incomplete topics, add --abort."
@@ -695,8 +702,7 @@ Task<Result<ExitCode>> drill_at(
         });
     } else {
         print(concat(
-            report.findings.empty() ? "PASSED" : "FAILED",
-            ": restored ",
+            report.findings.empty() ? "PASSED: restored " : "FAILED: tried to restore ",
             report.records,
             " probe records to the point ",
             point_time_text(report.point),

@@ -28,9 +28,10 @@ struct Bucket {
     bool ignores_conditions = false;
     std::optional<std::pair<int, std::string>> refusal;  // the status and code of every response
     std::string refused_prefix;                          // limits that to these keys
-    std::set<std::string> forbidden;                     // keys
-    std::map<std::string, int> reads;                    // by key
-    std::string lifecycle;                               // its rules as XML
+    bool hides_packs = false;          // they can be written and listed, but not read
+    std::set<std::string> forbidden;   // keys
+    std::map<std::string, int> reads;  // by key
+    std::string lifecycle;             // its rules as XML
 
     void add(const std::string& key, Version version) {
         objects[key][++versions] = std::move(version);
@@ -146,6 +147,8 @@ class SimulatedS3 final : public simulation::Program {
             return error(404, "ObjectLockConfigurationNotFoundError");
         if (request.key.empty()) return list(request);
         if (bucket_.forbidden.contains(request.key)) return error(403, "AccessDenied");
+        if (bucket_.hides_packs && request.method == "GET" && request.key.starts_with("data/"))
+            return error(403, "AccessDenied");
         if (request.method == "GET") ++bucket_.reads[request.key];
         const int version = std::stoi("0" + request.fields["versionId"]);
         if (request.method == "DELETE") {

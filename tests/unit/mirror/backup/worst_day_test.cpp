@@ -158,6 +158,28 @@ TEST(WorstDay, ALostPackAffectsOnlyWhatNeedsItAndTheRunningMirrorReplacesIt) {
     });
 }
 
+TEST(WorstDay, AStoreThatReturnsNoPackIsNeverOk) {
+    BackupBench b;
+    b.bucket.hides_packs = true;
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 1);
+        must(co_await b.produce(kLive, kLog0, "a", 5));
+        co_await b.expect_verdict(Verdict::kLagging, "AccessDenied");
+        for (int i = 0; i < 300; ++i) {
+            co_await b.sleep(50ms);
+            EXPECT_NE(b.status().verdict, Verdict::kOk);
+        }
+        EXPECT_FALSE(b.bucket.keys("data/00000003/").empty());
+        b.bucket.hides_packs = false;
+        const auto plan = must(co_await b.plan(co_await b.backed_up(), {{}, "copy"}));
+        const auto archive = b.archive();
+        const auto interrupt = [](std::int64_t) -> Status { return fail(Error::stopped()); };
+        EXPECT_FALSE(co_await backup::run_restore(*archive, b.cluster(kLive), plan, interrupt));
+        co_await b.backed_up();
+        EXPECT_THAT(b.status().warnings, Contains(HasSubstr("unfinished restore: copy")));
+    });
+}
+
 TEST(WorstDay, MissingOffsetsAreFoundInEarlierAndLaterGenerations) {
     BackupBench b;
     b.play([&]() -> Task<void> {
