@@ -152,7 +152,9 @@ def check_viewer(reader):
         keys = f"--cacert root.crt --cert pki/east/{person}.crt --key pki/east/{person}.key"
         reader.expect(f"curl -so /dev/null -w '%{{http_code}}\\n' {keys} -H 'Origin: https://sso.example' https://{at}/v1/{path}",
                       str(status))
-    reader.do("kill $CONSOLE")
+    reader.do("cp topology.yaml before.yaml && sed -i 's/- alice/- carol/; s/- bob/- alice/' topology.yaml")
+    reader.until(f"curl -s --cacert root.crt --cert pki/east/alice.crt --key pki/east/alice.key https://{at}/v1/key", "is a viewer")
+    reader.do("kill $CONSOLE && mv before.yaml topology.yaml")
 
 
 def check_bundle(reader, topology):

@@ -69,6 +69,21 @@ def test_certificates_obey_the_name_constraints_of_the_root(reader):
         reader.do(f"openssl verify -CAfile pki/{domain}/chain.pem pki/{domain}/*.crt")
 
 
+@pytest.mark.parametrize(("viewer", "edit"), [
+    ("bob", "/^domains/s/one,/two, secrets: pki\\/one,/; s/domain: one/domain: two/"),
+    ("bob", "s/, viewers: .bob.//; s/hosts: .a./&, options: {allow.everyone.if.no.acl.found: true, "
+            "authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer}/"),
+    ('"User:bob"', ""),
+], ids=["renamed", "everyone", "short"])
+def test_no_edit_makes_a_viewer_an_ordinary_client(reader, viewer, edit):
+    reader.do(f"sealane topology init cluster one=a && sed -i '/^domains/s/one/one, viewers: [{viewer}]/' topology.yaml")
+    reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init && sealane domain issue one bob")
+    reader.do(f"sed -i '{edit}' topology.yaml")
+    if "two" in edit:
+        reader.do("sealane domain issue two bob")
+    expect_refusal(reader, "sealane topology render --to=out", "User:CN=bob,O=one")
+
+
 def test_removing_a_viewer_does_not_give_it_full_access(reader):
     reader.do("sealane topology init cluster one=a && sed '/^domains/s/one/one, viewers: [bob]/' topology.yaml > bob.yaml")
     reader.do("sealane domain init bob.yaml && sealane domain issue one bob --topology=bob.yaml")

@@ -82,7 +82,7 @@ Status log_in_by(const Topology& topology, const std::string& name, Serving& ser
     auto& principals = serving.guard.principals.emplace();
     principals.insert(operator_identity(*domain).principal);
     principals.insert(domain->admins.begin(), domain->admins.end());
-    serving.guard.viewers.insert(domain->viewers.begin(), domain->viewers.end());
+    serving.guard.viewers = std::set(domain->viewers.begin(), domain->viewers.end());
     return {};
 }
 
@@ -135,6 +135,10 @@ Task<std::optional<Topology>> until_changed(
         known = *std::move(text);
         auto changed = load_topology(topology.file);
         if (changed) co_return *std::move(changed);
+        note(
+            "warning: the console keeps the previous topology, with its admins and viewers: " +
+            changed.error().detail()
+        );
         pages.note_mistake(changed.error());
     }
     co_return std::nullopt;
@@ -184,6 +188,10 @@ Task<ExitCode> console(CommandContext context) {
         co_await server.stop();
         if (!changed) co_return ExitCode::kOk;
         *topology = *std::move(changed);
+        if (!guard.principals) continue;
+        if (const Status known = log_in_by(*topology, context.invocation.text("login"), *serving);
+            !known)
+            co_return refused(known.error().in("the changed topology no longer fits --login"));
     }
 }
 

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 #include <map>
 #include <set>
 
@@ -46,7 +47,26 @@ Status check_root_accepts(
     );
 }
 
+// Earlier certificates of this name stay valid, also if the domain has been renamed since.
+Status mark_as_viewer(const IdentityFiles& files) {
+    const std::string mark =
+        std::filesystem::path(files.certificate).replace_extension(kViewerMark);
+    std::set<std::string> principals = marked_viewers(mark);
+    principals.insert(files.principal);
+    std::string text = "Certificates of this name were issued to these viewers:\n";
+    for (const std::string& principal : principals) text += principal + "\n";
+    return identity::write_secret_file(mark, text);
+}
+
 }  // namespace
+
+std::set<std::string> marked_viewers(const std::string& mark) {
+    std::set<std::string> principals;
+    std::ifstream file(mark);
+    for (std::string line; std::getline(file, line);)
+        if (line.starts_with("User:")) principals.insert(line);
+    return principals;
+}
 
 std::vector<RoleKeys> roles_of(const Topology& topology, const Domain& domain) {
     std::map<std::string, std::set<std::string>> names;
@@ -151,10 +171,7 @@ Status issue_role(
     if (!made && !remote.empty()) made = make(remote);
     if (!made) return fail(made.error().in(role.files.certificate + " was not issued"));
     if (std::ranges::count(domain.viewers, role.files.principal) > 0)
-        SEALANE_CHECK(identity::write_secret_file(
-            std::filesystem::path(role.files.certificate).replace_extension(kViewerMark),
-            "The certificate of this name was issued to a viewer.\n"
-        ));
+        SEALANE_CHECK(mark_as_viewer(role.files));
     if (std::ranges::count(domain.admins, role.files.principal) > 0)
         SEALANE_CHECK(identity::write_secret_file(
             std::filesystem::path(role.files.certificate).replace_extension(kAdminMark),

@@ -5,6 +5,7 @@
 #include "common/identity/issue.hpp"
 #include "topology/model/identity_files.hpp"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,8 @@ namespace sealane::topology {
 inline constexpr const char* kConsoleRole = "console";
 // The extension of a file beside each certificate that was issued to a viewer.
 inline constexpr const char* kViewerMark = ".viewer";
+// The principals in such a file. The result is empty if it cannot be read.
+[[nodiscard]] std::set<std::string> marked_viewers(const std::string& mark);
 // The same for an admin, whose certificate is not renewed once the topology no longer lists it.
 inline constexpr std::string_view kAdminMark = ".admin";
 

@@ -68,16 +68,55 @@ std::set<std::string> subject_attributes(const std::string& principal) {
     return attributes;
 }
 
-Status check_viewer_spellings(const Domain& domain) {
+// The common name of a subject, or else the whole name.
+std::string person_named_by(const std::string& principal) {
+    std::string whole;
+    for (const std::string& attribute : subject_attributes(principal)) {
+        if (attribute.starts_with("cn=")) return attribute.substr(3);
+        whole += attribute;
+    }
+    return whole;
+}
+
+bool is_viewer_at(const Cluster& cluster, const Domain& domain, std::string principal) {
+    for (const BrokerOption& option : cluster.options)
+        if (option.key == "ssl.principal.mapping.rules")
+            if (const auto rules = identity::PrincipalRules::parse(option.value))
+                principal = rules->principal(principal).value_or("");
+    return std::ranges::count(domain.viewers, principal) > 0;
+}
+
+bool has_personal_role(
+    const Topology& topology, const Domain& domain, const std::string& principal
+) {
+    if (std::ranges::count(domain.viewers, principal) +
+            std::ranges::count(domain.admins, principal) >
+        0)
+        return true;
+    bool is_mapped = false;
+    for (const Cluster& cluster : topology.clusters) {
+        if (cluster.domain.value != domain.name.value) continue;
+        is_mapped = is_viewer_at(cluster, domain, principal);
+        if (!is_mapped) break;
+    }
+    return is_mapped;
+}
+
+// A certificate with a viewer's name, in its subject or as its file, must not be an ordinary
+// client.
+Status check_viewer_spellings(const Topology& topology, const Domain& domain) {
     std::error_code absent;
     for (const auto& entry : std::filesystem::directory_iterator(domain.secrets.value, absent)) {
         if (domain.viewers.empty() || entry.path().extension() != ".crt") continue;
         const auto chain = certificates_of_file(entry.path());
         if (!chain) continue;
         const std::string principal = chain->front().principal();
-        const auto similar =
-            std::ranges::find(domain.viewers, subject_attributes(principal), subject_attributes);
-        if (similar == domain.viewers.end() || std::ranges::count(domain.viewers, principal) > 0)
+        const auto similar = std::ranges::find_if(domain.viewers, [&](const std::string& viewer) {
+            const std::string person = person_named_by(viewer);
+            return person == person_named_by(principal) ||
+                   person == person_named_by(entry.path().stem());
+        });
+        if (similar == domain.viewers.end() || has_personal_role(topology, domain, principal))
             continue;
         return fail(
             ErrorCode::kBadConfig,
@@ -101,7 +140,8 @@ Status check_principal_names(const Topology& topology) {
         for (const BrokerOption& option : cluster.options)
             if (option.key == "ssl.principal.mapping.rules")
                 SEALANE_CHECK(check_mapping_rules(topology, cluster, option.value));
-    for (const Domain& domain : topology.domains) SEALANE_CHECK(check_viewer_spellings(domain));
+    for (const Domain& domain : topology.domains)
+        SEALANE_CHECK(check_viewer_spellings(topology, domain));
     return {};
 }
 
