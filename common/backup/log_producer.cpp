@@ -3,10 +3,10 @@
 #include "common/backup/log_reader.hpp"
 #include "common/base/text.hpp"
 #include "common/client/list_offsets.hpp"
-#include "common/client/producer.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 #include "common/kafka/records/record_reader.hpp"
 #include "common/link/record_stream.hpp"
+#include "common/runtime/at_once.hpp"
 
 namespace sealane::backup {
 
@@ -15,40 +15,27 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kProduceStepTimeout = 150s;
+constexpr std::size_t kUnsentRestoreBytes = 32U << 20U;
 
 struct ProducedPartition {
     TopicPartition id;
     Offset present;  // the target's end at the start
     Offset next{0};  // the new offset of the next record
     std::set<Offset> untranslated = {};
-    std::optional<client::PendingDelivery> last = std::nullopt;
+    std::map<Offset, kafka::RecordBatchBuilder> unsent = {};  // by first offset
 };
-
-std::unexpected<Error> foreign_records_in(const TopicPartition& id) {
-    return fail(
-        ErrorCode::kTopicAlreadyExists,
-        id.to_string() +
-            " has other records than this restore wrote, so the restore has stopped. Stop the "
-            "topic's producers, save their records, and begin again after --abort; or restore with "
-            "--as"
-    );
-}
 
 class LogProducer {
  public:
-    LogProducer(client::ClusterClient& target, const RestorePlan& plan)
-        : target_(target),
-          plan_(plan),
-          producer_(
-              target,
-              {.codec = kafka::Codec::kLz4, .batch_bytes = 512U << 10U, .request_bytes = 4U << 20U}
-          ) {}
+    LogProducer(client::ClusterClient& target, RestoreWriter& writer, const RestorePlan& plan)
+        : target_(target), plan_(plan), writer_(writer) {}
 
     Task<Result<OffsetTranslation>> run(Archive& archive, ByteProgress progress) {
         Status done = co_await find_positions();
         const auto visit = [this](std::vector<StoredRun> runs) { return produce(std::move(runs)); };
         if (done) done = co_await read_logs(archive, plan_, {}, std::move(progress), visit);
-        co_await producer_.stop();
+        if (!done && done.error().code() == ErrorCode::kTopicAlreadyExists)
+            SEALANE_CO_CHECK(co_await writer_.check_claim(soon()));
         SEALANE_CO_CHECK(done);
         for (auto& [log, partition] : partitions_) {
             if (partition.next < partition.present) co_return foreign_records_in(partition.id);
@@ -112,32 +99,62 @@ class LogProducer {
                 if (partition.next == partition.present)
                     SEALANE_CO_CHECK(co_await check_last_present(partition, record));
                 if (partition.next <= partition.present) continue;
-                SEALANE_CO_TRY(
-                    partition.last,
-                    co_await producer_.enqueue(
-                        partition.id.topic, partition.id.partition, std::move(record), soon()
-                    )
-                );
+                if (unsent_bytes_ >= kUnsentRestoreBytes) SEALANE_CO_CHECK(co_await flush());
+                add(partition, std::move(record));
             }
         }
         co_return Status{};
     }
 
-    Task<Status> produce(std::vector<StoredRun> runs) {
-        for (const StoredRun& run : runs) SEALANE_CO_CHECK(co_await produce_run(run));
-        SEALANE_CO_CHECK(co_await producer_.flush(soon()));
-        for (auto& [log, partition] : partitions_) {
-            if (!partition.last) continue;
-            SEALANE_CO_TRY(const client::Delivery last, co_await partition.last->wait(soon()));
-            partition.last.reset();
-            if (last.offset + 1 != partition.next) co_return foreign_records_in(partition.id);
+    void add(ProducedPartition& partition, kafka::Record record) {
+        if (record.timestamp.ms < 0) record.timestamp = target_.world().wall();
+        if (!partition.unsent.empty()) {
+            kafka::RecordBatchBuilder& last = partition.unsent.rbegin()->second;
+            const std::size_t before = last.size();
+            const bool fits = last.add(record);
+            unsent_bytes_ += last.size() - before;
+            if (fits) return;
+        }
+        const Offset offset = partition.next - 1;
+        kafka::RecordBatchBuilder& fresh =
+            partition.unsent.emplace(offset, writer_.batch_at(offset)).first->second;
+        (void)fresh.add(record);  // the first record always fits
+        unsent_bytes_ += fresh.size();
+    }
+
+    Task<Status> send(ProducedPartition& partition) {
+        auto unsent = std::exchange(partition.unsent, {});
+        for (auto& [offset, builder] : unsent) {
+            SEALANE_CO_TRY(const kafka::RecordBatch batch, std::move(builder).build());
+            SEALANE_CO_CHECK(co_await writer_.append(partition.id, offset, batch, soon()));
         }
         co_return Status{};
     }
 
+    Task<Status> flush() {
+        unsent_bytes_ = 0;
+        Status all = co_await writer_.check_claim(soon());
+        std::vector<ProducedPartition*> waiting;
+        for (auto& [log, partition] : partitions_)
+            if (!partition.unsent.empty()) waiting.push_back(&partition);
+        const auto send_one = [&](ProducedPartition* partition) -> Task<void> {
+            if (!all) co_return;
+            const Status sent = co_await send(*partition);
+            if (all) all = sent;
+        };
+        co_await runtime::for_each_at_once<ProducedPartition*>(target_.world(), waiting, send_one);
+        co_return all;
+    }
+
+    Task<Status> produce(std::vector<StoredRun> runs) {
+        for (const StoredRun& run : runs) SEALANE_CO_CHECK(co_await produce_run(run));
+        co_return co_await flush();
+    }
+
     client::ClusterClient& target_;
     const RestorePlan& plan_;
-    client::Producer producer_;
+    RestoreWriter& writer_;
+    std::size_t unsent_bytes_ = 0;
     std::map<Uuid, ProducedPartition> partitions_;  // by log
     OffsetTranslation translation_;
 };
@@ -186,10 +203,14 @@ bool has_same_content(const kafka::Record& restored, const kafka::Record& origin
 }
 
 Task<Result<OffsetTranslation>> produce_logs(
-    Archive& archive, client::ClusterClient& target, const RestorePlan& plan, ByteProgress progress
+    Archive& archive,
+    client::ClusterClient& target,
+    RestoreWriter& writer,
+    const RestorePlan& plan,
+    ByteProgress progress
 ) {
     SEALANE_ASSERT(plan.is_scanned);
-    LogProducer producer(target, plan);
+    LogProducer producer(target, writer, plan);
     co_return co_await producer.run(archive, std::move(progress));
 }
 

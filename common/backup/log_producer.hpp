@@ -2,7 +2,7 @@
 // Restores records through Kafka's own API. The committed records of each partition get the offsets
 // from 0 on, without holes.
 
-#include "common/backup/restore_plan.hpp"
+#include "common/backup/restore_writer.hpp"
 #include "common/client/cluster_client.hpp"
 #include "common/kafka/records/record.hpp"
 
@@ -14,7 +14,11 @@ using OffsetTranslation = std::map<TopicPartition, std::map<Offset, Offset>>;
 // The plan must be scanned. It continues after the records that an earlier call has written.
 // kTopicAlreadyExists: a partition has other records.
 [[nodiscard]] runtime::Task<Result<OffsetTranslation>> produce_logs(
-    Archive& archive, client::ClusterClient& target, const RestorePlan& plan, ByteProgress progress
+    Archive& archive,
+    client::ClusterClient& target,
+    RestoreWriter& writer,
+    const RestorePlan& plan,
+    ByteProgress progress
 );
 
 // Reads the logs back. kOffsetOutOfRange: the target has deleted records, or replaced their

@@ -122,10 +122,10 @@ class Restoration {
         });
         co_return Error(
             ErrorCode::kAlreadyExists,
-            has_topics
-                ? "another run of the same restore was quicker and has restored all records; "
-                  "its output says how it ended"
-                : "another command has aborted this restore"
+            has_topics ? "another run of the same restore was quicker, or it was aborted and its "
+                         "topics were recreated; the other command's "
+                         "output says how it ended"
+                       : "another command has aborted this restore"
         );
     }
 
@@ -178,16 +178,18 @@ class Restoration {
             SEALANE_CO_CHECK(co_await set_loading_settings(topic->name));
             SEALANE_CO_CHECK(co_await set_restore_mark(target_, topic->name, mark(), soon()));
         }
-        std::map<TopicPartition, client::CommittedOffset> marks;
-        for (const PlannedTopic& topic : plan_.topics)
-            marks[{topic.name, PartitionId(0)}].offset = Offset(0);
-        SEALANE_CO_CHECK(co_await client::commit_offsets(target_, plan_.link, marks, {}, soon()));
-        SEALANE_CO_TRY(translation_, co_await produce_logs(archive, target_, plan_, progress));
+        RestoreWriter writer(target_, plan_);
+        SEALANE_CO_CHECK(co_await writer.claim(soon()));
+        SEALANE_CO_TRY(
+            translation_, co_await produce_logs(archive, target_, writer, plan_, progress)
+        );
+        SEALANE_CO_CHECK(co_await writer.check_claim(soon()));
         // Apache Kafka cannot refuse a change of settings, but stops compacting when it is undone.
         SEALANE_CO_CHECK(co_await for_each_topic([this](const PlannedTopic& topic) {
             return set_loading_settings(topic.name);
         }));
         SEALANE_CO_CHECK(co_await check_produced_logs(target_, plan_, std::move(progress)));
+        SEALANE_CO_CHECK(co_await writer.check_claim(soon()));
         SEALANE_CO_CHECK(co_await restore_groups(found.groups, false));
         SEALANE_CO_CHECK(co_await finish_topics());
         co_return co_await admin_.delete_group(plan_.link, soon());

@@ -104,7 +104,23 @@ void plan_literal_acls(const RestorePoint& point, RestorePlan& plan) {
     }
 }
 
+// In Apache Kafka, only a consumer group marks the topics of an unfinished restore.
+void mark_if_being_restored(const RestorePoint& point, SavedTopic& topic) {
+    for (auto at = point.groups.lower_bound(std::string(kRestoreGroupPrefix));
+         at != point.groups.end() && at->first.starts_with(kRestoreGroupPrefix);
+         ++at)
+        if (std::ranges::count(at->second.offsets, topic.name, &SavedOffset::topic) > 0)
+            topic.settings.push_back(
+                {std::string(kafka::kUnfinishedRestore), std::string(kafka::kRestoreAtNewOffsets)}
+            );
+}
+
 }  // namespace
+
+bool is_being_restored(const SavedTopic& topic) {
+    const std::string mark = saved_setting(topic, kafka::kUnfinishedRestore);
+    return !mark.empty() && mark != kafka::kNoRestore;
+}
 
 bool acl_applies_to(const AclEntry& acl, ResourceType type, const std::string& name) {
     if (acl.resource_type != type) return false;
@@ -197,13 +213,14 @@ std::vector<MissingRecords> missing_records(const RestorePlan& plan) {
                      open.producer,
                      "its last transaction may have been committed, but the point lacks the marker"}
                 );
-            if (saved.is_offline)
+            if (saved.is_offline || is_being_restored(topic.saved))
                 all.push_back(
                     {id,
                      saved.end,
                      std::nullopt,
                      kNoProducerId,
-                     "the partition had no leader at this point"}
+                     saved.is_offline ? "the partition had no leader at this point"
+                                      : "a restore of the topic was unfinished at this point"}
                 );
         }
     }
@@ -260,6 +277,7 @@ Result<RestorePlan> plan_restore(const FoundPoint& found, const RestoreChoice& c
         if (!choice.selects(name)) continue;
         PlannedTopic& topic = plan.topics.emplace_back();
         topic.saved = saved;
+        mark_if_being_restored(found.point, topic.saved);
         SEALANE_TRY(topic.name, restored_name(choice.rename, name));
         plan_topic_settings(topic, choice.keeps_retention);
         for (const SavedPartition& partition : saved.partitions) {

@@ -75,6 +75,8 @@ struct RestorePlan {
     [[nodiscard]] Status check_no_gaps() const;
 };
 
+[[nodiscard]] bool is_being_restored(const SavedTopic& topic);
+
 // Records that the source had, or may have had, and that the restore does not bring back.
 struct MissingRecords {
     TopicPartition partition;  // with the source's topic name

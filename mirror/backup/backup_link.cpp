@@ -138,6 +138,13 @@ class BackupLink::Impl {
                 "--time=" +
                 backup::point_time_text(last)
             );
+        if (lacks_older_key_ && key_problem_.empty() &&
+            world_.wall().ms - keys_read_at_.ms <
+                to_ms(config_.schedule.keep + config_.schedule.full_every))
+            status.warnings.push_back(
+                "a key was removed from " + config_.store.key_file +
+                "; `sealane backup verify` shows whether earlier points need it"
+            );
         if (history_damage_)
             status.warnings.push_back(
                 "earlier restore points are damaged (" + history_damage_->detail() +
@@ -241,6 +248,15 @@ class BackupLink::Impl {
         key_problem_ = keys ? "" : keys.error().detail();
         if (keys && std::ranges::count(*keys, context_.archive->keys().front()) == 0)
             key_problem_ = config_.store.key_file + " no longer has the key that the mirror uses";
+        lacks_older_key_ =
+            keys && std::ranges::any_of(context_.archive->keys(), [&keys](const std::string& key) {
+                return std::ranges::count(*keys, key) == 0;
+            });
+        if (lacks_older_key_ && key_problem_.empty() &&
+            writers_.front()->end().began < keys_read_at_)
+            key_problem_ = config_.store.key_file +
+                           " no longer has an older key (if the current generation began after its "
+                           "rotation, restart the mirror)";
     }
 
     Task<void> check_store() {
@@ -288,6 +304,7 @@ class BackupLink::Impl {
             SEALANE_CO_TRY(
                 context_.archive, backup::Archive::open(world_, config_.store, kStoreRetriesFor)
             );
+            keys_read_at_ = world_.wall();
         }
         if (had_backup) SEALANE_CO_CHECK(co_await check_folder());
         SEALANE_CO_CHECK(co_await store::probe_conditional_writes(world_, context_.archive->store())
@@ -629,6 +646,8 @@ class BackupLink::Impl {
     std::optional<Error> history_damage_;
     Instant next_key_check_;
     std::string key_problem_;
+    WallTime keys_read_at_;  // objects from before then may need any key of the file
+    bool lacks_older_key_ = false;
     bool is_expiring_ = false;
     std::int64_t highest_claimed_ = 0;  // generation
     Instant next_store_check_;

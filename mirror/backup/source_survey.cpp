@@ -126,11 +126,11 @@ Task<Result<SourceSurvey>> BackupSource::survey() {
         found.topics[name].partitions.resize(info.partitions.size());
     }
     SEALANE_CO_CHECK(co_await read_settings(found));
-    // A restore that a failover has ended has no link. A standby's copies are in no point anyway.
+    // A restore has no link with new offsets, or after a failover. A standby's copies are in no
+    // point anyway.
     std::erase_if(found.topics, [&found](const auto& entry) {
         return !found.roles.replicas.contains(entry.first) &&
-               backup::saved_setting(entry.second, kafka::kUnfinishedRestore) ==
-                   kafka::kRestoreAtSameOffsets;
+               backup::is_being_restored(entry.second);
     });
     find_offline(found);
     if (!with_acls_) co_return found;

@@ -147,6 +147,18 @@ def test_an_unfinished_restore_keeps_its_settings_and_is_aborted_alone(workspace
     wait_for("the orphan's log is set aside", lambda: list(workspace.directory.glob("live-data/orphan-0.*-diverged/*.log")), 30)
 
 
+@pytest.mark.long
+def test_the_mirror_notices_that_a_rotated_key_is_gone(workspace):
+    mirror = Backup(workspace, {}, broker_with_orders(workspace)[0]).start()
+    mirror.stop()
+    file, new = next(mirror.cwd.rglob("vault*key")), base64.b64encode(os.urandom(32)).decode() + "\n"
+    file.write_text(new + file.read_text())
+    mirror.start()
+    wait_for("the link is OK", lambda: mirror.links()["live->vault"]["verdict"] == "OK", 60, mirror.links)
+    file.write_text(new)
+    wait_for("the link names the key", lambda: "older key" in mirror.links()["live->vault"]["cause"], 60, mirror.links)
+
+
 def test_an_abort_keeps_the_records_of_a_point_that_is_gone(workspace):
     live, lines = broker_with_orders(workspace, 'super.users: ["User:ANONYMOUS"]\n')
     cloud, store = mocked(workspace, "s3")

@@ -2,6 +2,7 @@
 // running applications, and a target without the mirror API.
 
 #include "common/backup/gap_copies.hpp"
+#include "common/backup/restore_writer.hpp"
 #include "common/client/transactional_producer.hpp"
 #include "common/kafka/messages/groups.hpp"
 #include "tests/unit/mirror/backup/backup_bench.hpp"
@@ -361,6 +362,41 @@ TEST(WorstDay, NewOffsetsHaveTheCommittedRecordsOnceAndGroupsFollow) {
         EXPECT_EQ(unfinished.size(), 1U);
         must(co_await backup::abort_restores(live, unfinished));
         EXPECT_THAT(must(co_await backup::unfinished_restores(live, b.soon())), IsEmpty());
+    });
+}
+
+TEST(WorstDay, ARunWithNewOffsetsWritesNothingAfterAnAbortOrARerun) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        client::ClusterClient& live = b.cluster(kLive);
+        co_await b.create(kLive, "log", 1, {{"retention.ms", "-1"}});
+        must(co_await b.produce(kLive, kLog0, "a", 5));
+        const WallTime time = co_await b.backed_up();
+        const auto archive = b.archive();
+        for (const std::string name : {"aborted", "rerun"}) {
+            auto plan = must(co_await b.plan(time, {.rename = name, .has_new_offsets = true}));
+            must(co_await backup::scan_records(*archive, plan, no_interruption));
+            const auto interrupt = [](std::int64_t) -> Status { return fail(Error::stopped()); };
+            EXPECT_FALSE(co_await backup::run_restore(*archive, live, plan, interrupt));
+            EXPECT_FALSE(co_await b.plan(co_await b.backed_up(), {{name}}));
+            backup::RestoreWriter paused(live, plan);
+            must(co_await paused.claim(b.soon()));
+            if (name == "rerun") {
+                must(co_await backup::run_restore(*archive, live, plan, no_interruption));
+            } else {
+                must(co_await backup::abort_restores(
+                    live, must(co_await backup::unfinished_restores(live, b.soon()))
+                ));
+                co_await b.create(kLive, name, 1);
+            }
+            auto batch = paused.batch_at(Offset(0));
+            EXPECT_TRUE(batch.add(b.world().wall(), std::nullopt, as_bytes(name)));
+            const TopicPartition id{name, PartitionId(0)};
+            EXPECT_FALSE(co_await paused.append(id, Offset(0), *std::move(batch).build(), b.soon())
+            );
+            EXPECT_FALSE(co_await paused.check_claim(b.soon()));
+            EXPECT_EQ((co_await b.records(kLive, id)).size(), name == "rerun" ? 5U : 0U);
+        }
     });
 }
 
