@@ -231,7 +231,8 @@ def test_a_drill_takes_no_credit_for_a_switchover(reader):
 @pytest.mark.long
 def test_a_site_that_lacks_a_report_gets_it_without_a_second_event(reader, topology):
     broker = topology["clusters"][0]["brokers"][0]
-    reader.do("sealane drill run main --rehearse --baseline=1s --report=report")
+    reader.do("sealane domain issue apps billing --days=1")
+    reader.expect("sealane drill run main --rehearse --baseline=1s --report=report", "certificates warning ...billing.crt ...")
     reader.do("sealane topic delete __sealane_drills --cluster=east --yes")
     metrics = f"curl -s {broker['admin']}/metrics"
     reader.until(metrics, r"(?s)\A(?!.*sealane_drill_passed)")

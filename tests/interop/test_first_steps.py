@@ -84,6 +84,16 @@ def test_no_edit_makes_a_viewer_an_ordinary_client(reader, viewer, edit):
     expect_refusal(reader, "sealane topology render --to=out", "User:CN=bob,O=one")
 
 
+def test_a_missing_intermediate_is_not_replaced_unnoticed(reader):
+    reader.do("openssl req -x509 -newkey rsa:2048 -nodes -keyout root.key -out root.crt -subj /CN=Root -days 4000")
+    reader.do("sealane topology init cluster one=a && export SEALANE_TOPOLOGY=topology.yaml")
+    reader.do("sealane domain init --root-ca=root.crt --root-key=root.key && rm pki/one/ca.*")
+    expect_refusal(reader, "sealane domain init", "ca.crt is missing")
+    reader.do("sealane domain ca one && sealane domain issue one")
+    expect_refusal(reader, "sealane topology render --to=out", "lacks the domain's CA")
+    reader.do("rm pki/one/chain.pem && sealane topology render --to=out")
+
+
 def test_removing_a_viewer_does_not_give_it_full_access(reader):
     reader.do("sealane topology init cluster one=a && sed '/^domains/s/one/one, viewers: [bob]/' topology.yaml > bob.yaml")
     reader.do("sealane domain init bob.yaml && sealane domain issue one bob --topology=bob.yaml")

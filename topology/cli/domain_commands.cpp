@@ -48,7 +48,9 @@ Status check_days(const Invocation& invocation) {
     if (!invocation.has("days")) return {};
     if (invocation.number("days") >= 1 && invocation.number("days") <= kAuthorityDays * 3)
         return {};
-    return fail(ErrorCode::kBadConfig, "--days is a number of days, at least 1");
+    return fail(
+        ErrorCode::kBadConfig, "--days must be from 1 to " + std::to_string(kAuthorityDays * 3)
+    );
 }
 
 Result<std::optional<identity::Credential>> root_authority(const Invocation& invocation) {
@@ -152,12 +154,21 @@ Result<bool> complete_domain(
             return cluster.domain == domain.name.value && cluster.kind == ClusterKind::kKafka &&
                    cluster.uses_domain_ca();
         });
+    std::vector<RoleKeys> roles = roles_of(topology, domain);
+    if (!std::filesystem::exists(trusted) && std::ranges::any_of(roles, has_certificate)) {
+        note(
+            domain.name.value + ": " + trusted +
+            " is missing, and a new CA would not fit the existing certificates. Restore it, or if "
+            "nothing is deployed yet, move " +
+            domain.secrets.value + " away and rerun"
+        );
+        return false;
+    }
     if (!has_own_ca && !std::filesystem::exists(trusted))
         SEALANE_CHECK(create_authority(
             context, domain, identity::Validity::days_from(context.world.wall(), kAuthorityDays)
         ));
     if (!has_own_ca) SEALANE_CHECK(check_root_applies(context, domain));
-    std::vector<RoleKeys> roles = roles_of(topology, domain);
     const bool can_sign = std::filesystem::exists(authority_key(domain));
     for (const std::string& role : personal_roles(domain))
         if (can_sign) roles.push_back({role_identity(domain, role), {}});

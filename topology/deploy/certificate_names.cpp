@@ -120,8 +120,21 @@ Status check_authority_chain(const Domain& domain) {
     const std::string authority = identity::read_pem_file(client_identity(domain).ca).value_or("");
     const auto trusted = identity::read_certificates(authority);
     const auto is_root = [](const Facts& facts) { return facts.issuer == facts.subject; };
-    if (!trusted || std::ranges::any_of(*trusted, is_root)) return {};
+    if (!trusted) return {};
     const auto chain = identity::read_certificates(bundle);
+    if (std::ranges::any_of(*trusted, is_root)) {
+        if (bundle.empty() ||
+            (chain &&
+             std::ranges::count(*chain, trusted->front().key_fingerprint, &Facts::key_fingerprint) >
+                 0))
+            return {};
+        return fail(
+            ErrorCode::kBadConfig,
+            "clients trust " + file +
+                ", which lacks the domain's CA; add the CA, or delete the file if the domain has "
+                "left that root"
+        );
+    }
     if (chain &&
         std::ranges::count(*chain, trusted->front().key_fingerprint, &Facts::key_fingerprint) > 0 &&
         identity::reaches_root(authority, bundle))

@@ -23,6 +23,7 @@
 #include "topology/links/who_asks.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kafka_fencing.hpp"
+#include "topology/model/pair.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
 
@@ -157,9 +158,27 @@ void check_certificates(
         }
     }
     if (first && judge_certificate("", *first, now).verdict == Verdict::kOk)
-        checks.push_back(
-            judge_certificate("every certificate of " + domain->name.value, *first, now)
-        );
+        checks.push_back(judge_certificate(
+            "this machine's copy of the main certificates of " + domain->name.value, *first, now
+        ));
+}
+
+// A certificate in the folder may be out of use, so its expiry is only a warning.
+void check_application_certificates(const Domain& domain, WallTime now, Checks& checks) {
+    std::error_code absent;
+    for (const auto& entry : std::filesystem::directory_iterator(domain.secrets.value, absent)) {
+        const std::string file = entry.path().string();
+        const auto names_file = [&file](const ReadinessCheck& check) {
+            return check.what.starts_with(file);
+        };
+        if (!file.ends_with(".crt") || std::ranges::any_of(checks, names_file)) continue;
+        const auto chain = identity::read_certificates(identity::read_pem_file(file).value_or(""));
+        ReadinessCheck check = chain ? judge_certificate(file, chain->front().not_after, now)
+                                     : failed("certificates", file + " cannot be read");
+        if (check.verdict == Verdict::kOk) continue;
+        check.verdict = Verdict::kWarning;
+        checks.push_back(std::move(check));
+    }
 }
 
 Task<void> check_health(ClusterPool& pool, std::string name, Checks& checks, Instant deadline) {
@@ -286,8 +305,14 @@ Task<std::vector<ReadinessCheck>> check_readiness(
         co_await check_rights(pool, link, name, checks, deadline);
         co_await check_health(pool, name, checks, deadline);
     }
+    const Topology& topology = pool.topology();
+    const Pair* const pair = topology.find_pair(link.pair);
+    if (const Domain* const clients = pair != nullptr
+                                          ? client_domain_of(topology, *pair)
+                                          : topology.find_domain(topology.domain_of(link.to.value)))
+        check_application_certificates(*clients, pool.world().wall(), checks);
     co_await check_link(pool, link, checks, deadline);
-    if (const Pair* const pair = pool.topology().find_pair(link.pair))
+    if (pair != nullptr)
         for (ReadinessCheck& check : co_await check_pair_readiness(pool, *pair, login, deadline))
             checks.push_back(std::move(check));
     if (std::ranges::count(checks, std::string_view(kRtoCheck), &ReadinessCheck::name) == 0)

@@ -233,7 +233,7 @@ Broker read_broker(ObjectReader& r) {
 
 // Broker options that follow from other parts of the file.
 bool is_rendered(std::string_view option) {
-    constexpr std::array<std::string_view, 11> kRendered{
+    constexpr std::array<std::string_view, 12> kRendered{
         "node.id",
         "cluster.id",
         "log.dir",
@@ -241,6 +241,7 @@ bool is_rendered(std::string_view option) {
         "admin.address",
         "super.users",
         "mirror.principals",
+        "sealane.viewer.principals",
         "broker.rack",
         "controller.quorum.voters",
         "inter.broker.listener.name",
