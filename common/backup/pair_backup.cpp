@@ -18,13 +18,20 @@ struct LastPrimaryPoint {
     bool is_still_primary = false;  // as far as the cluster's own backup knows
 };
 
-// Empty if the cluster has no point as the primary by that time.
+// Empty if the cluster has no point as the primary by that time. `damage` gets the lost manifests,
+// which may hide one.
 Task<Result<std::optional<LastPrimaryPoint>>> last_primary_point(
-    Archive& archive, std::size_t cluster, std::optional<WallTime> time, LostManifests lost
+    Archive& archive,
+    std::size_t cluster,
+    std::optional<WallTime> time,
+    LostManifests lost,
+    std::vector<std::string>& damage
 ) {
     auto found = co_await find_point(archive, time, lost);
     if (!found && found.error().code() == ErrorCode::kNotFound) co_return std::nullopt;
     if (!found) co_return fail(found.error());
+    for (const std::string& one : found->lost_manifests)
+        damage.push_back(config::pair_cluster_folder(cluster) + ": " + one);
     const WallTime last = found->last_as_pair_primary;
     if (last.ms < 0) co_return std::nullopt;
     const bool is_still_primary = last == found->point.time;
@@ -50,11 +57,14 @@ Task<Result<PairPoint>> find_pair_point(
     std::array<NamedArchive, 2> archives, std::optional<WallTime> time, LostManifests lost
 ) {
     std::vector<LastPrimaryPoint> candidates;
+    std::vector<std::string> damage;
     for (std::size_t i = 0; i < archives.size(); ++i) {
-        auto one = co_await last_primary_point(*archives.at(i).archive, i, time, lost);
+        auto one = co_await last_primary_point(*archives.at(i).archive, i, time, lost, damage);
         if (!one) co_return fail(one.error().in(archives.at(i).name));
         if (*one) candidates.push_back(**std::move(one));
     }
+    for (LastPrimaryPoint& one : candidates)
+        if (!damage.empty()) one.point.found.lost_manifests = damage;
     if (candidates.empty())
         co_return fail(
             ErrorCode::kNotFound,

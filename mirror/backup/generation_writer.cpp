@@ -239,6 +239,13 @@ Task<Status> GenerationWriter::propose() {
         log.transactions.watch(log.cursor.next, Offset(INT64_MAX));
     SEALANE_CO_TRY(SourceRound round, co_await context_.source.round(survey_));
     SEALANE_CO_CHECK(check_clock(round.time));
+    // A round has a group without offsets only if the source has refused them.
+    const auto is_refused = [](const auto& entry) { return entry.second.offsets.empty(); };
+    if (const auto refused = std::ranges::find_if(round.groups, is_refused);
+        refused != round.groups.end())
+        round.stale_groups_cause = "the mirror lacks DESCRIBE on group " + refused->first +
+                                   ", which the link's `groups` select";
+    std::erase_if(round.groups, is_refused);
     Candidate candidate{{round.time, survey_.topics, std::move(round.groups), survey_.acls}, {}};
     candidate.point.replicas = survey_.roles.replicas;
     candidate.point.pair_epoch = survey_.roles.pair_epoch;

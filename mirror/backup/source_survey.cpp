@@ -375,6 +375,10 @@ Task<Result<BackupSource::FetchedGroups>> BackupSource::fetch_groups(
             fetched.unstable.push_back(group.group_id);
             continue;
         }
+        if (code == ErrorCode::kGroupAuthorizationFailed) {
+            fetched.groups[group.group_id] = {group.group_id, {}};
+            continue;
+        }
         if (code != ErrorCode::kNone) co_return fail(code, "offsets of group " + group.group_id);
         backup::SavedGroup saved{group.group_id, {}};
         for (const auto& [id, committed] : client::committed_in(group.topics))

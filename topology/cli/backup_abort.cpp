@@ -2,6 +2,7 @@
 
 #include "common/backup/restore.hpp"
 #include "common/base/text.hpp"
+#include "common/client/admin.hpp"
 #include "common/config/scalar.hpp"
 #include "topology/cli/backup_store.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -130,11 +131,15 @@ Task<Result<backup::UnfinishedRestores>> topics_to_set_aside(
         std::erase_if(existing, [&session](const std::string& name) {
             return name.starts_with("__") || session.cluster.metadata().topic(name) == nullptr;
         });
+        if (existing.empty()) continue;
         SEALANE_CO_TRY(
-            const auto marked,
-            co_await backup::incomplete_topics(session.cluster, existing, session.deadline)
+            const auto settings,
+            co_await client::Admin(session.cluster)
+                .describe_configs({.name = existing.front()}, session.deadline)
         );
-        if (!marked.empty()) kept[link].assign(marked.begin(), marked.end());
+        std::ranges::sort(existing);
+        if (settings.contains(std::string(kafka::kUnfinishedRestore)))
+            kept[link] = std::move(existing);
     }
     // An earlier abort pauses the link after this step.
     for (const auto& link : *links)

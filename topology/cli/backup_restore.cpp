@@ -536,7 +536,7 @@ Task<Result<backup::PairPoint>> find_point_in(
 }
 
 Task<Result<ExitCode>> restore_if_readable(
-    const CommandContext& context, const OpenBackup& source, backup::RestorePlan plan
+    const CommandContext& context, const OpenBackup& source, backup::RestorePlan& plan
 ) {
     const Invocation& asked = context.invocation;
     const bool accepts_gaps = asked.enabled("accept-gaps");
@@ -561,6 +561,34 @@ Task<Result<ExitCode>> restore_if_readable(
     co_return co_await with_cluster(context, [&](ClusterSession& session) {
         return restore_into(session, source, plan);
     });
+}
+
+// The other cluster of a pair has points from the times when it was the primary.
+Task<Result<ExitCode>> restore_from_part(
+    const CommandContext& context,
+    const OpenBackups& backups,
+    std::size_t part,
+    backup::RestorePlan plan
+) {
+    auto code = co_await restore_if_readable(context, backups.at(part), plan);
+    if (backups.size() == 1 || plan.check_no_gaps()) co_return code;
+    const OpenBackup& other = backups.at(1 - part);
+    const auto selects = [&plan](const std::string& topic) { return plan.choice.selects(topic); };
+    const auto point =
+        co_await backup::newest_complete_point(*other.archive, std::nullopt, selects);
+    if (!point || !*point) co_return code;
+    Invocation offered = context.invocation;
+    offered.arguments = {other.store.name};
+    offered.flags["time"] = {point_time_text(**point)};
+    offered.flags["as"] = {"{topic}.other-site"};
+    offered.flags["skip-groups"] = {"true"};
+    for (const char* const flag : {"replace", "yes"}) offered.flags.erase(flag);
+    if (offered.has("pair")) offered.flags.erase("cluster");
+    note(
+        "To restore the other cluster's newest complete point under another name:\n  " +
+        offered.command_line()
+    );
+    co_return code;
 }
 
 Task<Status> check_newest_point(
@@ -638,7 +666,7 @@ Task<Result<ExitCode>> plan_and_restore(const CommandContext& context, const Ope
             "that the source had by then; the next one is --time=" +
             point_time_text(*next) + "\n"
         );
-    co_return co_await restore_if_readable(context, backups.at(point.cluster), std::move(plan));
+    co_return co_await restore_from_part(context, backups, point.cluster, std::move(plan));
 }
 
 // Only the cluster that a backup reads can put probes into it.

@@ -251,6 +251,30 @@ TEST(RestoredSource, IsCopiedAgainAlthoughItRepeatsOffsetsAndLeaderEpochs) {
     }
 }
 
+TEST(PairBackup, NamesDamageThatHidesTheNewPrimary) {
+    BackedUpPair p;
+    p.play([&](ListeningPair&) -> Task<void> {
+        co_await p.write("source", kOrders, {"a"});
+        co_await p.backed_up();
+        const auto before = p.bucket.objects;
+        co_await p.switch_over("link");
+        co_await p.write("target", kOrders, {"b"});
+        co_await p.backed_up();
+        for (auto& [key, versions] : p.bucket.objects)
+            if (key.contains("cluster-2/log/") && !before.contains(key))
+                versions.begin()->second = "damaged";
+        const std::array archives{p.open(0), p.open(1)};
+        const auto point = must(co_await backup::find_pair_point(
+            {backup::NamedArchive{"a", archives[0].get()},
+             backup::NamedArchive{"b", archives[1].get()}},
+            std::nullopt,
+            backup::LostManifests::kAccept
+        ));
+        EXPECT_EQ(point.cluster, 0U);
+        EXPECT_FALSE(point.found.lost_manifests.empty());
+    });
+}
+
 TEST(PairBackup, PrefersTheNewPrimaryToLaterPointsOfTheOldOne) {
     BackedUpPair p;
     p.play([&](ListeningPair&) -> Task<void> {
