@@ -94,6 +94,14 @@ def test_a_missing_intermediate_is_not_replaced_unnoticed(reader):
     reader.do("rm pki/one/chain.pem && sealane topology render --to=out")
 
 
+def test_render_ships_neither_a_ca_key_nor_a_mirror_of_another_name(reader):
+    reader.do("sealane topology init pair east=a west=b third=c && export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
+    reader.do("cp pki/west/client.crt pki/west/mirror.crt && cp pki/west/client.key pki/west/mirror.key")
+    expect_refusal(reader, "sealane topology render --to=out", "expect User:CN=mirror,O=west")
+    reader.do("sealane domain issue west mirror && cat pki/east/ca.key >> pki/east/ca.crt")
+    expect_refusal(reader, "sealane topology render --to=out", "remove its private key")
+
+
 def test_removing_a_viewer_does_not_give_it_full_access(reader):
     reader.do("sealane topology init cluster one=a && sed '/^domains/s/one/one, viewers: [bob]/' topology.yaml > bob.yaml")
     reader.do("sealane domain init bob.yaml && sealane domain issue one bob --topology=bob.yaml")

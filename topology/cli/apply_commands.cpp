@@ -6,6 +6,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
+#include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/deployment.hpp"
 
@@ -26,6 +27,8 @@ class PrintedSteps final : public ProgressSink {
 Task<Result<DeploymentPlan>> look(CommandContext context) {
     SEALANE_CO_TRY(Topology topology, sound_topology(context, "no host was contacted"));
     for (const std::string& warning : shared_authority_warnings(topology)) note(warning);
+    for (const std::string& warning : expired_role_warnings(topology, context.world.wall()))
+        note(warning);
     Progress progress(context.invocation.enabled("quiet"));
     const std::string skipped = context.invocation.text("skip");
     if (!skipped.empty() && topology.find_cluster(skipped) == nullptr)

@@ -207,7 +207,10 @@ Result<ExitCode> init_domains(const CommandContext& context) {
         SEALANE_TRY(const bool is_complete, complete_domain(context, topology, domain));
         if (!is_complete) code = ExitCode::kUnhealthy;
     }
-    const std::vector<std::string> warnings = shared_authority_warnings(topology);
+    std::vector<std::string> warnings = shared_authority_warnings(topology);
+    std::ranges::move(
+        expired_role_warnings(topology, context.world.wall()), std::back_inserter(warnings)
+    );
     for (const std::string& warning : warnings) note(warning);
     return warnings.empty() ? code : ExitCode::kUnhealthy;
 }

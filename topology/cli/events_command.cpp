@@ -1,8 +1,10 @@
 // sealane events: the audit logs of all clusters as one timeline.
 
+#include "common/base/own_topics.hpp"
 #include "common/base/text.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/config/scalar.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/runtime/task_group.hpp"
 #include "topology/audit/timeline.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -12,6 +14,8 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/cluster/cluster_health.hpp"
+#include "topology/cluster/cluster_reader.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -110,13 +114,29 @@ ExitCode print_timeline(
     return invocation.enabled("exit-code") ? ExitCode::kUnhealthy : ExitCode::kOk;
 }
 
+// A log that has lost records looks whole, but its brokers report the loss.
+Task<void> read_audit_log(
+    Timeline& timeline, std::string name, client::ClusterClient& cluster, Duration timeout
+) {
+    constexpr Duration kAuditHealthTimeout = 3s;
+    co_await timeline.read(name, cluster, timeout);
+    if (timeline.gaps().contains(name)) co_return;
+    const auto state =
+        co_await read_cluster_state(cluster, "", cluster.world().now() + kAuditHealthTimeout);
+    if (!state) co_return;
+    const ClusterHealth health = judge_health(*state);
+    for (const HealthFinding& finding : health.findings)
+        if (finding.kind == kafka::condition::kRecordsLost && finding.what.contains(kAuditTopic))
+            timeline.set_unreadable(name, finding.what);
+}
+
 Task<void> read_events_of(
     ClusterPool& pool, std::string name, Timeline& timeline, Duration timeout
 ) {
     co_await pool.call({name}, pool.world().now() + timeout);
     if (const Error* why = pool.silent(name))
         co_return timeline.set_unreadable(name, why->to_string());
-    co_await timeline.read(name, **pool.get(name), timeout);
+    co_await read_audit_log(timeline, name, **pool.get(name), timeout);
 }
 
 Task<ExitCode> show_events(CommandContext context) {
@@ -135,7 +155,7 @@ Task<ExitCode> show_events(CommandContext context) {
         co_return co_await with_cluster(
             context,
             [&](ClusterSession& session) -> Task<Result<ExitCode>> {
-                co_await timeline.read(session.name, session.cluster, timeout);
+                co_await read_audit_log(timeline, session.name, session.cluster, timeout);
                 co_return print_timeline(context.invocation, timeline, 1);
             }
         );

@@ -4,6 +4,7 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/host_plan.hpp"
 #include "topology/plan/chart_values.hpp"
@@ -112,6 +113,8 @@ Task<ExitCode> render(CommandContext context) {
     );
     if (!folders) co_return refused(folders.error());
     for (const std::string& warning : shared_authority_warnings(*topology)) note(warning);
+    for (const std::string& warning : expired_role_warnings(*topology, context.world.wall()))
+        note(warning);
     // Missing keys are listed below.
     const Status usable = check_identities(*topology, *folders);
     if (!usable && usable.error().code() == ErrorCode::kBadConfig)

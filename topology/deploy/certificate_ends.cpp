@@ -2,6 +2,9 @@
 
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
+#include "topology/base/suggested_command.hpp"
+#include "topology/deploy/certificate_names.hpp"
+#include "topology/deploy/domain_keys.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -29,6 +32,20 @@ Result<std::vector<CertificateEnd>> certificate_ends(const Topology& topology, W
     }
     std::ranges::sort(all, {}, &CertificateEnd::days);
     return all;
+}
+
+std::vector<std::string> expired_role_warnings(const Topology& topology, WallTime now) {
+    std::vector<std::string> warnings;
+    for (const Domain& domain : topology.domains)
+        for (const RoleKeys& role : roles_of(topology, domain))
+            if (const auto chain = certificates_of_file(role.files.certificate);
+                chain && chain->front().not_after < now)
+                warnings.push_back(
+                    "warning: " + role.files.certificate +
+                    " has expired, so peers refuse it; renew it: " +
+                    SuggestedCommand{"domain issue", {domain.name.value}}.text()
+                );
+    return warnings;
 }
 
 }  // namespace sealane::topology

@@ -24,4 +24,9 @@ struct CertificateEnd {
     const Topology& topology, WallTime now
 );
 
+// One warning for each expired certificate that the topology needs.
+[[nodiscard]] std::vector<std::string> expired_role_warnings(
+    const Topology& topology, WallTime now
+);
+
 }  // namespace sealane::topology

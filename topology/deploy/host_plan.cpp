@@ -104,6 +104,49 @@ void add_idle_mirrors(const Topology& topology, std::vector<PlannedProcess>& all
     }
 }
 
+// Certificate files are readable by all, and those of CAs go to other domains too.
+Status check_certificates_hold_no_key(const HostFolder& folder) {
+    for (const CopiedFile& file : folder.keys)
+        for (const std::string& source : file.from)
+            if (file.to.ends_with(".crt") &&
+                read_text_file(source).value_or("").contains("PRIVATE KEY"))
+                return fail(
+                    ErrorCode::kBadConfig,
+                    source + " is copied to hosts as a public file; remove its private key"
+                );
+    return {};
+}
+
+// Brokers know mirrors and each other by the exact subject, unless mapping rules change it.
+Status check_role_subjects(const Topology& topology, const Cluster& cluster) {
+    const Domain* const domain = topology.find_domain(cluster.domain.value);
+    const auto maps_subjects = [](const BrokerOption& option) {
+        return option.key == "ssl.principal.mapping.rules";
+    };
+    if (domain == nullptr || cluster.brokers.empty() || !cluster.has_tls_listener() ||
+        std::ranges::any_of(cluster.options, maps_subjects))
+        return {};
+    std::vector<IdentityFiles> roles;
+    if (std::ranges::count(mirror_domains(topology), domain->name.value) > 0)
+        roles.push_back(mirror_identity(*domain));
+    for (const Broker& broker : cluster.brokers)
+        if (cluster.brokers.size() > 1) roles.push_back(broker_identity(*domain, broker));
+    for (const IdentityFiles& role : roles) {
+        const auto chain = certificates_of_file(role.certificate);
+        if (!chain || chain->front().principal() == role.principal ||
+            std::ranges::count(domain->admins, chain->front().principal()) > 0)
+            continue;
+        return fail(
+            ErrorCode::kBadConfig,
+            role.certificate + " names " + chain->front().principal() + ", but the brokers of " +
+                cluster.name.value + " expect " + role.principal +
+                "; issue it with that subject: " +
+                SuggestedCommand{"domain issue", {domain->name.value, role.common_name}}.text()
+        );
+    }
+    return {};
+}
+
 // A process with a certificate that its peers refuse would drop out of its cluster or link.
 Status check_shipped_chains(const Topology& topology, const HostFolder& folder) {
     for (const CopiedFile& file : folder.keys) {
@@ -142,12 +185,15 @@ Status check_shipped_chains(const Topology& topology, const HostFolder& folder) 
 }  // namespace
 
 Status check_identities(const Topology& topology, const std::vector<HostFolder>& folders) {
+    for (const HostFolder& folder : folders) SEALANE_CHECK(check_certificates_hold_no_key(folder));
     SEALANE_CHECK(check_former_viewers(topology));
     SEALANE_CHECK(check_principal_names(topology));
     SEALANE_CHECK(check_separate_authorities(topology));
     for (const Domain& domain : topology.domains)
         if (!domain.chain_file.empty()) SEALANE_CHECK(check_authority_chain(domain));
     for (const HostFolder& folder : folders) SEALANE_CHECK(check_shipped_chains(topology, folder));
+    for (const Cluster& cluster : topology.clusters)
+        SEALANE_CHECK(check_role_subjects(topology, cluster));
     return check_certificate_names(topology);
 }
 
