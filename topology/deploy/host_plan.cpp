@@ -11,6 +11,7 @@
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/load.hpp"
+#include "topology/model/quorum.hpp"
 #include "topology/plan/line_changes.hpp"
 #include "topology/plan/render.hpp"
 
@@ -130,7 +131,11 @@ Status check_role_subjects(const Topology& topology, const Cluster& cluster) {
     if (std::ranges::count(mirror_domains(topology), domain->name.value) > 0)
         roles.push_back(mirror_identity(*domain));
     for (const Broker& broker : cluster.brokers)
-        if (cluster.brokers.size() > 1) roles.push_back(broker_identity(*domain, broker));
+        if (cluster.brokers.size() > 1 &&
+            std::ranges::count(
+                broker_principals(topology, cluster), broker_identity(*domain, broker).principal
+            ) > 0)
+            roles.push_back(broker_identity(*domain, broker));
     for (const IdentityFiles& role : roles) {
         const auto chain = certificates_of_file(role.certificate);
         if (!chain || chain->front().principal() == role.principal ||
