@@ -28,7 +28,6 @@ Task<Result<std::optional<LastPrimaryPoint>>> last_primary_point(
     std::vector<std::string>& damage
 ) {
     auto found = co_await find_point(archive, time, lost);
-    if (!found && found.error().code() == ErrorCode::kNotFound) co_return std::nullopt;
     if (!found) co_return fail(found.error());
     for (const std::string& one : found->lost_manifests)
         damage.push_back(config::pair_cluster_folder(cluster) + ": " + one);
@@ -58,8 +57,13 @@ Task<Result<PairPoint>> find_pair_point(
 ) {
     std::vector<LastPrimaryPoint> candidates;
     std::vector<std::string> damage;
+    std::optional<Error> absent;  // why one part has no point at all for that time
     for (std::size_t i = 0; i < archives.size(); ++i) {
         auto one = co_await last_primary_point(*archives.at(i).archive, i, time, lost, damage);
+        if (!one && one.error().code() == ErrorCode::kNotFound) {
+            absent = one.error().in(archives.at(i).name);
+            continue;
+        }
         if (!one) co_return fail(one.error().in(archives.at(i).name));
         if (*one) candidates.push_back(**std::move(one));
     }
@@ -70,6 +74,14 @@ Task<Result<PairPoint>> find_pair_point(
             ErrorCode::kNotFound,
             "neither cluster has a restore point as the primary for that time; `sealane backup "
             "list` shows what there is"
+        );
+    if (absent && !candidates.front().is_still_primary)
+        co_return fail(
+            ErrorCode::kNotFound,
+            absent->detail() +
+                "; the other cluster was not the primary then, and its last point as the primary "
+                "is --time=" +
+                point_time_text(candidates.front().point.found.point.time)
         );
     if (candidates.back().point.found.point.time < candidates.front().point.found.point.time)
         std::swap(candidates.front(), candidates.back());

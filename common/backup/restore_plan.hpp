@@ -2,6 +2,7 @@
 // What a restore creates in its target: topics, settings, group offsets and ACLs. No I/O.
 
 #include "common/backup/catalog.hpp"
+#include "common/base/own_groups.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
 
 #include <map>
@@ -12,8 +13,7 @@
 namespace sealane::backup {
 
 using kafka::kRestoreLinkPrefix;
-// A restore with new offsets has a consumer group in the place of that link.
-inline constexpr std::string_view kRestoreGroupPrefix = "sealane-restore-";
+using sealane::kRestoreGroupPrefix;
 
 struct RestoreChoice {
     std::vector<std::string> topics = {};  // globs; empty: all

@@ -1,6 +1,7 @@
 // SourceSession: what the consumer half tells beside the data: topics with their configs, ends of
 // assigned partitions, committed group offsets.
 
+#include "common/base/own_groups.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/link/link_order.hpp"
@@ -327,6 +328,7 @@ Task<Status> SourceSession::tell_groups() {
         if (key && key->pair == context_.half.pair) continue;
         const std::string name = key ? std::string(key->key) : group.group_id;
         if (!groups_.takes(name) || !asked_groups_.takes(name)) continue;
+        if (name.starts_with(kRestoreGroupPrefix)) continue;
         names.push_back(group.group_id);
         if (key) of_pairs[group.group_id] = name;
         const std::string& state = group.group_state;
@@ -370,7 +372,8 @@ Task<Status> SourceSession::report_changed_topics() {
 
 Task<Status> SourceSession::report_changed_groups(std::vector<std::string> names) {
     std::erase_if(names, [this](const std::string& name) {
-        return !groups_.takes(name) || !asked_groups_.takes(name);
+        return !groups_.takes(name) || !asked_groups_.takes(name) ||
+               name.starts_with(kRestoreGroupPrefix);
     });
     const auto lock = groups_lock_;
     const auto turn = co_await lock->take();

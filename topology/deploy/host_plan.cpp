@@ -206,6 +206,7 @@ Result<std::string> read_copied(const CopiedFile& file) {
     std::string text;
     for (const std::string& one : file.from) {
         SEALANE_TRY(const std::string part, read_text_file(one));
+        if (!text.empty() && !text.ends_with('\n')) text += '\n';
         text += part;
     }
     return text;
