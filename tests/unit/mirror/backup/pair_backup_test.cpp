@@ -275,6 +275,28 @@ TEST(PairBackup, NamesDamageThatHidesTheNewPrimary) {
     });
 }
 
+TEST(PairBackup, ATimeThatThePrimarysPartLacksIsRefused) {
+    BackedUpPair p;
+    p.play([&](ListeningPair&) -> Task<void> {
+        co_await p.write("source", kOrders, {"a"});
+        co_await p.backed_up();
+        co_await p.switch_over("link");
+        const WallTime time = co_await p.backed_up();
+        const std::array archives{p.open(0), p.open(1)};
+        must(co_await archives[1]->close_newest_generation());
+        co_await p.write("target", kOrders, {"b"});
+        co_await p.bench.sleep(10s);
+        must(co_await archives[1]->remove(1));
+        const auto point = co_await backup::find_pair_point(
+            {backup::NamedArchive{"a", archives[0].get()},
+             backup::NamedArchive{"b", archives[1].get()}},
+            time,
+            backup::LostManifests::kRefuse
+        );
+        EXPECT_TRUE(mirror::testing::error_text(point).contains("was not the primary then"));
+    });
+}
+
 TEST(PairBackup, PrefersTheNewPrimaryToLaterPointsOfTheOldOne) {
     BackedUpPair p;
     p.play([&](ListeningPair&) -> Task<void> {
