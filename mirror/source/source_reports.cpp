@@ -10,6 +10,7 @@
 #include "mirror/source/source_session.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace sealane::mirror {
