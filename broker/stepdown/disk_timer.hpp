@@ -1,5 +1,5 @@
 #pragma once
-// DiskTimer: times the disk operations that commits wait for.
+// DiskTimer: times the disk operations that clients wait for.
 
 #include "common/base/time.hpp"
 

@@ -15,6 +15,10 @@ constexpr Duration kStatusInterval = 1s;
 constexpr Duration kStatusTimeout = 2s;
 constexpr Duration kStatusOverdue = 1500ms;
 constexpr Duration kStatusLifetime = 4s;
+// A path with a wrong MTU drops only large packets. So some requests are larger than a jumbo frame,
+// and all are after a failure.
+constexpr std::size_t kStatusPaddingBytes = 9'216;
+constexpr std::uint64_t kPaddedEvery = 3;
 
 }  // namespace
 
@@ -80,11 +84,14 @@ std::optional<runtime::Endpoint> StatusExchange::broker_address(BrokerId id) con
 
 Task<void> StatusExchange::poll_broker(BrokerId id) {
     Peer& peer = peers_.at(id);
-    while (!tasks_.stopping()) {
+    for (std::uint64_t round = 0; !tasks_.stopping(); ++round) {
         const Instant began = world_.now();
         const bool was_active = roles_of(id).is_active_broker;
         const auto address = broker_address(id);
-        const bool responded = address && co_await exchange(id, *address, PeerLane::kBroker);
+        const std::size_t padding =
+            peer.failing_since || round % kPaddedEvery == 0 ? kStatusPaddingBytes : 0;
+        const bool responded =
+            address && co_await exchange(id, *address, PeerLane::kBroker, padding);
         if (responded) peer.reached_at = world_.now();
         if (responded || !address || !was_active) {
             peer.failing_since.reset();
@@ -107,13 +114,18 @@ Task<void> StatusExchange::poll_voter(BrokerId id) {
         if (peer.reached_at && world_.now() - *peer.reached_at < kStatusOverdue) continue;
         if (!roles_of(id).is_voter) continue;
         if (const auto address = services_.peers.voter_address(id))
-            (void)co_await exchange(id, *address, PeerLane::kQuorum);
+            (void)co_await exchange(id, *address, PeerLane::kQuorum, 0);
     }
 }
 
-Task<bool> StatusExchange::exchange(BrokerId id, runtime::Endpoint at, PeerLane lane) {
+Task<bool> StatusExchange::exchange(
+    BrokerId id, runtime::Endpoint at, PeerLane lane, std::size_t padding
+) {
     auto response = co_await connections_.send_to(
-        std::move(at), lane, kafka::NodeStatusRequest{own_status_()}, world_.now() + kStatusTimeout
+        std::move(at),
+        lane,
+        kafka::NodeStatusRequest{own_status_(), std::string(padding, ' ')},
+        world_.now() + kStatusTimeout
     );
     Peer& peer = peers_.at(id);
     peer.refuses = !response && response.error().code() == ErrorCode::kConnectionRefused;

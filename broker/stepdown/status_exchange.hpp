@@ -43,7 +43,9 @@ class StatusExchange {
     [[nodiscard]] runtime::Task<void> poll_broker(BrokerId id);
     [[nodiscard]] runtime::Task<void> poll_voter(BrokerId id);
     // Returns whether that node responded.
-    [[nodiscard]] runtime::Task<bool> exchange(BrokerId id, runtime::Endpoint at, PeerLane lane);
+    [[nodiscard]] runtime::Task<bool> exchange(
+        BrokerId id, runtime::Endpoint at, PeerLane lane, std::size_t padding
+    );
     [[nodiscard]] std::optional<runtime::Endpoint> broker_address(BrokerId id) const;
     [[nodiscard]] NodeView roles_of(BrokerId id) const;
     void on_request(const RequestContext& context, kafka::NodeStatus status);

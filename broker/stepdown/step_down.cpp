@@ -204,7 +204,7 @@ std::optional<StepDown::Condition> StepDown::own_fault() const {
         return fault(kind::kDiskStalled, "had a stalled disk, and is testing " + path);
     return fault(
         kind::kDiskStalled,
-        "has a stalled disk: a sync or write in " + path + " has been pending for " +
+        "has a stalled disk: a read, write or sync in " + path + " has been pending for " +
             std::to_string(seconds) + " s; " +
             (verdict_.wants_fence ? "it has stepped down"
                                   : "too few nodes with faster disks are there to take over")
@@ -273,7 +273,7 @@ void StepDown::collect(runtime::MetricSink& sink) const {
     );
     sink.gauge(
         "sealane_broker_disk_latency_seconds",
-        "Highest latency of a sync or write in the last 5 to 10 s, including pending ones.",
+        "Highest latency of a read, write or sync in the last 5 to 10 s, including pending ones.",
         std::chrono::duration<double>(disk_.latency(world_.now())).count()
     );
     if (const auto blocked = blocked_partitions()) {

@@ -31,7 +31,7 @@ class TimedFile final : public runtime::File, public runtime::FileTime {
     }
 
     Task<Result<BufferSlice>> read_at(std::uint64_t at, std::size_t count) override {
-        return file_->read_at(at, count);
+        return timed_operation(world_, timer_, file_->read_at(at, count));
     }
     Task<Status> truncate(std::uint64_t size) override { return file_->truncate(size); }
     Result<std::uint64_t> size() const override { return file_->size(); }

@@ -183,6 +183,18 @@ def test_firewall(sandboxed, start_cluster, blocked, role, words):
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("role", ["controller", "broker"])
+def test_a_wrong_mtu(sandboxed, start_cluster, role):
+    cluster = start_cluster(IsolatedCluster, brokers=3, megabytes=64)
+    node = choose(cluster, role)
+    cluster.create_assigned("orders", [node.number, *others(cluster, node)])
+    assert kcat.kcat_produce(cluster.bootstrap, "orders", ["before"])[0] == 0
+    wait_until_reached(node)
+    cluster.network.drop_large_packets([node.number], others(cluster, node))
+    assert kcat.kcat_produce(cluster.bootstrap, "orders", ["x" * 5000], timeout=RESUME_SECONDS)[0] == 0
+
+
+@pytest.mark.long
 def test_an_unreachable_leader_keeps_only_the_partitions_without_another_replica(sandboxed, start_cluster):
     cluster = start_cluster(IsolatedCluster, brokers=3, megabytes=64)
     node = choose(cluster, "broker")

@@ -98,6 +98,14 @@ class Network:
         sets = ["{" + ",".join(map(address, group)) + "}" for group in groups]
         ways = [way for one in sets for way in (f"ip saddr {one} ip daddr != {one}", f"ip saddr != {one} ip daddr {one}")]
         rules = "".join(f"{way} numgen random mod 100 < {percent} drop; {way} accept; " for way in ways)
+        self._filter(rules)
+
+    def drop_large_packets(self, group, others):
+        """Acts like a wrong MTU between the two groups, until lose_packets() replaces the rule."""
+        one, other = ("{" + ",".join(map(address, hosts)) + "}" for hosts in (group, others))
+        self._filter("".join(f"ip saddr {a} ip daddr {b} meta length > 1400 drop; " for a, b in ((one, other), (other, one))))
+
+    def _filter(self, rules):
         self.inside(ROUTER, "nft", f"flush ruleset; table ip loss {{ chain forward {{ type filter hook forward priority 0; {rules}}}; }}")
 
     def heal(self):

@@ -74,8 +74,12 @@ struct NodeStatusRequest {
     using Response = NodeStatusResponse;
 
     NodeStatus status;
+    std::string padding = {};  // makes the request need packets of the largest size
 
-    static void fields(auto& io, auto& m) { io.field("Status", m.status, Since{0}); }
+    static void fields(auto& io, auto& m) {
+        io.field("Status", m.status, Since{0});
+        io.field("Padding", m.padding, Since{0}, Tagged{0});
+    }
     friend bool operator==(const NodeStatusRequest&, const NodeStatusRequest&) = default;
 };
 
