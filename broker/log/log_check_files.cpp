@@ -5,12 +5,37 @@
 #include "broker/log/copy_bytes.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/segment_name.hpp"
+#include "broker/log/set_aside.hpp"
 
 #include <algorithm>
 
 namespace sealane::broker {
 
 using runtime::Task;
+
+namespace {
+
+// The broker's own store lists it from the next start on. Until then, health names the damaged log.
+Task<Status> set_aside_displaced(
+    runtime::World& world, const LogOpening& log, Offset base, std::string path
+) {
+    SEALANE_CO_TRY(const auto file, co_await world.files().open(path, runtime::OpenMode::kRead));
+    SEALANE_CO_TRY(const std::uint64_t size, file->size());
+    const SetAsideReason reason{
+        SetAsideKind::kDiverged,
+        "one of two versions of a segment of " + log.topic_partition.to_string() +
+            " that another program replaced; it may have acknowledged records that the partition "
+            "lacks"
+    };
+    const auto write = [&](SegmentWriter& writer) {
+        return writer.append_file(base, path, 0, size);
+    };
+    SetAsideStore store(world, log.directory.substr(0, log.directory.rfind('/')));
+    SEALANE_CO_CHECK(co_await store.save(log.topic_partition, reason, write));
+    co_return co_await world.files().remove(path);
+}
+
+}  // namespace
 
 Task<bool> PartitionLog::Inner::is_replaced(SegmentPtr segment) {
     if (!segment->log_file.is_open()) co_return false;
@@ -44,7 +69,7 @@ Task<std::vector<SegmentPtr>> PartitionLog::Inner::segments_without_files() {
     co_return missing;
 }
 
-// If another file has taken the name, the longer of the two gets it, and the other stays beside it.
+// If another file has taken the name, the longer of the two gets it, and the other is set aside.
 Task<Status> PartitionLog::Inner::write_back(SegmentPtr segment) {
     auto& fs = shared.world.files();
     SEALANE_CO_TRY(const auto open, co_await files.log(*segment));
@@ -63,7 +88,10 @@ Task<Status> PartitionLog::Inner::write_back(SegmentPtr segment) {
     SEALANE_CO_TRY(const auto copy, co_await fs.open(name, runtime::OpenMode::kCreateExclusive));
     SEALANE_CO_CHECK(co_await copy_bytes(*open, {0, segment->size}, *copy, 0));
     SEALANE_CO_CHECK(co_await copy->sync());
-    co_return co_await fs.sync_directory(files.directory());
+    SEALANE_CO_CHECK(co_await fs.sync_directory(files.directory()));
+    // If this fails, the file stays beside the log.
+    (void)co_await set_aside_displaced(shared.world, opening, segment->base, beside);
+    co_return Status{};
 }
 
 // Only a restart or a repair can tell what the directory holds now. So the log goes offline, unless
@@ -96,17 +124,22 @@ Task<Status> PartitionLog::Inner::rescue(std::vector<SegmentPtr> missing) {
             "the data directory. " +
             advice
     );
+    if (offline) offline = damage;
     if (is_in_use) go_offline(damage);
     for (const SegmentPtr& segment : unsaved) segment->log_file.pin(true);
     co_return fail(damage);
 }
 
 Task<Status> PartitionLog::Inner::check_files() {
+    // A log whose directory was deleted may have missed another file first.
+    const auto is_settled = [this] {
+        return closed || (offline && offline->code() != ErrorCode::kNotFound);
+    };
     // The first look does not delay appends, but may see the log's own changes.
-    if (closed || offline || (co_await segments_without_files()).empty()) co_return Status{};
+    if (is_settled() || (co_await segments_without_files()).empty()) co_return Status{};
     const auto turn = co_await turns.take();
     co_await wait_sync_idle();
-    if (closed || offline) co_return Status{};
+    if (is_settled()) co_return Status{};
     co_return co_await rescue(co_await segments_without_files());
 }
 
