@@ -203,6 +203,22 @@ std::optional<LogTailRange> Partition::contested_tail() const {
 
 Task<Status> Partition::cut_fetched(Offset end, LeaderEpoch epoch) {
     SEALANE_CO_CHECK(check_follows(epoch));
+    // Compaction may have removed records below `end` in favour of committed ones above it. A log
+    // that was fetched in its compacted form does not show how far up those are.
+    const Offset rewritten = log_->rewritten_end();
+    const bool drops_committed =
+        released_ && released_->leader_epoch == epoch && released_->end == log_end();
+    const bool has_lost_election =
+        tail_ == ReplicaTail::kCompared || tail_ == ReplicaTail::kOverruled;
+    if (drops_committed && std::min(end, rewritten) > log_start() &&
+        (end < rewritten || has_lost_election)) {
+        const Error cause(
+            ErrorCode::kOffsetOutOfRange,
+            "compaction has replaced records with later ones that the leader lacks"
+        );
+        note_damage(cause);
+        co_return fail(cause);
+    }
     SEALANE_CO_CHECK(co_await log_->truncate_to(end));
     if (closed_) co_return Status{};
     high_watermark_ = std::min(high_watermark_, log_->trusted_end());

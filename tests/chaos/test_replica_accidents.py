@@ -463,6 +463,28 @@ def test_a_snapshot_is_not_elected_over_a_longer_log_with_one_damaged_batch(clus
     assert (code, len(out.split())) == (0, ledger.end - RECORDS), out
 
 
+def test_values_return_to_a_compacted_replica_when_their_successors_are_given_up(cluster):
+    settings = {"segment.bytes": "2048", "cleanup.policy": "compact", "min.cleanable.dirty.ratio": "0.01", "min.insync.replicas": "1"}
+    cluster.create_assigned(TOPIC, [1, 2], list(settings.items()))
+    cluster.wait_whole()
+
+    def write(value, key="key"):
+        assert kcat.kcat_produce(cluster.bootstrap, TOPIC, [f"{key}:{value}"], "-K:")[0] == 0
+        return kcat.values(cluster.bootstrap, TOPIC)
+
+    write("first")
+    write("other", key="other")
+    cluster.nodes[2].stop()
+    wait_for("compaction removes the first value", lambda: "first" not in write("x" * 1500), 60)
+    cluster.nodes[1].kill()
+    cluster.nodes[2].start()
+    force_election(cluster, "candidate +broker 2")
+    cluster.nodes[1].start()
+    cluster.wait_whole()
+    cluster.nodes[2].stop()
+    assert kcat.values(cluster.bootstrap, TOPIC) == ["first", "other"]
+
+
 def test_no_record_is_acknowledged_into_a_segment_that_its_copy_has_replaced(cluster):
     ledger = filled(cluster, [1, 2, 3])
     for node in cluster.all:
