@@ -73,6 +73,21 @@ kafka::PartitionChangeRecord appoint_best(
     return *std::move(record);
 }
 
+// No intact log is known to be complete. The metadata keeps that finding, because the report that
+// shows it ends when its broker stops.
+std::optional<kafka::PartitionChangeRecord> disqualify_intact(
+    const Image& image, const ElectionPartition& at, const ReplicaLogs& logs
+) {
+    const ActiveBrokers active{.image = image};
+    PartitionChange change(at.state, at.rules, active);
+    for (const ReplicaLog& log : logs) {
+        if (log.is_intact() &&
+            has(at.state.elr.empty() ? at.state.last_known_elr : at.state.elr, log.broker))
+            change.remove(log.broker, Departure::kEmpty);
+    }
+    return change.build(at.topic.id, at.id);
+}
+
 std::string describe_log(const ReplicaLog* log) {
     if (log == nullptr) return "is down, so its log is unknown";
     if (log->is(LogCondition::kUnusable)) return "cannot use its log; see sealane cluster health";
@@ -156,7 +171,7 @@ std::optional<kafka::PartitionChangeRecord> elect_by_logs(
     const BestLog best = best_log(at.state, logs);
     if (best.log == nullptr) return std::nullopt;
     if (best.completeness == Completeness::kUnknown && !at.rules.unclean_leader_election)
-        return std::nullopt;
+        return disqualify_intact(image, at, logs);
     if (now - best.log->since < time_to_wait(image, at.state, logs, best)) return std::nullopt;
     return appoint_best(image, at, logs, best);
 }

@@ -43,7 +43,7 @@ class LogReports {
     std::map<std::tuple<Uuid, PartitionId, BrokerId>, Report> reports_;
 };
 
-// Elects a leader if the reports allow it without an operator.
+// Elects a leader if the reports allow it without an operator. Otherwise it may shrink the ELR.
 [[nodiscard]] std::optional<kafka::PartitionChangeRecord> elect_by_logs(
     const Image& image, const ElectionPartition& at, const ReplicaLogs& logs, Instant now
 );

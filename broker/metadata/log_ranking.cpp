@@ -38,11 +38,18 @@ const ReplicaLog* newest_log(
 // Whether `other` has committed records that `best` lacks, and everything of `best` below `needed`.
 // The newest epoch alone does not decide that: a leader can commit records of an older epoch
 // without writing one of its own.
-bool has_more_committed(const ReplicaLog& other, const ReplicaLog& best, Offset needed) {
+bool has_more_committed(
+    const ReplicaLog& other, const ReplicaLog& best, Offset needed, ReplicaTail tail
+) {
     const Offset shared = shared_end(other, best);
     if (other.committed <= std::max(shared, best.start)) return false;
     if (other.epoch_before(other.committed) > best.epoch_before(best.end)) return true;
-    return other.committed > needed && needed <= std::max(shared, other.start);
+    // Its log start counts only for records that it can have had. After an election that it missed,
+    // the leader may have used the same offsets again.
+    const bool can_have_deleted = other.epoch_before(other.end) >= best.epoch_before(needed) ||
+                                  (other.start == other.end && tail == ReplicaTail::kUncommitted);
+    return other.committed > needed &&
+           (needed <= shared || (can_have_deleted && needed <= other.start));
 }
 
 // Electing a log that continues a complete one is always safe.
@@ -92,9 +99,12 @@ BestLog best_log(const PartitionState& state, const ReplicaLogs& logs) {
     if (best == nullptr) return {};
     for (const ReplicaLog& other : logs) {
         if (&other == best || !other.is_intact() || !may_claim(other)) continue;
-        const bool is_late = state.tail_of(other.broker) == ReplicaTail::kUncompared;
+        const ReplicaTail tail = state.tail_of(other.broker);
+        const bool is_late = tail == ReplicaTail::kUncompared;
         const bool in_doubt = is_late || completeness == Completeness::kProbable;
-        if (has_more_committed(other, *best, is_eligible ? best->uncommitted : best->committed) ||
+        if (has_more_committed(
+                other, *best, is_eligible ? best->uncommitted : best->committed, tail
+            ) ||
             (in_doubt && continues_log(other, *best, best->uncommitted))) {
             best = &other;
         }

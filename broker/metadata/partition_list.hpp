@@ -26,6 +26,9 @@ enum class ReplicaTail : std::int8_t {
     kOverruled = 3,    // an unclean election gave the records up, and it sets them aside
     kSalvaged = 4,     // a link's rejoin has dealt with the records, and it drops them
 };
+[[nodiscard]] constexpr bool has_lost_election(ReplicaTail tail) {
+    return tail == ReplicaTail::kCompared || tail == ReplicaTail::kOverruled;
+}
 [[nodiscard]] constexpr bool is_decided(ReplicaTail tail) {
     return tail != ReplicaTail::kUncommitted && tail != ReplicaTail::kUncompared;
 }

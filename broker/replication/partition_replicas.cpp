@@ -208,13 +208,12 @@ Task<Status> Partition::cut_fetched(Offset end, LeaderEpoch epoch) {
     const Offset rewritten = log_->rewritten_end();
     const bool drops_committed =
         released_ && released_->leader_epoch == epoch && released_->end == log_end();
-    const bool has_lost_election =
-        tail_ == ReplicaTail::kCompared || tail_ == ReplicaTail::kOverruled;
     if (drops_committed && std::min(end, rewritten) > log_start() &&
-        (end < rewritten || has_lost_election)) {
+        (end < rewritten || has_lost_election(tail_))) {
         const Error cause(
             ErrorCode::kOffsetOutOfRange,
-            "compaction has replaced records with later ones that the leader lacks"
+            "compaction has replaced records with later ones that the leader lacks. Transactions "
+            "that ended among those may now have the opposite outcome"
         );
         note_damage(cause);
         co_return fail(cause);

@@ -111,6 +111,14 @@ Task<Status> PartitionTable::rebuild(TopicPartition id) {
     }
     const PartitionPtr partition = withdraw(id);
     SetAsideReason reason = reason_for_rebuild(id, state.tail_of(node_));
+    // This log is intact, so the cause tells the operator what to look for in it.
+    if (partition != nullptr && partition->damage() &&
+        partition->damage()->code() == ErrorCode::kOffsetOutOfRange) {
+        reason.text += ": " + partition->damage()->detail();
+        if (has_lost_election(partition->tail()))
+            reason.kind = has_lost_election(state.tail_of(node_)) ? SetAsideKind::kLost
+                                                                  : SetAsideKind::kDiverged;
+    }
     if (reason.kind == SetAsideKind::kDamaged && directory_.is_replaced(id)) {
         reason = {
             SetAsideKind::kDiverged,

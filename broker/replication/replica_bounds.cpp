@@ -1,5 +1,6 @@
 // A fetcher asks where its leader's logs begin and end, and makes its own fit: after
-// OFFSET_OUT_OF_RANGE, and before it compares what an unclean stop has left. That concerns all
+// OFFSET_OUT_OF_RANGE, before it compares what an unclean stop has left, and where leader epochs
+// cannot show that both logs have the same history. That concerns all
 // partitions of a node at once, so one request asks for many.
 
 #include "broker/replication/replica_fetcher.hpp"
@@ -26,11 +27,23 @@ std::optional<Offset> offset_in(
     return found == answered.end() ? std::nullopt : std::optional(found->second);
 }
 
+// Such a log has no leader epoch, so its start may belong to a history that the leader lacks.
+bool is_emptied(const Partition& partition) {
+    return partition.log_start() == partition.log_end() && partition.log_start() > Offset(0);
+}
+
+bool has_missed_election(const Partition& partition) {
+    return partition.tail() != ReplicaTail::kUncommitted &&
+           partition.tail() != ReplicaTail::kSalvaged;
+}
+
 }  // namespace
 
 bool ReplicaFetcher::needs_bounds(const Followed& followed) {
-    return followed.partition->compares() &&
-           followed.bounded_epoch != followed.partition->leader_epoch();
+    const Partition& partition = *followed.partition;
+    if (followed.bounded_epoch == partition.leader_epoch() || partition.closed()) return false;
+    return partition.compares() ||
+           (!followed.insync && (is_emptied(partition) || has_missed_election(partition)));
 }
 
 // A log that is compared must not go beyond its leader's: what it has more would never be fetched.
@@ -95,8 +108,34 @@ Task<void> ReplicaFetcher::fit_bounds(
 ) {
     const Partition& partition = *asked.partition;
     if (partition.closed() || partition.leader_epoch() != asked.epoch) co_return;
+    const Followed* before = find(asked.key);
+    if (before == nullptr) co_return;
+    const bool was_out_of_range = !needs_bounds(*before);
+    const bool is_returning = start && end && !before->insync && partition.log_end() <= *end;
+    // As a leader, it would make the others delete their records below its start.
+    if (is_returning && is_emptied(partition) && *start < partition.log_start()) {
+        const Status done = co_await asked.partition->restart_fetched(*start, asked.epoch);
+        settle(asked.key, done);
+        co_return;
+    }
+    // Below its log start, the leader cannot show which records an election has kept.
+    if (is_returning && has_missed_election(partition) && partition.log_end() <= *start &&
+        partition.log_start() < partition.log_end()) {
+        const Error cause(
+            ErrorCode::kOffsetOutOfRange,
+            "it has missed an election, and the leader has deleted all of its offsets since"
+        );
+        asked.partition->note_damage(cause);
+        settle(asked.key, fail(cause));
+        co_return;
+    }
     FollowerStep next;
     if (start && end) next = on_bounds(partition.whole_log(), {*start, *end});
+    // The response to a fetch names the place where the logs diverge, which may be lower.
+    if (next.kind == FollowerStep::Kind::kTruncate && !was_out_of_range && !partition.compares()) {
+        find(asked.key)->bounded_epoch = asked.epoch;
+        co_return;
+    }
     if (next.kind == FollowerStep::Kind::kTryAgain && start && partition.compares() &&
         partition.follower_log().end < *start) {
         asked.partition->log().trust_to(*start);  // the next response deletes what lies below
@@ -110,7 +149,7 @@ Task<void> ReplicaFetcher::fit_bounds(
     if (followed == nullptr) co_return;
     const bool inside = start && end && partition.log_end() <= *end;
     if (inside) followed->bounded_epoch = asked.epoch;
-    if (!inside || !partition.compares()) pause(*followed);
+    if (!inside || (was_out_of_range && !partition.compares())) pause(*followed);
 }
 
 }  // namespace sealane::broker

@@ -147,6 +147,7 @@ Task<void> ReplicaFetcher::take_one(Key key, Followed* followed, PartitionData d
         }
         case FollowerStep::Kind::kTruncate:
         case FollowerStep::Kind::kRestart: {
+            followed->bounded_epoch = kNoLeaderEpoch;  // no record in common may be left
             const Status done = co_await step(partition, next);
             settle(key, done);
             co_return;
@@ -200,9 +201,8 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
 Task<Status> ReplicaFetcher::step(PartitionPtr partition, FollowerStep next) {
     const LeaderEpoch epoch = partition->leader_epoch();
     // Below its log start, the leader cannot show which records an election has kept.
-    const bool is_unproven = next.kind == FollowerStep::Kind::kRestart &&
-                             (partition->tail() == ReplicaTail::kOverruled ||
-                              partition->tail() == ReplicaTail::kCompared);
+    const bool is_unproven =
+        next.kind == FollowerStep::Kind::kRestart && has_lost_election(partition->tail());
     if (next.kind != FollowerStep::Kind::kBegin)
         SEALANE_CO_CHECK(partition->check_may_drop(is_unproven ? partition->log_start() : next.to));
     const bool anew = next.kind != FollowerStep::Kind::kTruncate;

@@ -485,6 +485,54 @@ def test_values_return_to_a_compacted_replica_when_their_successors_are_given_up
     assert kcat.values(cluster.bootstrap, TOPIC) == ["first", "other"]
 
 
+def trim(cluster, offset):
+    admin = AdminClient({"bootstrap.servers": cluster.bootstrap, "log_level": 0})
+    for deleted in admin.delete_records([confluent_kafka.TopicPartition(TOPIC, 0, offset)]).values():
+        deleted.result(30)
+
+
+def fork_history(cluster, new_records, trims_old):
+    """Broker 2 is down with offsets 0 to 9. Broker 1 leads from a snapshot of offset 0, and has written the returned values since."""
+    cluster.create_assigned(TOPIC, [1, 2], [("min.insync.replicas", "1")])
+    cluster.wait_whole()
+    restored = cluster.nodes[1]
+    assert kcat.kcat_produce(cluster.bootstrap, TOPIC, ["common"])[0] == 0
+    restored.pause()
+    snapshot = shutil.copytree(restored.data, cluster.directory / "snapshot")
+    restored.resume()
+    cluster.wait_whole()
+    assert kcat.kcat_produce(cluster.bootstrap, TOPIC, ["old"] * 9)[0] == 0
+    if trims_old:
+        trim(cluster, 10)
+    cluster.nodes[2].stop()
+    restored.kill()
+    shutil.rmtree(restored.data)
+    snapshot.rename(restored.data)
+    restored.start()
+    values = [f"new{number}" for number in range(new_records)]
+    assert kcat.kcat_produce(cluster.bootstrap, TOPIC, values)[0] == 0
+    return values
+
+
+@pytest.mark.parametrize("new_records", [4, 9, pytest.param(14, marks=pytest.mark.long)])
+def test_the_log_start_of_another_history_deletes_no_new_record(cluster, new_records):
+    values = fork_history(cluster, new_records, trims_old=True)
+    cluster.nodes[2].start()
+    cluster.wait_whole()
+    cluster.nodes[1].stop()
+    assert kcat.values(cluster.bootstrap, TOPIC) == ["common", *values]
+
+
+@pytest.mark.parametrize("start", [5, pytest.param(10, marks=pytest.mark.long), pytest.param(12, marks=pytest.mark.long)])
+def test_the_log_start_of_a_restored_leader_destroys_no_old_record(cluster, start):
+    fork_history(cluster, 14, trims_old=False)
+    trim(cluster, start)
+    cluster.nodes[2].start()
+    cluster.wait_whole()
+    kept = [record for directory in cluster.nodes[2].data.glob(f"{TOPIC}-0.*") for record in read_set_aside(cluster, directory)]
+    assert {record["offset"] for record in kept} >= set(range(1, 10))
+
+
 def test_no_record_is_acknowledged_into_a_segment_that_its_copy_has_replaced(cluster):
     ledger = filled(cluster, [1, 2, 3])
     for node in cluster.all:

@@ -205,7 +205,8 @@ class Judge {
         } else if (reported.kind == kind::kLogDamaged) {
             say(blocking,
                 "damaged log in " + partitions + ": " + reported.message,
-                "it is repaired from the other replicas, so start any that are down; without one, "
+                "it is repaired from the other replicas, so start any that are down; if it is the "
+                "only replica, "
                 "restore its files, or create the file accept-loss in its directory and restart "
                 "the broker, which keeps the intact records");
         } else if (reported.kind == kind::kRecordsLost || reported.kind == kind::kRecordsSetAside) {

@@ -117,6 +117,8 @@ TEST_F(LogElection, AnOperatorDecidesIfTheLongerLogCannotBeRepaired) {
     returns(2, {{0, 600}});
     EXPECT_EQ(leader_after(1h), -1);
     EXPECT_EQ(force().value().record.leader, BrokerId(2));
+    fence(2);
+    EXPECT_EQ(leader_after(1h), -1);
 }
 
 TEST_F(LogElection, AnIneligibleLogWinsIfItContinuesTheEligibleOne) {
