@@ -29,6 +29,9 @@ enum class ReplicaTail : std::int8_t {
 [[nodiscard]] constexpr bool has_lost_election(ReplicaTail tail) {
     return tail == ReplicaTail::kCompared || tail == ReplicaTail::kOverruled;
 }
+[[nodiscard]] constexpr bool has_missed_election(ReplicaTail tail) {
+    return tail == ReplicaTail::kUncompared || has_lost_election(tail);
+}
 [[nodiscard]] constexpr bool is_decided(ReplicaTail tail) {
     return tail != ReplicaTail::kUncommitted && tail != ReplicaTail::kUncompared;
 }

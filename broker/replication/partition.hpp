@@ -294,6 +294,9 @@ class Partition final : public LogListener {
     // The cluster may have reused this log's leader epochs for other records, so no election can
     // rank it. It is compared byte for byte, and what differs is set aside.
     void suspect_epochs() { has_suspect_epochs_ = true; }
+    // Below its log start, the leader cannot show which records an election has kept. A log that
+    // has missed one and lies wholly below that start is set aside, like a damaged one.
+    [[nodiscard]] Status check_overlaps(Offset leaders_start);
     // The leader may have deleted records under a reverted retention. If its first response has a
     // higher log start, this log is set aside whole, like a damaged one.
     void guard_log_start() { guards_log_start_ = log_start() < log_end(); }

@@ -195,6 +195,18 @@ Status Partition::check_may_start_at(Offset start) {
     return fail(cause);
 }
 
+Status Partition::check_overlaps(Offset leaders_start) {
+    if (closed_ || !has_missed_election(tail_) || log_end() > leaders_start ||
+        log_start() == log_end())
+        return {};
+    const Error cause(
+        ErrorCode::kOffsetOutOfRange,
+        "it has missed an election, and the leader has deleted all of its offsets since"
+    );
+    note_damage(cause);
+    return fail(cause);
+}
+
 std::optional<LogTailRange> Partition::contested_tail() const {
     const bool holds = contested_ && contested_ != released_ && contested_->end == log_end() &&
                        check_follows(contested_->leader_epoch);

@@ -32,18 +32,13 @@ bool is_emptied(const Partition& partition) {
     return partition.log_start() == partition.log_end() && partition.log_start() > Offset(0);
 }
 
-bool has_missed_election(const Partition& partition) {
-    return partition.tail() != ReplicaTail::kUncommitted &&
-           partition.tail() != ReplicaTail::kSalvaged;
-}
-
 }  // namespace
 
 bool ReplicaFetcher::needs_bounds(const Followed& followed) {
     const Partition& partition = *followed.partition;
     if (followed.bounded_epoch == partition.leader_epoch() || partition.closed()) return false;
     return partition.compares() ||
-           (!followed.insync && (is_emptied(partition) || has_missed_election(partition)));
+           (!followed.insync && (is_emptied(partition) || has_missed_election(partition.tail())));
 }
 
 // A log that is compared must not go beyond its leader's: what it has more would never be fetched.
@@ -118,15 +113,9 @@ Task<void> ReplicaFetcher::fit_bounds(
         settle(asked.key, done);
         co_return;
     }
-    // Below its log start, the leader cannot show which records an election has kept.
-    if (is_returning && has_missed_election(partition) && partition.log_end() <= *start &&
-        partition.log_start() < partition.log_end()) {
-        const Error cause(
-            ErrorCode::kOffsetOutOfRange,
-            "it has missed an election, and the leader has deleted all of its offsets since"
-        );
-        asked.partition->note_damage(cause);
-        settle(asked.key, fail(cause));
+    if (const Status shares = is_returning ? asked.partition->check_overlaps(*start) : Status{};
+        !shares) {
+        settle(asked.key, shares);
         co_return;
     }
     FollowerStep next;

@@ -178,6 +178,7 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
         SEALANE_CO_TRY(
             data.records, co_await partition->compare_fetched(data.records->joined(), epoch)
         );
+        SEALANE_CO_CHECK(partition->check_overlaps(data.log_start_offset));
     }
     if (data.records && !data.records->empty()) {
         if (data.purged_to > Offset(0))

@@ -307,9 +307,14 @@ Task<void> ReplicaFetcher::round() {
         if (session_id_ == 0 || std::exchange(lost_place_, false)) forget_session();
         send(Reading::kHeld);
     }
-    // Nothing follows a fetch of an earlier assignment, or an answer that was not taken.
+    const auto awaits_bounds = [this](const auto& entry) {
+        return needs_bounds(*entry.second) && ready(*entry.second, context_.world.now());
+    };
+    // Nothing follows a fetch of an earlier assignment, or an answer that was not taken. Bounds are
+    // asked for only while no fetch is in flight.
     while (bulk_ && session_id_ != 0 && !lost_place_ && flights_.size() < kFlights &&
-           flights_.front()->assignment == assignment_ && any_ready(Reading::kOn)) {
+           flights_.front()->assignment == assignment_ && any_ready(Reading::kOn) &&
+           std::ranges::none_of(awake(), awaits_bounds)) {
         send(Reading::kOn);
     }
     const std::shared_ptr<Flight> next = flights_.front();
