@@ -117,6 +117,11 @@ Task<void> ContestedTails::settle(std::vector<PartitionPtr> contested) {
             continue;
         const Status saved = co_await set_aside(partition);
         if (saved || saved.error().is_stopped()) continue;
+        // Moving the whole log aside takes no space.
+        if (saved.error().code() == ErrorCode::kNoSpace && !partition->closed()) {
+            (void)partition->note_outdated("the disk has no room for a copy of only those records");
+            continue;
+        }
         log_.warning(
             "records cannot be set aside, so the replica stays out of sync",
             {{"partition", partition->id().to_string()}, {"error", saved.error()}}

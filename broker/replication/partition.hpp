@@ -294,6 +294,15 @@ class Partition final : public LogListener {
     // The cluster may have reused this log's leader epochs for other records, so no election can
     // rank it. It is compared byte for byte, and what differs is set aside.
     void suspect_epochs() { has_suspect_epochs_ = true; }
+    [[nodiscard]] bool has_suspect_epochs() const { return has_suspect_epochs_ && !was_in_sync_; }
+    // An empty log has no record in common with its leader, so its start may belong to another
+    // history. As a leader, it would make the others delete their records below that start.
+    [[nodiscard]] bool has_unproven_start(Offset leaders_start) const {
+        return log_start() == log_end() && Offset(0) <= leaders_start &&
+               leaders_start < log_start();
+    }
+    // The log is intact, but is set aside whole and copied again. Returns the cause as an error.
+    Error note_outdated(std::string cause);
     // Below its log start, the leader cannot show which records an election has kept. A log that
     // has missed one and lies wholly below that start is set aside, like a damaged one.
     [[nodiscard]] Status check_overlaps(Offset leaders_start);

@@ -181,30 +181,30 @@ Status Partition::check_may_drop(Offset from) {
     return fail(ErrorCode::kBusy);
 }
 
+Error Partition::note_outdated(std::string cause) {
+    Error error(ErrorCode::kOffsetOutOfRange, std::move(cause));
+    note_damage(error);
+    return error;
+}
+
 Status Partition::check_may_start_at(Offset start) {
     if (!guards_log_start_ || start <= log_start()) {
         guards_log_start_ = false;
         return {};
     }
-    const Error cause(
-        ErrorCode::kOffsetOutOfRange,
+    return fail(note_outdated(
         "the leader has deleted the records below offset " + std::to_string(start.value) +
-            ", and the cluster has lost metadata"
-    );
-    note_damage(cause);
-    return fail(cause);
+        ", and the cluster has lost metadata"
+    ));
 }
 
 Status Partition::check_overlaps(Offset leaders_start) {
     if (closed_ || !has_missed_election(tail_) || log_end() > leaders_start ||
         log_start() == log_end())
         return {};
-    const Error cause(
-        ErrorCode::kOffsetOutOfRange,
+    return fail(note_outdated(
         "it has missed an election, and the leader has deleted all of its offsets since"
-    );
-    note_damage(cause);
-    return fail(cause);
+    ));
 }
 
 std::optional<LogTailRange> Partition::contested_tail() const {
@@ -222,13 +222,10 @@ Task<Status> Partition::cut_fetched(Offset end, LeaderEpoch epoch) {
         released_ && released_->leader_epoch == epoch && released_->end == log_end();
     if (drops_committed && std::min(end, rewritten) > log_start() &&
         (end < rewritten || has_lost_election(tail_))) {
-        const Error cause(
-            ErrorCode::kOffsetOutOfRange,
+        co_return fail(note_outdated(
             "compaction has replaced records with later ones that the leader lacks. Transactions "
             "that ended among those may now have the opposite outcome"
-        );
-        note_damage(cause);
-        co_return fail(cause);
+        ));
     }
     SEALANE_CO_CHECK(co_await log_->truncate_to(end));
     if (closed_) co_return Status{};

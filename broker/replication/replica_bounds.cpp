@@ -27,18 +27,13 @@ std::optional<Offset> offset_in(
     return found == answered.end() ? std::nullopt : std::optional(found->second);
 }
 
-// Such a log has no leader epoch, so its start may belong to a history that the leader lacks.
-bool is_emptied(const Partition& partition) {
-    return partition.log_start() == partition.log_end() && partition.log_start() > Offset(0);
-}
-
 }  // namespace
 
 bool ReplicaFetcher::needs_bounds(const Followed& followed) {
     const Partition& partition = *followed.partition;
     if (followed.bounded_epoch == partition.leader_epoch() || partition.closed()) return false;
-    return partition.compares() ||
-           (!followed.insync && (is_emptied(partition) || has_missed_election(partition.tail())));
+    return partition.compares() || (!followed.insync && (partition.has_unproven_start(Offset(0)) ||
+                                                         has_missed_election(partition.tail())));
 }
 
 // A log that is compared must not go beyond its leader's: what it has more would never be fetched.
@@ -107,8 +102,7 @@ Task<void> ReplicaFetcher::fit_bounds(
     if (before == nullptr) co_return;
     const bool was_out_of_range = !needs_bounds(*before);
     const bool is_returning = start && end && !before->insync && partition.log_end() <= *end;
-    // As a leader, it would make the others delete their records below its start.
-    if (is_returning && is_emptied(partition) && *start < partition.log_start()) {
+    if (is_returning && partition.has_unproven_start(*start)) {
         const Status done = co_await asked.partition->restart_fetched(*start, asked.epoch);
         settle(asked.key, done);
         co_return;

@@ -48,11 +48,16 @@ Offset end_of_compacted(BufferSlice batches, Offset from) {
 
 // What a crash has left cannot be compared with batches that the leader has compacted since, and a
 // difference does not mean that the leader lacks records. That range is trusted as far as it has no
-// hole. True: the fetch position has moved, and the next fetch checks its leader epoch.
+// hole. True: the response is of no more use. The next fetch checks the leader epoch.
 Task<bool> trust_compacted_range(PartitionPtr partition, BufferSlice fetched) {
     const Offset from = partition->log().trusted_end();
     const Offset end = end_of_compacted(std::move(fetched), from);
     if (end == from) co_return false;
+    if (partition->has_suspect_epochs()) {
+        (void)partition->note_outdated("the leader has compacted it, so the two cannot be compared"
+        );
+        co_return true;
+    }
     constexpr std::size_t kTrustedAtOnce = 4U << 20U;
     const auto own = co_await partition->read(from, kTrustedAtOnce, true, Partition::UpTo::kLogEnd);
     if (!own || partition->log().trusted_end() != from) co_return false;
@@ -179,6 +184,8 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
             data.records, co_await partition->compare_fetched(data.records->joined(), epoch)
         );
         SEALANE_CO_CHECK(partition->check_overlaps(data.log_start_offset));
+        if (!partition->closed() && partition->has_unproven_start(data.log_start_offset))
+            co_return co_await partition->restart_fetched(data.log_start_offset, epoch);
     }
     if (data.records && !data.records->empty()) {
         if (data.purged_to > Offset(0))

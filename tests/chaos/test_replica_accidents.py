@@ -533,6 +533,28 @@ def test_the_log_start_of_a_restored_leader_destroys_no_old_record(cluster, star
     assert {record["offset"] for record in kept} >= set(range(1, 10))
 
 
+def test_a_partly_trimmed_log_deletes_no_record_of_a_restored_majority(cluster):
+    cluster.create_assigned(TOPIC, [3, 1], [("min.insync.replicas", "1")])
+    cluster.wait_whole()
+    cluster.kill()
+    restored = [cluster.nodes[1], cluster.nodes[2]]
+    snapshots = [shutil.copytree(node.data, f"{node.data}-snapshot") for node in restored]
+    cluster.start().wait_whole()
+    Ledger(cluster, TOPIC).write(4)
+    trim(cluster, 2 * RECORDS)
+    cluster.kill()
+    for node, snapshot in zip(restored, snapshots, strict=True):
+        shutil.rmtree(node.data)
+        shutil.move(snapshot, node.data)
+    start_nodes(cluster, 1, 2)
+    ledger = Ledger(cluster, TOPIC)
+    ledger.write(6)
+    cluster.nodes[3].start()
+    cluster.wait_whole()
+    cluster.nodes[1].stop()
+    assert len(kcat.values(cluster.bootstrap, TOPIC)) == ledger.end
+
+
 def test_no_record_is_acknowledged_into_a_segment_that_its_copy_has_replaced(cluster):
     ledger = filled(cluster, [1, 2, 3])
     for node in cluster.all:
