@@ -5,6 +5,7 @@
 #include "broker/metadata/controller_history.hpp"
 #include "broker/metadata/metadata_batch.hpp"
 #include "broker/metadata/topic_decisions.hpp"
+#include "common/base/text.hpp"
 #include "common/kafka/messages/configs.hpp"
 
 #include <algorithm>
@@ -18,6 +19,8 @@ namespace {
 // This file in a set-aside metadata log says that the cluster has paused its cleanup for it.
 constexpr const char* kLossReportedFile = "/reported";
 constexpr Duration kLossReportInterval = 1s;
+// This file in the data directory keeps the logs suspect across a restart.
+constexpr std::string_view kSuspectLogsFile = "suspect-leader-epochs";
 
 bool has_set_aside(const SetAsideStore& store, const std::string& name) {
     return std::ranges::count(store.entries(), name, &SetAsideStore::Entry::name) > 0;
@@ -58,10 +61,11 @@ void MetadataLoss::record_epoch() {
 Task<PartitionTable::History> MetadataLoss::examine() {
     using enum PartitionTable::History;
     auto& files = services_.world.files();
-    auto history = kContinued;
+    auto history = services_.partitions.history();
     const auto entries = co_await files.list(services_.config.log_dir);
     if (!entries) co_return kReplaced;  // the logs are compared, because a loss cannot be ruled out
     for (const auto& entry : *entries) {
+        if (entry.name == kSuspectLogsFile) history = std::max(history, kReplaced);
         if (!entry.name.starts_with(quorum::kMetadataLogTopic)) continue;
         const auto kind = set_aside_kind(entry.name);
         if (!has_set_aside(store(), entry.name)) {
@@ -75,7 +79,26 @@ Task<PartitionTable::History> MetadataLoss::examine() {
         ++unreported_;
         services_.tasks.spawn([this, name = entry.name] { return report(name); });
     }
+    if (history >= kReplaced) services_.tasks.spawn([this] { return remember_suspect_logs(); });
     co_return history;
+}
+
+Task<void> MetadataLoss::remember_suspect_logs() {
+    auto& files = services_.world.files();
+    const PartitionTable& table = services_.partitions;
+    const std::string path = concat(services_.config.log_dir, "/", kSuspectLogsFile);
+    const auto is_suspect = [](const auto& entry) { return entry.second->has_suspect_epochs(); };
+    for (bool is_saved = false;;) {
+        if (!is_saved)
+            is_saved =
+                (co_await runtime::write_file_atomically(files, path, BufferSlice())).has_value();
+        if (!co_await services_.tasks.sleep(kLossReportInterval)) co_return;
+        if (table.history() == PartitionTable::History::kContinued &&
+            std::ranges::none_of(table.all(), is_suspect))
+            break;
+    }
+    // If the file stays, the next start only compares the logs again.
+    (void)co_await files.remove(path);
 }
 
 // A controller of version 0.2 refuses the setting. This broker then pauses alone, for as long as it

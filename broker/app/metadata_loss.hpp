@@ -23,6 +23,7 @@ class MetadataLoss {
 
  private:
     [[nodiscard]] runtime::Task<void> report(std::string name);
+    [[nodiscard]] runtime::Task<void> remember_suspect_logs();
     [[nodiscard]] runtime::Task<Status> pause_cluster();
     [[nodiscard]] SetAsideStore& store() const {
         return services_.partitions.directory().set_aside_store();

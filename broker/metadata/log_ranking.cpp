@@ -88,8 +88,9 @@ BestLog best_log(const PartitionState& state, const ReplicaLogs& logs) {
     };
     // Records that an earlier decision gave up do not return, unless no other log has any.
     const auto may_claim = [&](const ReplicaLog& log) {
-        return can_lead(log) &&
-               (completeness == Completeness::kUnknown || !is_decided(state.tail_of(log.broker)));
+        const bool is_given_up =
+            is_decided(state.tail_of(log.broker)) || log.is(LogCondition::kSuspect);
+        return can_lead(log) && (completeness == Completeness::kUnknown || !is_given_up);
     };
     const ReplicaLog* best = newest_log(logs, [&state](const ReplicaLog& log) {
         return log.is_intact() && has(state.elr, log.broker);

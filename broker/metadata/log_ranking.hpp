@@ -9,7 +9,7 @@
 
 namespace sealane::broker {
 
-// The values are on the wire. The first three are intact logs.
+// The values are on the wire.
 enum class LogCondition : std::int8_t {
     kCrashed = 0,    // a volume restored from a snapshot looks the same
     kRestarted = 1,  // after a clean stop
@@ -17,6 +17,7 @@ enum class LogCondition : std::int8_t {
     kChecking = 3,   // it is damaged, and the extent is not known yet
     kDamaged = 4,    // it can lead if an operator accepts the loss of its unreadable offsets
     kUnusable = 5,   // its disk has failed
+    kSuspect = 6,    // it is intact, but the cluster may have reused its leader epochs
 };
 
 struct ReplicaLog : kafka::ReportReplicaLogsRequest::Log {
@@ -26,7 +27,7 @@ struct ReplicaLog : kafka::ReportReplicaLogsRequest::Log {
     [[nodiscard]] bool is(LogCondition what) const { return LogCondition{condition} == what; }
     [[nodiscard]] bool is_intact() const {
         return is(LogCondition::kCrashed) || is(LogCondition::kRestarted) ||
-               is(LogCondition::kConfirmed);
+               is(LogCondition::kConfirmed) || is(LogCondition::kSuspect);
     }
     // The epoch of the last record below `offset`, or -1 if the log has no such record.
     [[nodiscard]] LeaderEpoch epoch_before(Offset offset) const;

@@ -2,6 +2,7 @@
 
 #include "broker/log/segment_name.hpp"
 #include "broker/log/stored_batches.hpp"
+#include "broker/metadata/cleanup_pause.hpp"
 #include "broker/metadata/dynamic_config.hpp"
 #include "common/runtime/resources.hpp"
 
@@ -336,6 +337,12 @@ Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& cha
     const LeaderEpoch epoch = partition->leader_epoch();
     if (partition->config() != change.config || role == ReplicaRole::kNone) {
         partition->configure(change.config);
+    }
+    // After a loss of metadata, a forced leader may have other records under this log's epochs.
+    if (change.state.tail_of(node_) == ReplicaTail::kOverruled &&
+        partition->tail() != ReplicaTail::kOverruled && is_cleanup_paused(*image_)) {
+        partition->log().distrust();
+        partition->suspect_epochs();
     }
     Status done{};
     if (change.state.leader == node_) {

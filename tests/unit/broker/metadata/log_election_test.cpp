@@ -128,6 +128,14 @@ TEST_F(LogElection, AnIneligibleLogWinsIfItContinuesTheEligibleOne) {
     EXPECT_EQ(leader_after(kWaitForAbsentReplicas), 3);
 }
 
+TEST_F(LogElection, ALogWhoseEpochsMayHaveBeenReusedDoesNot) {
+    stop_all();
+    returns(1, {{0, 300}});
+    condition_ = LogCondition::kSuspect;
+    returns(3, {{0, 600}}, 600);
+    EXPECT_EQ(leader_after(kWaitForAbsentReplicas), 1);
+}
+
 TEST_F(LogElection, UncommittedRecordsOfANewerEpochDoNotBeatAnEligibleLog) {
     stop_all();
     returns(1, {{0, 10}});
