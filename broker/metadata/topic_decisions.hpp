@@ -75,7 +75,7 @@ struct MorePartitions {
 // Topics of coordinators that some earlier version made: they must not lose records by age, and
 // their segments must be small enough to be compacted and loaded soon.
 [[nodiscard]] Records settle_internal_topics(const Image& image, const ClusterPolicy& policy);
-// Raises one partition's leader epoch to at least `epoch` (promotion of a replica topic).
+// Raises one partition's leader epoch to at least `epoch`, for a log with higher ones.
 [[nodiscard]] Result<Records> raise_leader_epoch(
     const Image& image, const TopicPartition& partition, LeaderEpoch epoch
 );

@@ -86,7 +86,6 @@ LogCondition LogReporter::describe(const TopicPartition& id, const PartitionStat
         log.uncommitted = std::max(log.committed, led.epoch_start());
     describe_epochs(partition->log().epochs(), log);
     if (partition->was_in_sync()) return LogCondition::kConfirmed;
-    // Nothing has been committed without an eligible replica, so its epochs conflict with nothing.
     const BrokerId self = table_.context().self;
     if (partition->has_suspect_epochs() && !has(state.elr, self) &&
         !has(state.last_known_elr, self))

@@ -152,7 +152,10 @@ void Partition::note_membership(const PartitionState& state) {
     tail_ = state.tail_of(context_.self);
     if (state.leader == context_.self) guards_log_start_ = false;
     was_in_sync_ = was_in_sync_ || std::ranges::count(state.isr, context_.self) > 0;
-    if (has_suspect_epochs_ && !was_in_sync_ && !is_decided(tail_)) tail_ = ReplicaTail::kCompared;
+    if (!has_suspect_epochs() || is_decided(tail_)) return;
+    // Nothing has been committed without an eligible replica, so an election can still rank it.
+    const bool is_eligible = std::ranges::count(state.elr, context_.self) > 0;
+    tail_ = is_eligible ? ReplicaTail::kUncompared : ReplicaTail::kCompared;
 }
 
 void Partition::end_reign() {
@@ -217,7 +220,9 @@ Task<Result<AppendOutcome>> Partition::append(BufferChain batches, AppendOrigin 
     SEALANE_CO_CHECK(check_appends());
     const std::size_t bytes = batches.size();
     repeat_resting_fetches(leadership_, context_, log_->end_offset());
-    auto outcome = co_await log_->append(std::move(batches), leader_epoch_, origin);
+    // Restored metadata can have an older epoch than the log. Recovery would drop such a batch.
+    const LeaderEpoch epoch = std::max(leader_epoch_, log_->epochs().latest());
+    auto outcome = co_await log_->append(std::move(batches), epoch, origin);
     appended();
     if (!outcome) co_return fail(refusal(std::move(outcome).error()));
     count_appended(*outcome, bytes);

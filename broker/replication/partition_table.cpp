@@ -190,7 +190,7 @@ PartitionTable::Change PartitionTable::change_of(const Image::TopicPtr& topic, s
     change.topic = topic;
     change.state = topic->partitions[index];
     change.config = effective_config(defaults_, topic->configs);
-    change.epochs = elsewhere_(image_, topic->name) ? LogEpochs::kElsewhere : LogEpochs::kOwn;
+    change.epochs = epochs_of(image_, topic->name);
     return change;
 }
 
@@ -338,9 +338,12 @@ Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& cha
     if (partition->config() != change.config || role == ReplicaRole::kNone) {
         partition->configure(change.config);
     }
-    // After a loss of metadata, a forced leader may have other records under this log's epochs.
-    if (change.state.tail_of(node_) == ReplicaTail::kOverruled &&
-        partition->tail() != ReplicaTail::kOverruled && is_cleanup_paused(*image_)) {
+    // After a loss of metadata, the next leader may have other records under this log's epochs.
+    const bool is_overruled = change.state.tail_of(node_) == ReplicaTail::kOverruled &&
+                              partition->tail() != ReplicaTail::kOverruled;
+    const bool has_led_alone = role == ReplicaRole::kLeader && change.state.leader == kNoBroker &&
+                               partition->high_watermark() < partition->log_end();
+    if ((is_overruled || has_led_alone) && is_cleanup_paused(*image_)) {
         partition->log().distrust();
         partition->suspect_epochs();
     }

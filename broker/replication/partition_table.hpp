@@ -86,6 +86,11 @@ class PartitionTable {
     };
     void set_history(History history) { history_ = std::max(history_, history); }
     [[nodiscard]] History history() const { return history_; }
+    [[nodiscard]] LogEpochs epochs_of(
+        const std::shared_ptr<const Image>& image, const std::string& topic
+    ) const {
+        return elsewhere_(image, topic) ? LogEpochs::kElsewhere : LogEpochs::kOwn;
+    }
     // Does what follow() could not for want of space, with the image as it is; there may be room
     // now. Wakes changed() in any case.
     [[nodiscard]] runtime::Task<Status> finish();

@@ -555,6 +555,34 @@ def test_a_partly_trimmed_log_deletes_no_record_of_a_restored_majority(cluster):
     assert len(kcat.values(cluster.bootstrap, TOPIC)) == ledger.end
 
 
+def test_an_eligible_replica_repairs_a_restored_majority_that_could_not_commit(cluster):
+    cluster.create_assigned(TOPIC, [1, 3], [("min.insync.replicas", "2")])
+    cluster.wait_whole()
+    cluster.kill()
+    restored = [cluster.nodes[1], cluster.nodes[2]]
+    snapshots = [shutil.copytree(node.data, f"{node.data}-snapshot") for node in restored]
+    cluster.start().wait_whole()
+    # The lost history gets leader epochs that the restored controller has not issued.
+    for number in (1, 3) * 4:
+        cluster.nodes[number].stop()
+        cluster.nodes[number].start()
+        cluster.wait_whole()
+    ledger = Ledger(cluster, TOPIC)
+    ledger.write(4)
+    cluster.kill()
+    for node, snapshot in zip(restored, snapshots, strict=True):
+        shutil.rmtree(node.data)
+        shutil.move(snapshot, node.data)
+    start_nodes(cluster, 1, 2)
+    wait_for("the restored broker to lead", lambda: ledger.leader() is restored[0], 60)
+    cluster.nodes[3].start()
+    wait_served(ledger, 1, 3)
+    ledger.write(2)
+    cluster.kill()
+    cluster.start()
+    wait_served(ledger, 1, 3)
+
+
 def test_no_record_is_acknowledged_into_a_segment_that_its_copy_has_replaced(cluster):
     ledger = filled(cluster, [1, 2, 3])
     for node in cluster.all:

@@ -5,7 +5,9 @@
 #include "broker/api/cluster/deciding.hpp"
 #include "broker/metadata/leader_election.hpp"
 #include "broker/metadata/replica_sets.hpp"
+#include "broker/metadata/topic_decisions.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <set>
 
@@ -42,6 +44,16 @@ ReportDecision decide_on_report(
         if (topic == nullptr || topic->id != log.topic_id) {
             topic = image.topic(log.topic_id);
             rules = rules_of(policy, *topic);
+        }
+        // After the metadata went back in time, a log can have epochs that would be issued again.
+        if (!log.epochs.empty() && log.epochs.back().epoch > state->leader_epoch &&
+            LogCondition{log.condition} != LogCondition::kDamaged &&
+            services.partitions.epochs_of(services.metadata.newest(), topic->name) ==
+                LogEpochs::kOwn) {
+            const auto raised =
+                raise_leader_epoch(image, {topic->name, log.partition}, log.epochs.back().epoch);
+            std::ranges::copy(raised.value(), std::back_inserter(decision.records));
+            continue;
         }
         const ElectionPartition at{*topic, rules, log.partition, *state};
         std::optional<kafka::PartitionChangeRecord> record;
