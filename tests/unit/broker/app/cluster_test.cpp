@@ -1,6 +1,7 @@
 // A cluster of three brokers in virtual time, as its clients see it: what is acknowledged stays
 // while brokers are killed, stopped and started again.
 
+#include "broker/stepdown/timed_file.hpp"
 #include "tests/unit/broker/app/cluster_fixture.hpp"
 
 namespace sealane::broker {
@@ -165,6 +166,18 @@ TEST_P(StalledDisk, WritesResumeWithinFifteenSecondsAndTheBrokerReturns) {
     expect_all_there();
 }
 INSTANTIATE_TEST_SUITE_P(EachNode, StalledDisk, testing::Values(0U, 1U, 2U));
+
+TEST_F(ClusterTest, AHungReadCountsAsAStalledDisk) {
+    DiskTimer timer;
+    run([&]() -> Task<void> {
+        EXPECT_TRUE(co_await client_world_.files().make_directories("/data"));
+        auto opened = co_await client_world_.files().open("/data/log", runtime::OpenMode::kCreate);
+        const auto file = timed_file(client_world_, timer, std::move(opened).value());
+        client_disk_.faults.latency = 7s;
+        EXPECT_TRUE(co_await file->read_at(0, 1));
+    });
+    EXPECT_GE(timer.latency(simulator_.now()), 7s);
+}
 
 TEST_F(ClusterTest, ALeaderThatReceivesNothingDoesNotBecomeTheOnlyInSyncReplica) {
     make(3);
