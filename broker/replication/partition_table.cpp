@@ -26,9 +26,8 @@ PartitionId partition_id(std::size_t index) {
     return PartitionId(static_cast<std::int32_t>(index));
 }
 
-// Recovery keeps the intact batches behind a torn write in files beside the log. With
-// sealane.flush=os they may have been acknowledged, so they belong where the operator can read
-// them.
+// Recovery keeps the intact batches behind a torn write in files beside the log. They may have been
+// acknowledged, with sealane.flush=os or if the write was in fact damaged later.
 Task<Status> set_aside_cut_batches(
     runtime::FileSystem& files, SetAsideStore& store, TopicPartition partition
 ) {
@@ -297,7 +296,7 @@ Task<Status> PartitionTable::open(const Change& change) {
     if (change.config.flush == FlushMode::kSynced && log->durable_offset() < log->end_offset())
         (void)co_await log->sync();
     // If this fails, for example on a full disk, the files stay beside the log.
-    if (change.config.flush == FlushMode::kOs && log->figures().cut_bytes > 0)
+    if (log->figures().cut_bytes > 0)
         (void)co_await set_aside_cut_batches(
             context_.world.files(), directory_.set_aside_store(), change.id
         );
