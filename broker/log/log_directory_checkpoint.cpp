@@ -58,8 +58,9 @@ Task<Status> LogDirectory::Inner::write_high_watermarks() {
     if (!current_high_watermarks) co_return Status{};
     OffsetCheckpoint marks = current_high_watermarks();
     if (marks == high_watermarks) co_return Status{};
-    // A partition that is not loaded yet keeps what the file had. Only forget() removes an entry.
+    // A partition that is not loaded yet keeps what the file had. The offset -1 removes an entry.
     marks.insert(high_watermarks.begin(), high_watermarks.end());
+    std::erase_if(marks, [](const auto& mark) { return mark.second == kNoOffset; });
     co_return co_await write_offsets(kHighWatermarksFile, std::move(marks), high_watermarks);
 }
 

@@ -48,6 +48,16 @@ Task<Result<bool>> LogDirectory::Inner::accept_loss_if_asked(
     const LogOpening known = opening_of(partition, {});
     const std::string request = concat(known.directory, "/", kAcceptLossFile);
     if (!co_await files.open(request, runtime::OpenMode::kRead)) co_return false;
+    // Only replicated partitions have a high watermark. Their other replicas must learn of a loss.
+    if (high_watermarks.contains(partition)) {
+        log.warning(
+            "accept-loss is only for a partition with one replica; start the other replicas, or "
+            "run sealane cluster elect --unclean",
+            {{"partition", partition.to_string()}}
+        );
+        SEALANE_CO_CHECK(co_await files.remove(request));
+        co_return false;
+    }
     const ClosedLog closed_log{
         partition, topic_id, known.directory, known.recovery_point, known.promised, Offset(0)
     };

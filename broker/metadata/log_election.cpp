@@ -59,6 +59,8 @@ kafka::PartitionChangeRecord appoint_best(
         const bool was_compared = log != nullptr && log->is_intact();
         if (was_compared && log->end < best.log->committed)
             change.remove(replica, Departure::kEmpty);
+        // Leader epochs do not show which offsets the new leader leaves empty.
+        if (best.log->unreadable > 0) change.set_directory(replica, kLostDirectory);
         const ReplicaTail tail = at.state.tail_of(replica);
         if (was_compared && tail == ReplicaTail::kUncompared) {
             change.set_tail(replica, ReplicaTail::kCompared);

@@ -102,9 +102,11 @@ BestLog best_log(const PartitionState& state, const ReplicaLogs& logs) {
         if (&other == best || !other.is_intact() || !may_claim(other)) continue;
         const ReplicaTail tail = state.tail_of(other.broker);
         const bool is_late = tail == ReplicaTail::kUncompared;
+        // Nothing has been committed without an eligible replica.
+        const bool may_have_committed = is_eligible && !has(state.elr, other.broker);
         const bool in_doubt = is_late || completeness == Completeness::kProbable;
         if (has_more_committed(
-                other, *best, is_eligible ? best->uncommitted : best->committed, tail
+                other, *best, may_have_committed ? best->uncommitted : best->committed, tail
             ) ||
             (in_doubt && continues_log(other, *best, best->uncommitted))) {
             best = &other;

@@ -121,6 +121,14 @@ LogDirectory::HighWatermarks PartitionTable::high_watermarks() const {
     for (const auto& [id, partition] : partitions_) {
         if (partition->replica_count() > 1) all.emplace_hint(all.end(), id, partition->committed());
     }
+    const auto drop_if_alone = [&](const TopicPartition& id) {
+        const PartitionState* state = image_ == nullptr ? nullptr : image_->partition(id);
+        if (state != nullptr && state->replicas.size() == 1 && directory_.high_watermark(id))
+            all.emplace(id, kNoOffset);
+    };
+    for (const auto& [id, partition] : partitions_)
+        if (partition->replica_count() == 1) drop_if_alone(id);
+    for (const auto& [id, cause] : failures_) drop_if_alone(id);
     return all;
 }
 
@@ -325,6 +333,8 @@ Task<Status> PartitionTable::open(const Change& change) {
         if (damage) partition->note_damage(*damage);
     } else {
         directory_.accept_replacement(change.id);
+        if (const auto damage = damage_found_at_opening(directory_, *log, LeaderEpoch(INT32_MAX)))
+            partition->note_damage(*damage);
     }
     if (policy_of_) partition->set_standby_policy(policy_of_(*change.topic));
     insert(change.id, std::move(partition));
@@ -346,6 +356,9 @@ Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& cha
         partition->log().distrust();
         partition->suspect_epochs();
     }
+    if (is_overruled && change.state.has_lost_log(node_) &&
+        partition->log_start() < partition->log_end())
+        (void)partition->note_outdated("it may have offsets that are damaged at its leader");
     Status done{};
     if (change.state.leader == node_) {
         done = co_await partition->lead(change.state, change.epochs);

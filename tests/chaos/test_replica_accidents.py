@@ -583,6 +583,35 @@ def test_an_eligible_replica_repairs_a_restored_majority_that_could_not_commit(c
     wait_served(ledger, 1, 3)
 
 
+def test_a_returning_replica_keeps_the_segment_that_a_forced_leader_lacks(cluster):
+    ledger = filled(cluster, [1, 2])
+    cluster.nodes[2].stop()
+    cluster.nodes[1].stop()
+    segment = segments(cluster.nodes[1])[0]
+    segment.unlink()
+    (segment.parent / "accept-loss").touch()  # which must not replace the election
+    cluster.nodes[1].start()
+    force_election(cluster, "candidate +broker 1")
+    cluster.nodes[2].start()
+    cluster.wait_whole()
+    [kept] = cluster.nodes[2].data.glob(f"{TOPIC}-0.*-lost")
+    assert len(read_set_aside(cluster, kept)) == ledger.end
+
+
+def test_health_names_an_only_replica_without_its_first_segments(start_cluster):
+    cluster = start_cluster(brokers=1)
+    filled(cluster, [1])
+    cluster.end()
+    delete_first_segments(cluster.nodes[1], None)
+    cluster.start()
+    wait_for_output(cluster, "cluster health", "has lost its segments below offset")
+    cluster.end()
+    (cluster.nodes[1].data / f"{TOPIC}-0" / "accept-loss").touch()
+    cluster.start()
+    wait_for_output(cluster, "cluster health", "records-lost")
+    assert "log-damaged" not in cluster.sealane("cluster", "health")[1]
+
+
 def test_no_record_is_acknowledged_into_a_segment_that_its_copy_has_replaced(cluster):
     ledger = filled(cluster, [1, 2, 3])
     for node in cluster.all:

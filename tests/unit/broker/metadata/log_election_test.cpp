@@ -150,6 +150,13 @@ TEST_F(LogElection, CommittedRecordsOfANewerEpochDo) {
     EXPECT_EQ(leader_after(kWaitForAbsentReplicas), 3);
 }
 
+TEST_F(LogElection, CommittedRecordsOfAnEligibleLogBeatANewerEpochThatCannotHaveCommitted) {
+    stop_all();
+    returns(1, {{0, 100}, {2, 101}}, 100);
+    returns(2, {{0, 200}}, 200);
+    EXPECT_EQ(leader_after(), 2);
+}
+
 TEST_F(LogElection, AnObjectionWinsAgainstUncommittedRecords) {
     object_to_a_restored_leader();
     report(1, {{0, 300}, {5, 700}}, 300, 300);
