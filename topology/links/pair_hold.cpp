@@ -8,6 +8,20 @@ namespace sealane::topology {
 
 using runtime::Task;
 
+namespace {
+
+std::string abandon_advice(const Link& link) {
+    const SuggestedCommand abandon{
+        "pair failover", {link.pair, link.from.value}, {{"force"}, {"other-side-is-off"}}
+    };
+    return "If " + link.to.value +
+           " is beyond repair, and you accept losing all that clients wrote to it, make sure that "
+           "it is off, and run: " +
+           abandon.text();
+}
+
+}  // namespace
+
 Task<Result<kafka::WitnessAnswer>> ask_pair_witness(
     ClusterPool& pool, const Pair& pair, kafka::AlterMirrorLeaseRequest request, Instant deadline
 ) {
@@ -64,16 +78,17 @@ Task<bool> has_unheard_takeover(ClusterPool& pool, const Link& link, Instant dea
 }
 
 std::string unheard_takeover_text(const Link& link) {
-    const std::string& old = link.from.value;
     const std::string& now = link.to.value;
-    const SuggestedCommand abandon{
-        "pair failover", {link.pair, old}, {{"force"}, {"other-side-is-off"}}
-    };
-    return now + " has taken over, as the witness has recorded, so " + old +
+    return now + " has taken over, as the witness has recorded, so " + link.from.value +
            " is outdated. Start " + now +
-           " and its mirrors. If it is gone for good, and you accept losing all that clients wrote "
-           "to it, run: " +
-           abandon.text();
+           " and its mirrors. If they run but a disk there has stalled or failed, repair it and "
+           "restart its broker, which completes the failover. " +
+           abandon_advice(link);
+}
+
+std::string offline_log_advice(const Link& link) {
+    return "A rejoin needs every log, so repair that disk and restart its broker first" +
+           (link.pair.empty() ? "" : ". " + abandon_advice(link));
 }
 
 }  // namespace sealane::topology

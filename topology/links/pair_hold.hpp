@@ -1,5 +1,5 @@
 #pragma once
-// The operator's requests to a pair's witness.
+// The operator's requests to a pair's witness, and the advice for a failover that is stuck.
 
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "topology/links/cluster_pool.hpp"
@@ -27,5 +27,7 @@ namespace sealane::topology {
 );
 // What an operator can do in that case.
 [[nodiscard]] std::string unheard_takeover_text(const Link& link);
+// What an operator can do when the target has taken over, and an offline log blocks the rejoin.
+[[nodiscard]] std::string offline_log_advice(const Link& link);
 
 }  // namespace sealane::topology

@@ -79,6 +79,19 @@ std::string lost_successor_advice(
            SuggestedCommand{"pair waive", {status.pair}}.text();
 }
 
+// A switchover can leave a full disk, but not one that has stalled or failed.
+std::string impairment_problem(
+    const kafka::PairHealth& health, const Pair& pair, bool at_primary, const std::string& other
+) {
+    const std::string& own = pair.clusters.at(pair.clusters[0] == other ? 1 : 0).value;
+    std::string text = health.impairment + "; see: " +
+                       SuggestedCommand{"cluster health", {}, {{"cluster", own}}}.text();
+    if (at_primary && !health.other_is_impaired && health.impairment.contains("has a full disk"))
+        text += "; free some space or, once " + other + " has caught up, run: " +
+                SuggestedCommand{"pair switchover", {pair.name.value, other}}.text();
+    return text;
+}
+
 // Returns an empty text for a broker that does its part.
 std::string problem_of_broker(
     const Result<kafka::DescribePairResponse>& response,
@@ -93,11 +106,8 @@ std::string problem_of_broker(
     if (error != ErrorCode::kNone) return "not ready: " + std::string(name_of(error));
     if (at_primary && response->is_rebuilt)
         return "this cluster " + rebuilt_primary_advice(pair, other);
-    if (!response->health.impairment.empty()) {
-        const std::string& own = pair.clusters.at(pair.clusters[0] == other ? 1 : 0).value;
-        return response->health.impairment +
-               "; see: " + SuggestedCommand{"cluster health", {}, {{"cluster", own}}}.text();
-    }
+    if (!response->health.impairment.empty())
+        return impairment_problem(response->health, pair, at_primary, other);
     const bool has_heard = response->other_view_age_ms >= 0;
     if (at_primary && response->route == kafka::kPairWaits && !has_heard)
         return "clients wait until " + other +
@@ -302,13 +312,32 @@ std::optional<failover::RejoinPhase> rejoin_phase(
     return facts.at_standby ? RejoinPhase{facts.at_standby->rejoin_phase} : RejoinPhase::kFenced;
 }
 
-std::string rejoin_problem(const PairStatus& status, const PairFacts& facts, bool is_automatic) {
+// `inward` is the link to the primary.
+std::string rejoin_problem(
+    const PairStatus& status, const PairFacts& facts, const Link& inward, bool is_automatic
+) {
     const std::string rejoin = SuggestedCommand{"pair rejoin", {status.pair}}.text();
     if (!is_automatic) return status.standby + " has not rejoined as the standby; run: " + rejoin;
     if (!facts.at_standby || facts.at_standby->rejoin_problem.empty())
         return status.standby + " has not rejoined as the standby; it does so by itself";
-    return status.standby + " cannot rejoin by itself: " + facts.at_standby->rejoin_problem +
-           "; run: " + rejoin;
+    const std::string& cause = facts.at_standby->rejoin_problem;
+    const bool is_offline = cause.contains(name_of(ErrorCode::kKafkaStorageError));
+    return status.standby + " cannot rejoin by itself: " + cause +
+           (is_offline ? ". " + offline_log_advice(inward) : "; run: " + rejoin);
+}
+
+Task<void> check_rejoin(
+    ClusterPool& pool,
+    const Pair& pair,
+    const PairFacts& facts,
+    PairStatus& status,
+    Instant deadline
+) {
+    status.rejoin = rejoin_phase(*status.link, facts);
+    if (!facts.awaits_rejoin) co_return;
+    const Link& inward = *pool.topology().find_link(pair.links.at(1 - facts.primary).value);
+    const bool is_automatic = co_await took_over_by_itself(pool, pair, facts, deadline);
+    status.problems.push_back(rejoin_problem(status, facts, inward, is_automatic));
 }
 
 }  // namespace
@@ -385,11 +414,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     facts.standby_is_empty = !direction.is_known_to_witness_only &&
                              status.link->verdict != LinkHealth::kUnreachable &&
                              status.link->bound.empty();
-    status.rejoin = rejoin_phase(*status.link, facts);
-    if (facts.awaits_rejoin) {
-        const bool is_automatic = co_await took_over_by_itself(pool, pair, facts, deadline);
-        status.problems.push_back(rejoin_problem(status, facts, is_automatic));
-    }
+    co_await check_rejoin(pool, pair, facts, status, deadline);
     static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
     co_await check_second_mirrors(pool, pair, status, deadline);
     co_await add_latent_risks(pool, pair, direction.primary, status, deadline);

@@ -5,6 +5,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/links/pair_hold.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/fence.hpp"
 #include "topology/recovery/kafka_rejoin.hpp"
@@ -146,6 +147,11 @@ Task<Status> look(
     co_return Status{};
 }
 
+Status with_disk_advice(Status status, const Link& link) {
+    if (status || status.error().code() != ErrorCode::kKafkaStorageError) return status;
+    return fail(status.error().code(), status.error().detail() + ". " + offline_log_advice(link));
+}
+
 // Returns an empty text for a topic that is only truncated.
 std::string rejoin_topic_text(const RejoinTopic& topic, const Link& reverse) {
     const std::string& old = reverse.to.value;
@@ -230,7 +236,8 @@ Task<Result<RejoinPlan>> plan_rejoin_after(
     SEALANE_CO_TRY(RejoinClusters at, clusters_of(pool, plan));
     SEALANE_CO_TRY(plan.stage, co_await find_stage(at, plan, deadline));
     plan.common = moved.ends;
-    if (plan.stage == Stage::kNotBegun) SEALANE_CO_CHECK(co_await look(at, plan, deadline, after));
+    if (plan.stage == Stage::kNotBegun)
+        SEALANE_CO_CHECK(with_disk_advice(co_await look(at, plan, deadline, after), plan.link));
     co_return plan;
 }
 

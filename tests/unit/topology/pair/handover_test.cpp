@@ -30,6 +30,19 @@ Task<void> flap(ThreeSites& sites, std::string site, Texts others, Duration down
     }
 }
 
+Task<void> expect_advice(ThreeSites& sites, std::string cause, std::string step) {
+    co_await sites.becomes([&](const PairStatus& now) {
+        const std::string text = pair_status_text({now});
+        return text.contains(cause) && text.contains(step);
+    });
+}
+
+Task<void> repair_and_restart(ThreeSites& sites, std::string host) {
+    co_await sites.apply(host, &SiteProcess::crash);
+    sites.disk(host).faults = {};
+    co_await sites.apply(host, &SiteProcess::start);
+}
+
 TEST(Handover, AFullPrimaryIsReportedAndReplaced) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         SteadyWriter writer(sites, kBothSites, kOrders);
@@ -238,6 +251,74 @@ TEST(Handover, OneIsolationWithinTheLeaseMovesNothing) {
         co_await flap(sites, "korea", {"tokyo", "region"}, 10s, 50s);
         EXPECT_FALSE(co_await has_taken_over(sites));
         co_await writer.stop();
+    });
+}
+
+TEST(PairStatus, AdvisesARestartOfAStandbyThatHangsWhileItTakesOver) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        SteadyWriter writer(sites, kBothSites, kOrders);
+        co_await sites.sleep(2s);
+        for (const char* other : {"tokyo", "region"}) sites.cut("korea", other);
+        co_await sites.sleep(500ms);
+        sites.disk("tokyo-1").faults.sync_latency = 600s;
+        co_await sites.sleep(25s);
+        sites.heal();
+        co_await expect_advice(sites, "broker 1 has a stalled disk", "restart its broker");
+        co_await repair_and_restart(sites, "tokyo-1");
+        co_await expect_rejoin(sites, writer);
+    });
+}
+
+TEST(PairStatus, AdvisesARestartWhenAnOfflineLogBlocksTheRejoin) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        SteadyWriter writer(sites, kBothSites, kOrders);
+        co_await sites.sleep(2s);
+        for (const char* other : {"tokyo", "region"}) sites.cut("korea", other);
+        EXPECT_LT(co_await time_to_takeover(sites), 25s);
+        sites.disk("tokyo-1").faults.bad_paths = "/orders-0";
+        co_await expect_advice(sites, "has taken the log offline", "cluster health");
+        sites.heal();
+        co_await expect_advice(sites, "korea cannot rejoin by itself", "restart its broker");
+        const Link& link = *sites.topology.find_link("korea->tokyo");
+        const auto plan = co_await plan_rejoin(*sites.pool, link, sites.soon());
+        EXPECT_THAT(plan ? "" : plan.error().detail(), HasSubstr("restart its broker"));
+        co_await repair_and_restart(sites, "tokyo-1");
+        co_await expect_rejoin(sites, writer);
+    });
+}
+
+TEST(PairStatus, AdvisesASwitchoverFromANewPrimaryThatIsFull) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        SteadyWriter writer(sites, kBothSites, kOrders);
+        co_await sites.sleep(2s);
+        for (const char* other : {"tokyo", "region"}) sites.cut("korea", other);
+        EXPECT_LT(co_await time_to_takeover(sites), 25s);
+        sites.heal();
+        co_await expect_rejoin(sites, writer);
+        sites.fill_disk("tokyo-1");
+        co_await expect_advice(sites, "has a full disk", "sealane pair switchover shop korea");
+        const Link& link = *sites.topology.find_link("tokyo->korea");
+        const auto plan = must(co_await plan_switchover(*sites.pool, link, sites.soon()));
+        must(co_await run_switchover(*sites.pool, plan, 30s));
+        EXPECT_EQ(co_await values_at(sites, "korea", kOrders), writer.acknowledged);
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "back", kOrders, 30s));
+    });
+}
+
+TEST(PairStatus, AdvisesStoppingAnActiveMirrorThatReachesNoOtherSite) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        SteadyWriter writer(sites, kBothSites, kOrders);
+        const std::string mirror = sites.active_mirror("korea");
+        for (const char* other : {"tokyo", "region"}) sites.cut(mirror, other);
+        co_await expect_advice(
+            sites, "on " + mirror + " cannot reach", "so that another mirror of korea takes over"
+        );
+        co_await sites.apply(mirror, &SiteProcess::crash);
+        co_await sites.becomes([](const PairStatus& now) {
+            return now.primary == "korea" && now.is_ready() &&
+                   now.sync.state == SyncHealth::kInSync;
+        });
+        co_await expect_no_loss_at_tokyo(sites, writer);
     });
 }
 
