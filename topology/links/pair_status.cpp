@@ -86,6 +86,8 @@ std::string impairment_problem(
     const std::string& own = pair.clusters.at(pair.clusters[0] == other ? 1 : 0).value;
     std::string text = health.impairment + "; see: " +
                        SuggestedCommand{"cluster health", {}, {{"cluster", own}}}.text();
+    if (health.impairment.contains("stalled disk") || health.impairment.contains("log offline"))
+        return text + "; if this lasts, repair the disk and restart its broker";
     if (at_primary && !health.other_is_impaired && health.impairment.contains("has a full disk"))
         text += "; free some space or, once " + other + " has caught up, run: " +
                 SuggestedCommand{"pair switchover", {pair.name.value, other}}.text();
