@@ -35,6 +35,7 @@
 #include "broker/server/server.hpp"
 #include "broker/stepdown/step_down.hpp"
 #include "common/identity/certificate_watch.hpp"
+#include "common/runtime_asio/tls_file_watch.hpp"
 
 #include <algorithm>
 
@@ -207,11 +208,24 @@ class Broker::Impl {
     }
 
  private:
+    [[nodiscard]] bool names_a_broker(const std::string& certificate_principal) const {
+        const auto mapped = config_.principal_rules.principal(certificate_principal);
+        return mapped && config_.may_act_as_broker(*mapped);
+    }
+
+    void watch_certificates() {
+        tls_files_.watch(tls_identities(config_));
+        services_.expiring_certificate = [this] {
+            const std::string problem = tls_files_.problem();
+            return problem.empty() ? certificates_.expiring() : problem;
+        };
+    }
+
     void register_apis() {
         services_.is_in_touch = [this] { return lifecycle_.is_in_touch() && !may_miss_metadata(); };
         services_.conditions = [this] { return health_.conditions(); };
         services_.node_faults = [this] { return step_down_.faults(); };
-        services_.expiring_certificate = [this] { return certificates_.expiring(); };
+        watch_certificates();
         register_core_apis(registry_, services_);
         register_cluster_apis(registry_, services_);
         register_group_apis(registry_, services_);
@@ -518,6 +532,13 @@ class Broker::Impl {
     StepDown step_down_;
     NodeHealth health_;
     identity::CertificateWatch certificates_{world_, tls_identities(config_)};
+    asio_runtime::TlsFileWatch tls_files_{
+        world_,
+        asio_runtime::TlsFileWatch::Side::kListener,
+        [this](const std::string& before, const std::string& after) {
+            return names_a_broker(before) && !names_a_broker(after);
+        }
+    };
     std::function<void(const std::string&)> told_ = [](const std::string&) {};
     bool opened_ = false;
     bool serving_ = false;

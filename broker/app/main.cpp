@@ -45,6 +45,9 @@ DEFINE_string(
 );
 DEFINE_bool(check_config, false, "check the file and end");
 DEFINE_bool(
+    check_settings, false, "like --check_config, without reading certificates, keys or user files"
+);
+DEFINE_bool(
     recover_quorum,
     false,
     "rebuild a lost metadata quorum from this stopped node: shows what may be lost, and asks"
@@ -400,9 +403,9 @@ int main(int argc, char** argv) {
         return complain(levels.error(), kWrongUse);
     }
     log_options.format = FLAGS_log_json ? telemetry::LogFormat::kJson : telemetry::LogFormat::kText;
-    if (FLAGS_check_config) {
-        if (const Status read = broker::check_named_files(*config); !read)
-            return complain(read.error(), kWrongUse);
+    if (FLAGS_check_config || FLAGS_check_settings) {
+        const Status read = FLAGS_check_config ? broker::check_named_files(*config) : Status{};
+        if (!read) return complain(read.error(), kWrongUse);
         std::printf("%s is good\n", config_name().c_str());
         return kStopped;
     }

@@ -7,6 +7,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/kafka/messages/pair_sync.hpp"
+#include "common/kafka/messages/transactions.hpp"
 
 namespace sealane::broker {
 
@@ -25,9 +26,32 @@ Task<RawReply> refuse_private(RequestContext context, Error why) {
 
 // A commit is certainly a reset if it comes from `sealane`, Kafka's Java admin client or rpk.
 bool may_be_consumer_commit(const RequestContext& context) {
+    if (kafka::ApiKey{context.api_key} == kafka::ApiKey::kTxnOffsetCommit) return true;
     const std::string& id = context.client_id;
     return kafka::ApiKey{context.api_key} == kafka::ApiKey::kOffsetCommit && id != "sealane-cli" &&
            id != "rpk" && !id.contains("adminclient");
+}
+
+// Returns the offsets of a transaction in the form of an ordinary commit.
+std::optional<kafka::OffsetCommitRequest> audited_commit(
+    const RequestContext& context, const BufferSlice& body
+) {
+    if (kafka::ApiKey{context.api_key} == kafka::ApiKey::kOffsetCommit)
+        return audited_message<kafka::OffsetCommitRequest>(body, context.api_version);
+    const auto request = audited_message<kafka::TxnOffsetCommitRequest>(body, context.api_version);
+    if (!request) return std::nullopt;
+    kafka::OffsetCommitRequest commit;
+    commit.group_id = request->group_id;
+    commit.member_id = request->member_id;
+    for (const auto& topic : request->topics) {
+        commit.topics.emplace_back().name = topic.name;
+        for (const auto& one : topic.partitions) {
+            auto& partition = commit.topics.back().partitions.emplace_back();
+            partition.partition_index = one.partition_index;
+            partition.committed_offset = one.committed_offset;
+        }
+    }
+    return commit;
 }
 
 audit::Event drill_event(const audit::DrillVerdict& verdict) {
@@ -155,7 +179,7 @@ bool AuditLog::record_exchange(const Watched& request, const BufferChain* respon
 bool AuditLog::is_routine_commit(const RequestContext& context, const BufferSlice& body) {
     if (!may_be_consumer_commit(context)) return false;
     if (is_mirror(context)) return true;
-    const auto commit = audited_message<kafka::OffsetCommitRequest>(body, context.api_version);
+    const auto commit = audited_commit(context, body);
     if (!commit || !commit->member_id.empty()) return true;
     if (!commits_.is_routine(context.connection, *commit, context.received)) return false;
     commits_.remember(context.connection, *commit, context.received);
@@ -167,8 +191,7 @@ void AuditLog::record_commit(const Watched& request, audit::Event event) {
     if (event.result != audit::kResultOk && event.result != audit::kResultUnknown) return;
     if (!commit_events_.take(services_.world.now())) return writer_.drop();
     const RequestContext& context = request.context;
-    if (const auto commit =
-            audited_message<kafka::OffsetCommitRequest>(request.body, context.api_version))
+    if (const auto commit = audited_commit(context, request.body))
         commits_.remember(context.connection, *commit, context.received);
     event.action = "group.commit";
     event.details.insert(0, "possibly a reset: ");

@@ -13,6 +13,7 @@
 #include "common/kafka/messages/reassignments.hpp"
 #include "common/kafka/messages/sasl.hpp"
 #include "common/kafka/messages/topics.hpp"
+#include "common/kafka/messages/transactions.hpp"
 #include "common/kafka/messages/voters.hpp"
 
 #include <charconv>
@@ -309,6 +310,30 @@ void gather(const kafka::OffsetCommitRequest& request, const auto& response, Cha
         for (const auto& partition : topic.partitions) changes.result(request.group_id, partition);
 }
 
+void gather(
+    const kafka::TxnOffsetCommitRequest& request, const auto& response, ChangeSet& changes
+) {
+    if (!request.member_id.empty()) return;
+    for (const auto& topic : request.topics) {
+        if (topic.name.starts_with(audit::kProbeTopicPrefix)) continue;
+        for (const auto& one : topic.partitions)
+            changes.add(
+                "group.reset",
+                request.group_id,
+                concat(
+                    topic.name,
+                    "-",
+                    one.partition_index.value,
+                    " to offset ",
+                    one.committed_offset.value,
+                    " if its transaction commits"
+                )
+            );
+    }
+    for (const auto& topic : response.topics)
+        for (const auto& partition : topic.partitions) changes.result(request.group_id, partition);
+}
+
 void gather(const kafka::OffsetDeleteRequest& request, const auto& response, ChangeSet& changes) {
     for (const auto& topic : request.topics)
         changes.add("group.delete-offsets", request.group_id, topic.name);
@@ -432,6 +457,7 @@ EventReader event_reader_of(kafka::ApiKey api) {
         AlterClientQuotasRequest,
         DeleteGroupsRequest,
         OffsetCommitRequest,
+        TxnOffsetCommitRequest,
         OffsetDeleteRequest,
         AlterPartitionReassignmentsRequest,
         ElectLeadersRequest,

@@ -2,7 +2,7 @@
 sealane_client_library(sealane_mirror
     SOURCES mirror.cpp
     DEPS sealane_mirror_config sealane_certificate_watch sealane_mirror_source sealane_mirror_target sealane_mirror_control sealane_mirror_ledger sealane_client
-         sealane_mirror_backup sealane_login)
+         sealane_mirror_backup sealane_login sealane_runtime_asio)
 sealane_library(sealane_mirror_config_file
     SOURCES config_file.cpp topology_text.cpp
     DEPS sealane_mirror sealane_mirror_mirrormaker sealane_config sealane_link_keys)

@@ -5,6 +5,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/leases.hpp"
 #include "common/login/managed_login.hpp"
+#include "common/runtime_asio/tls_file_watch.hpp"
 #include "mirror/backup/backup_link.hpp"
 #include "mirror/control/mirror_metrics.hpp"
 #include "mirror/link/heartbeat_sender.hpp"
@@ -259,6 +260,10 @@ class Mirror::Impl final : public runtime::MetricSource {
     }
 
     void start_heartbeats() {
+        std::vector<runtime::TlsIdentity> identities = tls_identities_of(config());
+        for (const auto& [peer, file] : config().peer_ca_files)
+            if (const auto trust = config().peer_trust(peer)) identities.push_back(*trust);
+        tls_files_.watch(identities);
         for (const HalfConfig& half : config().halves) {
             if (half.pair.empty()) continue;
             if (heartbeat_id_ == 0) heartbeat_id_ = world_.rng().between(1, INT64_MAX);
@@ -266,7 +271,8 @@ class Mirror::Impl final : public runtime::MetricSource {
                 half.cluster,
                 *clusters_.at(half.cluster),
                 heartbeat_id_,
-                tls_identities_of(config())
+                tls_identities_of(config()),
+                [this] { return tls_files_.problem(); }
             );
             entry.first->second.add(config(), half);
         }
@@ -413,6 +419,9 @@ class Mirror::Impl final : public runtime::MetricSource {
     std::unique_ptr<runtime::FileLock> lock_;
     GapLedger ledger_;
     std::map<std::string, std::unique_ptr<client::ClusterClient>, std::less<>> clusters_;
+    asio_runtime::TlsFileWatch tls_files_{
+        world_, asio_runtime::TlsFileWatch::Side::kCaller, std::not_equal_to{}
+    };
     std::int64_t heartbeat_id_ = 0;
     std::map<std::string, HeartbeatSender> heartbeats_;  // by cluster
     NearHalves near_;

@@ -22,11 +22,15 @@ void note_peer_call(Instant& failing_since, Instant began, bool has_succeeded) {
 }  // namespace
 
 HeartbeatSender::HeartbeatSender(
-    client::ClusterClient& cluster, std::int64_t id, std::vector<runtime::TlsIdentity> identities
+    client::ClusterClient& cluster,
+    std::int64_t id,
+    std::vector<runtime::TlsIdentity> identities,
+    std::function<std::string()> tls_problem
 )
     : cluster_(cluster),
       id_(id),
       certificates_(cluster.world(), std::move(identities)),
+      tls_problem_(std::move(tls_problem)),
       lane_(cluster.own_lane(client::Lane::kControl)),
       tasks_(cluster.world()) {
     tasks_.spawn([this]() -> Task<void> {
@@ -60,7 +64,8 @@ kafka::MirrorHeartbeat HeartbeatSender::heartbeat() const {
     const auto has_lasted = [now = cluster_.world().now()](Instant since) {
         return since < now && now - since >= kPeerUnreachableAfter;
     };
-    kafka::MirrorHeartbeat heartbeat{id_, certificates_.expiring()};
+    const std::string problem = tls_problem_();
+    kafka::MirrorHeartbeat heartbeat{id_, problem.empty() ? certificates_.expiring() : problem};
     heartbeat.host = host_;
     for (const auto& [broker, since] : brokers_)
         if (has_lasted(since)) heartbeat.unreachable.push_back(broker);

@@ -9,6 +9,7 @@
 #include "common/runtime/task_group.hpp"
 #include "mirror/config/mirror_config.hpp"
 
+#include <functional>
 #include <map>
 
 namespace sealane::mirror {
@@ -19,7 +20,8 @@ class HeartbeatSender {
     HeartbeatSender(
         client::ClusterClient& cluster,
         std::int64_t id,
-        std::vector<runtime::TlsIdentity> identities
+        std::vector<runtime::TlsIdentity> identities,
+        std::function<std::string()> tls_problem
     );
     // Probes every mirror that the half may have to call, because a spare path carries no traffic
     // until it is needed. `config` outlives the sender.
@@ -41,6 +43,7 @@ class HeartbeatSender {
     std::string host_;           // of the link port; empty if that listens on all addresses
     bool lists_brokers_ = true;  // only a witness has nothing else that refreshes the metadata
     identity::CertificateWatch certificates_;
+    std::function<std::string()> tls_problem_;  // as TlsFileWatch::problem()
     client::Lane lane_;
     // Since when calls have failed; Instant::never() if the last one succeeded.
     std::map<BrokerId, Instant> brokers_;

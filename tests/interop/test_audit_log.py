@@ -1,12 +1,14 @@
 """The audit log of a cluster and of a pair, the records of drills, and what a viewer can do."""
 import json
+import os
 import re
+import signal
 
 import pytest
 import yaml
-from confluent_kafka import Consumer, TopicPartition
+from confluent_kafka import Consumer, Producer, TopicPartition
 from harness import kcat
-from harness.certificates import CA_EXTENSIONS, certify
+from harness.certificates import CA_EXTENSIONS, certify, leaf_extensions
 from harness.waiting import wait_for
 
 AUDIT = "__sealane_audit"
@@ -60,6 +62,31 @@ def test_neither_resets_nor_a_time_without_the_log_go_unnoticed(start_cluster):
     node.start()
     wait_for("the gap is recorded", lambda: "records nothing" in cluster.sealane("events", "audit.gap")[1])
     assert cluster.sealane("events", "--exit-code")[0] != 0
+
+
+def test_offsets_in_a_transaction_and_the_loss_of_the_log_are_reported(start_cluster, work):
+    cluster = start_cluster(brokers=1, settings="sealane.audit.enable: true\n")
+    cluster.create_topic("payments", 1)
+    consumer = Consumer({"bootstrap.servers": cluster.bootstrap, "group.id": "script"})
+    producer = Producer({"bootstrap.servers": cluster.bootstrap, "transactional.id": "till"})
+    producer.init_transactions(30)
+    for offset in (5, 6, 2):
+        producer.begin_transaction()
+        producer.send_offsets_to_transaction([TopicPartition("payments", 0, offset)], consumer.consumer_group_metadata(), 30)
+        producer.commit_transaction(30)
+    consumer.close()
+    wait_for("the first commit and the rewind are recorded",
+             lambda: re.findall(r"offset (\d) if its transaction", cluster.sealane("events", "group.reset")[1]) == ["5", "2"])
+    assert cluster.sealane("events", "--exit-code")[0] == 0
+    node = cluster.nodes[1]
+    node.stop()
+    (node.data / f"{AUDIT}-0").rename(work / "lost")
+    node.start()
+    cluster.create_topic("later", 1)
+    wait_for("the new log is readable", lambda: "later" in cluster.sealane("events")[1])
+    code, output = cluster.sealane("events", "--exit-code")
+    assert code != 0
+    assert AUDIT in output
 
 
 def test_changes_continue_while_the_log_is_unavailable(start_cluster, work):
@@ -226,6 +253,40 @@ def test_a_drill_takes_no_credit_for_a_switchover(reader):
     reader.until("sealane pair status", r"(?s)\A(?!.*topic delete).*in sync .* automatic")
     refused(reader, f"{drill} --lose=false", "exit code 1")
     refused(reader, f"{drill} --lose='sealane pair switchover main east --yes'", "an operator has ordered")
+
+
+def spoil_tls_file(reader, fault):
+    """Changes one file on the standby's host. Returns the words with which Sealane must report that."""
+    deployed, issued = reader.hosts.root / "w/etc/pki/west", reader.work / "by-hand"
+    if fault in ("peers.crt", "broker.key"):
+        (deployed / fault).write_text("damaged")
+        return "cannot be reloaded, so a restart would fail"
+    reader.do("cp -a pki/west by-hand")
+    subject, days = ("/O=west/CN=mirror", -1) if fault == "expiry" else ("/C=US/O=west/CN=mirror", 2)
+    certify(issued, "mirror", subject, leaf_extensions(), "ca", days=days, suffix=".crt", keep_key=True)
+    (issued / "mirror.crt").rename(deployed / "mirror.crt")
+    return "mirror.crt expired" if fault == "expiry" else "the process started as User:CN=mirror,O=west"
+
+
+@pytest.mark.usefixtures("topology")
+@pytest.mark.parametrize("fault", ["peers.crt", *(pytest.param(one, marks=pytest.mark.long) for one in ("broker.key", "subject", "expiry"))])
+def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fault):
+    words = spoil_tls_file(reader, fault)
+    reader.until("sealane pair status", words)
+    refused(reader, "sealane status --exit-code", words)
+    refused(reader, "sealane drill run main --rehearse --baseline=1s --report=report", words)
+    reader.do("sealane topology apply --yes")
+    reader.until("sealane pair status --exit-code && echo fine", "^fine")
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("topology")
+def test_drill_abort_suggests_no_force_without_a_switchover(reader):
+    os.kill(reader.hosts.processes()["w/sealane-broker"], signal.SIGKILL)
+    code, output = reader.terminal.type("sealane drill abort main --timeout=3s")
+    assert code != 0
+    assert "only west knows" in output
+    assert "--force" not in output
 
 
 @pytest.mark.long

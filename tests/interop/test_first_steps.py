@@ -5,6 +5,7 @@ import re
 import pytest
 import yaml
 from harness import kcat
+from harness.certificates import certify, leaf_extensions
 from harness.programs import ROOT
 
 DASHBOARD_METRICS = """
@@ -100,6 +101,35 @@ def test_render_ships_neither_a_ca_key_nor_a_mirror_of_another_name(reader):
     expect_refusal(reader, "sealane topology render --to=out", "expect User:CN=mirror,O=west")
     reader.do("sealane domain issue west mirror && cat pki/east/ca.key >> pki/east/ca.crt")
     expect_refusal(reader, "sealane topology render --to=out", "remove its private key")
+
+
+def test_options_that_a_broker_refuses_are_not_deployed(reader):
+    reader.do("sealane topology init cluster one=a,b,c && export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
+    file = yaml.safe_load((reader.work / "topology.yaml").read_text())
+
+    def write(options):
+        file["clusters"][0]["options"] = options
+        reader.write("topology.yaml", yaml.safe_dump(file))
+
+    for key, value in {"sealane.audit.enabled": True, "log.retention.hours": "it's a week", "ssl.enabled.protocols": "TLSv1.1",
+                       "authorizer.class.name": "Mine"}.items():
+        write({key: value})
+        for command in ("validate", "render --to=out", "apply --yes"):
+            expect_refusal(reader, f"sealane topology {command}", key)
+    assert not (reader.work / "out").exists()
+    write({"log.retention.hours": 1, "num.io.threads": 8})
+    assert "not checked" not in reader.do("sealane topology render --to=out")
+    write({"config.providers": "env", "config.providers.env.class": "org.apache.kafka.common.config.provider.EnvVarConfigProvider",
+           "log.retention.hours": "${env:HOURS}"})
+    assert "log.retention.hours of cluster one was not checked" in reader.do("sealane topology validate")
+
+
+def test_render_joins_cas_without_a_final_newline_and_warns_of_expiry(reader):
+    reader.do("sealane topology init pair east=a west=b third=c && export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
+    assert "expired" not in reader.do("truncate -s -1 pki/*/ca.crt && sealane topology render --to=out")
+    reader.do("(cd out/mirror-west && sealane-mirror --config=mirror/west.yaml --check_config)")
+    certify(reader.work / "pki/west", "mirror", "/O=west/CN=mirror", leaf_extensions("DNS:b"), "ca", days=-1, suffix=".crt")
+    assert "west/mirror.crt has expired" in reader.do("sealane topology render --to=out")
 
 
 def test_removing_a_viewer_does_not_give_it_full_access(reader):

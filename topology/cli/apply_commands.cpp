@@ -4,6 +4,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
+#include "topology/cli/option_check.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/question.hpp"
 #include "topology/deploy/certificate_ends.hpp"
@@ -26,6 +27,7 @@ class PrintedSteps final : public ProgressSink {
 
 Task<Result<DeploymentPlan>> look(CommandContext context) {
     SEALANE_CO_TRY(Topology topology, sound_topology(context, "no host was contacted"));
+    SEALANE_CO_CHECK(co_await check_broker_options(context.operation(), topology));
     for (const std::string& warning : shared_authority_warnings(topology)) note(warning);
     for (const std::string& warning : expired_role_warnings(topology, context.world.wall()))
         note(warning);

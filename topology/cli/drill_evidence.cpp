@@ -1,5 +1,6 @@
 #include "topology/cli/drill_evidence.hpp"
 
+#include "common/link/link_order.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/drill_plan.hpp"
 #include "topology/cli/link_choice.hpp"
@@ -21,6 +22,30 @@ namespace {
 
 using runtime::Task;
 
+// Force helps only a primary that a switchover has fenced, while its standby does not respond.
+Task<std::string> failed_abort_advice(ClusterPool& pool, const Link& link) {
+    constexpr Duration kAbortAdviceTimeout = 3s;
+    const std::string& standby = link.to.value;
+    co_await pool.call({standby}, pool.world().now() + kAbortAdviceTimeout);
+    const auto primary = pool.get(link.from.value);
+    if (!primary || pool.silent(standby) == nullptr) co_return "";
+    kafka::MirrorLinksRequest request;
+    request.link_name = link.name.value;
+    const auto known = co_await client::send_link_request(
+        **primary, request, pool.world().now() + kAbortAdviceTimeout
+    );
+    const auto stops_writes = [&link](const kafka::MirrorLinksResponse::Fence& fence) {
+        return fence.link == link.name.value && fence.planned && !fence.topics.empty();
+    };
+    if (known && std::ranges::any_of(known->fences, stops_writes))
+        co_return "if " + standby + " is off, " + link.from.value + " can continue without it: " +
+            link_command("switchover", link.name.value, " --abort --force");
+    co_return "only " + standby +
+        " knows whether a drill is open, so rerun this when it responds. To see where clients can "
+        "write: " +
+        SuggestedCommand{"status"}.text();
+}
+
 Task<ExitCode> abort(CommandContext context) {
     const auto topology = command_topology(context);
     const auto deadline = command_deadline(context);
@@ -30,6 +55,8 @@ Task<ExitCode> abort(CommandContext context) {
         co_await drilled_link(pool, context.invocation, !context.invocation.has("topology"));
     if (!link) co_return refused(link.error());
     const auto ended = co_await abort_drill(pool, **link, *deadline);
+    std::string advice;
+    if (!ended) advice = co_await failed_abort_advice(pool, **link);
     co_await pool.stop();
     if (ended) {
         print(
@@ -38,11 +65,7 @@ Task<ExitCode> abort(CommandContext context) {
         co_return ExitCode::kOk;
     }
     const ExitCode failed = refused(ended.error());
-    note(
-        "if " + (*link)->to.value + " is off, " + (*link)->from.value +
-        " can continue without it: " +
-        link_command("switchover", (*link)->name.value, " --abort --force")
-    );
+    if (!advice.empty()) note(advice);
     co_return failed;
 }
 

@@ -4,6 +4,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
+#include "topology/cli/option_check.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/deploy/principal_names.hpp"
@@ -27,9 +28,13 @@ Task<ExitCode> validate(CommandContext context) {
     const auto topology = argument_topology(context);
     if (!topology) co_return refused(topology.error());
     const Findings findings = judge(*topology);
-    if (!has_errors(findings))
+    if (!has_errors(findings)) {
         if (const Status named = check_principal_names(*topology); !named)
             co_return refused(named.error());
+        if (const Status accepted = co_await check_broker_options(context.operation(), *topology);
+            !accepted)
+            co_return refused(accepted.error());
+    }
     if (context.invocation.json()) {
         boost::json::array rows;
         for (const Finding& finding : findings) {

@@ -2,6 +2,7 @@
 
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
+#include "topology/cli/option_check.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/deploy/certificate_ends.hpp"
@@ -119,6 +120,9 @@ Task<ExitCode> render(CommandContext context) {
     const Status usable = check_identities(*topology, *folders);
     if (!usable && usable.error().code() == ErrorCode::kBadConfig)
         co_return refused(usable.error());
+    if (const Status accepted = co_await check_broker_options(context.operation(), *topology);
+        !accepted)
+        co_return refused(accepted.error());
     Table table({"FOLDER", "FILES", "CHANGED"});
     bool whole = true;
     const auto report = [&](const fs::path& place, std::size_t files, const Written& written) {
