@@ -256,7 +256,7 @@ def test_a_drill_takes_no_credit_for_a_switchover(reader):
 
 
 def spoil_tls_file(reader, fault):
-    """Changes one file on the standby's host. Returns the words with which Sealane must report that."""
+    """Changes one file on west's host. Returns the words with which Sealane must report that."""
     deployed, issued = reader.hosts.root / "w/etc/pki/west", reader.work / "by-hand"
     if fault in ("peers.crt", "broker.key"):
         (deployed / fault).write_text("damaged")
@@ -268,8 +268,9 @@ def spoil_tls_file(reader, fault):
     return "mirror.crt expired" if fault == "expiry" else "the process started as User:CN=mirror,O=west"
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("topology")
-@pytest.mark.parametrize("fault", ["peers.crt", *(pytest.param(one, marks=pytest.mark.long) for one in ("broker.key", "subject", "expiry"))])
+@pytest.mark.parametrize("fault", ["peers.crt", "broker.key", "subject", "expiry"])
 def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fault):
     words = spoil_tls_file(reader, fault)
     reader.until("sealane pair status", words)
@@ -277,6 +278,7 @@ def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fa
     refused(reader, "sealane drill run main --rehearse --baseline=1s --report=report", words)
     reader.do("sealane topology apply --yes")
     reader.until("sealane pair status --exit-code && echo fine", "^fine")
+    reader.do("sealane drill abort main")
 
 
 @pytest.mark.long
@@ -315,5 +317,6 @@ def test_a_pair_names_people_and_records_every_drill(reader, topology):
     check_rehearsed_rto(reader, topology)
     reader.do("(cd alice && sealane pair switchover main west --yes && sealane topic delete orders --pair=main --yes)")
     reader.expect("sealane events CN=alice,O=west", "... west link.switchover OK ...", "... west topic.delete OK ... orders")
+    reader.until("sealane pair status", spoil_tls_file(reader, "peers.crt"))
     reader.do("cat root.crt >> pki/east/ca.crt")
     refused(reader, "sealane topology apply --yes", "east would accept the certificates of west")

@@ -20,6 +20,7 @@
 #include "topology/drill/report.hpp"
 #include "topology/drill/report_files.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/pair_status.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -173,6 +174,15 @@ Task<Status> announce_drill(const Order& order) {
     co_return Status{};
 }
 
+// A step that times out does not know why, but the pair's status often does.
+Task<void> note_pair_risks(const Order& order) {
+    const Pair* const pair = order.pool.topology().find_pair(order.link.pair);
+    if (pair == nullptr) co_return;
+    const PairStatus status =
+        co_await pair_status(order.pool, *pair, order.context.world.now() + kLookLimit);
+    for (const std::string& risk : status.risks) note("at risk: " + risk);
+}
+
 Task<ExitCode> run_order(Order order) {
     auto state = co_await begin_or_go_on(order);
     if (!state) co_return co_await refuse_drill(order, state.error());
@@ -207,6 +217,7 @@ Task<ExitCode> run_order(Order order) {
         co_await record_failure(
             order, interrupted ? "interrupted" : "failed", result.error().detail()
         );
+        if (!interrupted && order.plan.is_rehearsal) co_await note_pair_risks(order);
         co_return code;
     }
     const std::string directory = report_folder(order);

@@ -1,5 +1,6 @@
 #include "topology/cli/drill_evidence.hpp"
 
+#include "common/kafka/messages/mirror.hpp"
 #include "common/link/link_order.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/drill_plan.hpp"
