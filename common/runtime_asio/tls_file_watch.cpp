@@ -34,14 +34,24 @@ std::string TlsFileWatch::problem() {
         if (facts.not_after < now) return identity::expiry_text(file, facts, now);
         if (now < facts.not_before)
             return concat(file, " is not valid before ", identity::to_utc_text(facts.not_before));
-        if (loses_rights_(one.first_principal, facts.principal()))
+        if (loses_rights_(one.first_principal, facts.principal())) {
+            one.other_principal = facts.principal();
             return concat(
                 file,
                 " names ",
                 facts.principal(),
                 ", but the process started as ",
                 one.first_principal,
-                " and must be restarted only if that name was wrong"
+                " and needs a restart once the name is right"
+            );
+        }
+        if (!one.other_principal.empty())
+            return concat(
+                file,
+                " named ",
+                one.other_principal,
+                " for a while, and connections from that time keep that name",
+                kRestartRemedy
             );
     }
     return {};

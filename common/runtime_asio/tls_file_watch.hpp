@@ -12,6 +12,9 @@
 
 namespace sealane::asio_runtime {
 
+// Ends the text of a problem that no renewal solves.
+inline constexpr std::string_view kRestartRemedy = "; restart the process";
+
 class TlsFileWatch {
  public:
     // Whether the process loses rights if its certificate names `after` instead of `before`.
@@ -34,6 +37,7 @@ class TlsFileWatch {
         Result<identity::CertificateFacts> loaded;
         std::vector<identity::FileStamp> stamps = {};
         Instant next_load = {};
+        std::string other_principal = {};  // the last name with which it lost rights
     };
     [[nodiscard]] Result<identity::CertificateFacts> load(const runtime::TlsIdentity& tls) const;
     void refresh(Watched& watched) const;

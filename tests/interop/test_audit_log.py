@@ -277,6 +277,9 @@ def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fa
     refused(reader, "sealane status --exit-code", words)
     refused(reader, "sealane drill run main --rehearse --baseline=1s --report=report", words)
     reader.do("sealane topology apply --yes")
+    if fault == "subject":
+        reader.until("sealane pair status", "keep that name; restart the process")
+        reader.do("ssh root@w systemctl restart sealane-mirror@west")
     reader.until("sealane pair status --exit-code && echo fine", "^fine")
     reader.do("sealane drill abort main")
 

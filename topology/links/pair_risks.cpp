@@ -5,6 +5,7 @@
 #include "common/identity/identity_files.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/runtime/at_once.hpp"
+#include "common/runtime_asio/tls_file_watch.hpp"
 #include "topology/base/suggested_command.hpp"
 
 #include <filesystem>
@@ -119,8 +120,10 @@ void add_site_risks(
     if (const std::string expiring = expiring_certificate_at(pool, site); !expiring.empty())
         status.risks.push_back(
             "at " + site.cluster + ", the certificate " + expiring +
-            "; renew it with sealane domain issue, and run: " +
-            SuggestedCommand{"topology apply"}.text()
+            (expiring.contains(asio_runtime::kRestartRemedy)
+                 ? ""
+                 : "; renew it with sealane domain issue, and run: " +
+                       SuggestedCommand{"topology apply"}.text())
         );
 }
 
