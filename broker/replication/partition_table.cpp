@@ -77,6 +77,41 @@ std::optional<Error> damage_found_at_opening(
     );
 }
 
+// Call before a replica takes a new state. In these cases, equal leader epochs do not show that its
+// next leader has the same records.
+void doubt_history(
+    Partition& partition, const PartitionState& next, BrokerId self, const Image& image
+) {
+    if (partition.log_start() == partition.log_end()) return;
+    const ReplicaTail tail = next.tail_of(self);
+    const bool is_news = tail != partition.tail();
+    const bool is_overruled = is_news && tail == ReplicaTail::kOverruled;
+    const bool is_overruled_by_damaged = is_overruled && next.has_lost_log(self);
+    if (is_overruled_by_damaged && next.leader != kNoBroker) {
+        (void)partition.note_outdated("it may have offsets that are damaged at its leader");
+        return;
+    }
+    const bool has_missed = is_overruled || (is_news && tail == ReplicaTail::kUncompared);
+    const bool has_led_alone = partition.role() == ReplicaRole::kLeader &&
+                               next.leader == kNoBroker &&
+                               partition.high_watermark() < partition.log_end();
+    // The cleanup is paused after a loss of metadata.
+    if (!is_overruled_by_damaged && !((has_missed || has_led_alone) && is_cleanup_paused(image)))
+        return;
+    partition.log().distrust();
+    if (has_missed) partition.guard_log_start();
+    if (is_overruled) partition.suspect_epochs();
+}
+
+// Unlike the damage, the note outlasts the addition of replicas, which copy the short log.
+Task<Status> note_loss_once(SetAsideStore& store, TopicPartition partition, std::string loss) {
+    const auto is_same = [&loss](const SetAsideStore::Entry& entry) {
+        return entry.reason.text.ends_with(loss);
+    };
+    if (std::ranges::any_of(store.entries(), is_same)) co_return Status{};
+    co_return co_await store.note_loss(std::move(partition), loss);
+}
+
 Task<Status> note_missing_replica(
     runtime::FileSystem& files, SetAsideStore& store, TopicPartition partition
 ) {
@@ -308,6 +343,14 @@ Task<Status> PartitionTable::open(const Change& change) {
         (void)co_await set_aside_cut_batches(
             context_.world.files(), directory_.set_aside_store(), change.id
         );
+    // If this fails, health still reports the damage.
+    if (change.state.replicas.size() == 1 && log->lacks_first_segments())
+        (void)co_await note_loss_once(
+            directory_.set_aside_store(),
+            change.id,
+            "the only replica of " + change.id.to_string() + " had no segments below offset " +
+                std::to_string(log->log_start_offset().value)
+        );
     auto states = made_states_.extract(change.id);
     SEALANE_ASSERT(!states.empty());
     // One replica has only itself to ask. Of several, nobody knows more than was kept.
@@ -347,18 +390,7 @@ Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& cha
     if (partition->config() != change.config || role == ReplicaRole::kNone) {
         partition->configure(change.config);
     }
-    // After a loss of metadata, the next leader may have other records under this log's epochs.
-    const bool is_overruled = change.state.tail_of(node_) == ReplicaTail::kOverruled &&
-                              partition->tail() != ReplicaTail::kOverruled;
-    const bool has_led_alone = role == ReplicaRole::kLeader && change.state.leader == kNoBroker &&
-                               partition->high_watermark() < partition->log_end();
-    if ((is_overruled || has_led_alone) && is_cleanup_paused(*image_)) {
-        partition->log().distrust();
-        partition->suspect_epochs();
-    }
-    if (is_overruled && change.state.has_lost_log(node_) &&
-        partition->log_start() < partition->log_end())
-        (void)partition->note_outdated("it may have offsets that are damaged at its leader");
+    doubt_history(*partition, change.state, node_, *image_);
     Status done{};
     if (change.state.leader == node_) {
         done = co_await partition->lead(change.state, change.epochs);

@@ -598,6 +598,19 @@ def test_a_returning_replica_keeps_the_segment_that_a_forced_leader_lacks(cluste
     assert len(read_set_aside(cluster, kept)) == ledger.end
 
 
+def test_an_overruled_replica_can_lead_when_the_forced_leader_is_lost(cluster):
+    ledger = filled(cluster, [1, 2])
+    cluster.nodes[2].stop()
+    cluster.nodes[1].stop()
+    delete_first_segments(cluster.nodes[1], None)
+    cluster.nodes[1].start()
+    force_election(cluster, "candidate +broker 1")
+    cluster.nodes[1].stop()
+    cluster.nodes[2].start()
+    force_election(cluster, "candidate +broker 2")
+    wait_served(ledger, 2)
+
+
 def test_health_names_an_only_replica_without_its_first_segments(start_cluster):
     cluster = start_cluster(brokers=1)
     filled(cluster, [1])
