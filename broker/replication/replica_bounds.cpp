@@ -107,6 +107,14 @@ Task<void> ReplicaFetcher::fit_bounds(
         settle(asked.key, done);
         co_return;
     }
+    // It may have lost its first segments, and would make the others delete theirs.
+    if (is_returning && partition.tail() == ReplicaTail::kOverruled &&
+        *start < partition.log_start()) {
+        settle(
+            asked.key, fail(asked.partition->note_outdated("it starts later than its leader's"))
+        );
+        co_return;
+    }
     if (const Status shares = is_returning ? asked.partition->check_overlaps(*start) : Status{};
         !shares) {
         settle(asked.key, shares);

@@ -609,6 +609,10 @@ def test_an_overruled_replica_can_lead_when_the_forced_leader_is_lost(cluster):
     cluster.nodes[2].start()
     force_election(cluster, "candidate +broker 2")
     wait_served(ledger, 2)
+    cluster.nodes[1].start()
+    cluster.wait_whole()
+    cluster.nodes[2].stop()
+    assert len(kcat.values(cluster.bootstrap, TOPIC)) == ledger.end
 
 
 def test_health_names_an_only_replica_without_its_first_segments(start_cluster):
