@@ -44,6 +44,21 @@ def start_nodes(cluster, *numbers):
         cluster.nodes[number].wait_ready()
 
 
+def restore_majority(cluster, snapshots):
+    """Starts nodes 1 and 2 from their snapshots. Their quorum reaches node 3's epoch, so that its return causes no election."""
+
+    def epoch(number):
+        return int(re.findall(r"the metadata quorum epoch=(\d+)", cluster.nodes[number].logged())[-1])
+
+    for number, snapshot in zip((1, 2), snapshots, strict=True):
+        shutil.rmtree(cluster.nodes[number].data)
+        shutil.move(snapshot, cluster.nodes[number].data)
+    start_nodes(cluster, 1, 2)
+    while epoch(1) < epoch(3):
+        cluster.kill()
+        start_nodes(cluster, 1, 2)
+
+
 def wait_served(ledger, *numbers):
     nodes = [ledger.cluster.nodes[number] for number in numbers]
     wait_resolved("every acknowledged record", lambda: "".join(ledger.served_by(node) for node in nodes), 60, 0.2)
@@ -107,10 +122,7 @@ def test_the_intact_replica_keeps_its_records_when_the_others_go_back_in_time(cl
     wait_for("the high watermark is saved", lambda: checkpoint.exists() and f"{TOPIC} 0 {ledger.end}" in checkpoint.read_text(), 60)
     intact.end(end)
     cluster.kill()
-    for node, snapshot in zip(restored, snapshots, strict=True):
-        shutil.rmtree(node.data)
-        shutil.move(snapshot, node.data)
-    start_nodes(cluster, 1, 2)
+    restore_majority(cluster, snapshots)
     ledger.names = {offset: name for offset, name in ledger.names.items() if offset < first}
     other = Ledger(cluster, TOPIC)
     other.write(5)
@@ -543,10 +555,7 @@ def test_a_partly_trimmed_log_deletes_no_record_of_a_restored_majority(cluster):
     Ledger(cluster, TOPIC).write(4)
     trim(cluster, 2 * RECORDS)
     cluster.kill()
-    for node, snapshot in zip(restored, snapshots, strict=True):
-        shutil.rmtree(node.data)
-        shutil.move(snapshot, node.data)
-    start_nodes(cluster, 1, 2)
+    restore_majority(cluster, snapshots)
     ledger = Ledger(cluster, TOPIC)
     ledger.write(6)
     cluster.nodes[3].start()
@@ -570,10 +579,7 @@ def test_an_eligible_replica_repairs_a_restored_majority_that_could_not_commit(c
     ledger = Ledger(cluster, TOPIC)
     ledger.write(4)
     cluster.kill()
-    for node, snapshot in zip(restored, snapshots, strict=True):
-        shutil.rmtree(node.data)
-        shutil.move(snapshot, node.data)
-    start_nodes(cluster, 1, 2)
+    restore_majority(cluster, snapshots)
     wait_for("the restored broker to lead", lambda: ledger.leader() is restored[0], 60)
     cluster.nodes[3].start()
     wait_served(ledger, 1, 3)
