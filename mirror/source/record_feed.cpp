@@ -86,7 +86,9 @@ void RecordFeed::stop_assignment(std::int64_t assignment, Stopped why) {
          {"cause", name_of(static_cast<Cause>(why.cause))},
          {"detail", why.detail}}
     );
-    if (static_cast<Cause>(why.cause) == Cause::kTruncated) session_.on_truncation();
+    // A rehearsal promotes its probe topic, so the standby is ahead there without any loss.
+    const bool is_probe = found->second.topic.starts_with("drill." + context_.half.pair + ".");
+    if (static_cast<Cause>(why.cause) == Cause::kTruncated && !is_probe) session_.on_truncation();
     why.assignment = assignment;
     out_.send(std::move(why));
     unassign(assignment);
