@@ -20,7 +20,7 @@ bool Hysteresis::observe(Instant now, bool is_faulty) {
 
 void Hysteresis::set(Instant now) {
     if (std::exchange(is_set_, true)) return;
-    const bool is_relapse = cleared_at_ && now - *cleared_at_ < kRelapseWindow;
+    const bool is_relapse = cleared_at_ && now - *cleared_at_ < relapse_window_;
     factor_ = is_relapse ? std::min(factor_ * 2, kLargestFactor) : 1;
     differs_since_.reset();
 }

@@ -17,7 +17,8 @@ class Hysteresis {
     // nothing about that time.
     static constexpr Duration kLongestGap = 2s;
 
-    Hysteresis(Duration delay, Duration recovery) : delay_(delay), recovery_(recovery) {}
+    Hysteresis(Duration delay, Duration recovery, Duration relapse_window = kRelapseWindow)
+        : delay_(delay), recovery_(recovery), relapse_window_(relapse_window) {}
 
     // Returns is_set().
     bool observe(Instant now, bool is_faulty);
@@ -28,6 +29,7 @@ class Hysteresis {
  private:
     Duration delay_;
     Duration recovery_;
+    Duration relapse_window_;
     int factor_ = 1;
     bool is_set_ = false;
     Instant observed_at_;

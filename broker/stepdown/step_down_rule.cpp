@@ -15,6 +15,9 @@ constexpr Duration kShortestStall = 5s;
 constexpr Duration kStallConfirmation = 400ms;
 // Bridges the moment between two slow operations.
 constexpr Duration kStallReportTime = 2s;
+// Only stalls in close succession prolong the report. A pair acts on it, so a report that outlasts
+// the stall could replace a primary that works, or rule out a standby that works.
+constexpr Duration kStallSeriesGap = 20s;
 constexpr Duration kDiskRecoveryTime = 5s;
 constexpr std::int64_t kOutlierFactor = 5;
 constexpr std::int64_t kDelaysHeartbeatsMs = 500;
@@ -96,7 +99,7 @@ bool may_be_replaced_unseen(const NodeViews& nodes) {
 
 StepDownRule::StepDownRule(Duration session_timeout)
     : stall_limit_ms_(to_ms(std::max(session_timeout, kShortestStall))),
-      stalled_(kStallConfirmation, kStallReportTime),
+      stalled_(kStallConfirmation, kStallReportTime, kStallSeriesGap),
       stepped_down_(kStallConfirmation, kDiskRecoveryTime),
       without_controller_(session_timeout + kElectionAllowance, 0s) {}
 

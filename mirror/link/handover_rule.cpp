@@ -15,6 +15,7 @@ constexpr Duration kFlappingIsolation = 8s;
 constexpr Duration kLongestWithoutController = 30s;
 // Brokers are asked at every tick.
 constexpr Duration kBrokerLate = 1s;
+constexpr Duration kBrokerLost = 3s;
 constexpr Duration kLongestWithoutMostBrokers = 3s;
 // Much longer than the cluster takes to replace a crashed leader.
 constexpr Duration kLongestWithoutOneLeader = 30s;
@@ -80,8 +81,12 @@ std::size_t HandoverRule::unreachable_leaders(Duration silence) const {
 bool HandoverRule::has_successor() const {
     const Instant isolated = isolations_.empty() ? Instant{} : isolations_.back().to;
     if (standby_heard_ - std::max(witness_heard_, isolated) > lease_ / 2) return false;
-    const auto doubts_standby = [](const auto& entry) {
-        return entry.second.health.other_is_impaired;
+    // A lost broker cannot report that the standby has recovered.
+    const auto doubts_standby = [this](const auto& entry) {
+        const auto& [id, broker] = entry;
+        const Instant reached = reached_.contains(id) ? reached_.at(id) : Instant{};
+        return broker.health.other_is_impaired &&
+               now_ - std::max(broker.heard, reached) < kBrokerLost;
     };
     return standby_would_take_over_ && now_ - witness_heard_ < 2 * lease_ + kSteadyAfter &&
            std::ranges::none_of(brokers_, doubts_standby);

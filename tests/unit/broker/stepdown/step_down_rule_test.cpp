@@ -69,6 +69,21 @@ TEST_F(SteppingDown, ASeriesOfSlowSyncsIsOneFault) {
     EXPECT_EQ(after(3s), StepDownVerdict{});
 }
 
+TEST_F(SteppingDown, OnlyStallsInCloseSuccessionProlongTheReport) {
+    nodes_.peers.clear();
+    for (int stall = 0; stall < 6; ++stall) {
+        EXPECT_EQ(after(30s), StepDownVerdict{});
+        set_wait(1, 6s);
+        EXPECT_EQ(after(1s), kOnlyReports);
+        set_wait(1, 0s);
+        EXPECT_EQ(after(3s), StepDownVerdict{}) << stall;
+    }
+    set_wait(1, 6s);
+    EXPECT_EQ(after(1s), kOnlyReports);
+    set_wait(1, 0s);
+    EXPECT_EQ(after(3s), kOnlyReports);
+}
+
 TEST_F(SteppingDown, AnIdleDiskIsTestedBeforeItCountsAsFast) {
     status(2).disk_synced = status(3).disk_synced = false;
     EXPECT_FALSE(needs_disk_test(nodes_));

@@ -42,6 +42,21 @@ TEST_F(HandoverRuleTest, OnlyAReadyAndHealthyStandbyIsASuccessor) {
     }
 }
 
+TEST_F(HandoverRuleTest, ADoubtAboutTheStandbyHoldsOnlyWhileItsBrokerResponds) {
+    listed = {BrokerId(1), BrokerId(2)};
+    report.health.cannot_serve = true;
+    kafka::DescribePairResponse doubt;
+    doubt.health.other_is_impaired = true;
+    rule.hear_broker(BrokerId(2), doubt, false);
+    for (int second = 0; second < 5; ++second) {
+        rule.reach_broker(BrokerId(2));
+        pass(1s);
+        EXPECT_FALSE(withholds());
+    }
+    pass(2s);
+    EXPECT_TRUE(withholds());
+}
+
 TEST_F(HandoverRuleTest, AnElectionOfTheControllerIsNoFault) {
     lacks_controller = true;
     pass(29s);

@@ -109,6 +109,20 @@ TEST(Handover, APrimaryWhoseDisksAllHangIsReplaced) {
     });
 }
 
+TEST(Handover, OccasionalStallsWithinTheLeaseMoveNothing) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        SteadyWriter writer(sites, kBothSites, kOrders);
+        for (int stall = 0; stall < 5; ++stall) {
+            sites.disk("korea-1").faults.sync_latency = 7s;
+            co_await sites.sleep(1s);
+            sites.disk("korea-1").faults = {};
+            co_await sites.sleep(40s);
+            EXPECT_FALSE(co_await has_taken_over(sites)) << stall;
+        }
+        co_await writer.stop();
+    });
+}
+
 TEST(Handover, APrimaryWhoseSyncsFailIsReportedAndReplaced) {
     for (const auto& [brokers, paths] :
          {std::pair(1, "/orders-"), std::pair(1, "/__cluster_metadata-"), std::pair(3, "/")}) {
