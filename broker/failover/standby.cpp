@@ -3,6 +3,7 @@
 #include "broker/failover/roles.hpp"
 #include "broker/metadata/retired_topic_ids.hpp"
 #include "broker/metadata/set_aside_topics.hpp"
+#include "common/config/drill_topic.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/config/retention.hpp"
 
@@ -10,12 +11,6 @@
 
 namespace sealane::broker {
 namespace {
-
-// A drill names its topic drill.PAIR.MILLISECONDS.
-bool is_drill_topic(const std::string& topic) {
-    return config::glob_matches("drill.*.?????????????", topic) &&
-           topic.find_last_not_of("0123456789") == topic.rfind('.');
-}
 
 // Without a reverse link the target may have topics of its own under the link's patterns, as it
 // does during a migration.
@@ -156,7 +151,7 @@ Result<LinkDecision> set_copy_aside(
             ErrorCode::kPolicyViolation, topic->name + " is not known to be an outdated copy"
         );
     SEALANE_TRY(decision.records, delete_topic(image, topic->id));
-    if (!is_drill_topic(topic->name))
+    if (!config::is_drill_topic(topic->name))
         decision.records.insert(decision.records.begin(), set_aside_mark(*topic));
     if (request.operation != kafka::kLinkSetAsideDeleted) return decision;
     // A failover would take a binding without a copy for a loss.

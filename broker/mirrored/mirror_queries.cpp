@@ -27,6 +27,16 @@ bool rests_in_switchover(const Partition& partition) {
            std::ranges::none_of(partition.producers().entries(), awaits_marker);
 }
 
+bool was_split_off(const LinkTable& links, const std::string& link, const std::string& topic) {
+    const LinkState* const owner = links.owner_of(topic);
+    if (owner != nullptr && owner->name == link) return false;
+    return std::ranges::any_of(links.links(), [&](const auto& entry) {
+        const LinkState& part = entry.second;
+        return part.split_from == link &&
+               std::ranges::count(part.topics, topic, &kafka::MirrorLinkTopic::target_topic) > 0;
+    });
+}
+
 kafka::MirrorPositionsResponse::Partition position_of(
     MirrorServices& mirror, const std::string& topic, PartitionId index, bool pair_switches_over
 ) {
@@ -91,6 +101,8 @@ Task<Reply<kafka::MirrorPositionsResponse>> mirror_positions(
                     co_await (*led)->log().finish_appends();
             answer.partitions.push_back(position_of(mirror, topic.name, index, pair_switches_over));
         }
+        if (was_split_off(mirror.table(), request.link_name, topic.name))
+            for (auto& partition : answer.partitions) partition.is_split_off = true;
         response.topics.push_back(std::move(answer));
     }
     co_return response;

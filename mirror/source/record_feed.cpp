@@ -3,6 +3,8 @@
 
 #include "mirror/source/record_feed.hpp"
 
+#include "common/config/drill_topic.hpp"
+
 #include <algorithm>
 
 namespace sealane::mirror {
@@ -86,8 +88,8 @@ void RecordFeed::stop_assignment(std::int64_t assignment, Stopped why) {
          {"cause", name_of(static_cast<Cause>(why.cause))},
          {"detail", why.detail}}
     );
-    // A rehearsal promotes its probe topic, so the standby is ahead there without any loss.
-    const bool is_probe = found->second.topic.starts_with("drill." + context_.half.pair + ".");
+    // A standby of an earlier version also asks for a probe topic that a rehearsal has promoted.
+    const bool is_probe = config::is_drill_topic(found->second.topic);
     if (static_cast<Cause>(why.cause) == Cause::kTruncated && !is_probe) session_.on_truncation();
     why.assignment = assignment;
     out_.send(std::move(why));

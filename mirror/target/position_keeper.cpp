@@ -188,8 +188,10 @@ Task<void> PositionKeeper::ask_positions() {
     }
     if (asked.empty()) co_return;
     co_await read_mirrormaker();
-    const TargetPositions positions =
+    TargetPositions positions =
         co_await ask_target_positions(board_, std::move(wanted), board_.world().now() + kPatience);
+    // After a promotion, the source would take the records of clients for ones that it has lost.
+    if (positions.link_has_stopped) positions.partitions.clear();
     if (!positions.cluster_id.empty()) board_.target_cluster_id = positions.cluster_id;
     std::map<std::pair<std::string, PartitionId>, TopicPartition> doubtful;
     for (const auto& [key, target] : asked) {
@@ -218,7 +220,7 @@ Task<void> PositionKeeper::ask_positions() {
         found->second.copy.restart();
         any_missing = true;
     }
-    if (positions.trouble) board_.link_state_stale = true;
+    if (positions.trouble || positions.link_has_stopped) board_.link_state_stale = true;
     if (!any_missing && !positions.trouble) co_return;
     board_.tell();
     co_await tasks_.sleep(board_.confirms && !positions.trouble ? kSynchronousPause : kPause);
@@ -361,6 +363,8 @@ void PositionKeeper::begin(
 ) {
     PartitionCopy& copy = carried.copy;
     if (board_.stream == nullptr || copy.state() != PartitionCopy::State::kAsking) return;
+    if (answer.is_split_off)
+        return copy.stop({Cause::kTargetRefused, "another link has the topic now"});
     auto position = position_in(board_.context.half.copy_kind(), carried.origin, answer);
     position.is_empty = board_.follows_log_start() && position.last_epoch == kNoLeaderEpoch;
     if (board_.is_worker && !position.next)

@@ -70,6 +70,9 @@ struct MirrorPositionsResponse {
         // Set in a pair's switchover: the log is replicated and gets no more records, although
         // transactions of the pair may be open in it.
         bool is_final = false;
+        // A drill or a migration wave has taken the topic out of the link. Clients may have written
+        // to it since, so the log end is no position in the source's log.
+        bool is_split_off = false;
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
             io.field("ErrorCode", m.error_code, Since{0});
@@ -79,6 +82,7 @@ struct MirrorPositionsResponse {
             io.field("LastLeaderEpoch", m.last_leader_epoch, Since{0});
             io.field("Origins", m.origins, Since{0});
             io.field("IsFinal", m.is_final, Since{0}, Tagged{45});
+            io.field("IsSplitOff", m.is_split_off, Since{0}, Tagged{46});
         }
         friend bool operator==(const Partition&, const Partition&) = default;
     };

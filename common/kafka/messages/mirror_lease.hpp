@@ -44,7 +44,7 @@ struct LeaseTerms {
 
 // A moment by the clocks of one broker.
 struct LeaseToken {
-    std::int64_t life = 0;  // drawn anew by every process
+    std::int64_t life = 0;  // random for each process
     std::int64_t steady_ns = 0;
     std::int64_t wall_ms = 0;
     static void fields(auto& io, auto& m) {
@@ -58,7 +58,7 @@ struct LeaseToken {
 // What each mirror of a pair's three sites sends to every broker of its own cluster, where the
 // operator reads it.
 struct MirrorHeartbeat {
-    std::int64_t id = 0;                    // drawn anew by every process; 0: there is no heartbeat
+    std::int64_t id = 0;                    // random for each process; 0: there is no heartbeat
     std::string expiring_certificate = {};  // the file and the date; empty: there is none
     // What the mirror has not reached for 10 s: live brokers, and link ports at the other sites.
     std::vector<BrokerId> unreachable = {};

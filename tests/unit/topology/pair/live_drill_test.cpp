@@ -1,5 +1,6 @@
 // A failover drill of a pair passes only if the pair has failed over by itself.
-#include "tests/unit/topology/pair/three_sites.hpp"
+#include "common/link/link_order.hpp"
+#include "tests/unit/topology/pair/steady_writer.hpp"
 #include "topology/drill/drill_run.hpp"
 #include "topology/recovery/switchover.hpp"
 
@@ -47,6 +48,33 @@ void expect_passed_drill(int brokers, const ThreeSites::Script& fault) {
 Task<void> fill_primary(ThreeSites& sites) {
     sites.fill_disk("korea-1");
     co_return;
+}
+
+TEST(LiveDrill, WritesToAPromotedProbeTopicDoNotMakeThePrimaryLookOutdated) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const TopicPartition probes{"orders.probes", PartitionId(0)};
+        client::Admin admin(sites.cluster("korea"));
+        must(co_await admin.create_topic({probes.topic, 1, -1, {}}, sites.soon()));
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "before", probes, 30s));
+        kafka::AlterMirrorLinkRequest split;
+        split.link_name = "korea->tokyo";
+        split.operation = kafka::kLinkSplit;
+        split.topics.emplace_back().source_topic = probes.topic;
+        split.into = "korea->tokyo/drill";
+        kafka::AlterMirrorLinkRequest promotion;
+        promotion.link_name = split.into;
+        promotion.operation = kafka::kLinkPromote;
+        must(co_await client::send_link_order(sites.cluster("tokyo"), split, sites.soon()));
+        must(co_await client::send_link_order(sites.cluster("tokyo"), promotion, sites.soon()));
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "after", probes, 30s));
+        // The standby's mirror reads all positions again in its next session.
+        co_await sites.apply("korea-m", &SiteProcess::crash);
+        co_await sites.apply("korea-m", &SiteProcess::start);
+        co_await expect_no_takeover(sites);
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "order", kOrders, 30s));
+        const PairStatus status = co_await sites.status();
+        EXPECT_EQ(status.sync.state, SyncHealth::kInSync) << pair_status_text({status});
+    });
 }
 
 TEST(LiveDrill, MeasuresAnIsolatedPrimary) {
