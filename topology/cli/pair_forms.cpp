@@ -109,9 +109,7 @@ Task<Status> await_ready_standby(CommandContext context, ClusterPool& pool, cons
     const Duration timeout = deadline - context.world.now();
     while (!context.interrupted()) {
         const PairStatus status = co_await pair_status(pool, pair, context.world.now() + timeout);
-        const bool has_caught_up =
-            pair.synchronous.include.empty() || status.sync.state == SyncHealth::kInSync;
-        if (status.is_ready() && has_caught_up) co_return Status{};
+        if (is_ready_for_switchover(pair, status)) co_return Status{};
         if (context.world.now() >= deadline) {
             note(pair_status_text({status}));
             const std::string& home = pair.clusters[0].value;

@@ -11,14 +11,16 @@
 namespace sealane::topology {
 namespace {
 
-std::vector<std::string> notes_on_pair_link(const LinkStatus& link) {
+std::vector<std::string> notes_on_pair_link(const LinkStatus& link, bool is_rejoining) {
+    // The pair's own lines say whether the rejoin needs a command, and which one.
+    const bool waits_for_rejoin = is_rejoining && link.rests;
     std::vector<std::string> notes;
     if (link.state == LinkState::kPaused) {
         notes.push_back(
             "link " + link.link + " was paused" + (link.cause.empty() ? "" : " " + link.cause) +
             "; to resume it, run: " + link_command("resume", link.link)
         );
-    } else if (link.verdict != LinkHealth::kOk && !link.cause.empty()) {
+    } else if (link.verdict != LinkHealth::kOk && !link.cause.empty() && !waits_for_rejoin) {
         notes.push_back("link " + link.link + ": " + link.cause);
     }
     for (const std::string& warning : link.warnings) notes.push_back("warning: " + warning);
@@ -29,7 +31,8 @@ std::string notes_on(const PairStatus& pair) {
     std::string notes;
     const auto add = [&](const std::string& note) { notes += pair.pair + ": " + note + "\n"; };
     if (pair.link) add("if " + pair.primary + " is lost now, " + pair.if_lost.text);
-    if (pair.link) std::ranges::for_each(notes_on_pair_link(*pair.link), add);
+    if (pair.link)
+        std::ranges::for_each(notes_on_pair_link(*pair.link, pair.rejoin.has_value()), add);
     std::ranges::for_each(pair.problems, add);
     if (pair.rejoin)
         add("rejoin of " + pair.standby + ": " + std::string(name_of(*pair.rejoin)) +

@@ -79,6 +79,10 @@ std::string lost_successor_advice(
            SuggestedCommand{"pair waive", {status.pair}}.text();
 }
 
+std::string switchover_remedy(const Pair& pair, const std::string& standby) {
+    return SuggestedCommand{"pair switchover", {pair.name.value, standby}}.text();
+}
+
 // A switchover can leave a full disk, but not one that has stalled or failed.
 std::string impairment_problem(
     const kafka::PairHealth& health, const Pair& pair, bool at_primary, const std::string& other
@@ -89,8 +93,8 @@ std::string impairment_problem(
     if (health.impairment.contains("stalled disk") || health.impairment.contains("log offline"))
         return text + "; if this lasts, repair the disk and restart its broker";
     if (at_primary && !health.other_is_impaired && health.impairment.contains("has a full disk"))
-        text += "; free some space or, once " + other + " has caught up, run: " +
-                SuggestedCommand{"pair switchover", {pair.name.value, other}}.text();
+        text += "; free some space or, once " + other +
+                " has caught up, run: " + switchover_remedy(pair, other);
     return text;
 }
 
@@ -343,6 +347,14 @@ Task<void> check_rejoin(
 }
 
 }  // namespace
+
+bool is_ready_for_switchover(const Pair& pair, const PairStatus& status) {
+    if (!status.link || status.link->verdict != LinkHealth::kOk) return false;
+    if (!pair.synchronous.include.empty() && status.sync.state != SyncHealth::kInSync) return false;
+    return std::ranges::all_of(status.problems, [&](const std::string& problem) {
+        return problem.ends_with(switchover_remedy(pair, status.standby));
+    });
+}
 
 Task<PairDirection> pair_direction(ClusterPool& pool, const Pair& pair, Instant deadline) {
     co_await pool.call({pair.clusters[0].value, pair.clusters[1].value}, deadline);

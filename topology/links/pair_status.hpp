@@ -22,6 +22,9 @@ struct PairStatus : PairProtection {
     }
 };
 
+// Whether the standby has caught up, and a switchover is the remedy for every remaining problem.
+[[nodiscard]] bool is_ready_for_switchover(const Pair& pair, const PairStatus& status);
+
 // Never fails: what cannot be reached is among the problems.
 [[nodiscard]] runtime::Task<PairStatus> pair_status(
     ClusterPool& pool, const Pair& pair, Instant deadline

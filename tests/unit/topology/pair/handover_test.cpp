@@ -62,6 +62,8 @@ TEST(Handover, AStandbyThatIsFullTooLeavesThePrimaryItsConsumers) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         for (const char* host : {"korea-1", "tokyo-1"}) sites.fill_disk(host);
         co_await expect_no_takeover(sites);
+        const PairStatus status = co_await sites.status();
+        EXPECT_FALSE(is_ready_for_switchover(sites.pair(), status));
         EXPECT_THAT(sites.gauge("korea", "sealane_pair_primary"), Contains(1));
     });
 }
@@ -293,6 +295,9 @@ TEST(PairStatus, AdvisesARestartWhenAnOfflineLogBlocksTheRejoin) {
         co_await expect_advice(sites, "has taken the log offline", "cluster health");
         sites.heal();
         co_await expect_advice(sites, "korea cannot rejoin by itself", "restart its broker");
+        const PairStatus blocked = co_await sites.status();
+        EXPECT_THAT(pair_status_text({blocked}), ::testing::Not(HasSubstr("link rejoin")));
+        EXPECT_FALSE(is_ready_for_switchover(sites.pair(), blocked));
         const Link& link = *sites.topology.find_link("korea->tokyo");
         const auto plan = co_await plan_rejoin(*sites.pool, link, sites.soon());
         EXPECT_THAT(plan ? "" : plan.error().detail(), HasSubstr("restart its broker"));
@@ -311,6 +316,8 @@ TEST(PairStatus, AdvisesASwitchoverFromANewPrimaryThatIsFull) {
         co_await expect_rejoin(sites, writer);
         sites.fill_disk("tokyo-1");
         co_await expect_advice(sites, "has a full disk", "sealane pair switchover shop korea");
+        const PairStatus full = co_await sites.status();
+        EXPECT_TRUE(is_ready_for_switchover(sites.pair(), full)) << pair_status_text({full});
         const Link& link = *sites.topology.find_link("tokyo->korea");
         const auto plan = must(co_await plan_switchover(*sites.pool, link, sites.soon()));
         must(co_await run_switchover(*sites.pool, plan, 30s));
