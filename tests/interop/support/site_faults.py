@@ -110,10 +110,10 @@ class SiteFaults:
         self.sites.start_mirror(site, node)
 
     @contextlib.contextmanager
-    def overloaded(self, seconds):
-        """Two busy processes for each processor, and 5 % packet loss between all sites."""
+    def overloaded(self, seconds, per_processor):
+        """Busy processes for each processor, and 5 % packet loss between all sites."""
         command = ["timeout", str(seconds), "sha256sum", "/dev/zero"]
-        busy = [subprocess.Popen(command, start_new_session=True) for _ in range(2 * os.cpu_count())]
+        busy = [subprocess.Popen(command, start_new_session=True) for _ in range(per_processor * os.cpu_count())]
         with self.lossy(*SITES, percent=5):
             yield
         for process in busy:
