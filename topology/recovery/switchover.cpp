@@ -248,7 +248,12 @@ Task<Result<LinkStatus>> await_opening(
             state = co_await link_state(pool, plan.link, deadline);
         if (state && has_moved(*state, plan.authority_epoch)) co_return state;
         if (state && is_called_off(*state, plan.authority_epoch))
-            co_return fail(ErrorCode::kInvalidRequest, "the switchover was aborted");
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                "the switchover was aborted, by an operator or for an automatic failover; to see "
+                "which cluster is the primary, run: " +
+                    SuggestedCommand{plan.link.pair.empty() ? "link status" : "pair status"}.text()
+            );
         co_await pool.world().sleep(plan.link.into_kafka ? kLookAtKafkaLink : kLookAtLink);
     }
     if (plan.link.from_kafka)
