@@ -87,7 +87,9 @@ Task<void> MetadataLoss::remember_suspect_logs() {
     auto& files = services_.world.files();
     const PartitionTable& table = services_.partitions;
     const std::string path = concat(services_.config.log_dir, "/", kSuspectLogsFile);
-    const auto is_suspect = [](const auto& entry) { return entry.second->has_suspect_epochs(); };
+    const auto is_suspect = [](const auto& entry) {
+        return entry.second->history().has_suspect_epochs();
+    };
     for (bool is_saved = false;;) {
         if (!is_saved)
             is_saved =

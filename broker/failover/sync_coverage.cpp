@@ -30,7 +30,7 @@ std::string weakness_of(const TopicState& copy, const TopicConfig& defaults) {
         return copy.name + " has unclean.leader.election.enable=true at the standby";
     for (std::size_t i = 0; i < copy.partitions.size(); ++i)
         for (const auto& [replica, tail] : copy.partitions[i].tails)
-            if (tail == ReplicaTail::kOverruled || tail == ReplicaTail::kUncompared)
+            if (is_overruled(tail) || tail == ReplicaTail::kUncompared)
                 return concat(
                     copy.name,
                     "-",

@@ -42,7 +42,7 @@ Task<Status> LogDirectory::Inner::write_identities() {
 }
 
 Task<Result<bool>> LogDirectory::Inner::accept_loss_if_asked(
-    TopicPartition partition, Uuid topic_id
+    TopicPartition partition, Uuid topic_id, std::vector<LogState*> states
 ) {
     auto& files = world.files();
     const LogOpening known = opening_of(partition, {});
@@ -72,7 +72,8 @@ Task<Result<bool>> LogDirectory::Inner::accept_loss_if_asked(
         std::move(survey),
         [](EpochRange) -> Task<Result<LogRepair::Offer>> { co_return LogRepair::Offer{{}, false}; }
     );
-    SEALANE_CO_CHECK(co_await repair.apply(LogRepair::Loss::kAccepted, set_aside));
+    SEALANE_CO_CHECK(co_await repair.apply(LogRepair::Loss::kAccepted, set_aside, std::move(states))
+    );
     SEALANE_CO_CHECK(co_await files.remove(request));
     SEALANE_CO_CHECK(co_await files.sync_directory(known.directory));
     co_return true;

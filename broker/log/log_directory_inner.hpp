@@ -57,7 +57,9 @@ struct LogDirectory::Inner {
     runtime::Task<Status> read_identities();
     runtime::Task<Status> write_identities();
     // If an operator has put kAcceptLossFile into a closed log, gives up its damaged offsets.
-    runtime::Task<Result<bool>> accept_loss_if_asked(TopicPartition partition, Uuid topic_id);
+    runtime::Task<Result<bool>> accept_loss_if_asked(
+        TopicPartition partition, Uuid topic_id, std::vector<LogState*> states
+    );
     runtime::Task<Status> read_promises();
     runtime::Task<Status> write_promises();
     runtime::Task<void> keep_promising();

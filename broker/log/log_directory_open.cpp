@@ -224,7 +224,8 @@ Task<void> LogDirectory::Inner::open_one(
         co_return;
     }
     LogOpening opening = opening_of(partition, settings_of(partition, metadata->topic_id));
-    const auto was_repaired = co_await accept_loss_if_asked(partition, metadata->topic_id);
+    const auto was_repaired =
+        co_await accept_loss_if_asked(partition, metadata->topic_id, opening.states);
     if (!was_repaired) {
         failed.emplace(std::move(partition), was_repaired.error());
         co_return;

@@ -5,6 +5,7 @@
 #include "common/base/text.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
 #include "common/kafka/records/batch_patch.hpp"
+#include "common/kafka/records/control_record.hpp"
 
 #include <algorithm>
 #include <array>
@@ -37,18 +38,18 @@ EpochRange first_epoch_range(const EpochCache& epochs, Offset from, Offset to) {
     };
 }
 
-// A producer snapshot that was taken while segments were missing can lack their aborted
-// transactions. Without it, the next opening replays the repaired log.
-Task<Status> remove_producer_snapshots(
-    runtime::FileSystem& files, std::string directory, Offset above
+Result<kafka::RecordBatch> marker_batch(
+    Offset offset, LeaderEpoch epoch, const LostMarkers::Marker& marker
 ) {
-    SEALANE_CO_TRY(const auto entries, co_await files.list(directory));
-    for (const auto& entry : entries) {
-        const auto name = parse_segment_file_name(entry.name);
-        if (name && name->suffix == "snapshot" && name->base > above)
-            SEALANE_CO_CHECK(co_await files.remove(concat(directory, "/", entry.name)));
-    }
-    co_return co_await files.sync_directory(directory);
+    return kafka::build_transaction_marker(
+        {.base_offset = offset,
+         .leader_epoch = epoch,
+         .producer_id = marker.producer,
+         .producer_epoch = marker.epoch},
+        marker.commits ? kafka::ControlType::kCommit : kafka::ControlType::kAbort,
+        marker.time,
+        0
+    );
 }
 
 }  // namespace
@@ -64,13 +65,37 @@ Task<Result<LogRepair::Offer>> LogRepair::ask(LogGap gap, EpochRange range) {
     co_return co_await source_(range);
 }
 
-Task<Status> LogRepair::pad(SegmentWriter* writer, Offset from, Offset to) {
-    if (writer == nullptr || from == kNoOffset || from >= to) co_return Status{};
-    co_return co_await writer->append(from, empty_batch(from, to, survey_.epochs.epoch_at(to - 1)));
+Task<Status> LogRepair::pad(SegmentWriter& writer, Offset from, Offset to) {
+    for (; from < to && markers_.contains(from); from = from + 1) {
+        SEALANE_CO_TRY(
+            const auto marker, marker_batch(from, survey_.epochs.epoch_at(from), markers_.at(from))
+        );
+        SEALANE_CO_CHECK(co_await writer.append(from, marker.bytes()));
+    }
+    if (from == to) co_return Status{};
+    co_return co_await writer.append(from, empty_batch(from, to, survey_.epochs.epoch_at(to - 1)));
 }
 
-Task<Result<LogRepair::Filled>> LogRepair::fill(LogGap gap, SegmentWriter* writer) {
+LogRepair::Visitor LogRepair::writing_to(SegmentWriter& writer, const LogGap& gap) {
+    return {
+        .batch = [&writer, &gap](kafka::RecordBatch batch) -> Task<Status> {
+            if (writer.is_full() && gap.place != LogGap::Place::kInSegment)
+                SEALANE_CO_CHECK(co_await writer.finish());
+            co_return co_await writer.append(batch->base_offset(), batch.bytes());
+        },
+        .hole =
+            [this, &writer, &gap](Offset from, Offset to) {
+                const bool ends_log = gap.place == LogGap::Place::kAtEnd && to == gap.to;
+                return pad(writer, from, ends_log && !markers_.contains(from) ? from : to);
+            },
+    };
+}
+
+Task<Result<LogRepair::Filled>> LogRepair::fill(LogGap gap, Visitor visitor) {
     Filled filled{.end = gap.segment == kNoOffset ? kNoOffset : gap.from};
+    const auto visits_hole_before = [&](Offset offset) {
+        return visitor.hole && filled.end != kNoOffset && filled.end < offset;
+    };
     Offset next = std::max(gap.from, survey_.bounds.log_start);
     while (next < gap.to) {
         const EpochRange range = first_epoch_range(survey_.epochs, next, gap.to);
@@ -92,9 +117,9 @@ Task<Result<LogRepair::Filled>> LogRepair::fill(LogGap gap, SegmentWriter* write
                 batch->next_offset() > gap.to)
                 continue;
             skip_to(batch->base_offset());
-            SEALANE_CO_CHECK(co_await pad(writer, filled.end, batch->base_offset()));
-            if (writer != nullptr)
-                SEALANE_CO_CHECK(co_await writer->append(batch->base_offset(), batch.bytes()));
+            if (visits_hole_before(batch->base_offset()))
+                SEALANE_CO_CHECK(co_await visitor.hole(filled.end, batch->base_offset()));
+            if (visitor.batch) SEALANE_CO_CHECK(co_await visitor.batch(batch));
             // Without a known epoch, any batch is offered. It proves that these offsets were not
             // deleted, but not that this log held the same records.
             if (batch->leader_epoch() != range.epoch && batch->leader_epoch() != gap.next_epoch)
@@ -103,11 +128,8 @@ Task<Result<LogRepair::Filled>> LogRepair::fill(LogGap gap, SegmentWriter* write
             next = filled.end = batch->next_offset();
         }
         if (next == asked) skip_to(range.to);
-        if (writer != nullptr && writer->is_full() && gap.place != LogGap::Place::kInSegment)
-            SEALANE_CO_CHECK(co_await writer->finish());
     }
-    if (gap.place != LogGap::Place::kAtEnd)
-        SEALANE_CO_CHECK(co_await pad(writer, filled.end, gap.to));
+    if (visits_hole_before(gap.to)) SEALANE_CO_CHECK(co_await visitor.hole(filled.end, gap.to));
     co_return filled;
 }
 
@@ -124,7 +146,7 @@ bool LogRepair::is_exact(const LogGap& gap, const Filled& filled) const {
 Task<Result<LogRepair::Prospect>> LogRepair::assess() {
     Prospect prospect{.end = survey_.end, .is_complete = survey_.exists};
     for (const LogGap& gap : survey_.gaps) {
-        SEALANE_CO_TRY(const Filled filled, co_await fill(gap, nullptr));
+        SEALANE_CO_TRY(const Filled filled, co_await fill(gap, {}));
         prospect.end = std::max(prospect.end, filled.end);
         if (is_exact(gap, filled)) continue;
         prospect.is_complete = false;
@@ -147,7 +169,7 @@ Task<Status> LogRepair::rewrite(std::span<const LogGap> gaps, Loss loss, SetAsid
     for (const LogGap& gap : gaps) {
         SEALANE_CO_CHECK(co_await writer.append_file(base, old, position, gap.begin));
         position = gap.end;
-        SEALANE_CO_TRY(const Filled filled, co_await fill(gap, &writer));
+        SEALANE_CO_TRY(const Filled filled, co_await fill(gap, writing_to(writer, gap)));
         if (is_exact(gap, filled)) continue;
         const std::string offsets = concat(
             "offsets ", gap.from.value, " to ", gap.to.value - 1, " of ", log_.partition.to_string()
@@ -192,7 +214,7 @@ Task<Status> LogRepair::write_text_files() {
     );
 }
 
-Task<Status> LogRepair::apply(Loss loss, SetAsideStore& store) {
+Task<Status> LogRepair::apply(Loss loss, SetAsideStore& store, std::vector<LogState*> states) {
     if (!survey_.exists) {
         SEALANE_ASSERT(loss == Loss::kAccepted);
         SEALANE_CO_CHECK(co_await files_.make_directories(log_.directory));
@@ -200,9 +222,14 @@ Task<Status> LogRepair::apply(Loss loss, SetAsideStore& store) {
             co_await files_.sync_directory(log_.directory.substr(0, log_.directory.rfind('/')))
         );
     }
-    if (!survey_.gaps.empty() && survey_.gaps.front().place == LogGap::Place::kBeforeSegments) {
-        const Offset start = survey_.gaps.front().from;
-        SEALANE_CO_CHECK(co_await remove_producer_snapshots(files_, log_.directory, start));
+    if (!survey_.gaps.empty()) {
+        const LogGap& first = survey_.gaps.front();
+        if (loss == Loss::kAccepted)
+            SEALANE_CO_CHECK(co_await plan_markers(store, std::move(states)));
+        // Every replica must derive the same transactions from the repaired log, so this one
+        // replays it too.
+        if (loss == Loss::kAccepted || first.place == LogGap::Place::kBeforeSegments)
+            SEALANE_CO_CHECK(co_await remove_snapshots_above(first.from));
     }
     for (auto first = survey_.gaps.cbegin(); first != survey_.gaps.cend();) {
         const auto last = std::find_if(first, survey_.gaps.cend(), [first](const LogGap& gap) {

@@ -3,6 +3,7 @@
 // segments with a gap are rewritten, each atomically, so a crash leaves a log with fewer gaps.
 
 #include "broker/log/log_survey.hpp"
+#include "broker/log/lost_markers.hpp"
 #include "broker/log/set_aside.hpp"
 #include "broker/log/stored_batches.hpp"
 
@@ -34,9 +35,11 @@ class LogRepair {
     // Asks for the missing batches, and writes nothing.
     [[nodiscard]] runtime::Task<Result<Prospect>> assess();
     // With kAccepted, offsets that no copy can supply become empty batches, as after compaction,
-    // and their damaged bytes go to `store`. The survey is outdated afterwards, also after a
-    // failure.
-    [[nodiscard]] runtime::Task<Status> apply(Loss loss, SetAsideStore& store);
+    // or transaction markers, and their damaged bytes go to `store`. The producer state among
+    // `states` is overwritten. The survey is outdated afterwards, also after a failure.
+    [[nodiscard]] runtime::Task<Status> apply(
+        Loss loss, SetAsideStore& store, std::vector<LogState*> states
+    );
     [[nodiscard]] const LogSurvey& survey() const { return survey_; }
 
  private:
@@ -45,10 +48,15 @@ class LogRepair {
         std::uint64_t bytes = 0;
         std::int64_t missing = 0;  // offsets, including those from `end` on
     };
-    // Without a writer, it only counts.
-    [[nodiscard]] runtime::Task<Result<Filled>> fill(LogGap gap, SegmentWriter* writer);
+    // Receives the content of the repaired log in order. Either function may be empty.
+    struct Visitor {
+        std::function<runtime::Task<Status>(kafka::RecordBatch)> batch = {};
+        std::function<runtime::Task<Status>(Offset from, Offset to)> hole = {};
+    };
+    [[nodiscard]] runtime::Task<Result<Filled>> fill(LogGap gap, Visitor visitor);
+    [[nodiscard]] Visitor writing_to(SegmentWriter& writer, const LogGap& gap);
     [[nodiscard]] runtime::Task<Result<Offer>> ask(LogGap gap, EpochRange range);
-    [[nodiscard]] runtime::Task<Status> pad(SegmentWriter* writer, Offset from, Offset to);
+    [[nodiscard]] runtime::Task<Status> pad(SegmentWriter& writer, Offset from, Offset to);
     [[nodiscard]] bool is_exact(const LogGap& gap, const Filled& filled) const;
     // The gaps belong to one segment.
     [[nodiscard]] runtime::Task<Status> rewrite(
@@ -56,10 +64,21 @@ class LogRepair {
     );
     [[nodiscard]] runtime::Task<Status> write_text_files();
 
+    // In log_repair_transactions.cpp.
+    [[nodiscard]] runtime::Task<Status> visit_log(Visitor visitor);
+    [[nodiscard]] runtime::Task<Result<LostMarkers::Snapshot>> load_snapshot(
+        std::vector<LogState*> states
+    );
+    [[nodiscard]] runtime::Task<Status> plan_markers(
+        SetAsideStore& store, std::vector<LogState*> states
+    );
+    [[nodiscard]] runtime::Task<Status> remove_snapshots_above(Offset limit);
+
     runtime::FileSystem& files_;
     ClosedLog log_;
     LogSurvey survey_;
     Source source_;
+    LostMarkers::Markers markers_;
 };
 
 }  // namespace sealane::broker

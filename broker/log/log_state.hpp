@@ -40,6 +40,8 @@ struct AbortedRange {
     friend bool operator==(const AbortedRange&, const AbortedRange&) = default;
 };
 
+inline constexpr std::uint64_t kMaxSnapshot = 256U << 20U;  // bytes of a file
+
 class LogState {
  public:
     virtual ~LogState() = default;
@@ -102,6 +104,11 @@ class LogState {
     [[nodiscard]] virtual BufferSlice snapshot(Offset end) const = 0;
     // kMalformed or kCorrupt: the file is ignored and an older one, or the whole log, replayed.
     [[nodiscard]] virtual Status load(BufferSlice bytes) = 0;
+
+    // The first offset of the producer's open transaction, or -1.
+    [[nodiscard]] virtual Offset open_transaction_start(ProducerId /*producer*/) const {
+        return kNoOffset;
+    }
 };
 
 }  // namespace sealane::broker

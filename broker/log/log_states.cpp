@@ -11,10 +11,6 @@ namespace sealane::broker {
 
 using runtime::Task;
 
-namespace {
-constexpr std::uint64_t kMaxSnapshot = 256U << 20U;
-}  // namespace
-
 Task<Status> PartitionLog::Inner::restore_states(Offset checked_from) {
     if (opening.states.empty()) co_return Status{};
     SEALANE_CO_TRY(const auto entries, co_await list_files());

@@ -59,10 +59,10 @@ kafka::PartitionChangeRecord appoint_best(
         const bool was_compared = log != nullptr && log->is_intact();
         if (was_compared && log->end < best.log->committed)
             change.remove(replica, Departure::kEmpty);
-        // Leader epochs do not show which offsets the new leader leaves empty.
-        if (best.log->unreadable > 0) change.set_directory(replica, kLostDirectory);
         const ReplicaTail tail = at.state.tail_of(replica);
-        if (was_compared && tail == ReplicaTail::kUncompared) {
+        if (best.log->is(LogCondition::kDamaged)) {
+            change.set_tail(replica, ReplicaTail::kSuperseded);
+        } else if (was_compared && tail == ReplicaTail::kUncompared) {
             change.set_tail(replica, ReplicaTail::kCompared);
         } else if (!was_compared && !is_decided(tail) &&
                    best.completeness != Completeness::kCertain) {
@@ -118,8 +118,8 @@ std::string describe_loss(
     text += "; a replica that returns with later records sets them aside";
     if (best.log->unreadable > 0) {
         text +=
-            "\n           If a damaged offset held a transaction marker, that transaction stays "
-            "open or takes the outcome of its producer's next one";
+            "\n           A transaction whose marker is damaged keeps its outcome if the producer "
+            "snapshot knows it, and is set aside otherwise";
     }
     for (const BrokerId replica : state.elr) {
         if (log_of(logs, replica) != nullptr || state.has_lost_log(replica)) continue;

@@ -197,13 +197,19 @@ void PartitionChange::lead(BrokerId leader, LeaderSource source) {
     if (may_lose_records(source)) next_.recovering = true;
     if (source != LeaderSource::kUnclean) return;
     for (const BrokerId other : without(next_.replicas, {leader})) {
-        if (next_.tail_of(other) != ReplicaTail::kSalvaged)
+        const ReplicaTail tail = next_.tail_of(other);
+        if (next_.tail_of(leader) == ReplicaTail::kSuperseded) {
+            set_tail(other, ReplicaTail::kSuperseded);
+        } else if (tail != ReplicaTail::kSalvaged && tail != ReplicaTail::kSuperseded) {
             set_tail(other, ReplicaTail::kOverruled);
+        }
     }
 }
 
 void PartitionChange::settle_elr() {
-    if (next_.isr.size() >= effective_min_isr(next_, rules_.min_insync_replicas)) {
+    // An unclean leader commits its whole log, which the other replicas may lack.
+    if (source_ == LeaderSource::kUnclean ||
+        next_.isr.size() >= effective_min_isr(next_, rules_.min_insync_replicas)) {
         next_.elr.clear();
         return;
     }

@@ -25,9 +25,15 @@ enum class ReplicaTail : std::int8_t {
     kCompared = 2,     // it has lost that other election, and sets the records aside
     kOverruled = 3,    // an unclean election gave the records up, and it sets them aside
     kSalvaged = 4,     // a link's rejoin has dealt with the records, and it drops them
+    // As kOverruled, but one of the two logs may have given up damaged offsets. Leader epochs do
+    // not show which, so the replica sets its whole log aside.
+    kSuperseded = 5,
 };
+[[nodiscard]] constexpr bool is_overruled(ReplicaTail tail) {
+    return tail == ReplicaTail::kOverruled || tail == ReplicaTail::kSuperseded;
+}
 [[nodiscard]] constexpr bool has_lost_election(ReplicaTail tail) {
-    return tail == ReplicaTail::kCompared || tail == ReplicaTail::kOverruled;
+    return tail == ReplicaTail::kCompared || is_overruled(tail);
 }
 [[nodiscard]] constexpr bool has_missed_election(ReplicaTail tail) {
     return tail == ReplicaTail::kUncompared || has_lost_election(tail);

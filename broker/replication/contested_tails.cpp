@@ -119,7 +119,7 @@ Task<void> ContestedTails::settle(std::vector<PartitionPtr> contested) {
         if (saved || saved.error().is_stopped()) continue;
         // Moving the whole log aside takes no space.
         if (saved.error().code() == ErrorCode::kNoSpace && !partition->closed()) {
-            (void)partition->note_outdated("the disk has no room for a copy of only those records");
+            (void)partition->retire_if("the disk has no room for a copy of only those records");
             continue;
         }
         log_.warning(
@@ -137,7 +137,7 @@ Task<Status> ContestedTails::set_aside(PartitionPtr partition) {
         if (partition->closed() || partition->contested_tail() != tail) co_return Status{};
         const Offset from = std::max(split, partition->log_start());
         const bool was_committed = first < partition->committed();
-        const bool was_forced = partition->tail() == ReplicaTail::kOverruled;
+        const bool was_forced = is_overruled(partition->tail());
         const SetAsideReason reason{
             was_committed || was_forced ? SetAsideKind::kLost : SetAsideKind::kDiverged,
             concat(

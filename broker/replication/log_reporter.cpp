@@ -85,9 +85,9 @@ LogCondition LogReporter::describe(const TopicPartition& id, const PartitionStat
     if (led.epoch() != kNoLeaderEpoch && led.epoch() + 1 == state.leader_epoch)
         log.uncommitted = std::max(log.committed, led.epoch_start());
     describe_epochs(partition->log().epochs(), log);
-    if (partition->was_in_sync()) return LogCondition::kConfirmed;
+    if (partition->history().was_in_sync()) return LogCondition::kConfirmed;
     const BrokerId self = table_.context().self;
-    if (partition->has_suspect_epochs() && !has(state.elr, self) &&
+    if (partition->history().has_suspect_epochs() && !has(state.elr, self) &&
         !has(state.last_known_elr, self))
         return LogCondition::kSuspect;
     return table_.directory().was_clean() ? LogCondition::kRestarted : LogCondition::kCrashed;

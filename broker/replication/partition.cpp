@@ -25,6 +25,14 @@ LeaderTerms terms_of(PartitionState state) {
     return terms;
 }
 
+// No other replica can then lead without another unclean election, so the leader's log is final.
+bool has_overruled_all(const PartitionState& state) {
+    return state.recovering && state.elr.empty() &&
+           std::ranges::all_of(state.replicas, [&state](BrokerId replica) {
+               return replica == state.leader || is_overruled(state.tail_of(replica));
+           });
+}
+
 // Called before the log grows. A follower that holds the whole log has been caught up until now,
 // although its fetch session repeats its position only once in `lag_max`. A follower that has been
 // silent for longer gets no more time than that.
@@ -84,7 +92,7 @@ Offset Partition::stable_below(Offset end) const {
 
 Task<Status> Partition::lead(PartitionState state, LogEpochs epochs) {
     if (closed_) co_return not_leader(id_);
-    note_membership(state);
+    replica_count_ = state.replicas.size();
     const bool leads_on = role_ == ReplicaRole::kLeader;
     const LeaderEpoch epoch = state.leader_epoch;
     if (leads_on && epoch == leadership_.epoch()) {
@@ -117,10 +125,12 @@ Task<Status> Partition::lead(PartitionState state, LogEpochs epochs) {
     );
     if (SEALANE_MUTANT("forgotten-high-watermark") && !leads_on)
         high_watermark_ = log_->log_start_offset();
+    const bool is_final = has_overruled_all(state);
     leadership_.begin(context_.world.now(), terms_of(std::move(state)), log_->end_offset());
     // A leader that only enters a new epoch keeps its log, so its confirmations still hold.
     if (!leads_on) standby_.lead(context_.world.now(), {high_watermark_, log_->end_offset()});
     role_ = ReplicaRole::kLeader;
+    if (is_final) commit_to(reached());
     advance();
     notify();
     co_return Status{};
@@ -128,7 +138,7 @@ Task<Status> Partition::lead(PartitionState state, LogEpochs epochs) {
 
 Task<Status> Partition::follow(PartitionState state) {
     if (closed_) co_return Status{};
-    note_membership(state);
+    replica_count_ = state.replicas.size();
     const bool follows_on = role_ == ReplicaRole::kFollower && leader_ == state.leader &&
                             leader_epoch_ == state.leader_epoch;
     if (follows_on) co_return Status{};
@@ -145,17 +155,6 @@ Task<Status> Partition::follow(PartitionState state) {
     if (!closed_ && leader_epoch_ == state.leader_epoch) role_ = ReplicaRole::kFollower;
     notify();
     co_return done;
-}
-
-void Partition::note_membership(const PartitionState& state) {
-    replica_count_ = state.replicas.size();
-    tail_ = state.tail_of(context_.self);
-    if (state.leader == context_.self) guards_log_start_ = false;
-    was_in_sync_ = was_in_sync_ || std::ranges::count(state.isr, context_.self) > 0;
-    if (!has_suspect_epochs() || is_decided(tail_)) return;
-    // Nothing has been committed without an eligible replica, so an election can still rank it.
-    const bool is_eligible = std::ranges::count(state.elr, context_.self) > 0;
-    tail_ = is_eligible ? ReplicaTail::kUncompared : ReplicaTail::kCompared;
 }
 
 void Partition::end_reign() {
@@ -390,8 +389,9 @@ Task<Result<std::size_t>> Partition::apply_retention(WallTime now, const LogHold
     co_return gone;
 }
 
-void Partition::note_damage(const Error& cause) {
+void Partition::note_damage(const Error& cause, Fault fault) {
     if (damage_) return;
+    fault_ = fault;
     damage_ = cause;
     ++context_.upsets;
     context_.damaged.notify_all();
@@ -410,10 +410,13 @@ void Partition::on_offline(const Error& /*cause*/) {
 void Partition::advance() {
     if (!leads()) return;
     const Instant now = leadership_.alone() ? Instant{} : context_.world.now();
-    const Offset next = leadership_.high_watermark(now, position(), min_isr(), context_.lag_max);
-    if (next <= high_watermark_) return;
-    high_watermark_ = next;
-    if (standby_.is_tracked()) standby_.on_commit(context_.world.now(), next);
+    commit_to(leadership_.high_watermark(now, position(), min_isr(), context_.lag_max));
+}
+
+void Partition::commit_to(Offset end) {
+    if (end <= high_watermark_) return;
+    high_watermark_ = end;
+    if (standby_.is_tracked()) standby_.on_commit(context_.world.now(), end);
     states_->producers.on_high_watermark(readable_end());
     notify();
 }

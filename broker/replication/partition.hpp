@@ -21,6 +21,7 @@
 #include "broker/replication/change_watchers.hpp"
 #include "broker/replication/partition_follower.hpp"
 #include "broker/replication/partition_leader.hpp"
+#include "broker/replication/replica_history.hpp"
 #include "broker/replication/standby_replica.hpp"
 #include "broker/transactions/producer_state.hpp"
 #include "common/kafka/records/record_batch.hpp"
@@ -284,34 +285,29 @@ class Partition final : public LogListener {
     [[nodiscard]] Status check_may_drop(Offset from);
     [[nodiscard]] std::optional<LogTailRange> contested_tail() const;
     void release_tail(const LogTailRange& tail) { released_ = tail; }
-    [[nodiscard]] ReplicaTail tail() const { return tail_; }
+    [[nodiscard]] ReplicaTail tail() const { return history_.tail(); }
     // The records below it are known to be committed. After a crash that is more than the high
     // watermark, which covers only what has been compared with the leader.
     [[nodiscard]] Offset committed() const {
         return std::max(high_watermark_, checkpointed_commit_);
     }
     void remember_committed(Offset end) { checkpointed_commit_ = std::min(end, log_end()); }
-    // The cluster may have reused this log's leader epochs for other records, so no election can
-    // rank it. It is compared byte for byte, and what differs is set aside.
-    void suspect_epochs() { has_suspect_epochs_ = true; }
-    [[nodiscard]] bool has_suspect_epochs() const { return has_suspect_epochs_ && !was_in_sync_; }
+    [[nodiscard]] ReplicaHistory& history() { return history_; }
+    [[nodiscard]] const ReplicaHistory& history() const { return history_; }
+    // Not after close().
+    [[nodiscard]] ReplicaHistory::Log extent() const {
+        return {log_start(), log_end(), log_->rewritten_end()};
+    }
+    // Call before lead() or follow().
+    void review_history(const PartitionState& next, bool was_metadata_lost);
     // An empty log has no record in common with its leader, so its start may belong to another
     // history. As a leader, it would make the others delete their records below that start.
     [[nodiscard]] bool has_unproven_start(Offset leaders_start) const {
         return log_start() == log_end() && Offset(0) <= leaders_start &&
                leaders_start < log_start();
     }
-    // The log is intact, but is set aside whole and copied again. Returns the cause as an error.
-    Error note_outdated(std::string cause);
-    // Below its log start, the leader cannot show which records an election has kept. A log that
-    // has missed one and lies wholly below that start is set aside, like a damaged one.
-    [[nodiscard]] Status check_overlaps(Offset leaders_start);
-    // The leader may have deleted records under a reverted retention. If its first response has a
-    // higher log start, this log is set aside whole, like a damaged one.
-    void guard_log_start() { guards_log_start_ = log_start() < log_end(); }
-    [[nodiscard]] bool guards_log_start() const { return guards_log_start_; }
-    // Whether it has been in the ISR since it was opened.
-    [[nodiscard]] bool was_in_sync() const { return was_in_sync_; }
+    // With a cause, it fails, and the log is set aside whole and copied again.
+    [[nodiscard]] Status retire_if(ReplicaHistory::Outdated cause);
     [[nodiscard]] runtime::Task<Status> cut_fetched(Offset end, LeaderEpoch epoch);
     [[nodiscard]] runtime::Task<Status> restart_fetched(Offset start, LeaderEpoch epoch);
     // What an answer says besides records.
@@ -321,10 +317,13 @@ class Partition final : public LogListener {
 
     // Set when a read or a replay found damage below the durable end.
     [[nodiscard]] const std::optional<Error>& damage() const { return damage_; }
-    void note_damage(const Error& cause);
-    // The damage is that its intact, committed records are not the leader's.
-    void note_contradiction() { contradicts_leader_ = true; }
-    [[nodiscard]] bool contradicts_leader() const { return contradicts_leader_; }
+    enum class Fault : std::uint8_t {
+        kDamaged,
+        kOutdated,       // the log is intact, but cannot be continued
+        kContradicting,  // its intact, committed records are not the leader's
+    };
+    void note_damage(const Error& cause, Fault fault = Fault::kDamaged);
+    [[nodiscard]] Fault fault() const { return fault_; }  // if there is damage()
     // Whether the disk is full for this replica's topic.
     [[nodiscard]] bool disk_full() const {
         return reserve_access_ == ReserveAccess::kNone ? context_.disk_full
@@ -355,10 +354,9 @@ class Partition final : public LogListener {
     [[nodiscard]] Status check_follows(LeaderEpoch epoch) const;
     [[nodiscard]] PartitionLeader::Position position() const;
     [[nodiscard]] Offset follower_start(BrokerId replica) const;
-    [[nodiscard]] Status check_may_start_at(Offset start);
-    void note_membership(const PartitionState& state);
     void end_reign();
     void advance();
+    void commit_to(Offset end);
     void notify();
     void notify_end();
     void appended();
@@ -381,12 +379,9 @@ class Partition final : public LogListener {
     std::optional<Error> damage_;
     std::optional<LogTailRange> contested_;
     std::optional<LogTailRange> released_;
-    ReplicaTail tail_ = ReplicaTail::kUncommitted;
     Offset checkpointed_commit_ = kNoOffset;
-    bool has_suspect_epochs_ = false;
-    bool guards_log_start_ = false;
-    bool contradicts_leader_ = false;
-    bool was_in_sync_ = false;
+    ReplicaHistory history_{context_.self};
+    Fault fault_ = Fault::kDamaged;
     PartitionTraffic traffic_;
     PartitionRequests requests_;
     bool closed_ = false;

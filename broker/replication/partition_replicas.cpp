@@ -139,7 +139,7 @@ Task<Result<BufferSlice>> Partition::compare_fetched(BufferSlice batches, Leader
         if (same == 0) {
             const bool is_conflict =
                 own && holds_other_records(own->records.joined(), *fetched, log_->rewritten_end());
-            if (is_conflict || tail_ != ReplicaTail::kUncommitted)
+            if (is_conflict || tail() != ReplicaTail::kUncommitted)
                 SEALANE_CO_CHECK(check_may_drop(at));
             context_.world.log("broker.replication")
                 .warning(
@@ -165,7 +165,7 @@ Task<Result<BufferSlice>> Partition::compare_fetched(BufferSlice batches, Leader
 
 Status Partition::check_may_drop(Offset from) {
     const LogTailRange tail{leader_epoch_, from, log_end()};
-    const bool is_uncommitted = tail_ == ReplicaTail::kUncommitted && from >= committed();
+    const bool is_uncommitted = history_.tail() == ReplicaTail::kUncommitted && from >= committed();
     if (from >= tail.end || is_uncommitted || released_ == tail) return {};
     if (std::exchange(contested_, tail) != tail) {
         context_.world.log("broker.replication")
@@ -181,30 +181,22 @@ Status Partition::check_may_drop(Offset from) {
     return fail(ErrorCode::kBusy);
 }
 
-Error Partition::note_outdated(std::string cause) {
-    Error error(ErrorCode::kOffsetOutOfRange, std::move(cause));
-    note_damage(error);
-    return error;
+Status Partition::retire_if(ReplicaHistory::Outdated cause) {
+    if (!cause) return {};
+    const Error error(ErrorCode::kOffsetOutOfRange, *std::move(cause));
+    note_damage(error, Fault::kOutdated);
+    return fail(error);
 }
 
-Status Partition::check_may_start_at(Offset start) {
-    if (!guards_log_start_ || start <= log_start()) {
-        guards_log_start_ = false;
-        return {};
-    }
-    return fail(note_outdated(
-        "the leader has deleted the records below offset " + std::to_string(start.value) +
-        ", and the cluster has lost metadata"
-    ));
-}
-
-Status Partition::check_overlaps(Offset leaders_start) {
-    if (closed_ || !has_missed_election(tail_) || log_end() > leaders_start ||
-        log_start() == log_end())
-        return {};
-    return fail(note_outdated(
-        "it has missed an election, and the leader has deleted all of its offsets since"
-    ));
+void Partition::review_history(const PartitionState& next, bool was_metadata_lost) {
+    if (closed_) return;
+    const ReplicaHistory::Circumstances now{
+        .was_metadata_lost = was_metadata_lost,
+        .leads_with_uncommitted = leads() && high_watermark_ < log_end(),
+    };
+    auto verdict = history_.on_state(next, extent(), now);
+    if (verdict.must_compare) log_->distrust();
+    (void)retire_if(std::move(verdict.outdated));
 }
 
 std::optional<LogTailRange> Partition::contested_tail() const {
@@ -215,18 +207,9 @@ std::optional<LogTailRange> Partition::contested_tail() const {
 
 Task<Status> Partition::cut_fetched(Offset end, LeaderEpoch epoch) {
     SEALANE_CO_CHECK(check_follows(epoch));
-    // Compaction may have removed records below `end` in favour of committed ones above it. A log
-    // that was fetched in its compacted form does not show how far up those are.
-    const Offset rewritten = log_->rewritten_end();
     const bool drops_committed =
         released_ && released_->leader_epoch == epoch && released_->end == log_end();
-    if (drops_committed && std::min(end, rewritten) > log_start() &&
-        (end < rewritten || has_lost_election(tail_))) {
-        co_return fail(note_outdated(
-            "compaction has replaced records with later ones that the leader lacks. Transactions "
-            "that ended among those may now have the opposite outcome"
-        ));
-    }
+    if (drops_committed) SEALANE_CO_CHECK(retire_if(history_.check_truncation(extent(), end)));
     SEALANE_CO_CHECK(co_await log_->truncate_to(end));
     if (closed_) co_return Status{};
     high_watermark_ = std::min(high_watermark_, log_->trusted_end());
@@ -237,7 +220,7 @@ Task<Status> Partition::cut_fetched(Offset end, LeaderEpoch epoch) {
 
 Task<Status> Partition::restart_fetched(Offset start, LeaderEpoch epoch) {
     SEALANE_CO_CHECK(check_follows(epoch));
-    SEALANE_CO_CHECK(check_may_start_at(start));
+    SEALANE_CO_CHECK(retire_if(history_.on_leaders_start(extent(), start)));
     SEALANE_CO_CHECK(co_await log_->restart_at(start));
     if (closed_) co_return Status{};
     high_watermark_ = start;
@@ -250,7 +233,7 @@ Task<Status> Partition::take_bounds(
     Offset leaders_high_watermark, Offset leaders_log_start, LeaderEpoch epoch
 ) {
     SEALANE_CO_CHECK(check_follows(epoch));
-    SEALANE_CO_CHECK(check_may_start_at(leaders_log_start));
+    SEALANE_CO_CHECK(retire_if(history_.on_leaders_start(extent(), leaders_log_start)));
     const bool moves = leaders_log_start > log_start() && leaders_log_start <= log_end();
     if (moves) {
         SEALANE_CO_CHECK(co_await log_->delete_records(leaders_log_start));

@@ -77,32 +77,6 @@ std::optional<Error> damage_found_at_opening(
     );
 }
 
-// Call before a replica takes a new state. In these cases, equal leader epochs do not show that its
-// next leader has the same records.
-void doubt_history(
-    Partition& partition, const PartitionState& next, BrokerId self, const Image& image
-) {
-    if (partition.log_start() == partition.log_end()) return;
-    const ReplicaTail tail = next.tail_of(self);
-    const bool is_news = tail != partition.tail();
-    const bool is_overruled = is_news && tail == ReplicaTail::kOverruled;
-    const bool is_overruled_by_damaged = is_overruled && next.has_lost_log(self);
-    if (is_overruled_by_damaged && next.leader != kNoBroker) {
-        (void)partition.note_outdated("it may have offsets that are damaged at its leader");
-        return;
-    }
-    const bool has_missed = is_overruled || (is_news && tail == ReplicaTail::kUncompared);
-    const bool has_led_alone = partition.role() == ReplicaRole::kLeader &&
-                               next.leader == kNoBroker &&
-                               partition.high_watermark() < partition.log_end();
-    // The cleanup is paused after a loss of metadata.
-    if (!is_overruled_by_damaged && !((has_missed || has_led_alone) && is_cleanup_paused(image)))
-        return;
-    partition.log().distrust();
-    if (has_missed) partition.guard_log_start();
-    if (is_overruled) partition.suspect_epochs();
-}
-
 // Unlike the damage, the note outlasts the addition of replicas, which copy the short log.
 Task<Status> note_loss_once(SetAsideStore& store, TopicPartition partition, std::string loss) {
     const auto is_same = [&loss](const SetAsideStore::Entry& entry) {
@@ -365,8 +339,9 @@ Task<Status> PartitionTable::open(const Change& change) {
     auto partition =
         std::make_shared<Partition>(context_, *log, std::move(states.mapped()), high_watermark);
     partition->remember_committed(committed);
-    if (is_suspect) partition->suspect_epochs();
-    if (is_suspect && history_ == History::kLost) partition->guard_log_start();
+    if (is_suspect) partition->history().suspect_epochs();
+    if (is_suspect && history_ == History::kLost)
+        partition->history().guard_start(partition->extent());
     if (is_replicated) {
         const bool knows_epochs = change.epochs == LogEpochs::kOwn &&
                                   history_ == History::kContinued && !failures_.contains(change.id);
@@ -390,7 +365,7 @@ Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& cha
     if (partition->config() != change.config || role == ReplicaRole::kNone) {
         partition->configure(change.config);
     }
-    doubt_history(*partition, change.state, node_, *image_);
+    partition->review_history(change.state, is_cleanup_paused(*image_));
     Status done{};
     if (change.state.leader == node_) {
         done = co_await partition->lead(change.state, change.epochs);

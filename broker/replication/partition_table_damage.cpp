@@ -13,7 +13,7 @@ namespace {
 
 SetAsideReason reason_for_rebuild(const TopicPartition& id, ReplicaTail tail) {
     const std::string log = "a damaged or outdated log of " + id.to_string();
-    if (tail == ReplicaTail::kOverruled)
+    if (is_overruled(tail))
         return {SetAsideKind::kLost, log + ", which an unclean election passed over"};
     if (tail == ReplicaTail::kCompared || tail == ReplicaTail::kUncompared)
         return {SetAsideKind::kDiverged, log + ", which may have records that its leader lacks"};
@@ -112,8 +112,7 @@ Task<Status> PartitionTable::rebuild(TopicPartition id) {
     const PartitionPtr partition = withdraw(id);
     SetAsideReason reason = reason_for_rebuild(id, state.tail_of(node_));
     // This log is intact, so the cause tells the operator what to look for in it.
-    if (partition != nullptr && partition->damage() &&
-        partition->damage()->code() == ErrorCode::kOffsetOutOfRange) {
+    if (partition != nullptr && partition->fault() == Partition::Fault::kOutdated) {
         reason.text += ": " + partition->damage()->detail();
         if (has_lost_election(partition->tail()))
             reason.kind = has_lost_election(state.tail_of(node_)) ? SetAsideKind::kLost
@@ -126,7 +125,7 @@ Task<Status> PartitionTable::rebuild(TopicPartition id) {
                 ", and that may have records that its leader lacks"
         };
     }
-    if (partition != nullptr && partition->contradicts_leader()) {
+    if (partition != nullptr && partition->fault() == Partition::Fault::kContradicting) {
         reason = {
             SetAsideKind::kLost,
             "a log of " + id.to_string() +
@@ -134,7 +133,7 @@ Task<Status> PartitionTable::rebuild(TopicPartition id) {
                 "wrong"
         };
     }
-    if (partition != nullptr && partition->guards_log_start()) {
+    if (partition != nullptr && partition->history().guards_start()) {
         reason = {
             SetAsideKind::kLost,
             "a log of " + id.to_string() +

@@ -149,7 +149,8 @@ Task<Status> Repairs::repair(Job& job, LogRepair::Loss loss) {
     }
     job.progress = Checking{};
     if (!is_fresh) co_return co_await repair(job, loss);
-    Status done = co_await work.apply(loss, table_.directory().set_aside_store());
+    PartitionStates states;
+    Status done = co_await work.apply(loss, table_.directory().set_aside_store(), states.all());
     if (done) done = co_await table_.open_repaired(job.log.partition);
     job.progress = done ? Progress(Reopened{}) : Unusable{};
     SEALANE_CO_CHECK(done);

@@ -33,7 +33,7 @@ bool ReplicaFetcher::needs_bounds(const Followed& followed) {
     const Partition& partition = *followed.partition;
     if (followed.bounded_epoch == partition.leader_epoch() || partition.closed()) return false;
     return partition.compares() || (!followed.insync && (partition.has_unproven_start(Offset(0)) ||
-                                                         has_missed_election(partition.tail())));
+                                                         partition.history().is_in_doubt()));
 }
 
 // A log that is compared must not go beyond its leader's: what it has more would never be fetched.
@@ -96,7 +96,7 @@ Task<ReplicaFetcher::Offsets> ReplicaFetcher::ask_offsets(
 Task<void> ReplicaFetcher::fit_bounds(
     Asked asked, std::optional<Offset> start, std::optional<Offset> end
 ) {
-    const Partition& partition = *asked.partition;
+    Partition& partition = *asked.partition;
     if (partition.closed() || partition.leader_epoch() != asked.epoch) co_return;
     const Followed* before = find(asked.key);
     if (before == nullptr) co_return;
@@ -107,18 +107,10 @@ Task<void> ReplicaFetcher::fit_bounds(
         settle(asked.key, done);
         co_return;
     }
-    // It may have lost its first segments, and would make the others delete theirs.
-    if (is_returning && partition.tail() == ReplicaTail::kOverruled &&
-        *start < partition.log_start()) {
-        settle(
-            asked.key, fail(asked.partition->note_outdated("it starts later than its leader's"))
-        );
-        co_return;
-    }
-    if (const Status shares = is_returning ? asked.partition->check_overlaps(*start) : Status{};
-        !shares) {
-        settle(asked.key, shares);
-        co_return;
+    if (is_returning) {
+        const Status usable =
+            partition.retire_if(partition.history().on_return(partition.extent(), *start));
+        if (!usable) co_return settle(asked.key, usable);
     }
     FollowerStep next;
     if (start && end) next = on_bounds(partition.whole_log(), {*start, *end});

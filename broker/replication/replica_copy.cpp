@@ -53,11 +53,7 @@ Task<bool> trust_compacted_range(PartitionPtr partition, BufferSlice fetched) {
     const Offset from = partition->log().trusted_end();
     const Offset end = end_of_compacted(std::move(fetched), from);
     if (end == from) co_return false;
-    if (partition->has_suspect_epochs()) {
-        (void)partition->note_outdated("the leader has compacted it, so the two cannot be compared"
-        );
-        co_return true;
-    }
+    if (!partition->retire_if(partition->history().check_compacted())) co_return true;
     constexpr std::size_t kTrustedAtOnce = 4U << 20U;
     const auto own = co_await partition->read(from, kTrustedAtOnce, true, Partition::UpTo::kLogEnd);
     if (!own || partition->log().trusted_end() != from) co_return false;
@@ -77,7 +73,7 @@ Task<Status> follow_leaders_purges(PartitionPtr partition, Offset purged_to) {
     if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
     const Status followed = co_await partition->log().follow_purges(purged_to);
     if (!followed && followed.error().code() == ErrorCode::kOffsetOutOfRange)
-        partition->note_damage(followed.error());
+        partition->note_damage(followed.error(), Partition::Fault::kOutdated);
     co_return followed;
 }
 
@@ -183,8 +179,11 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
         SEALANE_CO_TRY(
             data.records, co_await partition->compare_fetched(data.records->joined(), epoch)
         );
-        SEALANE_CO_CHECK(partition->check_overlaps(data.log_start_offset));
-        if (!partition->closed() && partition->has_unproven_start(data.log_start_offset))
+        if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+        SEALANE_CO_CHECK(partition->retire_if(
+            partition->history().check_overlap(partition->extent(), data.log_start_offset)
+        ));
+        if (partition->has_unproven_start(data.log_start_offset))
             co_return co_await partition->restart_fetched(data.log_start_offset, epoch);
     }
     if (data.records && !data.records->empty()) {

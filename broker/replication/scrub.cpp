@@ -57,13 +57,13 @@ Task<void> Scrub::check_files() {
     }
 }
 
-void Scrub::report(Partition& partition, const Error& damage) {
+void Scrub::report(Partition& partition, const Error& damage, Partition::Fault fault) {
     if (partition.damage()) return;
     ++found_;
     log_.error(
         "stored records are damaged", {{"partition", partition.id().to_string()}, {"cause", damage}}
     );
-    partition.note_damage(damage);
+    partition.note_damage(damage, fault);
 }
 
 Task<void> Scrub::scrub_all() {
@@ -81,8 +81,11 @@ Task<void> Scrub::scrub_all() {
             done = fail(read.error());
         }
         if (done || partition->closed() || done.error().is_stopped()) continue;
-        if (read) partition->note_contradiction();
-        report(*partition, done.error());
+        report(
+            *partition,
+            done.error(),
+            read ? Partition::Fault::kContradicting : Partition::Fault::kDamaged
+        );
     }
 }
 

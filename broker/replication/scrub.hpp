@@ -28,7 +28,11 @@ class Scrub {
     [[nodiscard]] runtime::Task<void> scrub_all();
     // Lists the directories of all logs in turn, which is cheap enough to do all the time.
     [[nodiscard]] runtime::Task<void> check_files();
-    void report(Partition& partition, const Error& damage);
+    void report(
+        Partition& partition,
+        const Error& damage,
+        Partition::Fault fault = Partition::Fault::kDamaged
+    );
     [[nodiscard]] runtime::Task<bool> pace(std::uint64_t bytes);
 
     runtime::World& world_;

@@ -307,6 +307,11 @@ std::vector<AbortedRange> ProducerState::aborted_in(Offset from, Offset to) cons
     return ranges;
 }
 
+Offset ProducerState::open_transaction_start(ProducerId producer) const {
+    const auto found = entries_.find(producer);
+    return found == entries_.end() ? kNoOffset : found->second.open_transaction_start;
+}
+
 void ProducerState::clear() {
     entries_.clear();
     open_.clear();

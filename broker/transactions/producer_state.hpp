@@ -66,6 +66,7 @@ class ProducerState final : public LogState {
     void log_starts_at(Offset start) override { aborted_.log_starts_at(start); }
     void forget_aborted(std::span<const Offset> markers) override { aborted_.forget(markers); }
     [[nodiscard]] bool has_open_transaction() const override { return !open_.empty(); }
+    [[nodiscard]] Offset open_transaction_start(ProducerId producer) const override;
     void clear() override;
     [[nodiscard]] BufferSlice snapshot(Offset end) const override;
     [[nodiscard]] Status load(BufferSlice bytes) override;

@@ -296,6 +296,55 @@ def test_a_lost_commit_marker_is_set_aside_with_the_records_of_its_transaction(c
     assert [(record["value"], record["transaction"]) for record in read_set_aside(cluster, directory)] == [("paid", "committed")]
 
 
+@pytest.mark.parametrize("has_snapshot", [True, False])
+def test_transactions_keep_their_outcomes_or_are_set_aside_when_their_markers_are_given_up(start_cluster, has_snapshot):
+    cluster = start_cluster(brokers=1)
+    cluster.create_assigned(TOPIC, [1])
+    producer = confluent_kafka.Producer({"bootstrap.servers": cluster.bootstrap, "transactional.id": "till", "log_level": 0})
+    producer.init_transactions(30)
+    for value in ("paid", "cancelled", "shipped"):
+        producer.begin_transaction()
+        producer.produce(TOPIC, value)
+        assert producer.flush(30) == 0
+        (producer.abort_transaction if value == "cancelled" else producer.commit_transaction)(30)
+    wait_for("the last marker", lambda: cluster.end_offsets(TOPIC)[0] == 6)
+    [segment] = segments(cluster.nodes[1])
+
+    def restart(keeps_snapshots):
+        for snapshot in [] if keeps_snapshots else segment.parent.glob("*.snapshot"):
+            snapshot.unlink()
+        cluster.start()
+
+    cluster.end()
+    data, end = segment.read_bytes(), 0
+    for offset in range(6):
+        end += 12 + int.from_bytes(data[end + 8 : end + 12], "big")
+        if offset % 2:
+            flip(segment, end - 1)
+    (segment.parent / "accept-loss").touch()
+    restart(has_snapshot)
+    if not has_snapshot:
+        directory = wait_for_output(cluster, "cluster health", r"opposite outcome.*? in (\S+-lost)")[1]
+        assert [record["value"] for record in read_set_aside(cluster, directory)] == ["paid", "cancelled", "shipped"]
+        return
+    assert kcat.values(cluster.bootstrap, TOPIC) == ["paid", "shipped"]
+    cluster.end()
+    restart(False)  # as a new replica would derive them
+    assert kcat.values(cluster.bootstrap, TOPIC) == ["paid", "shipped"]
+
+
+def test_a_forced_leader_serves_its_whole_log_below_the_minimum_of_in_sync_replicas(cluster):
+    ledger = filled(cluster, [1, 2])
+    assert cluster.sealane("topic", "set", TOPIC, "min.insync.replicas=2")[0] == 0
+    cluster.nodes[2].stop()
+    cluster.nodes[1].stop()
+    lost, first = segments(cluster.nodes[1])[:2]
+    lost.unlink()
+    cluster.nodes[1].start()
+    force_election(cluster, "candidate +broker 1")
+    wait_for("the intact records", lambda: len(kcat.values(cluster.bootstrap, TOPIC)) == ledger.end - int(first.stem), 60)
+
+
 def test_the_directory_of_another_partition_is_not_served(cluster):
     cluster.create_topic(TOPIC, 2)
     cluster.wait_whole()

@@ -362,6 +362,14 @@ class Judge {
             if (!broker.fenced) active.push_back(broker.id);
         }
         if (active.size() < 2) return;
+        // New replicas would copy a damaged log, and its files could no longer be restored.
+        std::set<TopicPartition> damaged;
+        for (const ClusterBroker& broker : state_.brokers) {
+            for (const ReportedCondition& condition : broker.conditions) {
+                if (condition.kind == kafka::condition::kLogDamaged)
+                    damaged.insert(condition.partitions.begin(), condition.partitions.end());
+            }
+        }
         std::vector<TopicPartition> internal;
         std::vector<TopicPartition> others;
         for (const ClusterPartition& partition : state_.partitions) {
@@ -370,7 +378,9 @@ class Judge {
                 return std::ranges::find(target, id) == target.end();
             };
             const bool stops = target.size() <= partition.effective_min_in_sync();
-            if (!stops || std::ranges::none_of(active, is_elsewhere)) continue;
+            if (!stops || damaged.contains(partition.id) ||
+                std::ranges::none_of(active, is_elsewhere))
+                continue;
             (partition.internal ? internal : others).push_back(partition.id);
         }
         const std::size_t replicas = std::min(kUsualReplicas, active.size());

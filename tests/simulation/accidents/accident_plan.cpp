@@ -22,6 +22,7 @@ constexpr AccidentName kAccidentNames[] = {
     {AccidentKind::kPowerCut, "power-cut"},
     {AccidentKind::kLostMachine, "lost-machine"},
     {AccidentKind::kForcedElection, "forced-election"},
+    {AccidentKind::kDamagedElection, "damaged-election"},
 };
 
 // The nodes of a plan of the replicated scenario that has three voters.
@@ -117,7 +118,9 @@ AccidentPlan draw_accident_plan(std::uint64_t seed, const ScenarioOptions& optio
     for (std::size_t number = 0; number < count; ++number) {
         const Accident accident{number, draw_one(rng, kinds), rng.next()};
         // The quorum must survive while all replicas but one are down.
-        if (accident.kind == AccidentKind::kForcedElection) plan.cluster.replication = 2;
+        if (accident.kind == AccidentKind::kForcedElection ||
+            accident.kind == AccidentKind::kDamagedElection)
+            plan.cluster.replication = 2;
         if (options.faults && !omitted.actions.contains(number)) plan.accidents.push_back(accident);
     }
     return plan;

@@ -10,7 +10,7 @@ namespace sealane::simulation {
 inline constexpr const char* kKeptTopic = "kept";        // never deletes a record
 inline constexpr const char* kCompactedTopic = "table";  // gets tombstones
 inline constexpr const char* kExpiringTopic = "recent";  // has a short retention, and is trimmed
-// Only this topic may have sealane.flush=os or a forced loss. It gets no transactions,
+// Only this topic may have sealane.flush=os or a stale leader. It gets no transactions,
 // because a transaction whose marker is lost on every disk has no right outcome.
 inline constexpr const char* kPlainTopic = "plain";
 
@@ -26,6 +26,7 @@ enum class AccidentKind {
     kPowerCut,
     kLostMachine,
     kForcedElection,
+    kDamagedElection,
 };
 [[nodiscard]] std::string_view name_of(AccidentKind kind);
 // Parses names that are separated by commas. An empty text means all kinds.

@@ -80,6 +80,8 @@ class AccidentSteps {
                 return lose_machine();
             case AccidentKind::kForcedElection:
                 return force_election();
+            case AccidentKind::kDamagedElection:
+                return elect_damaged_log();
         }
     }
 
@@ -245,6 +247,46 @@ class AccidentSteps {
         stale.start();
         cluster_.elect_uncleanly({kPlainPartition});
         wait_between(0s, 5s);
+        start_stopped_nodes();
+    }
+
+    // An operator elects a damaged replica while the intact one is down. Every transaction must
+    // keep its outcome, also if the damage has taken its marker.
+    void elect_damaged_log() {
+        const TopicPartition kept{kKeptTopic, PartitionId(0)};
+        const std::string directory = directory_of(kept);
+        const Nodes pair = cluster_.replicas(kept);
+        SimProcess& damaged = *pair.at(0);
+        SimProcess& intact = *pair.at(1);
+        if (!cluster_.pause_clients()) return;
+        cluster_.wait(5s);
+        const auto segments = segments_in(damaged.disk(), directory);
+        if (segments.size() < 2) return;
+        cluster_.stop(intact, Shutdown::kClean);
+        cluster_.stop(damaged, Shutdown::kClean);
+        auto batches = intact_batches(damaged.disk(), directory);
+        // The active segment may have no producer snapshot after it.
+        std::erase_if(batches, [&](const BatchOnDisk& one) { return one.path == segments.back(); });
+        const BatchOnDisk chosen = draw_one(rng_, batches);
+        if (rng_.chance(1, 2)) {
+            cluster_.trace("DELETE " + damaged.host() + " " + chosen.path);
+            delete_path(damaged.disk(), chosen.path);
+        } else {
+            flip(damaged, chosen.path, chosen.position + chosen.batch.size() - 1);
+        }
+        // Without this file, the broker reads the whole log at its start, and finds the damage.
+        delete_path(damaged.disk(), directory + "/leader-epoch-checkpoint");
+        workload_.ledger.allow_setting_aside(kKeptTopic, records_in_log(damaged.disk(), kept));
+        damaged.start();
+        cluster_.wait(10s);
+        cluster_.elect_uncleanly({kept});
+        wait_between(1s, 3s);
+        if (rng_.chance(1, 2)) {
+            cluster_.stop(damaged, draw_shutdown());
+            intact.start();
+            cluster_.wait(10s);
+            cluster_.elect_uncleanly({kept});
+        }
         start_stopped_nodes();
     }
 

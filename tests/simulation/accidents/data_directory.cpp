@@ -102,6 +102,10 @@ std::vector<BatchOnDisk> intact_batches(const Disk& disk, const std::string& dir
     return found;
 }
 
+RecordNumbers records_in_log(const Disk& disk, const TopicPartition& partition) {
+    return records_in_directories(disk, partition.to_string());
+}
+
 RecordNumbers records_before_first_gap(const Disk& disk, const TopicPartition& partition) {
     RecordNumbers numbers;
     Offset next(0);

@@ -36,6 +36,7 @@ struct BatchOnDisk {
     const Disk& disk, const std::string& directory
 );
 
+[[nodiscard]] RecordNumbers records_in_log(const Disk& disk, const TopicPartition& partition);
 // The records of an uncompacted log from offset 0 to the first gap.
 [[nodiscard]] RecordNumbers records_before_first_gap(
     const Disk& disk, const TopicPartition& partition

@@ -1,0 +1,105 @@
+// The part of a repair that keeps the outcomes of transactions when offsets are given up.
+
+#include "broker/log/log_repair.hpp"
+#include "broker/log/segment_name.hpp"
+#include "common/base/text.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+namespace sealane::broker {
+
+using runtime::Task;
+
+namespace {
+constexpr std::string_view kProducersSuffix = "snapshot";
+}  // namespace
+
+Task<Status> LogRepair::visit_log(Visitor visitor) {
+    SEALANE_CO_TRY(const auto bases, co_await list_segments(files_, log_.directory));
+    auto gap = survey_.gaps.cbegin();
+    const auto is_gap_in = [&](Offset segment) {
+        return gap != survey_.gaps.cend() && gap->segment == segment;
+    };
+    if (is_gap_in(kNoOffset)) SEALANE_CO_CHECK(co_await fill(*gap++, visitor));
+    for (const Offset base : bases) {
+        SEALANE_CO_TRY(
+            auto batches,
+            co_await IntactBatches::open(files_, log_.directory, log_.topic_id, base, base)
+        );
+        for (;;) {
+            SEALANE_CO_TRY(const auto found, co_await batches.next());
+            while (is_gap_in(base) && (!found || gap->end <= found->position))
+                SEALANE_CO_CHECK(co_await fill(*gap++, visitor));
+            if (!found) break;
+            if (!is_gap_in(base) || found->position < gap->begin)
+                SEALANE_CO_CHECK(co_await visitor.batch(found->batch));
+        }
+    }
+    co_return Status{};
+}
+
+Task<Result<LostMarkers::Snapshot>> LogRepair::load_snapshot(std::vector<LogState*> states) {
+    const auto producers = std::ranges::find(states, kProducersSuffix, &LogState::suffix);
+    if (producers == states.end()) co_return LostMarkers::Snapshot{};
+    // A snapshot that was taken while segments were missing can lack their aborted transactions.
+    const LogGap& first = survey_.gaps.front();
+    const Offset start = first.place == LogGap::Place::kBeforeSegments ? first.to : Offset(0);
+    const Offset end = std::max(survey_.end, survey_.gaps.back().to);
+    SEALANE_CO_TRY(const auto entries, co_await files_.list(log_.directory));
+    for (const auto& entry : std::views::reverse(entries)) {
+        const auto name = parse_segment_file_name(entry.name);
+        if (!name || name->suffix != kProducersSuffix || name->base > end) continue;
+        const auto bytes = co_await runtime::read_file(
+            files_, concat(log_.directory, "/", entry.name), kMaxSnapshot
+        );
+        if (bytes && (*producers)->load(*bytes))
+            co_return LostMarkers::Snapshot{*producers, start, name->base};
+    }
+    co_return LostMarkers::Snapshot{};
+}
+
+Task<Status> LogRepair::plan_markers(SetAsideStore& store, std::vector<LogState*> states) {
+    SEALANE_CO_TRY(const auto snapshot, co_await load_snapshot(std::move(states)));
+    LostMarkers lost(snapshot);
+    const Visitor tracing{
+        .batch = [&lost](kafka::RecordBatch batch) -> Task<Status> {
+            lost.on_batch(batch.view());
+            co_return Status{};
+        },
+        .hole = [&lost](Offset from, Offset to) -> Task<Status> {
+            lost.on_hole(from, to);
+            co_return Status{};
+        },
+    };
+    SEALANE_CO_CHECK(co_await visit_log(tracing));
+    lost.on_end();
+    markers_ = lost.markers();
+    if (!lost.has_doubts()) co_return Status{};
+    const SetAsideReason reason{
+        SetAsideKind::kLost,
+        "a copy of the transactions in " + log_.partition.to_string() +
+            " whose markers may have been among its damaged offsets, and which may now stay open "
+            "or have the opposite outcome"
+    };
+    const auto write = [this, &lost](SegmentWriter& aside) {
+        return visit_log({.batch = [&lost, &aside](kafka::RecordBatch batch) -> Task<Status> {
+            if (!lost.is_in_doubt(batch.view())) co_return Status{};
+            if (aside.is_full()) SEALANE_CO_CHECK(co_await aside.finish());
+            co_return co_await aside.append(batch->base_offset(), batch.bytes());
+        }});
+    };
+    co_return co_await store.save(log_.partition, reason, write);
+}
+
+Task<Status> LogRepair::remove_snapshots_above(Offset limit) {
+    SEALANE_CO_TRY(const auto entries, co_await files_.list(log_.directory));
+    for (const auto& entry : entries) {
+        const auto name = parse_segment_file_name(entry.name);
+        if (name && name->suffix == kProducersSuffix && name->base > limit)
+            SEALANE_CO_CHECK(co_await files_.remove(concat(log_.directory, "/", entry.name)));
+    }
+    co_return co_await files_.sync_directory(log_.directory);
+}
+
+}  // namespace sealane::broker
