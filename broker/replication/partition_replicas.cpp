@@ -194,9 +194,7 @@ void Partition::review_history(const PartitionState& next, bool was_metadata_los
         .was_metadata_lost = was_metadata_lost,
         .leads_with_uncommitted = leads() && high_watermark_ < log_end(),
     };
-    auto verdict = history_.on_state(next, extent(), now);
-    if (verdict.must_compare) log_->distrust();
-    (void)retire_if(std::move(verdict.outdated));
+    if (history_.on_state(next, extent(), now)) log_->distrust();
 }
 
 std::optional<LogTailRange> Partition::contested_tail() const {

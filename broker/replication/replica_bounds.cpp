@@ -101,15 +101,15 @@ Task<void> ReplicaFetcher::fit_bounds(
     const Followed* before = find(asked.key);
     if (before == nullptr) co_return;
     const bool was_out_of_range = !needs_bounds(*before);
-    const bool is_returning = start && end && !before->insync && partition.log_end() <= *end;
-    if (is_returning && partition.has_unproven_start(*start)) {
+    const bool is_returning = start && end && !before->insync;
+    if (is_returning && partition.log_end() <= *end && partition.has_unproven_start(*start)) {
         const Status done = co_await asked.partition->restart_fetched(*start, asked.epoch);
         settle(asked.key, done);
         co_return;
     }
     if (is_returning) {
         const Status usable =
-            partition.retire_if(partition.history().on_return(partition.extent(), *start));
+            partition.retire_if(partition.history().on_return(partition.extent(), {*start, *end}));
         if (!usable) co_return settle(asked.key, usable);
     }
     FollowerStep next;

@@ -7,11 +7,10 @@
 
 namespace sealane::broker {
 
-ReplicaHistory::Verdict ReplicaHistory::on_state(
-    const PartitionState& state, const Log& log, Circumstances now
-) {
+bool ReplicaHistory::on_state(const PartitionState& state, const Log& log, Circumstances now) {
     const bool is_news = stated_ != state.tail_of(self_);
-    const bool has_new_leader = std::exchange(leader_, state.leader) != state.leader;
+    if (std::exchange(leader_, state.leader) != state.leader || is_news)
+        is_copy_of_leader_ = log.is_empty();
     stated_ = state.tail_of(self_);
     is_eligible_ = has(state.elr, self_);
     if (leader_ == self_) guards_start_ = false;
@@ -19,20 +18,16 @@ ReplicaHistory::Verdict ReplicaHistory::on_state(
         was_in_sync_ = true;
         evidence_ = Evidence::kEpochs;
     }
-    if (log.is_empty()) return {};
-    if (stated_ == ReplicaTail::kSuperseded) {
-        if (leader_ == kNoBroker || !(is_news || has_new_leader)) return {};
-        return {.outdated = "either log may have records that were damaged in the other"};
-    }
+    if (log.is_empty()) return false;
     const bool has_missed =
         is_news && (stated_ == ReplicaTail::kOverruled || stated_ == ReplicaTail::kUncompared);
     const bool has_led_alone = now.leads_with_uncommitted && leader_ == kNoBroker;
-    if (!now.was_metadata_lost || !(has_missed || has_led_alone)) return {};
+    if (!now.was_metadata_lost || !(has_missed || has_led_alone)) return false;
     if (has_missed) guard_start(log);
     evidence_ = std::max(
         evidence_, is_overruled(stated_) ? Evidence::kSuspectEpochs : Evidence::kBytesOnly
     );
-    return {.must_compare = true};
+    return true;
 }
 
 ReplicaHistory::Outdated ReplicaHistory::on_leaders_start(const Log& log, Offset leaders_start) {
@@ -42,14 +37,18 @@ ReplicaHistory::Outdated ReplicaHistory::on_leaders_start(const Log& log, Offset
            std::to_string(leaders_start.value) + ", and the cluster has lost metadata";
 }
 
-ReplicaHistory::Outdated ReplicaHistory::on_return(const Log& log, Offset leaders_start) {
+ReplicaHistory::Outdated ReplicaHistory::on_return(const Log& log, LeaderBounds leader) {
     if (log.is_empty()) return std::nullopt;
+    if (stated_ == ReplicaTail::kSuperseded && !is_copy_of_leader_)
+        return "either log may have records that were damaged in the other";
+    // A longer log may yet win an election. It is checked again after its truncation.
+    if (log.end > leader.end) return std::nullopt;
     // As a leader, it would make the others delete the records below its start.
-    if ((is_overruled(stated_) || evidence_ != Evidence::kEpochs) && leaders_start < log.start)
+    if ((is_decided(stated_) || evidence_ != Evidence::kEpochs) && leader.start < log.start)
         return "it starts later than its leader's";
-    if (Outdated apart = check_overlap(log, leaders_start)) return apart;
+    if (Outdated apart = check_overlap(log, leader.start)) return apart;
     if (log.rewritten_end <= log.start || !check_compacted()) return std::nullopt;
-    return on_leaders_start(log, leaders_start).or_else([this] { return check_compacted(); });
+    return on_leaders_start(log, leader.start).or_else([this] { return check_compacted(); });
 }
 
 // Below its log start, the leader cannot show which records an election has kept.
@@ -74,7 +73,7 @@ ReplicaHistory::Outdated ReplicaHistory::check_compacted() const {
 }
 
 bool ReplicaHistory::is_in_doubt() const {
-    return evidence_ != Evidence::kEpochs || has_missed_election(stated_);
+    return evidence_ != Evidence::kEpochs || stated_ != ReplicaTail::kUncommitted;
 }
 
 ReplicaTail ReplicaHistory::tail() const {

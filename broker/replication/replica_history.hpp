@@ -7,6 +7,7 @@
 // set aside whole, and copied again.
 
 #include "broker/metadata/partition_list.hpp"
+#include "broker/replication/partition_follower.hpp"
 
 #include <optional>
 #include <string>
@@ -35,16 +36,13 @@ class ReplicaHistory {
         bool was_metadata_lost = false;
         bool leads_with_uncommitted = false;  // before the new state
     };
-    struct Verdict {
-        bool must_compare = false;
-        Outdated outdated = {};
-    };
-    // Call before the replica takes the role that `state` gives it.
-    [[nodiscard]] Verdict on_state(const PartitionState& state, const Log& log, Circumstances now);
+    // Call before the replica takes the role that `state` gives it. True: the whole log must be
+    // compared with the leader's.
+    [[nodiscard]] bool on_state(const PartitionState& state, const Log& log, Circumstances now);
     // The replica is about to adopt its leader's log start.
     [[nodiscard]] Outdated on_leaders_start(const Log& log, Offset leaders_start);
-    // The replica is outside the ISR, and its log does not go beyond its leader's.
-    [[nodiscard]] Outdated on_return(const Log& log, Offset leaders_start);
+    // The replica is outside the ISR, and its leader has responded.
+    [[nodiscard]] Outdated on_return(const Log& log, LeaderBounds leader);
     [[nodiscard]] Outdated check_overlap(const Log& log, Offset leaders_start) const;
     // The replica is about to truncate records that may be committed.
     [[nodiscard]] Outdated check_truncation(const Log& log, Offset to) const;
@@ -69,6 +67,7 @@ class ReplicaHistory {
     bool is_eligible_ = false;
     bool guards_start_ = false;
     bool was_in_sync_ = false;
+    bool is_copy_of_leader_ = false;  // it was empty under the present leader
 };
 
 }  // namespace sealane::broker

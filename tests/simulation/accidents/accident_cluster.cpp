@@ -66,7 +66,8 @@ bool AccidentCluster::wait_for_recovery(const std::function<bool()>& done) {
 }
 
 void AccidentCluster::elect_uncleanly(const std::vector<TopicPartition>& partitions) {
-    if (partitions.empty()) return;
+    if (std::ranges::all_of(partitions, [this](const auto& one) { return has_leader(one); }))
+        return;
     const auto elector = start_process("operator", unclean_elector(workload_, partitions));
     for (const TopicPartition& partition : partitions) {
         trace("ELECT " + partition.to_string());

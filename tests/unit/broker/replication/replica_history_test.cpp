@@ -11,43 +11,46 @@ class ReplicaHistoryTest : public testing::Test {
     static constexpr ReplicaHistory::Log kPlain{Offset(10), Offset(100), Offset(0)};
     static constexpr ReplicaHistory::Log kCompacted{Offset(10), Offset(100), Offset(50)};
 
-    ReplicaHistory::Verdict learn(ReplicaTail tail, int leader, bool was_metadata_lost = false) {
+    bool learn(ReplicaTail tail, int leader, bool was_metadata_lost = false) {
         PartitionState state;
         state.leader = BrokerId(leader);
         if (state.leader != kNoBroker) state.isr = {state.leader};
         state.tails[kSelf] = tail;
-        return history.on_state(state, kPlain, {.was_metadata_lost = was_metadata_lost});
+        return history.on_state(state, extent, {.was_metadata_lost = was_metadata_lost});
     }
     ReplicaHistory history{kSelf};
+    ReplicaHistory::Log extent = kPlain;
 };
 
 TEST_F(ReplicaHistoryTest, LeaderEpochsAreEnoughAfterAnUncleanElectionOfAnIntactLog) {
-    const auto verdict = learn(ReplicaTail::kOverruled, 2);
-    EXPECT_FALSE(verdict.must_compare || verdict.outdated);
-    EXPECT_FALSE(history.on_return(kCompacted, Offset(10)));
-    EXPECT_TRUE(history.on_return(kPlain, Offset(9)));
-    EXPECT_TRUE(history.on_return(kPlain, Offset(100)));
+    EXPECT_FALSE(learn(ReplicaTail::kOverruled, 2));
+    EXPECT_FALSE(history.on_return(kCompacted, {Offset(10), Offset(200)}));
+    EXPECT_TRUE(history.on_return(kPlain, {Offset(9), Offset(200)}));
+    EXPECT_TRUE(history.on_return(kPlain, {Offset(100), Offset(200)}));
 }
 
-TEST_F(ReplicaHistoryTest, ASupersededLogIsOutdatedOnceForEachLeader) {
-    EXPECT_FALSE(learn(ReplicaTail::kSuperseded, -1).outdated);
-    EXPECT_TRUE(learn(ReplicaTail::kSuperseded, 2).outdated);
-    EXPECT_FALSE(learn(ReplicaTail::kSuperseded, 2).outdated);
-    EXPECT_TRUE(learn(ReplicaTail::kSuperseded, 3).outdated);
+TEST_F(ReplicaHistoryTest, ASupersededLogIsOutdatedUnlessItWasCopiedFromThePresentLeader) {
+    extent = {};
+    learn(ReplicaTail::kSuperseded, 2);
+    extent = kPlain;
+    learn(ReplicaTail::kSuperseded, 2);
+    EXPECT_FALSE(history.on_return(kPlain, {Offset(10), Offset(200)}));
+    learn(ReplicaTail::kSuperseded, 3);
+    EXPECT_TRUE(history.on_return(kPlain, {Offset(10), Offset(200)}));
 }
 
 TEST_F(ReplicaHistoryTest, AfterALossOfMetadataALogIsComparedUnlessItIsCompacted) {
-    EXPECT_TRUE(learn(ReplicaTail::kUncompared, 2, true).must_compare);
-    EXPECT_FALSE(history.on_return(kPlain, Offset(10)));
+    EXPECT_TRUE(learn(ReplicaTail::kUncompared, 2, true));
+    EXPECT_FALSE(history.on_return(kPlain, {Offset(10), Offset(200)}));
     EXPECT_TRUE(history.on_leaders_start(kPlain, Offset(11)));
-    EXPECT_TRUE(history.on_return(kCompacted, Offset(10)));
+    EXPECT_TRUE(history.on_return(kCompacted, {Offset(10), Offset(200)}));
 }
 
 TEST_F(ReplicaHistoryTest, TheSameStateDoesNotRestartTheComparisonOfASuspectLog) {
     history.suspect_epochs();
-    EXPECT_TRUE(learn(ReplicaTail::kUncompared, 2, true).must_compare);
+    EXPECT_TRUE(learn(ReplicaTail::kUncompared, 2, true));
     EXPECT_EQ(history.tail(), ReplicaTail::kCompared);
-    EXPECT_FALSE(learn(ReplicaTail::kUncompared, 2, true).must_compare);
+    EXPECT_FALSE(learn(ReplicaTail::kUncompared, 2, true));
 }
 
 TEST_F(ReplicaHistoryTest, JoiningTheIsrEndsOnlyTheEarlierSuspicion) {
