@@ -61,7 +61,7 @@ std::vector<AbortedRange> PartitionLog::Inner::aborted_in(Offset from, Offset to
 }
 
 Task<Result<CleaningResult>> PartitionLog::Inner::clean(CleaningOrder order) {
-    if (cleaning) co_return CleaningResult{};
+    if (cleaning || may_have_wrong_states()) co_return CleaningResult{};
     std::optional<Cleaning> work;
     {
         const auto turn = co_await turns.take();
@@ -288,7 +288,8 @@ Task<Result<CleaningDue>> PartitionLog::cleaning_due(WallTime now, Offset bound)
     const Inner::Use use(*inner_);
     if (!config().compacts || inner_->closed || inner_->offline) co_return CleaningDue{};
     const auto turn = co_await inner_->turns.take();
-    if (inner_->closed || inner_->offline) co_return CleaningDue{};
+    if (inner_->closed || inner_->offline || inner_->may_have_wrong_states())
+        co_return CleaningDue{};
     std::vector<CleaningSegment> facts;
     SEALANE_CO_TRY(const DirtyRange range, co_await inner_->find_dirty_range(now, bound, facts));
     co_return range.due;

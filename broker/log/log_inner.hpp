@@ -76,13 +76,10 @@ struct PartitionLog::Inner {
     // log_states.cpp
     // `checked_from`: the checksums of the batches from there on were compared just now.
     runtime::Task<Status> restore_states(Offset checked_from = Offset(INT64_MAX));
-    // `expected`: where the batch before it ended.
-    void check_replayed(
-        const Segment& segment,
-        const kafka::RecordBatchView& batch,
-        Offset expected,
-        Offset checked_from
-    );
+    // Fails if the damage may have changed the outcome of a transaction.
+    [[nodiscard]] Status note_replayed_damage(const Segment& segment, const std::string& what);
+    // Such states must not outlast a repair, so they are neither saved nor used for compaction.
+    [[nodiscard]] bool may_have_wrong_states() const;
     runtime::Task<Offset> load_newest_snapshot(LogState& state, std::vector<Offset> candidates);
     // At a roll or the end: the states, and the files that they keep beside the segment.
     void take_snapshots(Offset at);

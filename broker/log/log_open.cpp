@@ -322,8 +322,7 @@ Task<Status> PartitionLog::Inner::close(std::uint64_t snapshot_from) {
             closed = true;
         } else if (!offline) {
             sync_requested = end;
-            // The next opening is to find the damage too.
-            if (active().size >= snapshot_from && !replayed_damage) take_snapshots(end);
+            if (active().size >= snapshot_from) take_snapshots(end);
             kick_sync();
             co_await wait_sync_idle();
         }

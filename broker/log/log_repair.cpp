@@ -222,14 +222,12 @@ Task<Status> LogRepair::apply(Loss loss, SetAsideStore& store, std::vector<LogSt
             co_await files_.sync_directory(log_.directory.substr(0, log_.directory.rfind('/')))
         );
     }
-    if (!survey_.gaps.empty()) {
-        const LogGap& first = survey_.gaps.front();
-        if (loss == Loss::kAccepted)
-            SEALANE_CO_CHECK(co_await plan_markers(store, std::move(states)));
-        // Every replica must derive the same transactions from the repaired log, so this one
-        // replays it too.
-        if (loss == Loss::kAccepted || first.place == LogGap::Place::kBeforeSegments)
-            SEALANE_CO_CHECK(co_await remove_snapshots_above(first.from));
+    if (!survey_.gaps.empty() && loss == Loss::kAccepted) {
+        SEALANE_CO_CHECK(co_await plan_markers(store, std::move(states)));
+        // This replica must derive the same transactions as one that copies the repaired log.
+        SEALANE_CO_CHECK(co_await remove_snapshots_above(kNoOffset));
+    } else if (snapshots_trusted_from() > Offset(0)) {
+        SEALANE_CO_CHECK(co_await remove_snapshots_above(survey_.gaps.front().from));
     }
     for (auto first = survey_.gaps.cbegin(); first != survey_.gaps.cend();) {
         const auto last = std::find_if(first, survey_.gaps.cend(), [first](const LogGap& gap) {

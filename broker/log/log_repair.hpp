@@ -66,6 +66,7 @@ class LogRepair {
 
     // In log_repair_transactions.cpp.
     [[nodiscard]] runtime::Task<Status> visit_log(Visitor visitor);
+    [[nodiscard]] Offset snapshots_trusted_from() const;
     [[nodiscard]] runtime::Task<Result<LostMarkers::Snapshot>> load_snapshot(
         std::vector<LogState*> states
     );

@@ -39,12 +39,16 @@ Task<Status> LogRepair::visit_log(Visitor visitor) {
     co_return Status{};
 }
 
+// Version 0.2 took snapshots while the first segments were missing, without their transactions.
+Offset LogRepair::snapshots_trusted_from() const {
+    const bool lacks_start =
+        !survey_.gaps.empty() && survey_.gaps.front().place == LogGap::Place::kBeforeSegments;
+    return lacks_start ? survey_.gaps.front().to : Offset(0);
+}
+
 Task<Result<LostMarkers::Snapshot>> LogRepair::load_snapshot(std::vector<LogState*> states) {
     const auto producers = std::ranges::find(states, kProducersSuffix, &LogState::suffix);
     if (producers == states.end()) co_return LostMarkers::Snapshot{};
-    // A snapshot that was taken while segments were missing can lack their aborted transactions.
-    const LogGap& first = survey_.gaps.front();
-    const Offset start = first.place == LogGap::Place::kBeforeSegments ? first.to : Offset(0);
     const Offset end = std::max(survey_.end, survey_.gaps.back().to);
     SEALANE_CO_TRY(const auto entries, co_await files_.list(log_.directory));
     for (const auto& entry : std::views::reverse(entries)) {
@@ -54,7 +58,7 @@ Task<Result<LostMarkers::Snapshot>> LogRepair::load_snapshot(std::vector<LogStat
             files_, concat(log_.directory, "/", entry.name), kMaxSnapshot
         );
         if (bytes && (*producers)->load(*bytes))
-            co_return LostMarkers::Snapshot{*producers, start, name->base};
+            co_return LostMarkers::Snapshot{*producers, snapshots_trusted_from(), name->base};
     }
     co_return LostMarkers::Snapshot{};
 }

@@ -11,6 +11,17 @@ namespace sealane::broker {
 
 using runtime::Task;
 
+namespace {
+
+// `expected`: where the batch before it ended.
+Status check_replayed(const kafka::RecordBatchView& batch, Offset expected, CrcCheck crc) {
+    if (crc == CrcCheck::kYes) SEALANE_CHECK(batch.check_crc());
+    if (batch.base_offset() >= expected) return {};
+    return fail(ErrorCode::kCorrupt, "offsets go back at " + std::to_string(expected.value));
+}
+
+}  // namespace
+
 Task<Status> PartitionLog::Inner::restore_states(Offset checked_from) {
     if (opening.states.empty()) co_return Status{};
     SEALANE_CO_TRY(const auto entries, co_await list_files());
@@ -40,42 +51,49 @@ Task<Status> PartitionLog::Inner::restore_states(Offset checked_from) {
         last_snapshot.bytes_above +=
             segment->size - std::min<std::uint64_t>(position, segment->size);
         BatchStream stream(file, position, segment->size, CrcCheck::kNo);
-        for (Offset expected = segment->base;;) {
-            SEALANE_CO_TRY(const auto batch, co_await stream.next());
-            if (!batch) break;
-            check_replayed(*segment, batch->view(), expected, checked_from);
-            expected = batch->view().next_offset();
-            for (std::size_t s = 0; s < opening.states.size(); ++s) {
-                if (batch->view().base_offset() < from[s]) continue;
-                opening.states[s]->apply(batch->view(), AppendOrigin::kAsIs);
-            }
+        Offset expected = segment->base;
+        for (;;) {
+            SEALANE_CO_TRY(const auto next, co_await stream.next());
+            if (!next) break;
+            const kafka::RecordBatchView batch = next->view();
+            const auto crc = batch.base_offset() < checked_from ? CrcCheck::kYes : CrcCheck::kNo;
+            if (const Status intact = check_replayed(batch, expected, crc); !intact)
+                SEALANE_CO_CHECK(note_replayed_damage(*segment, intact.error().detail()));
+            expected = batch.next_offset();
+            for (std::size_t s = 0; s < opening.states.size(); ++s)
+                if (batch.base_offset() >= from[s])
+                    opening.states[s]->apply(batch, AppendOrigin::kAsIs);
+        }
+        if (i + 1 < segments.size() && std::max(expected, log_start) < end_of(i)) {
+            SEALANE_CO_CHECK(note_replayed_damage(
+                *segment, "no segment holds offset " + std::to_string(expected.value)
+            ));
         }
     }
     co_return co_await forget_purged_aborts();
 }
 
-// One wrong bit of a producer's id is a transaction that never ends. The log stays in use, for
-// without another replica there is nothing better, and most damage is in the records.
-void PartitionLog::Inner::check_replayed(
-    const Segment& segment,
-    const kafka::RecordBatchView& batch,
-    Offset expected,
-    Offset checked_from
-) {
-    if (replayed_damage) return;
-    Status right = batch.base_offset() < checked_from ? batch.check_crc() : Status{};
-    if (right && batch.base_offset() < expected)
-        right = fail(ErrorCode::kCorrupt, "offsets go back at " + std::to_string(expected.value));
-    if (right) return;
-    replayed_damage = Error(
-        ErrorCode::kCorrupt, files.path(segment.base, kLogSuffix) + ": " + right.error().detail()
-    );
+// Outside a transaction, the log stays in use, because there may be no other replica.
+Status PartitionLog::Inner::note_replayed_damage(const Segment& segment, const std::string& what) {
+    const std::string cause = files.path(segment.base, kLogSuffix) + ": " + what;
+    if (std::ranges::any_of(opening.states, &LogState::has_open_transaction)) {
+        return fail(
+            ErrorCode::kCorrupt, cause + ", and a transaction may have ended there." + kDamageAdvice
+        );
+    }
+    if (replayed_damage) return {};
+    replayed_damage = Error(ErrorCode::kCorrupt, cause);
     ++figures.corrupt_reads;
     log.error(
         "stored batch is corrupt; what is known of producers and transactions may be wrong",
         {{"partition", opening.topic_partition.to_string()}, {"cause", *replayed_damage}}
     );
     if (listener != nullptr) listener->on_damage(*replayed_damage);
+    return {};
+}
+
+bool PartitionLog::Inner::may_have_wrong_states() const {
+    return replayed_damage || (lacks_first_segments && bounds.log_start < segments.front()->base);
 }
 
 Task<Offset> PartitionLog::Inner::load_newest_snapshot(
@@ -121,6 +139,7 @@ void PartitionLog::Inner::take_snapshots(Offset at) {
 
 void PartitionLog::Inner::queue_states(Offset at) {
     last_snapshot = {.taken = shared.world.now()};
+    if (may_have_wrong_states()) return;
     for (const LogState* state : opening.states) {
         snapshots_to_write.push_back({at, at, state->suffix(), state->snapshot(at)});
         last_snapshot.size += snapshots_to_write.back().bytes.size();
@@ -128,11 +147,7 @@ void PartitionLog::Inner::queue_states(Offset at) {
 }
 
 void PartitionLog::Inner::snapshot_end() {
-    if (replayed_damage) {
-        last_snapshot = {.taken = shared.world.now()};  // the next opening is to find it too
-    } else {
-        queue_states(end);
-    }
+    queue_states(end);
     sync_requested = end;
     kick_sync();
 }

@@ -103,8 +103,11 @@ std::string describe_log(const ReplicaLog* log) {
         ", the last from leader epoch ",
         log->epoch_before(log->end).value
     );
-    if (log->unreadable > 0)
+    if (log->unreadable > 0) {
         text += concat("; ", log->unreadable, " of them are damaged and could not be repaired");
+    } else if (log->is(LogCondition::kDamaged)) {
+        text += "; its log is damaged, and could not be repaired exactly";
+    }
     return text;
 }
 

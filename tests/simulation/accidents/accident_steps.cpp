@@ -35,6 +35,12 @@ std::vector<std::string> draw_paths_to_delete(
         {kDataDirectory},
     };
     std::vector<std::string> paths = draw_one(rng, choices);
+    if (rng.chance(1, 4)) {
+        const auto is_snapshot = [](const std::string& path) {
+            return path.ends_with(".snapshot");
+        };
+        std::ranges::move(matching(directory, is_snapshot), std::back_inserter(paths));
+    }
     // Without its checkpoints, the broker cannot tell from its own disk that records are missing.
     if (rng.chance(1, 4)) {
         const auto is_checkpoint = [](const std::string& path) {

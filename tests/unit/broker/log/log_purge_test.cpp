@@ -68,6 +68,42 @@ class LogPurge : public ::testing::Test {
     std::int32_t sequence = 0;
 };
 
+class LogWithoutSegment : public LogPurge {
+ protected:
+    // The segments hold an aborted record, its marker, and a committed transaction.
+    void lose_segment_and_snapshots(Offset base) {
+        write_in_transaction("aborted");
+        ASSERT_TRUE(bench.world.run(bench.log->roll()));
+        end_transaction(kafka::ControlType::kAbort);
+        ASSERT_TRUE(bench.world.run(bench.log->roll()));
+        transaction("committed", kafka::ControlType::kCommit);
+        ASSERT_TRUE(bench.world.run(bench.log->close()));
+        for (const int at : {1, 2, 4}) replace_snapshot(Offset(at), BufferSlice::copy_of("lost"));
+        segment = bench.path(segment_file_name(base, kLogSuffix));
+        ASSERT_TRUE(bench.world.run(bench.world.files().rename(segment, segment + ".away")));
+    }
+    void expect_abort_after_restore() {
+        ASSERT_TRUE(bench.world.run(bench.world.files().rename(segment + ".away", segment)));
+        ASSERT_TRUE(bench.open(Offset(4), true));
+        EXPECT_EQ(aborted_count(), 1U);
+    }
+    std::string segment;
+};
+
+TEST_F(LogWithoutSegment, DoesNotOpenIfATransactionMayHaveEndedInTheGap) {
+    lose_segment_and_snapshots(Offset(1));
+    ASSERT_FALSE(bench.open(Offset(4), true));
+    expect_abort_after_restore();
+}
+
+TEST_F(LogWithoutSegment, TakesNoSnapshotThatWouldHideItsAbortedTransactions) {
+    lose_segment_and_snapshots(Offset(0));
+    ASSERT_TRUE(bench.open(Offset(4), true));
+    ASSERT_TRUE(bench.produce("later", "x"));
+    ASSERT_TRUE(bench.world.run(bench.log->close()));
+    expect_abort_after_restore();
+}
+
 TEST_F(LogPurge, AnAbortedTransactionIsListedAsLongAsItsMarkerExists) {
     transaction("aborted", kafka::ControlType::kAbort);
     transaction("committed", kafka::ControlType::kCommit);
