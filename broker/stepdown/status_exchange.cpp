@@ -49,6 +49,7 @@ void StatusExchange::on_request(const RequestContext& context, kafka::NodeStatus
     // TCP may deliver a request long after a network partition, even if its sender has ended. So
     // the first request after a silence says nothing about the present.
     const Duration silence = world_.now() - std::exchange(peer->second.heard_at, world_.now());
+    peer->second.called_at = world_.now();
     peer->second.status = std::move(status);
     if (silence > kStatusLifetime) peer->second.status.reset();
     if (context.listener == listener_ && roles_of(peer->first).is_broker)
@@ -166,6 +167,15 @@ NodeViews StatusExchange::views() const {
         nodes.peers.push_back(std::move(view));
     }
     return nodes;
+}
+
+std::int32_t StatusExchange::count_callers() const {
+    std::int32_t count = roles_of(services_.config.node_id).is_broker ? 1 : 0;
+    for (const auto& [id, peer] : peers_) {
+        const bool has_called = peer.called_at && world_.now() - *peer.called_at <= kStatusLifetime;
+        if (has_called && roles_of(id).is_broker) ++count;
+    }
+    return count;
 }
 
 std::vector<BrokerId> StatusExchange::unreachable() const {

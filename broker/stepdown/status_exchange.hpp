@@ -26,6 +26,8 @@ class StatusExchange {
     [[nodiscard]] NodeViews views() const;
     // The active brokers that this broker has failed to reach for a session timeout.
     [[nodiscard]] std::vector<BrokerId> unreachable() const;
+    // The brokers whose requests have arrived lately, including this one.
+    [[nodiscard]] std::int32_t count_callers() const;
     // When another broker last reached the inter-broker listener. Empty if none ever has.
     [[nodiscard]] std::optional<Instant> last_reached() const { return last_reached_; }
 
@@ -36,6 +38,7 @@ class StatusExchange {
         bool refuses = false;
         // The rest is about its inter-broker listener.
         std::optional<Instant> reached_at;
+        std::optional<Instant> called_at;  // its last request
         std::optional<Instant> failing_since;
         bool is_unreachable = false;
     };

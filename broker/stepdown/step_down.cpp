@@ -17,6 +17,8 @@ constexpr std::string_view kSyncTestFile = "/.sync-test";
 constexpr Duration kSuspiciousSilence = 2500ms;
 constexpr Duration kDemotionAllowance = 7s;
 constexpr Duration kIsrDelayStep = 100ms;
+// The next controller may be no easier to reach, and hand the role back.
+constexpr Duration kResignationPause = 30s;
 // An orchestrator may publish an address only while its broker is ready. So a demoted broker is
 // ready for the last part of each period.
 constexpr Duration kDemotedPeriod = 6min;
@@ -41,7 +43,7 @@ void StepDown::start(std::string inter_broker_listener) {
     tasks_.spawn([this]() -> Task<void> {
         while (co_await tasks_.sleep(kStepDownInterval)) decide();
     });
-    tasks_.spawn([this] { return resign_when_stalled(); });
+    tasks_.spawn([this] { return resign_when_impaired(); });
     tasks_.spawn([this] { return demote_as_controller(); });
     tasks_.spawn([this] { return test_disk_on_demand(); });
 }
@@ -105,10 +107,13 @@ void StepDown::log_change(const StepDownVerdict& before) {
         log_.warning("refusing clients, because other brokers have taken over");
 }
 
-Task<void> StepDown::resign_when_stalled() {
+Task<void> StepDown::resign_when_impaired() {
     while (co_await tasks_.sleep(kStepDownInterval)) {
-        if (verdict_.resigns_as_controller && services_.quorum.is_leader())
-            co_await services_.quorum.resign();
+        if (!verdict_.resigns_as_controller || !services_.quorum.is_leader()) continue;
+        co_await services_.quorum.resign();
+        if (verdict_.wants_fence) continue;
+        log_.warning("resigned as the controller, because more brokers reach another voter");
+        (void)co_await tasks_.sleep(kResignationPause);
     }
 }
 
@@ -164,6 +169,7 @@ kafka::NodeStatus StepDown::own_status() const {
         if (broker.fenced) status.fenced.push_back(id);
     }
     status.unreachable = exchange_.unreachable();
+    status.reached_by = exchange_.count_callers();
     status.disk_wait_ms = to_ms(disk_.wait(now));
     status.disk_latency_ms = to_ms(disk_.latency(now));
     status.disk_synced = disk_.has_synced_within(now, kSyncEvidenceLifetime);

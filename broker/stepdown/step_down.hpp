@@ -44,7 +44,7 @@ class StepDown {
     void decide();
     void find_offline_logs();
     void log_change(const StepDownVerdict& before);
-    [[nodiscard]] runtime::Task<void> resign_when_stalled();
+    [[nodiscard]] runtime::Task<void> resign_when_impaired();
     [[nodiscard]] runtime::Task<void> demote_as_controller();
     [[nodiscard]] runtime::Task<void> test_disk_on_demand();
     [[nodiscard]] kafka::NodeStatus own_status() const;

@@ -95,6 +95,17 @@ bool may_be_replaced_unseen(const NodeViews& nodes) {
            std::ranges::any_of(nodes.peers, is_absent_broker);
 }
 
+// As the controller, this node would fence brokers that another voter could keep. One such broker
+// is not enough, because the fault may as well be its own.
+bool is_harder_to_reach(const NodeViews& nodes) {
+    const kafka::NodeStatus& own = *nodes.self.status;
+    const auto is_better = [&own](const NodeView& peer) {
+        return peer.is_voter && node_has_controller(peer) && !node_is_stalled(peer) &&
+               peer.status->reached_by >= own.reached_by + 2;
+    };
+    return own.fenced.size() >= 2 && std::ranges::any_of(nodes.peers, is_better);
+}
+
 }  // namespace
 
 StepDownRule::StepDownRule(Duration session_timeout)
@@ -117,6 +128,8 @@ StepDownVerdict StepDownRule::decide(Instant now, const NodeViews& nodes) {
         verdict.clients = next_disconnect(now, voters_are_silent);
     }
     decide_on_disk(now, nodes, verdict);
+    if (hard_to_reach_.observe(now, is_harder_to_reach(nodes)))
+        verdict.resigns_as_controller = true;
     // Such a broker cannot update its metadata, so it would keep naming itself as the leader.
     if (verdict.fault != kNone && is_replaced_by_peers(nodes))
         verdict.clients = StepDownVerdict::Clients::kRefuse;

@@ -46,6 +46,7 @@ class StepDownRule {
     Hysteresis stalled_;
     Hysteresis stepped_down_;
     Hysteresis without_controller_;
+    Hysteresis hard_to_reach_{1s, 0s};
     int disconnects_ = 0;
     Instant disconnect_at_;
 };

@@ -36,7 +36,8 @@ struct NodeStatus {
     // if it can.
     std::string fault_kind;
     std::string fault_message;
-    bool disk_full = false;  // or read-only: it takes no records of producers
+    bool disk_full = false;       // or read-only: it takes no records of producers
+    std::int32_t reached_by = 0;  // brokers that can connect to the node, including itself
     // The metadata does not show these if they have no other replica, or if the quorum has failed.
     std::vector<OfflineLog> offline_logs;
 
@@ -54,6 +55,7 @@ struct NodeStatus {
         io.field("FaultMessage", m.fault_message, Since{0});
         io.field("DiskFull", m.disk_full, Since{0}, Tagged{54});
         io.field("OfflineLogs", m.offline_logs, Since{0}, Tagged{55});
+        io.field("ReachedBy", m.reached_by, Since{0}, Tagged{51});
     }
     friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };

@@ -84,6 +84,18 @@ TEST_F(SteppingDown, OnlyStallsInCloseSuccessionProlongTheReport) {
     EXPECT_EQ(after(3s), kOnlyReports);
 }
 
+TEST_F(SteppingDown, AControllerResignsIfTwoFencedBrokersReachAnotherVoter) {
+    nodes_ = healthy_nodes(5);
+    status(1).fenced = {BrokerId(4), BrokerId(5)};
+    status(1).reached_by = 3;
+    status(2).reached_by = 4;
+    EXPECT_EQ(after(1min), StepDownVerdict{});
+    status(2).reached_by = 5;
+    EXPECT_EQ(after(2s), StepDownVerdict{.resigns_as_controller = true});
+    status(1).fenced.clear();
+    EXPECT_EQ(after(1s), StepDownVerdict{});
+}
+
 TEST_F(SteppingDown, AnIdleDiskIsTestedBeforeItCountsAsFast) {
     status(2).disk_synced = status(3).disk_synced = false;
     EXPECT_FALSE(needs_disk_test(nodes_));
