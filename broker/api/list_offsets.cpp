@@ -64,17 +64,14 @@ Task<Status> look_up_offset(
             co_return Status{};
         case kLatestTiered:  // nothing is tiered: -1, -1
             co_return Status{};
-        case kMaxTimestamp: {
-            SEALANE_CO_TRY(const auto found, co_await partition->log().max_timestamp_record());
-            at_record(*answer, found, end);
-            co_return Status{};
-        }
         default: {
-            SEALANE_CO_TRY(
-                const auto found,
-                co_await partition->log().offset_for_timestamp(WallTime{timestamp}, end)
-            );
-            at_record(*answer, found, end);
+            PartitionLog& log = partition->log();
+            auto search = timestamp == kMaxTimestamp
+                              ? log.max_timestamp_record()
+                              : log.offset_for_timestamp(WallTime{timestamp}, end);
+            const auto found = co_await std::move(search);
+            if (!found) co_return fail(partition->note_failed_read(found.error()));
+            at_record(*answer, *found, end);
             co_return Status{};
         }
     }

@@ -1,5 +1,6 @@
 #include "broker/app/log_cleaner.hpp"
 
+#include "broker/log/bad_sectors.hpp"
 #include "broker/metadata/topic_decisions.hpp"
 
 namespace sealane::broker {
@@ -108,7 +109,9 @@ void LogCleaner::note_failure(const PartitionPtr& partition, const Error& cause)
         {{"partition", partition->id().to_string()}, {"cause", cause}}
     );
     if (for_good) uncleanable_.insert_or_assign(partition->id(), Uncleanable{partition, cause});
-    if (code == ErrorCode::kCorrupt) partition->note_damage(cause);
+    // An only replica tries again after an I/O error, because nothing could repair it.
+    if (is_log_damage(cause) && (for_good || partition->replica_count() > 1))
+        partition->note_damage(cause);
 }
 
 Task<bool> LogCleaner::pace(std::uint64_t bytes) {

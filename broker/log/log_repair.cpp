@@ -181,7 +181,9 @@ Task<Status> LogRepair::rewrite(std::span<const LogGap> gaps, Loss loss, SetAsid
             "the damaged bytes of " + offsets + ", which no replica could supply in full"
         };
         const auto write = [&](SegmentWriter& aside) {
-            return aside.append_file(gap.from, old, gap.begin, gap.end);
+            return aside.append_file(
+                gap.from, old, gap.begin, gap.end, SegmentWriter::Bytes::kDamaged
+            );
         };
         SEALANE_CO_CHECK(co_await store.save(log_.partition, reason, write));
     }

@@ -1,5 +1,6 @@
 #include "broker/log/stored_batches.hpp"
 
+#include "broker/log/bad_sectors.hpp"
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/set_aside.hpp"
@@ -56,7 +57,7 @@ Task<Result<IntactBatches>> IntactBatches::open(
     const std::string stem = concat(directory, "/", segment_file_name(base, ""));
     SEALANE_CO_TRY(
         const std::shared_ptr<runtime::File> file,
-        co_await files.open(concat(stem, kLogSuffix), runtime::OpenMode::kRead)
+        co_await open_damaged_file(files, concat(stem, kLogSuffix))
     );
     SEALANE_CO_TRY(const std::uint64_t size, file->size());
     DigestReader digest(topic_id, base);

@@ -1,5 +1,6 @@
 #include "broker/replication/partition.hpp"
 
+#include "broker/log/bad_sectors.hpp"
 #include "broker/log/epoch_turns.hpp"
 #include "common/base/mutants.hpp"
 
@@ -329,20 +330,18 @@ Task<Result<ReadResult>> Partition::read(
     request.to_be_sent = to_be_sent;
     auto outcome = co_await log_->read(request);
     if (closed_) co_return not_leader(id_);  // whatever the read met: its files are going
-    if (!outcome) {
-        if (outcome.error().code() == ErrorCode::kCorrupt) {
-            note_damage(outcome.error());
-            // Clients try again for this one, and by then another replica leads, or this one is
-            // mended. For the other they give up: right when there is no other copy.
-            if (replica_count_ > 1) {
-                co_return fail(ErrorCode::kKafkaStorageError, outcome.error().detail());
-            }
-        }
-        co_return fail(std::move(outcome).error());
-    }
+    if (!outcome) co_return fail(note_failed_read(std::move(outcome).error()));
     if (!outcome->records.empty()) result.next_offset = outcome->next_offset;
     result.records = std::move(outcome->records);
     co_return result;
+}
+
+// Clients retry a storage error, and by then another replica leads. They give up on corrupt
+// records, which is right if there is no other copy.
+Error Partition::note_failed_read(Error cause) {
+    if (closed_ || !is_log_damage(cause)) return cause;
+    note_damage(cause);
+    return replica_count_ > 1 ? Error(ErrorCode::kKafkaStorageError, cause.detail()) : cause;
 }
 
 Task<Status> Partition::truncate_to(Offset end) {

@@ -242,6 +242,8 @@ class Partition final : public LogListener {
         UpTo up_to = UpTo::kHighWatermark,
         bool to_be_sent = false  // as in LogRead
     );
+    // Notes the damage that the cause shows, if any. Returns the error for the client.
+    [[nodiscard]] Error note_failed_read(Error cause);
     // By the log's owner while it leads (replica links); followers find out by the epochs.
     [[nodiscard]] runtime::Task<Status> truncate_to(Offset end);
     [[nodiscard]] runtime::Task<Status> restart_at(Offset start);

@@ -123,7 +123,8 @@ Task<Result<BufferSlice>> Partition::compare_fetched(BufferSlice batches, Leader
         request.up_to = log_->end_offset();
         const auto own = co_await log_->read(request);
         SEALANE_CO_CHECK(check_follows(epoch));
-        if (!own && own.error().code() != ErrorCode::kCorrupt) co_return fail(own.error());
+        if (!own && own.error().code() != ErrorCode::kCorrupt)
+            co_return fail(note_failed_read(own.error()));
         std::size_t same = 0;
         Offset next = at;
         if (own) {

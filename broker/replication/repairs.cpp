@@ -55,6 +55,7 @@ bool Repairs::can_repair(const TopicPartition& id) const {
     const PartitionPtr partition = table_.find(id);
     if (partition != nullptr && !partition->log().offline_cause()) return true;
     const Error* cause = table_.fault(id);
+    if (partition == nullptr && cause != nullptr && cause->code() == ErrorCode::kIo) return true;
     return cause != nullptr &&
            (cause->code() == ErrorCode::kCorrupt || cause->code() == ErrorCode::kLogDirNotFound);
 }

@@ -23,6 +23,7 @@ constexpr AccidentName kAccidentNames[] = {
     {AccidentKind::kLostMachine, "lost-machine"},
     {AccidentKind::kForcedElection, "forced-election"},
     {AccidentKind::kDamagedElection, "damaged-election"},
+    {AccidentKind::kBadSectors, "bad-sectors"},
 };
 
 // The nodes of a plan of the replicated scenario that has three voters.

@@ -27,6 +27,7 @@ enum class AccidentKind {
     kLostMachine,
     kForcedElection,
     kDamagedElection,
+    kBadSectors,
 };
 [[nodiscard]] std::string_view name_of(AccidentKind kind);
 // Parses names that are separated by commas. An empty text means all kinds.

@@ -88,6 +88,8 @@ class AccidentSteps {
                 return force_election();
             case AccidentKind::kDamagedElection:
                 return elect_damaged_log();
+            case AccidentKind::kBadSectors:
+                return spoil_sectors();
         }
     }
 
@@ -193,6 +195,24 @@ class AccidentSteps {
         // A repair with batches from another stage of compaction needs an unclean election.
         if (partition_.topic == kCompactedTopic || partition_.topic.starts_with("__"))
             cluster_.allow_operator(true);
+    }
+
+    // One replica cannot read a segment, or each cannot read one with other offsets.
+    void spoil_sectors() {
+        const TopicPartition kept{kKeptTopic, PartitionId(0)};
+        Nodes victims = cluster_.replicas(kept);
+        if (rng_.chance(1, 2)) victims.resize(1);
+        stop_all();
+        std::string intact_from;
+        for (SimProcess* node : victims) {
+            const auto segments = segments_in(node->disk(), directory_of(kept));
+            const auto chosen = std::ranges::lower_bound(segments, intact_from);
+            if (segments.end() - chosen < 3) break;
+            cluster_.trace("EIO " + node->host() + " " + *chosen);
+            node->disk().open(*chosen, runtime::OpenMode::kRead).value()->make_unreadable();
+            intact_from = *std::next(chosen);
+        }
+        start_stopped_nodes();
     }
 
     void damage_metadata() {

@@ -36,6 +36,12 @@ class Inode {
         bytes_[at] ^= std::byte{0x10};
         rotten_ = true;
     }
+    // Bad sectors: the bytes are gone, and every read fails.
+    void make_unreadable() {
+        bytes_.assign(bytes_.size(), std::byte{0});
+        rotten_ = unreadable_ = true;
+    }
+    [[nodiscard]] bool is_unreadable() const { return unreadable_; }
     void note_read() {
         if (std::exchange(rotten_, false)) ++cold_reads_;
     }
@@ -59,6 +65,7 @@ class Inode {
     std::int64_t changes_ = 1;
     std::uint64_t truncations_ = 0;
     std::uint64_t cold_reads_ = 0;
+    bool unreadable_ = false;
     bool rotten_ = false;
     WallTime modified_;
     std::map<std::size_t, std::vector<std::byte>> before_;  // sector -> content at the last sync

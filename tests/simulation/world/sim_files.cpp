@@ -52,6 +52,7 @@ class SimFile final : public runtime::File, public runtime::FileTime {
 
     Task<Result<BufferSlice>> read_at(std::uint64_t at, std::size_t count) override {
         co_await world_.sleep(world_.disk().faults.latency);
+        if (inode_->is_unreadable()) co_return fail(ErrorCode::kIo, path_ + ": EIO (injected)");
         inode_->note_read();
         const auto& bytes = inode_->bytes();
         if (at >= bytes.size()) co_return BufferSlice{};
