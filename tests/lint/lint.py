@@ -168,7 +168,7 @@ def functions(path):
         stripped = line.strip()
         indent = len(line) - len(line.lstrip())
         if start is None:
-            opens = stripped.endswith("{") and re.search(r"\)\s*(const|noexcept|override|final|&|->|[\w:<>, *&]+)*\s*\{$", stripped)
+            opens = stripped.endswith("{") and re.search(r"\)(->|[\w:<>, *&])*\{$", stripped)
             keyword = re.match(r"(if|for|while|switch|else|do|try|catch|namespace|struct|class|enum|return|\[|})", stripped)
             if opens and not keyword and indent <= 8:
                 start, depth = number, indent
