@@ -1,7 +1,7 @@
 #include "broker/app/log_cleaner.hpp"
 
-#include "broker/log/bad_sectors.hpp"
 #include "broker/metadata/topic_decisions.hpp"
+#include "common/runtime/damaged_file.hpp"
 
 namespace sealane::broker {
 
@@ -110,7 +110,7 @@ void LogCleaner::note_failure(const PartitionPtr& partition, const Error& cause)
     );
     if (for_good) uncleanable_.insert_or_assign(partition->id(), Uncleanable{partition, cause});
     // An only replica tries again after an I/O error, because nothing could repair it.
-    if (is_log_damage(cause) && (for_good || partition->replica_count() > 1))
+    if (runtime::is_file_damage(cause) && (for_good || partition->replica_count() > 1))
         partition->note_damage(cause);
 }
 

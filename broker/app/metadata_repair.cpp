@@ -28,18 +28,32 @@ bool has_other_voters(const quorum::QuorumConfig& config) {
     });
 }
 
+// A read error may pass, and may concern every voter, so only an operator gives such a log up.
+Error with_metadata_advice(const Error& error, const std::string& path) {
+    if (error.code() != ErrorCode::kIo) return error.in("metadata log");
+    return {
+        ErrorCode::kIo,
+        error.detail() +
+            ". Repair the disk. Or, if the other voters run and form a majority, move " + path +
+            " out of the data directory and start again, which copies their metadata"
+    };
+}
+
 Task<Result<std::optional<Loss>>> find_loss(
     runtime::FileSystem& files, LogDirectory& directory, std::string path, bool is_repairing
 ) {
     const auto failed = directory.failed().find(metadata_partition());
     if (failed != directory.failed().end()) {
-        if (!quorum::is_damage(failed->second)) co_return fail(failed->second.in("metadata log"));
+        if (!quorum::is_damage(failed->second))
+            co_return fail(with_metadata_advice(failed->second, path));
         if (!directory.is_missing(failed->first)) co_return Loss{failed->second};
     }
     PartitionLog* log = directory.find(metadata_partition());
     quorum::StoredMetadata stored;
     if (log != nullptr) {
-        SEALANE_CO_TRY(stored, co_await quorum::read_stored_metadata(files, *log));
+        auto read = co_await quorum::read_stored_metadata(files, *log);
+        if (!read) co_return fail(with_metadata_advice(read.error(), path));
+        stored = *std::move(read);
     }
     const auto election = co_await quorum::read_election_state(files, path, stored.end.epoch);
     if (!election && !quorum::is_damage(election.error())) co_return fail(election.error());

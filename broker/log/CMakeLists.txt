@@ -12,6 +12,6 @@ sealane_library(sealane_broker_log
             partition_log.cpp segment.cpp segment_search.cpp segment_times.cpp tail_cache.cpp
     SELDOM disk_space.cpp log_clean_swap.cpp log_cut.cpp log_directory.cpp log_directory_checkpoint.cpp log_directory_identity.cpp log_directory_open.cpp
            log_directory_promises.cpp log_directory_remove.cpp log_metrics.cpp log_open.cpp log_search.cpp log_states.cpp log_verify.cpp
-           bad_sectors.cpp log_purge.cpp twin_file.cpp
+           log_purge.cpp twin_file.cpp
            log_repair.cpp log_repair_transactions.cpp log_survey.cpp segment_writer.cpp set_aside.cpp stored_batches.cpp
     DEPS sealane_broker_log_core sealane_runtime)

@@ -165,6 +165,7 @@ Task<Status> LogRepair::rewrite(std::span<const LogGap> gaps, Loss loss, SetAsid
         old = concat(log_.directory, "/", segment_file_name(base, kLogSuffix));
         SEALANE_CO_CHECK(co_await writer.append(base, {}));
     }
+    std::string unreadable;
     std::uint64_t position = 0;
     for (const LogGap& gap : gaps) {
         SEALANE_CO_CHECK(co_await writer.append_file(base, old, position, gap.begin));
@@ -181,13 +182,21 @@ Task<Status> LogRepair::rewrite(std::span<const LogGap> gaps, Loss loss, SetAsid
             "the damaged bytes of " + offsets + ", which no replica could supply in full"
         };
         const auto write = [&](SegmentWriter& aside) {
-            return aside.append_file(
-                gap.from, old, gap.begin, gap.end, SegmentWriter::Bytes::kDamaged
-            );
+            return aside.append_file(gap.from, old, gap.begin, gap.end);
         };
-        SEALANE_CO_CHECK(co_await store.save(log_.partition, reason, write));
+        const Status saved = co_await store.save(log_.partition, reason, write);
+        if (saved) continue;
+        if (saved.error().code() != ErrorCode::kIo || old.empty()) co_return saved;
+        unreadable += (unreadable.empty() ? "" : ", ") + offsets;
     }
     SEALANE_CO_CHECK(co_await writer.append_file(base, old, position, gaps.front().segment_size));
+    // The read error may pass, so the file itself is kept.
+    if (!unreadable.empty()) {
+        const SetAsideReason reason{
+            SetAsideKind::kLost, "a segment whose " + unreadable + " could not be read"
+        };
+        SEALANE_CO_CHECK(co_await store.move_file_in(log_.partition, reason, old));
+    }
     co_return co_await writer.finish();
 }
 

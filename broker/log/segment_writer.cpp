@@ -1,6 +1,5 @@
 #include "broker/log/segment_writer.hpp"
 
-#include "broker/log/bad_sectors.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/base/text.hpp"
 
@@ -24,17 +23,11 @@ Task<Status> SegmentWriter::append(Offset base, BufferChain bytes) {
 }
 
 Task<Status> SegmentWriter::append_file(
-    Offset base, std::string path, std::uint64_t begin, std::uint64_t end, Bytes bytes
+    Offset base, std::string path, std::uint64_t begin, std::uint64_t end
 ) {
     constexpr std::uint64_t kAtOnce = 1U << 20U;
     if (begin == end) co_return Status{};
-    SEALANE_CO_TRY(
-        const auto from,
-        co_await (
-            bytes == Bytes::kDamaged ? open_damaged_file(files_, path)
-                                     : files_.open(path, runtime::OpenMode::kRead)
-        )
-    );
+    SEALANE_CO_TRY(const auto from, co_await files_.open(path, runtime::OpenMode::kRead));
     for (std::uint64_t at = begin; at < end; at += kAtOnce) {
         const std::uint64_t count = std::min(kAtOnce, end - at);
         SEALANE_CO_TRY(auto piece, co_await from->read_at(at, count));

@@ -18,14 +18,9 @@ class SegmentWriter {
 
     // `base` names the file if these are its first bytes.
     [[nodiscard]] runtime::Task<Status> append(Offset base, BufferChain bytes);
-    // The same for the bytes [begin, end) of another file. Damaged ones may be unreadable.
-    enum class Bytes : std::uint8_t { kIntact, kDamaged };
+    // The same for the bytes [begin, end) of another file.
     [[nodiscard]] runtime::Task<Status> append_file(
-        Offset base,
-        std::string path,
-        std::uint64_t begin,
-        std::uint64_t end,
-        Bytes bytes = Bytes::kIntact
+        Offset base, std::string path, std::uint64_t begin, std::uint64_t end
     );
     // Makes the file durable under its name. The next append begins another.
     [[nodiscard]] runtime::Task<Status> finish();

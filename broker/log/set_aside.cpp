@@ -65,6 +65,18 @@ Task<Status> SetAsideStore::save(TopicPartition partition, SetAsideReason reason
     co_return Status{};
 }
 
+Task<Status> SetAsideStore::move_file_in(
+    TopicPartition partition, SetAsideReason reason, std::string file
+) {
+    auto& files = world_.files();
+    const std::string empty =
+        path(retired_directory_name(partition, world_.random_uuid(), kDeletedDirectorySuffix));
+    SEALANE_CO_CHECK(co_await files.make_directories(empty));
+    SEALANE_CO_TRY(const auto kept, co_await adopt(empty, std::move(partition), std::move(reason)));
+    SEALANE_CO_CHECK(co_await files.rename(file, kept + file.substr(file.rfind('/'))));
+    co_return co_await files.sync_directory(kept);
+}
+
 Task<Status> SetAsideStore::note_loss(TopicPartition partition, const std::string& what) {
     const auto nothing = [](SegmentWriter&) -> Task<Status> { co_return Status{}; };
     return save(std::move(partition), {SetAsideKind::kLost, "a note that " + what}, nothing);

@@ -42,6 +42,10 @@ class SetAsideStore {
     [[nodiscard]] runtime::Task<Result<std::string>> move_in(
         TopicPartition partition, SetAsideReason reason
     );
+    // The same for one segment of such a log.
+    [[nodiscard]] runtime::Task<Status> move_file_in(
+        TopicPartition partition, SetAsideReason reason, std::string file
+    );
     // Keeps what `write` writes. The directory appears only when all of it is durable.
     using Write = std::function<runtime::Task<Status>(SegmentWriter&)>;
     [[nodiscard]] runtime::Task<Status> save(

@@ -1,10 +1,10 @@
 #include "broker/log/stored_batches.hpp"
 
-#include "broker/log/bad_sectors.hpp"
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/set_aside.hpp"
 #include "common/base/text.hpp"
+#include "common/runtime/damaged_file.hpp"
 
 namespace sealane::broker {
 
@@ -57,7 +57,7 @@ Task<Result<IntactBatches>> IntactBatches::open(
     const std::string stem = concat(directory, "/", segment_file_name(base, ""));
     SEALANE_CO_TRY(
         const std::shared_ptr<runtime::File> file,
-        co_await open_damaged_file(files, concat(stem, kLogSuffix))
+        co_await runtime::open_damaged_file(files, concat(stem, kLogSuffix))
     );
     SEALANE_CO_TRY(const std::uint64_t size, file->size());
     DigestReader digest(topic_id, base);

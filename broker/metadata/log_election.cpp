@@ -29,7 +29,7 @@ BrokerId first_unreported(
 Duration time_to_wait(
     const Image& image, const PartitionState& state, const ReplicaLogs& logs, const BestLog& best
 ) {
-    if (best.is_in_doubt()) {
+    if (best.is_in_doubt() || best.completeness == Completeness::kUnknown) {
         const auto is_checking = [](const ReplicaLog& log) {
             return log.is(LogCondition::kChecking);
         };
@@ -37,7 +37,8 @@ Duration time_to_wait(
             return is_checking(log) && log.end > best.log->end;
         };
         if (std::ranges::any_of(logs, was_longer)) return kWaitForLongerLog;
-        if (logs.size() < state.replicas.size() || std::ranges::any_of(logs, is_checking))
+        if ((best.is_in_doubt() && logs.size() < state.replicas.size()) ||
+            std::ranges::any_of(logs, is_checking))
             return kWaitForAbsentReplicas;
     }
     return first_unreported(image, state, logs) == kNoBroker ? Duration::zero()

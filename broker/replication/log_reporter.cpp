@@ -73,6 +73,7 @@ LogCondition LogReporter::describe(const TopicPartition& id, const PartitionStat
         describe_epochs(incomplete->survey.epochs, log);
         return LogCondition::kDamaged;
     }
+    if (table_.has_longer_predecessor(id)) return LogCondition::kChecking;
     const PartitionPtr partition = table_.find(id);
     if (partition == nullptr || table_.fault(id) != nullptr ||
         state.has_lost_log(table_.context().self))

@@ -1,8 +1,8 @@
 #include "broker/replication/partition.hpp"
 
-#include "broker/log/bad_sectors.hpp"
 #include "broker/log/epoch_turns.hpp"
 #include "common/base/mutants.hpp"
+#include "common/runtime/damaged_file.hpp"
 
 namespace sealane::broker {
 
@@ -339,7 +339,7 @@ Task<Result<ReadResult>> Partition::read(
 // Clients retry a storage error, and by then another replica leads. They give up on corrupt
 // records, which is right if there is no other copy.
 Error Partition::note_failed_read(Error cause) {
-    if (closed_ || !is_log_damage(cause)) return cause;
+    if (closed_ || !runtime::is_file_damage(cause)) return cause;
     note_damage(cause);
     return replica_count_ > 1 ? Error(ErrorCode::kKafkaStorageError, cause.detail()) : cause;
 }

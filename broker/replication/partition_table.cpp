@@ -86,6 +86,26 @@ Task<Status> note_loss_once(SetAsideStore& store, TopicPartition partition, std:
     co_return co_await store.note_loss(std::move(partition), loss);
 }
 
+bool is_after_forced_election(const PartitionState& state, BrokerId self) {
+    return std::ranges::any_of(state.tails, [&](const auto& entry) {
+        return is_overruled(entry.second) && (entry.first == self || state.leader == self);
+    });
+}
+
+// A log that was set aside because its leader had the records may now be their only copy.
+Task<Status> note_logs_left_out(SetAsideStore& store, TopicPartition partition) {
+    std::string paths;
+    for (const SetAsideStore::Entry& entry : store.entries()) {
+        if (entry.reason.kind == SetAsideKind::kDamaged &&
+            entry.name.substr(0, entry.name.rfind('.')) == partition.to_string())
+            paths += (paths.empty() ? "" : ", ") + store.path(entry.name);
+    }
+    if (paths.empty()) co_return Status{};
+    co_return co_await note_loss_once(
+        store, partition, "an unclean election may have given up records that are in " + paths
+    );
+}
+
 Task<Status> note_missing_replica(
     runtime::FileSystem& files, SetAsideStore& store, TopicPartition partition
 ) {
@@ -365,6 +385,9 @@ Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& cha
     if (partition->config() != change.config || role == ReplicaRole::kNone) {
         partition->configure(change.config);
     }
+    const bool is_loss_possible =
+        !partition->history().was_in_sync() && is_after_forced_election(change.state, node_);
+    if (holds(change.state.isr, node_)) predecessors_.erase(change.id);
     partition->review_history(change.state, is_cleanup_paused(*image_));
     Status done{};
     if (change.state.leader == node_) {
@@ -375,6 +398,8 @@ Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& cha
     if (partition->role() != role || partition->leader_epoch() != epoch) {
         tell(partition, partition->role());
     }
+    if (is_loss_possible)
+        (void)co_await note_logs_left_out(directory_.set_aside_store(), change.id);
     co_return done;
 }
 
@@ -421,6 +446,7 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, LogsToKeep k
     for (const TopicPartition& id : gone) {
         closed[id] = withdraw(id);
         in_repair_.erase(id);
+        predecessors_.erase(id);
         failures_.erase(id);
     }
     std::erase_if(gone, [&keep](const TopicPartition& id) { return keep.contains(id); });

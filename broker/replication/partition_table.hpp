@@ -4,6 +4,7 @@
 // or moved away. Replicas whose logs are damaged stand in damaged() until they are rebuilt.
 
 #include "broker/log/log_directory.hpp"
+#include "broker/log/log_survey.hpp"
 #include "broker/metadata/image.hpp"
 #include "broker/metadata/topic_decisions.hpp"
 #include "broker/replication/partition.hpp"
@@ -143,6 +144,10 @@ class PartitionTable {
         return in_repair_.contains(id);
     }
     [[nodiscard]] runtime::Task<Status> open_repaired(TopicPartition id);
+    // Whether rebuild() has set aside a log that is longer than its new copy so far.
+    [[nodiscard]] bool has_longer_predecessor(const TopicPartition& id) const;
+    // Without a leader, that copy cannot finish. Puts the old log back, closed for a repair.
+    [[nodiscard]] runtime::Task<Result<ClosedLog>> take_back_predecessor(TopicPartition id);
 
  private:
     struct Change {
@@ -211,6 +216,7 @@ class PartitionTable {
     std::set<std::string, std::less<>> unfinished_;  // topics that lack space for a partition
     std::vector<PartitionPtr> not_removed_;          // their logs still refer to their states
     std::set<TopicPartition> in_repair_;
+    std::map<TopicPartition, ClosedLog> predecessors_;  // until the replica is in sync
     History history_ = History::kContinued;
     bool closed_ = false;
 };

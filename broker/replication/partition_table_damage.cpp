@@ -11,13 +11,49 @@ using runtime::Task;
 
 namespace {
 
-SetAsideReason reason_for_rebuild(const TopicPartition& id, ReplicaTail tail) {
+SetAsideReason reason_by_tail(const TopicPartition& id, ReplicaTail tail) {
     const std::string log = "a damaged or outdated log of " + id.to_string();
     if (is_overruled(tail))
         return {SetAsideKind::kLost, log + ", which an unclean election passed over"};
     if (tail == ReplicaTail::kCompared || tail == ReplicaTail::kUncompared)
         return {SetAsideKind::kDiverged, log + ", which may have records that its leader lacks"};
     return {SetAsideKind::kDamaged, log + ", which is copied anew from its leader"};
+}
+
+// `partition` is null if the log is not open.
+SetAsideReason reason_for_rebuild(
+    const TopicPartition& id, const PartitionPtr& partition, ReplicaTail tail, bool is_replaced
+) {
+    SetAsideReason reason = reason_by_tail(id, tail);
+    // This log is intact, so the cause tells the operator what to look for in it.
+    if (partition != nullptr && partition->fault() == Partition::Fault::kOutdated) {
+        reason.text += ": " + partition->damage()->detail();
+        if (has_lost_election(partition->tail()))
+            reason.kind = has_lost_election(tail) ? SetAsideKind::kLost : SetAsideKind::kDiverged;
+    }
+    if (reason.kind == SetAsideKind::kDamaged && is_replaced) {
+        reason = {
+            SetAsideKind::kDiverged,
+            "a directory that was put in the place of " + id.to_string() +
+                ", and that may have records that its leader lacks"
+        };
+    }
+    if (partition != nullptr && partition->fault() == Partition::Fault::kContradicting) {
+        reason = {
+            SetAsideKind::kLost,
+            "a log of " + id.to_string() +
+                " whose committed records are intact but differ from its leader's; either may be "
+                "wrong"
+        };
+    }
+    if (partition != nullptr && partition->history().guards_start()) {
+        reason = {
+            SetAsideKind::kLost,
+            "a log of " + id.to_string() +
+                " with records that its leader may have deleted under a reverted retention"
+        };
+    }
+    return reason;
 }
 
 }  // namespace
@@ -91,6 +127,7 @@ Task<Status> PartitionTable::open_failed(TopicPartition id) {
     const auto log = co_await directory_.reopen(id, settings_of(change));
     if (!log) co_return fail(log.error());
     in_repair_.erase(id);
+    predecessors_.erase(id);
     log_lines_.info("log opened after all", {{"topic", id.topic}, {"partition", id.partition}});
     Status done = co_await apply(std::move(change));
     changed_.notify_all();
@@ -110,41 +147,25 @@ Task<Status> PartitionTable::rebuild(TopicPartition id) {
         );
     }
     const PartitionPtr partition = withdraw(id);
-    SetAsideReason reason = reason_for_rebuild(id, state.tail_of(node_));
-    // This log is intact, so the cause tells the operator what to look for in it.
-    if (partition != nullptr && partition->fault() == Partition::Fault::kOutdated) {
-        reason.text += ": " + partition->damage()->detail();
-        if (has_lost_election(partition->tail()))
-            reason.kind = has_lost_election(state.tail_of(node_)) ? SetAsideKind::kLost
-                                                                  : SetAsideKind::kDiverged;
-    }
-    if (reason.kind == SetAsideKind::kDamaged && directory_.is_replaced(id)) {
-        reason = {
-            SetAsideKind::kDiverged,
-            "a directory that was put in the place of " + id.to_string() +
-                ", and that may have records that its leader lacks"
-        };
-    }
-    if (partition != nullptr && partition->fault() == Partition::Fault::kContradicting) {
-        reason = {
-            SetAsideKind::kLost,
-            "a log of " + id.to_string() +
-                " whose committed records are intact but differ from its leader's; either may be "
-                "wrong"
-        };
-    }
-    if (partition != nullptr && partition->history().guards_start()) {
-        reason = {
-            SetAsideKind::kLost,
-            "a log of " + id.to_string() +
-                " with records that its leader may have deleted under a reverted retention"
-        };
-    }
+    SetAsideReason reason =
+        reason_for_rebuild(id, partition, state.tail_of(node_), directory_.is_replaced(id));
+    const bool is_repairable =
+        reason.kind == SetAsideKind::kDamaged &&
+        (partition == nullptr || partition->fault() == Partition::Fault::kDamaged);
+    ClosedLog old = co_await directory_.unload_for_repair(
+        id, change.topic->id, Error(ErrorCode::kCorrupt, "being moved aside")
+    );
+    old.open_end = std::max({old.open_end, old.recovery_point, old.durable_end});
+    // The checkpoints no longer know a log that was taken back.
+    if (const auto known = predecessors_.extract(id); known && is_closed_for_repair(id))
+        old = known.mapped();
     auto kept = co_await directory_.set_aside(id, std::move(reason));
     if (!kept) {
         if (partition != nullptr) not_removed_.push_back(partition);
         co_return fail(std::move(kept).error());
     }
+    old.directory = *kept;
+    if (is_repairable && !kept->empty()) predecessors_.emplace(id, std::move(old));
     in_repair_.erase(id);
     made_states_.erase(id);
     log_lines_.warning(
@@ -171,6 +192,40 @@ Task<Result<ClosedLog>> PartitionTable::close_for_repair(TopicPartition id) {
     failures_.insert_or_assign(id, cause);
     in_repair_.insert(id);
     co_return co_await directory_.unload_for_repair(id, change.topic->id, cause);
+}
+
+bool PartitionTable::has_longer_predecessor(const TopicPartition& id) const {
+    const auto old = predecessors_.find(id);
+    const PartitionPtr copy = find(id);
+    return old != predecessors_.end() && copy != nullptr && copy->log_end() < old->second.open_end;
+}
+
+Task<Result<ClosedLog>> PartitionTable::take_back_predecessor(TopicPartition id) {
+    const auto turn = co_await turns_.take();
+    if (closed_) co_return fail(Error::stopped());
+    SEALANE_CO_TRY(const Change change, change_here(id));
+    if (change.state.leader != kNoBroker || !has_longer_predecessor(id))
+        co_return fail(ErrorCode::kReplicaNotAvailable);
+    ClosedLog& old = predecessors_.at(id);
+    auto& files = world_.files();
+    if (!co_await files.list(old.directory)) {
+        predecessors_.erase(id);
+        co_return fail(ErrorCode::kReplicaNotAvailable);
+    }
+    const std::string place = directory_.set_aside_store().path(id.to_string());
+    const Error cause(ErrorCode::kCorrupt, "its log is being checked");
+    const PartitionPtr copy = withdraw(id);
+    failures_.insert_or_assign(id, cause);
+    in_repair_.insert(id);
+    const SetAsideReason reason{SetAsideKind::kDamaged, "an unfinished copy of " + id.to_string()};
+    // If either step fails, the repair finds what is there.
+    if (co_await directory_.set_aside(id, reason))
+        (void)co_await files.rename(old.directory, place);
+    co_await directory_.unload(id, cause);
+    (void)co_await files.sync_directory(place.substr(0, place.rfind('/')));
+    co_await directory_.set_aside_store().forget_removed();
+    old.directory = place;
+    co_return old;
 }
 
 Task<Status> PartitionTable::open_repaired(TopicPartition id) {

@@ -48,7 +48,7 @@ const Repairs::Progress* Repairs::progress(const TopicPartition& id) const {
 
 Offset Repairs::durable_end(const TopicPartition& id) const {
     const ClosedLog& log = jobs_.at(id).log;
-    return std::max(log.recovery_point, log.durable_end);
+    return std::max({log.recovery_point, log.durable_end, log.open_end});
 }
 
 bool Repairs::can_repair(const TopicPartition& id) const {
@@ -78,6 +78,10 @@ Task<void> Repairs::run() {
 
 Task<void> Repairs::begin_jobs() {
     for (const TopicPartition& id : table_.leaderless()) {
+        if (table_.has_longer_predecessor(id)) {
+            if (auto old = co_await table_.take_back_predecessor(id))
+                jobs_.insert_or_assign(id, Job{*std::move(old)});
+        }
         const PartitionState* state = table_.image()->partition(id);
         if (state == nullptr || !state->has_lost_log(self_) || jobs_.contains(id) ||
             !can_repair(id))

@@ -40,7 +40,7 @@ class Repairs {
     [[nodiscard]] runtime::Task<void> stop();
     // Null if no repair has begun.
     [[nodiscard]] const Progress* progress(const TopicPartition& id) const;
-    // What the checkpoints say of a log that is under repair.
+    // Where a log that is under repair ended before.
     [[nodiscard]] Offset durable_end(const TopicPartition& id) const;
     // Whether the replica's files are at fault, or nothing is. A failing disk cannot be repaired.
     [[nodiscard]] bool can_repair(const TopicPartition& id) const;

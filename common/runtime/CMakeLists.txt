@@ -1,5 +1,5 @@
 sealane_library(sealane_runtime
-    SOURCES files.cpp network.cpp roaming_network.cpp roaming_stream.cpp shard_plan.cpp shards.cpp
+    SOURCES damaged_file.cpp files.cpp network.cpp roaming_network.cpp roaming_stream.cpp shard_plan.cpp shards.cpp
             task_group.cpp wait_queue.cpp world.cpp
     DEPS sealane_base sealane_asio)
 # Asio's code, compiled once (BOOST_ASIO_SEPARATE_COMPILATION).

@@ -653,6 +653,20 @@ def test_a_returning_replica_keeps_the_segment_that_a_forced_leader_lacks(cluste
     assert len(read_set_aside(cluster, kept)) == ledger.end
 
 
+def test_a_replica_takes_its_damaged_log_back_when_the_leader_is_lost_during_the_copy(start_cluster):
+    cluster = start_cluster(settings="follower.replication.throttled.rate: 1\n")
+    ledger = filled(cluster, [2, 1])
+    assert cluster.sealane("topic", "set", TOPIC, "follower.replication.throttled.replicas=*")[0] == 0
+    cluster.nodes[1].stop()
+    lost, first = segments(cluster.nodes[1])[:2]
+    lost.unlink()
+    cluster.nodes[1].start()
+    wait_for("the log to be set aside", lambda: list(cluster.nodes[1].data.glob(f"{TOPIC}-0.*-damaged")), 60)
+    cluster.nodes[2].kill()
+    force_election(cluster, f"candidate +broker 1 has offsets 0 to {ledger.end - 1}")
+    wait_for("the intact records", lambda: len(kcat.values(cluster.bootstrap, TOPIC)) >= ledger.end - int(first.stem), 60)
+
+
 def test_an_overruled_replica_can_lead_when_the_forced_leader_is_lost(cluster):
     ledger = filled(cluster, [1, 2])
     cluster.nodes[2].stop()

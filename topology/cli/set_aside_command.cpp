@@ -3,6 +3,7 @@
 
 #include "common/base/text.hpp"
 #include "common/kafka/records/control_record.hpp"
+#include "common/runtime/damaged_file.hpp"
 #include "topology/cli/cluster_command.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cluster/record_json.hpp"
@@ -39,8 +40,7 @@ Task<Result<std::uint64_t>> visit_intact_batches(
 ) {
     constexpr std::size_t kWindow = 4U << 20U;
     SEALANE_CO_TRY(
-        const auto file,
-        co_await context.world.files().open(std::move(path), runtime::OpenMode::kRead)
+        const auto file, co_await runtime::open_damaged_file(context.world.files(), std::move(path))
     );
     SEALANE_CO_TRY(const std::uint64_t size, file->size());
     std::uint64_t damaged = size;

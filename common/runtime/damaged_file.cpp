@@ -1,16 +1,14 @@
-#include "broker/log/bad_sectors.hpp"
+#include "common/runtime/damaged_file.hpp"
 
 #include "common/runtime/resources.hpp"
 
 #include <algorithm>
 
-namespace sealane::broker {
-
-using runtime::Task;
+namespace sealane::runtime {
 
 namespace {
 
-class DamagedFile final : public runtime::File {
+class DamagedFile final : public File {
  public:
     explicit DamagedFile(std::unique_ptr<File> file) : file_(std::move(file)) {}
 
@@ -41,17 +39,15 @@ class DamagedFile final : public runtime::File {
 
 }  // namespace
 
-bool is_log_damage(const Error& error) {
+bool is_file_damage(const Error& error) {
     const ErrorCode code = error.code();
     return code == ErrorCode::kCorrupt || code == ErrorCode::kIo ||
-           (code == ErrorCode::kPermissionDenied && !runtime::is_shortage(error));
+           (code == ErrorCode::kPermissionDenied && !is_shortage(error));
 }
 
-Task<Result<std::unique_ptr<runtime::File>>> open_damaged_file(
-    runtime::FileSystem& files, std::string path
-) {
-    SEALANE_CO_TRY(auto file, co_await files.open(std::move(path), runtime::OpenMode::kRead));
+Task<Result<std::unique_ptr<File>>> open_damaged_file(FileSystem& files, std::string path) {
+    SEALANE_CO_TRY(auto file, co_await files.open(std::move(path), OpenMode::kRead));
     co_return std::make_unique<DamagedFile>(std::move(file));
 }
 
-}  // namespace sealane::broker
+}  // namespace sealane::runtime
