@@ -5,6 +5,7 @@
 #include "common/kafka/records/batch_cursor.hpp"
 #include "common/link/link_topic.hpp"
 #include "mirror/link/link_types.hpp"
+#include "mirror/target/key_translation.hpp"
 
 #include <algorithm>
 
@@ -72,10 +73,26 @@ Task<Status> SchemaTranslator::check_used(const std::string& topic) {
 
 Task<Status> SchemaTranslator::add(const std::string& topic, const schemas::Schema& schema) {
     Topic& state = topics_.at(topic);
-    // No registry assigns a negative ID, so no consumer decodes these records with a wrong schema.
+    if (!state.notes) {
+        SEALANE_CO_TRY(
+            auto all,
+            co_await client::read_copy_notes(
+                context_.cluster, context_.half.link, context_.world.now() + kPatience
+            )
+        );
+        state.notes = std::move(all[topic]);
+    }
     if (schema.text.empty() && schema.id > 0) {
-        state.ids.emplace(schema.id, -schema.id);
-        co_return Status{};
+        const auto before = state.notes->ids.find(schema.id);
+        const bool is_registered =
+            before != state.notes->ids.end() &&
+            std::ranges::count(used_in(topic), before->second.latest, &kafka::LinkUsedSchema::id) >
+                0;
+        // No registry assigns a negative ID, so no consumer decodes its records with a wrong
+        // schema.
+        co_return co_await use_id(
+            topic, schema.id, is_registered ? before->second.latest : -schema.id
+        );
     }
     const std::string& prefix = context_.half.schemas.subject_prefix;
     SEALANE_CO_TRY(
@@ -99,8 +116,57 @@ Task<Status> SchemaTranslator::add(const std::string& topic, const schemas::Sche
              {"target_id", added.id}}
         );
     state.registered.emplace(schema.id, added);
-    state.ids.emplace(schema.id, added.id);
+    co_return co_await use_id(topic, schema.id, added.id);
+}
+
+Task<Status> SchemaTranslator::use_id(
+    const std::string& topic, schemas::SchemaId source, schemas::SchemaId target
+) {
+    Topic& state = topics_.at(topic);
+    if (state.ids.contains(source)) co_return Status{};
+    auto& noted = state.notes->ids;
+    client::TranslatedId note{state.id, source, target};
+    if (noted.contains(source)) {
+        note = noted.at(source);
+    } else if (std::ranges::any_of(noted, [target](const auto& other) {
+                   return other.second.first == target;
+               })) {
+        note.first = 0;  // two keys of the source would become one
+    }
+    if (std::exchange(note.latest, target) != target) {
+        SEALANE_CO_CHECK(co_await client::write_copy_note(
+            context_.cluster, context_.half.link, topic, note, context_.world.now() + kPatience
+        ));
+        noted[source] = note;
+    }
+    if (note.first != target) {
+        SEALANE_CO_TRY(const bool compacts, co_await may_compact(context_.cluster, topic));
+        if (compacts) state.unfit_for_keys.insert(source);
+    }
+    state.ids.emplace(source, target);
     co_return Status{};
+}
+
+Status SchemaTranslator::check_keys(const std::string& topic, const kafka::RecordBatch& batch)
+    const {
+    const std::set<schemas::SchemaId>& unfit = topics_.at(topic).unfit_for_keys;
+    if (unfit.empty()) return {};
+    SEALANE_TRY(
+        const auto ids,
+        schemas::ids_in(batch, {.keys = true, .copies_unframed = true}, batch->base_offset())
+    );
+    for (const auto& [id, use] : ids)
+        if (unfit.contains(id))
+            return fail(
+                ErrorCode::kInvalidRecord,
+                concat(
+                    "after a change of a registry, key schema ",
+                    id,
+                    " translates to another ID than before, or to that of another schema",
+                    changed_keys_text(topic, context_.half.cluster)
+                )
+            );
+    return {};
 }
 
 Task<Status> SchemaTranslator::prepare(std::string topic, std::vector<schemas::Schema> sent) {
@@ -139,6 +205,7 @@ Result<BufferSlice> SchemaTranslator::translate(
     while (true) {
         SEALANE_TRY(const auto batch, cursor.next());
         if (!batch) return all.joined();
+        if (framing.keys) SEALANE_CHECK(check_keys(topic, *batch));
         const auto translated =
             schemas::with_ids(*batch, framing, topics_.at(topic).ids, (*batch)->codec());
         if (!translated && translated.error().code() == ErrorCode::kNotFound)

@@ -3,6 +3,7 @@
 // in records. It lasts for one session, because the next one may read another cluster of a pair.
 // The link metadata topic lists the IDs in each target topic, and the registry must keep them.
 
+#include "common/link/copy_notes.hpp"
 #include "common/link/link_notebook.hpp"
 #include "common/schemas/registry.hpp"
 #include "common/schemas/schema_ids.hpp"
@@ -40,6 +41,9 @@ class SchemaTranslator {
         std::set<std::pair<schemas::SchemaId, std::string>> subjects;
         std::map<schemas::SchemaId, schemas::Registration> registered;
         schemas::IdMap ids;
+        std::optional<client::CopyNotes> notes;
+        // Source IDs that would change the identity of a key in a compacted topic.
+        std::set<schemas::SchemaId> unfit_for_keys;
     };
     [[nodiscard]] std::vector<kafka::LinkUsedSchema> used_in(const std::string& topic) const;
     [[nodiscard]] runtime::Task<Result<std::int64_t>> checksum_of(schemas::SchemaId id);
@@ -47,6 +51,11 @@ class SchemaTranslator {
     [[nodiscard]] runtime::Task<Status> add(
         const std::string& topic, const schemas::Schema& schema
     );
+    [[nodiscard]] runtime::Task<Status> use_id(
+        const std::string& topic, schemas::SchemaId source, schemas::SchemaId target
+    );
+    [[nodiscard]] Status check_keys(const std::string& topic, const kafka::RecordBatch& batch)
+        const;
 
     const HalfContext& context_;
     schemas::Registry registry_;

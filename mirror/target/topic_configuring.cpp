@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/client/topic_settings.hpp"
+#include "common/link/copy_notes.hpp"
 #include "common/link/link_order.hpp"
 #include "mirror/target/topic_keeper.hpp"
 
@@ -147,6 +148,7 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
     const config::TopicPolicy policy = policy_of(topic);
     const config::Retention asked =
         with_pair_minimums(asked_retention(topic, policy, half.kind), topic, policy);
+    co_await note_unasked_compaction(topic, asked, there);
     const bool is_first = !passed_on(board_.topics[topic.name]);
     std::vector<SettingChange> changes = changes_from_source(topic, there, shared);
     keep_following(changes, topic, policy, there);
@@ -209,6 +211,37 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
     }
     warn(topic.name, &CarriedTopic::unapplied, std::move(unapplied));
     co_return warning;
+}
+
+Task<void> TopicKeeper::note_unasked_compaction(
+    const Topics::Topic& topic, const config::Retention& asked, const TargetSettings& there
+) {
+    const HalfConfig& half = board_.context.half;
+    const std::string key = "cleanup.policy";
+    if (!half.pair.empty() || !asked.contains(key) || asked.at(key).contains("compact") ||
+        !there.contains(key) || !there.at(key).value.contains("compact"))
+        co_return;
+    // The source may just have ended its own compaction.
+    const bool was_asked =
+        std::ranges::any_of(board_.topics[topic.name].configs, [&key](const Topics::Config& one) {
+            return one.name == key && one.value.contains("compact");
+        });
+    if (was_asked || !co_await has_begun(topic)) co_return;
+    client::ClusterClient& cluster = board_.context.cluster;
+    const client::TopicInfo* const copy = cluster.metadata().topic(target_of(topic.name));
+    if (copy == nullptr) co_return;
+    const Status noted = co_await client::write_copy_note(
+        cluster,
+        half.link,
+        copy->name,
+        client::UnaskedCompaction{copy->id},
+        board_.world().now() + kPatience
+    );
+    if (!noted)
+        log_.warning(
+            "the copy was compacted, and that cannot be recorded; run sealane link verify",
+            {{"link", half.link}, {"topic", topic.name}, {"error", noted.error()}}
+        );
 }
 
 void TopicKeeper::note_applied(

@@ -6,6 +6,7 @@
 #include "common/kafka/messages/mirror_restore.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
+#include "mirror/target/key_translation.hpp"
 #include "mirror/target/topic_keeper.hpp"
 
 #include <algorithm>
@@ -148,7 +149,15 @@ Task<Result<std::string>> TopicKeeper::fit_target(Topics::Topic topic, const Tar
     const client::TopicInfo* existing = cluster.metadata().topic(target);
     if (existing == nullptr)
         co_return fail(ErrorCode::kLeaderNotAvailable, "topic " + target + " is not visible yet");
-    SEALANE_CO_TRY(topic.partition_count, co_await fit_partitions(topic, *existing));
+    client::TopicInfo copy = *existing;
+    if (!board_.topics[topic.name].ready) {
+        SEALANE_CO_TRY(std::string obstacle, co_await check_key_translation(board_, topic, copy));
+        if (!obstacle.empty()) {
+            warn(topic.name, &CarriedTopic::blocker, std::move(obstacle));
+            co_return "";
+        }
+    }
+    SEALANE_CO_TRY(topic.partition_count, co_await fit_partitions(topic, std::move(copy)));
     SEALANE_CO_TRY(std::string trouble, co_await fit_settings(topic, now));
     // The backlog would expire on arrival, and never be copied again. A copy that has begun
     // continues, because new records are safer at both clusters.

@@ -131,6 +131,10 @@ class TopicKeeper {
     [[nodiscard]] std::vector<SettingChange> changes_from_source(
         const Topics::Topic& topic, const TargetSettings& there, bool shared
     ) const;
+    // Call it before the settings are corrected, which erases the evidence.
+    [[nodiscard]] runtime::Task<void> note_unasked_compaction(
+        const Topics::Topic& topic, const config::Retention& asked, const TargetSettings& there
+    );
     // Whether the link may have written to the target topic already.
     [[nodiscard]] runtime::Task<bool> has_begun(const Topics::Topic& topic);
     // Adds partitions if it may. Returns how many of the source's the target then has.

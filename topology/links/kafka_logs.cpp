@@ -3,28 +3,16 @@
 #include "common/audit/audit_event.hpp"
 #include "common/base/text.hpp"
 #include "common/client/list_offsets.hpp"
-#include "common/client/topic_settings.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/failover/carried_ranges.hpp"
-#include "common/kafka/messages/cluster.hpp"
 #include "common/link/kafka_tail.hpp"
-#include "common/link/record_stream.hpp"
 #include "topology/links/link_lag.hpp"
-#include "topology/links/retained_since.hpp"
 #include "topology/model/reverse_link.hpp"
 
 namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-
-// -1 if there is none, or if compaction or tiered storage can leave a log smaller than that.
-std::int64_t size_limit(client::TopicSettings settings) {
-    if (settings["cleanup.policy"].value.contains("compact") ||
-        settings["remote.storage.enable"].value == "true")
-        return -1;
-    return config::parse_int(settings["retention.bytes"].value).value_or(-1);
-}
 
 class KafkaLogs {
  public:
@@ -75,69 +63,6 @@ class KafkaLogs {
         co_return cause;
     }
 
-    Task<Result<std::string>> find_trimmed_starts() {
-        const auto starts = co_await list_copies(client::StartAt::earliest());
-        std::map<TopicPartition, client::LogRange> deleted;  // in the source's offsets
-        std::vector<std::string> topics;
-        for (const auto& [partition, copy] : copies_) {
-            SEALANE_CO_TRY(const auto start, starts.at(partition));
-            const auto& ranges = copy.position.ranges;
-            const Offset from = std::max(copy.status->source_start, ranges.front().source);
-            const Offset to = failover::translated_back(ranges, start.offset).value_or(from);
-            if (to <= from) continue;
-            deleted[partition] = {from, to};
-            if (topics.empty() || topics.back() != partition.topic)
-                topics.push_back(partition.topic);
-        }
-        if (deleted.empty()) co_return "";
-        const std::vector<std::string> keys{
-            "cleanup.policy", "remote.storage.enable", "retention.bytes", "retention.ms"
-        };
-        SEALANE_CO_TRY(
-            auto settings, co_await client::read_topic_settings(target_, topics, keys, deadline_)
-        );
-        // The mirror judges the standby's retention, so it excuses records here.
-        std::map<TopicPartition, client::StartAt> places;
-        const auto sizes = co_await read_limited_sizes(deleted, settings);
-        for (const auto& [partition, range] : deleted) {
-            client::TopicSettings retention = settings[partition.topic];
-            // Kafka deletes by size only what leaves at least retention.bytes.
-            if (sizes.contains(partition) && sizes.at(partition) < size_limit(retention))
-                retention.erase("retention.bytes");
-            if (const auto since = retained_since(retention, source_.world().wall()))
-                places.emplace(partition, client::StartAt::time(*since));
-        }
-        const auto unexpired = co_await client::list_offsets(source_, places, false, deadline_);
-        for (const auto& [partition, found] : unexpired) {
-            if (!found) co_return fail(found.error());
-            client::LogRange range = deleted.at(partition);
-            if (found->offset == kNoOffset || found->offset >= range.to) continue;
-            range.from = std::max(range.from, found->offset);
-            SEALANE_CO_TRY(
-                const auto first,
-                co_await client::first_committed(
-                    source_, partition, range, deadline_ - source_.world().now()
-                )
-            );
-            if (first)
-                co_return concat(
-                    partition.to_string(),
-                    ": ",
-                    status_.to,
-                    " has deleted unexpired records that ",
-                    status_.from,
-                    " has below offset ",
-                    range.to.value,
-                    "; delete the topic at ",
-                    status_.to,
-                    " to copy it again, or trim it at ",
-                    status_.from,
-                    " too"
-                );
-        }
-        co_return "";
-    }
-
     Task<Result<std::string>> find_own_topics(const Link& link, const Link& reverse) {
         SEALANE_CO_TRY(const auto topics, co_await carried_topics(target_, link, deadline_));
         std::map<TopicPartition, client::StartAt> places;
@@ -175,40 +100,6 @@ class KafkaLogs {
         co_return co_await client::list_offsets(target_, std::move(places), false, deadline_);
     }
 
-    // Returns the largest replica's size, because any replica may have been the leader that
-    // deleted.
-    Task<std::map<TopicPartition, std::int64_t>> read_limited_sizes(
-        const std::map<TopicPartition, client::LogRange>& partitions,
-        std::map<std::string, client::TopicSettings>& settings
-    ) {
-        std::map<TopicPartition, std::int64_t> sizes;
-        kafka::DescribeLogDirsRequest request;
-        auto& topics = request.topics.emplace();
-        for (const auto& [partition, range] : partitions) {
-            if (size_limit(settings[partition.topic]) < 0) continue;
-            if (topics.empty() || topics.back().topic != partition.topic)
-                topics.push_back({partition.topic, {}});
-            topics.back().partitions.push_back(partition.partition);
-        }
-        if (topics.empty()) co_return sizes;
-        for (const BrokerId broker : target_.metadata().broker_ids()) {
-            const auto response = co_await target_.send_to(
-                broker,
-                client::Lane::kControl,
-                request,
-                std::min(deadline_, target_.world().now() + 2s)
-            );
-            if (!response) continue;
-            for (const auto& directory : response->results)
-                for (const auto& topic : directory.topics)
-                    for (const auto& log : topic.partitions) {
-                        std::int64_t& size = sizes[{topic.name, log.partition_index}];
-                        size = std::max(size, log.partition_size);
-                    }
-        }
-        co_return sizes;
-    }
-
     client::ClusterClient& source_;
     client::ClusterClient& target_;
     const LinkStatus& status_;
@@ -226,10 +117,9 @@ Task<Result<std::string>> check_kafka_logs(
     KafkaLogs logs(*source, *target, status, deadline);
     SEALANE_CO_TRY(std::string cause, co_await logs.find_lost_ends());
     if (!cause.empty() || link.kind != LinkKind::kReplica) co_return cause;
-    SEALANE_CO_TRY(cause, co_await logs.find_trimmed_starts());
     const Link* const reverse = reverse_link(pool.topology(), link);
     // Between two waves, both clusters have topics of their own.
-    if (!cause.empty() || reverse == nullptr || !status.drilled.empty()) co_return cause;
+    if (reverse == nullptr || !status.drilled.empty()) co_return cause;
     co_return co_await logs.find_own_topics(link, *reverse);
 }
 

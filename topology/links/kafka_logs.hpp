@@ -1,6 +1,6 @@
 #pragma once
 // Apache Kafka cannot protect a link's copies. It may lose their ends in a power failure, and lets
-// admins trim them and create topics beside them. The link's positions show none of that.
+// admins create topics beside them. The link's positions show none of that.
 
 #include "topology/links/link_status.hpp"
 

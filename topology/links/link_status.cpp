@@ -15,6 +15,7 @@
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_lease.hpp"
 #include "topology/links/link_rpo.hpp"
+#include "topology/links/shrunk_copies.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/reverse_link.hpp"
 
@@ -441,6 +442,7 @@ Task<LinkStatus> status_of_ends(ClusterPool& pool, const Link& link, Instant dea
         status.cause = count_text(status.expired) + " records expired in " + link.from.value +
                        " before they were replicated";
     co_await judge_kafka_standby(pool, link, status, deadline);
+    co_await judge_copies(pool, link, find_trimmed_copy, status, deadline);
     co_await explain_authority(pool, link, lag.has_value(), status, deadline);
     co_return status;
 }

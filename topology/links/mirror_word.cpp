@@ -9,6 +9,7 @@
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_rpo.hpp"
 #include "topology/links/mirror_page.hpp"
+#include "topology/links/shrunk_copies.hpp"
 
 #include <boost/json/parse.hpp>
 
@@ -28,12 +29,24 @@ constexpr Duration kMirrorPatience = 5s;
 constexpr Duration kLinkPatience = 10s;
 constexpr Duration kSourceReportsWithin = 2s;
 constexpr Duration kFirstReportWithin = 3s;
+constexpr Duration kMirrorStartsWithin = 5s;
 
 // Only links that should move can be worse than they look. Of one whose cluster does not answer the
 // mirror may know more than we do.
 bool should_move(const LinkStatus& status) {
     return status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging ||
-           status.verdict == LinkHealth::kUnreachable;
+           status.verdict == LinkHealth::kUnreachable || status.verdict == LinkHealth::kStarting;
+}
+
+// A mirror that is starting has not found the link's faults yet. A pair is judged by its sync
+// state.
+void judge_start(const Link& link, const json::object& entry, LinkStatus& status) {
+    if (!link.pair.empty() || status.verdict != LinkHealth::kOk ||
+        link_health_named(text_of(entry, "verdict")) != LinkHealth::kStarting)
+        return;
+    status.verdict = LinkHealth::kStarting;
+    status.cause = text_of(entry, "cause");
+    if (status.cause.empty()) status.cause = "the mirror is connecting, or reading its positions";
 }
 
 void take_lag(const json::object& entry, LinkStatus& status) {
@@ -290,6 +303,11 @@ void add_mirror_word(
     judge_rpo(*link, status);
     if (link->or_to && status.verdict == LinkHealth::kOk)
         judge_standby_half(topology, *link, pages, status);
+    const auto page = pages.find(std::string(topology.domain_of(status.to)));
+    if (page == pages.end() || !page->second) return;
+    if (const json::object* const entry =
+            entry_of(*page->second, status.link, "producer", status.to))
+        judge_start(*link, *entry, status);
 }
 
 namespace {
@@ -346,6 +364,8 @@ Task<void> judge_stored_report(
     entry["missing_topics"] =
         json::array(report->missing_topics.begin(), report->missing_topics.end());
     judge_entry(entry, "producer", status);
+    if (const Link* const link = pool.topology().find_link(status.link))
+        judge_start(*link, entry, status);
 }
 
 // Kafka omits the names that a client may not describe, and only its ACLs reveal that.
@@ -371,7 +391,7 @@ Task<void> warn_of_unseen_denials(
         );
 }
 
-Task<std::vector<LinkStatus>> gather_links(
+Task<std::vector<LinkStatus>> gather_links_once(
     ClusterPool& pool, std::vector<const Link*> links, MissingReport missing, Instant deadline
 ) {
     std::set<std::string> clusters;
@@ -393,6 +413,28 @@ Task<std::vector<LinkStatus>> gather_links(
     }
     co_await questions.join();
     for (LinkStatus& one : all) add_mirror_word(pool.topology(), pool.mirrors(), pages, one);
+    co_return all;
+}
+
+Task<std::vector<LinkStatus>> gather_links(
+    ClusterPool& pool, std::vector<const Link*> links, MissingReport missing, Instant deadline
+) {
+    const Instant last_try =
+        std::min(deadline + -kMirrorStartsWithin, pool.world().now() + kMirrorStartsWithin);
+    auto all = co_await gather_links_once(pool, links, missing, deadline);
+    while (std::ranges::count(all, LinkHealth::kStarting, &LinkStatus::verdict) > 0 &&
+           pool.world().now() < last_try) {
+        co_await pool.world().sleep(250ms);
+        all = co_await gather_links_once(pool, links, missing, deadline);
+    }
+    // A link that has waited for a lost cluster may have used up the deadline.
+    const Instant limit = pool.world().now() + kLinkPatience;
+    runtime::TaskGroup samples(pool.world());
+    for (std::size_t i = 0; i < links.size(); ++i)
+        samples.spawn([&, i] {
+            return judge_copies(pool, *links[i], find_compacted_copy, all[i], limit);
+        });
+    co_await samples.join();
     co_return all;
 }
 

@@ -5,6 +5,7 @@
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_loss.hpp"
 #include "topology/links/refetched_records.hpp"
+#include "topology/links/shrunk_copies.hpp"
 #include "topology/links/wave_name.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -75,6 +76,16 @@ Task<bool> is_source_truncated(ClusterPool& pool, const Link& link, LinkStatus s
     co_return asked.front().cause.contains("SOURCE_TRUNCATED");
 }
 
+// Returns the cause if the target may lack records below its position, and else an empty text.
+Task<std::string> find_target_loss(ClusterPool& pool, const Link& link, LinkStatus status) {
+    if (status.verdict == LinkHealth::kBroken && !link.has_kafka())
+        status.verdict = LinkHealth::kOk;
+    const Instant deadline = pool.world().now() + kCountPatience;
+    co_await judge_copies(pool, link, find_trimmed_copy, status, deadline);
+    co_await judge_copies(pool, link, find_compacted_copy, status, deadline);
+    co_return status.verdict == LinkHealth::kBroken ? status.verdict_and_cause() : "";
+}
+
 // Replaces what the mirror knew last with the ends of both clusters, if both report them.
 Task<void> count_loss(ClusterPool& pool, FailoverPlan& plan, Instant deadline) {
     const Link& link = plan.link;
@@ -83,12 +94,11 @@ Task<void> count_loss(ClusterPool& pool, FailoverPlan& plan, Instant deadline) {
         co_await link_status(pool, link, std::min(deadline, pool.world().now() + kCountPatience));
     if (!status.lag_is_known) co_return;
     bool has_diverged = status.verdict == LinkHealth::kBroken;
-    // A broken Kafka link's target may lack records below its position.
-    if (link.pair.empty() && !(has_diverged && link.has_kafka()))
-        has_diverged = co_await is_source_truncated(pool, link, status);
+    const std::string at_target = co_await find_target_loss(pool, link, status);
+    if (link.pair.empty())
+        has_diverged = !at_target.empty() || co_await is_source_truncated(pool, link, status);
     if (has_diverged || co_await has_lost_records(pool, link)) {
-        if (link.has_kafka() && status.verdict == LinkHealth::kBroken)
-            plan.source_text += ".\nThe link is " + status.verdict_and_cause();
+        if (!at_target.empty()) plan.source_text += ".\nThe link is " + at_target;
         for (PartitionLoss& one : loss.known.partitions) one.records.reset();
         co_return;
     }

@@ -62,6 +62,19 @@ class LiveKeys {
                 );
         }
     }
+    // Unless the source's log `is_whole`, retention may have removed a key there.
+    void judge_deleted(Offset carried_to, bool is_whole, PartitionVerdict& verdict) const {
+        for (const auto& [key, sides] : keys_) {
+            const auto& [source, target] = sides;
+            const bool is_deleted =
+                source.offset == kNoOffset ? is_whole : !source.value && source.offset < carried_to;
+            if (is_deleted && target.value)
+                verdict.differs(
+                    "target offset " + std::to_string(target.offset.value) +
+                    ": the source does not have its key"
+                );
+        }
+    }
 
  private:
     static constexpr std::size_t kMostKeys = 500'000;  // later keys are not judged
@@ -97,6 +110,7 @@ class Comparison {
           verdict_(verdict) {}
 
     [[nodiscard]] ContentMatch& match() { return match_; }
+    [[nodiscard]] const LiveKeys& keys() const { return keys_; }
     void note_source(const kafka::Record& record) {
         if (compacted_) keys_.at_source(record);
     }
@@ -209,6 +223,7 @@ Task<Status> count_deleted_contents(
 Task<Status> compare_contents(
     ComparedSides sides,
     const kafka::LinkPosition* carried,
+    bool is_standby,
     PartitionVerdict& verdict,
     std::function<void(std::int64_t)> progress
 ) {
@@ -245,6 +260,16 @@ Task<Status> compare_contents(
     const Status status =
         co_await walk_by_contents(source, target, both, verdict, std::move(progress));
     if (status) both.finish();
+    if (status && is_standby && carried != nullptr) {
+        both.keys().judge_deleted(carried_to, sides.source_extent.start == Offset(0), verdict);
+        verdict.never_replicated =
+            std::max<std::int64_t>(0, sides.source_extent.start - carried_to);
+        if (carried->others != kNoOffset)
+            verdict.differs(
+                "another producer has written to the standby, from target offset " +
+                std::to_string(carried->others.value) + " on"
+            );
+    }
     co_await source.stop();
     co_await target.stop();
     co_return status;

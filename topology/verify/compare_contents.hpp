@@ -7,10 +7,12 @@
 
 namespace sealane::topology {
 
-// `carried`: as the link has noted it before the ends were looked up; null: nothing.
+// `carried`: as the link has noted it before the ends were looked up; null: nothing. A standby must
+// have no records and no live keys of its own.
 [[nodiscard]] runtime::Task<Status> compare_contents(
     ComparedSides sides,
     const kafka::LinkPosition* carried,
+    bool is_standby,
     PartitionVerdict& verdict,
     std::function<void(std::int64_t)> progress
 );

@@ -3,8 +3,6 @@
 #include "common/base/text.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/config/retention.hpp"
-#include "common/config/scalar.hpp"
-#include "topology/links/retained_since.hpp"
 
 #include <algorithm>
 
@@ -33,15 +31,6 @@ client::TopicSettings excused_retention(
     for (const auto& [name, value] : values)
         if (at_source != nullptr || !policy.follows(name)) excused[name].value = value;
     return excused;
-}
-
-std::optional<WallTime> required_since(
-    const Link& link, const client::TopicSettings& retention, WallTime now
-) {
-    const auto retained = retained_since(retention, now);
-    if (!retained || link.begin == "earliest") return retained;
-    const auto begin = config::parse_time(link.begin);
-    return begin ? std::optional(std::max(*begin, *retained)) : std::nullopt;
 }
 
 runtime::Task<Result<Offset>> first_required_offset(

@@ -4,6 +4,7 @@
 // them.
 
 #include "common/client/topic_settings.hpp"
+#include "topology/links/retained_since.hpp"
 #include "topology/verify/compare_replica.hpp"
 
 #include <optional>
@@ -16,13 +17,6 @@ namespace sealane::topology {
     const config::TopicPolicy& policy,
     const client::TopicSettings* at_source,
     const client::TopicSettings* at_target
-);
-
-// The target must have every replicated record with this timestamp or a later one. No value: no
-// time separates the records that it may lack, for example under `retention.bytes`. An unknown
-// limit excuses nothing.
-[[nodiscard]] std::optional<WallTime> required_since(
-    const Link& link, const client::TopicSettings& retention, WallTime now
 );
 
 // The first source offset that the target must have; the source's end if there is none.

@@ -156,6 +156,9 @@ class LinkVerification {
             jobs_.clear();
             SEALANE_CO_CHECK(co_await list_partitions(topics));
         }
+        if (schemas_ != nullptr)
+            SEALANE_CO_CHECK(co_await schemas_->learn_deleted(target_, link_.name.value, deadline())
+            );
         if (link_.kind == LinkKind::kAggregate && !kept_)
             SEALANE_CO_CHECK(co_await read_positions(topics));
         std::vector<Job*> all;
@@ -406,7 +409,8 @@ class LinkVerification {
         const auto* position = kept_->position_of(
             source_.metadata().cluster_id(), job.verdict.source, job.verdict.target.topic
         );
-        co_return co_await compare_contents(job.sides, position, job.verdict, progress);
+        const bool is_standby = link_.into_kafka && !co_await is_idle();
+        co_return co_await compare_contents(job.sides, position, is_standby, job.verdict, progress);
     }
 
     Task<Status> verify(Job& job) {

@@ -1,10 +1,16 @@
 #include "topology/verify/schema_comparison.hpp"
 
+#include "common/link/copy_notes.hpp"
 #include "common/store/web_formats.hpp"
 
 #include <algorithm>
 
 namespace sealane::topology {
+namespace {
+
+constexpr const char* kUnknownAtTarget = "unknown at the target";
+
+}  // namespace
 
 Result<std::unique_ptr<SchemaComparison>> SchemaComparison::open(
     runtime::World& world, const Topology& topology, const Link& link
@@ -24,6 +30,25 @@ Result<std::unique_ptr<SchemaComparison>> SchemaComparison::open(
     );
 }
 
+runtime::Task<Status> SchemaComparison::learn_deleted(
+    client::ClusterClient& target, std::string link, Instant deadline
+) {
+    SEALANE_CO_TRY(
+        const auto notes, co_await client::read_copy_notes(target, std::move(link), deadline)
+    );
+    for (const auto& [topic, copy] : notes) {
+        for (const auto& [id, used] : copy.ids) {
+            SEALANE_CO_CHECK(co_await learn(source_, id));
+            if (source_.numbers.at(id) > 0 || used.latest < 0) continue;
+            SEALANE_CO_CHECK(co_await learn(target_, used.latest));
+            const schemas::SchemaId number = target_.numbers.at(used.latest);
+            if (number != number_of(kUnknownAtTarget))
+                source_.numbers[id] = deleted_.emplace(number, -id).first->second;
+        }
+    }
+    co_return Status{};
+}
+
 void SchemaComparison::prepare(ComparedSides& sides, config::SchemaFraming framing) {
     if (!framing.has_ids()) return;
     framing.copies_unframed = true;  // such records are compared as they are
@@ -38,11 +63,19 @@ void SchemaComparison::prepare(ComparedSides& sides, config::SchemaFraming frami
 runtime::Task<Result<kafka::RecordBatch>> SchemaComparison::renumber(
     Side& side, config::SchemaFraming framing, kafka::RecordBatch batch
 ) {
-    auto renumbered = schemas::with_ids(batch, framing, side.numbers, kafka::Codec::kNone);
+    const auto apply = [&] {
+        if (deleted_.empty())
+            return schemas::with_ids(batch, framing, side.numbers, kafka::Codec::kNone);
+        schemas::IdMap numbers = side.numbers;
+        for (auto& [id, number] : numbers)
+            if (deleted_.contains(number)) number = deleted_.at(number);
+        return schemas::with_ids(batch, framing, numbers, kafka::Codec::kNone);
+    };
+    auto renumbered = apply();
     if (renumbered || renumbered.error().code() != ErrorCode::kNotFound) co_return renumbered;
     SEALANE_CO_TRY(const auto ids, schemas::ids_in(batch, framing, batch->base_offset()));
     for (const auto& [id, use] : ids) SEALANE_CO_CHECK(co_await learn(side, id));
-    co_return schemas::with_ids(batch, framing, side.numbers, kafka::Codec::kNone);
+    co_return apply();
 }
 
 runtime::Task<Status> SchemaComparison::learn(Side& side, schemas::SchemaId id) {
@@ -53,7 +86,7 @@ runtime::Task<Status> SchemaComparison::learn(Side& side, schemas::SchemaId id) 
     if (!fetched) {
         if (fetched.error().code() != ErrorCode::kNotFound) co_return fail(fetched.error());
         // The link negates the ID of a deleted schema, and never writes one that the target lacks.
-        side.numbers[id] = &side == &source_ ? -id : number_of("unknown at the target");
+        side.numbers[id] = &side == &source_ ? -id : number_of(kUnknownAtTarget);
         co_return Status{};
     }
     for (const schemas::Schema& schema : *fetched) {

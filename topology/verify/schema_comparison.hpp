@@ -1,6 +1,7 @@
 #pragma once
 // SchemaComparison: replaces the schema IDs of both sides with numbers that are equal exactly if
-// the registries have equal schemas under them. It relies on nothing that the mirror has recorded.
+// the registries have equal schemas under them. It relies on the mirror's notes only for schemas
+// that the source has deleted.
 
 #include "common/runtime/turn_lock.hpp"
 #include "common/schemas/registry.hpp"
@@ -29,6 +30,10 @@ class SchemaComparison {
           target_{{world, target}, {}},
           lock_(std::make_shared<runtime::TurnLock>(world.waits())) {}
 
+    // Call it before any record is filtered.
+    [[nodiscard]] runtime::Task<Status> learn_deleted(
+        client::ClusterClient& target, std::string link, Instant deadline
+    );
     // Sets the filters of a topic. This object must outlive them.
     void prepare(ComparedSides& sides, config::SchemaFraming framing);
 
@@ -47,6 +52,8 @@ class SchemaComparison {
     Side target_;
     std::shared_ptr<runtime::TurnLock> lock_;  // a task shares the lock that it holds
     std::vector<boost::json::value> contents_;
+    // Replaces the numbers of schemas that the source has deleted with their negated IDs.
+    schemas::IdMap deleted_;
 };
 
 }  // namespace sealane::topology

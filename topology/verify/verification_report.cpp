@@ -7,6 +7,7 @@
 #include "topology/links/hidden_topics.hpp"
 #include "topology/links/kafka_standby.hpp"
 #include "topology/links/link_lag.hpp"
+#include "topology/links/shrunk_copies.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/verify/schema_comparison.hpp"
@@ -50,6 +51,14 @@ void exclude_local_retention(const Link* reverse, Link& link) {
     if (reverse == nullptr || link.kind != LinkKind::kReplica) return;
     for (const std::string_view name : config::kRetentionSettings)
         if (!reverse->topic_policy.follows(name)) link.topic_policy.exclude.emplace_back(name);
+}
+
+std::set<std::string> equal_topics(const LinkVerdict& verdict) {
+    std::set<std::string> topics;
+    for (const PartitionVerdict& one : verdict.partitions) topics.insert(one.target.topic);
+    for (const PartitionVerdict& one : verdict.partitions)
+        if (one.different > 0) topics.erase(one.target.topic);
+    return topics;
 }
 
 }  // namespace
@@ -117,6 +126,10 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
             *source, *target, *link, told, world.now() + timeout, method, is_idle, schemas.get()
         );
         if (!verdict) co_return fail(verdict.error().in("verifying " + name));
+        if (read.pair.empty())
+            SEALANE_CO_CHECK(co_await note_verified_copies(
+                *target, name, equal_topics(*verdict), world.now() + timeout
+            ));
         // The link's state may be closed to a client that can compare its topics.
         if (const auto state = co_await link_state(pool, read, world.now() + timeout)) {
             SEALANE_CO_TRY(

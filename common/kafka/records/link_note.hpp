@@ -47,7 +47,11 @@ struct LinkNoteKey {
         kSettings = 3,
         kReport = 4,
         kUsedSchema = 5,
-        kCatchUp = 6
+        kCatchUp = 6,
+        // These three are in common/link/copy_notes.hpp.
+        kUnaskedCompaction = 7,
+        kKeyTranslation = 8,
+        kTranslatedId = 9
     };
     std::int8_t kind = kOrder;
     // Of kRight. Released versions also expect the topic of kSettings as its resource name.

@@ -1,5 +1,7 @@
 #include "mirror/target/kafka/foreign_appender.hpp"
 
+#include "common/link/many_partitions.hpp"
+
 #include <algorithm>
 #include <charconv>
 
@@ -54,6 +56,7 @@ std::optional<std::size_t> ForeignAppender::ready_bytes() const {
 
 Task<void> ForeignAppender::loop() {
     if (!tasks_.stopping()) tasks_.spawn([this] { return tails_.loop(tasks_); });
+    RepeatGuard repeats(board_);
     Instant next;
     while (!tasks_.stopping()) {
         if (!board_.running()) {
@@ -79,6 +82,7 @@ Task<void> ForeignAppender::loop() {
             continue;
         }
         std::vector<Part> parts = collect();
+        co_await refuse_repeats(repeats, parts);
         std::size_t sent = 0;
         for (const Part& part : parts)
             for (const ForeignBatch& batch : part.batches) sent += batch.bytes.size();
@@ -134,6 +138,20 @@ ForeignAppender::Part ForeignAppender::part_of(const Key& key, CarriedPartition&
         part.error = batches.error();
     }
     return part;
+}
+
+Task<void> ForeignAppender::refuse_repeats(RepeatGuard& guard, std::vector<Part>& parts) {
+    std::vector<Part*> due;
+    for (Part& part : parts)
+        if (!part.batches.empty() && guard.is_due(part.key)) due.push_back(&part);
+    if (due.empty()) co_return;
+    const auto check = [&](std::size_t i) -> Task<Status> {
+        const Status checked = co_await guard.check(due[i]->key, due[i]->batches);
+        if (!checked) due[i]->error = checked.error();
+        co_return Status{};
+    };
+    (void
+    )co_await client::for_each_index(board_.world(), due.size(), client::kShortReadsAtOnce, check);
 }
 
 Task<Status> ForeignAppender::carry(ForeignTarget& target, std::vector<Part>& parts) {

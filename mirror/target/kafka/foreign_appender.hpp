@@ -6,6 +6,7 @@
 #include "mirror/link/append_pace.hpp"
 #include "mirror/target/kafka/foreign_batches.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
+#include "mirror/target/kafka/repeat_guard.hpp"
 #include "mirror/target/kafka/standby_guard.hpp"
 #include "mirror/target/kafka/tail_guard.hpp"
 
@@ -31,6 +32,7 @@ class ForeignAppender {
     [[nodiscard]] bool is_ready(const Key& key, const CarriedPartition& carried, Instant now) const;
     [[nodiscard]] std::vector<Part> collect();
     [[nodiscard]] Part part_of(const Key& key, CarriedPartition& carried) const;
+    [[nodiscard]] runtime::Task<void> refuse_repeats(RepeatGuard& guard, std::vector<Part>& parts);
     // Writes all parts and commits; an error of one is noted there.
     [[nodiscard]] runtime::Task<Status> carry(ForeignTarget& target, std::vector<Part>& parts);
     [[nodiscard]] std::size_t part_bytes() const;

@@ -117,6 +117,16 @@ kafka::LinkPosition ForeignTarget::position_of(const CarriedPartition& carried) 
     return position;
 }
 
+Offset ForeignTarget::written_end(const TopicPartition& partition) {
+    Offset end{0};
+    for (const auto& [origin, position] : positions_)
+        if (position.target_topic == partition.topic &&
+            origin.partition_index == partition.partition &&
+            position_in(partition.topic, origin) != nullptr)
+            end = std::max(end, failover::target_end(position.ranges));
+    return end;
+}
+
 // A transaction that took too long is fenced as well.
 Task<Result<bool>> ForeignTarget::look_for_another(Instant deadline) {
     const Instant said_by = board_.world().now() + (was_fenced_ ? kWordPatience : Duration(0));

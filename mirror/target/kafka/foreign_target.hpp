@@ -57,6 +57,8 @@ class ForeignTarget {
     [[nodiscard]] kafka::SourceMark mark_of(const CarriedPartition& carried);
     // A partition of which nothing was committed has no ranges, and is where its copy began.
     [[nodiscard]] kafka::LinkPosition position_of(const CarriedPartition& carried);
+    // Where the link's records end in a target partition, which several source topics may share.
+    [[nodiscard]] Offset written_end(const TopicPartition& partition);
     // Whether these partitions of a standby still have what the link has written.
     [[nodiscard]] runtime::Task<bool> has_all_records(std::set<TopicPartition> partitions);
     // Fails if the cluster is no longer the link's standby. Returns the link's epoch.
