@@ -3,6 +3,7 @@
 #include "common/base/crc32c.hpp"
 #include "common/base/mutants.hpp"
 #include "common/client/admin.hpp"
+#include "common/client/list_offsets.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/record_stream.hpp"
@@ -173,6 +174,10 @@ Task<Status> SalvageKeeper::make_topic(Instant deadline) {
 
 Task<Status> SalvageKeeper::join(Instant deadline) {
     SEALANE_CO_CHECK(co_await make_topic(deadline));
+    // Kafka lists a new topic before its leader serves it, and a transaction retries nothing.
+    SEALANE_CO_CHECK(
+        co_await list_offset(cluster_, reader_.partition(), StartAt::latest(), deadline)
+    );
     SEALANE_CO_CHECK(co_await producer_.begin_anew(deadline));
     // A word of our own, behind everything that was committed before.
     const kafka::LinkOwner me{cluster_.world().random_uuid(), 0};

@@ -162,6 +162,7 @@ def test_an_unfenced_user_writes_to_the_standby(workspace, seed):
     wait_for("the count", lambda: "written 2 records to shop.orders-0" in (estate.status("east")["cause"] or ""), SECONDS, pause=0.5)
     assert estate.status("east")["verdict"] == "BROKEN"
     assert "is BROKEN" in estate.run("link", "switchover", "east->west", "--yes")[1]
+    assert "another producer has written" in estate.run("link", "verify")[1]
     assert "2 records kept" in estate.must("link", "rejoin", "east->west", "--yes")
     output = estate.must("salvage", "produce", "east->west", "--yes")
     assert re.search("twice", output)
@@ -347,3 +348,45 @@ def test_the_values_that_a_rejoin_restores_are_not_newer_than_the_salvage(worksp
     trial.switch_over()
     trial.estate.must("salvage", "produce", "east->west", f"--topic={PRICES}", "--yes")
     assert dict(pair.split("=") for pair in trial.sites["east"].values(PRICES, "%k=%s")) == {"tea": "newer", "coffee": "lost"}
+
+
+def quickly_cleaned(workspace, west, policy):
+    estate = KafkaSites(workspace, ("stand-in", west))
+    settings = (f"cleanup.policy={policy}", "segment.ms=1", "min.cleanable.dirty.ratio=0")
+    estate.at("east", "topic", "create", PRICES, *(f"--config={one}" for one in settings))
+    assert estate.sites["east"].accepts(PRICES, "1", "tea")
+    estate.mirror.start()
+    estate.wait_in_sync("east")
+    return estate, *estate.sites.values()
+
+
+@pytest.mark.long
+def test_a_standby_that_was_compacted_for_a_while_is_broken_and_a_rejoin_keeps_the_full_copy(workspace):
+    estate, east, west = quickly_cleaned(workspace, "sealane", "delete")
+    estate.finish("link", "switchover", "east->west")
+    for price in "234":
+        assert west.accepts(PRICES, price, "coffee")
+        estate.wait_in_sync("west")
+    estate.mirror.kill()
+    estate.at("east", "topic", "set", PRICES, "cleanup.policy=compact")
+    wait_for("the standby is compacted", lambda: "2" not in east.values(PRICES), SECONDS, pause=0.5)
+    estate.at("east", "topic", "set", PRICES, "cleanup.policy=delete")
+    estate.mirror.start()
+    assert "compaction at east has removed records" in estate.run("link", "switchover", "west->east", "--yes")[1]
+    assert "The link is BROKEN" in estate.must("link", "failover", "west->east", "--force", "--yes")
+    estate.must("link", "rejoin", "west->east", "--yes")
+    assert west.values(f"salvage.{PRICES}") == list("234")
+    estate.wait_in_sync("east")
+
+
+@pytest.mark.long
+def test_a_rejoin_restores_a_key_whose_unreplicated_tombstone_has_expired(workspace):
+    estate, east, _ = quickly_cleaned(workspace, "stand-in", "compact")
+    estate.mirror.kill()
+    estate.at("east", "topic", "set", PRICES, "delete.retention.ms=1")
+    assert east.accepts(PRICES, None, "tea")
+    wait_for("the key is gone", lambda: east.accepts(PRICES, "2", "coffee") and "tea" not in east.values(PRICES, "%k"), SECONDS, pause=0.5)
+    estate.must("link", "failover", "east->west", "--force", "--yes")
+    estate.mirror.start()
+    estate.must("link", "rejoin", "east->west", "--yes")
+    assert "tea=1" in east.values(PRICES, "%k=%s")

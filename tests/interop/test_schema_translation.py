@@ -136,6 +136,39 @@ def test_compaction_does_not_excuse_untranslated_records(workspace, part):
     estate.wait_verified(1)
     estate.deploy(clusters, [link | {"schemas": {part: ["orders"]}}])
     assert estate.sealane("link", "verify")[0] == 65
+    if part == "keys":
+        estate.wait_status("STALLED", "added to the link's schemas.keys")
+
+
+@pytest.mark.parametrize("target", ["sealane", pytest.param("kafka", marks=pytest.mark.long)])
+def test_a_key_of_a_compacted_topic_keeps_its_id_or_the_link_stops(workspace, target):
+    estate, ours, theirs = Estate(workspace), workspace.add(MockRegistry()), workspace.add(MockRegistry())
+    site, hub = estate.broker("site").address(), (estate.broker("hub") if target == "kafka" else workspace.broker("hub").start()).address()
+    clusters = {"site": {"bootstrap": site, "schema_registry": {"url": ours.endpoint}},
+                "hub": {"bootstrap": hub, "schema_registry": {"url": theirs.endpoint}}}
+    plain = {"from": "site", "to": "hub"}
+    link = plain | {"schemas": {"keys": ["orders"], "deleted_ids": [1]}}
+    theirs.add("other", "the hub's own")
+    estate.at(site, "topic", "create", "orders", "--config=cleanup.policy=compact")
+    produce(site, b"value", key=framed(ours.add("orders-key", "key")))
+    estate.deploy(clusters, [link])
+    estate.wait_verified(1)
+
+    estate.deploy(clusters, [plain])
+    produce(site, None, key=framed(1))
+    estate.wait_status("STALLED", "removed from the link's schemas.keys")
+    ours.schemas = []
+    estate.deploy(clusters, [link])
+    estate.wait_verified(2)
+    assert dict(decoded(hub, theirs)) == {("key", b"payload"): None}
+
+    ours.add("orders-key", "another key")
+    estate.deploy(clusters, [link])
+    produce(site, b"again", key=framed(1))
+    estate.wait_status("STALLED", "key schema 1 translates to another ID")
+    if target == "kafka":
+        estate.at(hub, "topic", "delete", "orders", "--yes")
+        estate.wait_verified(3)
 
 
 @pytest.mark.long

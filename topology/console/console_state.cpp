@@ -5,6 +5,7 @@
 #include "topology/demo/admin_addresses.hpp"
 #include "topology/demo/demo_home.hpp"
 #include "topology/links/backup_status.hpp"
+#include "topology/links/shrunk_copies.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -266,9 +267,11 @@ Task<void> ConsoleState::watch_link(const Link& link) {
     const Duration share = kLinkShare * static_cast<std::int64_t>(topology_.links.size());
     while (!can_judge(link) && !tasks_.stopping())
         (void)co_await changed_.wait_until(Instant::never());
+    CompactionWatch compaction;
     while (!tasks_.stopping()) {
         const Instant begun = context_.world.now();
         LinkStatus status = co_await link_status(pool_, link, begun + kLinkPatience);
+        co_await compaction.judge(pool_, link, status, begun + kLinkPatience);
         co_await add_stored_report(pool_, mirrors_, status, begun + kLinkPatience);
         if (tasks_.stopping()) break;
         add_mirror_word(topology_, mirrors_, pages_, status);

@@ -4,6 +4,7 @@
 #include "common/client/list_offsets.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/kafka/messages/cluster.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
 #include "common/link/copy_notes.hpp"
 #include "common/link/many_partitions.hpp"
@@ -480,6 +481,20 @@ Task<void> judge_copies(
     }
     status.verdict = cause ? LinkHealth::kBroken : LinkHealth::kUnreachable;
     status.remedy.reset();
+}
+
+Task<void> CompactionWatch::judge(
+    ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
+) {
+    if (status.verdict != LinkHealth::kOk && status.verdict != LinkHealth::kLagging) co_return;
+    if (pool.world().now() >= next_sample_) {
+        co_await judge_copies(pool, link, find_compacted_copy, status, deadline);
+        if (status.verdict != LinkHealth::kUnreachable) next_sample_ = pool.world().now() + 60s;
+        cause_ = status.verdict == LinkHealth::kBroken ? status.cause : "";
+    } else if (!cause_.empty()) {
+        status.verdict = LinkHealth::kBroken;
+        status.cause = cause_;
+    }
 }
 
 Task<Status> note_verified_copies(

@@ -55,9 +55,7 @@ Task<Result<bool>> was_compacted(
             break;
         }
         for (const kafka::RecordBatch& batch : fetched->batches) {
-            if (batch->base_offset() > range.from ||
-                batch->record_count() <= batch->last_offset_delta())
-                found = true;
+            if (client::shows_compaction(batch.view(), range.from)) found = true;
             range.from = batch->next_offset();
         }
     }

@@ -1,6 +1,7 @@
 #include "topology/recovery/replay_writer.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/client/list_offsets.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 
 #include <algorithm>
@@ -63,6 +64,11 @@ Task<Status> ReplayWriter::fence_and_read(SalvageJournal& journal) {
     client::Admin admin(primary_);
     const Status made = co_await admin.create_topic(std::move(topic), deadline());
     if (!made && made.error().code() != ErrorCode::kTopicAlreadyExists) co_return made;
+    // Kafka lists a new topic before its leader serves it.
+    const TopicPartition log{salvage_journal_topic(failover_), PartitionId(0)};
+    SEALANE_CO_CHECK(
+        co_await client::list_offset(primary_, log, client::StartAt::latest(), deadline())
+    );
     SEALANE_CO_CHECK(co_await abort());
     // The empty entry puts this run's producer id into the journal.
     SEALANE_CO_CHECK(co_await write({}, {}));

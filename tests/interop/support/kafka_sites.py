@@ -16,7 +16,8 @@ from harness.waiting import wait_for
 
 SECONDS, PARTITIONS, PASSWORD = 180, 2, "for-this-test"
 AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-OPTIONS = {"authorizer.class.name": AUTHORIZER, "allow.everyone.if.no.acl.found": True, "auto.create.topics.enable": False}
+OPTIONS = {"authorizer.class.name": AUTHORIZER, "allow.everyone.if.no.acl.found": True, "auto.create.topics.enable": False,
+           "log.cleaner.backoff.ms": 500}
 CLUSTER_IDS = {"east": "AQIDBAUGBwgJCgsMDQ4PEA", "west": "BQYHCAkKCwwNDg8QERITFA"}
 OTHER = {"east": "west", "west": "east"}
 

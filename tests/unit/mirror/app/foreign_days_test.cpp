@@ -1,6 +1,8 @@
 // Aggregate links into a cluster that serves no mirror API, as Apache Kafka: a broker of ours that
 // does not know the mirror.
 #include "common/link/link_notebook.hpp"
+#include "common/link/link_positions.hpp"
+#include "common/link/link_topic.hpp"
 #include "tests/unit/mirror/app/link_bench.hpp"
 
 namespace sealane::mirror {
@@ -167,6 +169,55 @@ Task<void> order(LinkBench& b, client::LinkNotebook& notebook, std::int8_t state
     std::vector<kafka::Record> notes;
     notes.push_back(*kafka::note_of(order, WallTime{1}));
     EXPECT_TRUE(co_await notebook.write(std::move(notes), b.soon()));
+}
+
+TEST(ForeignTarget, ALostPositionDuplicatesNothingUntilThatIsAccepted) {
+    for (const bool loses_topic : {false, true}) {
+        SCOPED_TRACE(loses_topic);
+        LinkBench bench(LinkKind::kAggregate, OnGap::kStop, 1, Target::kForeign);
+        bench.run([loses_topic](LinkBench& b) -> Task<void> {
+            client::ClusterClient& target = b.cluster("target");
+            co_await b.create("source", "log", 1);
+            EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 3));
+            EXPECT_TRUE(co_await b.target_equals_source(kLog0, kLog0));
+            client::LinkPositionsReader early(target, "link");
+            co_await b.sleep(1s);
+            EXPECT_TRUE(co_await early.read(b.soon()));
+            // These are more records than the mirror reads without asking for the producer's state.
+            const std::vector local(
+                11'000,
+                kafka::text_record(std::nullopt, std::string(100, 'v'), target.world().wall())
+            );
+            EXPECT_TRUE(co_await client::write_records(target, kLog0, local, {}, b.soon()));
+            EXPECT_TRUE(co_await b.produce("source", kLog0, "b", 2));
+            EXPECT_TRUE(co_await b.eventually([&b] { return b.status().copied_records == 5; }));
+            b.crash_soon(b.mirror(), 0ms, 5s);
+            co_await b.sleep(1s);
+            if (loses_topic) {
+                client::Admin admin(target);
+                EXPECT_TRUE(co_await admin.delete_topic(early.partition().topic, b.soon()));
+            } else {
+                const auto& [origin, position] = *early.positions().positions.begin();
+                const std::vector older(1, *kafka::position_record(origin, position, WallTime{1}));
+                EXPECT_TRUE(
+                    co_await client::write_records(target, early.partition(), older, {}, b.soon())
+                );
+            }
+            co_await b.sleep(40s);
+            EXPECT_EQ(b.status().verdict, Verdict::kBroken);
+            EXPECT_TRUE(b.status().cause.contains("lost the link's position")) << b.status().cause;
+            EXPECT_EQ((co_await b.read("target", kLog0)).size(), local.size() + 5);
+            client::LinkNotebook notebook(target, "link");
+            co_await order(b, notebook, kafka::kLinkPaused);
+            EXPECT_TRUE(co_await b.eventually([&b] {
+                return b.status().verdict == Verdict::kPaused;
+            }));
+            co_await order(b, notebook, kafka::kLinkRunning);
+            EXPECT_TRUE(co_await b.eventually([&] {
+                return b.status().copied_records == (loses_topic ? 5 : 2);
+            }));
+        });
+    }
 }
 
 TEST(ForeignTarget, ALinkThatIsPausedStaysSoUntilItIsResumed) {

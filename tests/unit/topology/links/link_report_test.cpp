@@ -34,7 +34,7 @@ TEST(LinkReport, NamesTheMirrorsOfALinkThatSeveralHostsRun) {
     EXPECT_THAT(link_status_text({link}), HasSubstr("a->b: no mirror runs"));
 }
 
-TEST(LinkReport, ShowsTheLimitAndTheWarningsThatTheMirrorReports) {
+TEST(LinkReport, ShowsTheLimitTheWarningsAndTheStartThatTheMirrorReports) {
     Topology topology;
     Cluster& target = topology.clusters.emplace_back();
     target.name.value = target.domain.value = "b";
@@ -55,6 +55,17 @@ TEST(LinkReport, ShowsTheLimitAndTheWarningsThatTheMirrorReports) {
                   "a->b: warning: w\n")
     );
     EXPECT_EQ(link_status_json({status}).at("links").at(0).at("throttled"), true);
+
+    const MirrorPages starting{
+        {"b",
+         boost::json::parse(
+             R"({"links": [{"link": "a->b", "role": "producer", "verdict": "STARTING"}]})"
+         )}
+    };
+    status.verdict = LinkHealth::kOk;
+    status.to = "b";
+    add_mirror_word(topology, {{"b", "127.0.0.1:1"}}, starting, status);
+    EXPECT_EQ(status.verdict, LinkHealth::kStarting);
 }
 
 }  // namespace
