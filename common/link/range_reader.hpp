@@ -47,10 +47,6 @@ class RangeReader {
     Isolation isolation,
     Duration timeout
 );
-// Whether records are missing in this batch, or between `expected` and the batch.
-[[nodiscard]] inline bool shows_compaction(const kafka::RecordBatchView& batch, Offset expected) {
-    return batch.base_offset() > expected || batch.record_count() <= batch.last_offset_delta();
-}
 // Whether a retry of fetch_batch() would fail with this error again.
 [[nodiscard]] bool is_unreadable_batch(ErrorCode code);
 

@@ -262,6 +262,11 @@ Task<Result<std::int64_t>> SalvageKeeper::write(
     if (before != known.end()) first = std::max(first, before->second.next);
     if (first >= part.to) co_return 0;
     LeaderEpoch last_epoch = before == known.end() ? kNoLeaderEpoch : before->second.last_epoch;
+    // The salvage topic may be new too.
+    const TopicPartition salvage{topic, part.partition.partition};
+    SEALANE_CO_CHECK(co_await list_offset(
+        cluster_, salvage, StartAt::latest(), cluster_.world().now() + patience
+    ));
     RecordStream records(cluster_, part.partition, first, part.to, Isolation::kReadCommitted);
     const kafka::BatchOptions options{
         .codec = kafka::Codec::kLz4, .size_limit = kSalvageBatchBytes

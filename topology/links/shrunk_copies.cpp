@@ -72,7 +72,8 @@ Task<Result<std::set<TopicPartition>>> sample_holes(
         const client::FetchedPartition& fetched = **polled;
         client::LogRange& range = unread.at(fetched.partition);
         for (const kafka::RecordBatch& batch : fetched.batches) {
-            if (client::shows_compaction(batch.view(), range.from))
+            // The range may begin inside a batch whose earlier records were trimmed.
+            if (batch->record_count() < batch->next_offset() - range.from)
                 found->insert(fetched.partition);
             range.from = batch->next_offset();
             bytes += batch.size();

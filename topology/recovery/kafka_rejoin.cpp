@@ -55,7 +55,9 @@ Task<Result<bool>> was_compacted(
             break;
         }
         for (const kafka::RecordBatch& batch : fetched->batches) {
-            if (client::shows_compaction(batch.view(), range.from)) found = true;
+            if (batch->base_offset() > range.from ||
+                batch->record_count() <= batch->last_offset_delta())
+                found = true;
             range.from = batch->next_offset();
         }
     }

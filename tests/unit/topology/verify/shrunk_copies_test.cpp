@@ -1,6 +1,7 @@
 // What the status finds when a target has deleted records, and has the right settings again.
 #include "topology/links/shrunk_copies.hpp"
 
+#include "common/link/link_topic.hpp"
 #include "tests/unit/mirror/app/link_bench.hpp"
 #include "topology/links/link_lag.hpp"
 
@@ -85,6 +86,22 @@ TEST(ShrunkCopies, CompactionThatNoMirrorSawIsFoundUntilItIsAccepted) {
         );
         link.topic_policy.exclude = {"cleanup.policy"};
         EXPECT_EQ(co_await cause_of(b, find_compacted_copy, link), "");
+    });
+}
+
+TEST(ShrunkCopies, ACopyThatBeginsInsideABatchIsNotCompacted) {
+    with_each_link([](LinkBench& b) -> Task<void> {
+        client::ClusterClient& source = b.cluster("source");
+        b.crash_soon(b.mirror(), 0ms, 5s);
+        co_await b.create("source", "log", 1);
+        const std::vector records(5, kafka::text_record(std::nullopt, "v", source.world().wall()));
+        EXPECT_TRUE(co_await client::write_records(source, kCopy, records, {.linger = 1s}, b.soon())
+        );
+        client::Admin admin(source);
+        EXPECT_TRUE(co_await admin.delete_records(kCopy, Offset(2), b.soon()));
+        EXPECT_TRUE(co_await b.target_equals_source(kCopy, kCopy));
+        EXPECT_EQ(co_await cause_of(b, find_compacted_copy, link_of(b)), "");
+        EXPECT_EQ(co_await cause_of(b, find_trimmed_copy, link_of(b)), "");
     });
 }
 
