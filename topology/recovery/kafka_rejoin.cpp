@@ -551,10 +551,16 @@ std::string kafka_rejoin_text(const RejoinPlan& plan) {
     const std::string& old = plan.link.from.value;
     const std::string& now = plan.link.to.value;
     const std::string follows = " follows " + now + " over link " + plan.back.name.value + ".";
+    const bool saves_heads = std::ranges::any_of(plan.parts, [](const SalvagePart& part) {
+        return part.head_from < part.head_to;
+    });
     if (!plan.back.into_kafka)
         return "The offsets of " + now + " differ since " + old + " became the primary. " + old +
                " is truncated to that point, and" + follows + "\nUntil the lag is 0, only " + now +
-               " has the records after that point.";
+               " has the records after that point." +
+               (saves_heads ? "\nThe salvage may include records that " + now +
+                                  " still has, and producing it duplicates those."
+                            : "");
     std::string text;
     std::set<std::string> deleted;
     for (const failover::RejoinTopic& topic : plan.topics)
