@@ -1,9 +1,8 @@
 #include "broker/log/digest_chain.hpp"
 
 #include "common/base/endian.hpp"
+#include "common/kafka/records/batch_digest.hpp"
 #include "common/kafka/records/record_batch.hpp"
-
-#include <xxhash.h>
 
 namespace sealane::broker {
 
@@ -15,11 +14,7 @@ constexpr std::uint32_t kSmallestBatch = 61;
 }  // namespace
 
 DigestHash digest_of(ByteView bytes) {
-    XXH128_canonical_t canonical;
-    XXH128_canonicalFromHash(&canonical, XXH3_128bits(bytes.data(), bytes.size()));
-    DigestHash hash;
-    std::memcpy(hash.data(), canonical.digest, hash.size());
-    return hash;
+    return kafka::hash_bytes(bytes);
 }
 
 BufferSlice DigestHeader::encode() const {
@@ -101,15 +96,11 @@ Result<DigestEntry> DigestEntry::decode(Offset segment_base, ByteView bytes) {
 }
 
 DigestHash chain(const DigestHash& before, const Uuid& topic_id, const BatchFacts& batch) {
-    std::array<std::byte, 60> bytes;
-    std::memcpy(bytes.data(), before.data(), 16);
-    std::memcpy(bytes.data() + 16, topic_id.bytes.data(), 16);
-    store_be(bytes.data() + 32, batch.base_offset.value);
-    store_be(bytes.data() + 40, batch.last_offset.value);
-    store_be(bytes.data() + 48, batch.length);
-    store_be(bytes.data() + 52, batch.leader_epoch.value);
-    store_be(bytes.data() + 56, batch.crc);
-    return digest_of(bytes);
+    return kafka::chain_batch(
+        before,
+        topic_id,
+        {batch.base_offset, batch.last_offset, batch.length, batch.leader_epoch, batch.crc}
+    );
 }
 
 }  // namespace sealane::broker

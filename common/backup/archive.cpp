@@ -177,6 +177,8 @@ Task<Result<std::vector<Generation>>> Archive::list_manifests(std::string prefix
     for (const store::StoredObject& object : objects) {
         const std::vector<std::string> parts = words_of(object.key, '/');
         if (object.is_delete_marker || parts.size() != 3) continue;
+        if (!all.empty() && object.key == expiry_mark_key(all.back().number))
+            all.back().has_expiry_mark = true;
         const std::int64_t generation = number_in_key(parts[1]);
         const std::int64_t number = number_in_key(parts[2]);
         const bool is_manifest = generation >= 0 && number >= 0 && parts[1].size() == 8 &&
@@ -265,6 +267,8 @@ Task<Status> Archive::summarize(Generation& generation) {
         generation.last_point = WallTime{manifest->last_point_ms};
         generation.is_closed = manifest->is_last;
         generation.earlier_point = WallTime{manifest->earlier_point_ms};
+        generation.current_as_of = WallTime{manifest->current_as_of_ms};
+        generation.keep_ms = manifest->keep_ms;
         low = at + 1;
     }
     co_return Status{};
@@ -437,6 +441,8 @@ Task<Result<std::string>> Archive::close_newest_generation() {
     closing.first_point_ms = newest.first_point.ms;
     closing.last_point_ms = newest.last_point.ms;
     closing.is_last = true;
+    closing.current_as_of_ms = newest.current_as_of.ms;
+    closing.keep_ms = newest.keep_ms;
     closing.earlier_point_ms = newest.earlier_point.ms;
     // The mirror may take the next number first. The manifest then follows the mirror's.
     std::int64_t last = newest.last_manifest();
@@ -477,11 +483,11 @@ Task<Result<std::uint64_t>> Archive::remove(std::int64_t generation) {
     // Without its first manifest the generation counts as expired. Its last one goes last, so that
     // an interrupted expiry finds the generation again.
     std::array<std::vector<store::StoredObject>, 3> steps{{{}, packs, {}}};
+    std::string last;
     for (const store::StoredObject& object : manifests)
-        steps.at(object.key == manifests.back().key ? 2
-                 : object.key == first              ? 0
-                                                    : 1)
-            .push_back(object);
+        if (object.key.size() == first.size()) last = object.key;
+    for (const store::StoredObject& object : manifests)
+        steps.at(object.key == last ? 2 : object.key == first ? 0 : 1).push_back(object);
     std::uint64_t bytes = 0;
     Status removed;
     for (const std::vector<store::StoredObject>& objects : steps) {
@@ -496,12 +502,25 @@ Task<Result<std::uint64_t>> Archive::remove(std::int64_t generation) {
     co_return bytes;
 }
 
+Task<Status> Archive::mark_as_oldest(std::int64_t generation) {
+    constexpr std::string_view kText = "The earlier generations have expired.\n";
+    Status created =
+        co_await store_->create(expiry_mark_key(generation), BufferSlice::copy_of(kText));
+    if (!created && created.error().code() == ErrorCode::kAlreadyExists) co_return Status{};
+    co_return created;
+}
+
+WallTime oldest_kept_time(const std::vector<Generation>& all, WallTime now, Duration keep) {
+    WallTime newest;
+    for (const Generation& one : all)
+        newest = std::max({newest, one.last_point, one.current_as_of});
+    return {std::min(now.ms, std::min(now, newest).ms + to_ms(kIdleManifestEvery)) - to_ms(keep)};
+}
+
 std::vector<std::int64_t> expired_generations(
     const std::vector<Generation>& all, WallTime now, Duration keep, std::size_t at_least
 ) {
-    WallTime newest;
-    for (const Generation& generation : all) newest = std::max(newest, generation.last_point);
-    const WallTime oldest_kept{std::min(now, newest).ms - to_ms(keep)};
+    const WallTime oldest_kept = oldest_kept_time(all, now, keep);
     // The last intact generation that has a point at or before that time makes all earlier ones
     // unnecessary.
     std::size_t first_needed = 0;

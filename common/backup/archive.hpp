@@ -17,6 +17,9 @@
 
 namespace sealane::backup {
 
+// An idle writer finds out this soon that it was fenced, or that the store is gone.
+inline constexpr Duration kIdleManifestEvery = 5min;
+
 struct Generation {
     std::int64_t number = 0;
     std::map<std::int64_t, std::string> versions;  // of its manifests, by their numbers
@@ -31,6 +34,9 @@ struct Generation {
     WallTime earlier_point = {0};  // as in Manifest
     // Set if a later generation knows of points after this one's last manifest.
     std::optional<Error> lost_end = std::nullopt;
+    WallTime current_as_of = {0};  // as in Manifest
+    std::int64_t keep_ms = 0;      // as in Manifest
+    bool has_expiry_mark = false;
 
     [[nodiscard]] std::int64_t last_manifest() const { return versions.rbegin()->first; }
     // No manifest of it could be read.
@@ -98,6 +104,8 @@ class Archive {
     [[nodiscard]] runtime::Task<Result<std::string>> close_newest_generation();
     // Deletes every version of a generation's objects, and returns their size in bytes.
     [[nodiscard]] runtime::Task<Result<std::uint64_t>> remove(std::int64_t generation);
+    // Records that the generations before this one have expired, so their absence is no damage.
+    [[nodiscard]] runtime::Task<Status> mark_as_oldest(std::int64_t generation);
 
  private:
     [[nodiscard]] runtime::Task<Result<BufferSlice>> fetch_manifest(
@@ -128,9 +136,13 @@ class Archive {
     std::map<std::string, std::string> damage_;  // by the place of the section
 };
 
-// The generations that no restore to a time in the last `keep` needs. That period ends at the
-// newest point if that is earlier than `now`, so a stopped backup or a fast clock loses nothing.
-// The newest `at_least` generations stay in any case.
+// The start of the last `keep`. That period ends at the latest when the mirror's next manifest was
+// due, so a stopped backup or a fast clock does not expire the history.
+[[nodiscard]] WallTime oldest_kept_time(
+    const std::vector<Generation>& all, WallTime now, Duration keep
+);
+// The generations that no restore to a time in that period needs. The newest `at_least` generations
+// stay in any case.
 [[nodiscard]] std::vector<std::int64_t> expired_generations(
     const std::vector<Generation>& all, WallTime now, Duration keep, std::size_t at_least = 1
 );

@@ -58,10 +58,37 @@ std::optional<Error> missing_between(const Generation& earlier, const Generation
     );
 }
 
-bool is_replaced(const std::vector<Generation>& all, const Generation& old, WallTime oldest_kept) {
+// A lifecycle rule may have deleted generations under an earlier, shorter `keep`.
+WallTime oldest_promised_time(
+    const std::vector<Generation>& all, WallTime now, std::optional<Duration> keep
+) {
+    std::int64_t keep_ms = to_ms(keep.value_or(0s));
+    for (const Generation& one : all)
+        if (one.keep_ms > 0 && (keep_ms == 0 || one.keep_ms < keep_ms)) keep_ms = one.keep_ms;
+    return {now.ms - keep_ms};
+}
+
+bool is_replaced(const std::vector<Generation>& all, std::int64_t old, WallTime oldest_kept) {
     return std::ranges::any_of(all, [&](const Generation& one) {
-        return one.number > old.number && one.has_points() && one.first_point <= oldest_kept;
+        return one.number > old && one.has_points() &&
+               (one.first_point <= oldest_kept || one.has_expiry_mark);
     });
+}
+
+std::optional<Error> missing_before_oldest(
+    const std::vector<Generation>& all, WallTime oldest_kept
+) {
+    if (all.empty() || all.front().earlier_point.ms <= 0 ||
+        is_replaced(all, all.front().number - 1, oldest_kept))
+        return std::nullopt;
+    return Error(
+        ErrorCode::kCorrupt,
+        concat(
+            "the restore points up to ",
+            point_time_text(all.front().earlier_point),
+            " are missing, although they have not expired"
+        )
+    );
 }
 
 // The oldest generation that reaches the time serves it, so nothing written later can replace a
@@ -154,6 +181,7 @@ void note_topic_events(
         for (std::size_t i = 0; i < std::min(old.partitions.size(), topic.partitions.size()); ++i) {
             const SavedPartition& was = old.partitions[i];
             const SavedPartition& is = topic.partitions[i];
+            if (is.is_offline) continue;
             if (is.end < was.end)
                 add(topic.name, concat("partition ", i, " was truncated"));
             else if (!begins_generation && is.log != was.log && is.start < was.end)
@@ -287,8 +315,14 @@ Task<Result<FoundPoint>> replay_generation(
         if (manifest.last_point_ms > wanted.ms) {
             if (manifest.outage_since_ms > 0 && manifest.outage_since_ms < wanted.ms)
                 found.outage_until = WallTime{manifest.last_point_ms};
+            if (manifest.has_point && found.lost_manifests.empty())
+                found.current_as_of =
+                    found.outage_until ? WallTime{manifest.outage_since_ms} : wanted;
             co_return false;
         }
+        found.current_as_of.ms =
+            std::max({found.current_as_of.ms, manifest.last_point_ms, manifest.current_as_of_ms});
+        if (manifest.interval_ms > 0) found.interval_ms = manifest.interval_ms;
         for (const SectionEntry& entry : manifest.sections) {
             const std::string_view fault = packs.fault_of(PackMark(entry));
             found.logs.add(
@@ -330,6 +364,19 @@ Task<void> add_topics_of_earlier_generations(
 }
 
 }  // namespace
+
+std::string MissingRecords::text() const {
+    return concat(
+        partition.to_string(),
+        ": ",
+        producer == kNoProducerId ? "" : concat("the records of producer ", producer.value, " at "),
+        to ? concat("offsets ", from.value, " to ", to->value - 1)
+           : concat("any offsets from ", from.value, " on"),
+        " (",
+        cause,
+        ")"
+    );
+}
 
 Task<Result<FoundPoint>> find_point(
     Archive& archive, std::optional<WallTime> time, LostManifests lost
@@ -381,7 +428,8 @@ Task<Result<std::optional<WallTime>>> newest_complete_point(
         for (const std::string& name : changes.removed_topics) is_complete.erase(name);
         for (const SavedTopic& topic : changes.topics)
             if (selects(topic.name))
-                is_complete[topic.name] = std::ranges::all_of(topic.partitions, is_stored);
+                is_complete[topic.name] =
+                    !topic.has_stale_settings && std::ranges::all_of(topic.partitions, is_stored);
         if (found.lost_manifests.empty() && !is_complete.empty() &&
             std::ranges::all_of(is_complete, [](const auto& entry) { return entry.second; }))
             newest = found.point.time;
@@ -398,20 +446,23 @@ Task<Result<ArchiveReport>> inspect_archive(
     SEALANE_CO_TRY(const auto all, co_await existing_generations(archive));
     ArchiveReport report;
     std::int64_t bytes_read = 0;
-    const WallTime oldest_kept{archive.world().wall().ms - to_ms(keep.value_or(0s))};
+    const WallTime oldest_kept = oldest_promised_time(all, archive.world().wall(), keep);
+    const auto add_missing = [&report](std::int64_t number, std::optional<Error> missing) {
+        if (!missing) return;
+        GenerationReport& absent = report.generations.emplace_back();
+        absent.generation.number = number;
+        absent.problems.push_back(*std::move(missing));
+    };
+    add_missing(all.front().number - 1, missing_before_oldest(all, oldest_kept));
     for (const Generation& generation : all) {
         if (&generation != &all.front()) {
             const Generation& before = *std::prev(&generation);
-            if (auto missing = missing_between(before, generation)) {
-                GenerationReport& absent = report.generations.emplace_back();
-                absent.generation.number = before.number + 1;
-                absent.problems.push_back(*std::move(missing));
-            }
+            add_missing(before.number + 1, missing_between(before, generation));
         }
         // Only the oldest generations can have expired, and a later one must have replaced them.
         const bool may_have_expired =
             std::ranges::all_of(report.generations, &GenerationReport::is_expired) &&
-            &generation != &all.back() && (!keep || is_replaced(all, generation, oldest_kept));
+            is_replaced(all, generation.number, oldest_kept);
         GenerationReport& one = report.generations.emplace_back();
         one.generation = generation;
         one.is_expired = may_have_expired && !generation.has_beginning();
@@ -453,9 +504,13 @@ Task<Result<ArchiveReport>> inspect_archive(
     co_return report;
 }
 
-std::optional<Error> damage_to_history(const std::vector<Generation>& all, WallTime oldest_kept) {
+std::optional<Error> damage_to_history(
+    const std::vector<Generation>& all, WallTime now, Duration keep
+) {
+    const WallTime oldest_kept = oldest_promised_time(all, now, keep);
+    if (auto missing = missing_before_oldest(all, oldest_kept)) return missing;
     for (std::size_t i = 0; i + 1 < all.size(); ++i) {
-        if (is_replaced(all, all[i], oldest_kept)) continue;
+        if (is_replaced(all, all[i].number, oldest_kept)) continue;
         if (all[i].lost_end) return all[i].lost_end;
         if (all[i].problem) return all[i].problem;
         if (!all[i].is_intact())

@@ -21,6 +21,17 @@ struct FormerTopic {
     bool went_with_all_others = false;  // as when a cluster loses its disks
 };
 
+// Records that the source had, or may have had, and that the restore does not bring back.
+struct MissingRecords {
+    TopicPartition partition;  // with the source's topic name
+    Offset from;
+    std::optional<Offset> to;             // the first offset after them; empty if it is not known
+    ProducerId producer = kNoProducerId;  // if set, only this producer's records are missing
+    std::string cause;
+
+    [[nodiscard]] std::string text() const;
+};
+
 struct FoundPoint {
     Generation generation;
     std::int64_t manifest = -1;  // the number of the one that has the point
@@ -37,6 +48,10 @@ struct FoundPoint {
     WallTime last_as_pair_primary;
     // Set to the next point if the wanted time falls into a period in which the link took none.
     std::optional<WallTime> outage_until = std::nullopt;
+    WallTime current_as_of = {};   // the source was still as the point has it
+    std::int64_t interval_ms = 0;  // as in Manifest
+    // The backup of a pair's standby shows that these were written by the wanted time.
+    std::vector<MissingRecords> later_records = {};
 };
 enum class LostManifests : std::uint8_t { kRefuse, kAccept };
 // The last point at or before `time`, or without a time the newest one. If damage could hide a
@@ -76,16 +91,16 @@ struct ArchiveReport {
 };
 // Reads all manifests, and looks for their packs in the listing. With `progress` it also reads all
 // records, and checks that every point has all of its records. Damage is reported in the result.
-// With `keep`, a generation that has lost its beginning counts as expired only if no point of that
-// period needs it.
+// A generation that is missing or has lost its beginning counts as expired only if no point of the
+// last `keep` needs it. The manifests have a `keep` too, and the shortest one counts.
 [[nodiscard]] runtime::Task<Result<ArchiveReport>> inspect_archive(
     Archive& archive, ByteProgress progress = nullptr, std::optional<Duration> keep = std::nullopt
 );
 
 // What the listing of manifests shows of damage to the generations before the newest, as far as
-// points since `oldest_kept` need them.
+// points of the last `keep` need them.
 [[nodiscard]] std::optional<Error> damage_to_history(
-    const std::vector<Generation>& all, WallTime oldest_kept
+    const std::vector<Generation>& all, WallTime now, Duration keep
 );
 
 // Collects sections until they are worth reading together, with bounded memory.

@@ -38,7 +38,8 @@ GapRanges take_stored_ranges(
         };
         const auto topic = found.point.topics.find(rest.partition.topic);
         const auto index = static_cast<std::size_t>(rest.partition.partition.value);
-        if (topic != found.point.topics.end() && topic->second.id == topic_ids.at(topic->first) &&
+        if (topic != found.point.topics.end() && topic_ids.contains(topic->first) &&
+            topic->second.id == topic_ids.at(topic->first) &&
             index < topic->second.partitions.size()) {
             const SavedPartition& saved = topic->second.partitions[index];
             move_until(saved.start, missing);
@@ -60,8 +61,8 @@ runtime::Task<Result<std::vector<GapCopies>>> find_gap_copies(
 ) {
     GapRanges missing;
     for (const MissingRecords& one : missing_records(plan))
-        if (one.to && one.producer == kNoProducerId)
-            missing.push_back({one.partition, one.from, *one.to});
+        if (one.producer == kNoProducerId)
+            missing.push_back({one.partition, one.from, one.to.value_or(Offset(INT64_MAX))});
     std::vector<GapCopies> copies;
     if (missing.empty()) co_return copies;
     std::map<std::string, Uuid> topic_ids;

@@ -1,5 +1,6 @@
 #include "common/backup/log_reader.hpp"
 
+#include "common/backup/spare_packs.hpp"
 #include "common/base/text.hpp"
 #include "common/identity/sha256.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
@@ -84,7 +85,9 @@ class PackPass {
         return sink_.take_gap(log, {std::exchange(from, to), to, std::string(cause)});
     }
 
-    [[nodiscard]] Status take(const SectionEntry& entry, const Result<Section>& section) {
+    [[nodiscard]] Status take(
+        const SectionEntry& entry, const Result<Section>& section, const SparePacks::Runs& spare
+    ) {
         if (!section && section.error().code() != ErrorCode::kCorrupt) return fail(section.error());
         for (std::size_t i = 0; i < entry.runs.size(); ++i) {
             const RunExtent& run = entry.runs[i];
@@ -92,12 +95,16 @@ class PackPass {
             SEALANE_CHECK(skip_to(run.log, run.from, kUnlistedRecords));
             Range& unread = unread_.at(run.log);
             const Offset to = std::min(run.to, unread.to);
-            if (!section) {
+            const auto copy = spare.find({run.log, run.from});
+            if (!section && copy == spare.end()) {
                 SEALANE_CHECK(skip_to(run.log, to, section.error().detail()));
                 continue;
             }
             const Offset from = std::exchange(unread.from, to);
-            SEALANE_TRY(BufferSlice batches, batches_between(section->runs[i].batches, from, to));
+            SEALANE_TRY(
+                BufferSlice batches,
+                batches_between(section ? section->runs[i].batches : copy->second, from, to)
+            );
             bytes_ += std::ssize(batches.view());
             SEALANE_CHECK(sink_.take_run({run.log, from, to, std::move(batches)}));
         }
@@ -115,12 +122,22 @@ class PackPass {
         co_return co_await deliver_oldest();
     }
 
+    Task<Result<SparePacks::Runs>> read_spare_runs(const Reading& reading) {
+        if (!plan_.spare_packs) co_return SparePacks::Runs{};
+        std::vector<RunExtent> lost;
+        for (std::size_t i = 0; i < reading.entries.size(); ++i)
+            for (const RunExtent& run : reading.entries[i].runs)
+                if (!reading.sections[i] && needs(run)) lost.push_back(run);
+        co_return co_await plan_.spare_packs->read(std::move(lost));
+    }
+
     Task<Status> deliver_oldest() {
         Reading& oldest = readings_.front();
         co_await oldest.task.join();
         SEALANE_CO_CHECK(progress_(bytes_));
+        SEALANE_CO_TRY(const auto spare, co_await read_spare_runs(oldest));
         for (std::size_t i = 0; i < oldest.entries.size(); ++i)
-            SEALANE_CO_CHECK(take(oldest.entries[i], oldest.sections[i]));
+            SEALANE_CO_CHECK(take(oldest.entries[i], oldest.sections[i], spare));
         readings_.pop_front();
         co_return co_await sink_.end_window();
     }

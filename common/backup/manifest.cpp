@@ -1,7 +1,9 @@
 #include "common/backup/manifest.hpp"
 
+#include "common/base/endian.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/codec/instantiate.hpp"
+#include "common/kafka/records/batch_digest.hpp"
 
 namespace sealane::kafka {
 
@@ -20,6 +22,11 @@ std::string zero_padded(std::int64_t number, std::size_t width) {
 
 }  // namespace
 
+std::int64_t hash_of_run(ByteView batches) {
+    const kafka::BatchHash hash = kafka::hash_bytes(batches);
+    return load_be<std::int64_t>(std::as_bytes(std::span(hash)).data());
+}
+
 BufferSlice copy_for_successor(Manifest manifest) {
     manifest.cursors.clear();
     manifest.copy_of_previous = {};
@@ -32,6 +39,10 @@ std::string manifest_key(std::int64_t generation, std::int64_t number) {
 
 std::string packs_prefix(std::int64_t generation) {
     return concat("data/", zero_padded(generation, 8), "/");
+}
+
+std::string expiry_mark_key(std::int64_t generation) {
+    return concat("log/", zero_padded(generation, 8), "/oldest");
 }
 
 std::string section_place(const SectionEntry& entry) {

@@ -17,6 +17,8 @@ namespace sealane::backup {
 
 inline constexpr std::int64_t kAllCursorsEvery = 256;
 inline constexpr std::int32_t kNotPairPrimary = -1;
+// A longer time between two points is an outage.
+inline constexpr int kIntervalsWithoutOutage = 3;
 
 // Consecutive batches of one log, as the source stores them.
 struct LogRun {
@@ -47,11 +49,13 @@ struct RunExtent {
     Offset from{};
     Offset to{};  // the offset after the last batch
     std::int64_t bytes = 0;
+    std::int64_t hash = 0;  // from hash_of_run(); 0 if it is not known
     static void fields(auto& io, auto& m) {
         io.field("Log", m.log, kafka::Since{0});
         io.field("From", m.from, kafka::Since{0});
         io.field("To", m.to, kafka::Since{0});
         io.field("Bytes", m.bytes, kafka::Since{0});
+        io.field("Hash", m.hash, kafka::Since{0}, kafka::Tagged{0});
     }
     friend bool operator==(const RunExtent&, const RunExtent&) = default;
 };
@@ -73,6 +77,19 @@ struct SectionEntry {
     friend bool operator==(const SectionEntry&, const SectionEntry&) = default;
 };
 
+// What PartitionDigest must return for the batches from an offset up to a cursor.
+struct TailDigest {
+    Offset from{};
+    std::int32_t batches = 0;
+    Uuid hash;
+    static void fields(auto& io, auto& m) {
+        io.field("From", m.from, kafka::Since{0});
+        io.field("Batches", m.batches, kafka::Since{0});
+        io.field("Hash", m.hash, kafka::Since{0});
+    }
+    friend bool operator==(const TailDigest&, const TailDigest&) = default;
+};
+
 // Where the writer continues a log after a restart.
 struct LogCursor {
     Uuid topic_id;
@@ -82,7 +99,8 @@ struct LogCursor {
     Offset next{};
     LeaderEpoch epoch = kNoLeaderEpoch;  // of the last batch
     std::vector<ProducerId> open_transactions;
-    std::int64_t last_crc = 0;  // of the last batch; 0 if it is not known
+    std::int64_t last_crc = 0;           // of the last batch; 0 if it is not known
+    std::vector<TailDigest> tails = {};  // the longest first
     static void fields(auto& io, auto& m) {
         io.field("TopicId", m.topic_id, kafka::Since{0});
         io.field("Partition", m.partition, kafka::Since{0});
@@ -92,6 +110,7 @@ struct LogCursor {
         io.field("Epoch", m.epoch, kafka::Since{0});
         io.field("OpenTransactions", m.open_transactions, kafka::Since{0});
         io.field("LastCrc", m.last_crc, kafka::Since{0}, kafka::Tagged{0});
+        io.field("Tails", m.tails, kafka::Since{0}, kafka::Tagged{1});
     }
     friend bool operator==(const LogCursor&, const LogCursor&) = default;
 };
@@ -123,15 +142,17 @@ struct SavedPartition {
     Uuid log;
     Offset start{};
     Offset end{};
-    // The partition had no leader, so the source may have had records from `end` on.
+    // The source may have had records from `end` on.
     bool is_offline = false;
     std::vector<InDoubtTransaction> in_doubt = {};
+    std::string offline_cause = {};  // empty if the partition had no leader
     static void fields(auto& io, auto& m) {
         io.field("Log", m.log, kafka::Since{0});
         io.field("Start", m.start, kafka::Since{0});
         io.field("End", m.end, kafka::Since{0});
         io.field("IsOffline", m.is_offline, kafka::Since{0}, kafka::Tagged{0});
         io.field("InDoubt", m.in_doubt, kafka::Since{0}, kafka::Tagged{1});
+        io.field("OfflineCause", m.offline_cause, kafka::Since{0}, kafka::Tagged{2});
     }
     friend bool operator==(const SavedPartition&, const SavedPartition&) = default;
 };
@@ -142,12 +163,15 @@ struct SavedTopic {
     std::int16_t replication_factor = 0;
     std::vector<SavedSetting> settings;
     std::vector<SavedPartition> partitions;  // by index
+    // The mirror could not read the settings, so they are those of an earlier point, or absent.
+    bool has_stale_settings = false;
     static void fields(auto& io, auto& m) {
         io.field("Name", m.name, kafka::Since{0});
         io.field("Id", m.id, kafka::Since{0});
         io.field("ReplicationFactor", m.replication_factor, kafka::Since{0});
         io.field("Settings", m.settings, kafka::Since{0});
         io.field("Partitions", m.partitions, kafka::Since{0});
+        io.field("HasStaleSettings", m.has_stale_settings, kafka::Since{0}, kafka::Tagged{0});
     }
     friend bool operator==(const SavedTopic&, const SavedTopic&) = default;
 };
@@ -208,6 +232,8 @@ struct PointChanges {
     std::vector<SavedAcl> removed_acls;
     std::vector<std::string> replicas = {};
     std::vector<std::string> removed_replicas = {};
+    std::vector<SavedTopic> copies = {};
+    std::vector<std::string> removed_copies = {};
     static void fields(auto& io, auto& m) {
         io.field("IsWhole", m.is_whole, kafka::Since{0});
         io.field("Topics", m.topics, kafka::Since{0});
@@ -218,6 +244,8 @@ struct PointChanges {
         io.field("RemovedAcls", m.removed_acls, kafka::Since{0});
         io.field("Replicas", m.replicas, kafka::Since{0}, kafka::Tagged{0});
         io.field("RemovedReplicas", m.removed_replicas, kafka::Since{0}, kafka::Tagged{1});
+        io.field("Copies", m.copies, kafka::Since{0}, kafka::Tagged{2});
+        io.field("RemovedCopies", m.removed_copies, kafka::Since{0}, kafka::Tagged{3});
     }
     friend bool operator==(const PointChanges&, const PointChanges&) = default;
 };
@@ -245,6 +273,10 @@ struct Manifest {
     // The link could take no point from then until this one. 0: this point is on schedule.
     std::int64_t outage_since_ms = 0;
     std::string stale_groups_cause = {};  // of the point, as in RestorePoint
+    // The source was still as the last point has it at this time. 0: unknown.
+    std::int64_t current_as_of_ms = 0;
+    std::int64_t keep_ms = 0;      // the link's `keep`; 0 if it is not known
+    std::int64_t interval_ms = 0;  // the same for its `interval`
     static void fields(auto& io, auto& m) {
         io.field("Previous", m.previous, kafka::Since{0});
         io.field("SourceClusterId", m.source_cluster_id, kafka::Since{0});
@@ -261,9 +293,15 @@ struct Manifest {
         io.field("EarlierPointMs", m.earlier_point_ms, kafka::Since{0}, kafka::Tagged{3});
         io.field("OutageSinceMs", m.outage_since_ms, kafka::Since{0}, kafka::Tagged{4});
         io.field("StaleGroupsCause", m.stale_groups_cause, kafka::Since{0}, kafka::Tagged{5});
+        io.field("CurrentAsOfMs", m.current_as_of_ms, kafka::Since{0}, kafka::Tagged{6});
+        io.field("KeepMs", m.keep_ms, kafka::Since{0}, kafka::Tagged{7});
+        io.field("IntervalMs", m.interval_ms, kafka::Since{0}, kafka::Tagged{8});
     }
     friend bool operator==(const Manifest&, const Manifest&) = default;
 };
+
+// Identifies the batches of a run, in whatever packs they are stored.
+[[nodiscard]] std::int64_t hash_of_run(ByteView batches);
 
 // Encodes what a restore needs of the manifest.
 [[nodiscard]] BufferSlice copy_for_successor(Manifest manifest);
@@ -271,6 +309,8 @@ struct Manifest {
 // "log/00000001/000000000042", and the prefix of a generation's packs: "data/00000001/".
 [[nodiscard]] std::string manifest_key(std::int64_t generation, std::int64_t number);
 [[nodiscard]] std::string packs_prefix(std::int64_t generation);
+// This object says that the generations before this one were deleted on purpose.
+[[nodiscard]] std::string expiry_mark_key(std::int64_t generation);
 // The place of a section's envelope: "PACK@POSITION".
 [[nodiscard]] std::string section_place(const SectionEntry& entry);
 

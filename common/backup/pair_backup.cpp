@@ -1,6 +1,9 @@
 #include "common/backup/pair_backup.hpp"
 
+#include "common/backup/log_reader.hpp"
+#include "common/backup/spare_packs.hpp"
 #include "common/base/mutants.hpp"
+#include "common/base/text.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -18,25 +21,87 @@ struct LastPrimaryPoint {
     bool is_still_primary = false;  // as far as the cluster's own backup knows
 };
 
+const SavedTopic* topic_or_copy(const RestorePoint& point, const std::string& name) {
+    for (const auto* const topics : {&point.topics, &point.copies})
+        if (const auto found = topics->find(name); found != topics->end()) return &found->second;
+    return nullptr;
+}
+
+Offset saved_end(const SavedTopic* topic, std::size_t partition) {
+    return topic != nullptr && partition < topic->partitions.size()
+               ? topic->partitions[partition].end
+               : Offset(0);
+}
+
+// A standby keeps the topics that its primary has deleted, so only what it has received since the
+// primary's backup was last current counts.
+Task<Status> add_later_records(
+    NamedArchive standby, const RestorePoint& at_wanted_time, FoundPoint& found
+) {
+    if (at_wanted_time.copies.empty() || at_wanted_time.time <= found.current_as_of)
+        co_return Status{};
+    const auto before =
+        co_await find_point(*standby.archive, found.current_as_of, LostManifests::kAccept);
+    if (!before && before.error().code() != ErrorCode::kNotFound &&
+        before.error().code() != ErrorCode::kCorrupt)
+        co_return fail(before.error().in(standby.name));
+    const std::string cause = concat(
+        "the primary's backup has no point for the wanted time, but ",
+        standby.name,
+        " has the standby's copy"
+    );
+    for (const auto& [name, copy] : at_wanted_time.copies) {
+        const SavedTopic* const old = before ? topic_or_copy(before->point, name) : nullptr;
+        const bool is_recreated = old != nullptr && old->id != copy.id;
+        for (std::size_t i = 0; i < copy.partitions.size(); ++i) {
+            const SavedPartition& later = copy.partitions[i];
+            const Offset end = saved_end(topic_or_copy(found.point, name), i);
+            if (later.end == (is_recreated ? end : saved_end(old, i))) continue;
+            const Offset from = is_recreated ? later.start : std::max(later.start, end);
+            const TopicPartition id{name, PartitionId(static_cast<std::int32_t>(i))};
+            if (from < later.end)
+                found.later_records.push_back({id, from, later.end, kNoProducerId, cause});
+        }
+    }
+    co_return Status{};
+}
+
 // Empty if the cluster has no point as the primary by that time. `damage` gets the lost manifests,
-// which may hide one.
+// which may hide one. `at_time` gets the cluster's last point in any role.
 Task<Result<std::optional<LastPrimaryPoint>>> last_primary_point(
     Archive& archive,
     std::size_t cluster,
     std::optional<WallTime> time,
     LostManifests lost,
-    std::vector<std::string>& damage
+    std::vector<std::string>& damage,
+    RestorePoint& at_time
 ) {
     auto found = co_await find_point(archive, time, lost);
     if (!found) co_return fail(found.error());
     for (const std::string& one : found->lost_manifests)
         damage.push_back(config::pair_cluster_folder(cluster) + ": " + one);
+    at_time = found->point;
     const WallTime last = found->last_as_pair_primary;
     if (last.ms < 0) co_return std::nullopt;
     const bool is_still_primary = last == found->point.time;
     if (!is_still_primary) found = co_await find_point(archive, last, lost);
     if (!found) co_return fail(found.error());
     co_return LastPrimaryPoint{{cluster, *std::move(found), std::nullopt}, is_still_primary};
+}
+
+LastPrimaryPoint choose_primary(std::vector<LastPrimaryPoint> candidates) {
+    if (candidates.back().point.found.point.time < candidates.front().point.found.point.time)
+        std::swap(candidates.front(), candidates.back());
+    LastPrimaryPoint& earlier = candidates.front();
+    const PairPoint& later = candidates.back().point;
+    // An isolated old primary keeps taking points until it learns of the failover.
+    const bool has_replaced_later =
+        earlier.is_still_primary &&
+        earlier.point.found.point.pair_epoch > later.found.point.pair_epoch;
+    if (!has_replaced_later || SEALANE_MUTANT("backup-follows-old-primary"))
+        return std::move(candidates.back());
+    earlier.point.diverged_point = later.found.point.time;
+    return std::move(earlier);
 }
 
 }  // namespace
@@ -57,11 +122,18 @@ Task<Result<PairPoint>> find_pair_point(
 ) {
     std::vector<LastPrimaryPoint> candidates;
     std::vector<std::string> damage;
-    std::optional<Error> absent;  // why one part has no point at all for that time
+    std::array<RestorePoint, 2> at_time;
+    std::optional<Error> absent;      // why one part has no point at all for that time
+    bool had_earlier_points = false;  // that part may have been the primary's then
     for (std::size_t i = 0; i < archives.size(); ++i) {
-        auto one = co_await last_primary_point(*archives.at(i).archive, i, time, lost, damage);
+        auto one = co_await last_primary_point(
+            *archives.at(i).archive, i, time, lost, damage, at_time.at(i)
+        );
         if (!one && one.error().code() == ErrorCode::kNotFound) {
             absent = one.error().in(archives.at(i).name);
+            SEALANE_CO_TRY(const auto all, co_await archives.at(i).archive->generations());
+            had_earlier_points =
+                !all.empty() && (all.front().earlier_point.ms > 0 || all.front().number > 1);
             continue;
         }
         if (!one) co_return fail(one.error().in(archives.at(i).name));
@@ -73,28 +145,47 @@ Task<Result<PairPoint>> find_pair_point(
         co_return fail(
             ErrorCode::kNotFound,
             "neither cluster has a restore point as the primary for that time; `sealane backup "
-            "list` shows what there is"
+            "list` shows what there is. To restore a standby's copy, name its part of the store "
+            "and add --accept-gaps"
         );
-    if (absent && !candidates.front().is_still_primary)
+    if (const LastPrimaryPoint& only = candidates.front();
+        absent && (had_earlier_points || !only.is_still_primary))
         co_return fail(
             ErrorCode::kNotFound,
-            absent->detail() +
-                "; the other cluster was not the primary then, and its last point as the primary "
-                "is --time=" +
-                point_time_text(candidates.front().point.found.point.time)
+            concat(
+                absent->detail(),
+                "; the other cluster ",
+                only.is_still_primary ? "may not have been" : "was not",
+                " the primary then. To restore what it had, name ",
+                archives.at(only.point.cluster).name,
+                only.is_still_primary ? "" : " and add --accept-gaps"
+            )
         );
-    if (candidates.back().point.found.point.time < candidates.front().point.found.point.time)
-        std::swap(candidates.front(), candidates.back());
-    LastPrimaryPoint& earlier = candidates.front();
-    PairPoint& later = candidates.back().point;
-    // An isolated old primary keeps taking points until it learns of the failover.
-    const bool has_replaced_later =
-        earlier.is_still_primary &&
-        earlier.point.found.point.pair_epoch > later.found.point.pair_epoch;
-    if (!has_replaced_later || SEALANE_MUTANT("backup-follows-old-primary"))
-        co_return std::move(later);
-    earlier.point.diverged_point = later.found.point.time;
-    co_return std::move(earlier.point);
+    LastPrimaryPoint chosen = choose_primary(std::move(candidates));
+    FoundPoint& found = chosen.point.found;
+    // Either part may be ahead by an interval.
+    const WallTime wanted = time.value_or(
+        std::max({archives[0].archive->world().wall(), at_time[0].time, at_time[1].time})
+    );
+    const bool is_on_schedule =
+        chosen.is_still_primary &&
+        (wanted.ms - found.current_as_of.ms) / kIntervalsWithoutOutage < found.interval_ms;
+    for (std::size_t i = 0; i < archives.size() && !is_on_schedule; ++i)
+        SEALANE_CO_CHECK(co_await add_later_records(archives.at(i), at_time.at(i), found));
+    co_return std::move(chosen.point);
+}
+
+Task<Status> scan_pair_records(
+    Archive& own, Archive& other, RestorePlan& plan, ByteProgress progress
+) {
+    RestorePlan alone = plan;
+    SEALANE_CO_CHECK(co_await scan_records(own, alone, progress));
+    if (alone.check_no_gaps()) {
+        plan = std::move(alone);
+        co_return Status{};
+    }
+    SEALANE_CO_TRY(plan.spare_packs, co_await SparePacks::find(own, other, alone));
+    co_return co_await scan_records(own, plan, std::move(progress));
 }
 
 void add_to_pair_report(ArchiveReport& pair, ArchiveReport one, const std::string& name) {

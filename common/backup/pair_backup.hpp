@@ -3,7 +3,7 @@
 // time, but only the points of the primary have them. A reader picks the cluster that was the
 // primary at the wanted time.
 
-#include "common/backup/catalog.hpp"
+#include "common/backup/restore_plan.hpp"
 
 #include <array>
 #include <optional>
@@ -31,6 +31,11 @@ struct PairPoint {
     std::array<NamedArchive, 2> archives,
     std::optional<WallTime> time,
     LostManifests lost = LostManifests::kRefuse
+);
+
+// As scan_records(), but the plan takes what `own` has lost from the other cluster's packs.
+[[nodiscard]] runtime::Task<Status> scan_pair_records(
+    Archive& own, Archive& other, RestorePlan& plan, ByteProgress progress
 );
 
 // Adds the report of one cluster to that of the pair, which has only the points of primaries.

@@ -602,11 +602,21 @@ Task<Result<UnfinishedRestores>> unfinished_restores(ClusterClient& target, Inst
     UnfinishedRestores restores;
     SEALANE_CO_TRY(const auto groups, co_await client::Admin(target).list_groups(deadline));
     for (const auto& group : groups) {
-        if (!group.group_id.starts_with(kRestoreGroupPrefix)) continue;
+        if (!is_restore_group(group.group_id)) continue;
         SEALANE_CO_TRY(
-            const auto topics, co_await topics_marked_by(target, group.group_id, deadline)
+            const auto marked, co_await topics_marked_by(target, group.group_id, deadline)
         );
-        restores[group.group_id].assign(topics.begin(), topics.end());
+        if (marked.empty()) continue;
+        std::vector<std::string>& topics = restores[group.group_id];
+        for (const auto& [name, producer] : marked) topics.push_back(name);
+        // Without the setting, a topic is complete, or its operator has chosen to keep it.
+        const std::string key(kafka::kUnfinishedRestore);
+        SEALANE_CO_TRY(
+            auto settings, co_await client::read_topic_settings(target, topics, {key}, deadline)
+        );
+        std::erase_if(topics, [&](const std::string& name) {
+            return settings[name][key].value == kafka::kNoRestore;
+        });
     }
     const auto links = co_await links_of_target(target, deadline);
     if (!links && links.error().code() == ErrorCode::kUnsupportedVersion) co_return restores;

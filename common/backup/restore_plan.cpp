@@ -18,11 +18,19 @@ std::string advice_for_missing_topic(const FoundPoint& found, const std::string&
     const auto matches = [&pattern](const std::string& name) {
         return config::glob_matches(pattern, name) && !name.starts_with(config::kBackupDrillPrefix);
     };
+    for (const MissingRecords& later : found.later_records)
+        if (matches(later.partition.topic))
+            return "; " + later.cause + ", so name that store and add --accept-gaps";
     std::string advice;
     if (const auto replica = std::ranges::find_if(found.point.replicas, matches);
         replica != found.point.replicas.end())
         advice = concat(
-            "; the cluster was not the primary for ", *replica, ", so use the primary's backup"
+            "; the cluster was not the primary for ",
+            *replica,
+            ", so use the primary's backup",
+            found.point.copies.contains(*replica)
+                ? ", or add --accept-gaps to restore the standby's copy"
+                : ""
         );
     for (const auto& [name, time] : found.last_seen)
         if (matches(name))
@@ -74,6 +82,7 @@ void plan_topic_settings(PlannedTopic& topic, bool keeps_retention) {
     for (const SavedSetting& setting : topic.saved.settings)
         if (!setting.is_default || setting.name == "cleanup.policy")
             topic.settings[setting.name] = setting.value;
+    if (topic.saved.has_stale_settings) topic.settings.try_emplace("cleanup.policy", "delete");
     topic.settings.erase(std::string(kafka::kUnfinishedRestore));
     // They name brokers of the source.
     topic.settings.erase("leader.replication.throttled.replicas");
@@ -104,18 +113,35 @@ void plan_literal_acls(const RestorePoint& point, RestorePlan& plan) {
     }
 }
 
+std::string cause_of_open_end(const SavedPartition& saved) {
+    if (!saved.is_offline) return "a restore of the topic was unfinished";
+    return saved.offline_cause.empty() ? "the partition had no leader" : saved.offline_cause;
+}
+
 // In Apache Kafka, only a consumer group marks the topics of an unfinished restore.
-void mark_if_being_restored(const RestorePoint& point, SavedTopic& topic) {
+void mark_if_being_restored(const FoundPoint& found, SavedTopic& topic) {
+    const RestorePoint& point = found.point;
     for (auto at = point.groups.lower_bound(std::string(kRestoreGroupPrefix));
          at != point.groups.end() && at->first.starts_with(kRestoreGroupPrefix);
          ++at)
-        if (std::ranges::count(at->second.offsets, topic.name, &SavedOffset::topic) > 0)
-            topic.settings.push_back(
-                {std::string(kafka::kUnfinishedRestore), std::string(kafka::kRestoreAtNewOffsets)}
-            );
+        for (const SavedOffset& offset : at->second.offsets)
+            if (offset.topic == topic.name &&
+                offset.metadata.starts_with(
+                    restore_claim_prefix(at->first, found.generation.source_cluster_id, topic.id)
+                ))
+                topic.settings.push_back(
+                    {std::string(kafka::kUnfinishedRestore),
+                     std::string(kafka::kRestoreAtNewOffsets)}
+                );
 }
 
 }  // namespace
+
+std::string restore_claim_prefix(
+    const std::string& group, const std::string& cluster_id, const Uuid& topic_id
+) {
+    return concat(group, " cluster=", cluster_id, " topic=", topic_id.to_string(), " producer=");
+}
 
 bool is_being_restored(const SavedTopic& topic) {
     const std::string mark = saved_setting(topic, kafka::kUnfinishedRestore);
@@ -174,21 +200,8 @@ Status RestorePlan::check_no_gaps() const {
     return {};
 }
 
-std::string MissingRecords::text() const {
-    return concat(
-        partition.to_string(),
-        ": ",
-        producer == kNoProducerId ? "" : concat("the records of producer ", producer.value, " at "),
-        to ? concat("offsets ", from.value, " to ", to->value - 1)
-           : concat("any offsets from ", from.value, " on"),
-        " (",
-        cause,
-        ")"
-    );
-}
-
 std::vector<MissingRecords> missing_records(const RestorePlan& plan) {
-    std::vector<MissingRecords> all;
+    std::vector<MissingRecords> all = plan.later_records;
     for (const PlannedTopic& topic : plan.topics) {
         std::int32_t index = 0;
         for (const SavedPartition& saved : topic.saved.partitions) {
@@ -219,8 +232,7 @@ std::vector<MissingRecords> missing_records(const RestorePlan& plan) {
                      saved.end,
                      std::nullopt,
                      kNoProducerId,
-                     saved.is_offline ? "the partition had no leader at this point"
-                                      : "a restore of the topic was unfinished at this point"}
+                     cause_of_open_end(saved) + " at this point"}
                 );
         }
     }
@@ -270,6 +282,8 @@ Result<RestorePlan> plan_restore(const FoundPoint& found, const RestoreChoice& c
     RestorePlan plan{found.generation, found.manifest, found.point.time, {}, {}, {}, {}};
     plan.choice = choice;
     plan.lost_manifests = found.lost_manifests;
+    for (const MissingRecords& later : found.later_records)
+        if (choice.selects(later.partition.topic)) plan.later_records.push_back(later);
     if (choice.with_groups) plan.stale_groups_cause = found.point.stale_groups_cause;
     std::map<std::string, std::string> names;
     std::string identity = concat(found.generation.source_cluster_id, " ", found.point.time.ms);
@@ -277,7 +291,7 @@ Result<RestorePlan> plan_restore(const FoundPoint& found, const RestoreChoice& c
         if (!choice.selects(name)) continue;
         PlannedTopic& topic = plan.topics.emplace_back();
         topic.saved = saved;
-        mark_if_being_restored(found.point, topic.saved);
+        mark_if_being_restored(found, topic.saved);
         SEALANE_TRY(topic.name, restored_name(choice.rename, name));
         plan_topic_settings(topic, choice.keeps_retention);
         for (const SavedPartition& partition : saved.partitions) {
@@ -292,10 +306,13 @@ Result<RestorePlan> plan_restore(const FoundPoint& found, const RestoreChoice& c
         return fail(ErrorCode::kBadConfig, "--as must contain {topic} to restore several topics");
     plan.link = concat(
         choice.has_new_offsets ? kRestoreGroupPrefix : kRestoreLinkPrefix,
-        identity::sha256_hex(identity).substr(0, 16)
+        identity::sha256_hex(identity).substr(0, kRestoreIdDigits)
     );
     for (const auto& [name, saved] : found.point.groups) {
-        if (name.starts_with(kRestoreGroupPrefix)) continue;
+        const auto is_claim = [&name](const SavedOffset& one) {
+            return one.metadata.starts_with(name);
+        };
+        if (is_restore_group(name) && std::ranges::any_of(saved.offsets, is_claim)) continue;
         SavedGroup group{name, {}};
         for (const SavedOffset& offset : saved.offsets)
             if (const auto renamed = names.find(offset.topic); renamed != names.end())

@@ -53,6 +53,8 @@ struct PlannedTopic {
     std::int64_t bytes = 0;                                 // at most
 };
 
+class SparePacks;
+
 struct RestorePlan {
     Generation generation;
     std::int64_t manifest = 0;
@@ -66,7 +68,9 @@ struct RestorePlan {
     std::map<Uuid, LogOmissions> omissions = {};
     bool is_scanned = false;
     std::vector<std::string> lost_manifests = {};
-    std::string stale_groups_cause = {};  // as in RestorePoint
+    std::string stale_groups_cause = {};                      // as in RestorePoint
+    std::shared_ptr<const SparePacks> spare_packs = nullptr;  // replace unreadable ones
+    std::vector<MissingRecords> later_records = {};  // as in FoundPoint, of the selected topics
 
     // With the target's topic names.
     [[nodiscard]] std::map<TopicPartition, SavedPartition> partitions() const;
@@ -77,16 +81,12 @@ struct RestorePlan {
 
 [[nodiscard]] bool is_being_restored(const SavedTopic& topic);
 
-// Records that the source had, or may have had, and that the restore does not bring back.
-struct MissingRecords {
-    TopicPartition partition;  // with the source's topic name
-    Offset from;
-    std::optional<Offset> to;             // the first offset after them; empty if it is not known
-    ProducerId producer = kNoProducerId;  // if set, only this producer's records are missing
-    std::string cause;
+// The group of a restore with new offsets marks a topic with an offset whose metadata is this text
+// and a producer ID. So no other commit marks a topic, and neither does a copy of this one.
+[[nodiscard]] std::string restore_claim_prefix(
+    const std::string& group, const std::string& cluster_id, const Uuid& topic_id
+);
 
-    [[nodiscard]] std::string text() const;
-};
 [[nodiscard]] std::vector<MissingRecords> missing_records(const RestorePlan& plan);
 
 // The selected topics that had more records before they were recreated, or before all topics were

@@ -40,6 +40,8 @@ void RestorePoint::advance(const Manifest& manifest) {
     acls.insert(changes.acls.begin(), changes.acls.end());
     for (const std::string& name : changes.removed_replicas) replicas.erase(name);
     replicas.insert(changes.replicas.begin(), changes.replicas.end());
+    for (const std::string& name : changes.removed_copies) copies.erase(name);
+    for (const SavedTopic& topic : changes.copies) copies[topic.name] = topic;
     pair_epoch = manifest.pair_epoch;
     stale_groups_cause = manifest.stale_groups_cause;
 }
@@ -59,12 +61,26 @@ void RestorePoint::keep_groups_of(const RestorePoint& earlier) {
     }
 }
 
+void RestorePoint::adopt_copies(const std::function<bool(const std::string&)>& selects) {
+    for (const auto& [name, copy] : copies) {
+        if (!selects(name)) continue;
+        SavedTopic& topic = topics[name] = copy;
+        for (SavedPartition& partition : topic.partitions) {
+            partition.is_offline = true;
+            partition.offline_cause = "the cluster was not the topic's primary";
+        }
+        replicas.erase(name);
+        stale_groups_cause = "the cluster was a standby, so no group has offsets in its copies";
+    }
+}
+
 PointChanges RestorePoint::changes_since(const RestorePoint* before) const {
     const RestorePoint empty;
     const RestorePoint& old = before == nullptr ? empty : *before;
     PointChanges changes;
     changes.is_whole = before == nullptr;
     compare_by_name(old.topics, topics, changes.topics, changes.removed_topics);
+    compare_by_name(old.copies, copies, changes.copies, changes.removed_copies);
     compare_by_name(old.groups, groups, changes.groups, changes.removed_groups);
     std::ranges::set_difference(acls, old.acls, std::back_inserter(changes.acls));
     std::ranges::set_difference(old.acls, acls, std::back_inserter(changes.removed_acls));

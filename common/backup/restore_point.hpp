@@ -6,6 +6,7 @@
 #include "common/base/time.hpp"
 #include "common/identity/acl.hpp"
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -24,11 +25,15 @@ struct RestorePoint {
     std::int32_t pair_epoch = kNotPairPrimary;
     // Why some group offsets may be older than the records, or absent. It is usually empty.
     std::string stale_groups_cause = {};
+    // What was copied of the `replicas`. Their partitions do not end at one moment.
+    std::map<std::string, SavedTopic> copies = {};
 
     // Moves on to the manifest's point, if it has one.
     void advance(const Manifest& manifest);
     // Adds the groups that only `earlier` has, with their offsets in the topics that still exist.
     void keep_groups_of(const RestorePoint& earlier);
+    // Makes the selected copies topics of the point. A restore lists them as incomplete.
+    void adopt_copies(const std::function<bool(const std::string&)>& selects);
     // The changes that lead here from `before`, or from an empty point if that is null.
     [[nodiscard]] PointChanges changes_since(const RestorePoint* before) const;
 };

@@ -187,7 +187,8 @@ Task<Result<RestoreTarget>> check_topic_names(
     if (has_link) {
         SEALANE_CO_TRY(links, co_await links_of_target(target, deadline));
     } else {
-        SEALANE_CO_TRY(resumed_topics, co_await topics_marked_by(target, plan.link, deadline));
+        SEALANE_CO_TRY(const auto marked, co_await topics_marked_by(target, plan.link, deadline));
+        for (const auto& [name, producer] : marked) resumed_topics.insert(name);
     }
     SEALANE_CO_CHECK(co_await target.refresh_all(deadline));
     std::map<std::string, std::vector<const ReportedLink*>> filled_by;
@@ -338,15 +339,23 @@ Task<Result<std::vector<ReportedLink>>> links_of_target(ClusterClient& target, I
     );
 }
 
-Task<Result<std::set<std::string>>> topics_marked_by(
+Task<Result<std::map<std::string, ProducerId>>> topics_marked_by(
     ClusterClient& target, std::string group, Instant deadline
 ) {
     SEALANE_CO_TRY(
-        const auto marks,
-        co_await client::fetch_committed(target, std::move(group), std::nullopt, deadline)
+        const auto marks, co_await client::fetch_committed(target, group, std::nullopt, deadline)
     );
-    std::set<std::string> topics;
-    for (const auto& [id, mark] : marks) topics.insert(id.topic);
+    std::map<std::string, ProducerId> topics;
+    if (!marks.empty()) SEALANE_CO_CHECK(co_await target.refresh_all(deadline));
+    for (const auto& [id, mark] : marks) {
+        const client::TopicInfo* const topic = target.metadata().topic(id.topic);
+        if (topic == nullptr) continue;
+        const std::string prefix =
+            restore_claim_prefix(group, target.metadata().cluster_id(), topic->id);
+        if (!mark.metadata.starts_with(prefix)) continue;
+        if (const auto producer = config::parse_int(mark.metadata.substr(prefix.size())))
+            topics[id.topic] = ProducerId(*producer);
+    }
     co_return topics;
 }
 

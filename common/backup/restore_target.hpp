@@ -35,8 +35,9 @@ struct RestoreTarget {
 [[nodiscard]] runtime::Task<Result<std::vector<kafka::MirrorLinksResponse::Link>>> links_of_target(
     client::ClusterClient& target, Instant deadline
 );
-// The topics that the group marks as those of an unfinished restore with new offsets.
-[[nodiscard]] runtime::Task<Result<std::set<std::string>>> topics_marked_by(
+// The topics that the group marks as those of an unfinished restore with new offsets, each with
+// the restore's producer ID.
+[[nodiscard]] runtime::Task<Result<std::map<std::string, ProducerId>>> topics_marked_by(
     client::ClusterClient& target, std::string group, Instant deadline
 );
 // Those of the topics that kafka::kUnfinishedRestore marks.

@@ -1,9 +1,9 @@
 #include "common/backup/restore_writer.hpp"
 
+#include "common/backup/restore_target.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/admin_request.hpp"
 #include "common/client/list_offsets.hpp"
-#include "common/config/scalar.hpp"
 #include "common/kafka/messages/produce.hpp"
 #include "common/kafka/messages/producers.hpp"
 
@@ -22,19 +22,16 @@ std::unexpected<Error> foreign_records_in(const TopicPartition& id) {
     );
 }
 
-Task<Result<ProducerId>> RestoreWriter::stored_producer(Instant deadline) {
-    SEALANE_CO_TRY(
-        const auto marks,
-        co_await client::fetch_committed(target_, plan_.link, std::nullopt, deadline)
-    );
-    for (const auto& [id, mark] : marks)
-        if (const auto stored = config::parse_int(mark.metadata)) co_return ProducerId(*stored);
-    co_return kNoProducerId;
+std::string RestoreWriter::claim_of(const std::string& topic) const {
+    return restore_claim_prefix(plan_.link, target_.metadata().cluster_id(), topic_ids_.at(topic)) +
+           std::to_string(producer_.value);
 }
 
 Task<Status> RestoreWriter::claim(Instant deadline) {
-    SEALANE_CO_TRY(producer_, co_await stored_producer(deadline));
-    if (producer_ == kNoProducerId) {
+    SEALANE_CO_TRY(const auto marked, co_await topics_marked_by(target_, plan_.link, deadline));
+    if (!marked.empty()) {
+        producer_ = marked.begin()->second;
+    } else {
         kafka::InitProducerIdRequest request;
         request.transactional_id = std::nullopt;
         request.transaction_timeout_ms = INT32_MAX;
@@ -53,17 +50,24 @@ Task<Status> RestoreWriter::claim(Instant deadline) {
         const TopicPartition first{topic.name, PartitionId(0)};
         SEALANE_CO_TRY(const auto leader, co_await target_.leader(first, deadline));
         topic_ids_[topic.name] = leader.topic_id;
-        marks[first] = {Offset(0), kNoLeaderEpoch, std::to_string(producer_.value)};
+        marks[first] = {Offset(0), kNoLeaderEpoch, claim_of(topic.name)};
     }
     co_return co_await client::commit_offsets(target_, plan_.link, marks, {}, deadline);
 }
 
 Task<Status> RestoreWriter::check_claim(Instant deadline) {
-    SEALANE_CO_TRY(const ProducerId stored, co_await stored_producer(deadline));
-    if (stored == producer_) co_return Status{};
+    SEALANE_CO_TRY(
+        auto marks, co_await client::fetch_committed(target_, plan_.link, std::nullopt, deadline)
+    );
+    // Deleting a topic deletes its mark.
+    const auto is_claimed = [&](const PlannedTopic& topic) {
+        return marks[{topic.name, PartitionId(0)}].metadata == claim_of(topic.name);
+    };
+    if (std::ranges::all_of(plan_.topics, is_claimed)) co_return Status{};
     co_return fail(
         ErrorCode::kAlreadyExists,
-        "another command has finished or aborted this restore, so this run has stopped"
+        "another command has finished or aborted this restore, or deleted one of its topics, so "
+        "this run has stopped"
     );
 }
 

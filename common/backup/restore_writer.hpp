@@ -28,7 +28,7 @@ class RestoreWriter {
     );
 
  private:
-    [[nodiscard]] runtime::Task<Result<ProducerId>> stored_producer(Instant deadline);
+    [[nodiscard]] std::string claim_of(const std::string& topic) const;
     [[nodiscard]] runtime::Task<Status> try_append(
         TopicPartition id, Offset offset, kafka::RecordBatch batch, Instant deadline
     );

@@ -23,6 +23,11 @@ constexpr Duration kBackupReopenAfter = 2s;
 constexpr Duration kFolderCheckEvery = 2s;
 constexpr Duration kKeyFileCheckEvery = 5s;
 constexpr Duration kBucketRulesEvery = 12h;
+// Earlier generations are checked and expired every so many intervals.
+constexpr int kFolderHistoryIntervals = 10;
+constexpr int kBucketHistoryIntervals = 4320;
+// The pause after such a check is at least so many times its duration.
+constexpr int kHistoryRestFactor = 100;
 // A full copy waits so long for an offline partition, which only the generation before it has.
 constexpr Duration kFullCopyWaitsFor = 24h;
 constexpr Duration kDamageShownFor = 24h;
@@ -43,27 +48,38 @@ bool means_unreachable(ErrorCode code) {
 std::string shortfall_of(const backup::RestorePoint& point) {
     std::vector<std::string> offline;
     std::string in_doubt;
+    std::string unreadable;
+    std::string without_settings;
     bool has_topic = !point.replicas.empty();
     for (const auto& [name, topic] : point.topics) {
         has_topic = has_topic || !name.starts_with(config::kBackupDrillPrefix);
+        if (topic.has_stale_settings) without_settings = name;
         for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
             if (topic.partitions[i].is_offline) offline.push_back(concat(name, "-", i));
+            if (const std::string& cause = topic.partitions[i].offline_cause; !cause.empty())
+                unreadable = concat(name, "-", i, " (", cause, ")");
             if (!topic.partitions[i].in_doubt.empty()) in_doubt = concat(name, "-", i);
         }
     }
     if (!has_topic)
         return "the backup protects nothing: no topic matches the link's patterns, or the mirror "
                "may describe none";
+    if (offline.empty() && !without_settings.empty())
+        return "restore points continue, but may have outdated settings: the mirror lacks "
+               "DESCRIBE_CONFIGS on " +
+               without_settings;
     if (offline.empty() && !point.stale_groups_cause.empty())
         return "restore points continue, but some group offsets may be outdated: " +
                point.stale_groups_cause;
     if (offline.empty() && !in_doubt.empty())
         return "restore points continue, but may lack a transaction whose commit has not reached " +
-               in_doubt;
+               in_doubt +
+               "; if all partitions are online, grant the mirror DESCRIBE on all transactional "
+               "ids, or abort the transaction if it hangs";
     if (offline.empty()) return {};
     return concat(
-        "restore points continue, but may lack the last records of partitions without a leader: ",
-        offline.front(),
+        "restore points continue, but may lack records of ",
+        unreadable.empty() ? "partitions without a leader: " + offline.front() : unreadable,
         offline.size() > 1 ? concat(" and ", offline.size() - 1, " more") : ""
     );
 }
@@ -158,6 +174,7 @@ class BackupLink::Impl {
                 damage.detail(),
                 "); `sealane backup verify` shows what is lost"
             ));
+        if (!expiry_held_for_.empty()) status.warnings.push_back(expiry_held_for_);
         if (expiry_error_)
             status.warnings.push_back(
                 "cannot delete expired objects: " + expiry_error_->to_string()
@@ -465,23 +482,27 @@ class BackupLink::Impl {
     }
 
     Task<void> history_loop() {
-        const Duration every = std::min<Duration>(
+        const Duration longest = std::min<Duration>(
             config_.store.is_folder() ? 1h : kBucketRulesEvery, config_.schedule.full_every / 2
         );
-        while (co_await tasks_.sleep(every)) {
+        const Duration usual =
+            config_.schedule.interval *
+            (config_.store.is_folder() ? kFolderHistoryIntervals : kBucketHistoryIntervals);
+        for (Duration pause = 1s; co_await tasks_.sleep(pause);) {
             if (writers_.empty()) continue;
+            const Instant begun = world_.now();
             is_expiring_ = true;
             const auto all = co_await context_.archive->generations();
             if (all)
-                history_damage_ = backup::damage_to_history(
-                    *all, WallTime{world_.wall().ms - to_ms(config_.schedule.keep)}
-                );
+                history_damage_ =
+                    backup::damage_to_history(*all, world_.wall(), config_.schedule.keep);
             // A bucket has a lifecycle rule, so that the mirror needs no permission to delete.
             Status expired;
             if (config_.store.is_folder())
                 expired = all ? co_await expire(*all) : fail(all.error());
             is_expiring_ = false;
             expiry_error_ = expired ? std::nullopt : std::optional(expired.error());
+            pause = std::min(longest, std::max(usual, kHistoryRestFactor * (world_.now() - begun)));
         }
     }
 
@@ -490,6 +511,9 @@ class BackupLink::Impl {
         // find every generation expired. Their number limits the damage.
         const auto usual =
             static_cast<std::size_t>(config_.schedule.keep / config_.schedule.full_every);
+        std::erase_if(damaged_successors_, [&all](const auto& entry) {
+            return all.empty() || entry.first < all.front().number;
+        });
         // Finding the same damage again can take as long as reading the whole generation.
         const bool rereads = world_.now() >= next_reread_;
         for (backup::Generation& one : all)
@@ -509,6 +533,7 @@ class BackupLink::Impl {
             next_reread_ = world_.now() + kDamagedGenerationRereadAfter;
         }
         damaged_successors_.merge(plan.damaged);
+        expiry_held_for_ = std::move(plan.held_for);
         for (const std::int64_t number : plan.replaced) {
             damaged_successors_.erase(number);
             SEALANE_CO_TRY(const std::uint64_t bytes, co_await context_.archive->remove(number));
@@ -517,6 +542,7 @@ class BackupLink::Impl {
                 {{"link", config_.link}, {"generation", number}, {"bytes", bytes}}
             );
         }
+        if (plan.new_oldest) co_return co_await context_.archive->mark_as_oldest(*plan.new_oldest);
         co_return Status{};
     }
 
@@ -642,6 +668,7 @@ class BackupLink::Impl {
     std::optional<std::string> broken_;
     std::optional<Error> expiry_error_;
     std::map<std::int64_t, Error> damaged_successors_;  // as in ExpiryPlan
+    std::string expiry_held_for_;
     Instant next_reread_;
     std::optional<Error> history_damage_;
     Instant next_key_check_;

@@ -14,11 +14,7 @@ using runtime::Task;
 
 namespace {
 
-// An idle writer finds out this soon that it was fenced, or that the store is gone.
-constexpr Duration kIdleManifestEvery = 5min;
 constexpr Duration kLargestClockJump = 15min;
-// A longer time between two points is an outage.
-constexpr int kIntervalsWithoutOutage = 3;
 
 // Requests to a bucket are billed.
 struct AuditPace {
@@ -179,6 +175,8 @@ Task<Status> GenerationWriter::survey() {
     }
     survey_ = *std::move(found);
     SEALANE_CO_CHECK(co_await copier_.follow(survey_, current_as_of_));
+    for (const auto& [id, code] : copier_.unreadable())
+        if (!replicas().contains(id.topic)) survey_.offline.insert(id);
     SEALANE_CO_TRY(known_producers_, co_await context_.source.producers(survey_));
     co_return Status{};
 }
@@ -194,6 +192,7 @@ Task<Result<backup::RestorePoint>> GenerationWriter::find_point(Instant until) {
         if (tried) {
             add_transactions_in_doubt();
             backup::RestorePoint point = std::move(candidate_->point);
+            add_copies(point);
             discard_candidate();
             co_return point;
         }
@@ -245,7 +244,6 @@ Task<Status> GenerationWriter::propose() {
         refused != round.groups.end())
         round.stale_groups_cause = "the mirror lacks DESCRIBE on group " + refused->first +
                                    ", which the link's `groups` select";
-    std::erase_if(round.groups, is_refused);
     Candidate candidate{{round.time, survey_.topics, std::move(round.groups), survey_.acls}, {}};
     candidate.point.replicas = survey_.roles.replicas;
     candidate.point.pair_epoch = survey_.roles.pair_epoch;
@@ -268,41 +266,82 @@ Task<Status> GenerationWriter::propose() {
         ) = saved;
     }
     SEALANE_CO_CHECK(add_offline_partitions(candidate));
-    SEALANE_CO_CHECK(co_await add_offline_groups(candidate.point));
+    SEALANE_CO_CHECK(co_await fill_from_previous_point(candidate.point));
     candidate_ = std::move(candidate);
     co_return Status{};
+}
+
+backup::SavedPartition GenerationWriter::copied_part_of(const TopicPartition& id) {
+    if (const auto found = copier_.logs().find(id); found != copier_.logs().end()) {
+        const backup::LogCursor& cursor = found->second.cursor;
+        found->second.transactions.watch(cursor.next, cursor.next);
+        return {
+            cursor.log,
+            std::clamp(found->second.source_start, cursor.begin, cursor.next),
+            cursor.next,
+            true
+        };
+    }
+    // An empty log, whose id is the same in each point.
+    backup::SavedPartition saved{survey_.topics.at(id.topic).id, Offset(0), Offset(0), true};
+    store_be(std::as_writable_bytes(std::span(saved.log.bytes)).data(), id.partition.value);
+    return saved;
 }
 
 // The point has what was copied of them, so that they do not hold up the other partitions.
 Status GenerationWriter::add_offline_partitions(Candidate& candidate) {
     for (const TopicPartition& id : survey_.offline) {
+        backup::SavedPartition saved = copied_part_of(id);
+        const auto failed = copier_.unreadable().find(id);
+        const auto index = static_cast<std::size_t>(id.partition.value);
+        if (failed != copier_.unreadable().end())
+            saved.offline_cause =
+                concat("the mirror's reads failed with ", name_of(failed->second));
+        else if (std::ranges::binary_search(
+                     survey_.brokers, survey_.layout.at(id.topic).partitions.at(index).leader
+                 ))
+            return fail(
+                ErrorCode::kOffsetNotAvailable, id.to_string() + " has just become readable"
+            );
         if (requires_all_partitions_)
-            return fail(ErrorCode::kLeaderNotAvailable, id.to_string() + " has no leader");
-        backup::SavedTopic& topic = candidate.point.topics.at(id.topic);
-        backup::SavedPartition& saved =
-            topic.partitions.at(static_cast<std::size_t>(id.partition.value));
-        if (const auto found = copier_.logs().find(id); found != copier_.logs().end()) {
-            const backup::LogCursor& cursor = found->second.cursor;
-            found->second.transactions.watch(cursor.next, cursor.next);
-            saved = {
-                cursor.log,
-                std::clamp(found->second.source_start, cursor.begin, cursor.next),
-                cursor.next,
-                true
-            };
-            candidate.partitions[id] = saved;
-            continue;
-        }
-        // An empty log, whose id is the same in each point.
-        saved = {topic.id, Offset(0), Offset(0), true};
-        store_be(std::as_writable_bytes(std::span(saved.log.bytes)).data(), id.partition.value);
+            return fail(
+                ErrorCode::kLeaderNotAvailable,
+                id.to_string() +
+                    (saved.offline_cause.empty() ? " has no leader" : ": " + saved.offline_cause)
+            );
+        if (copier_.logs().contains(id)) candidate.partitions[id] = saved;
+        candidate.point.topics.at(id.topic).partitions.at(index) = std::move(saved);
     }
     return {};
 }
 
+void GenerationWriter::add_copies(backup::RestorePoint& point) {
+    for (const std::string& name : point.replicas) {
+        if (!survey_.topics.contains(name)) continue;
+        backup::SavedTopic& copy = point.copies[name] = survey_.topics.at(name);
+        std::int32_t index = 0;
+        for (backup::SavedPartition& saved : copy.partitions) {
+            const TopicPartition id{name, PartitionId(index++)};
+            saved = copied_part_of(id);
+            if (saved.start == saved.end) continue;
+            for (const auto& [producer, first] :
+                 copier_.logs().at(id).transactions.open_at_end_of_range())
+                saved.in_doubt.push_back({producer, std::max(first, saved.start)});
+        }
+    }
+}
+
 // Older offsets make consumers read records again, whereas without any they may skip records.
-Task<Status> GenerationWriter::add_offline_groups(backup::RestorePoint& point) {
-    if (survey_.offline_group_logs.empty() || point.stale_groups_cause.empty()) co_return Status{};
+Task<Status> GenerationWriter::fill_from_previous_point(backup::RestorePoint& point) {
+    const bool lacks_groups =
+        !survey_.offline_group_logs.empty() && !point.stale_groups_cause.empty();
+    const auto lacks_settings = [](const auto& entry) { return entry.second.has_stale_settings; };
+    std::set<std::string> refused;
+    for (const auto& [name, group] : point.groups)
+        if (group.offsets.empty()) refused.insert(name);
+    for (const std::string& name : refused) point.groups.erase(name);
+    if (!lacks_groups && refused.empty() && std::ranges::none_of(point.topics, lacks_settings))
+        co_return Status{};
     if (!stored_point_ && !inherited_point_) {
         auto found = co_await backup::find_point(
             *context_.archive, std::nullopt, backup::LostManifests::kAccept
@@ -312,7 +351,15 @@ Task<Status> GenerationWriter::add_offline_groups(backup::RestorePoint& point) {
             co_return fail(found.error());
         inherited_point_ = found ? std::move(found->point) : backup::RestorePoint{};
     }
-    point.keep_groups_of(stored_point_ ? *stored_point_ : *inherited_point_);
+    backup::RestorePoint previous = stored_point_ ? *stored_point_ : *inherited_point_;
+    std::erase_if(previous.groups, [&](const auto& entry) {
+        return !lacks_groups && !refused.contains(entry.first);
+    });
+    point.keep_groups_of(previous);
+    for (auto& [name, topic] : point.topics)
+        if (const auto old = previous.topics.find(name);
+            topic.has_stale_settings && old != previous.topics.end() && old->second.id == topic.id)
+            topic.settings = old->second.settings;
     co_return Status{};
 }
 
@@ -366,7 +413,7 @@ Status GenerationWriter::check_read() const {
     );
 }
 
-Status GenerationWriter::check_exact() const {
+Status GenerationWriter::check_exact() {
     for (const auto& [id, saved] : candidate_->partitions) {
         if (saved.is_offline) continue;
         const CopiedLog& log = copier_.logs().at(id);
@@ -378,23 +425,42 @@ Status GenerationWriter::check_exact() const {
             return fail(
                 ErrorCode::kOffsetNotAvailable, id.to_string() + " was compacted while it was read"
             );
-        // Half of a transaction shows as an open one. Only its coordinator can rule that out.
-        for (const auto& [producer, first] : log.transactions.open_at_end_of_range())
-            if (!known_producers_.contains(producer) && !candidate_->lacks_transaction_coordinator)
-                return fail(
-                    ErrorCode::kUnknownProducerId,
-                    concat(
-                        "producer ",
-                        producer.value,
-                        " has an open transaction in ",
-                        id.to_string(),
-                        " that no coordinator lists; grant the mirror DESCRIBE on all "
-                        "transactional ids, or "
-                        "abort the transaction if it hangs"
-                    )
-                );
     }
-    return {};
+    return candidate_->lacks_transaction_coordinator ? Status{} : check_transactions_are_listed();
+}
+
+// Half of a transaction shows as an open one. Only its coordinator can rule that out. One that
+// hangs must not hold up the points of all topics, so they name it as in doubt.
+Status GenerationWriter::check_transactions_are_listed() {
+    const Instant now = context_.world.now();
+    auto earlier = std::exchange(unlisted_since_, {});
+    Status all;
+    for (const auto& [id, saved] : candidate_->partitions) {
+        if (saved.is_offline) continue;
+        for (const auto& [producer, first] :
+             copier_.logs().at(id).transactions.open_at_end_of_range()) {
+            if (known_producers_.contains(producer)) continue;
+            const std::pair key{producer, first};
+            const Instant since = unlisted_since_[key] =
+                earlier.try_emplace(key, now).first->second;
+            if (now - since >= kOfflineAfter) {
+                candidate_->waiting_commits.insert(producer);
+                continue;
+            }
+            all = fail(
+                ErrorCode::kUnknownProducerId,
+                concat(
+                    "producer ",
+                    producer.value,
+                    " has an open transaction in ",
+                    id.to_string(),
+                    " that no coordinator lists; grant the mirror DESCRIBE on all transactional "
+                    "ids, or abort the transaction if it hangs"
+                )
+            );
+        }
+    }
+    return all;
 }
 
 // Points are found by their times, and expire by them.
@@ -464,9 +530,18 @@ void GenerationWriter::add_point(backup::Manifest& manifest, const backup::Resto
     manifest.pair_epoch = point.pair_epoch;
     manifest.stale_groups_cause = point.stale_groups_cause;
     const WallTime seen = std::max(current_as_of_, context_.current_as_of);
-    if (seen.ms > 0 && point.time.ms - seen.ms >
-                           kIntervalsWithoutOutage * to_ms(context_.config.schedule.interval))
+    if (seen.ms > 0 && point.time.ms - seen.ms > backup::kIntervalsWithoutOutage *
+                                                     to_ms(context_.config.schedule.interval))
         manifest.outage_since_ms = seen.ms;
+}
+
+Task<bool> GenerationWriter::is_idle_manifest_due() {
+    if (!written_at_ || context_.world.now() - *written_at_ >= backup::kIdleManifestEvery)
+        co_return true;
+    // Reading a folder is free, so its writer finds out at once that it was fenced.
+    if (!context_.config.store.is_folder()) co_return false;
+    const auto next = co_await context_.archive->read_manifest(end_.generation, end_.next_number);
+    co_return next.has_value();
 }
 
 Task<Status> GenerationWriter::commit(std::optional<backup::RestorePoint> point) {
@@ -488,6 +563,10 @@ Task<Status> GenerationWriter::commit(std::optional<backup::RestorePoint> point)
         {}
     };
     manifest.copy_of_previous = end_.copy_of_last;
+    manifest.current_as_of_ms =
+        std::max<std::int64_t>(0, point ? point->time.ms : current_as_of_.ms);
+    manifest.keep_ms = to_ms(context_.config.schedule.keep);
+    manifest.interval_ms = to_ms(context_.config.schedule.interval);
     manifest.earlier_point_ms = end_.earlier_point.ms;
     if (end_.first_point.ms < 0)
         manifest.earlier_point_ms = std::max(end_.earlier_point, context_.last_stored_point).ms;
@@ -498,8 +577,8 @@ Task<Status> GenerationWriter::commit(std::optional<backup::RestorePoint> point)
             stored->second != cursor)
             manifest.cursors.push_back(std::move(cursor));
     }
-    const bool is_due = !written_at_ || context_.world.now() - *written_at_ >= kIdleManifestEvery;
-    if (is_due || needs_successor_ || manifest.has_point || !manifest.sections.empty()) {
+    if (needs_successor_ || manifest.has_point || !manifest.sections.empty() ||
+        co_await is_idle_manifest_due()) {
         const std::string key = backup::manifest_key(end_.generation, next.number);
         SEALANE_CO_TRY(const BufferSlice content, kafka::encode(manifest, 0));
         const Uuid salt = context_.world.random_uuid();

@@ -84,7 +84,9 @@ class GenerationWriter {
     [[nodiscard]] runtime::Task<void> audit_loop();
     [[nodiscard]] runtime::Task<void> read_back(const std::vector<backup::SectionEntry>& uploaded);
     [[nodiscard]] Status add_offline_partitions(Candidate& candidate);
-    [[nodiscard]] runtime::Task<Status> add_offline_groups(backup::RestorePoint& point);
+    [[nodiscard]] runtime::Task<Status> fill_from_previous_point(backup::RestorePoint& point);
+    [[nodiscard]] backup::SavedPartition copied_part_of(const TopicPartition& id);
+    void add_copies(backup::RestorePoint& point);
     void add_transactions_in_doubt();
     void add_point(backup::Manifest& manifest, const backup::RestorePoint& point) const;
     [[nodiscard]] runtime::Task<Status> survey();
@@ -94,9 +96,11 @@ class GenerationWriter {
     void discard_candidate();
     // kBusy: the logs have not been read up to the candidate's ends yet.
     [[nodiscard]] Status check_read() const;
-    [[nodiscard]] Status check_exact() const;
+    [[nodiscard]] Status check_exact();
+    [[nodiscard]] Status check_transactions_are_listed();
     [[nodiscard]] Status check_clock(WallTime now) const;
     [[nodiscard]] bool reserve(WallTime point);
+    [[nodiscard]] runtime::Task<bool> is_idle_manifest_due();
     void release_stored(const backup::RestorePoint* point);
     [[nodiscard]] runtime::Task<Status> commit(std::optional<backup::RestorePoint> point);
 
@@ -113,12 +117,13 @@ class GenerationWriter {
     bool requires_all_partitions_ = false;
     SourceSurvey survey_;
     std::set<ProducerId> known_producers_;
+    // When each open transaction that no coordinator lists was first seen, by producer and offset.
+    std::map<std::pair<ProducerId, Offset>, Instant> unlisted_since_;
     std::optional<Candidate> candidate_;
     std::optional<backup::RestorePoint> stored_point_;  // the last one that this writer stored
     std::optional<Instant> written_at_;
     bool needs_successor_ = false;  // the last manifest has a point, and so far no copy
-    // The store's newest point, read only if group offsets are needed before `stored_point_` is
-    // set.
+    // The store's newest point, read only if it is needed before `stored_point_` is set.
     std::optional<backup::RestorePoint> inherited_point_;
     WallTime current_as_of_;
     std::int64_t clock_offset_ms_;  // of the wall clock from the monotonic one, at the start

@@ -4,6 +4,8 @@
 #include "common/config/scalar.hpp"
 #include "common/identity/sha256.hpp"
 #include "common/kafka/records/purge_offset.hpp"
+#include "common/runtime/at_once.hpp"
+#include "mirror/backup/log_tails.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -89,6 +91,7 @@ void LogCopier::take(client::FetchedPartition& fetched) {
     const auto pause = [&](Error why) {
         consumer_.unassign(fetched.partition);
         log.is_assigned = false;
+        note_failure(fetched.partition, why);
         log.error = std::move(why);
     };
     if (fetched.cut_at && !SEALANE_MUTANT("backup-misses-truncation")) log.has_diverged = true;
@@ -111,6 +114,7 @@ void LogCopier::take(client::FetchedPartition& fetched) {
         }
     }
     log.error.reset();
+    forget_failure(fetched.partition);
     log.source_end = fetched.high_watermark;
     const auto restart = [&] {
         log.must_restart = true;
@@ -134,12 +138,17 @@ void LogCopier::take(client::FetchedPartition& fetched) {
         log.cursor.next = batch->next_offset();
         log.cursor.epoch = batch->leader_epoch();
         log.cursor.last_crc = batch->crc();
+        const Offset intact_from = source_has_digests_
+                                       ? std::max(fetched.log_start_offset, fetched.compacted_to)
+                                       : log.cursor.next;
+        extend_tails(log.cursor.tails, batch.view(), intact_from);
     }
 }
 
 Task<Status> LogCopier::follow(const SourceSurvey& survey, WallTime last_point) {
     last_point_ = last_point;
     connections_.clear();
+    source_has_digests_ = survey.roles.is_sealane;
     std::vector<TopicPartition> gone;
     for (const auto& [id, log] : logs_) {
         const auto topic = survey.topics.find(id.topic);
@@ -165,10 +174,17 @@ Task<Status> LogCopier::follow(const SourceSurvey& survey, WallTime last_point) 
     }
     Status all;
     const LogExtents extents = co_await context_.source.extents(survey, true, std::move(epochs));
+    const auto is_not_read = [&extents](const auto& entry) {
+        return !extents.contains(entry.first);
+    };
+    std::erase_if(failing_since_, is_not_read);
+    std::erase_if(unreadable_, is_not_read);
+    std::vector<TopicPartition> unassigned;
     for (const auto& [id, extent] : extents) {
         const bool is_replica = survey.roles.replicas.contains(id.topic);
         if (!extent) {
-            if (!is_replica) all = fail(extent.error());
+            note_failure(id, extent.error());
+            if (!is_replica && !unreadable_.contains(id)) all = fail(extent.error());
             continue;
         }
         if (const auto read = read_to.find(id);
@@ -179,7 +195,9 @@ Task<Status> LogCopier::follow(const SourceSurvey& survey, WallTime last_point) 
                 logs_.at(id).has_diverged = true;
         }
         SEALANE_CO_CHECK(co_await follow_log(id, survey.topics.at(id.topic), *extent, is_replica));
+        if (!logs_.at(id).is_assigned) unassigned.push_back(id);
     }
+    co_await assign_all(std::move(unassigned));
     co_return all;
 }
 
@@ -218,32 +236,74 @@ Task<Status> LogCopier::follow_log(
     if (const auto ms = config::parse_int(backup::saved_setting(topic, "delete.retention.ms")))
         log.tombstone_retention =
             std::chrono::milliseconds(std::min<std::int64_t>(*ms, to_ms(3650 * 24h)));
+    if (extent.start == extent.end || (log.is_assigned && !log.error && !log.awaits_last_batch))
+        forget_failure(id);
     if (log.cursor.next >= extent.end) log.error.reset();
-    if (!log.is_assigned) co_await assign(id);
     co_return Status{};
 }
 
-Task<void> LogCopier::assign(const TopicPartition& id) {
+void LogCopier::note_failure(const TopicPartition& id, const Error& error) {
+    const Instant now = context_.world.now();
+    if (now - failing_since_.try_emplace(id, now).first->second >= kOfflineAfter)
+        unreadable_[id] = error.code();
+}
+
+void LogCopier::forget_failure(const TopicPartition& id) {
+    failing_since_.erase(id);
+    unreadable_.erase(id);
+}
+
+Task<void> LogCopier::assign_all(std::vector<TopicPartition> ids) {
+    std::vector<TopicPartition> connected;
+    for (const TopicPartition& id : ids) {
+        const Status opened = co_await connect(id);
+        if (opened)
+            connected.push_back(id);
+        else
+            note_failure(id, logs_.at(id).error.emplace(opened.error()));
+    }
+    const auto assign_one = [this](TopicPartition id) { return assign(std::move(id)); };
+    co_await runtime::for_each_at_once<TopicPartition>(
+        context_.world, std::move(connected), assign_one
+    );
+}
+
+Task<Status> LogCopier::connect(const TopicPartition& id) {
     CopiedLog& log = logs_.at(id);
     const auto leader = context_.cluster.metadata().leader(id);
-    if (!leader) {
-        log.error.emplace(ErrorCode::kLeaderNotAvailable, "it has no leader");
-        co_return;
-    }
+    if (!leader) co_return fail(ErrorCode::kLeaderNotAvailable, "it has no leader");
     if (!tasks_.stopping() && !connections_.contains(leader->broker)) {
         auto opened = co_await context_.cluster.connection(
             leader->broker, consumer_.lane(), context_.world.now() + kLeaderConnectTimeout
         );
         connections_.emplace(leader->broker, std::move(opened));
     }
-    if (tasks_.stopping()) co_return;
+    if (tasks_.stopping()) co_return fail(Error::stopped());
     const auto& connection = connections_.at(leader->broker);
-    if (!connection) {
-        log.error = connection.error();
-        co_return;
-    }
+    if (!connection) co_return fail(connection.error());
     log.leader = leader->broker;
     log.connection = *connection;
+    co_return Status{};
+}
+
+// The connection is opened first, so it closes if the broker restarts after the comparison.
+Task<void> LogCopier::assign(TopicPartition id) {
+    CopiedLog& log = logs_.at(id);
+    auto& leader = connections_.at(log.leader);
+    Result<bool> differs = false;
+    if (!leader)
+        differs = fail(leader.error());
+    else if (!tasks_.stopping() && !SEALANE_MUTANT("backup-misses-truncation"))
+        differs = co_await has_other_tail(context_.cluster, log.leader, id, log.cursor);
+    if (!differs) {
+        // A leader that hangs must not cost one timeout for each partition.
+        const ErrorCode code = differs.error().code();
+        if (!is_wire_code(code) || code == ErrorCode::kRequestTimedOut)
+            leader = fail(differs.error());
+        co_return note_failure(id, log.error.emplace(differs.error()));
+    }
+    log.has_diverged = *differs;
+    if (log.has_diverged || tasks_.stopping()) co_return;
     log.is_assigned = true;
     log.awaits_last_batch = log.cursor.last_crc != 0 && log.cursor.next > log.source_start &&
                             !SEALANE_MUTANT("backup-misses-truncation");
@@ -276,6 +336,7 @@ void LogCopier::drop(const TopicPartition& id) {
     consumer_.unassign(id);
     unpacked_bytes_ -= static_cast<std::int64_t>(logs_.at(id).unpacked.size());
     logs_.erase(id);
+    forget_failure(id);
 }
 
 void LogCopier::close_pack() {
@@ -292,7 +353,11 @@ void LogCopier::close_pack() {
         BufferSlice batches = std::exchange(log.unpacked, ByteWriter(0)).freeze();
         const Offset from = std::exchange(log.packed_to, log.cursor.next);
         pack->entries.back().runs.push_back(
-            {log.cursor.log, from, log.cursor.next, std::ssize(batches.view())}
+            {log.cursor.log,
+             from,
+             log.cursor.next,
+             std::ssize(batches.view()),
+             backup::hash_of_run(batches.view())}
         );
         pack->sections.back().runs.push_back({log.cursor.log, from, std::move(batches)});
     }

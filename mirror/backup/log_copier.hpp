@@ -31,7 +31,8 @@ struct CopiedLog {
     bool must_restart = false;
     std::optional<Error> error;  // why reading stopped, until it continues
     // A broker that returns from a snapshot repeats its offsets and leader epochs. So a log is read
-    // over one connection only, and the next one must first return the last batch again.
+    // over one connection only, and the next one must first confirm the cursor's tail and last
+    // batch.
     BrokerId leader = kNoBroker;
     std::shared_ptr<client::Connection> connection;
     bool awaits_last_batch = false;
@@ -53,6 +54,10 @@ class LogCopier {
     [[nodiscard]] const std::map<TopicPartition, CopiedLog>& logs() const { return logs_; }
     // Whether the consumer still reads the log over the connection on which it began.
     [[nodiscard]] bool is_connected(const TopicPartition& id) const;
+    // The partitions whose reads have kept failing for kOfflineAfter, with the last error.
+    [[nodiscard]] const std::map<TopicPartition, ErrorCode>& unreadable() const {
+        return unreadable_;
+    }
     // Notified whenever a log has moved or failed.
     [[nodiscard]] runtime::Event& progressed() { return progressed_; }
 
@@ -81,7 +86,11 @@ class LogCopier {
     [[nodiscard]] runtime::Task<Status> note_gap(
         const TopicPartition& id, client::LogExtent extent
     );
-    [[nodiscard]] runtime::Task<void> assign(const TopicPartition& id);
+    [[nodiscard]] runtime::Task<Status> connect(const TopicPartition& id);
+    [[nodiscard]] runtime::Task<void> assign(TopicPartition id);
+    [[nodiscard]] runtime::Task<void> assign_all(std::vector<TopicPartition> ids);
+    void note_failure(const TopicPartition& id, const Error& error);
+    void forget_failure(const TopicPartition& id);
     void drop(const TopicPartition& id);
     void close_pack();
     [[nodiscard]] runtime::Task<Status> upload(Pack& pack);
@@ -98,6 +107,9 @@ class LogCopier {
     std::deque<std::shared_ptr<Pack>> packs_;  // not yet flushed
     // follow() tries each leader once.
     std::map<BrokerId, Result<std::shared_ptr<client::Connection>>> connections_;
+    std::map<TopicPartition, Instant> failing_since_;
+    std::map<TopicPartition, ErrorCode> unreadable_;
+    bool source_has_digests_ = false;
     WallTime last_point_;
     std::int64_t unpacked_bytes_ = 0;
     std::int64_t uploading_bytes_ = 0;

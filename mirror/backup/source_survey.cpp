@@ -24,7 +24,6 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kSurveyTimeout = 10s;
-constexpr Duration kOfflineAfter = 5s;
 constexpr std::int16_t kOffsetFetchOfManyGroups = 8;
 // Apache Kafka 3 applies a transaction's offsets in the background, after the commit has completed.
 constexpr Duration kOffsetsAppliedWithin = 1s;
@@ -225,17 +224,20 @@ Task<Result<SourceRoles>> BackupSource::read_roles(const SourceSurvey& survey) {
 Task<Status> BackupSource::read_settings(SourceSurvey& survey) {
     std::vector<std::string> names;
     for (const auto& [name, topic] : survey.topics) names.push_back(name);
+    std::set<std::string> forbidden;
     SEALANE_CO_TRY(
-        const auto all, co_await client::read_topic_settings(cluster_, names, {}, soon())
+        const auto all,
+        co_await client::read_topic_settings(cluster_, names, {}, soon(), &forbidden)
     );
     for (auto& [name, topic] : survey.topics) {
+        topic.has_stale_settings = forbidden.contains(name);
+        if (topic.has_stale_settings) continue;
         const auto settings = all.find(name);
         if (settings == all.end())
             co_return fail(
-                ErrorCode::kTopicAuthorizationFailed,
-                "cannot read the settings of " + name +
-                    ": it was just deleted, or the mirror lacks DESCRIBE_CONFIGS"
+                ErrorCode::kUnknownTopicOrPartition, "cannot read the settings of " + name
             );
+        survey.marks_restores = settings->second.contains(std::string(kafka::kUnfinishedRestore));
         for (const auto& [key, setting] : settings->second)
             if (setting.own || std::ranges::count(kInheritedSettingsSaved, key) > 0)
                 topic.settings.push_back({key, setting.value, !setting.own && setting.is_default});
@@ -408,8 +410,10 @@ Task<Status> BackupSource::read_groups_at(
                                  group.protocol_type == "streams";
         // Patterns name a pair's groups as its applications do.
         const auto of_pair = config::PairKey::parse(group.group_id);
-        if (has_offsets && groups_.takes(of_pair ? of_pair->key : group.group_id))
-            names.push_back(group.group_id);
+        const bool is_wanted = is_restore_group(group.group_id)
+                                   ? !survey.marks_restores
+                                   : groups_.takes(of_pair ? of_pair->key : group.group_id);
+        if (has_offsets && is_wanted) names.push_back(group.group_id);
     }
     // Sealane applies a transaction's offsets before the commit completes. The offsets of an open
     // transaction then do no harm.

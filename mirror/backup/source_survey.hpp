@@ -16,6 +16,9 @@
 
 namespace sealane::mirror {
 
+// Points continue without a partition or a transaction that has held them up for so long.
+inline constexpr Duration kOfflineAfter = 5s;
+
 using LogExtents = std::map<TopicPartition, Result<client::LogExtent>>;
 
 // What the source is for the selected topics, by its links and fences.
@@ -39,11 +42,13 @@ struct SourceSurvey {
     std::map<std::string, backup::SavedTopic> topics;
     std::set<backup::SavedAcl> acls;
     SourceRoles roles;
-    // The selected partitions that have had no leader for longer than an election takes.
+    // The selected partitions that have had no leader for longer than an election takes. The writer
+    // adds those that it cannot read.
     std::set<TopicPartition> offline;
     // The same for the coordinators' own logs.
     std::set<TopicPartition> offline_group_logs;
     std::set<TopicPartition> offline_transaction_logs;
+    bool marks_restores = false;  // the brokers know kafka::kUnfinishedRestore
 };
 
 struct SourceRound {

@@ -329,7 +329,7 @@ Task<Status> SourceSession::tell_groups() {
         if (key && key->pair == context_.half.pair) continue;
         const std::string name = key ? std::string(key->key) : group.group_id;
         if (!groups_.takes(name) || !asked_groups_.takes(name)) continue;
-        if (name.starts_with(kRestoreGroupPrefix)) continue;
+        if (is_restore_group(name)) continue;
         names.push_back(group.group_id);
         if (key) of_pairs[group.group_id] = name;
         const std::string& state = group.group_state;
@@ -373,8 +373,7 @@ Task<Status> SourceSession::report_changed_topics() {
 
 Task<Status> SourceSession::report_changed_groups(std::vector<std::string> names) {
     std::erase_if(names, [this](const std::string& name) {
-        return !groups_.takes(name) || !asked_groups_.takes(name) ||
-               name.starts_with(kRestoreGroupPrefix);
+        return !groups_.takes(name) || !asked_groups_.takes(name) || is_restore_group(name);
     });
     const auto lock = groups_lock_;
     const auto turn = co_await lock->take();

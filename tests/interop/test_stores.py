@@ -168,7 +168,6 @@ def test_an_abort_keeps_the_records_of_a_point_that_is_gone(workspace):
         "/data/" in request.path and "copy" in workspace.must("topic", "list", "-b", live)) else None
     backup("restore", "--as=copy", "--new-offsets", "--yes", exits=65)
     assert kcat.kcat_produce(live, "copy", lines[:1])[0] == 0
-    workspace.must("topic", "set", "copy", "--unset=sealane.unfinished.restore", "-b", live)
     backup("restore", "--abort", "--yes")
     wait_for("the record is set aside", lambda: any(
         lines[0].encode() in log.read_bytes() for log in workspace.directory.glob("live-data/copy-0.*-diverged/*.log")), 30)

@@ -276,6 +276,12 @@ Task<Result<BackupDrillReport>> run_backup_drill(
     BackupDrill drill(std::move(context), archive, cluster, progress);
     auto report = co_await drill.run(wait);
     co_await drill.clean_up();
+    if (!report && (report.error().code() == ErrorCode::kProducerFenced ||
+                    report.error().code() == ErrorCode::kInvalidProducerEpoch))
+        co_return fail(
+            report.error().code(),
+            "another backup drill has taken over this one's producer; run one drill at a time"
+        );
     co_return report;
 }
 

@@ -61,6 +61,12 @@ class SampleRestore {
         for (const backup::MissingRecords& missing : backup::missing_records(*whole))
             if (report_.findings.size() < kGapsReported)
                 report_.findings.push_back("a restore would lack " + missing.text());
+        for (const backup::PlannedTopic& topic : whole->topics)
+            if (topic.saved.has_stale_settings && report_.findings.size() < kGapsReported)
+                report_.findings.push_back(
+                    "a restore may lack settings of " + topic.name +
+                    "; grant the mirror DESCRIBE_CONFIGS on it"
+                );
         if (!whole->check_no_gaps()) co_return report_;
         choose(*std::move(whole));
         if (plan_.topics.empty()) co_return report_;

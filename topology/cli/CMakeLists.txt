@@ -12,7 +12,7 @@ sealane_client_library(sealane_topology_cli
             completion.cpp interruption.cpp profiles.cpp spellings.cpp status_command.cpp topic_consume.cpp
             everyday/offset_choice.cpp everyday/profile_commands.cpp everyday/record_template.cpp
             everyday/setting_changes.cpp everyday/setting_commands.cpp everyday/topic_removal.cpp
-            backup_commands.cpp backup_restore.cpp backup_store.cpp backup_abort.cpp
+            backup_commands.cpp backup_restore.cpp backup_store.cpp backup_abort.cpp backup_drill_command.cpp
     DEPS sealane_topology_backup sealane_topology_console sealane_topology_verify gflags)
 
 # A library of its own that only the program links: a new commit compiles one function, and relinks no test.

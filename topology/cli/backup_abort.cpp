@@ -164,6 +164,25 @@ Task<Status> set_aside_and_abort(
     co_return co_await backup::abort_restores(cluster, std::move(restores));
 }
 
+// A restore may have finished while the command waited for its confirmation.
+Task<Status> check_still_unfinished(
+    ClusterSession& session,
+    const backup::UnfinishedRestores& restores,
+    const std::vector<std::string>& orphans
+) {
+    SEALANE_CO_TRY(const Instant deadline, command_deadline(session.context));
+    SEALANE_CO_TRY(const auto now, co_await backup::unfinished_restores(session.cluster, deadline));
+    SEALANE_CO_TRY(
+        const auto marked, co_await backup::incomplete_topics(session.cluster, orphans, deadline)
+    );
+    if (marked.size() == orphans.size() && std::ranges::includes(now, restores)) co_return Status{};
+    co_return fail(
+        ErrorCode::kAlreadyExists,
+        "nothing was aborted, because a restore has finished or changed meanwhile; rerun the "
+        "command to see what is left"
+    );
+}
+
 Task<Result<ExitCode>> abort_selected_restore(ClusterSession& session) {
     const Invocation& asked = session.context.invocation;
     const backup::RestoreChoice names = names_to_abort(asked);
@@ -212,6 +231,7 @@ Task<Result<ExitCode>> abort_selected_restore(ClusterSession& session) {
             )
         ))
         co_return *ended;
+    SEALANE_CO_CHECK(co_await check_still_unfinished(session, restores, marked.orphans));
     SEALANE_CO_CHECK(co_await backup::set_topics_aside(session.cluster, marked.orphans));
     SEALANE_CO_CHECK(co_await set_aside_and_abort(session.cluster, std::move(restores), kept));
     print("aborted\n");

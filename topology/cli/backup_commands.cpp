@@ -223,7 +223,7 @@ std::string generation_advice(const Invocation& asked, const backup::ArchiveRepo
         if (last.generation.is_closed) {
             text += name + " is closed, and the mirror has not begun the next one yet.\n";
         } else if (last.problems.empty()) {
-            text += name + " needs nothing of the damaged ones, which stay until they expire.\n";
+            text += name + " needs no object of the damaged ones, which stay until they expire.\n";
         } else {
             Invocation renewal = asked;
             renewal.words = "backup renew";
@@ -351,9 +351,72 @@ Task<Result<ExitCode>> renew_backup(const CommandContext& context, const OpenBac
     }
     print(
         "closed; the mirror begins the full copy in its next interval, or within 5 minutes if the "
-        "source is idle\n"
+        "source is idle and the store is a bucket\n"
     );
     co_return ExitCode::kOk;
+}
+
+// An operator who erases records must see what stays restorable.
+std::string expiry_plan_text(
+    const std::string& store,
+    const std::vector<backup::Generation>& all,
+    const backup::ExpiryPlan& plan
+) {
+    std::string text;
+    for (const auto& [number, damage] : plan.damaged)
+        text += concat(
+            "generation ",
+            number,
+            " of ",
+            store,
+            " is damaged, so it replaces no earlier one: ",
+            damage.detail(),
+            "\nIf it is the newest, begin a full copy with `sealane backup renew`.\n"
+        );
+    if (!plan.held_for.empty()) text += concat(store, ": ", printable(plan.held_for), "\n");
+    if (plan.first_kept_point.ms < 0) return text;
+    const std::string first = point_time_text(plan.first_kept_point);
+    if (!plan.replaced.empty())
+        text += concat("delete every restore point before ", first, " from ", store, "\n");
+    text += concat("the points from ", first, " on stay restorable in ", store);
+    const backup::Generation& newest = all.back();
+    if (newest.is_closed || !newest.has_points())
+        return text + ", because its new full copy is not complete yet\n";
+    if (newest.first_point == plan.first_kept_point) return text + "\n";
+    return concat(
+        text,
+        ", including those before its newest full copy of ",
+        point_time_text(newest.first_point),
+        "\n"
+    );
+}
+
+Task<Status> apply_expiry(const OpenBackup& one, const backup::ExpiryPlan& plan) {
+    for (const std::int64_t number : plan.replaced) {
+        SEALANE_CO_TRY(const std::uint64_t bytes, co_await one.archive->remove(number));
+        print(concat(
+            "deleted generation ",
+            number,
+            " of ",
+            one.store.name,
+            ", ",
+            bytes_text(static_cast<double>(bytes)),
+            "\n"
+        ));
+    }
+    if (!plan.new_oldest) co_return Status{};
+    Status marked = co_await one.archive->mark_as_oldest(*plan.new_oldest);
+    if (marked && one.store.access.is_folder())
+        marked = give_to_folder_owner(
+            one.store.access.url + "/" + backup::expiry_mark_key(*plan.new_oldest)
+        );
+    if (!marked)
+        note(
+            "warning: cannot record the expiry, so points within the link's `keep` count as lost; "
+            "rerun the command with --yes and credentials that may also write: " +
+            marked.error().detail()
+        );
+    co_return Status{};
 }
 
 Task<Result<ExitCode>> expire_backup(const CommandContext& context, const OpenBackups& backups) {
@@ -363,10 +426,11 @@ Task<Result<ExitCode>> expire_backup(const CommandContext& context, const OpenBa
             ErrorCode::kBadConfig, "no link says how long to keep this backup; add --keep=30d"
         );
     SEALANE_CO_TRY(const auto schedule, schedule_of(context.invocation, chosen));
-    std::vector<std::pair<const OpenBackup*, std::int64_t>> expired;
+    std::vector<backup::ExpiryPlan> plans;
     ExitCode code = ExitCode::kOk;
     for (const OpenBackup& one : backups) {
         SEALANE_CO_TRY(const auto all, co_await one.archive->generations());
+        if (all.empty()) note("warning: " + one.store.name + " holds no backup; check its URL");
         // With a wrong key every generation looks as if it had no points.
         if (!all.empty() && all.back().problem && all.back().problem->code() != ErrorCode::kCorrupt)
             co_return fail(*all.back().problem);
@@ -378,46 +442,19 @@ Task<Result<ExitCode>> expire_backup(const CommandContext& context, const OpenBa
             )
         );
         progress.done("checked " + one.store.name);
-        for (const auto& [number, damage] : plan.damaged) {
-            print(concat(
-                "generation ",
-                number,
-                " of ",
-                one.store.name,
-                " is damaged, so it replaces no earlier one: ",
-                damage.detail(),
-                "\nIf it is the newest, begin a full copy with `sealane backup renew`.\n"
-            ));
-            code = ExitCode::kBadData;
-        }
-        const std::vector<std::int64_t>& numbers = plan.replaced;
-        if (numbers.empty()) continue;
-        print(concat(
-            "delete every restore point before ",
-            point_time_text(all.at(numbers.size()).first_point),
-            " from ",
-            one.store.name,
-            "\n"
-        ));
-        for (const std::int64_t number : numbers) expired.emplace_back(&one, number);
+        print(expiry_plan_text(one.store.name, all, plan));
+        if (!plan.damaged.empty() || !plan.held_for.empty()) code = ExitCode::kBadData;
+        plans.push_back(plan);
     }
-    if (expired.empty()) {
+    if (std::ranges::all_of(plans, [](const auto& plan) { return plan.replaced.empty(); })) {
         print(code == ExitCode::kOk ? "nothing has expired\n" : "nothing was deleted\n");
-        co_return code;
+        // Recording an earlier expiry changes the store too.
+        if (!context.invocation.enabled("yes")) co_return code;
+    } else if (const auto ended = co_await confirm(context, "Delete them?")) {
+        co_return *ended;
     }
-    if (const auto ended = co_await confirm(context, "Delete them?")) co_return *ended;
-    for (const auto& [one, number] : expired) {
-        SEALANE_CO_TRY(const std::uint64_t bytes, co_await one->archive->remove(number));
-        print(concat(
-            "deleted generation ",
-            number,
-            " of ",
-            one->store.name,
-            ", ",
-            bytes_text(static_cast<double>(bytes)),
-            "\n"
-        ));
-    }
+    for (std::size_t i = 0; i < plans.size(); ++i)
+        SEALANE_CO_CHECK(co_await apply_expiry(backups[i], plans[i]));
     co_return code;
 }
 
@@ -523,7 +560,7 @@ std::vector<CommandSpec> backup_commands() {
             "The mirror does this by itself in a folder. In a bucket, use a lifecycle rule, or run "
             "this "
             "command with\ncredentials that may delete.",
-            {"topology", "keep", "yes"},
+            {"topology", "keep", "kms-key", "yes"},
             on_archive(expire_backup)
         ),
         backup_row(

@@ -1,4 +1,4 @@
-// sealane backup restore, drill: the backup commands that work on a cluster.
+// sealane backup restore
 
 #include "common/backup/gap_copies.hpp"
 #include "common/backup/log_reader.hpp"
@@ -7,7 +7,6 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
-#include "topology/backup/backup_drill.hpp"
 #include "topology/backup/record_checks.hpp"
 #include "topology/cli/backup_store.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -86,12 +85,19 @@ std::vector<std::string> losses_of(const backup::RestorePlan& plan) {
     std::vector<std::string> losses;
     for (const backup::MissingRecords& missing : backup::missing_records(plan))
         losses.push_back(missing.text());
-    for (const std::string& lost : plan.lost_manifests)
-        losses.push_back(
+    if (const auto& lost = plan.lost_manifests; !lost.empty())
+        losses.push_back(concat(
             "any topics, last records, settings, group offsets and ACLs that only a lost manifest "
-            "named (" +
-            lost + ")"
-        );
+            "named (",
+            lost.front(),
+            lost.size() > 1 ? concat(", and ", lost.size() - 1, " more)") : ")"
+        ));
+    for (const backup::PlannedTopic& topic : plan.topics)
+        if (topic.saved.has_stale_settings)
+            losses.push_back(
+                "possibly settings of " + topic.saved.name +
+                " (the mirror lacked DESCRIBE_CONFIGS at this point)"
+            );
     if (!plan.stale_groups_cause.empty())
         losses.push_back(
             "possibly the last offsets of some groups (at this point, " + plan.stale_groups_cause +
@@ -201,6 +207,7 @@ boost::json::object restore_plan_json(
             {"topic", topic.saved.name},
             {"as", topic.name},
             {"bytes", topic.bytes},
+            {"stale_settings", topic.saved.has_stale_settings},
             {"partitions", std::move(partitions)}
         });
     }
@@ -268,12 +275,15 @@ std::string lost_records_text(const std::set<std::string>& topics) {
     );
 }
 
-std::unexpected<Error> cannot_resume(const Invocation& pinned, const std::string& cause) {
+std::unexpected<Error> cannot_resume(
+    const Invocation& pinned, const std::string& cause, const std::string& first_commands = ""
+) {
     return fail(
         ErrorCode::kOffsetOutOfRange,
         concat(
             cause,
             ", so the restore cannot resume. To begin again:\n  ",
+            first_commands,
             pinned.command_line(),
             " --abort\n  ",
             pinned.command_line()
@@ -295,12 +305,19 @@ Task<Status> check_can_resume(
     }
     SEALANE_CO_TRY(
         const auto lost,
-        co_await topics_that_lost_records(
-            *source.archive, session.cluster, std::move(plan), nullptr
-        )
+        co_await topics_that_lost_records(*source.archive, session.cluster, plan, nullptr)
     );
     if (lost.empty()) co_return Status{};
-    co_return cannot_resume(pinned, lost_records_text(lost));
+    SEALANE_CO_TRY(const Instant deadline, command_deadline(session.context));
+    SEALANE_CO_TRY(
+        auto unfinished, co_await backup::unfinished_restores(session.cluster, deadline)
+    );
+    // --abort leaves a topic alone whose mark was unset.
+    std::string deletions;
+    for (const std::string& topic : lost)
+        if (std::ranges::count(unfinished[plan.link], topic) == 0)
+            deletions += session.line_of({"topic delete", {topic}}) + "\n  ";
+    co_return cannot_resume(pinned, lost_records_text(lost), deletions);
 }
 
 // The topics are open to producers by now, so --abort no longer applies to them.
@@ -535,20 +552,37 @@ Task<Result<backup::PairPoint>> find_point_in(
     co_return point;
 }
 
+// `other` is the other part of a pair's store, or null.
 Task<Result<ExitCode>> restore_if_readable(
-    const CommandContext& context, const OpenBackup& source, backup::RestorePlan& plan
+    const CommandContext& context,
+    const OpenBackup& source,
+    const OpenBackup* other,
+    backup::RestorePlan& plan
 ) {
     const Invocation& asked = context.invocation;
     const bool accepts_gaps = asked.enabled("accept-gaps");
     // A topic with records must not make way for a backup that turns out to be damaged.
     const bool reads_twice = plan.choice.has_new_offsets || plan.choice.replaces_topics;
-    if (accepts_gaps || (reads_twice && plan.check_no_gaps())) {
+    if (accepts_gaps || (plan.check_no_gaps() ? reads_twice : other != nullptr)) {
         Progress progress(asked.enabled("quiet"));
-        SEALANE_CO_CHECK(co_await backup::scan_records(
-            *source.archive, plan, byte_progress(context, progress, "reading the backup")
-        ));
+        const auto shown = byte_progress(context, progress, "reading the backup");
+        if (other == nullptr) {
+            SEALANE_CO_CHECK(co_await backup::scan_records(*source.archive, plan, shown));
+        } else {
+            SEALANE_CO_CHECK(
+                co_await backup::scan_pair_records(*source.archive, *other->archive, plan, shown)
+            );
+        }
         progress.done("read the records of the point");
     }
+    if (other != nullptr && plan.spare_packs)
+        print(concat(
+            "warning: ",
+            source.store.name,
+            " has lost records, which the restore takes from ",
+            other->store.name,
+            " where that has an identical copy\n"
+        ));
     if (const Status complete = plan.check_no_gaps(); !complete && !accepts_gaps) {
         const ExitCode code = refused(complete.error().in(source.store.name));
         note(
@@ -563,31 +597,65 @@ Task<Result<ExitCode>> restore_if_readable(
     });
 }
 
-// The other cluster of a pair has points from the times when it was the primary.
-Task<Result<ExitCode>> restore_from_part(
-    const CommandContext& context,
+bool has_missing_offsets(const backup::FoundPoint& found, const backup::RestorePlan& plan) {
+    return std::ranges::any_of(backup::missing_records(plan), [&found](const auto& missing) {
+        const auto copy = found.point.copies.find(missing.partition.topic);
+        const auto index = static_cast<std::size_t>(missing.partition.partition.value);
+        return copy != found.point.copies.end() && index < copy->second.partitions.size() &&
+               copy->second.partitions[index].end > missing.from;
+    });
+}
+
+// Each part of a pair's store has exact points from its times as the primary, and otherwise copies.
+Task<void> advise_on_pair(
+    Invocation offered,
     const OpenBackups& backups,
     std::size_t part,
-    backup::RestorePlan plan
+    std::optional<WallTime> time,
+    const backup::RestorePlan& plan
 ) {
-    auto code = co_await restore_if_readable(context, backups.at(part), plan);
-    if (backups.size() == 1 || plan.check_no_gaps()) co_return code;
+    offered.flags["skip-groups"] = {"true"};
+    for (const char* const flag : {"replace", "yes"}) offered.flags.erase(flag);
+    if (offered.has("pair")) offered.flags.erase("cluster");
+    const auto offer = [&](std::string_view what, const OpenBackup& from, WallTime point) {
+        offered.arguments = {from.store.name};
+        offered.flags["time"] = {point_time_text(point)};
+        note(concat("To restore ", what, " under another name:\n  ", offered.command_line()));
+    };
     const OpenBackup& other = backups.at(1 - part);
     const auto selects = [&plan](const std::string& topic) { return plan.choice.selects(topic); };
     const auto point =
         co_await backup::newest_complete_point(*other.archive, std::nullopt, selects);
-    if (!point || !*point) co_return code;
-    Invocation offered = context.invocation;
-    offered.arguments = {other.store.name};
-    offered.flags["time"] = {point_time_text(**point)};
     offered.flags["as"] = {"{topic}.other-site"};
-    offered.flags["skip-groups"] = {"true"};
-    for (const char* const flag : {"replace", "yes"}) offered.flags.erase(flag);
-    if (offered.has("pair")) offered.flags.erase("cluster");
-    note(
-        "To restore the other cluster's newest complete point under another name:\n  " +
-        offered.command_line()
-    );
+    if (point && *point) offer("the other cluster's newest complete point", other, **point);
+    offered.flags["as"] = {"{topic}.standby"};
+    offered.flags["accept-gaps"] = {"true"};
+    for (const OpenBackup& one : backups) {
+        const auto found =
+            co_await backup::find_point(*one.archive, time, backup::LostManifests::kAccept);
+        if (found && !found->point.copies.empty() &&
+            (!plan.lost_manifests.empty() || has_missing_offsets(*found, plan)))
+            offer("the standby's copy", one, found->point.time);
+    }
+}
+
+Task<Result<ExitCode>> restore_from_part(
+    const CommandContext& context,
+    const OpenBackups& backups,
+    std::size_t part,
+    std::optional<WallTime> time,
+    backup::RestorePlan plan
+) {
+    const OpenBackup* const other = backups.size() == 1 ? nullptr : &backups.at(1 - part);
+    auto code = co_await restore_if_readable(context, backups.at(part), other, plan);
+    if (other == nullptr) co_return code;
+    if (code == ExitCode::kBadData && !plan.is_scanned)
+        note(
+            "With --accept-gaps, the restore also takes lost records from " + other->store.name +
+            "."
+        );
+    if (!backup::missing_records(plan).empty() || !plan.lost_manifests.empty())
+        co_await advise_on_pair(context.invocation, backups, part, time, plan);
     co_return code;
 }
 
@@ -604,6 +672,28 @@ Task<Status> check_newest_point(
         *source.archive, found, choice, byte_progress(context, silent, "checking")
     );
     co_return rolled_back.value_or(false) ? Status{} : plausible;
+}
+
+void warn_of_point(const backup::FoundPoint& found, const backup::RestoreChoice& choice) {
+    for (const auto& [name, former] : backup::shrunken_topics(found, choice))
+        print(concat(
+            "warning: ",
+            name,
+            " was deleted or recreated before this point; its earlier records are at --time=",
+            point_time_text(former.last_point),
+            "\n"
+        ));
+    if (const auto next = found.outage_until)
+        print(
+            "warning: the backup took no points around that time, so this point may lack records "
+            "that the source had by then; the next one is --time=" +
+            point_time_text(*next) + "\n"
+        );
+    for (const std::string& name : found.point.replicas)
+        if (choice.selects(name))
+            print(
+                "warning: the point lacks " + name + ", because the cluster was not its primary\n"
+            );
 }
 
 Task<Result<ExitCode>> plan_and_restore(const CommandContext& context, const OpenBackups& backups) {
@@ -628,13 +718,17 @@ Task<Result<ExitCode>> plan_and_restore(const CommandContext& context, const Ope
         );
     const bool accepts_gaps = asked.enabled("accept-gaps");
     using enum backup::LostManifests;
-    const auto found = co_await find_point_in(backups, time, accepts_gaps ? kAccept : kRefuse);
+    auto found = co_await find_point_in(backups, time, accepts_gaps ? kAccept : kRefuse);
     if (!found && found.error().code() == ErrorCode::kCorrupt && !accepts_gaps)
         co_return fail(
             ErrorCode::kCorrupt,
             found.error().detail() + "\nTo restore all that is readable, add --accept-gaps"
         );
     SEALANE_CO_CHECK(found);
+    if (accepts_gaps)
+        found->found.point.adopt_copies([&choice](const std::string& topic) {
+            return choice.selects(topic);
+        });
     const backup::PairPoint& point = *found;
     // A local time that was typed as UTC would select the newest point, with the damage in it.
     if (const WallTime latest = std::max(context.world.wall(), point.found.point.time);
@@ -652,131 +746,8 @@ Task<Result<ExitCode>> plan_and_restore(const CommandContext& context, const Ope
         SEALANE_CO_CHECK(
             co_await check_newest_point(context, backups.at(point.cluster), point.found, choice)
         );
-    for (const auto& [name, former] : backup::shrunken_topics(point.found, choice))
-        print(concat(
-            "warning: ",
-            name,
-            " was deleted or recreated before this point; its earlier records are at --time=",
-            point_time_text(former.last_point),
-            "\n"
-        ));
-    if (const auto next = point.found.outage_until)
-        print(
-            "warning: the backup took no points around that time, so this point may lack records "
-            "that the source had by then; the next one is --time=" +
-            point_time_text(*next) + "\n"
-        );
-    co_return co_await restore_from_part(context, backups, point.cluster, std::move(plan));
-}
-
-// Only the cluster that a backup reads can put probes into it.
-Task<Result<const OpenBackup*>> backup_of_cluster(
-    ClusterSession& session, const OpenBackups& backups
-) {
-    SEALANE_CO_CHECK(co_await session.cluster.refresh({}, session.deadline));
-    for (const OpenBackup& one : backups) {
-        SEALANE_CO_TRY(const auto all, co_await one.archive->generations());
-        if (all.empty()) continue;
-        if (all.back().problem) co_return fail(*all.back().problem);
-        if (all.back().source_cluster_id == session.cluster.metadata().cluster_id()) co_return &one;
-    }
-    co_return fail(
-        ErrorCode::kNotFound,
-        "the store holds no backup of " + session.name +
-            "; a drill runs at the backup's source, while its link is running"
-    );
-}
-
-Task<Result<ExitCode>> drill_at(
-    ClusterSession& session, const OpenBackups& backups, boost::json::array& documents
-) {
-    const CommandContext& context = session.context;
-    SEALANE_CO_TRY(const OpenBackup* const chosen, co_await backup_of_cluster(session, backups));
-    const ChosenStore& store = chosen->store;
-    const Duration interval =
-        store.link ? store.link->schedule.interval : config::BackupSchedule{}.interval;
-    const Duration wait = 2 * interval + (session.deadline - context.world.now());
-    SEALANE_CO_TRY(auto rules, co_await check_bucket_rules(context.invocation, *chosen));
-    Progress progress(context.invocation.enabled("quiet"));
-    SEALANE_CO_TRY(
-        auto report,
-        co_await run_backup_drill(
-            context.operation(), *chosen->archive, session.cluster, wait, progress
-        )
-    );
-    report.findings.insert(report.findings.end(), rules.problems.begin(), rules.problems.end());
-    const auto keep = store.link ? std::optional(store.link->schedule.keep) : std::nullopt;
-    SEALANE_CO_TRY(
-        const auto others, co_await backup_drill_warnings(*chosen->archive, report, keep)
-    );
-    rules.warnings.insert(rules.warnings.end(), others.begin(), others.end());
-    const SampleReport& sample = report.sample;
-    if (store.link && store.link->rpo && report.rpo > *store.link->rpo)
-        report.findings.push_back(
-            "the RPO objective of " + config::format_duration(*store.link->rpo) + " was missed"
-        );
-    if (context.invocation.json()) {
-        documents.push_back(boost::json::object{
-            {"store", store.name},
-            {"passed", report.findings.empty()},
-            {"point", point_time_text(report.point)},
-            {"records", report.records},
-            {"rpo_ms", to_ms(report.rpo)},
-            {"rto_ms", to_ms(report.rto)},
-            {"sampled_topics", boost::json::array(sample.topics.begin(), sample.topics.end())},
-            {"sampled_records", sample.records},
-            {"warnings", boost::json::array(rules.warnings.begin(), rules.warnings.end())},
-            {"findings", boost::json::array(report.findings.begin(), report.findings.end())}
-        });
-    } else {
-        print(concat(
-            report.findings.empty() ? "PASSED: restored " : "FAILED: tried to restore ",
-            report.records,
-            " probe records to the point ",
-            point_time_text(report.point),
-            " of ",
-            store.name,
-            "\nRPO ",
-            duration_text(report.rpo),
-            ", from the last probe until the store had it\nRTO ",
-            duration_text(report.rto),
-            ", for the probes alone\nSample: ",
-            count_text(sample.records),
-            " restored records of ",
-            sample.topics.size(),
-            " of ",
-            sample.topics_in_point,
-            " topics equal the source's\n"
-        ));
-        for (const std::string& finding : report.findings) print(printable(finding) + "\n");
-        for (const std::string& warning : rules.warnings)
-            print("warning: " + printable(warning) + "\n");
-    }
-    co_return report.findings.empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
-}
-
-// Both clusters of a pair are drilled, because either may be the next primary.
-Task<Result<ExitCode>> drill_backup(const CommandContext& context, const OpenBackups& backups) {
-    const Invocation& asked = context.invocation;
-    const bool names_cluster = asked.has("bootstrap") || asked.has("cluster");
-    boost::json::array documents;
-    ExitCode worst = ExitCode::kOk;
-    for (const OpenBackup& one : backups) {
-        Invocation at_source = asked;
-        if (one.store.link && !names_cluster)
-            at_source.flags["cluster"] = {one.store.link->from.value};
-        const ExitCode code = co_await with_cluster(
-            {context.world, at_source, context.interrupted},
-            [&](ClusterSession& session) { return drill_at(session, backups, documents); }
-        );
-        if (code != ExitCode::kOk && code != ExitCode::kObjectiveMissed) co_return code;
-        if (code != ExitCode::kOk) worst = code;
-        if (names_cluster || !one.store.link) break;
-    }
-    if (documents.size() == 1) print_json(documents.front());
-    if (documents.size() > 1)
-        print_json(boost::json::object{{"passed", worst == ExitCode::kOk}, {"drills", documents}});
-    co_return worst;
+    warn_of_point(point.found, choice);
+    co_return co_await restore_from_part(context, backups, point.cluster, time, std::move(plan));
 }
 
 }  // namespace
@@ -784,10 +755,6 @@ Task<Result<ExitCode>> drill_backup(const CommandContext& context, const OpenBac
 Task<ExitCode> backup_restore_command(CommandContext context) {
     if (context.invocation.enabled("abort")) return backup_abort_command(std::move(context));
     return with_archive(std::move(context), plan_and_restore);
-}
-
-Task<ExitCode> backup_drill_command(CommandContext context) {
-    return with_archive(std::move(context), drill_backup);
 }
 
 }  // namespace sealane::topology

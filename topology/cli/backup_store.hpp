@@ -51,6 +51,7 @@ using ArchiveBody =
 [[nodiscard]] runtime::Task<ExitCode> backup_abort_command(CommandContext context);
 // backup_restore.cpp
 [[nodiscard]] runtime::Task<ExitCode> backup_restore_command(CommandContext context);
+// backup_drill_command.cpp
 [[nodiscard]] runtime::Task<ExitCode> backup_drill_command(CommandContext context);
 
 }  // namespace sealane::topology

@@ -211,26 +211,41 @@ TEST(RestoredSource, IsCopiedAgainAlthoughItRepeatsOffsetsAndLeaderEpochs) {
     using mirror::kLog0;
     using mirror::testing::kLive;
     using mirror::testing::kSpare;
-    for (const bool restarts_mirror : {false, true}) {
-        SCOPED_TRACE(restarts_mirror);
+    for (const int variant : {0, 1, 2, 3}) {
+        SCOPED_TRACE(variant);
+        const bool restarts_mirror = variant % 2 == 1;
+        const bool repeats_last_batch = variant >= 2;
         mirror::testing::BackupBench b;
         b.link().schedule.interval = 10s;
         b.play([&]() -> Task<void> {
             co_await b.create(kLive, "log", 1, {{"retention.ms", "-1"}});
             must(co_await b.produce(kLive, kLog0, "base", 2));
+            const auto write_same_batch = [&]() -> Task<void> {
+                client::ProducerOptions options;
+                options.idempotent = false;
+                client::Producer producer(b.cluster(kLive), options);
+                const auto record = kafka::text_record(std::nullopt, "same", WallTime{1'000'000});
+                must(co_await producer.send("log", PartitionId(0), record, b.soon()));
+                co_await producer.stop();
+            };
             simulation::SimProcess& broker = b.broker(kLive);
             co_await b.set_running(broker, false);
             simulation::Disk snapshot;
             copy_disk_tree(broker.disk(), snapshot, "/data");
             co_await b.set_running(broker, true);
             must(co_await b.produce(kLive, kLog0, "old", 1));
+            if (repeats_last_batch) co_await write_same_batch();
             const WallTime before = co_await b.backed_up();
             if (restarts_mirror) co_await b.set_running(b.mirror(), false);
             co_await b.set_running(broker, false);
             broker.disk().wipe();
             copy_disk_tree(snapshot, broker.disk(), "/data");
             co_await b.set_running(broker, true);
-            must(co_await b.produce(kLive, kLog0, "new", restarts_mirror ? 1 : 3));
+            must(co_await b.produce(kLive, kLog0, "new", variant == 0 ? 3 : 1));
+            if (repeats_last_batch) co_await write_same_batch();
+            if (variant == 3)
+                must(co_await client::Admin(b.cluster(kLive))
+                         .delete_records(kLog0, Offset(1), b.soon()));
             if (restarts_mirror) co_await b.set_running(b.mirror(), true);
             must(co_await b.restore(kSpare, co_await b.backed_up()));
             EXPECT_EQ(co_await b.records(kSpare, kLog0), co_await b.records(kLive, kLog0));
@@ -249,6 +264,77 @@ TEST(RestoredSource, IsCopiedAgainAlthoughItRepeatsOffsetsAndLeaderEpochs) {
             EXPECT_EQ(b.bucket.keys("data/"), packs);
         });
     }
+}
+
+TEST(PairBackup, TheOtherPartReplacesLostPacksOnlyWithIdenticalBatches) {
+    BackedUpPair p;
+    p.play([&](ListeningPair&) -> Task<void> {
+        co_await p.write("source", kOrders, {"a"});
+        co_await p.write("source", kOrders, {"b"});
+        const WallTime replicated = co_await p.backed_up();
+        co_await p.stop_mirror();
+        co_await p.write("source", kOrders, {"x"});
+        const WallTime diverged = co_await p.backed_up();
+        co_await p.lose_primary();
+        co_await p.write("target", kOrders, {"y"});
+        const WallTime failed_over = co_await p.backed_up();
+        for (const std::string& key : p.bucket.keys("cluster-1/data/")) p.bucket.objects.erase(key);
+        const std::array archives{p.open(0), p.open(1)};
+        const auto keep_going = [](std::int64_t) { return Status{}; };
+        for (const auto& [part, time] :
+             {std::pair{0U, replicated}, {0U, diverged}, {1U, replicated}}) {
+            backup::Archive& own = *archives.at(part);
+            auto found = must(co_await backup::find_point(own, time));
+            found.point.adopt_copies([](const std::string&) { return true; });
+            const TopicPartition copy{concat("copy", part, "-", time.ms), PartitionId(0)};
+            auto plan = must(backup::plan_restore(found, {{"orders"}, copy.topic}));
+            must(co_await backup::scan_pair_records(own, *archives.at(1 - part), plan, keep_going));
+            must(co_await backup::run_restore(own, p.bench.cluster("target"), plan, keep_going));
+            EXPECT_EQ(co_await p.read("target", copy), (Texts{"a", "b"}));
+            const auto missing = backup::missing_records(plan);
+            EXPECT_EQ(missing.size(), part == 0 && time == replicated ? 0U : 1U);
+            for (const backup::MissingRecords& one : missing) EXPECT_EQ(one.from, Offset(2));
+        }
+
+        // The old primary's part never learned of the failover.
+        must(co_await archives[1]->close_newest_generation());
+        co_await p.write("target", kOrders, {"z"});
+        co_await p.bench.sleep(10s);
+        must(co_await archives[1]->remove(1));
+        const auto point = co_await backup::find_pair_point(
+            {backup::NamedArchive{"a", archives[0].get()}, {"b", archives[1].get()}}, failed_over
+        );
+        EXPECT_TRUE(mirror::testing::error_text(point).contains("may not have been the primary"));
+    });
+}
+
+TEST(PairBackup, ListsWhatTheStandbyReceivedWhileThePrimarysBackupWasStalled) {
+    BackedUpPair p;
+    p.play([&](ListeningPair&) -> Task<void> {
+        const std::array archives{p.open(0), p.open(1)};
+        const auto missing_at = [&](std::optional<WallTime> time) -> Task<std::string> {
+            const auto point = must(co_await backup::find_pair_point(
+                {backup::NamedArchive{"a", archives[0].get()}, {"b", archives[1].get()}}, time
+            ));
+            const auto missing =
+                backup::missing_records(must(backup::plan_restore(point.found, {})));
+            co_return missing.empty() ? std::string() : missing.front().text();
+        };
+        co_await p.write("source", kOrders, {"a"});
+        co_await p.bench.sleep(10s);
+        EXPECT_EQ(co_await missing_at(std::nullopt), "");
+        p.bucket.refusal = {507, "StorageFull"};
+        p.bucket.refused_prefix = "cluster-1/data/";
+        co_await p.write("source", kOrders, {"b"});
+        co_await p.backed_up();
+        co_await p.write("source", kOrders, {"c"});
+        const WallTime stalled = co_await p.backed_up();
+        EXPECT_THAT(co_await missing_at(std::nullopt), ::testing::HasSubstr("offsets 1 to 2"));
+        p.bucket.refusal.reset();
+        co_await p.bench.sleep(10s);
+        EXPECT_THAT(co_await missing_at(stalled), ::testing::HasSubstr("offsets 2 to 2"));
+        EXPECT_EQ(co_await missing_at(std::nullopt), "");
+    });
 }
 
 TEST(PairBackup, NamesDamageThatHidesTheNewPrimary) {
@@ -272,6 +358,8 @@ TEST(PairBackup, NamesDamageThatHidesTheNewPrimary) {
         ));
         EXPECT_EQ(point.cluster, 0U);
         EXPECT_FALSE(point.found.lost_manifests.empty());
+        const auto plan = must(backup::plan_restore(point.found, {}));
+        EXPECT_EQ(backup::missing_records(plan).at(0).from, Offset(1));
     });
 }
 

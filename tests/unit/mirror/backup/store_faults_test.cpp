@@ -1,5 +1,6 @@
 // What goes wrong at the store, the mirror or its clock. Each gives an error that names it.
 
+#include "common/backup/expiry.hpp"
 #include "tests/unit/mirror/backup/backup_bench.hpp"
 #include "topology/backup/backup_drill.hpp"
 
@@ -488,6 +489,46 @@ TEST(BackupFaults, AnIdleClusterCostsOneRequestInFiveMinutes) {
     });
 }
 
+TEST(BackupExpiry, AQuietSourceExpiresAndOnlyADeletionWithoutExpiryIsDamage) {
+    BackupBench b;
+    b.link().schedule.interval = 10s;
+    b.play([&]() -> Task<void> {
+        co_await back_up_twice(b);
+        const auto archive = b.archive();
+        must(co_await archive->close_newest_generation());
+        co_await b.restart_mirror();
+        co_await b.backed_up();
+        const auto expired = [&](Duration keep) -> Task<std::vector<std::int64_t>> {
+            const auto all = must(co_await archive->generations());
+            const auto keep_going = [](std::int64_t) { return Status{}; };
+            co_return must(co_await backup::plan_expiry(*archive, all, keep, 1, keep_going))
+                .replaced;
+        };
+        const std::vector<std::int64_t> first{1};
+        for (const Duration keep : {Duration(20s), Duration(6min)}) {
+            EXPECT_TRUE((co_await expired(keep)).empty());
+            co_await b.sleep(keep);
+            EXPECT_EQ(co_await expired(keep), first);
+        }
+
+        for (const std::string& key : b.bucket.keys("log/00000001/")) b.bucket.objects.erase(key);
+        const auto is_named = HasSubstr("are missing, although they have not expired");
+        EXPECT_THAT((co_await b.verify()).generations.at(0).problems.at(0).detail(), is_named);
+        co_await b.restart_mirror();
+        co_await b.sleep(5s);
+        EXPECT_THAT(b.status().warnings, ::testing::Contains(is_named));
+        const WallTime later{b.world().wall().ms + to_ms(25h)};
+        EXPECT_FALSE(backup::damage_to_history(must(co_await archive->generations()), later, 100h))
+            << "`keep` was raised after a lifecycle rule had deleted it";
+
+        EXPECT_EQ(co_await expired(20s), first) << "its packs still hold records";
+        must(co_await archive->remove(1));
+        must(co_await archive->mark_as_oldest(2));
+        EXPECT_TRUE(b.bucket.keys("data/00000001/").empty());
+        EXPECT_TRUE((co_await b.verify()).generations.at(0).problems.empty());
+    });
+}
+
 // The mirror runs in the script's own process here, so that both see one disk.
 TEST(BackupExpiry, AFolderStopsGrowingAndKeepsEveryPointOfItsPeriod) {
     BackupBench b;
@@ -516,12 +557,12 @@ TEST(BackupExpiry, AFolderStopsGrowingAndKeepsEveryPointOfItsPeriod) {
         }
         must(co_await b.restore(kSpare, written[60]));
         EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 61U);
-        // An operator's clock that is a year ahead deletes no more.
+        // An operator's clock that is a year ahead counts for only a few minutes.
         const auto all = must(co_await b.archive()->generations());
         const WallTime now = b.world().wall();
-        EXPECT_EQ(
-            backup::expired_generations(all, {now.ms + to_ms(365 * 24h)}, 20s),
-            backup::expired_generations(all, now, 20s)
+        EXPECT_THAT(
+            backup::expired_generations(all, {now.ms + to_ms(365 * 24h)}, 10min),
+            ::testing::IsEmpty()
         );
         EXPECT_THAT(backup::expired_generations(all, now, 1h), ::testing::IsEmpty());
         // Nor does a mirror that has started with such a clock, and has added a generation.

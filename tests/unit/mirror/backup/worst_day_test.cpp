@@ -1,8 +1,11 @@
 // Restores while other things are broken too: lost objects, offline partitions, a wiped source,
 // running applications, and a target without the mirror API.
 
+#include "common/backup/expiry.hpp"
 #include "common/backup/gap_copies.hpp"
+#include "common/backup/restore_mark.hpp"
 #include "common/backup/restore_writer.hpp"
+#include "common/client/access_rights.hpp"
 #include "common/client/transactional_producer.hpp"
 #include "common/kafka/messages/groups.hpp"
 #include "tests/unit/mirror/backup/backup_bench.hpp"
@@ -236,9 +239,122 @@ TEST(WorstDay, PointsContinueWithoutAnOfflinePartitionAndNameIt) {
         EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 5U);
         for (std::int32_t i = 0; i < 3; ++i)
             EXPECT_EQ((co_await b.records(kSpare, {"scratch", PartitionId(i)})).size(), 2U);
+
+        // A new generation has nothing of that partition, so it does not replace the first one.
+        const auto archive = b.archive();
+        must(co_await archive->close_newest_generation());
+        co_await b.restart_mirror();
+        const auto expiry = [&]() -> Task<backup::ExpiryPlan> {
+            co_await b.sleep(25s);
+            const auto all = must(co_await archive->generations());
+            co_return must(co_await backup::plan_expiry(*archive, all, 10s, 1, no_interruption));
+        };
+        const backup::ExpiryPlan held = co_await expiry();
+        EXPECT_THAT(held.replaced, IsEmpty());
+        EXPECT_THAT(held.held_for, HasSubstr("generation 1 has records of scratch-"));
         co_await b.set_running(b.broker("target-3"), true);
         EXPECT_TRUE(backup::missing_records(must(co_await b.plan(co_await b.backed_up()))).empty());
         EXPECT_TRUE(b.gaps().empty());
+        EXPECT_EQ((co_await expiry()).replaced.size(), 1U);
+    });
+}
+
+TEST(WorstDay, PointsContinueWithoutWhatTheMirrorMayNotReadAndNameIt) {
+    using enum identity::AclOperation;
+    using identity::ResourceType;
+    BackupBench b;
+    b.heed_rights();
+    b.broker(kLive).crash();
+    b.broker(kLive).start();
+    b.simulator().run_for(3s);
+    b.play([&]() -> Task<void> {
+        client::ClusterClient& live = b.cluster(kLive);
+        const TopicPartition safe{"safe", PartitionId(0)};
+        co_await b.create(kLive, "safe", 1, {{"retention.ms", "-1"}});
+        co_await b.create(kLive, "log", 1, {{"retention.ms", "-1"}});
+        client::TransactionalProducer producer(live, "log", 10min);
+        must(co_await producer.begin_anew(b.soon()));
+        co_await write_in_transaction(b, producer, "open");
+        co_await b.backed_up();
+        for (const auto& [type, operation, cause] :
+             {std::tuple{ResourceType::kTopic, kRead, "TOPIC_AUTHORIZATION_FAILED"},
+              {ResourceType::kTopic, kDescribeConfigs, "DESCRIBE_CONFIGS on log"},
+              {ResourceType::kTransactionalId, kDescribe, "all transactional ids"}}) {
+            SCOPED_TRACE(cause);
+            std::vector<identity::AclEntry> acls(
+                2,
+                {type,
+                 "log",
+                 identity::PatternType::kLiteral,
+                 "User:*",
+                 "*",
+                 kAll,
+                 identity::AclPermission::kAllow}
+            );
+            acls.back().operation = operation;
+            acls.back().permission = identity::AclPermission::kDeny;
+            must(co_await client::add_acls(live, acls, b.soon()));
+            for (const bool restarts : {false, true}) {
+                if (restarts) co_await b.restart_mirror();
+                co_await b.expect_verdict(Verdict::kLagging, "restore points continue");
+                must(co_await b.produce(kLive, kLog0, "a", 1));
+                must(co_await b.produce(kLive, safe, "a", 1));
+                co_await b.sleep(3s);
+                EXPECT_THAT(b.status().cause, HasSubstr(cause));
+                const auto plan = must(co_await b.plan(std::nullopt));
+                EXPECT_EQ(
+                    plan.partitions().at(safe).end,
+                    co_await b.offset_at(kLive, safe, client::StartAt::latest())
+                );
+                const backup::SavedTopic& log = plan.topics.at(0).saved;
+                EXPECT_EQ(log.has_stale_settings, operation == kDescribeConfigs);
+                EXPECT_EQ(backup::missing_records(plan).empty(), log.has_stale_settings);
+                EXPECT_EQ(backup::saved_setting(log, "retention.ms"), "-1");
+            }
+            must(co_await client::remove_acls(live, acls, b.soon()));
+            EXPECT_TRUE(
+                backup::missing_records(must(co_await b.plan(co_await b.backed_up()))).empty()
+            );
+        }
+    });
+}
+
+TEST(WorstDay, OnlyARestoresOwnCommitMarksATopicAsUnfinished) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        client::ClusterClient& live = b.cluster(kLive);
+        co_await b.create(kLive, "log", 1);
+        must(co_await b.produce(kLive, kLog0, "a", 5));
+        must(co_await client::commit_offsets(
+            live, "sealane-restore-app", {{kLog0, {Offset(3), {}, "7"}}}, {}, b.soon()
+        ));
+        auto plan = must(
+            co_await b.plan(co_await b.backed_up(), {.rename = "copy", .has_new_offsets = true})
+        );
+        EXPECT_TRUE(backup::missing_records(plan).empty());
+        EXPECT_EQ(plan.groups.size(), 1U);
+        const auto archive = b.archive();
+        must(co_await backup::scan_records(*archive, plan, no_interruption));
+        const auto interrupt = [](std::int64_t) -> Status { return fail(Error::stopped()); };
+        EXPECT_FALSE(co_await backup::run_restore(*archive, live, plan, interrupt));
+
+        // Another tool copies the mark to another topic, and to another cluster.
+        const TopicPartition copy{"copy", PartitionId(0)};
+        const auto mark = co_await b.committed(kLive, plan.link, copy);
+        must(co_await client::commit_offsets(live, plan.link, {{kLog0, mark}}, {}, b.soon()));
+        co_await b.create(kSpare, "copy", 1);
+        must(co_await client::commit_offsets(
+            b.cluster(kSpare), plan.link, {{copy, mark}}, {}, b.soon()
+        ));
+        EXPECT_THAT(
+            must(co_await backup::unfinished_restores(b.cluster(kSpare), b.soon())), IsEmpty()
+        );
+        backup::UnfinishedRestores wanted{{plan.link, {"copy"}}};
+        EXPECT_EQ(must(co_await backup::unfinished_restores(live, b.soon())), wanted);
+
+        must(co_await backup::set_restore_mark(live, "copy", std::nullopt, b.soon()));
+        wanted[plan.link].clear();
+        EXPECT_EQ(must(co_await backup::unfinished_restores(live, b.soon())), wanted);
     });
 }
 

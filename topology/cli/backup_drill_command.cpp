@@ -1,0 +1,135 @@
+// sealane backup drill
+
+#include "common/base/printable.hpp"
+#include "common/base/text.hpp"
+#include "common/config/scalar.hpp"
+#include "topology/backup/backup_drill.hpp"
+#include "topology/cli/backup_store.hpp"
+#include "topology/cli/cluster_session.hpp"
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+namespace sealane::topology {
+namespace {
+
+using backup::point_time_text;
+using runtime::Task;
+
+// Only the cluster that a backup reads can put probes into it.
+Task<Result<const OpenBackup*>> backup_of_cluster(
+    ClusterSession& session, const OpenBackups& backups
+) {
+    SEALANE_CO_CHECK(co_await session.cluster.refresh({}, session.deadline));
+    for (const OpenBackup& one : backups) {
+        SEALANE_CO_TRY(const auto all, co_await one.archive->generations());
+        if (all.empty()) continue;
+        if (all.back().problem) co_return fail(*all.back().problem);
+        if (all.back().source_cluster_id == session.cluster.metadata().cluster_id()) co_return &one;
+    }
+    co_return fail(
+        ErrorCode::kNotFound,
+        "the store holds no backup of " + session.name +
+            "; a drill runs at the backup's source, while its link is running"
+    );
+}
+
+Task<Result<ExitCode>> drill_at(
+    ClusterSession& session, const OpenBackups& backups, boost::json::array& documents
+) {
+    const CommandContext& context = session.context;
+    SEALANE_CO_TRY(const OpenBackup* const chosen, co_await backup_of_cluster(session, backups));
+    const ChosenStore& store = chosen->store;
+    const Duration interval =
+        store.link ? store.link->schedule.interval : config::BackupSchedule{}.interval;
+    const Duration wait = 2 * interval + (session.deadline - context.world.now());
+    SEALANE_CO_TRY(auto rules, co_await check_bucket_rules(context.invocation, *chosen));
+    Progress progress(context.invocation.enabled("quiet"));
+    SEALANE_CO_TRY(
+        auto report,
+        co_await run_backup_drill(
+            context.operation(), *chosen->archive, session.cluster, wait, progress
+        )
+    );
+    report.findings.insert(report.findings.end(), rules.problems.begin(), rules.problems.end());
+    const auto keep = store.link ? std::optional(store.link->schedule.keep) : std::nullopt;
+    SEALANE_CO_TRY(
+        const auto others, co_await backup_drill_warnings(*chosen->archive, report, keep)
+    );
+    rules.warnings.insert(rules.warnings.end(), others.begin(), others.end());
+    const SampleReport& sample = report.sample;
+    if (store.link && store.link->rpo && report.rpo > *store.link->rpo)
+        report.findings.push_back(
+            "the RPO objective of " + config::format_duration(*store.link->rpo) + " was missed"
+        );
+    if (context.invocation.json()) {
+        documents.push_back(boost::json::object{
+            {"store", store.name},
+            {"passed", report.findings.empty()},
+            {"point", point_time_text(report.point)},
+            {"records", report.records},
+            {"rpo_ms", to_ms(report.rpo)},
+            {"rto_ms", to_ms(report.rto)},
+            {"sampled_topics", boost::json::array(sample.topics.begin(), sample.topics.end())},
+            {"sampled_records", sample.records},
+            {"warnings", boost::json::array(rules.warnings.begin(), rules.warnings.end())},
+            {"findings", boost::json::array(report.findings.begin(), report.findings.end())}
+        });
+    } else {
+        print(concat(
+            report.findings.empty() ? "PASSED: restored " : "FAILED: tried to restore ",
+            report.records,
+            " probe records to the point ",
+            point_time_text(report.point),
+            " of ",
+            store.name,
+            "\nRPO ",
+            duration_text(report.rpo),
+            ", from the last probe until the store had it\nRTO ",
+            duration_text(report.rto),
+            ", for the probes alone\nSample: ",
+            count_text(sample.records),
+            " restored records of ",
+            sample.topics.size(),
+            " of ",
+            sample.topics_in_point,
+            " topics equal the source's\n"
+        ));
+        for (const std::string& finding : report.findings) print(printable(finding) + "\n");
+        for (const std::string& warning : rules.warnings)
+            print("warning: " + printable(warning) + "\n");
+    }
+    co_return report.findings.empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
+}
+
+// Both clusters of a pair are drilled, because either may be the next primary.
+Task<Result<ExitCode>> drill_backup(const CommandContext& context, const OpenBackups& backups) {
+    const Invocation& asked = context.invocation;
+    const bool names_cluster = asked.has("bootstrap") || asked.has("cluster");
+    boost::json::array documents;
+    ExitCode worst = ExitCode::kOk;
+    for (const OpenBackup& one : backups) {
+        Invocation at_source = asked;
+        if (one.store.link && !names_cluster)
+            at_source.flags["cluster"] = {one.store.link->from.value};
+        const ExitCode code = co_await with_cluster(
+            {context.world, at_source, context.interrupted},
+            [&](ClusterSession& session) { return drill_at(session, backups, documents); }
+        );
+        if (code != ExitCode::kOk && code != ExitCode::kObjectiveMissed) co_return code;
+        if (code != ExitCode::kOk) worst = code;
+        if (names_cluster || !one.store.link) break;
+    }
+    if (documents.size() == 1) print_json(documents.front());
+    if (documents.size() > 1)
+        print_json(boost::json::object{{"passed", worst == ExitCode::kOk}, {"drills", documents}});
+    co_return worst;
+}
+
+}  // namespace
+
+Task<ExitCode> backup_drill_command(CommandContext context) {
+    return with_archive(std::move(context), drill_backup);
+}
+
+}  // namespace sealane::topology
