@@ -71,6 +71,24 @@ std::string manifests_prefix(std::int64_t generation) {
     return first.substr(0, first.rfind('/') + 1);
 }
 
+// A listing without versions lacks the manifests that have delete markers.
+Task<Status> find_hidden_ends(store::Store& store, std::vector<Generation>& all) {
+    for (Generation& one : all) {
+        if (!one.versions.rbegin()->second.empty()) continue;
+        std::vector next{manifest_key(one.number, one.last_manifest() + 1)};
+        if (&one == &all.back()) next.push_back(manifest_key(one.number + 1, 0));
+        for (const std::string& key : next) {
+            SEALANE_CO_TRY(const bool is_hidden, co_await store.is_hidden(key));
+            if (is_hidden)
+                one.lost_end.emplace(
+                    ErrorCode::kCorrupt,
+                    key + " has a delete marker; use credentials that may list and read versions"
+                );
+        }
+    }
+    co_return Status{};
+}
+
 bool is_damaged_section(const Result<Section>& section) {
     return !section && section.error().code() == ErrorCode::kCorrupt;
 }
@@ -203,6 +221,7 @@ Task<Result<std::vector<Generation>>> Archive::generations() {
     SEALANE_CO_TRY(auto all, co_await list_manifests("log/"));
     for (Generation& generation : all) SEALANE_CO_CHECK(co_await summarize(generation));
     SEALANE_CO_CHECK(co_await find_lost_ends(all));
+    SEALANE_CO_CHECK(co_await find_hidden_ends(*store_, all));
     // If nothing can be read, damage to the newest generation must not hide that the key is wrong.
     if (std::ranges::all_of(all, &Generation::is_unreadable))
         for (const Generation& one : all)
@@ -234,6 +253,16 @@ Task<Status> Archive::find_lost_ends(std::vector<Generation>& all) {
                     )
                 );
         }
+        if (all[i].has_points() && all[i].last_point < reached)
+            all[i].lost_end.emplace(
+                ErrorCode::kCorrupt,
+                concat(
+                    "a mirror that could not see generation ",
+                    all[i].number,
+                    " has written later points under lower numbers, up to --time=",
+                    point_time_text(reached)
+                )
+            );
         reached = std::max(reached, all[i].last_point);
         if (all[i].has_points() || all[i].problem) last = i;
     }
@@ -434,7 +463,10 @@ Task<Result<std::string>> Archive::close_newest_generation() {
     const Generation& newest = all.back();
     // With a wrong key, the closing manifest would be unreadable for the mirror.
     if (newest.problem && newest.problem->code() != ErrorCode::kCorrupt)
-        co_return fail(*newest.problem);
+        co_return fail(
+            newest.problem->code(),
+            newest.problem->detail() + "; if it stays unreadable, give the link a new store"
+        );
     Manifest closing;
     closing.source_cluster_id = newest.source_cluster_id;
     closing.began_ms = newest.began.ms;

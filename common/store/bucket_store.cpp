@@ -38,6 +38,10 @@ bool is_upload(const BucketRequest& request) {
     return request.method == "PUT" || request.method == "POST";
 }
 
+bool has_met_delete_marker(const HttpReply& reply) {
+    return reply.status == 404 && reply.header("x-amz-delete-marker") == "true";
+}
+
 class BucketStore final : public Store {
  public:
     BucketStore(
@@ -133,6 +137,18 @@ class BucketStore final : public Store {
         co_return found;
     }
 
+    Task<Result<bool>> is_hidden(std::string key) override {
+        if (!access_.is_s3()) co_return false;
+        BucketRequest request = protocol_->read({prefix_ + key});
+        request.headers["range"] = "bytes=0-0";
+        const auto reply = co_await call(std::move(request), kLargestObjectRead);
+        if (reply) co_return has_met_delete_marker(*reply);
+        // Some policies make S3 refuse a missing key instead of reporting it.
+        const ErrorCode code = reply.error().code();
+        if (code == ErrorCode::kNotFound || code == ErrorCode::kPermissionDenied) co_return false;
+        co_return fail(reply.error());
+    }
+
     void stop() override {
         waits_.stop();
         http_->stop();
@@ -148,6 +164,8 @@ class BucketStore final : public Store {
         SEALANE_CO_TRY(
             const HttpReply reply, co_await call(std::move(request), kLargestObjectRead)
         );
+        if (has_met_delete_marker(reply))
+            co_return fail(ErrorCode::kNotFound, object.key + " has a delete marker");
         if (reply.status == 416) co_return BufferSlice();
         if (!range || reply.status == 206) co_return reply.body;
         // A server may ignore the range.
@@ -183,6 +201,7 @@ class BucketStore final : public Store {
     // A server may send an error document with status 200. An object has an ETag, whatever it
     // holds.
     [[nodiscard]] bool is_success(const BucketRequest& request, const HttpReply& reply) const {
+        if (request.method == "GET" && has_met_delete_marker(reply)) return true;
         if (reply.status / 100 != 2)
             return reply.status == 416 && request.headers.contains("range");
         if (is_upload(request)) return protocol_->confirms(request, reply);

@@ -57,6 +57,11 @@ class Store {
     [[nodiscard]] virtual runtime::Task<Status> remove(StoredObject object) = 0;
     // Calls that wait for the network end with kStopped.
     virtual void stop() {}
+    // Whether a delete marker is the key's current version. S3 tells even credentials that may not
+    // list versions. create() would succeed there, although readers take the older version.
+    [[nodiscard]] virtual runtime::Task<Result<bool>> is_hidden(std::string /*key*/) {
+        co_return false;
+    }
 };
 
 // Does no I/O. A transient error is retried for `retry_for`. kBadConfig says what is wrong with

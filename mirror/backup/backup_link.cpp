@@ -222,6 +222,8 @@ class BackupLink::Impl {
                     co_await context_.archive->read_manifest(end.generation, end.next_number);
                 if (there) co_return there->is_last;
                 const ErrorCode code = there.error().code();
+                // The command may have used a new key. Opening the store again reads the key file.
+                if (code == ErrorCode::kPermissionDenied) co_return true;
                 if (!means_unreachable(code) && code != ErrorCode::kBusy) co_return false;
                 context_.note_store(there);
                 if (!co_await tasks_.sleep(1s)) co_return false;
@@ -335,7 +337,11 @@ class BackupLink::Impl {
     ) {
         if (all.empty()) return {};
         const std::optional<Error>& problem = all.back().problem;
-        if (problem && problem->code() != ErrorCode::kCorrupt) return fail(*problem);
+        if (problem && problem->code() != ErrorCode::kCorrupt)
+            return fail(
+                problem->code(),
+                problem->detail() + "; if it stays unreadable, give the link a new store"
+            );
         for (const backup::Generation& generation : all)
             if (!generation.source_cluster_id.empty() && generation.source_cluster_id != cluster_id)
                 return fail(
@@ -393,9 +399,18 @@ class BackupLink::Impl {
                 (*all)[i], has_lost_points && (*all)[i].earlier_point < remembered.time
             ));
         // A generation that has lost all its manifests is not listed, but its number stays taken.
-        const std::int64_t newest =
-            std::max(all->empty() ? 0 : all->back().number, highest_claimed_);
+        // Readers take the oldest version of a manifest, so they would not see a second one.
+        std::int64_t newest = std::max(
+            {all->empty() ? 0 : all->back().number, highest_claimed_, remembered.generation}
+        );
         if (!writers_.empty() && writers_.back()->end().generation == newest) co_return Status{};
+        for (;; ++newest) {
+            const auto is_taken =
+                co_await context_.archive->store().is_hidden(backup::manifest_key(newest + 1, 0));
+            context_.note_store(is_taken);
+            SEALANE_CO_CHECK(is_taken);
+            if (!*is_taken) break;
+        }
         co_return co_await begin_generation(newest + 1, cluster_id, last_point);
     }
 
@@ -465,7 +480,8 @@ class BackupLink::Impl {
         context_.current_as_of = std::max(context_.current_as_of, current.current_as_of());
         if (const Status noted = co_await point_file_.update(
                 {current.end().last_point,
-                 current.end().last_point.ms < 0 ? WallTime{} : context_.current_as_of}
+                 current.end().last_point.ms < 0 ? WallTime{} : context_.current_as_of,
+                 highest_claimed_}
             );
             !noted)
             log_.warning(

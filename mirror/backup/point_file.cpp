@@ -18,7 +18,9 @@ runtime::Task<NewestPoint> PointFile::read() {
     const std::vector<std::string> lines = words_of(bytes ? bytes->text() : "", '\n');
     if (lines.size() < 2) co_return NewestPoint{};
     co_return NewestPoint{
-        {config::parse_int(lines[0]).value_or(-1)}, {config::parse_int(lines[1]).value_or(-1)}
+        {config::parse_int(lines[0]).value_or(-1)},
+        {config::parse_int(lines[1]).value_or(-1)},
+        lines.size() > 2 ? config::parse_int(lines[2]).value_or(0) : 0
     };
 }
 
@@ -26,7 +28,8 @@ runtime::Task<Status> PointFile::update(NewestPoint point) {
     if (point.current_as_of <= written_ || world_.now() < next_write_) co_return Status{};
     written_ = point.current_as_of;
     next_write_ = world_.now() + 10s;
-    const std::string text = concat(point.time.ms, "\n", point.current_as_of.ms, "\n");
+    const std::string text =
+        concat(point.time.ms, "\n", point.current_as_of.ms, "\n", point.generation, "\n");
     co_return co_await runtime::write_file_atomically(
         world_.files(), path_, BufferSlice::copy_of(text)
     );

@@ -10,7 +10,8 @@ namespace sealane::mirror {
 
 struct NewestPoint {
     WallTime time;
-    WallTime current_as_of;  // the source was unchanged until then
+    WallTime current_as_of;       // the source was unchanged until then
+    std::int64_t generation = 0;  // the highest number that the mirror has used
 };
 
 class PointFile {

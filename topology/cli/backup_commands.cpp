@@ -419,6 +419,32 @@ Task<Status> apply_expiry(const OpenBackup& one, const backup::ExpiryPlan& plan)
     co_return Status{};
 }
 
+// Without a version, a deletion only adds a delete marker.
+Task<Status> check_nothing_is_only_hidden(const OpenBackups& backups) {
+    for (const OpenBackup& one : backups) {
+        SEALANE_CO_TRY(const auto all, co_await one.archive->generations());
+        if (all.empty() || !all.front().versions.begin()->second.empty()) continue;
+        const std::int64_t expired = all.front().number - 1;
+        SEALANE_CO_TRY(
+            const bool is_hidden,
+            co_await one.archive->store().is_hidden(backup::manifest_key(expired, 0))
+        );
+        if (is_hidden)
+            co_return fail(
+                ErrorCode::kPermissionDenied,
+                concat(
+                    "generation ",
+                    expired,
+                    " of ",
+                    one.store.name,
+                    " only has delete markers, so its records may still be restorable; rerun the "
+                    "command with credentials that may list and delete versions"
+                )
+            );
+    }
+    co_return Status{};
+}
+
 Task<Result<ExitCode>> expire_backup(const CommandContext& context, const OpenBackups& backups) {
     const ChosenStore& chosen = backups.front().store;
     if (!chosen.link && !context.invocation.has("keep"))
@@ -449,12 +475,13 @@ Task<Result<ExitCode>> expire_backup(const CommandContext& context, const OpenBa
     if (std::ranges::all_of(plans, [](const auto& plan) { return plan.replaced.empty(); })) {
         print(code == ExitCode::kOk ? "nothing has expired\n" : "nothing was deleted\n");
         // Recording an earlier expiry changes the store too.
-        if (!context.invocation.enabled("yes")) co_return code;
+        if (!context.invocation.enabled("yes")) plans.clear();
     } else if (const auto ended = co_await confirm(context, "Delete them?")) {
         co_return *ended;
     }
     for (std::size_t i = 0; i < plans.size(); ++i)
         SEALANE_CO_CHECK(co_await apply_expiry(backups[i], plans[i]));
+    SEALANE_CO_CHECK(co_await check_nothing_is_only_hidden(backups));
     co_return code;
 }
 

@@ -26,6 +26,7 @@ struct Bucket {
     // One request in so many is throttled, loses its response, or is written after a timeout.
     std::uint64_t faulty_one_in = 0;
     bool ignores_conditions = false;
+    bool refuses_versions = false;
     std::optional<std::pair<int, std::string>> refusal;  // the status and code of every response
     std::string refused_prefix;                          // limits that to these keys
     bool hides_packs = false;          // they can be written and listed, but not read
@@ -131,6 +132,7 @@ class SimulatedS3 final : public simulation::Program {
             response.first,
             " S3\r\nContent-Length: ",
             response.second.size(),
+            response.second.contains(">Hidden<") ? "\r\nx-amz-delete-marker: true" : "",
             response.second.starts_with("<") ? "" : "\r\nETag: 1",
             "\r\n\r\n",
             response.second
@@ -145,6 +147,9 @@ class SimulatedS3 final : public simulation::Program {
             };
         if (request.fields.contains("object-lock"))
             return error(404, "ObjectLockConfigurationNotFoundError");
+        if (bucket_.refuses_versions && request.fields.contains("versions"))
+            return error(403, "AccessDenied");
+        if (request.fields.contains("list-type")) return list_current(request);
         if (request.key.empty()) return list(request);
         if (bucket_.forbidden.contains(request.key)) return error(403, "AccessDenied");
         if (bucket_.hides_packs && request.method == "GET" && request.key.starts_with("data/"))
@@ -167,12 +172,25 @@ class SimulatedS3 final : public simulation::Program {
             const auto& all = bucket_.objects[request.key];
             content = all.contains(version) ? &*all.at(version) : nullptr;
         }
+        if (content == nullptr && version == 0 &&
+            std::ranges::count(bucket_.keys(request.key), request.key) > 0)
+            return error(404, "Hidden");
         if (content == nullptr) return error(404, "NoSuchKey");
         if (!request.fields.contains("range")) return {200, *content};
         const std::vector<std::string> range = words_of(request.fields["range"].substr(6), '-');
         const std::size_t first = std::stoul(range[0]);
         if (first >= content->size()) return error(416, "InvalidRange");
         return {206, content->substr(first, std::stoul(range[1]) - first + 1)};
+    }
+
+    Response list_current(Request& request) {
+        std::string xml = "<ListBucketResult>";
+        for (const std::string& key : bucket_.keys(request.fields["prefix"]))
+            if (const std::string* const content = bucket_.current(key))
+                xml += concat(
+                    "<Contents><Key>", key, "</Key><Size>", content->size(), "</Size></Contents>"
+                );
+        return {200, xml + "</ListBucketResult>"};
     }
 
     // Pages are short, so that every test follows markers.

@@ -319,6 +319,29 @@ TEST(BackupFaults, DeleteMarkersNewerVersionsAndJunkHideNothing) {
     });
 }
 
+TEST(BackupFaults, AMirrorThatCannotListVersionsWritesNoManifestOverADeleteMarker) {
+    for (const std::int64_t first_deleted : {0, 2}) {
+        SCOPED_TRACE(first_deleted);
+        BackupBench b;
+        b.bucket.refuses_versions = true;
+        b.play([&]() -> Task<void> {
+            const WallTime before = (co_await back_up_twice(b)).second;
+            co_await b.set_running(b.mirror(), false);
+            b.mirror().disk().wipe();
+            for (const std::string& key : b.bucket.keys("log/"))
+                if (key >= backup::manifest_key(1, first_deleted)) b.bucket.add(key, std::nullopt);
+            EXPECT_FALSE(co_await b.plan(std::nullopt));
+            co_await b.set_running(b.mirror(), true);
+            must(co_await b.produce(kLive, kLog0, "c", 5));
+            co_await b.backed_up();
+            b.bucket.refuses_versions = false;
+            must(co_await b.restore(kSpare, std::nullopt));
+            EXPECT_EQ((co_await b.records(kSpare, kLog0)).size(), 15U);
+            EXPECT_EQ(must(co_await b.plan(before)).partitions()[kLog0].end, Offset(10));
+        });
+    }
+}
+
 // The intruder has the key too, and adds a version of a pack that is as valid as the first.
 TEST(BackupFaults, APackThatIsForgedWithTheKeyIsNotRestored) {
     BackupBench b;
