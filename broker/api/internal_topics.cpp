@@ -22,6 +22,11 @@ std::optional<NewTopic> internal_topic(const BrokerConfig& config, std::string_v
     }
     // Retention must never take anything.
     topic.configs.emplace("cleanup.policy", "compact");
+    if (name == kDrillTopic) {
+        topic.partitions = 1;
+        topic.replication_factor = -1;
+        return topic;
+    }
     const auto segments_of = [&topic](std::int64_t bytes) {
         topic.configs.emplace("segment.bytes", std::to_string(bytes));
     };

@@ -35,6 +35,7 @@
 #include "broker/server/server.hpp"
 #include "broker/stepdown/step_down.hpp"
 #include "common/identity/certificate_watch.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/runtime_asio/tls_file_watch.hpp"
 
 #include <algorithm>
@@ -197,6 +198,7 @@ class Broker::Impl {
         health_.collect(sink);
         step_down_.collect(sink);
         certificates_.collect(sink);
+        asio_runtime::collect_tls_problem(tls_files_.problem(), sink);
         directory_.collect(sink);
         replication_.collect(sink);
         cleaner_.collect(sink);
@@ -221,9 +223,19 @@ class Broker::Impl {
         };
     }
 
+    [[nodiscard]] std::vector<NodeHealth::Condition> conditions() const {
+        std::vector<NodeHealth::Condition> all = health_.conditions();
+        if (const std::string problem = tls_files_.problem(); !problem.empty())
+            all.push_back(
+                {std::string(kafka::condition::kTlsFiles), "the certificate " + problem, {}}
+            );
+        if (auto delayed = audit_.condition()) all.push_back(*std::move(delayed));
+        return all;
+    }
+
     void register_apis() {
         services_.is_in_touch = [this] { return lifecycle_.is_in_touch() && !may_miss_metadata(); };
-        services_.conditions = [this] { return health_.conditions(); };
+        services_.conditions = [this] { return conditions(); };
         services_.node_faults = [this] { return step_down_.faults(); };
         watch_certificates();
         register_core_apis(registry_, services_);

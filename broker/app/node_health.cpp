@@ -6,6 +6,7 @@
 #include "broker/metadata/dynamic_config.hpp"
 #include "broker/metadata/file_defaults.hpp"
 #include "broker/quorum/generation.hpp"
+#include "common/base/own_topics.hpp"
 #include "common/base/text.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
@@ -47,7 +48,9 @@ void add_set_aside(
     std::size_t count = 0;
     for (const SetAsideStore::Entry& entry : store.entries()) {
         const bool is_lost = entry.reason.kind == SetAsideKind::kLost;
-        if (is_lost != (kind == kafka::condition::kRecordsLost) || ++count > kNamed) continue;
+        if (is_lost != (kind == kafka::condition::kRecordsLost)) continue;
+        // Readers of the audit log look for its name.
+        if (!entry.name.starts_with(kAuditTopic) && ++count > kNamed) continue;
         const WallTime expiry{entry.since.ms + to_ms(services.config.cluster.set_aside_retention)};
         const std::string until =
             entry.since.ms < 0 ? "it is deleted" : identity::to_utc_text(expiry);

@@ -73,6 +73,9 @@ audit::Event drill_event(const audit::DrillVerdict& verdict) {
 }  // namespace
 
 AuditLog::AuditLog(Services& services) : services_(services), writer_(services), drills_(services) {
+    services.on_ready.emplace_back([this] {
+        services_.tasks.spawn([this] { return writer_.restore(); });
+    });
     if (!services.config.audit_enable) {
         services.on_ready.emplace_back([this] { record_that_log_is_off(); });
         return;
@@ -201,16 +204,11 @@ void AuditLog::record_commit(const Watched& request, audit::Event event) {
 void AuditLog::record_that_log_is_off() {
     const auto& image = services_.metadata.image();
     if (image == nullptr || image->topic(std::string_view(kAuditTopic)) == nullptr) return;
-    audit::Event gap;
-    gap.action = "audit.gap";
-    gap.details = concat(
+    writer_.add(audit_gap(concat(
         "broker ",
         services_.config.node_id.value,
         " has started with sealane.audit.enable=false, and records nothing until its next start"
-    );
-    gap.result = audit::kResultOk;
-    gap.automatic = true;
-    writer_.add(std::move(gap));
+    )));
 }
 
 void AuditLog::record(const RequestContext& context, audit::Event event) {

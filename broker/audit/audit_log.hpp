@@ -17,6 +17,7 @@ class AuditLog {
     // Returns a detour that does what `inner` does, and records the changes among the requests.
     [[nodiscard]] ApiRegistry::Detour around(ApiRegistry::Detour inner);
     [[nodiscard]] runtime::Task<void> flush() { return writer_.flush(); }
+    [[nodiscard]] auto condition() const { return writer_.condition(); }
 
  private:
     struct Watched {

@@ -6,8 +6,11 @@
 #include "broker/peers/peers.hpp"
 #include "common/base/own_topics.hpp"
 #include "common/base/text.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/produce.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
+
+#include <ranges>
 
 namespace sealane::broker {
 
@@ -21,8 +24,20 @@ constexpr Duration kAuditFlushTimeout = 1s;
 constexpr Duration kAuditWriteTimeout = 2s;
 constexpr Duration kAuditRetryAfter = 250ms;
 constexpr Duration kReportDropsAfter = 1s;
+constexpr Duration kAuditDelayedAfter = 500ms;
+constexpr Duration kAuditBlockedAfter = 5s;
+constexpr Duration kAuditFilePause = 50ms;
 
 }  // namespace
+
+audit::Event audit_gap(std::string details) {
+    audit::Event gap;
+    gap.action = "audit.gap";
+    gap.details = std::move(details);
+    gap.result = audit::kResultOk;
+    gap.automatic = true;
+    return gap;
+}
 
 AuditWriter::AuditWriter(Services& services)
     : services_(services),
@@ -45,8 +60,7 @@ void AuditWriter::add(audit::Event event) {
     // Refused requests leave half of the queue to changes.
     if (queued_bytes_ >= kAuditQueueBytes / (event.result == audit::kResultOk ? 1 : 2))
         return drop();
-    queued_bytes_ += queue_.emplace_back(to_json(event)).size();
-    start_writing();
+    enqueue(to_json(event));
 }
 
 void AuditWriter::drop() {
@@ -55,36 +69,111 @@ void AuditWriter::drop() {
         do {
             if (!co_await services_.tasks.sleep(kReportDropsAfter)) co_return;
         } while (queued_bytes_ >= kAuditQueueBytes);
-        audit::Event gap;
-        gap.action = "audit.gap";
-        gap.details = concat(
-            dropped_ - std::exchange(reported_drops_, dropped_), " events were not recorded"
-        );
-        gap.result = audit::kResultOk;
-        gap.automatic = true;
-        add(std::move(gap));
+        const std::uint64_t count = dropped_ - std::exchange(reported_drops_, dropped_);
+        add(audit_gap(concat(count, " events were not recorded")));
     });
 }
 
-void AuditWriter::start_writing() {
+void AuditWriter::enqueue(std::string event) {
+    if (queue_.empty()) waiting_since_ = services_.world.now();
+    queued_bytes_ += queue_.emplace_back(std::move(event)).size();
     if (!std::exchange(is_writing_, true)) services_.tasks.spawn([this] { return write_all(); });
+    if (!std::exchange(is_maintaining_file_, true))
+        services_.tasks.spawn([this] { return maintain_file(); });
 }
 
 Task<void> AuditWriter::flush() {
-    const std::uint64_t wanted = stored_ + queue_.size();
+    const std::uint64_t wanted = total_queued();
     const Instant deadline = services_.world.now() + kAuditFlushTimeout;
-    while (stored_ < wanted && !is_failing_)
+    while (std::max(stored_, saved_) < wanted)
         if (!co_await progressed_.wait_until(deadline)) break;
+}
+
+bool AuditWriter::is_delayed() const {
+    return !queue_.empty() &&
+           (!last_write_ || services_.world.now() - waiting_since_ >= kAuditDelayedAfter);
+}
+
+std::optional<kafka::DescribeLogDirsResponse::Condition> AuditWriter::condition() const {
+    if (!is_delayed()) return std::nullopt;
+    const bool is_blocked = services_.world.now() - waiting_since_ >= kAuditBlockedAfter;
+    std::string message = concat(
+        queue_.size(),
+        queue_.size() == 1 ? " audit event is" : " audit events are",
+        " not in ",
+        kAuditTopic,
+        " yet: ",
+        last_write_ ? "the write has not finished" : last_write_.error().to_string()
+    );
+    if (!last_save_) message += "; a restart would lose events: " + last_save_.error().to_string();
+    return kafka::DescribeLogDirsResponse::Condition{
+        std::string(is_blocked ? kafka::condition::kAuditBlocked : kafka::condition::kAuditDelayed),
+        std::move(message),
+        {}
+    };
+}
+
+std::string AuditWriter::pending_file() const {
+    return services_.config.log_dir + "/pending-audit-events";
+}
+
+// The topic may have some of these events already. Readers recognize them by their IDs.
+Task<void> AuditWriter::restore() {
+    const auto saved =
+        co_await runtime::read_file(services_.world.files(), pending_file(), 2 * kAuditQueueBytes);
+    has_file_ = saved || saved.error().code() != ErrorCode::kNotFound;
+    bool is_damaged = has_file_ && (!saved || saved->empty());
+    const std::string_view text = saved ? saved->text() : std::string_view();
+    for (const auto line : std::views::split(text, '\n')) {
+        if (const auto event = audit::parse_event(std::string_view(line))) {
+            enqueue(to_json(*event));
+        } else if (!line.empty()) {
+            is_damaged = true;
+        }
+    }
+    if (is_damaged) add(audit_gap("some events in " + pending_file() + " could not be read"));
+    co_await maintain_file();
+}
+
+Task<void> AuditWriter::maintain_file() {
+    while (!queue_.empty() || has_file_) {
+        if (queue_.empty()) {
+            has_file_ = false;
+            (void)co_await services_.world.files().remove(pending_file());
+            continue;
+        }
+        // A longer queue is rewritten less often.
+        const auto pauses = static_cast<int>(1 + (queued_bytes_ / kAuditBatchBytes));
+        const bool is_stopping = !co_await services_.tasks.sleep(pauses * kAuditFilePause);
+        if (std::max(stored_, saved_) < total_queued() && (is_stopping || is_delayed()))
+            co_await save_queue();
+        if (is_stopping) break;
+    }
+    is_maintaining_file_ = false;
+}
+
+Task<void> AuditWriter::save_queue() {
+    const std::uint64_t total = total_queued();
+    std::string lines;
+    for (const std::string& event : queue_) lines += event + "\n";
+    has_file_ = true;
+    last_save_ = co_await runtime::write_file_atomically(
+        services_.world.files(), pending_file(), BufferSlice::copy_of(lines)
+    );
+    if (last_save_) saved_ = total;
+    progressed_.notify_all();
+    if (!last_save_) (void)co_await services_.tasks.sleep(kAuditRetryAfter);
 }
 
 Task<void> AuditWriter::write_all() {
     while (!queue_.empty() && !services_.tasks.stopping()) {
         const Status written = co_await write_batch();
-        if (!written && !is_failing_)
+        if (!written && last_write_)
             log_.info(
                 "audit events wait until their topic accepts writes", {{"error", written.error()}}
             );
-        is_failing_ = !written;
+        last_write_ = written;
+        if (written) waiting_since_ = services_.world.now();
         progressed_.notify_all();
         if (!written) (void)co_await services_.tasks.sleep(kAuditRetryAfter);
     }
@@ -148,7 +237,7 @@ void AuditWriter::collect(runtime::MetricSink& sink) const {
     );
     sink.gauge(
         "sealane_audit_pending_events",
-        "Audit events that are only in this node's memory and log lines.",
+        "Audit events that wait at this node for the audit topic.",
         static_cast<double>(queue_.size())
     );
     sink.counter(

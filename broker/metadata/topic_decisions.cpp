@@ -132,6 +132,8 @@ Status check_collision(const Image& image, const std::string& name) {
         return fail(ErrorCode::kTopicAlreadyExists, "topic '" + name + "' already exists");
     }
     if (name.find_first_of("._") == std::string::npos) return {};
+    // A user's topic with a similar name must not keep the cluster from creating one of its own.
+    if (is_internal_topic(name) || name.starts_with("__sealane_")) return {};
     const std::string key = collision_key(name);
     for (const auto& [other, topic] : image.topics()) {
         if (collision_key(other) == key) {

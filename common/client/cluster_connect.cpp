@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/client/cluster_client.hpp"
+#include "common/client/handshake.hpp"
 
 #include <algorithm>
 
@@ -30,23 +31,40 @@ std::string cluster_id_text(const std::string& id) {
     return id.empty() ? "a cluster without an ID" : "cluster " + id;
 }
 
+ConnectionSetup setup_for(
+    runtime::World& world,
+    runtime::TaskGroup& tasks,
+    const ClientOptions& client,
+    const runtime::Endpoint& to
+) {
+    ConnectionOptions options;
+    options.client_id = client.client_id;
+    options.in_flight_bytes = client.in_flight_bytes;
+    options.sasl = client.sasl;
+    options.server_name = client.server_name.empty() ? to.host : client.server_name;
+    return {world, tasks, route_to(client, to), client.tls, std::move(options)};
+}
+
 }  // namespace
+
+Task<Status> try_handshake(
+    runtime::World& world, ClientOptions options, runtime::Endpoint broker, Instant deadline
+) {
+    options.sasl.reset();
+    runtime::TaskGroup tasks(world);
+    const auto connection =
+        co_await Connection::open(setup_for(world, tasks, options, broker), deadline);
+    if (connection) (*connection)->close();
+    co_await tasks.stop_and_join();
+    if (!connection) co_return fail(connection.error());
+    co_return Status{};
+}
 
 Task<Result<std::shared_ptr<Connection>>> ClusterClient::open_checked(runtime::Endpoint to) {
     const Instant deadline = world_.now() + options_.connect_timeout;
-    ConnectionOptions options;
-    options.client_id = options_.client_id;
-    options.in_flight_bytes = options_.in_flight_bytes;
-    options.sasl = options_.sasl;
-    options.server_name = options_.server_name.empty() ? to.host : options_.server_name;
     SEALANE_CO_TRY(
         auto connection,
-        co_await Connection::open(
-            ConnectionSetup{
-                world_, tasks_, route_to(options_, to), options_.tls, std::move(options)
-            },
-            deadline
-        )
+        co_await Connection::open(setup_for(world_, tasks_, options_, to), deadline)
     );
     // Without topics, the request needs no permission and reveals nothing to a wrong cluster.
     const auto answer = co_await connection->send(kafka::MetadataRequest{}, deadline);

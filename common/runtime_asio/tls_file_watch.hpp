@@ -4,6 +4,7 @@
 
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/file_stamp.hpp"
+#include "common/runtime/metrics.hpp"
 #include "common/runtime/network.hpp"
 #include "common/runtime/world.hpp"
 
@@ -14,6 +15,10 @@ namespace sealane::asio_runtime {
 
 // Ends the text of a problem that no renewal solves.
 inline constexpr std::string_view kRestartRemedy = "; restart the process";
+
+// Reports whether the process has a problem with its TLS files.
+void collect_tls_problem(const std::string& problem, runtime::MetricSink& sink);
+[[nodiscard]] std::vector<identity::FileStamp> tls_file_stamps(const runtime::TlsIdentity& tls);
 
 class TlsFileWatch {
  public:
@@ -28,24 +33,28 @@ class TlsFileWatch {
     // connections fail at once.
     void watch(const std::vector<runtime::TlsIdentity>& identities);
     // Names a certificate file and what is wrong with it. Empty if all is well.
-    [[nodiscard]] std::string problem();
+    [[nodiscard]] std::string problem() const;
 
  private:
+    struct Loaded {
+        identity::CertificateFacts facts;
+        std::string distrust;  // why its own CA file refuses the certificate; empty if it does not
+    };
     struct Watched {
         runtime::TlsIdentity tls;
-        std::string first_principal;
-        Result<identity::CertificateFacts> loaded;
+        Loaded first;
+        Result<Loaded> loaded;
         std::vector<identity::FileStamp> stamps = {};
         Instant next_load = {};
         std::string other_principal = {};  // the last name with which it lost rights
     };
-    [[nodiscard]] Result<identity::CertificateFacts> load(const runtime::TlsIdentity& tls) const;
+    [[nodiscard]] Result<Loaded> load(const runtime::TlsIdentity& tls) const;
     void refresh(Watched& watched) const;
 
     runtime::World& world_;
     Side side_;
     LosesRights loses_rights_;
-    std::vector<Watched> watched_;
+    mutable std::vector<Watched> watched_;
 };
 
 }  // namespace sealane::asio_runtime

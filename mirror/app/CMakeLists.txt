@@ -1,6 +1,6 @@
 # The mirror as an object, for its program, tests and the simulator.
 sealane_client_library(sealane_mirror
-    SOURCES mirror.cpp
+    SOURCES mirror.cpp tls_check.cpp
     DEPS sealane_mirror_config sealane_certificate_watch sealane_mirror_source sealane_mirror_target sealane_mirror_control sealane_mirror_ledger sealane_client
          sealane_mirror_backup sealane_login sealane_runtime_asio)
 sealane_library(sealane_mirror_config_file

@@ -4,8 +4,9 @@
 #include "common/identity/certificate_watch.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/leases.hpp"
+#include "common/link/tls_warning.hpp"
 #include "common/login/managed_login.hpp"
-#include "common/runtime_asio/tls_file_watch.hpp"
+#include "mirror/app/tls_check.hpp"
 #include "mirror/backup/backup_link.hpp"
 #include "mirror/control/mirror_metrics.hpp"
 #include "mirror/link/heartbeat_sender.hpp"
@@ -180,6 +181,7 @@ class Mirror::Impl final : public runtime::MetricSource {
         for (const auto& half : witnesses_) co_await half.side->stop();
         for (const auto& backup : backups_) co_await backup->stop();
         co_await stop_heartbeats();
+        co_await tls_.stop();
         lock_.reset();
     }
 
@@ -193,6 +195,7 @@ class Mirror::Impl final : public runtime::MetricSource {
                 half.side->status(), half.config, world_.now(), config().stalled_after
             ));
         for (const auto& backup : backups_) status.links.push_back(backup->status());
+        for (LinkStatus& link : status.links) add_tls_warning(link);
         return status;
     }
 
@@ -207,6 +210,7 @@ class Mirror::Impl final : public runtime::MetricSource {
     void collect(runtime::MetricSink& sink) const override {
         for (const LinkStatus& link : status().links) collect_link(link, sink);
         identity::CertificateWatch(world_, tls_identities_of(config())).collect(sink);
+        asio_runtime::collect_tls_problem(tls_.problem(), sink);
         std::size_t unreachable = 0;
         for (const auto& [cluster, sender] : heartbeats_) {
             const kafka::MirrorHeartbeat heartbeat = sender.heartbeat();
@@ -238,6 +242,18 @@ class Mirror::Impl final : public runtime::MetricSource {
         return found == config.clusters.end() ? std::nullopt : std::optional(*found);
     }
 
+    // The heartbeats report the same for a pair.
+    void add_tls_warning(LinkStatus& link) const {
+        const auto half = std::ranges::find(config().halves, link.link, &HalfConfig::link);
+        if (half != config().halves.end() && !half->pair.empty()) return;
+        const std::string problem = tls_.problem();
+        if (problem.empty()) return;
+        link.warnings.insert(
+            link.warnings.begin(),
+            std::string(kMirrorTlsWarning) + config().domain + ": the certificate " + problem
+        );
+    }
+
     void take_config(MirrorConfig next) {
         configs_.push_back(std::make_unique<const MirrorConfig>(std::move(next)));
         for (const ClusterAccess& access : config().clusters) {
@@ -260,10 +276,6 @@ class Mirror::Impl final : public runtime::MetricSource {
     }
 
     void start_heartbeats() {
-        std::vector<runtime::TlsIdentity> identities = tls_identities_of(config());
-        for (const auto& [peer, file] : config().peer_ca_files)
-            if (const auto trust = config().peer_trust(peer)) identities.push_back(*trust);
-        tls_files_.watch(identities);
         for (const HalfConfig& half : config().halves) {
             if (half.pair.empty()) continue;
             if (heartbeat_id_ == 0) heartbeat_id_ = world_.rng().between(1, INT64_MAX);
@@ -272,7 +284,7 @@ class Mirror::Impl final : public runtime::MetricSource {
                 *clusters_.at(half.cluster),
                 heartbeat_id_,
                 tls_identities_of(config()),
-                [this] { return tls_files_.problem(); }
+                [this] { return tls_.problem(); }
             );
             entry.first->second.add(config(), half);
         }
@@ -350,6 +362,7 @@ class Mirror::Impl final : public runtime::MetricSource {
     // The halves of the configuration that do not run yet; how many.
     Task<Result<std::size_t>> begin_missing() {
         warn_of_unbound_peers(world_, config());
+        tls_.watch(config(), tls_identities_of(config()));
         start_heartbeats();
         std::size_t begun = 0;
         for (const HalfConfig& half : config().halves) {
@@ -380,7 +393,7 @@ class Mirror::Impl final : public runtime::MetricSource {
             co_return co_await witnesses_.back().side->start();
         }
         producers_.push_back({half, std::make_unique<ProducerHalf>(context, ledger_)});
-        producers_.back().side->start();
+        producers_.back().side->start([this](LinkStatus& link) { add_tls_warning(link); });
         co_return Status{};
     }
     // A half in which only the limit has changed keeps running.
@@ -418,10 +431,8 @@ class Mirror::Impl final : public runtime::MetricSource {
     runtime::World& world_;
     std::unique_ptr<runtime::FileLock> lock_;
     GapLedger ledger_;
-    std::map<std::string, std::unique_ptr<client::ClusterClient>, std::less<>> clusters_;
-    asio_runtime::TlsFileWatch tls_files_{
-        world_, asio_runtime::TlsFileWatch::Side::kCaller, std::not_equal_to{}
-    };
+    TlsCheck::Clusters clusters_;
+    TlsCheck tls_{world_, clusters_};
     std::int64_t heartbeat_id_ = 0;
     std::map<std::string, HeartbeatSender> heartbeats_;  // by cluster
     NearHalves near_;

@@ -1,8 +1,5 @@
 #include "mirror/link/heartbeat_sender.hpp"
 
-#include "common/link/port_probe.hpp"
-#include "mirror/transport/dial.hpp"
-
 namespace sealane::mirror {
 
 using runtime::Task;
@@ -43,16 +40,9 @@ void HeartbeatSender::add(const MirrorConfig& config, const HalfConfig& half) {
     if (host_ == "0.0.0.0" || host_ == "::") host_.clear();
     if (half.role == HalfRole::kWitness) return;
     lists_brokers_ = false;
-    const auto probe_site = [&](const runtime::Endpoint& first, const std::string& principal) {
-        if (principal.empty()) return;  // a socket on this host
-        for (std::size_t turn = 0; turn <= half.second_mirrors.size(); ++turn) {
-            const Peer peer{half.mirror_at(first, turn), principal, half.link};
-            if (mirrors_.try_emplace(peer.address, Instant::never()).second)
-                tasks_.spawn([this, all = &config, peer] { return probe_loop(*all, peer); });
-        }
-    };
-    if (half.role == HalfRole::kProducer) probe_site(half.socket, half.peer);
-    if (half.witness_socket) probe_site(*half.witness_socket, half.witness_peer);
+    for (const CalledMirror& peer : called_mirrors(half))
+        if (mirrors_.try_emplace(peer.address, Instant::never()).second)
+            tasks_.spawn([this, all = &config, peer] { return probe_loop(*all, peer); });
 }
 
 Task<void> HeartbeatSender::stop() {
@@ -94,20 +84,13 @@ Task<void> HeartbeatSender::send_to_all() {
     co_await calls.join();
 }
 
-Task<void> HeartbeatSender::probe_loop(const MirrorConfig& config, Peer peer) {
+Task<void> HeartbeatSender::probe_loop(const MirrorConfig& config, CalledMirror peer) {
     runtime::World& world = cluster_.world();
     bool admits = true;
     while (co_await tasks_.sleep(admits ? kPeerProbePause : kFailedPeerProbePause)) {
         const Instant began = world.now();
         const Instant deadline = began + kMirrorHeartbeatTimeout;
-        admits = false;
-        const auto met = co_await connect_to(world, config, peer.address, peer.principal, deadline);
-        if (met) {
-            runtime::Stream& stream = *std::get<std::unique_ptr<runtime::Stream>>(*met);
-            const auto links = co_await client::probe_link_port(stream, deadline);
-            admits = links && links->contains(peer.link);
-            stream.close();
-        }
+        admits = (co_await probe_mirror(world, config, peer, deadline)).value_or(false);
         note_peer_call(mirrors_.at(peer.address), began, admits);
     }
 }

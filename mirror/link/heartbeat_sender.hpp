@@ -7,7 +7,7 @@
 #include "common/identity/certificate_watch.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/runtime/task_group.hpp"
-#include "mirror/config/mirror_config.hpp"
+#include "mirror/link/called_mirrors.hpp"
 
 #include <functional>
 #include <map>
@@ -30,20 +30,15 @@ class HeartbeatSender {
     [[nodiscard]] kafka::MirrorHeartbeat heartbeat() const;
 
  private:
-    struct Peer {
-        runtime::Endpoint address;
-        std::string principal;
-        std::string link;
-    };
     [[nodiscard]] runtime::Task<void> send_to_all();
-    [[nodiscard]] runtime::Task<void> probe_loop(const MirrorConfig& config, Peer peer);
+    [[nodiscard]] runtime::Task<void> probe_loop(const MirrorConfig& config, CalledMirror peer);
 
     client::ClusterClient& cluster_;
     std::int64_t id_;
     std::string host_;           // of the link port; empty if that listens on all addresses
     bool lists_brokers_ = true;  // only a witness has nothing else that refreshes the metadata
     identity::CertificateWatch certificates_;
-    std::function<std::string()> tls_problem_;  // as TlsFileWatch::problem()
+    std::function<std::string()> tls_problem_;  // as TlsCheck::problem()
     client::Lane lane_;
     // Since when calls have failed; Instant::never() if the last one succeeded.
     std::map<BrokerId, Instant> brokers_;

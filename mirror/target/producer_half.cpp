@@ -43,7 +43,7 @@ ProducerHalf::ProducerHalf(HalfContext context, GapLedger& ledger)
     if (!board_.context.half.target_pair.empty()) targets_.emplace(board_);
 }
 
-void ProducerHalf::start() {
+void ProducerHalf::start(const AddWarnings& add_warnings) {
     began_ = board_.world().now();
     apart_since_ = began_;
     tasks_.on_stop([this] {
@@ -69,7 +69,7 @@ void ProducerHalf::start() {
     if (half.into_kafka) tasks_.spawn([this] { return kafka_roles_loop(); });
     if (const auto& admin = board_.context.config.admin_address;
         admin && (admin->port == 0 || is_loopback(admin->host)))
-        tasks_.spawn([this] { return report_loop(); });
+        tasks_.spawn([this, add_warnings] { return report_loop(add_warnings); });
     tasks_.spawn([this] { return run(); });
 }
 

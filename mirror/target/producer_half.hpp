@@ -33,7 +33,9 @@ class ProducerHalf {
     ProducerHalf(const ProducerHalf&) = delete;
     ProducerHalf& operator=(const ProducerHalf&) = delete;
 
-    void start();
+    // Adds the warnings of the whole process to a status before it is stored at the target.
+    using AddWarnings = std::function<void(LinkStatus&)>;
+    void start(const AddWarnings& add_warnings);
     [[nodiscard]] runtime::Task<void> stop();
     // Another mirror of the link may carry from now on.
     [[nodiscard]] runtime::Task<void> leave();
@@ -69,7 +71,7 @@ class ProducerHalf {
     [[nodiscard]] runtime::Task<void> follow_foreign_target();
     [[nodiscard]] runtime::Task<Status> prepare_kafka_standby();
     [[nodiscard]] runtime::Task<void> kafka_roles_loop();
-    [[nodiscard]] runtime::Task<void> report_loop();
+    [[nodiscard]] runtime::Task<void> report_loop(AddWarnings add_warnings);
     void take_order();
     [[nodiscard]] runtime::Task<Result<bool>> began_foreign();
     void take_target(const std::string& cluster_id, bool foreign);

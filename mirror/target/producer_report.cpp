@@ -1,6 +1,7 @@
 // ProducerHalf: stores the link's status at the target, where `sealane link status` finds it if it
 // cannot query this mirror.
 
+#include "common/link/link_topic.hpp"
 #include "mirror/target/producer_half.hpp"
 
 namespace sealane::mirror {
@@ -18,16 +19,32 @@ kafka::LinkReport stored_report_of(const LinkStatus& status, WallTime now) {
     return report;
 }
 
+runtime::Task<Status> store_report(
+    client::ClusterClient& target, client::Producer& producer, std::string link, kafka::Record note
+) {
+    const Instant deadline = target.world().now() + kPatience;
+    const std::string topic = kafka::positions_topic_of(link);
+    SEALANE_CO_CHECK(co_await client::make_link_topic(target, topic, deadline));
+    const auto sent = co_await producer.send(topic, kafka::kLinkNotes, std::move(note), deadline);
+    if (!sent) co_return fail(sent.error());
+    co_return Status{};
+}
+
 }  // namespace
 
-runtime::Task<void> ProducerHalf::report_loop() {
-    client::LinkNotebook notebook(board_.context.cluster, board_.context.half.link);
+runtime::Task<void> ProducerHalf::report_loop(AddWarnings add_warnings) {
+    const client::LinkNotebook notebook(board_.context.cluster, board_.context.half.link);
+    // Its connection stays open, so that it can report that new connections fail.
+    client::Producer producer(
+        board_.context.cluster, {.idempotent = false, .linger = 0ms, .delivery_timeout = kPatience}
+    );
     kafka::LinkReport stored;
     while (co_await tasks_.sleep(1s)) {
         // A cluster that the link has never used may be the wrong one.
         const bool is_target = board_.link_state != kafka::kLinkAbsent || notebook.is_listed();
         if (stands_by() || !is_target) continue;
-        const LinkStatus current = status();
+        LinkStatus current = status();
+        add_warnings(current);
         if (current.verdict == Verdict::kTargetLost) continue;
         const WallTime now = board_.world().wall();
         kafka::LinkReport report = stored_report_of(current, now);
@@ -36,9 +53,8 @@ runtime::Task<void> ProducerHalf::report_loop() {
                             std::abs(now.ms - stored.at_ms) >= kafka::LinkReport::kRepeatMs;
         auto note = kafka::note_of(report, now);
         if (!is_due || !note) continue;
-        std::vector<kafka::Record> notes{*std::move(note)};
         const Status written =
-            co_await notebook.write(std::move(notes), board_.world().now() + kPatience);
+            co_await store_report(board_.context.cluster, producer, current.link, *std::move(note));
         if (written) {
             stored = std::move(report);
         } else if (co_await tasks_.sleep(5s)) {
@@ -48,6 +64,7 @@ runtime::Task<void> ProducerHalf::report_loop() {
             );
         }
     }
+    co_await producer.stop();
 }
 
 }  // namespace sealane::mirror

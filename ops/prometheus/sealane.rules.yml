@@ -44,6 +44,13 @@ groups:
           summary: "{{ $labels.file }} of {{ $labels.instance }} expires soon"
           description: >-
             Renew it with `sealane domain issue`, and deploy it with `sealane topology apply`. For ca.crt or chain.pem, rotate the CA.
+      - alert: SealaneTlsFilesUnusable
+        expr: sealane_tls_files_unusable == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} could not restart or reconnect because of TLS files"
+          description: Open connections still work. `sealane status` or the log of the process names the file and the cause.
       - alert: SealaneWritesRefused
         expr: sealane_replication_under_min_isr_partitions > 0
         for: 1m

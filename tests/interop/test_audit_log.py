@@ -99,8 +99,38 @@ def test_changes_continue_while_the_log_is_unavailable(start_cluster, work):
     cluster.nodes[3].stop()
     assert cluster.sealane("topic", "delete", "first")[0] == 0
     assert sum(node.metric("sealane_audit_pending_events") for node in cluster.running) >= 1
+    assert re.search("is not in .* broker 3: it is fenced", cluster.sealane("events", "--timeout=1s")[1].replace(" are ", " is "))
     cluster.nodes[3].start()
     wait_for("the event is stored late", lambda: re.search("topic.delete +OK", cluster.sealane("events")[1]), 60)
+
+
+def test_similar_names_block_no_internal_topic(start_cluster):
+    cluster = start_cluster(brokers=1, settings="sealane.audit.enable: true\n")
+    for name in (AUDIT, "__sealane_drills", "__sealane_roles", "__sealane_link.a", "__consumer_offsets", "__transaction_state"):
+        cluster.create_topic("__" + name[2:].replace("_", "."), 1)
+        cluster.create_topic(name, 1)
+    wait_for("the first event is stored", lambda: "__sealane.audit" in cluster.sealane("events", "topic.*")[1])
+    assert "__sealane.audit" not in cluster.sealane("events", "acl.*")[1]
+
+
+def test_events_that_cannot_be_stored_are_reported_and_survive_a_crash(start_cluster):
+    cluster = start_cluster(brokers=1, settings="sealane.audit.enable: true\ndefault.replication.factor: 3\n")
+    cluster.create_topic("payments", 1, replicas=1)
+    code, output = cluster.sealane("events", "--exit-code")
+    assert code == 10
+    assert f"1 audit event is not in {AUDIT}" in output
+    wait_for("the status has the cause", lambda: re.search("(?s)DEGRADED.*INVALID_REPLICATION_FACTOR", cluster.sealane("status")[1]),
+             pause=0.5)
+    cluster.kill()
+    pending = cluster.nodes[1].data / "pending-audit-events"
+    pending.write_text(pending.read_text() + "damage")
+    cluster.settings = "sealane.audit.enable: true\n"
+    cluster.configure(1)
+    cluster.start()
+    wait_for("the events are stored", lambda: not pending.exists())
+    code, output = cluster.sealane("events", "--exit-code")
+    assert code == 0
+    assert re.search("(?s)topic.create +OK.*payments.*audit.gap", output)
 
 
 @pytest.fixture
@@ -261,7 +291,15 @@ def spoil_tls_file(reader, fault):
     if fault in ("peers.crt", "broker.key"):
         (deployed / fault).write_text("damaged")
         return "cannot be reloaded, so a restart would fail"
-    reader.do("cp -a pki/west by-hand")
+    if fault == "mode":
+        (deployed / "broker.key").chmod(0o644)
+        return "can be read by others"
+    reader.do("rm -rf by-hand && cp -a pki/west by-hand")
+    if fault in ("mirror", "links", "broker"):
+        certify(issued, "ca", "/CN=another CA", CA_EXTENSIONS, suffix=".crt")
+        certify(issued, fault, f"/O=west/CN={fault}", leaf_extensions(), "ca", suffix=".crt", keep_key=True)
+        (issued / f"{fault}.crt").rename(deployed / f"{fault}.crt")
+        return "check fails for new connections"
     subject, days = ("/O=west/CN=mirror", -1) if fault == "expiry" else ("/C=US/O=west/CN=mirror", 2)
     certify(issued, "mirror", subject, leaf_extensions(), "ca", days=days, suffix=".crt", keep_key=True)
     (issued / "mirror.crt").rename(deployed / "mirror.crt")
@@ -270,7 +308,7 @@ def spoil_tls_file(reader, fault):
 
 @pytest.mark.long
 @pytest.mark.usefixtures("topology")
-@pytest.mark.parametrize("fault", ["peers.crt", "broker.key", "subject", "expiry"])
+@pytest.mark.parametrize("fault", ["peers.crt", "broker.key", "subject", "expiry", "mirror", "links", "mode"])
 def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fault):
     words = spoil_tls_file(reader, fault)
     reader.until("sealane pair status", words)
@@ -282,6 +320,39 @@ def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fa
         reader.do("ssh root@w systemctl restart sealane-mirror@west")
     reader.until("sealane pair status --exit-code && echo fine", "^fine")
     reader.do("sealane drill abort main")
+
+
+@pytest.mark.long
+def test_bad_tls_files_are_reported_outside_pairs(reader):
+    def cluster(name):
+        broker = {"id": 1, "listeners": [{"name": "tls", "advertised": name[0] + ":9093"}], "admin": "127.0.0.1:9644"}
+        return {"name": name, "domain": name, "brokers": [broker]}
+
+    link = {"from": "east", "to": "west", "topics": ["*"]}
+    file = reader.hosts.topology(json.dumps({
+        "version": 1, "name": "plain", "domains": [{"name": "east"}, {"name": "west"}], "clusters": [cluster("east"), cluster("west")],
+        "crossings": [link | {"why": "standby"}], "links": [link | {"kind": "replica", "groups": ["*"]}],
+        "mirrors": [{"domain": "east", "host": "e", "address": "0.0.0.0:9790"}, {"domain": "west", "host": "w"}]}))
+    reader.write("topology.yaml", yaml.safe_dump(file))
+    reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init && sealane topology apply --yes")
+    reader.do("sealane topic create orders --cluster=east")
+    metrics = f"curl -s {file['clusters'][1]['brokers'][0]['admin']}/metrics"
+    for fault in ("broker.key", "peers.crt", "mirror", "links"):
+        reader.until("sealane status --exit-code && echo fine", r"(?s)\A(?!.*certificate).*^fine")
+        words = spoil_tls_file(reader, fault)
+        reader.until("sealane status", words)
+        reader.until(metrics, f"^sealane_tls_files_unusable {int(fault == 'broker.key')}")
+        refused(reader, "sealane drill run --link=east:west --rehearse --baseline=1s --report=report", words)
+        reader.do("sealane topology apply --yes")
+    reader.until(metrics, "^sealane_tls_files_unusable 0")
+    spoil_tls_file(reader, "broker")
+    reader.until(metrics, "^sealane_tls_files_unusable 1")
+
+
+def test_render_protects_keys_that_others_can_read(reader):
+    reader.do("sealane topology init cluster west=w && export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
+    reader.do("sealane topology render --to=out && chmod -R a+r out && sealane topology render --to=out")
+    assert (reader.work / "out/west-1/pki/west/broker.key").stat().st_mode & 0o777 == 0o600
 
 
 @pytest.mark.long

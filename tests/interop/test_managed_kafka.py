@@ -270,7 +270,8 @@ def test_partly_hidden_globs_and_a_dead_mirror_show_without_an_admin_address(sta
     topology = workspace.path("topology.yaml")
     topology.write_text(topology.read_text().replace("first", "silent"))
     estate.mirror.start()
-    estate.wait_status("UNREACHABLE", "only the records were checked")
+    estate.wait_status("warning", "only the records were checked")
+    wait_for("the link counts as healthy", lambda: estate.sealane("link", "status", "--exit-code")[0] == 0, 60)
 
 
 @pytest.mark.long

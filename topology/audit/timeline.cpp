@@ -3,11 +3,16 @@
 #include "common/base/own_topics.hpp"
 #include "common/base/text.hpp"
 #include "common/client/admin.hpp"
+#include "common/client/admin_cluster.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
+#include "common/runtime/at_once.hpp"
 #include "topology/base/ascii_case.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/recovery/record_stream.hpp"
 
 #include <boost/json/parse.hpp>
+
+#include <ranges>
 
 namespace sealane::topology {
 
@@ -15,20 +20,64 @@ using runtime::Task;
 
 namespace {
 
-constexpr Duration kAuditSettingTimeout = 1s;
+constexpr Duration kAuditCheckTimeout = 3s;
 
-Task<Status> check_audit_is_on(client::ClusterClient& cluster, Instant deadline) {
+// Returns why the log lacks events of this broker, or an empty text.
+Task<Result<std::string>> audit_gap_of(
+    client::ClusterClient& cluster, BrokerId broker, Instant deadline
+) {
+    namespace kind = kafka::condition;
+    client::ClusterAdmin nodes(cluster);
+    SEALANE_CO_TRY(const auto conditions, co_await nodes.conditions(broker, deadline));
+    for (const client::BrokerCondition& one : conditions)
+        if (one.kind == kind::kAuditDelayed || one.kind == kind::kAuditBlocked ||
+            (one.kind == kind::kRecordsLost && one.message.contains(kAuditTopic)))
+            co_return one.message;
     client::Admin admin(cluster);
-    SEALANE_CO_CHECK(co_await cluster.refresh({}, deadline));
-    const std::vector<BrokerId> brokers = cluster.metadata().broker_ids();
-    if (brokers.empty()) co_return fail(ErrorCode::kBrokerNotAvailable, "it lists no broker");
-    const client::ConfigResource broker{
-        client::ConfigResource::Type::kBroker, std::to_string(brokers.front().value)
+    const client::ConfigResource resource{
+        client::ConfigResource::Type::kBroker, std::to_string(broker.value)
     };
-    SEALANE_CO_TRY(const auto settings, co_await admin.describe_configs(broker, deadline));
+    SEALANE_CO_TRY(const auto settings, co_await admin.describe_configs(resource, deadline));
     const auto setting = settings.find("sealane.audit.enable");
-    if (setting != settings.end() && setting->second.value == "true") co_return Status{};
-    co_return fail(ErrorCode::kUnsupported, "it keeps no audit log; see sealane.audit.enable");
+    if (setting != settings.end() && setting->second.value == "true") co_return std::string();
+    co_return std::string("it keeps no audit log; see sealane.audit.enable");
+}
+
+// A log that lacks events looks whole, so it counts as complete only if every broker confirms that.
+Task<std::string> audit_gap_of(client::ClusterClient& cluster) {
+    const Instant deadline = cluster.world().now() + kAuditCheckTimeout;
+    client::ClusterAdmin admin(cluster);
+    const auto described = co_await admin.describe(deadline);
+    if (!described) co_return "its brokers cannot be listed: " + described.error().to_string();
+    std::map<BrokerId, std::string> gaps;
+    std::vector<BrokerId> live;
+    for (const auto& broker : described->brokers) {
+        if (broker.is_fenced) {
+            gaps[broker.broker_id] =
+                "it is fenced, and may hold events that are not in the log yet";
+        } else {
+            live.push_back(broker.broker_id);
+        }
+    }
+    const auto check = [&](BrokerId broker) -> Task<void> {
+        const auto gap = co_await audit_gap_of(cluster, broker, deadline);
+        if (!gap) gaps[broker] = "it cannot be checked: " + gap.error().to_string();
+        if (gap && !gap->empty()) gaps[broker] = *gap;
+    };
+    co_await runtime::for_each_at_once<BrokerId>(cluster.world(), std::move(live), check);
+    std::string text;
+    for (const auto& [broker, gap] : gaps)
+        text += concat(text.empty() ? "" : "; ", "broker ", broker.value, ": ", gap);
+    co_return text;
+}
+
+bool contains_wildcard_text(std::string_view line, std::string_view pattern) {
+    for (const auto part : std::views::split(pattern, '*')) {
+        const std::size_t at = line.find(std::string_view(part));
+        if (at == std::string_view::npos) return false;
+        line.remove_prefix(at + part.size());
+    }
+    return true;
 }
 
 // Neither case nor the padding between columns matters to a search.
@@ -47,7 +96,7 @@ bool event_contains(
     for (const std::string& column : event_columns(cluster, event)) line += column + " ";
     line += concat("\n", event.principal, "\n", event.address);
     if (event.action == "group.commit") line += "\ngroup.reset";  // it may have been one
-    return searchable_text(line).contains(searchable_text(text));
+    return contains_wildcard_text(searchable_text(line), searchable_text(text));
 }
 
 }  // namespace
@@ -69,9 +118,12 @@ std::vector<std::string> event_columns(const std::string& cluster, const audit::
 }
 
 Task<void> Timeline::read(std::string name, client::ClusterClient& cluster, Duration timeout) {
+    // In this order, a delayed event is either reported or read.
+    std::string gap = co_await audit_gap_of(cluster);
     const Status done = co_await read_on(name, cluster, timeout);
+    if (!done) gap = done.error().to_string() + (gap.empty() ? "" : "; " + gap);
     gaps_.erase(name);
-    if (!done) set_unreadable(name, done.error().to_string());
+    if (!gap.empty()) set_unreadable(name, gap);
 }
 
 void Timeline::set_unreadable(const std::string& cluster, const std::string& why) {
@@ -85,8 +137,10 @@ Task<Status> Timeline::read_on(
     client::Admin admin(cluster);
     const auto topic = co_await admin.describe_topic(kAuditTopic, deadline);
     // A cluster creates the topic with its first event.
-    if (!topic && topic.error().code() == ErrorCode::kUnknownTopicOrPartition)
-        co_return co_await check_audit_is_on(cluster, deadline);
+    if (!topic && topic.error().code() == ErrorCode::kUnknownTopicOrPartition) {
+        positions_[name] = {};
+        co_return Status{};
+    }
     if (!topic) co_return fail(topic.error());
     const TopicPartition log{kAuditTopic, PartitionId(0)};
     SEALANE_CO_TRY(LogRange range, co_await log_range(cluster, log, true, deadline));
@@ -104,10 +158,6 @@ Task<Status> Timeline::read_on(
         return Reading::kContinue;
     };
     SEALANE_CO_CHECK(co_await read_committed(cluster, log, range, visit, timeout));
-    // The log may have been turned off since. A reader need not be allowed to see that setting.
-    const Status is_on =
-        co_await check_audit_is_on(cluster, cluster.world().now() + kAuditSettingTimeout);
-    if (!is_on && is_on.error().code() == ErrorCode::kUnsupported) co_return is_on;
     if (position.unreadable == 0) co_return Status{};
     co_return fail(
         ErrorCode::kMalformed,

@@ -27,7 +27,7 @@ class Timeline {
  public:
     struct Filter {
         WallTime since{0};
-        std::string text = {};   // that the printed line or a field contains
+        std::string text = {};   // that the printed line or a field contains; `*` matches any text
         std::size_t newest = 0;  // older entries are dropped
         std::function<bool(const std::string& cluster, const audit::Event&)> selects = {
         };  // empty: all
@@ -44,6 +44,8 @@ class Timeline {
     [[nodiscard]] std::vector<TimelineEntry> entries() const;
     // Why the events of a cluster may be missing, by cluster.
     [[nodiscard]] const std::map<std::string, std::string>& gaps() const { return gaps_; }
+    // Whether any cluster's log could be read, even with gaps.
+    [[nodiscard]] bool has_read_any() const { return !positions_.empty(); }
     [[nodiscard]] bool is_truncated() const { return is_truncated_; }
     [[nodiscard]] boost::json::object json() const;
 

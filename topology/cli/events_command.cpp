@@ -1,10 +1,8 @@
 // sealane events: the audit logs of all clusters as one timeline.
 
-#include "common/base/own_topics.hpp"
 #include "common/base/text.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/config/scalar.hpp"
-#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/runtime/task_group.hpp"
 #include "topology/audit/timeline.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -14,8 +12,6 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
-#include "topology/cluster/cluster_health.hpp"
-#include "topology/cluster/cluster_reader.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -93,9 +89,7 @@ std::string timeline_text(const Timeline& timeline) {
     return table.text();
 }
 
-ExitCode print_timeline(
-    const Invocation& invocation, const Timeline& timeline, std::size_t clusters
-) {
+ExitCode print_timeline(const Invocation& invocation, const Timeline& timeline) {
     if (invocation.json()) {
         print_json(timeline.json());
     } else {
@@ -110,24 +104,8 @@ ExitCode print_timeline(
     for (const auto& [cluster, why] : timeline.gaps())
         note("warning: events of " + cluster + " may be missing: " + why);
     if (timeline.gaps().empty()) return ExitCode::kOk;
-    if (timeline.gaps().size() == clusters) return ExitCode::kUnreachable;
+    if (!timeline.has_read_any()) return ExitCode::kUnreachable;
     return invocation.enabled("exit-code") ? ExitCode::kUnhealthy : ExitCode::kOk;
-}
-
-// A log that has lost records looks whole, but its brokers report the loss.
-Task<void> read_audit_log(
-    Timeline& timeline, std::string name, client::ClusterClient& cluster, Duration timeout
-) {
-    constexpr Duration kAuditHealthTimeout = 3s;
-    co_await timeline.read(name, cluster, timeout);
-    if (timeline.gaps().contains(name)) co_return;
-    const auto state =
-        co_await read_cluster_state(cluster, "", cluster.world().now() + kAuditHealthTimeout);
-    if (!state) co_return;
-    const ClusterHealth health = judge_health(*state);
-    for (const HealthFinding& finding : health.findings)
-        if (finding.kind == kafka::condition::kRecordsLost && finding.what.contains(kAuditTopic))
-            timeline.set_unreadable(name, finding.what);
 }
 
 Task<void> read_events_of(
@@ -136,7 +114,7 @@ Task<void> read_events_of(
     co_await pool.call({name}, pool.world().now() + timeout);
     if (const Error* why = pool.silent(name))
         co_return timeline.set_unreadable(name, why->to_string());
-    co_await read_audit_log(timeline, name, **pool.get(name), timeout);
+    co_await timeline.read(name, **pool.get(name), timeout);
 }
 
 Task<ExitCode> show_events(CommandContext context) {
@@ -155,15 +133,14 @@ Task<ExitCode> show_events(CommandContext context) {
         co_return co_await with_cluster(
             context,
             [&](ClusterSession& session) -> Task<Result<ExitCode>> {
-                co_await read_audit_log(timeline, session.name, session.cluster, timeout);
-                co_return print_timeline(context.invocation, timeline, 1);
+                co_await timeline.read(session.name, session.cluster, timeout);
+                co_return print_timeline(context.invocation, timeline);
             }
         );
     const auto topology = command_topology(context);
     if (!topology) co_return refused(topology.error());
     ClusterPool pool = open_pool(context, *topology);
     runtime::TaskGroup reads(context.world);
-    std::size_t asked = 0;
     for (const Cluster& cluster : topology->clusters) {
         const std::string& name = cluster.name.value;
         if (pair && !is_side_of(*pair, name) && (!pair->witness || pair->witness->value != name))
@@ -172,12 +149,11 @@ Task<ExitCode> show_events(CommandContext context) {
             note(cluster.name.value + " is Apache Kafka, which has no audit log");
             continue;
         }
-        ++asked;
         reads.spawn([&] { return read_events_of(pool, cluster.name.value, timeline, timeout); });
     }
     co_await reads.join();
     co_await pool.stop();
-    co_return print_timeline(context.invocation, timeline, asked);
+    co_return print_timeline(context.invocation, timeline);
 }
 
 }  // namespace
@@ -188,8 +164,9 @@ std::vector<CommandSpec> events_commands() {
          .arguments = "[TEXT]",
          .summary = "Show who changed what, from the audit logs of all clusters",
          .details = "sealane events failover --since=24h\n"
-                    "TEXT selects the events that contain it. A warning names each cluster whose "
-                    "log could not be read.\n--pair leaves out the topics, groups and links that "
+                    "TEXT selects the events that contain it, and `*` in it matches any text. A "
+                    "warning names each cluster whose "
+                    "log may be incomplete.\n--pair leaves out the topics, groups and links that "
                     "do not belong to the pair.",
          .flags = with_access({"pair", "since", "last", "exit-code"}),
          .arguments_max = 1,

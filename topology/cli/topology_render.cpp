@@ -29,12 +29,15 @@ Error io_error(const fs::path& path, const std::error_code& why) {
 constexpr fs::perms kSecret = fs::perms::owner_read | fs::perms::owner_write;
 constexpr fs::perms kPublic = kSecret | fs::perms::group_read | fs::perms::others_read;
 
-// Whether it was another one before. The mode holds before the file has any content.
+// Returns whether the file has changed. The mode holds before the file has any content.
 Result<bool> write_changed(
     const fs::path& path, const std::string& text, std::optional<fs::perms> mode
 ) {
-    if (const auto before = read_text_file(path.string()); before && *before == text) return false;
     std::error_code why;
+    const bool is_exposed = mode == kSecret && (fs::status(path, why).permissions() &
+                                                ~fs::perms::owner_all) != fs::perms::none;
+    const auto before = read_text_file(path.string());
+    if (before && *before == text && !is_exposed) return false;
     fs::create_directories(path.parent_path(), why);
     if (why) return fail(io_error(path.parent_path(), why));
     const fs::path next = path.string() + ".new";

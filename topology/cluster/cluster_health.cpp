@@ -228,6 +228,8 @@ class Judge {
             say(ClusterVerdict::kHealthy,
                 "retention is held back in " + partitions + ": " + reported.message,
                 "delete the records up to and including that offset, or set retention.bytes");
+        } else if (reported.kind == kind::kAuditDelayed) {
+            say(ClusterVerdict::kHealthy, reported.message, "");
         } else if (reported.kind == kind::kLinkUnreadable) {
             say(ClusterVerdict::kUnavailable,
                 reported.message,
@@ -245,6 +247,10 @@ class Judge {
         if (is_about_address(reported))
             return "check that broker's advertised address (advertised.listeners), DNS and "
                    "firewalls";
+        if (reported.kind == kind::kAuditBlocked)
+            return "fix the cause, and the broker stores them";
+        if (reported.kind == kind::kTlsFiles)
+            return "correct the broker's TLS files before its next restart";
         if (reported.kind == kind::kMemory) return "raise the memory limit";
         return "";  // a condition of a newer broker
     }

@@ -1,5 +1,6 @@
 #include "topology/deploy/health_wait.hpp"
 
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "topology/cluster/cluster_health.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/links/cluster_access.hpp"
@@ -17,8 +18,14 @@ Task<std::optional<Error>> trouble_of(
     client::ClusterClient& client, std::string name, Instant deadline
 ) {
     const Instant limit = std::min(deadline, client.world().now() + kOneLook);
-    const auto state = co_await read_cluster_state(client, "--cluster=" + name, limit);
+    auto state = co_await read_cluster_state(client, "--cluster=" + name, limit);
     if (!state) co_return state.error();
+    // The deployment may be what repairs these, and neither puts records at risk.
+    for (ClusterBroker& broker : state->brokers)
+        std::erase_if(broker.conditions, [](const ReportedCondition& reported) {
+            return reported.kind == kafka::condition::kTlsFiles ||
+                   reported.kind == kafka::condition::kAuditBlocked;
+        });
     const ClusterHealth health = judge_health(*state);
     if (health.healthy()) co_return std::nullopt;
     std::string why(name_of(health.verdict));

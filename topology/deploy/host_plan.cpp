@@ -217,7 +217,8 @@ std::vector<const WantedFile*> PlannedProcess::changed() const {
     if (is_idle) return files;
     for (const WantedFile& file : wanted) {
         const FileThere* before = topology::there(*this, file);
-        if (before == nullptr || before->digest != identity::sha256_hex(file.content))
+        if (before == nullptr || before->is_exposed ||
+            before->digest != identity::sha256_hex(file.content))
             files.push_back(&file);
     }
     return files;

@@ -4,9 +4,11 @@
 #include "common/client/admin_cluster.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
+#include "common/link/tls_warning.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/cluster/cluster_health.hpp"
 #include "topology/cluster/cluster_reader.hpp"
@@ -200,6 +202,9 @@ Task<void> check_health(ClusterPool& pool, std::string name, Checks& checks, Ins
         check.mend = SuggestedCommand{"cluster health", {}, {{"cluster", name}}}.text();
     }
     checks.push_back(std::move(check));
+    for (const HealthFinding& finding : health.findings)
+        if (finding.kind == kafka::condition::kTlsFiles)
+            checks.push_back(failed("certificates", name + ": " + finding.what, finding.next));
 }
 
 // Source topics that the link does not fill.
@@ -233,6 +238,11 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
         check.mend = status.warnings.front();
     }
     checks.push_back(std::move(check));
+    for (const std::string& warning : status.warnings)
+        if (warning.starts_with(kMirrorTlsWarning))
+            checks.push_back(
+                failed("certificates", warning, SuggestedCommand{"topology apply"}.text())
+            );
     if (!status.lag_is_known || status.rests) co_return;
     if (link.witness && status.lease) {
         const std::string& witness = link.witness->value;

@@ -89,6 +89,16 @@ void take_limit_and_warnings(const json::object& entry, LinkStatus& status) {
             status.warnings.emplace_back(warning.get_string());
 }
 
+// Both sides may run in one process, and then have the same warning.
+void add_source_warnings(const json::object& entry, LinkStatus& status) {
+    const json::value* warnings = entry.if_contains("warnings");
+    if (warnings == nullptr || !warnings->is_array()) return;
+    for (const json::value& warning : warnings->get_array())
+        if (warning.is_string() &&
+            std::ranges::count(status.warnings, std::string_view(warning.get_string())) == 0)
+            status.warnings.emplace_back(warning.get_string());
+}
+
 // A mirror cannot tell a deleted topic from one that ACLs hide from it. The operator, who still
 // sees the topic, can.
 void judge_hidden_topics(const json::object& entry, LinkStatus& status) {
@@ -110,6 +120,7 @@ void judge_hidden_topics(const json::object& entry, LinkStatus& status) {
 void judge_entry(const json::object& entry, std::string_view role, LinkStatus& status) {
     take_lag(entry, status);
     if (role == "producer") take_limit_and_warnings(entry, status);
+    if (role == "consumer") add_source_warnings(entry, status);
     judge_hidden_topics(entry, status);
     const json::value* rights = entry.if_contains("acls");
     if (rights != nullptr && rights->is_object())
@@ -312,8 +323,8 @@ void add_mirror_word(
 
 namespace {
 
-// Operations check the records themselves, and must work with mirrors of earlier versions.
-enum class MissingReport : std::uint8_t { kWarns, kIsNotOk };
+// Operations check the records themselves. A status command waits for a first report.
+enum class MissingReport : std::uint8_t { kWarns, kIsAwaited };
 
 Task<void> judge_stored_report(
     ClusterPool& pool,
@@ -333,7 +344,7 @@ Task<void> judge_stored_report(
     do {
         read = co_await target.refresh({kafka::positions_topic_of(status.link)}, deadline);
         if (read && notebook.is_listed()) read = co_await notebook.read(deadline);
-    } while (!report && missing == MissingReport::kIsNotOk && pool.world().now() < last_try &&
+    } while (!report && missing == MissingReport::kIsAwaited && pool.world().now() < last_try &&
              co_await target.pause(250ms));
     const std::string mirror = "the mirror of domain " + domain;
     if (!read || !report) {
@@ -341,7 +352,11 @@ Task<void> judge_stored_report(
             "only the records were checked, because no status of " + mirror + " can be read at " +
             status.to + (read ? "" : " (" + read.error().to_string() + ")") +
             "; start or upgrade that mirror, or give it an `admin` address in the topology file";
-        if (missing == MissingReport::kWarns || status.verdict != LinkHealth::kOk) {
+        // Mirrors of earlier versions store no status, and their operators need no ACL to read one.
+        const bool may_be_earlier =
+            read || read.error().code() == ErrorCode::kTopicAuthorizationFailed;
+        if (may_be_earlier || missing == MissingReport::kWarns ||
+            status.verdict != LinkHealth::kOk) {
             status.warnings.push_back(std::move(text));
         } else {
             status.verdict = LinkHealth::kUnreachable;
@@ -443,7 +458,7 @@ Task<std::vector<LinkStatus>> gather_links(
 Task<void> add_stored_report(
     ClusterPool& pool, const MirrorAddresses& addresses, LinkStatus& status, Instant deadline
 ) {
-    return judge_stored_report(pool, addresses, MissingReport::kIsNotOk, status, deadline);
+    return judge_stored_report(pool, addresses, MissingReport::kIsAwaited, status, deadline);
 }
 
 Task<std::vector<LinkStatus>> ask_links(
@@ -455,7 +470,7 @@ Task<std::vector<LinkStatus>> ask_links(
 Task<std::vector<LinkStatus>> report_links(
     ClusterPool& pool, std::vector<const Link*> links, Instant deadline
 ) {
-    auto all = co_await gather_links(pool, links, MissingReport::kIsNotOk, deadline);
+    auto all = co_await gather_links(pool, links, MissingReport::kIsAwaited, deadline);
     runtime::TaskGroup requests(pool.world());
     for (std::size_t i = 0; i < links.size(); ++i)
         requests.spawn([&, i] { return warn_of_unseen_denials(pool, *links[i], all[i], deadline); }

@@ -18,6 +18,11 @@ std::string whole(std::string_view script) {
 constexpr std::string_view kLookScript = R"sh(d=/etc/sealane
 digest() { set -- "$(sha256sum <"$d/$1")"; printf '%s' "${1%% *}"; }
 key() { [ ! -f "$d/$1" ] || printf 'file %s 0 %s\n' "$(digest "$1")" "$1"; }
+secret() {
+    open=$(find -L "$d/$1" -perm /077 ! \( -user 0 -perm 440 \) 2>/dev/null)
+    [ -z "$open" ] || echo "exposed $1"
+    key "$1"
+}
 text() {
     [ -f "$d/$1" ] || return 0
     printf 'file %s %d %s\n' "$(digest "$1")" "$(wc -c <"$d/$1")" "$1"
@@ -87,7 +92,10 @@ std::string look_script(std::string_view unit, const std::vector<WantedFile>& fi
     if (!unit.contains('@') && !files.empty())
         script += "unread " + shell_word(unit) + " " + shell_word(files.front().path) + "\n";
     for (const WantedFile& file : files)
-        script += (file.is_key ? "key " : "text ") + shell_word(file.path) + "\n";
+        script += (!file.is_key     ? "text "
+                   : file.is_secret ? "secret "
+                                    : "key ") +
+                  shell_word(file.path) + "\n";
     return whole(script + "echo end\n");
 }
 
@@ -100,6 +108,7 @@ Result<ServiceState> parse_look(std::string_view answer) {
     ServiceState state;
     state.installed = take_word(head) == "yes";
     state.active = head == "active";
+    std::string_view exposed;
     for (;;) {
         std::string_view line = take_line(answer);
         const std::string_view what = take_word(line);
@@ -108,6 +117,10 @@ Result<ServiceState> parse_look(std::string_view answer) {
         if (what == "end") return state;
         if (what == "unread") {
             state.unread = state.active;
+            continue;
+        }
+        if (what == "exposed") {
+            exposed = line;
             continue;
         }
         if (what != "file") return malformed();
@@ -122,6 +135,7 @@ Result<ServiceState> parse_look(std::string_view answer) {
             answer.remove_prefix(size);
             (void)take_line(answer);
         }
+        file.is_exposed = line == exposed;
         state.files.emplace(line, std::move(file));
     }
 }

@@ -21,8 +21,9 @@ struct WantedFile {
 };
 
 struct FileThere {
-    std::string digest;  // SHA-256 in hex
-    std::string text;    // of a configuration
+    std::string digest;       // SHA-256 in hex
+    std::string text;         // of a configuration
+    bool is_exposed = false;  // a secret that others can read
 };
 
 struct ServiceState {

@@ -25,6 +25,10 @@ inline constexpr std::string_view kRecordsSetAside = "records-set-aside";
 inline constexpr std::string_view kLogDamaged = "log-damaged";  // and waiting for a repair
 inline constexpr std::string_view kDefaultsDiffer = "defaults-differ";
 inline constexpr std::string_view kLateTransaction = "late-transaction";
+inline constexpr std::string_view kTlsFiles = "tls-files";
+// Audit events wait for their topic: briefly, as during an election, or for longer.
+inline constexpr std::string_view kAuditDelayed = "audit-delayed";
+inline constexpr std::string_view kAuditBlocked = "audit-blocked";
 // These two concern the whole cluster, so every broker reports them.
 inline constexpr std::string_view kCleanupPaused = "cleanup-paused";
 inline constexpr std::string_view kFewVoters = "few-voters";

@@ -300,6 +300,7 @@ tests:
   - name: a pair loses its margins
     interval: 30s
     input_series:
+      - {series: 'sealane_tls_files_unusable{instance="a"}', values: "1x40"}
       - {series: 'sealane_tls_certificate_needs_renewal{instance="a", file="cert.pem"}', values: "1x40"}
       - {series: 'sealane_pair_impaired{pair="shop", cluster="b"}', values: "1x40"}
       - {series: 'sealane_mirror_unreachable_peers{instance="m"}', values: "1x40"}
@@ -309,6 +310,7 @@ tests:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 19m
         exp_samples:
+          - {labels: '{alertname="SealaneTlsFilesUnusable"}', value: 1}
           - {labels: '{alertname="SealaneCertificateExpiresSoon"}', value: 1}
           - {labels: '{alertname="SealanePairImpaired"}', value: 1}
           - {labels: '{alertname="SealaneMirrorCannotReachPeer"}', value: 1}
