@@ -83,6 +83,7 @@ AuditLog::AuditLog(Services& services) : services_(services), writer_(services),
     services.metric_sources.push_back(&writer_);
     services.metric_sources.push_back(&drills_);
     services.on_ready.emplace_back([this] {
+        record_unclean_stop();
         services_.tasks.spawn([this] { return drills_.follow(); });
     });
     services.on_topic_auto_created =
@@ -201,9 +202,26 @@ void AuditLog::record_commit(const Watched& request, audit::Event event) {
     record(context, std::move(event));
 }
 
-void AuditLog::record_that_log_is_off() {
+bool AuditLog::has_topic() const {
     const auto& image = services_.metadata.image();
-    if (image == nullptr || image->topic(std::string_view(kAuditTopic)) == nullptr) return;
+    return image != nullptr && image->topic(std::string_view(kAuditTopic)) != nullptr;
+}
+
+// A broker cannot tell a crash from the return to a snapshot that was taken while it ran.
+void AuditLog::record_unclean_stop() {
+    if (!has_topic() || services_.partitions.directory().was_clean() ||
+        services_.partitions.find(kAuditTopic, PartitionId(0)) == nullptr)
+        return;
+    writer_.add(audit_gap(concat(
+        "broker ",
+        services_.config.node_id.value,
+        " has started after a crash, which can lose the events of its last second, or from a "
+        "snapshot, which lacks all later ones"
+    )));
+}
+
+void AuditLog::record_that_log_is_off() {
+    if (!has_topic()) return;
     writer_.add(audit_gap(concat(
         "broker ",
         services_.config.node_id.value,

@@ -39,6 +39,8 @@ class AuditLog {
     bool record_exchange(const Watched& request, const BufferChain* response);
     [[nodiscard]] bool is_routine_commit(const RequestContext& context, const BufferSlice& body);
     void record_commit(const Watched& request, audit::Event event);
+    [[nodiscard]] bool has_topic() const;
+    void record_unclean_stop();
     void record_that_log_is_off();
     void record(const RequestContext& context, audit::Event event);
     [[nodiscard]] bool is_repeated(const audit::Event& event);

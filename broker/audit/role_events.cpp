@@ -132,6 +132,10 @@ RoleEvent role_event_of(
             return role_event("link.waive", "this cluster accepts writes without a lease");
         case kafka::kSyncWaive:
             return role_event("pair.waive", "this cluster continues without its standby");
+        case kafka::kWitnessWatch:
+            // It shows since when the witness's log exists. The ID merges its repetitions.
+            if (response.error_code != ErrorCode::kNone) return std::nullopt;
+            return role_event("witness.join", "this cluster is the witness", "first");
         case kafka::kWitnessHold:
             return role_event("pair.hold", request.hold.reason);
         case kafka::kWitnessResume:
@@ -162,7 +166,7 @@ AuditEvents role_events(const AuditedExchange& exchange) {
     if (!request) return {};
     const auto response = audited_message<Response>(exchange.response, exchange.version);
     RoleEvent event = role_event_of(*request, response.value_or(Response{}), exchange.by_mirror);
-    if (!event) return {};
+    if (!event || (event->action == "witness.join" && !response)) return {};
     // A rehearsal must not read as a change of the primary.
     if (request->link_name.ends_with(audit::kProbeLinkSuffix)) {
         if (event->action == "link.failover")

@@ -2,6 +2,7 @@
 import json
 import os
 import re
+import shutil
 import signal
 
 import pytest
@@ -21,7 +22,8 @@ def test_every_broker_records_changes_once_and_clients_cannot_alter_the_log(star
     def events(text, of=None):
         code, output = cluster.sealane("events", text, "--output=json", of=of)
         assert code == 0, output
-        return [(one["action"], one["resource"], one["result"]) for one in json.loads(output)["events"]]
+        document, _ = json.JSONDecoder().raw_decode(output, output.index("{"))  # warnings may surround it
+        return [(one["action"], one["resource"], one["result"]) for one in document["events"]]
 
     assert events("") == []
     for number, node in cluster.nodes.items():
@@ -37,6 +39,9 @@ def test_every_broker_records_changes_once_and_clients_cannot_alter_the_log(star
     cluster.kill()
     cluster.start().wait_whole()
     assert events("orders") == [("topic.create", f"orders{number}", "OK") for number in cluster.nodes]
+    wait_for("every search warns of the crash", lambda: "from a snapshot" in cluster.sealane("events", "no such event")[1])
+    assert cluster.sealane("events", "--exit-code")[0] == 10
+    wait_for("a later period is complete", lambda: cluster.sealane("events", "--exit-code", "--since=2100-01-01")[0] == 0)
     stored = "".join(kcat.values(cluster.bootstrap, AUDIT))
     assert "user.set" in stored
     assert "ssl.key.password=[hidden]" in stored
@@ -129,7 +134,7 @@ def test_events_that_cannot_be_stored_are_reported_and_survive_a_crash(start_clu
     cluster.start()
     wait_for("the events are stored", lambda: not pending.exists())
     code, output = cluster.sealane("events", "--exit-code")
-    assert code == 0
+    assert code == 10
     assert re.search("(?s)topic.create +OK.*payments.*audit.gap", output)
 
 
@@ -347,6 +352,21 @@ def test_bad_tls_files_are_reported_outside_pairs(reader):
     reader.until(metrics, "^sealane_tls_files_unusable 0")
     spoil_tls_file(reader, "broker")
     reader.until(metrics, "^sealane_tls_files_unusable 1")
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("topology")
+def test_simultaneous_rehearsals_and_an_emptied_witness(reader):
+    rehearse = "sealane drill run main --rehearse --baseline=5s --report=report"
+    output = reader.do(f"({rehearse} & {rehearse} & {rehearse} & wait) 2>&1 | cat")
+    assert output.count("is already running") == 2, output
+    assert "objectives met" in output
+    assert "resumes:" not in reader.do(rehearse)
+    assert "unconfirmed" not in reader.do("sealane events --exit-code")
+    reader.do("ssh root@t systemctl stop sealane-broker")
+    shutil.rmtree(yaml.safe_load((reader.hosts.root / "t/etc/broker.yaml").read_text())["log.dir"])
+    reader.do("ssh root@t systemctl start sealane-broker")
+    reader.until("sealane events pair.hold", "events of third may be missing: its log begins at")
 
 
 def test_render_protects_keys_that_others_can_read(reader):

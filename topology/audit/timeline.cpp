@@ -21,6 +21,7 @@ using runtime::Task;
 namespace {
 
 constexpr Duration kAuditCheckTimeout = 3s;
+constexpr Duration kAuditClockSkew = 10s;
 
 // Returns why the log lacks events of this broker, or an empty text.
 Task<Result<std::string>> audit_gap_of(
@@ -151,6 +152,7 @@ Task<Status> Timeline::read_on(
         const kafka::Record& record = read.record;
         position.next = record.offset + 1;
         if (auto event = audit::parse_event(record.value ? record.value->text() : "")) {
+            note_coverage(position, record.offset, *event);
             add(name, record.offset, *std::move(event));
         } else {
             ++position.unreadable;
@@ -163,6 +165,53 @@ Task<Status> Timeline::read_on(
         ErrorCode::kMalformed,
         concat(position.unreadable, " records of ", kAuditTopic, " are not events")
     );
+}
+
+void Timeline::note_coverage(Position& position, Offset offset, const audit::Event& event) {
+    if (offset == Offset(0)) position.begins = event.time;
+    if (event.action == "audit.gap") position.last_gap = event;
+    if (event.pair.empty()) return;
+    position.pairs.insert(event.pair);
+    if (event.action != "pair.sync" || !event.details.starts_with("in sync")) return;
+    WallTime& first = first_in_sync_.try_emplace(event.pair, event.time).first->second;
+    first = std::min(first, event.time);
+}
+
+std::string Timeline::past_gap(const Position& position) const {
+    const WallTime from =
+        is_truncated_ && !events_.empty() ? events_.begin()->second.time : filter_.since;
+    std::string text;
+    for (const auto& [pair, first] : first_in_sync_)
+        if (position.pairs.contains(pair) && position.begins && *position.begins >= from &&
+            position.begins->ms - first.ms > to_ms(kAuditClockSkew))
+            text = concat(
+                "its log begins at ",
+                utc_text(*position.begins),
+                ", but pair ",
+                pair,
+                " has run since ",
+                utc_text(first)
+            );
+    if (const auto& gap = position.last_gap; gap && gap->time >= from)
+        text += concat(
+            text.empty() ? "" : "; ",
+            "its last audit.gap is of ",
+            utc_text(gap->time),
+            ": ",
+            gap->details
+        );
+    return text;
+}
+
+std::map<std::string, std::string> Timeline::gaps() const {
+    std::map<std::string, std::string> all = gaps_;
+    for (const auto& [cluster, position] : positions_) {
+        const std::string past = past_gap(position);
+        if (past.empty()) continue;
+        std::string& text = all[cluster];
+        text += (text.empty() ? "" : "; ") + past;
+    }
+    return all;
 }
 
 void Timeline::add(const std::string& cluster, Offset offset, audit::Event event) {
@@ -189,7 +238,7 @@ boost::json::object Timeline::json() const {
         events.emplace_back(boost::json::parse(to_json(event))).as_object()["cluster"] =
             std::get<std::string>(key);
     boost::json::array missing;
-    for (const auto& [cluster, why] : gaps_)
+    for (const auto& [cluster, why] : gaps())
         missing.push_back(boost::json::object{{"cluster", cluster}, {"why", why}});
     return {
         {"events", std::move(events)}, {"missing", std::move(missing)}, {"truncated", is_truncated_}

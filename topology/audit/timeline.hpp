@@ -43,7 +43,7 @@ class Timeline {
     // The oldest first.
     [[nodiscard]] std::vector<TimelineEntry> entries() const;
     // Why the events of a cluster may be missing, by cluster.
-    [[nodiscard]] const std::map<std::string, std::string>& gaps() const { return gaps_; }
+    [[nodiscard]] std::map<std::string, std::string> gaps() const;
     // Whether any cluster's log could be read, even with gaps.
     [[nodiscard]] bool has_read_any() const { return !positions_.empty(); }
     [[nodiscard]] bool is_truncated() const { return is_truncated_; }
@@ -53,8 +53,14 @@ class Timeline {
     struct Position {
         Uuid topic_id;
         Offset next{0};
-        std::int64_t unreadable = 0;  // records
+        std::int64_t unreadable = 0;          // records
+        std::optional<WallTime> begins = {};  // empty if retention has removed the first event
+        std::set<std::string> pairs = {};
+        std::optional<audit::Event> last_gap = {};
     };
+    void note_coverage(Position& position, Offset offset, const audit::Event& event);
+    // Says why the log may lack events of the period that is shown. Empty if nothing suggests that.
+    [[nodiscard]] std::string past_gap(const Position& position) const;
     [[nodiscard]] runtime::Task<Status> read_on(
         const std::string& name, client::ClusterClient& cluster, Duration timeout
     );
@@ -65,6 +71,7 @@ class Timeline {
     std::set<std::pair<std::string, std::string>> ids_;  // of `events_`, with their clusters
     std::map<std::string, Position> positions_;
     std::map<std::string, std::string> gaps_;
+    std::map<std::string, WallTime> first_in_sync_;  // by pair
     bool is_truncated_ = false;
 };
 

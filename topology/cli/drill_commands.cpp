@@ -206,6 +206,10 @@ Task<ExitCode> run_order(Order order) {
     hooks.interrupted = order.context.interrupted;
     const auto result =
         co_await run_drill(order.pool, order.link, *std::move(state), std::move(hooks));
+    if (!result && result.error().code() == kOtherDrillRuns)
+        co_return co_await refuse_drill(
+            order, {ErrorCode::kInvalidRequest, result.error().detail()}
+        );
     if (!result) {
         const bool interrupted = result.error().is_stopped();
         const bool can_resume = result.error().code() != kPrimaryHasMoved;

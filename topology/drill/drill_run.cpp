@@ -111,6 +111,8 @@ class DrillSession {
 
  private:
     Task<Status> phases() {
+        SEALANE_CO_CHECK(co_await notes_.note());
+        SEALANE_CO_CHECK(co_await check_first_run(standby_, result_, world_.now() + kSetupLimit));
         while (result_.phase != DrillPhase::kEnded) {
             // While nobody can write, nothing waits for notes, except for the one that tells a
             // resumed drill that the failover was its own.

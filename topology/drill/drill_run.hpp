@@ -29,6 +29,14 @@ struct DrillHooks {
 // The error of a drill that cannot be resumed, because the link has another authority epoch.
 inline constexpr ErrorCode kPrimaryHasMoved = ErrorCode::kFencedStateEpoch;
 
+// The error of a run that has done nothing, because another one began at the same time.
+inline constexpr ErrorCode kOtherDrillRuns = ErrorCode::kLocked;
+// Call it after noting `state`. Of simultaneous runs, only the first in the standby's journal
+// passes.
+[[nodiscard]] runtime::Task<Status> check_first_run(
+    client::ClusterClient& standby, const DrillResult& state, Instant deadline
+);
+
 // The newest drill of the link that has not ended, with its probes, as the standby has it.
 [[nodiscard]] runtime::Task<Result<std::optional<DrillResult>>> find_open_drill(
     client::ClusterClient& standby, std::string link, Instant deadline

@@ -10,6 +10,57 @@ namespace sealane::topology {
 
 using runtime::Task;
 
+namespace {
+
+bool is_open_drill_of(const std::string& link, const DrillResult& state) {
+    return state.plan.link == link && state.phase != DrillPhase::kEnded &&
+           state.phase != DrillPhase::kAborted;
+}
+
+// Returns a run that was open when `own` entered the journal.
+std::optional<DrillResult> earlier_run(
+    const std::vector<DrillJournal::Entry>& entries, const DrillResult& own, runtime::World& world
+) {
+    std::map<std::string, DrillResult> open;
+    for (const auto& [key, text] : entries) {
+        if (key.contains('/')) continue;
+        open.erase(key);
+        auto state = read_state(text.value_or(""), world.now(), world.wall());
+        if (!state || !is_open_drill_of(own.plan.link, *state)) continue;
+        if (key != own.plan.probes.topic) {
+            open.emplace(key, *std::move(state));
+        } else if (state->runs == own.runs) {
+            if (state->host != own.host || state->process != own.process) return *std::move(state);
+            break;
+        }
+    }
+    if (open.empty() || own.phase != DrillPhase::kSetUp) return std::nullopt;
+    return open.begin()->second;
+}
+
+}  // namespace
+
+Task<Status> check_first_run(
+    client::ClusterClient& standby, const DrillResult& state, Instant deadline
+) {
+    DrillJournal journal(standby);
+    Offset from = kNoOffset;
+    const auto entries = co_await journal.read_on(from, deadline);
+    const auto other = entries ? earlier_run(*entries, state, standby.world()) : std::nullopt;
+    if (other && other->plan.probes.topic != state.plan.probes.topic) {
+        std::vector<DrillJournal::Entry> removal{{state.plan.probes.topic, std::nullopt}};
+        (void)co_await journal.write(std::move(removal), deadline);
+    }
+    co_await journal.stop();
+    if (!entries) co_return fail(entries.error());
+    if (!other) co_return Status{};
+    co_return fail(
+        kOtherDrillRuns,
+        other->plan.probes.topic + " is already running, in process " +
+            std::to_string(other->process) + " on " + other->host
+    );
+}
+
 Task<Result<std::optional<DrillResult>>> find_open_drill(
     client::ClusterClient& standby, std::string link, Instant deadline
 ) {
@@ -23,8 +74,7 @@ Task<Result<std::optional<DrillResult>>> find_open_drill(
     for (const auto& [key, text] : *entries) {
         if (key.contains('/')) continue;
         const auto state = read_state(text, world.now(), world.wall());
-        const bool open = state && state->plan.link == link && state->phase != DrillPhase::kEnded &&
-                          state->phase != DrillPhase::kAborted;
+        const bool open = state && is_open_drill_of(link, *state);
         if (!open || state->started_at_ms < begun) continue;
         newest = key;
         begun = state->started_at_ms;
