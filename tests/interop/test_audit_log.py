@@ -296,6 +296,11 @@ def spoil_tls_file(reader, fault):
     if fault in ("peers.crt", "broker.key"):
         (deployed / fault).write_text("damaged")
         return "cannot be reloaded, so a restart would fail"
+    if fault == "host":
+        reader.do("cp -a pki/apps by-hand")
+        certify(issued, "pair-main-west", "/O=apps/CN=pair", leaf_extensions("DNS:other"), "ca", suffix=".crt", keep_key=True)
+        (issued / "pair-main-west.crt").rename(deployed.parent / "apps/pair-main-west.crt")
+        return "cannot connect to the pair listener of west"
     if fault == "mode":
         (deployed / "broker.key").chmod(0o644)
         return "can be read by others"
@@ -313,7 +318,7 @@ def spoil_tls_file(reader, fault):
 
 @pytest.mark.long
 @pytest.mark.usefixtures("topology")
-@pytest.mark.parametrize("fault", ["peers.crt", "broker.key", "subject", "expiry", "mirror", "links", "mode"])
+@pytest.mark.parametrize("fault", ["peers.crt", "broker.key", "subject", "expiry", "mirror", "links", "mode", "host"])
 def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fault):
     words = spoil_tls_file(reader, fault)
     reader.until("sealane pair status", words)

@@ -1,7 +1,5 @@
 #include "topology/drill/pair_readiness.hpp"
 
-#include "common/client/handshake.hpp"
-#include "common/runtime/at_once.hpp"
 #include "topology/drill/readiness.hpp"
 #include "topology/links/pair_status.hpp"
 
@@ -35,23 +33,6 @@ std::string problem_of_shown_brokers(
             return "it lists no broker of " + pair.clusters.at(side).value;
     const std::string& named = pair.clusters.at(side_of_node(shown.controller())).value;
     return named == primary ? "" : "it names " + named + " as the primary";
-}
-
-// A client needs every broker, and each has its own files. The pair's status names silent brokers.
-Task<std::string> refused_pair_handshake(
-    runtime::World& world, client::ClientOptions options, Instant deadline
-) {
-    std::string refusal;
-    if (!options.tls) co_return refusal;
-    deadline = std::min(deadline, world.now() + kPairClientTimeout);
-    const auto try_broker = [&](runtime::Endpoint broker) -> Task<void> {
-        const Status done =
-            co_await client::try_handshake(world, options, std::move(broker), deadline);
-        if (!done && done.error().code() == ErrorCode::kTlsFailed)
-            refusal = done.error().to_string();
-    };
-    co_await runtime::for_each_at_once<runtime::Endpoint>(world, options.bootstrap, try_broker);
-    co_return refusal;
 }
 
 // Just after a switchover, the standby joins and the witness learns of that.
@@ -96,15 +77,14 @@ Task<ReadinessCheck> try_pair_side(
             where + " was not tried, because " + file + " is not on this machine",
             "copy the client's files of the pair's domain here"
         };
-    client::ClusterClient application(pool.world(), options);
+    client::ClusterClient application(pool.world(), std::move(options));
     const Status answered = co_await application.refresh(
         {}, std::min(deadline, pool.world().now() + kPairClientTimeout)
     );
-    std::string problem = answered ? problem_of_shown_brokers(application.metadata(), pair, primary)
-                                   : answered.error().to_string();
+    const std::string problem =
+        answered ? problem_of_shown_brokers(application.metadata(), pair, primary)
+                 : answered.error().to_string();
     co_await application.stop();
-    if (problem.empty())
-        problem = co_await refused_pair_handshake(pool.world(), std::move(options), deadline);
     if (problem.empty()) co_return ReadinessCheck{name, kOk, where + " leads to " + primary, ""};
     co_return ReadinessCheck{
         name, kFailed, where + ": " + problem, "check its port and certificate, and the mirrors"

@@ -1,12 +1,14 @@
 #include "topology/links/pair_risks.hpp"
 
 #include "common/base/text.hpp"
+#include "common/client/handshake.hpp"
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
 #include "common/runtime/at_once.hpp"
 #include "common/runtime_asio/tls_file_watch.hpp"
 #include "topology/base/suggested_command.hpp"
+#include "topology/links/pair_access.hpp"
 
 #include <filesystem>
 
@@ -148,6 +150,33 @@ void add_witness_risks(const Topology& topology, const SiteRisks& witness, PairP
         );
 }
 
+// No application uses the standby's listeners before a failover, and each broker has its own files.
+Task<void> add_listener_risk(
+    ClusterPool& pool, const Pair& pair, std::size_t side, PairProtection& status, Instant deadline
+) {
+    const client::ClientOptions options = pair_client_options(pool.topology(), pair, {}, side);
+    if (!options.tls) co_return;
+    const runtime::TlsIdentity& tls = *options.tls;
+    for (const std::string& file : {tls.ca_file, tls.certificate_file, tls.key_file})
+        if (!file.empty() && identity::stamp_of(file).size < 0) co_return;
+    deadline = std::min(deadline, pool.world().now() + 1s);
+    std::string refusal;
+    const auto try_broker = [&](runtime::Endpoint broker) -> Task<void> {
+        const Status done =
+            co_await client::try_handshake(pool.world(), options, std::move(broker), deadline);
+        if (!done && done.error().code() == ErrorCode::kTlsFailed) refusal = done.error().detail();
+    };
+    co_await runtime::for_each_at_once<runtime::Endpoint>(
+        pool.world(), options.bootstrap, try_broker
+    );
+    if (!refusal.empty())
+        status.risks.push_back(
+            "a client cannot connect to the pair listener of " + pair.clusters.at(side).value +
+            ": " + refusal + "; renew the certificates with sealane domain issue " + tls.domain +
+            ", and run: " + SuggestedCommand{"topology apply"}.text()
+        );
+}
+
 // A primary without any lease may be handing over, and the status names that expiry elsewhere.
 bool lacks_witness_lease(const SiteRisks& primary) {
     return !primary.brokers.empty() && std::ranges::all_of(primary.brokers, [](const auto& entry) {
@@ -173,6 +202,9 @@ Task<void> add_latent_risks(
     const bool both_respond = !source.brokers.empty() && !standby.brokers.empty();
     add_site_risks(pool, source, both_respond, status);
     add_site_risks(pool, standby, both_respond, status);
+    if (!source.brokers.empty()) co_await add_listener_risk(pool, pair, primary, status, deadline);
+    if (!standby.brokers.empty())
+        co_await add_listener_risk(pool, pair, 1 - primary, status, deadline);
     if (!pair.witness) co_return;
     const SiteRisks witness = co_await ask(*pair.witness);
     add_site_risks(pool, witness, both_respond, status);
