@@ -59,6 +59,8 @@ RoleEvent role_event_of(
             return role_event("link.abort", "the source is the primary again");
         case kafka::kLinkRejoin:
             return role_event("link.rejoin", "this cluster becomes the standby");
+        case kafka::kLinkTruncateCopies:
+            return role_event("link.rejoin", "this standby truncates the copies that differ");
         case kafka::kLinkDelete:
             return role_event("link.delete");
         case kafka::kLinkRelease:

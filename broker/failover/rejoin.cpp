@@ -2,6 +2,7 @@
 
 #include "broker/failover/cuts.hpp"
 #include "broker/failover/roles.hpp"
+#include "broker/failover/standby_restart.hpp"
 #include "common/config/name_scope.hpp"
 
 #include <algorithm>
@@ -139,6 +140,25 @@ LinkDecision decide_rejoin(const Image& image, const Request& request) {
     note_cuts(image, changed);
     changed.source_epoch = request.source_epoch;
     return accept(link, changed);
+}
+
+LinkDecision decide_standby_rejoin(const Image& image, const Request& request) {
+    const LinkTable links = LinkTable::of(image);
+    const LinkState* link = links.find(request.link_name);
+    if (link == nullptr || !belongs_to_pair(*link))
+        return refuse(ErrorCode::kResourceNotFound, "no pair has a link of this name", link);
+    if (link->rejoining && link->ends == request.ends) return accept(link, *link);
+    const auto next = failover::transition(role_of(image, *link), {failover::Event::Kind::kRejoin});
+    if (!next || link->state != kafka::kLinkRunning || link->epoch != request.expected_epoch)
+        return refuse(
+            ErrorCode::kFencedStateEpoch, "the link has changed meanwhile; rerun the command", link
+        );
+    LinkState changed = with_role(*link, *next);
+    changed.ends = request.ends;
+    changed.source_epoch = request.source_epoch;
+    LinkDecision decision = accept(link, changed);
+    std::ranges::move(void_restart_check(image, link->name), std::back_inserter(decision.records));
+    return decision;
 }
 
 Result<Records> lift_fences(const Image& image, const LinkState& link) {

@@ -18,6 +18,11 @@ namespace sealane::broker {
     const Image& image, const kafka::AlterMirrorLinkRequest& request
 );
 
+// Decides kLinkTruncateCopies.
+[[nodiscard]] LinkDecision decide_standby_rejoin(
+    const Image& image, const kafka::AlterMirrorLinkRequest& request
+);
+
 // The fences over topics of the link, without them and without their scopes: the link's target is
 // the primary from now on.
 [[nodiscard]] Result<Records> lift_fences(const Image& image, const LinkState& link);

@@ -71,6 +71,13 @@ StandbyRestart standby_restart(const Image& image, const std::string& link) {
                                                            : StandbyRestart::kNeedsJoin;
 }
 
+Records void_restart_check(const Image& image, const std::string& link) {
+    if (!stored_restart_check(image, link)) return {};
+    auto value = kafka::encode(RestartCheck{}, kRestartCheckVersion);
+    SEALANE_ASSERT(value.has_value());
+    return {ExtensionRecord{std::string(kStandbyRestartFamily), link, *std::move(value)}};
+}
+
 Result<Records> record_restart_check(
     const Image& image, const std::string& link, const kafka::SyncState& primary
 ) {

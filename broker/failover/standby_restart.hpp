@@ -16,5 +16,7 @@ enum class StandbyRestart : std::uint8_t { kChecked, kNeedsJoin, kJoining };
 [[nodiscard]] Result<Records> record_restart_check(
     const Image& image, const std::string& link, const kafka::SyncState& primary
 );
+// Makes the standby ask for a join, as if it had restarted.
+[[nodiscard]] Records void_restart_check(const Image& image, const std::string& link);
 
 }  // namespace sealane::broker

@@ -159,6 +159,13 @@ LinkDecision register_link(
     if (joins)
         for (MetadataRecord& record : keep_producer_ids_apart(image, own_id))
             decision.records.push_back(std::move(record));
+    // A standby that had a retention of its own may lack records.
+    const LinkTable links = LinkTable::of(image);
+    const LinkState* const before = links.find(request.link_name);
+    if (joins && request.follows_log_start && before != nullptr && !before->follows_log_start)
+        std::ranges::move(
+            void_restart_check(image, before->name), std::back_inserter(decision.records)
+        );
     return decision;
 }
 
@@ -310,6 +317,8 @@ LinkDecision decide_link(
             return decide_fence(image, request, broker.cluster_id);
         case kafka::kLinkRejoin:
             return decide_rejoin(image, request);
+        case kafka::kLinkTruncateCopies:
+            return decide_standby_rejoin(image, request);
         case kafka::kLinkHold:
             return decide_hold(image, request);
         case kafka::kLinkRelease:
@@ -347,8 +356,9 @@ Task<Reply<kafka::AlterMirrorLinkResponse>> alter_mirror_link(
         }
     );
     if (!changed) refuse_request(response, changed.error());
-    const bool waits =
-        request.operation == kafka::kLinkPromote || request.operation == kafka::kLinkRejoin;
+    const bool waits = request.operation == kafka::kLinkPromote ||
+                       request.operation == kafka::kLinkRejoin ||
+                       request.operation == kafka::kLinkTruncateCopies;
     if (response.error_code != ErrorCode::kNone || !waits) co_return response;
     co_return Reply<kafka::AlterMirrorLinkResponse>::later([&mirror, request, response] {
         return when_promoted(mirror, request.link_name, response);

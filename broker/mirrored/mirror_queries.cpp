@@ -67,6 +67,42 @@ kafka::MirrorPositionsResponse::Partition position_of(
     return answer;
 }
 
+// Retention deletes whole segments, so a log holds more than its settings ask it to keep.
+Task<Result<Offset>> first_retained_below(PartitionPtr partition, Offset end, WallTime now) {
+    const Offset start = partition->log_start();
+    if (start >= end) co_return start;
+    const TopicConfig config = partition->config();
+    SEALANE_CO_TRY(
+        const auto read, co_await partition->read(start, 1, true, Partition::UpTo::kLogEnd)
+    );
+    if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+    const BufferSlice bytes = read.records.joined();
+    const auto batch = kafka::RecordBatchView::parse(bytes.view());
+    if (!batch || batch->base_offset() >= end) co_return end;
+    const Offset first = std::max(start, batch->base_offset());
+    if (!config.cleanup_delete) co_return first;
+    const auto size = static_cast<std::int64_t>(partition->log().size_bytes());
+    if (config.retention_bytes >= 0 && size > config.retention_bytes) {
+        SEALANE_CO_TRY(const auto head, co_await partition->log().digest_of_range(Offset(0), end));
+        if (std::cmp_less_equal(head.bytes, size - config.retention_bytes)) co_return end;
+        if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+    }
+    if (config.retention_ms < 0 || config.retention_ms >= now.ms) co_return first;
+    const WallTime oldest{now.ms - config.retention_ms};
+    SEALANE_CO_TRY(
+        const auto kept,
+        co_await partition->log().offset_for_timestamp(oldest, partition->log_end())
+    );
+    co_return kept ? std::clamp(kept->offset, first, end) : end;
+}
+
+kafka::PartitionDigestResponse failed_digest(const Error& error) {
+    kafka::PartitionDigestResponse response;
+    response.error_code = is_wire_code(error.code()) ? error.code() : ErrorCode::kKafkaStorageError;
+    response.error_message = error.detail();
+    return response;
+}
+
 }  // namespace
 
 Task<Reply<kafka::MirrorPositionsResponse>> mirror_positions(
@@ -213,22 +249,24 @@ Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
 ) {
     kafka::PartitionDigestResponse response;
     const auto led = mirror.led(request.topic_name, request.partition_index);
-    if (!led) {
-        response.error_code = led.error().code();
-        response.error_message = led.error().detail();
-        co_return response;
-    }
+    if (!led) co_return failed_digest(led.error());
     const PartitionPtr& partition = *led;
     response.log_start_offset = partition->log_start();
     response.high_watermark = partition->high_watermark();
-    const Offset end = std::min(request.end_offset, partition->high_watermark());
-    const auto digest = co_await partition->log().digest_of_range(request.start_offset, end);
-    if (!digest) {
-        const ErrorCode code = digest.error().code();
-        response.error_code = is_wire_code(code) ? code : ErrorCode::kKafkaStorageError;
-        response.error_message = digest.error().detail();
+    if (request.start_offset == kafka::kRetainedRecords) {
+        response.rewritten_to = partition->config().cleanup_compact
+                                    ? request.end_offset
+                                    : partition->log().rewritten_end();
+        const auto first = co_await first_retained_below(
+            partition, request.end_offset, mirror.broker.world.wall()
+        );
+        if (!first) co_return failed_digest(first.error());
+        response.log_start_offset = *first;
         co_return response;
     }
+    const Offset end = std::min(request.end_offset, partition->high_watermark());
+    const auto digest = co_await partition->log().digest_of_range(request.start_offset, end);
+    if (!digest) co_return failed_digest(digest.error());
     // Looked up after the digest: it is raised before anything is rewritten.
     response.rewritten_to = partition->log().rewritten_end();
     response.digest = BufferSlice::copy_of(std::as_bytes(std::span(digest->hash)));

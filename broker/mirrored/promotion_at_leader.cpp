@@ -6,7 +6,9 @@
 // (abandoned_transactions.cpp).
 
 #include "broker/mirrored/mirror_services.hpp"
+#include "broker/replication/set_aside_records.hpp"
 #include "broker/transactions/drawn_producer_id.hpp"
+#include "common/config/pair_logs.hpp"
 #include "common/runtime/at_once.hpp"
 
 #include <algorithm>
@@ -39,7 +41,7 @@ struct Opening {
     LeaderEpoch epoch;
     Instant deadline;
     // Of a link that rejoins: where the histories of the two clusters part.
-    std::optional<Offset> cut_to;
+    std::optional<kafka::MirrorLinkEnd> cut_to;
 
     // Synchronously before anything is changed: the batch that ends a promotion raises the epoch,
     // so nothing that a client wrote is ever cut.
@@ -81,6 +83,23 @@ Task<Status> cut(Partition& partition, Offset end) {
     return partition.truncate_to(end);
 }
 
+// The salvage ends at the first open transaction, and a standby cannot end one.
+Task<Status> set_unsalvaged_aside(MirrorServices& mirror, PartitionPtr partition, Offset end) {
+    if (partition->last_stable() >= partition->log_end() ||
+        config::is_pair_log(partition->id().topic))
+        co_return Status{};
+    const Offset from = std::max({end, partition->last_stable(), partition->log_start()});
+    const SetAsideReason reason{
+        SetAsideKind::kDiverged,
+        "records of " + partition->id().to_string() +
+            " from an open transaction on, which a rejoin has truncated"
+    };
+    Services& broker = mirror.broker;
+    co_return co_await set_aside_records(
+        broker.partitions.directory(), partition, from, reason, broker.tasks
+    );
+}
+
 Task<Status> open_partition(MirrorServices& mirror, Opening opening) {
     Partition& partition = *opening.partition;
     if (!co_await mirror.appends.wait_idle(partition.id(), opening.deadline))
@@ -90,7 +109,12 @@ Task<Status> open_partition(MirrorServices& mirror, Opening opening) {
     );
     SEALANE_CO_CHECK(opening.check());
     Instant cut_at{};
-    const Offset end = opening.cut_to.value_or(partition.log_end());
+    Offset end = opening.cut_to ? opening.cut_to->end_offset : partition.log_end();
+    if (end < partition.log_end()) {
+        SEALANE_CO_CHECK(co_await set_unsalvaged_aside(mirror, opening.partition, end));
+        SEALANE_CO_CHECK(opening.check());
+    }
+    if (opening.cut_to && opening.cut_to->start_offset == kafka::kCopyAgain) end = Offset(0);
     if (end < partition.log_end()) {
         SEALANE_CO_CHECK(co_await cut(partition, end));
         cut_at = mirror.broker.world.now();
@@ -104,15 +128,15 @@ class Cuts {
     explicit Cuts(const LinkState& link) {
         if (!link.rejoining) return;
         for (const kafka::MirrorLinkEnd& end : link.ends)
-            ends_.emplace(TopicPartition{end.topic, end.partition_index}, end.end_offset);
+            ends_.emplace(TopicPartition{end.topic, end.partition_index}, end);
     }
-    [[nodiscard]] std::optional<Offset> of(const TopicPartition& partition) const {
+    [[nodiscard]] std::optional<kafka::MirrorLinkEnd> of(const TopicPartition& partition) const {
         const auto end = ends_.find(partition);
         return end == ends_.end() ? std::nullopt : std::optional(end->second);
     }
 
  private:
-    std::map<TopicPartition, Offset> ends_;
+    std::map<TopicPartition, kafka::MirrorLinkEnd> ends_;
 };
 
 Task<MirrorPromoteResponse::Partition> opened(

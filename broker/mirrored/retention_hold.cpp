@@ -34,10 +34,23 @@ std::optional<Offset> RetentionHold::carried(const Partition& partition) const {
     return carried && *carried < partition.log_end() ? carried : std::nullopt;
 }
 
+// The pair's other cluster may have taken over and changed the settings, and this one may have the
+// only copy of its last records. A disk that runs full would keep it from rejoining, however.
+bool RetentionHold::awaits_primary(const Partition& partition) const {
+    const std::string& topic = partition.id().topic;
+    const auto has_topic = [&topic](const ListenerConfig& listener) {
+        return listener.pair && listener.pair->has_topic(topic);
+    };
+    return waits_ == 1 && !partition.disk_full() &&
+           std::ranges::any_of(broker_.config.listeners, has_topic) && !broker_.is_replica(topic) &&
+           (broker_.is_fenced(topic) || !broker_.may_acknowledge(*broker_.metadata.image(), topic));
+}
+
 Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime now) {
     // A pair's standby only frees the segments below the log start that its primary has set.
     if (!partition->closed() &&
-        follows_log_start(links_.at(broker_.metadata.image()), partition->id().topic))
+        (follows_log_start(links_.at(broker_.metadata.image()), partition->id().topic) ||
+         awaits_primary(*partition)))
         co_return co_await partition->log().apply_retention(now, partition->log_start());
     const std::optional<Offset> carried = this->carried(*partition);
     const TopicConfig& config = partition->config();
@@ -63,6 +76,7 @@ Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime
 
 // A standby's own default must not compact what the primary keeps.
 bool RetentionHold::may_compact(const Partition& partition) const {
+    if (awaits_primary(partition)) return false;
     const auto image = broker_.metadata.image();
     const LinkTable& links = links_.at(image);
     const auto topic = image->topic(partition.id().topic);

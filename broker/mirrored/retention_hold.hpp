@@ -22,6 +22,7 @@ class RetentionHold final : public runtime::MetricSource {
     void collect(runtime::MetricSink& sink) const override;
 
  private:
+    [[nodiscard]] bool awaits_primary(const Partition& partition) const;
     // Below it every link has what it takes; nothing: no link waits for the partition.
     [[nodiscard]] std::optional<Offset> carried(const Partition& partition) const;
 

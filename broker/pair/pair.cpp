@@ -187,8 +187,10 @@ Task<bool> Pair::follow_role() {
 Task<void> Pair::confirm() {
     const Instant deadline = services_.world.now() + kConfirmationTimeout;
     const bool began_as_primary = facts().own.is_primary;
+    const WallTime began = services_.world.wall();
     while (!is_confirmed_ && !holds_lease() && !co_await is_served_by_a_peer()) {
         if (!began_as_primary && facts().own.is_primary) break;  // it has just taken over
+        if (sync_.state().waived && sync_.state().since_ms >= began.ms) break;
         if (!is_confirmed_ && services_.world.now() >= deadline) {
             read_image();
             log_.warning(

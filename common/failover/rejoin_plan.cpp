@@ -58,6 +58,13 @@ SharedTopics shared_topics(
     return shared;
 }
 
+bool collides(std::string_view name, const TopicShapes& topics) {
+    const auto folded = [](char letter) { return letter == '.' ? '_' : letter; };
+    return std::ranges::any_of(topics, [&](const auto& other) {
+        return other.first != name && std::ranges::equal(other.first, name, {}, folded, folded);
+    });
+}
+
 std::vector<RejoinTopic> plan_rejoin_topics(
     const TopicShapes& fenced,
     const TopicShapes& at_new,
@@ -74,6 +81,8 @@ std::vector<RejoinTopic> plan_rejoin_topics(
         const auto found = shared.find(name);
         const SharedTopic* const history = found == shared.end() ? nullptr : &found->second;
         topic.action = rejoins(name) ? action_for(topic, history) : Action::kLeave;
+        if (topic.action == Action::kCreate && collides(name, at_new))
+            topic.action = Action::kCollide;
         topic.common = common_ends_of(topic, history);
     }
     return topics;

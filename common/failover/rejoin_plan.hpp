@@ -43,6 +43,8 @@ struct RejoinTopic {
         kReplace,   // the new primary has another topic of that name, which is replicated instead
         kDelete,    // the new primary has deleted it
         kLeave,     // the reverse link does not cover it, so it stays fenced as it is
+        kCollide,   // as kCreate, but the name collides with one at the new primary, so it is
+                    // deleted
     };
     std::string name;
     Action action = Action::kTruncate;
@@ -57,6 +59,9 @@ struct RejoinTopic {
         return action == Action::kTruncate && at_old.partitions > at_new.partitions;
     }
 };
+
+// Whether a broker refuses the name beside these topics, since only '.' and '_' tell it from one.
+[[nodiscard]] bool collides(std::string_view name, const TopicShapes& topics);
 
 // `fenced`: the fenced topics that the old primary still has. `rejoins` selects those that the
 // reverse link replicates.

@@ -33,6 +33,7 @@ constexpr auto kTransitions = std::to_array<TransitionRow>({
     {Is::kStandby, On::kAbort, Is::kStandby, EpochRule::kSame},
     {Is::kStandby, On::kFailOver, Is::kTakingOver, EpochRule::kNextOfTarget},
     {Is::kStandby, On::kDetach, Is::kDetaching, EpochRule::kSame},
+    {Is::kStandby, On::kRejoin, Is::kRejoining, EpochRule::kSame},
     {Is::kCatchingUp, On::kSwitchOver, Is::kCatchingUp, EpochRule::kSame},
     {Is::kCatchingUp, On::kCaughtUp, Is::kTakingOver, EpochRule::kSame},
     {Is::kCatchingUp, On::kAbort, Is::kStandby, EpochRule::kOfSource},

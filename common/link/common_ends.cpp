@@ -30,27 +30,6 @@ Task<Status> lower_to_batch(ClusterClient& cluster, kafka::MirrorLinkEnd& end, D
     co_return Status{};
 }
 
-// Lowers `end` until both clusters have the same records below it.
-Task<Status> lower_to_common(
-    ClusterClient& old_primary, NewPrimary& new_primary, kafka::MirrorLinkEnd& end, Duration timeout
-) {
-    const Offset reported = end.end_offset;
-    Offset equal_below(0);
-    Offset differs_below = end.end_offset + 1;
-    while (equal_below < end.end_offset) {
-        const auto checked =
-            co_await check_common_history(old_primary, new_primary, LinkEnds(1, end), timeout);
-        if (!checked && checked.error().code() != ErrorCode::kCorrupt)
-            co_return fail(checked.error());
-        (checked ? equal_below : differs_below) = end.end_offset;
-        end.end_offset = equal_below + (differs_below - equal_below) / 2;
-    }
-    if (end.end_offset < reported)
-        SEALANE_CO_CHECK(co_await lower_to_batch(old_primary, end, timeout));
-    if (end.open_since >= end.end_offset) end.open_since = kNoOffset;
-    co_return Status{};
-}
-
 // A start from a snapshot begins a leader epoch. Returns the first offset of the epochs that began
 // at or after `replicated`, except the one in which the cluster became the primary.
 Task<Result<Offset>> first_unconfirmed_epoch(
@@ -78,19 +57,40 @@ Task<Result<Offset>> first_unconfirmed_epoch(
     co_return first;
 }
 
+struct ReplicatedEnd {
+    Offset offset;
+    bool is_reused = false;  // the log has lost replicated records from there on
+};
+
 // How far the old primary knows that the link has replicated each partition.
-Task<Result<std::map<TopicPartition, Offset>>> replicated_offsets(
-    ClusterClient& old_primary, std::string link, Instant deadline
+Task<Result<std::map<TopicPartition, ReplicatedEnd>>> replicated_offsets(
+    ClusterClient& old_primary, std::string link, std::set<TopicPartition> wanted, Instant deadline
 ) {
     kafka::MirrorLinksRequest request;
     request.link_name = std::move(link);
     SEALANE_CO_TRY(
         const auto links, co_await send_link_request(old_primary, std::move(request), deadline)
     );
-    std::map<TopicPartition, Offset> offsets;
-    for (const kafka::MirrorHold& hold : links.holds)
-        for (const kafka::MirrorHold::Partition& one : hold.partitions)
-            offsets[{hold.topic, one.partition_index}] = one.carried;
+    std::map<TopicPartition, ReplicatedEnd> offsets;
+    std::map<BrokerId, std::map<TopicPartition, LeaderEpoch>> by_leader;
+    for (const kafka::MirrorHold& hold : links.holds) {
+        for (const kafka::MirrorHold::Partition& one : hold.partitions) {
+            const TopicPartition partition{hold.topic, one.partition_index};
+            if (!wanted.contains(partition)) continue;
+            offsets[partition] = {one.carried};
+            if (one.last_epoch == kNoLeaderEpoch) continue;
+            SEALANE_CO_TRY(const auto leader, co_await old_primary.leader(partition, deadline));
+            by_leader[leader.broker][partition] = one.last_epoch;
+        }
+    }
+    for (const auto& [leader, asked] : by_leader) {
+        const auto ends = co_await epoch_ends(old_primary, leader, asked, deadline);
+        for (const auto& [partition, epoch] : ends) {
+            if (!epoch) co_return fail(epoch.error().in(partition.to_string()));
+            if (epoch->end != kNoOffset && epoch->end < offsets[partition].offset)
+                offsets[partition] = {epoch->end, true};
+        }
+    }
     co_return offsets;
 }
 
@@ -100,7 +100,7 @@ Task<Result<std::map<TopicPartition, Offset>>> replicated_offsets(
 Task<Status> lower_uncompared(
     ClusterClient& old_primary,
     NewPrimary* new_primary,
-    std::vector<std::pair<kafka::MirrorLinkEnd*, Offset>> replicated_to,
+    std::vector<std::pair<kafka::MirrorLinkEnd*, ReplicatedEnd>> replicated_to,
     bool is_restored,
     Duration timeout
 ) {
@@ -118,8 +118,10 @@ Task<Status> lower_uncompared(
         kafka::MirrorLinkEnd& end = *replicated_to[i].first;
         // The first epoch of a trimmed log only seems to begin at the log start.
         const Offset start = old.at(i).log_start_offset;
-        const bool skips_first = start > Offset(0) && !is_restored;
-        const Offset known = std::max(replicated_to[i].second, skips_first ? start + 1 : start);
+        const bool skips_first =
+            start > Offset(0) && !is_restored && !replicated_to[i].second.is_reused;
+        const Offset known =
+            std::max(replicated_to[i].second.offset, skips_first ? start + 1 : start);
         const Offset comparable =
             std::max({old.at(i).rewritten_to, now.at(i).rewritten_to, now.at(i).log_start_offset});
         if (comparable <= known) co_return Status{};
@@ -146,6 +148,26 @@ Task<Status> lower_uncompared(
 }
 
 }  // namespace
+
+Task<Status> lower_to_common(
+    ClusterClient& old_primary, NewPrimary& new_primary, kafka::MirrorLinkEnd& end, Duration timeout
+) {
+    const Offset reported = end.end_offset;
+    Offset equal_below(0);
+    Offset differs_below = end.end_offset + 1;
+    while (equal_below < end.end_offset) {
+        const auto checked =
+            co_await check_common_history(old_primary, new_primary, LinkEnds(1, end), timeout);
+        if (!checked && checked.error().code() != ErrorCode::kCorrupt)
+            co_return fail(checked.error());
+        (checked ? equal_below : differs_below) = end.end_offset;
+        end.end_offset = equal_below + (differs_below - equal_below) / 2;
+    }
+    if (end.end_offset < reported)
+        SEALANE_CO_CHECK(co_await lower_to_batch(old_primary, end, timeout));
+    if (end.open_since >= end.end_offset) end.open_since = kNoOffset;
+    co_return Status{};
+}
 
 Task<Result<failover::LinkEnds>> lower_to_common_ends(
     ClusterClient& old_primary,
@@ -174,18 +196,24 @@ Task<Result<failover::LinkEnds>> lower_to_common_ends(
         co_await alter_lease(old_primary, lease_order(link, kafka::kSyncRound), deadline);
     is_restored = is_restored || (stored && stored->sync_state.is_restored());
     const bool keeps_holds = stored && stored->sync_state.mark > 0;
-    SEALANE_CO_TRY(const auto held, co_await replicated_offsets(old_primary, link, deadline));
+    std::set<TopicPartition> wanted;
+    for (const auto* some : {&ends, &deleted})
+        for (const kafka::MirrorLinkEnd* end : *some)
+            wanted.insert({end->topic, end->partition_index});
+    SEALANE_CO_TRY(
+        const auto held, co_await replicated_offsets(old_primary, link, std::move(wanted), deadline)
+    );
     for (const bool is_deleted : {false, true}) {
-        std::vector<std::pair<kafka::MirrorLinkEnd*, Offset>> unconfirmed;
+        std::vector<std::pair<kafka::MirrorLinkEnd*, ReplicatedEnd>> unconfirmed;
         for (kafka::MirrorLinkEnd* end : is_deleted ? deleted : ends) {
             if (end->end_offset == Offset(0)) continue;  // the new primary may lack the partition
             const auto found = held.find({end->topic, end->partition_index});
-            if (found != held.end() && found->second < end->end_offset) {
+            if (found != held.end() && found->second.offset < end->end_offset) {
                 unconfirmed.emplace_back(end, found->second);
             } else if (is_restored || (found == held.end() && keeps_holds)) {
                 // The link has no position yet, or one that may count records which this cluster
                 // has lost.
-                unconfirmed.emplace_back(end, Offset(0));
+                unconfirmed.emplace_back(end, ReplicatedEnd{Offset(0)});
             }
         }
         if (!unconfirmed.empty())

@@ -6,6 +6,11 @@
 
 namespace sealane::client {
 
+// Lowers `end` until no record below it is found to differ.
+[[nodiscard]] runtime::Task<Status> lower_to_common(
+    ClusterClient& old_primary, NewPrimary& new_primary, kafka::MirrorLinkEnd& end, Duration timeout
+);
+
 // Lowers each end until the records below it are known to be the same on both clusters. `link` has
 // failed over. `is_restored`: the old primary is already known to have lost records.
 // `deleted` has the ends of topics that the new primary has deleted since.

@@ -1,10 +1,12 @@
 #include "common/link/rejoin.hpp"
 
 #include "common/base/mutants.hpp"
+#include "common/client/list_offsets.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/link/common_ends.hpp"
 #include "common/link/fenced_ends.hpp"
+#include "common/link/incomplete_copies.hpp"
 #include "common/link/link_order.hpp"
 #include "common/link/missing_records.hpp"
 #include "common/link/rejoin_steps.hpp"
@@ -62,6 +64,34 @@ Task<Result<LinkEnds>> find_cuts(
     );
 }
 
+// Both clusters of a switchover have had the same settings, so only a last deletion can be missing.
+Task<Status> mark_copied_again(
+    ClusterClient& old_primary,
+    NewPrimary& new_primary,
+    RejoinAfter after,
+    LinkEnds& cuts,
+    Duration timeout
+) {
+    std::vector<kafka::MirrorLinkEnd*> suspects;
+    std::map<TopicPartition, StartAt> asked;
+    for (kafka::MirrorLinkEnd& cut : cuts) {
+        suspects.push_back(&cut);
+        asked[{cut.topic, cut.partition_index}] = StartAt::earliest();
+    }
+    if (after == RejoinAfter::kSwitchover) {
+        const auto starts = co_await list_offsets(
+            old_primary, std::move(asked), false, old_primary.world().now() + timeout
+        );
+        std::erase_if(suspects, [&starts](const kafka::MirrorLinkEnd* cut) {
+            const auto& start = starts.at({cut->topic, cut->partition_index});
+            return start && start->offset <= cut->start_offset;
+        });
+    }
+    co_return co_await mark_incomplete_copies(
+        old_primary, new_primary, std::move(suspects), timeout
+    );
+}
+
 Offset takeover_offset(const failover::SharedTopics& shared, const SalvagePart& part) {
     const auto topic = shared.find(part.partition.topic);
     if (topic == shared.end() || topic->second.old_id != part.topic_id) return Offset(0);
@@ -106,6 +136,8 @@ Task<Result<RejoinComparison>> Rejoin::compare(
             co_await find_cuts(old_, new_, order_.failover.link, after, plan.topics, ends, timeout_)
         );
     }
+    if (order_.follows_log_start)
+        SEALANE_CO_CHECK(co_await mark_copied_again(old_, new_, after, plan.cuts, timeout_));
     // The tails of topics that do not rejoin are kept too: the link forgets where they begin.
     LinkEnds searched;
     for (const RejoinTopic& topic : plan.topics) {
@@ -198,7 +230,9 @@ Task<Result<std::int64_t>> Rejoin::save(
     }
     for (const RejoinTopic& topic : plan.topics) {
         if (!topic.deletes_at_old()) continue;
-        const Status removed = co_await remove_from_old_primary(topic.name);
+        const Status removed = co_await (
+            order_.standby_epoch ? remove_from_standby(topic) : remove_from_old_primary(topic.name)
+        );
         if (!removed) co_return fail(removed.error().in(topic.name));
     }
     co_return salvaged;
@@ -206,6 +240,15 @@ Task<Result<std::int64_t>> Rejoin::save(
 
 // The old primary may have taken over again while the operator read the plan.
 Task<Status> Rejoin::check_still_fenced(const RejoinComparison& plan) {
+    if (order_.standby_epoch) {
+        const kafka::MirrorLinksRequest request{order_.reverse_link, ""};
+        SEALANE_CO_TRY(const auto now, co_await send_link_request(old_, request, deadline()));
+        if (!now.links.empty() && now.links.front().epoch == order_.standby_epoch)
+            co_return Status{};
+        co_return fail(
+            ErrorCode::kFencedStateEpoch, "the link has changed meanwhile; rerun the command"
+        );
+    }
     SEALANE_CO_TRY(const auto fence, co_await read_fence());
     std::set<Uuid> fenced;
     for (const kafka::MirrorLinkTopic& topic : fence.topics) fenced.insert(topic.source_topic_id);
@@ -257,9 +300,22 @@ Task<Status> Rejoin::remove_from_old_primary(std::string topic) {
     co_return is_gone ? Status{} : deleted;
 }
 
+Task<Status> Rejoin::remove_from_standby(const RejoinTopic& topic) {
+    kafka::AlterMirrorLinkRequest request;
+    request.operation = kafka::kLinkSetAsideDeleted;
+    for (const kafka::MirrorLinkTopic& bound : order_.failover.topics)
+        if (bound.target_topic == topic.name) request.topics.push_back(bound);
+    const Status removed = co_await alter_reverse_link(std::move(request));
+    if (removed) co_return removed;
+    // The mirror may have been first to replace the copy of a topic that was just created.
+    ConnectedPrimary own(old_);
+    SEALANE_CO_TRY(auto present, co_await own.topics(deadline()));
+    co_return present[topic.name].id == topic.at_old.id ? removed : Status{};
+}
+
 Task<Status> Rejoin::truncate(const RejoinComparison& plan) {
     kafka::AlterMirrorLinkRequest request;
-    request.operation = kafka::kLinkRejoin;
+    request.operation = order_.standby_epoch ? kafka::kLinkTruncateCopies : kafka::kLinkRejoin;
     request.ends = plan.cuts;
     // Since the comparison, compaction may have dropped common records in favour of newer ones that
     // are truncated now. Such a partition is copied whole.
@@ -284,6 +340,7 @@ Task<Status> Rejoin::truncate(const RejoinComparison& plan) {
 
 Task<Status> Rejoin::alter_reverse_link(kafka::AlterMirrorLinkRequest request) {
     request.link_name = order_.reverse_link;
+    request.expected_epoch = order_.standby_epoch.value_or(-1);
     // A mirror may have been suspended since it made the plan.
     if (order_.is_unattended) request.authority_epoch = order_.failover.authority_epoch;
     SEALANE_CO_CHECK(co_await send_link_order(old_, std::move(request), deadline()));

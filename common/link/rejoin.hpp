@@ -21,6 +21,9 @@ struct RejoinOrder {
     bool is_unattended = false;
     // Kafka has no digests, and its offsets may differ, so the caller decides where to truncate.
     bool has_kafka = false;
+    // Set for a standby that follows already, to the epoch of its link. The caller compares the
+    // logs.
+    std::optional<std::int32_t> standby_epoch = std::nullopt;
 };
 
 struct RejoinComparison {
@@ -68,6 +71,7 @@ class Rejoin {
     [[nodiscard]] runtime::Task<Status> lower_groups(const RejoinComparison& plan);
     [[nodiscard]] runtime::Task<Status> add_to_new_primary(const failover::RejoinTopic& topic);
     [[nodiscard]] runtime::Task<Status> remove_from_old_primary(std::string topic);
+    [[nodiscard]] runtime::Task<Status> remove_from_standby(const failover::RejoinTopic& topic);
     [[nodiscard]] runtime::Task<Status> alter_reverse_link(kafka::AlterMirrorLinkRequest request);
 
     ClusterClient& old_;

@@ -4,6 +4,7 @@
 #include "common/base/mutants.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/config/scalar.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/record_stream.hpp"
@@ -35,6 +36,12 @@ Result<BufferSlice> salvage_batch_of(const kafka::Record& record) {
     kafka::RecordBatchBuilder builder({});
     (void)builder.add(record);  // the first is always taken
     return salvage_batch_of(std::move(builder));
+}
+
+std::string numbered_salvage_topic(const std::string& name, const std::string& original) {
+    constexpr std::size_t kKeptOfLongName = 220;
+    return name.substr(0, kKeptOfLongName) + "-" +
+           std::to_string(crc32c(std::as_bytes(std::span(original))));
 }
 
 Task<Status> create_salvage_topic(
@@ -104,11 +111,8 @@ bool SalvagePart::holds(const ConsumerRecord& record) const {
 // A topic that the link has replicated holds what an earlier rejoin has kept, and is fenced now.
 std::string SalvagedFailover::salvage_topic_of(const std::string& topic) const {
     constexpr std::size_t kLongestName = 249;
-    constexpr std::size_t kKeptOfLongName = 220;
     std::string usual = "salvage." + topic;
-    if (usual.size() > kLongestName)
-        usual = usual.substr(0, kKeptOfLongName) + "-" +
-                std::to_string(crc32c(std::as_bytes(std::span(topic))));
+    if (usual.size() > kLongestName) usual = numbered_salvage_topic(usual, topic);
     const bool is_fenced =
         std::ranges::find(topics, usual, &kafka::MirrorLinkTopic::source_topic) != topics.end();
     return is_fenced ? usual + "." + std::to_string(authority_epoch) : usual;
@@ -127,15 +131,23 @@ Task<Result<std::int64_t>> keep_salvage(
     std::set<std::string> distinct;
     for (const SalvagePart& part : parts) distinct.insert(part.partition.topic);
     const std::vector<std::string> topics(distinct.begin(), distinct.end());
+    ConnectedPrimary own(old_primary);
+    SEALANE_CO_TRY(const auto present, co_await own.topics(world.now() + timeout));
+    std::map<std::string, std::string> names;
+    for (const std::string& topic : topics) {
+        const std::string usual = failover.salvage_topic_of(topic);
+        names[topic] =
+            failover::collides(usual, present) ? numbered_salvage_topic(usual, topic) : usual;
+    }
     const auto create = [&](std::size_t i) {
         return create_salvage_topic(
-            old_primary, topics[i], failover.salvage_topic_of(topics[i]), world.now() + timeout
+            old_primary, topics[i], names.at(topics[i]), world.now() + timeout
         );
     };
     SEALANE_CO_CHECK(co_await for_each_index(world, topics.size(), kChangesAtOnce, create));
     std::int64_t records = 0;
     const auto copy = [&](const SalvagePart& part) -> Task<Status> {
-        const std::string topic = failover.salvage_topic_of(part.partition.topic);
+        const std::string& topic = names.at(part.partition.topic);
         SEALANE_CO_TRY(const std::int64_t some, co_await writer.write(part, topic, timeout));
         records += some;
         co_return Status{};
@@ -147,6 +159,20 @@ Task<Result<std::int64_t>> keep_salvage(
 void add_kept_origin(kafka::Record& record, const KeptOrigin& origin) {
     const std::string value = origin.failover + ":" + std::to_string(origin.offset.value);
     record.headers.push_back({std::string(kKeptOriginHeader), BufferSlice::copy_of(value)});
+}
+
+std::optional<KeptOrigin> take_kept_origin(kafka::Record& record) {
+    if (record.headers.empty()) return std::nullopt;
+    const kafka::RecordHeader& header = record.headers.back();
+    if (header.key != kKeptOriginHeader || !header.value) return std::nullopt;
+    const std::string_view value = header.value->text();
+    const std::size_t colon = value.rfind(':');
+    if (colon == std::string_view::npos) return std::nullopt;
+    const auto offset = config::parse_int(value.substr(colon + 1));
+    if (!offset || *offset < 0 || *offset == INT64_MAX) return std::nullopt;
+    KeptOrigin origin{std::string(value.substr(0, colon)), Offset(*offset)};
+    record.headers.pop_back();
+    return origin;
 }
 
 std::string kept_index_topic(std::string_view failover) {
@@ -253,13 +279,51 @@ Task<Result<std::size_t>> SalvageKeeper::commit_waiting(Instant deadline) {
     co_return count;
 }
 
+Task<Result<OffsetRanges>> SalvageKeeper::find_saved(
+    SalvagePart part, std::string topic, Offset unmarked_to, Duration timeout
+) {
+    const auto deadline = [&] { return cluster_.world().now() + timeout; };
+    const TopicPartition copy{std::move(topic), part.partition.partition};
+    SEALANE_CO_TRY(
+        const auto start, co_await list_offset(cluster_, copy, StartAt::earliest(), deadline())
+    );
+    SEALANE_CO_TRY(
+        const auto end, co_await list_offset(cluster_, copy, StartAt::latest(), deadline())
+    );
+    OffsetRanges saved;
+    if (start.offset == end.offset) co_return saved;
+    bool has_only_rest_of_part = start.offset > Offset(0);
+    const auto add = [&](kafka::Record record) {
+        const auto origin = take_kept_origin(record);
+        const bool is_own = origin && origin->failover == failover_;
+        if (is_own) saved.add(origin->offset, origin->offset + 1);
+        if (!origin && unmarked_to > Offset(0)) saved.add(Offset(0), unmarked_to);
+        if (!is_own || origin->offset <= part.begin() || origin->offset >= part.to)
+            has_only_rest_of_part = false;
+    };
+    SEALANE_CO_CHECK(
+        co_await visit_committed(cluster_, copy, {start.offset, end.offset}, add, timeout)
+    );
+    if (!has_only_rest_of_part) co_return saved;
+    // The copy has lost its first records, and begins again so that all stay in their order.
+    Admin admin(cluster_);
+    SEALANE_CO_CHECK(co_await admin.delete_records(copy, end.offset, deadline()));
+    co_return OffsetRanges{};
+}
+
 Task<Result<std::int64_t>> SalvageKeeper::write(
     SalvagePart part, std::string topic, Duration patience
 ) {
     const auto& known = reader_.positions().positions;
     const auto before = known.find(origin_of(part));
-    Offset first = part.begin();
-    if (before != known.end()) first = std::max(first, before->second.next);
+    OffsetRanges saved;
+    if (before != known.end()) {
+        // Only versions that did not mark their records have left out the point of divergence.
+        const Offset unmarked_to =
+            before->second.others == kNoOffset ? before->second.next : Offset(0);
+        SEALANE_CO_TRY(saved, co_await find_saved(part, topic, unmarked_to, patience));
+    }
+    const Offset first = part.begin();
     if (first >= part.to) co_return 0;
     LeaderEpoch last_epoch = before == known.end() ? kNoLeaderEpoch : before->second.last_epoch;
     // The salvage topic may be new too.
@@ -281,9 +345,9 @@ Task<Result<std::int64_t>> SalvageKeeper::write(
             break;
         }
         more = next->has_value();
-        if (more && !part.holds(**next)) continue;
+        if (more && (!part.holds(**next) || saved.contains((**next).record.offset))) continue;
         if (more) add_kept_origin((**next).record, {failover_, (**next).record.offset});
-        if (more) last_epoch = (**next).leader_epoch;
+        if (more) last_epoch = std::max(last_epoch, (**next).leader_epoch);
         const bool taken = more && builder.add((**next).record);
         if (taken) ++count;
         if (taken) continue;

@@ -42,6 +42,10 @@ struct SalvagePart {
     std::function<runtime::Task<Status>(const SalvagePart&)> step
 );
 
+// A standby may rejoin several times in one authority epoch. Its salvage is numbered with this plus
+// the link's epoch instead, which each rejoin raises.
+inline constexpr std::int32_t kStandbySalvageEpochs = 1'000'000;
+
 // The failover whose tails are kept.
 struct SalvagedFailover {
     std::string link;
@@ -67,6 +71,9 @@ struct KeptOrigin {
     Offset offset{};
 };
 void add_kept_origin(kafka::Record& record, const KeptOrigin& origin);
+// Removes the header that add_kept_origin() has added. Records that an earlier version kept
+// have none.
+[[nodiscard]] std::optional<KeptOrigin> take_kept_origin(kafka::Record& record);
 
 // The topic that lists the tails which a rejoin has kept, as link positions: `target_topic` is the
 // salvage topic, `next` the end of the copy, `others` the offset at which the logs diverged and
@@ -88,6 +95,10 @@ class SalvageKeeper {
 
  private:
     [[nodiscard]] runtime::Task<Status> make_topic(Instant deadline);
+    // The offsets of the part that earlier runs have saved, and that `topic` still has.
+    [[nodiscard]] runtime::Task<Result<OffsetRanges>> find_saved(
+        SalvagePart part, std::string topic, Offset unmarked_to, Duration timeout
+    );
     // The batch, if there is one, and that everything below `next` is written.
     struct Bunch {
         std::string topic;

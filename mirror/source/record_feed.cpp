@@ -100,7 +100,8 @@ void RecordFeed::note_carried(const std::vector<CarriedTo>& carried) {
     for (const CarriedTo& one : carried) {
         const auto found = by_assignment_.find(one.assignment);
         if (found == by_assignment_.end()) continue;
-        session_.hold.carried(found->second, assigned_.at(found->second).what.topic_id, one.offset);
+        const Assign& what = assigned_.at(found->second).what;
+        session_.hold.carried(found->second, what.topic_id, one.offset, what.last_epoch);
     }
 }
 

@@ -23,13 +23,13 @@ bool keeps_nothing(ErrorCode code) {
            code == ErrorCode::kInvalidRequest;
 }
 
-Offset& held_offset(
+MirrorHold::Partition& held_partition(
     std::map<Uuid, MirrorHold>& holds, const TopicPartition& partition, const Uuid& topic
 ) {
     MirrorHold& hold = holds[topic];
     hold.topic = partition.topic;
     hold.topic_id = topic;
-    return partition_of(hold, partition.partition).carried;
+    return partition_of(hold, partition.partition);
 }
 
 Task<Result<bool>> has_rejoined_pair(HalfContext& context) {
@@ -55,13 +55,17 @@ SourceHold::SourceHold(HalfContext& context, Takes takes)
       name_(kafka::hold_name(context.half.link, context.half.own_target())),
       other_name_(kafka::hold_name(context.half.link, context.half.other_target())) {}
 
-void SourceHold::carried(const TopicPartition& partition, const Uuid& topic, Offset offset) {
-    held_offset(changed_, partition, topic) = offset;
+void SourceHold::carried(
+    const TopicPartition& partition, const Uuid& topic, Offset offset, LeaderEpoch last_epoch
+) {
+    MirrorHold::Partition& held = held_partition(changed_, partition, topic);
+    held.carried = offset;
+    held.last_epoch = last_epoch;
 }
 
 void SourceHold::began(const TopicPartition& partition, const Uuid& topic, Offset offset) {
     if (other_name_ == name_) return;
-    Offset& first = held_offset(begun_, partition, topic);
+    Offset& first = held_partition(begun_, partition, topic).carried;
     if (first == kNoOffset || offset < first) first = offset;
 }
 

@@ -22,7 +22,10 @@ class SourceHold {
     using Takes = std::function<bool(const std::string&)>;
     SourceHold(HalfContext& context, Takes takes);
 
-    void carried(const TopicPartition& partition, const Uuid& topic, Offset offset);
+    // `last_epoch` is that of the last record which the link has read.
+    void carried(
+        const TopicPartition& partition, const Uuid& topic, Offset offset, LeaderEpoch last_epoch
+    );
     // The link reads the partition from `offset` on. If the other target has no hold there yet,
     // because it lacks the partition or its mirror is down, it gets one at that offset.
     void began(const TopicPartition& partition, const Uuid& topic, Offset offset);

@@ -203,10 +203,9 @@ std::vector<CommandSpec> pair_commands() {
         {.words = "pair status",
          .arguments = "[PAIR]",
          .summary = "Show each pair's primary, and what happens if it is lost now",
-         .details = "A pair is ready if its link from the primary is OK, every live broker has "
+         .details = "A pair is ready if its link from the primary is OK, and every live broker has "
                     "the pair's listener and\n"
-                    "a recent view of the other cluster, and each topic has the same ID on both "
-                    "clusters. It is at risk if it\n"
+                    "a recent view of the other cluster. It is at risk if it\n"
                     "protects less than its topology says, for example while it is out of sync or "
                     "on hold.",
          .flags = {"topology", "exit-code"},
@@ -251,9 +250,10 @@ std::vector<CommandSpec> pair_commands() {
         {.words = "pair rejoin",
          .arguments = "PAIR",
          .summary = "Rejoin a pair's old primary as the standby after a failover",
-         .details = "Runs `sealane link rejoin` on the link that failed over. Records that only "
-                    "the old primary has are\n"
-                    "kept in its salvage.",
+         .details =
+             "Runs `sealane link rejoin` on the link that failed over. Records that only "
+             "the old primary has are\n"
+             "kept in its salvage. It also repairs a standby whose logs differ from the primary's.",
          .flags = {"topology", "yes"},
          .arguments_min = 1,
          .arguments_max = 1,

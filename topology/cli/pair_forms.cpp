@@ -109,7 +109,10 @@ Task<Status> await_ready_standby(CommandContext context, ClusterPool& pool, cons
     const Duration timeout = deadline - context.world.now();
     while (!context.interrupted()) {
         const PairStatus status = co_await pair_status(pool, pair, context.world.now() + timeout);
-        if (is_ready_for_switchover(pair, status)) co_return Status{};
+        if (is_ready_for_switchover(pair, status)) {
+            for (const std::string& warning : status.warnings) note("warning: " + warning);
+            co_return Status{};
+        }
         if (context.world.now() >= deadline) {
             note(pair_status_text({status}));
             const std::string& home = pair.clusters[0].value;

@@ -103,6 +103,8 @@ Task<std::vector<ReadinessCheck>> check_pair_readiness(
         checks.push_back({"pair", kFailed, problem, ""});
     if (checks.empty())
         checks.push_back({"pair", kOk, "every broker serves pair " + status.pair, ""});
+    for (const std::string& warning : status.warnings)
+        checks.push_back({"pair", kWarning, warning, ""});
     if (status.primary.empty()) co_return checks;
     for (const std::string& risk : status.risks)
         checks.push_back({"protection", kFailed, risk, ""});

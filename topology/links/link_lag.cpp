@@ -1,13 +1,17 @@
 #include "topology/links/link_lag.hpp"
 
+#include "common/base/text.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/client/log_extents.hpp"
+#include "common/config/log_start.hpp"
 #include "common/kafka/messages/mirror_append.hpp"
+#include "common/link/incomplete_copies.hpp"
 #include "common/runtime/task_group.hpp"
 #include "topology/links/link_topics.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 namespace sealane::topology {
 namespace {
@@ -223,7 +227,7 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
     co_return all;
 }
 
-Task<Result<std::string>> find_diverged_partition(
+Task<Result<StandbyLogs>> read_standby_logs(
     client::ClusterClient& source,
     client::ClusterClient& target,
     const Link& link,
@@ -237,16 +241,25 @@ Task<Result<std::string>> find_diverged_partition(
             bound.target_topic == bound.source_topic)
             copies.insert(bound.target_topic);
     }
-    if (copies.empty()) co_return "";
+    StandbyLogs logs;
+    if (copies.empty()) co_return logs;
     SEALANE_CO_TRY(
         const auto positions,
         co_await positions_at_target(target, link, std::move(copies), deadline)
     );
+    const auto has_original = [&source](const TopicPartition& id) {
+        const client::TopicInfo* const topic = source.metadata().topic(id.topic);
+        return topic == nullptr || id.partition.value < std::ssize(topic->partitions);
+    };
+    // A topic may just have grown.
+    if (!std::ranges::all_of(std::views::keys(positions), has_original))
+        SEALANE_CO_CHECK(co_await source.refresh_all(deadline));
     std::map<BrokerId, std::map<TopicPartition, LeaderEpoch>> by_leader;
     for (const auto& [id, there] : positions) {
+        if (there.error_code != ErrorCode::kNone) continue;
+        logs[id] = {.copy = there, .has_original = has_original(id)};
         const auto leader = source.metadata().leader(id);
-        if (leader && there.error_code == ErrorCode::kNone &&
-            there.log_end_offset > there.log_start_offset &&
+        if (leader && there.log_end_offset > there.log_start_offset &&
             there.last_leader_epoch != kNoLeaderEpoch)
             by_leader[leader->broker].emplace(id, there.last_leader_epoch);
     }
@@ -259,17 +272,61 @@ Task<Result<std::string>> find_diverged_partition(
             ends.merge(of_leader);
         });
     co_await requests.join();
-    for (const auto& [id, common] : ends) {
-        const Offset next = positions.at(id).log_end_offset;
+    for (const auto& [id, end] : ends)
+        if (end) logs[id].last_epoch = *end;
+    if (!config::follows_log_start(link.pair, link.topic_policy)) co_return logs;
+    failover::LinkEnds starts;
+    for (const LinkPartitionStatus& one : state.partitions)
+        if (const auto log = logs.find(one.source);
+            log != logs.end() &&
+            log->second.copy.log_start_offset > std::max(one.source_start, Offset(0)))
+            starts.push_back(
+                {one.source.topic, one.source.partition, log->second.copy.log_start_offset}
+            );
+    SEALANE_CO_TRY(
+        const auto late,
+        co_await client::find_late_starts(
+            source, std::move(starts), deadline - source.world().now()
+        )
+    );
+    for (const kafka::MirrorLinkEnd& one : late)
+        logs[{one.topic, one.partition_index}].starts_late = true;
+    co_return logs;
+}
+
+Task<Result<std::string>> find_diverged_partition(
+    client::ClusterClient& source,
+    client::ClusterClient& target,
+    const Link& link,
+    const LinkStatus& state,
+    Instant deadline
+) {
+    SEALANE_CO_TRY(
+        const auto logs, co_await read_standby_logs(source, target, link, state, deadline)
+    );
+    for (const auto& [id, log] : logs) {
+        if (log.starts_late)
+            co_return concat(
+                id.to_string(),
+                ": ",
+                link.to.value,
+                " lacks the records before offset ",
+                log.copy.log_start_offset.value,
+                ", which ",
+                link.from.value,
+                " keeps. To copy them"
+            );
+        if (log.has_original && !log.has_diverged()) continue;
+        const std::int64_t next = log.copy.log_end_offset.value;
+        std::string lost = "this partition";
         // An epoch that the source does not know has no end.
-        if (!common || (common->end != kNoOffset && common->end >= next)) continue;
-        const std::string lost = common->end == kNoOffset
-                                     ? "records before offset " + std::to_string(next.value)
-                                     : "offsets " + std::to_string(common->end.value) + " to " +
-                                           std::to_string(next.value - 1);
+        if (log.last_epoch)
+            lost = log.last_epoch->end == kNoOffset
+                       ? concat("records before offset ", next)
+                       : concat("offsets ", log.last_epoch->end.value, " to ", next - 1);
         co_return id.to_string() + ": diverged and not replicated, because " + link.from.value +
             " has lost " + lost + ", for example in a restore from a snapshot. Only " +
-            link.to.value + " has these records; save them before you delete its copy";
+            link.to.value + " has these records. To salvage them and continue";
     }
     co_return "";
 }

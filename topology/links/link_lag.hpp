@@ -2,6 +2,8 @@
 // How far the target of a link is with each partition of the source. Clusters may be far away and
 // have thousands of topics, so every leader is asked once for all that it leads.
 
+#include "common/client/log_extents.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "topology/links/link_status.hpp"
 
 #include <vector>
@@ -23,8 +25,31 @@ namespace sealane::topology {
     Instant deadline
 );
 
-// Describes the first partition of which the target has records that the source has lost; empty if
-// there is none. Leader epochs show that even after the source has grown past those offsets.
+// A log of a pair's standby, beside the primary's log of the same topic.
+struct StandbyLog {
+    kafka::MirrorPositionsResponse::Partition copy;
+    // Where the copy's last leader epoch ends at the primary. Empty if that is unknown.
+    std::optional<client::EpochEnd> last_epoch = std::nullopt;
+    bool has_original = true;
+    bool starts_late = false;  // it lacks older records that the primary keeps
+
+    // Leader epochs show this even after the primary has grown past those offsets.
+    [[nodiscard]] bool has_diverged() const {
+        return last_epoch && last_epoch->end < copy.log_end_offset;
+    }
+};
+using StandbyLogs = std::map<TopicPartition, StandbyLog>;
+
+[[nodiscard]] runtime::Task<Result<StandbyLogs>> read_standby_logs(
+    client::ClusterClient& source,
+    client::ClusterClient& target,
+    const Link& link,
+    const LinkStatus& state,
+    Instant deadline
+);
+
+// Describes the first of those logs that needs a rejoin, and what that achieves; empty if
+// there is none.
 [[nodiscard]] runtime::Task<Result<std::string>> find_diverged_partition(
     client::ClusterClient& source,
     client::ClusterClient& target,

@@ -69,13 +69,17 @@ std::string stopped_by_topics(
                    remedy_text(status, {"link renew", {link.name.value, bound.source_topic}});
         }
     }
+    const std::string how_to_save =
+        config::follows_log_start(link.pair, link.topic_policy)
+            ? "To salvage a lost topic: " + SuggestedCommand{"pair rejoin", {link.pair}}.text()
+            : "Save its records first";
     for (const auto& bound : deleted) {
         std::string text =
             bound.source_topic + ": deleted at the source" +
             (link.pair.empty()
                  ? "; "
                  : ", or lost there in a restore from a snapshot, so " + link.to.value +
-                       " may have the only copy. Save its records first; ") +
+                       " may have the only copy. " + how_to_save + "; ") +
             "to delete the copy too: " +
             remedy_text(
                 status, {"topic delete", {bound.target_topic}, {{"cluster", link.to.value}}}
@@ -203,6 +207,10 @@ Task<Status> read_lag(
         SEALANE_CO_TRY(
             status.cause, co_await find_diverged_partition(source, target, link, status, deadline)
         );
+        if (!status.cause.empty()) {
+            status.cause += ", run: " + remedy_text(status, {"pair rejoin", {link.pair}});
+            co_return Status{};
+        }
     }
     if (status.cause.empty() && follows && !link.pair.empty()) {
         SEALANE_CO_TRY(

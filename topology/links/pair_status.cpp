@@ -237,7 +237,8 @@ Task<void> compare_pair_topics(
     if (different.empty()) co_return;
     const std::string others =
         different.size() == 1 ? "" : " (and " + std::to_string(different.size() - 1) + " more)";
-    status.problems.push_back(
+    // No command can change an ID, and other clients follow all the same.
+    status.warnings.push_back(
         "topic " + different.front() + others +
         " has different IDs on the two clusters; restart its franz-go clients after a switchover "
         "or failover"
@@ -421,8 +422,8 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     std::vector links{pool.topology().find_link(pair.links.at(direction.primary).value)};
     auto asked = co_await ask_links(pool, std::move(links), deadline);
     status.link = std::move(asked.front());
-    if (pool.silent(status.primary) == nullptr && pool.silent(standby) == nullptr)
-        co_await compare_pair_topics(pool, pair, status, deadline);
+    if (facts.at_standby && status.link->remedy == SuggestedCommand{"pair rejoin", {status.pair}})
+        facts.at_standby->coverage.weakness = "the logs of the two clusters differ";
     facts.authority_epoch = status.link->authority_epoch;
     facts.awaits_rejoin = standby_must_rejoin(*status.link, direction);
     facts.standby_is_empty = !direction.is_known_to_witness_only &&
@@ -430,6 +431,8 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
                              status.link->bound.empty();
     co_await check_rejoin(pool, pair, facts, status, deadline);
     static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
+    if (pool.silent(status.primary) == nullptr && pool.silent(standby) == nullptr)
+        co_await compare_pair_topics(pool, pair, status, deadline);
     co_await check_second_mirrors(pool, pair, status, deadline);
     co_await add_latent_risks(pool, pair, direction.primary, status, deadline);
     const auto is_new = [&status](const LinkPartitionStatus& partition) {

@@ -12,6 +12,7 @@
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/rejoin_acls.hpp"
 #include "topology/recovery/rejoin_differences.hpp"
+#include "topology/recovery/standby_rejoin.hpp"
 #include "topology/recovery/topic_move.hpp"
 
 #include <algorithm>
@@ -39,7 +40,15 @@ Result<RejoinClusters> clusters_of(ClusterPool& pool, const RejoinPlan& plan) {
     };
 }
 
+bool is_standby_rejoin(const RejoinPlan& plan) {
+    return !plan.back.pair.empty() && plan.moved.target_follows();
+}
+
 client::SalvagedFailover failover_of(const RejoinPlan& plan) {
+    if (is_standby_rejoin(plan))
+        return {
+            plan.moved.link, client::kStandbySalvageEpochs + plan.moved.epoch, plan.moved.bound
+        };
     return {plan.moved.link, plan.moved.authority_epoch, plan.moved.bound};
 }
 
@@ -106,6 +115,7 @@ client::Rejoin rejoin_of(RejoinClusters& at, const RejoinPlan& plan, Duration ti
         .follows_log_start = config::follows_log_start(plan.back.pair, plan.back.topic_policy),
         .has_kafka = plan.back.has_kafka()
     };
+    if (is_standby_rejoin(plan)) order.standby_epoch = plan.moved.epoch;
     return {at.old_primary, at.new_primary, std::move(order), timeout};
 }
 
@@ -171,6 +181,10 @@ std::string rejoin_topic_text(const RejoinTopic& topic, const Link& reverse) {
                    " and replicated from " + now;
         case Action::kDelete:
             return topic.name + " was deleted at " + now + ": it is deleted at " + old + " too";
+        case Action::kCollide:
+            return topic.name + " cannot be created at " + now +
+                   ", where a topic's name differs from it only in '.' and '_': it is deleted at " +
+                   old + ", and its records stay in the salvage";
         case Action::kLeave:
             return topic.name + " is not covered by link " + reverse.name.value + ": " + old +
                    " keeps it as it is";
@@ -244,10 +258,21 @@ Task<Result<RejoinPlan>> plan_rejoin_after(
 }  // namespace
 
 Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instant deadline) {
-    return plan_rejoin_after(client::RejoinAfter::kFailover, pool, link, deadline);
+    const Duration timeout = deadline - pool.world().now();
+    auto plan = co_await plan_rejoin_after(client::RejoinAfter::kFailover, pool, link, deadline);
+    const bool may_follow =
+        plan ? plan->stage == Stage::kFollows : plan.error().code() == ErrorCode::kInvalidRequest;
+    if (link.pair.empty() || !may_follow) co_return plan;
+    for (const Link* outward : {reverse_link(pool.topology(), link), &link}) {
+        if (outward == nullptr) continue;
+        SEALANE_CO_TRY(auto standby, co_await plan_standby_rejoin(pool, *outward, timeout));
+        if (standby && (!plan || standby->stage == Stage::kNotBegun)) co_return *std::move(standby);
+    }
+    co_return plan;
 }
 
 Task<void> add_differences(ClusterPool& pool, RejoinPlan& plan, Instant deadline) {
+    if (is_standby_rejoin(plan)) co_return;  // it has the primary's settings already
     std::set<std::string> shared;
     for (const RejoinTopic& topic : plan.topics)
         if (topic.action == Action::kTruncate) shared.insert(topic.name);
@@ -333,7 +358,15 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
     for (const RejoinTopic& topic : plan.topics)
         if (const std::string line = rejoin_topic_text(topic, plan.back); !line.empty())
             text += "  " + line + "\n";
+    for (const kafka::MirrorLinkEnd& cut : plan.cuts)
+        if (cut.start_offset == kafka::kCopyAgain)
+            text += "  " + TopicPartition{cut.topic, cut.partition_index}.to_string() +
+                    " is emptied at " + old +
+                    " and copied again, because the clusters have deleted different records\n";
     for (const std::string& line : plan.differences) text += "  " + line + "\n";
+    if (is_standby_rejoin(plan))
+        return text + old + " is truncated to what it shares with " + now +
+               ", whose group offsets apply. It is out of sync until it has caught up.";
     if (plan.back.acls)
         text += "The ACLs of these topics and groups become those of " + now + ".\n";
     if (plan.back.has_kafka()) return text + kafka_rejoin_text(plan);
@@ -362,7 +395,7 @@ Task<Status> rejoin_without_loss(ClusterPool& pool, const Link& link, Duration t
                 " has deleted, and the rejoin moves them into a salvage topic"
         );
     for (const RejoinTopic& topic : plan.topics)
-        if (topic.action == Action::kDelete || topic.action == Action::kReplace)
+        if (topic.deletes_at_old() && topic.action != Action::kCreate)
             co_return fail(
                 ErrorCode::kInvalidRequest,
                 "deleting its copy of " + topic.name + " needs confirmation: " + link.to.value +

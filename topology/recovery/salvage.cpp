@@ -1,7 +1,6 @@
 #include "topology/recovery/salvage.hpp"
 
 #include "common/config/pair_logs.hpp"
-#include "common/config/scalar.hpp"
 #include "common/link/common_ends.hpp"
 #include "common/link/missing_records.hpp"
 #include "topology/recovery/salvage_journal.hpp"
@@ -83,20 +82,6 @@ Task<Status> exclude_replayed(
     ));
     for (SalvagePart& part : parts) part.excluded = journal.producers;
     co_return Status{};
-}
-
-std::optional<KeptOrigin> take_kept_origin(kafka::Record& record) {
-    if (record.headers.empty()) return std::nullopt;
-    const kafka::RecordHeader& header = record.headers.back();
-    if (header.key != client::kKeptOriginHeader || !header.value) return std::nullopt;
-    const std::string_view value = header.value->text();
-    const std::size_t colon = value.rfind(':');
-    if (colon == std::string_view::npos) return std::nullopt;
-    const auto offset = config::parse_int(value.substr(colon + 1));
-    if (!offset || *offset < 0 || *offset == INT64_MAX) return std::nullopt;
-    KeptOrigin origin{std::string(value.substr(0, colon)), Offset(*offset)};
-    record.headers.pop_back();
-    return origin;
 }
 
 }  // namespace sealane::topology

@@ -43,8 +43,6 @@ using client::SalvagePart;
     Duration patience
 );
 
-// Removes the header that add_kept_origin() has added. Records that an earlier version kept
-// have none.
-[[nodiscard]] std::optional<KeptOrigin> take_kept_origin(kafka::Record& record);
+using client::take_kept_origin;
 
 }  // namespace sealane::topology

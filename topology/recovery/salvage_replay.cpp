@@ -96,8 +96,18 @@ class TailReplayer {
                    : ReplayDestination::kNeverCreated;
     }
 
-    // The old primary may be the primary again without having truncated this log. Equal leader
-    // epochs mean the same records.
+    // The first kept record from the point of divergence on, if there is one.
+    Task<Result<std::optional<client::ConsumerRecord>>> first_diverged() {
+        TailStream records(run_.primary, tail_, run_.catalog.failover_name(tail_.authority_epoch));
+        auto next = co_await records.next(patience_);
+        while (next && *next && (*next)->record.offset < tail_.part.diverged_at)
+            next = co_await records.next(patience_);
+        co_await records.stop();
+        co_return next;
+    }
+
+    // The old primary may be the primary again without having truncated this log. After a start
+    // from a snapshot, leader epochs alone cannot show that.
     Task<Result<bool>> is_still_in_the_log() {
         if (tail_.cluster != run_.catalog.primary ||
             run_.topics.at(partition_.topic).id != tail_.part.topic_id)
@@ -107,10 +117,14 @@ class TailReplayer {
         if (run_.catalog.link.has_kafka()) co_return false;
         SEALANE_CO_TRY(LogRange range, co_await log_range(run_.primary, partition_, true, limit()));
         if (range.from > tail_.part.diverged_at) co_return false;
-        range.from = tail_.part.diverged_at;
+        SEALANE_CO_TRY(const auto kept, co_await first_diverged());
+        range.from = kept ? kept->record.offset : tail_.part.diverged_at;
+        if (range.from >= range.to) co_return false;
         bool same = false;
         const auto first = [&](client::ConsumerRecord& one) -> Result<Reading> {
-            same = one.leader_epoch <= tail_.kept->last_epoch;
+            same = one.leader_epoch <= tail_.kept->last_epoch &&
+                   (!kept || (one.record.timestamp == kept->record.timestamp &&
+                              one.record.value == kept->record.value));
             return Reading::kStop;
         };
         SEALANE_CO_CHECK(co_await read_committed(run_.primary, partition_, range, first, patience_)
@@ -204,8 +218,12 @@ class TailReplayer {
     // Reads the primary's partition on to `end`.
     Task<Status> scan_primary(Offset end) {
         std::set<ProducerId> replayers;
+        // The epochs do not show whether a standby's salvage is older than a failover's.
+        const std::int32_t lowest = tail_.authority_epoch < client::kStandbySalvageEpochs
+                                        ? 0
+                                        : client::kStandbySalvageEpochs;
         for (const auto& [epoch, journal] : run_.catalog.journals)
-            if (epoch <= tail_.authority_epoch)
+            if (epoch >= lowest && epoch <= tail_.authority_epoch)
                 replayers.insert(journal.producers.begin(), journal.producers.end());
         const auto add = [&](client::ConsumerRecord& one) -> Result<Reading> {
             if (run_.context.interrupted()) return fail(Error::stopped());

@@ -55,12 +55,14 @@ struct MirrorHold {
     static constexpr MessageSchema kSchema{"SealaneHold", MessageKind::kData, -1, {0, 0}, 0};
     struct Partition {
         PartitionId partition_index{};
-        Offset carried = kNoOffset;  // everything below is at the target
-        Offset purge_baseline{0};    // of an aggregate (purge_offset.hpp)
+        LeaderEpoch last_epoch = kNoLeaderEpoch;  // no record below `carried` had a later one
+        Offset carried = kNoOffset;               // everything below is at the target
+        Offset purge_baseline{0};                 // of an aggregate (purge_offset.hpp)
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
             io.field("Carried", m.carried, Since{0});
             io.field("PurgeBaseline", m.purge_baseline, Since{0}, Tagged{0});
+            io.field("LastEpoch", m.last_epoch, Since{0}, Tagged{53});
         }
         friend bool operator==(const Partition&, const Partition&) = default;
     };
@@ -214,6 +216,8 @@ inline constexpr std::int8_t kLinkStandBy = 21;
 inline constexpr std::int8_t kLinkSetAside = 22;
 // The same for a copy whose original, with that id, the source has deleted.
 inline constexpr std::int8_t kLinkSetAsideDeleted = 23;
+// A pair's standby truncates its copies to Ends, as in a rejoin. ExpectedEpoch is required.
+inline constexpr std::int8_t kLinkTruncateCopies = 53;
 
 // The client ID of a mirror begins with this.
 inline constexpr std::string_view kMirrorClientIdPrefix = "sealane-mirror-";

@@ -110,6 +110,11 @@ struct MirrorTranslateResponse {
         default;
 };
 
+// With this StartOffset, a PartitionDigest asks what the topic's settings keep below EndOffset.
+// LogStartOffset is then below EndOffset only if a record there is within the retention, and
+// RewrittenTo includes what compaction may still rewrite. Only earlier versions return a digest.
+inline constexpr Offset kRetainedRecords{INT64_MAX};
+
 // Digest of the batches that lie wholly in [StartOffset, EndOffset): offsets, leader epochs,
 // lengths and CRCs. Equal on two clusters exactly when they hold the same batches there.
 struct PartitionDigestRequest {

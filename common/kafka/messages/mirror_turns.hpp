@@ -9,6 +9,9 @@
 
 namespace sealane::kafka {
 
+// In a rejoin, an end with this StartOffset empties the log, so that the link copies all of it.
+inline constexpr Offset kCopyAgain{INT64_MAX};
+
 // Where a target's own records begin: what the source had behind it, the target never got.
 struct MirrorLinkEnd {
     std::string topic;  // at the target

@@ -21,11 +21,16 @@
 namespace sealane::topology::testing {
 namespace {
 
+const TopicPartition kTrimmedOrders{"orders", PartitionId(1)};
+constexpr int kMostWrites = 28;
+
 class ObedientOperator {
  public:
     explicit ObedientOperator(ThreeSites& sites) : sites_(sites), pool_(*sites.pool) {}
 
     Task<void> run() {
+        for (int i = 0; i < kMostWrites; ++i)
+            EXPECT_TRUE(co_await is_acknowledged(sites_, "korea", "old", kTrimmedOrders));
         for (int round = 0; round < 7; ++round) {
             co_await write();
             co_await (draw(3) == 0 ? make_mistake() : change_sites());
@@ -51,14 +56,15 @@ class ObedientOperator {
  private:
     struct Change {
         // The first three leave the topic with that many partitions.
-        enum Kind : std::uint8_t { kDeletion, kCreation, kGrowth, kSetting, kCommit };
+        enum Kind : std::uint8_t { kDeletion, kCreation, kGrowth, kSetting, kCommit, kTrim };
         Kind kind = kDeletion;
         int number = 0;
 
         [[nodiscard]] std::string name() const { return "orders" + std::to_string(number); }
         [[nodiscard]] std::string retention() const { return std::to_string(900'000'000 + number); }
         [[nodiscard]] std::string text() const {
-            return Texts{"delete ", "create ", "grow ", "configure ", "commit "}.at(kind) + name();
+            return Texts{"delete ", "create ", "grow ", "configure ", "commit ", "trim "}.at(kind) +
+                   name();
         }
     };
 
@@ -109,10 +115,12 @@ class ObedientOperator {
     // A change that is not acknowledged may have been made, so none undoes an earlier one.
     Task<void> change(std::string site) {
         client::Admin admin(sites_.cluster(site));
-        const Change next{static_cast<Change::Kind>(draw(5)), writes_};
+        const Change next{static_cast<Change::Kind>(draw(6)), writes_};
         Status done;
         if (next.kind == Change::kCommit) {
             done = co_await commit_at(sites_, site, next.name(), 1);
+        } else if (next.kind == Change::kTrim) {
+            done = co_await trim_at(sites_, site, kTrimmedOrders, next.number);
         } else if (next.kind == Change::kSetting) {
             done = co_await configure_orders(sites_, site, "retention.ms", next.retention());
         } else {
@@ -126,6 +134,19 @@ class ObedientOperator {
         if (done) changes_.push_back(next);
     }
 
+    Task<std::int64_t> log_start_at(std::string site) {
+        const auto first = client::StartAt::earliest();
+        co_return must(
+            co_await client::list_offset(sites_.cluster(site), kTrimmedOrders, first, soon() + 40s)
+        )
+            .offset.value;
+    }
+
+    Task<void> check_log_starts(const PairStatus& status) {
+        const std::int64_t at_standby = co_await log_start_at(status.standby);
+        EXPECT_LE(at_standby, co_await log_start_at(status.primary)) << story_;
+    }
+
     Task<std::set<std::string>> changes_lacking_at(std::string site) {
         std::set<std::string> lacking;
         for (const Change& one : changes_) {
@@ -136,6 +157,7 @@ class ObedientOperator {
             if (one.kind == Change::kSetting)
                 is_there =
                     co_await setting_of_orders(sites_, site, "retention.ms") >= one.retention();
+            if (one.kind == Change::kTrim) is_there = co_await log_start_at(site) >= one.number;
             if (!is_there) lacking.insert(one.text());
         }
         co_return lacking;
@@ -263,6 +285,8 @@ class ObedientOperator {
 
     Task<void> check_forecast(const PairStatus& status) {
         if (status.if_lost.loss != Loss::kAsynchronousTopics) co_return;
+        if (status.sync.state == SyncHealth::kInSync && status.is_ready())
+            co_await check_log_starts(status);
         std::set<std::string> lost_earlier;
         if (down_.contains(status.primary)) {
             // No running process can know of a waiver that only the lost primary has stored.
@@ -279,6 +303,7 @@ class ObedientOperator {
     }
 
     Task<void> check_records(const PairStatus& status) {
+        co_await check_log_starts(status);
         std::set<std::string> lost = co_await lacking_at(status.primary);
         EXPECT_EQ(co_await lacking_at(status.standby), lost) << story_;
         EXPECT_TRUE(lost.empty() || was_warned_) << story_;

@@ -30,6 +30,12 @@ inline Task<bool> has_taken_over(ThreeSites& sites, std::string name = "tokyo") 
     co_return !told.links.empty() && told.links.at(0).state == kafka::kLinkPromoted;
 }
 
+inline Task<void> await_sync_from(ThreeSites& sites, std::string primary) {
+    co_await sites.becomes([primary](const PairStatus& now) {
+        return now.primary == primary && now.is_ready() && now.sync.state == SyncHealth::kInSync;
+    });
+}
+
 // How long it takes, or 90 s if it does not happen.
 inline Task<Duration> time_to_takeover(ThreeSites& sites, std::string name = "tokyo") {
     const Instant began = sites.world().now();
@@ -106,6 +112,14 @@ inline Task<Status> configure_orders(
     const client::ConfigResource topic{.name = kOrders.topic};
     const client::ConfigChange change{.key = key, .value = value};
     co_return co_await admin.alter_configs(topic, {change}, sites.soon());
+}
+
+inline Task<Status> trim_at(
+    ThreeSites& sites, std::string name, TopicPartition partition, std::int64_t offset
+) {
+    client::Admin admin(sites.cluster(name));
+    SEALANE_CO_CHECK(co_await admin.delete_records(partition, Offset(offset), sites.soon()));
+    co_return Status{};
 }
 
 inline const TopicPartition kSalvagedOrders{"salvage.orders", PartitionId(0)};

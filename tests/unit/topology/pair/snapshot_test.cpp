@@ -33,12 +33,6 @@ Task<void> restore_site(ThreeSites& sites, std::string site, simulation::Disk& s
     co_await sites.apply(site + "-m", &SiteProcess::start);
 }
 
-Task<void> await_sync_from(ThreeSites& sites, std::string primary) {
-    co_await sites.becomes([primary](const PairStatus& now) {
-        return now.primary == primary && now.is_ready() && now.sync.state == SyncHealth::kInSync;
-    });
-}
-
 TEST(RestoredPrimary, AcknowledgesNothingAndIsTakenOver) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         must(co_await commit_at(sites, "korea", "billing", 0));

@@ -1,0 +1,24 @@
+#pragma once
+// Finds the logs of a pair's standby that lack older records which the primary keeps. A link only
+// appends, so they have to be copied again. Records beyond the primary's retention do not count,
+// because the clusters roll their segments at different offsets.
+
+#include "common/link/new_primary.hpp"
+
+namespace sealane::client {
+
+// Sets kafka::kCopyAgain in the cuts of such logs at a cluster that is about to rejoin.
+[[nodiscard]] runtime::Task<Status> mark_incomplete_copies(
+    ClusterClient& standby,
+    NewPrimary& primary,
+    std::vector<kafka::MirrorLinkEnd*> cuts,
+    Duration timeout
+);
+
+// Returns those log starts of a standby that are too late. The copy of a compacted topic starts at
+// whichever record was left when it began, so its start is never too late.
+[[nodiscard]] runtime::Task<Result<failover::LinkEnds>> find_late_starts(
+    ClusterClient& primary, failover::LinkEnds starts, Duration timeout
+);
+
+}  // namespace sealane::client

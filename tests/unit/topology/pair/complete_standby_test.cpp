@@ -1,0 +1,254 @@
+// After a rejoin, the standby has all that the primary has, and the rest is in the salvage.
+
+#include "common/link/incomplete_copies.hpp"
+#include "tests/unit/topology/pair/site_steps.hpp"
+#include "topology/links/pair_hold.hpp"
+#include "topology/recovery/lease.hpp"
+#include "topology/recovery/salvage_replay.hpp"
+
+#include <gmock/gmock.h>
+
+namespace sealane::topology::testing {
+namespace {
+
+using ::testing::HasSubstr;
+
+const Link& link_to_tokyo(const ThreeSites& sites) {
+    return *sites.topology.find_link("korea->tokyo");
+}
+
+Task<void> write_at_korea(ThreeSites& sites, Texts texts, TopicPartition to = kOrders) {
+    for (const std::string& text : texts)
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", text, to, 40s));
+}
+
+Task<TopicPartition> add_topic(ThreeSites& sites, std::string site, std::string name) {
+    client::Admin admin(sites.cluster(site));
+    must(co_await admin.create_topic({name, 1, -1, {}}, sites.soon()));
+    co_return TopicPartition{name, PartitionId(0)};
+}
+
+// Korea is lost after it has run without tokyo, and returns after the failover.
+Task<void> fail_over_from_lone_korea(ThreeSites& sites) {
+    co_await sites.apply("korea", &SiteProcess::crash);
+    co_await sites.apply("tokyo", &SiteProcess::start);
+    co_await sites.sleep(5s);
+    const auto plan = must(
+        co_await plan_failover(*sites.pool, link_to_tokyo(sites), {.force = true}, sites.soon())
+    );
+    must(co_await run_failover(*sites.pool, plan, sites.soon()));
+    co_await sites.apply("korea", &SiteProcess::start);
+    co_await sites.sleep(10s);
+    co_await reconnect(sites);
+}
+
+// Returns the text of the plan.
+Task<std::string> rejoin_pair(ThreeSites& sites, std::string primary) {
+    const Link& link =
+        *sites.topology.find_link(primary == "tokyo" ? "korea->tokyo" : "tokyo->korea");
+    const auto plan = must(co_await plan_rejoin(*sites.pool, link, sites.soon()));
+    must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
+    co_await await_sync_from(sites, primary);
+    EXPECT_EQ(
+        must(co_await plan_rejoin(*sites.pool, link, sites.soon())).stage,
+        RejoinPlan::Stage::kFollows
+    );
+    co_return rejoin_plan_text(plan);
+}
+
+TEST(CompleteStandby, GetsBackWhatOnlyTheOldPrimaryTrimmedOrDeleted) {
+    ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
+        const TopicPartition deleted = co_await add_topic(sites, "korea", "orders2");
+        co_await write_at_korea(sites, {"kept"}, deleted);
+        co_await write_at_korea(sites, {"one", "two"});
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await write_at_korea(sites, {"alone"});
+        must(co_await trim_at(sites, "korea", kOrders, 1));
+        client::Admin admin(sites.cluster("korea"));
+        must(co_await admin.delete_topic(deleted.topic, sites.soon()));
+        co_await fail_over_from_lone_korea(sites);
+        EXPECT_THAT(
+            co_await rejoin_pair(sites, "tokyo"), HasSubstr("orders-0 is emptied at korea")
+        );
+        EXPECT_EQ(co_await values_at(sites, "korea", deleted), Texts{"kept"});
+        EXPECT_EQ(co_await values_at(sites, "korea", kSalvagedOrders), Texts{"alone"});
+        EXPECT_THAT(
+            pair_status_text({co_await sites.status()}),
+            HasSubstr("warning: topic orders2 has different IDs")
+        );
+        const auto leader = must(co_await sites.cluster("korea").leader(kOrders, sites.soon()));
+        co_await sites.apply("korea-" + std::to_string(leader.broker.value), &SiteProcess::crash);
+        EXPECT_EQ(co_await values_at(sites, "korea", kOrders), (Texts{"one", "two"}));
+    });
+}
+
+TEST(CompleteStandby, HasExpiredNothingWhileItLackedTheLease) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await configure_orders(sites, "korea", "retention.ms", "10000"));
+        co_await write_at_korea(sites, {"kept"});
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        must(co_await configure_orders(sites, "tokyo", "retention.ms", "-1"));
+        sites.change_broker = [](broker::BrokerConfig& config) {
+            config.retention_check_interval = 1s;
+        };
+        co_await sites.apply("korea-1", &SiteProcess::start);
+        co_await sites.sleep(10s);
+        const auto start = co_await client::list_offset(
+            sites.cluster("korea"), kOrders, client::StartAt::earliest(), sites.soon()
+        );
+        EXPECT_EQ(must(start).offset, Offset(0));
+        co_await sites.apply("korea-m", &SiteProcess::start);
+        co_await await_sync_from(sites, "tokyo");
+        EXPECT_EQ(co_await values_at(sites, "korea", kOrders), Texts{"kept"});
+    });
+}
+
+TEST(CompleteStandby, NeedsNoRecordsBeyondTheRetention) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const auto is_late = [&sites](std::int64_t start) -> Task<bool> {
+            const failover::LinkEnds starts{{kOrders.topic, kOrders.partition, Offset(start)}};
+            co_return !must(co_await client::find_late_starts(sites.cluster("korea"), starts, 5s))
+                .empty();
+        };
+        const std::string kilobyte(1'000, 'x');
+        co_await write_at_korea(sites, {kilobyte});
+        co_await sites.sleep(6s);
+        co_await write_at_korea(sites, {kilobyte, kilobyte});
+        EXPECT_TRUE(co_await is_late(1));
+        for (const auto& [key, value] :
+             {std::pair("retention.ms", "5000"), std::pair("retention.bytes", "2000")}) {
+            must(co_await configure_orders(sites, "korea", key, value));
+            EXPECT_FALSE(co_await is_late(1)) << key;
+            EXPECT_TRUE(co_await is_late(2)) << key;
+            must(co_await configure_orders(sites, "korea", key, "-1"));
+        }
+    });
+}
+
+TEST(RejoinSalvage, IsSavedAgainAfterItsTopicLostRecords) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const Texts tail{"one", "two"};
+        co_await write_at_korea(sites, tail);
+        client::ClusterClient& korea = sites.cluster("korea");
+        const SalvagePart part{kOrders, korea.metadata().topic("orders")->id, Offset(0), Offset(2)};
+        const auto save = [&]() -> Task<std::int64_t> {
+            const auto saved =
+                must(co_await client::keep_salvage(korea, {"link", 1, {}}, {part}, 10s));
+            co_await sites.sleep(1s);  // until the markers are written
+            EXPECT_EQ(co_await values_at(sites, "korea", kSalvagedOrders), tail);
+            co_return saved;
+        };
+        EXPECT_EQ(co_await save(), 2);
+        EXPECT_EQ(co_await save(), 0);
+        must(co_await trim_at(sites, "korea", kSalvagedOrders, 1));
+        EXPECT_EQ(co_await save(), 2);
+        client::Admin admin(korea);
+        must(co_await admin.delete_topic(kSalvagedOrders.topic, sites.soon()));
+        EXPECT_EQ(co_await save(), 2);
+    });
+}
+
+TEST(RejoinSalvage, HasReusedOffsetsAndATopicWhoseNameCollides) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await write_at_korea(sites, {"one", "two"});
+        co_await sites.sleep(40s);  // until the primary has stored the link's position
+        for (const char* hosts : {"tokyo", "korea-1"})
+            co_await sites.apply(hosts, &SiteProcess::crash);
+        sites.disk("korea-1").remove_tree("/var/lib/sealane/korea-1/orders-0");
+        co_await sites.apply("korea-1", &SiteProcess::start);
+        co_await write_at_korea(sites, {"a", "b", "c"});
+        const TopicPartition colliding = co_await add_topic(sites, "korea", "orders_y");
+        co_await write_at_korea(sites, {"y"}, colliding);
+        co_await fail_over_from_lone_korea(sites);
+        must(co_await trim_at(sites, "tokyo", kOrders, 2));
+        co_await add_topic(sites, "tokyo", "orders.y");
+        EXPECT_THAT(co_await rejoin_pair(sites, "tokyo"), HasSubstr("orders_y cannot be created"));
+        EXPECT_EQ(co_await values_at(sites, "korea", kSalvagedOrders), (Texts{"a", "b", "c"}));
+        EXPECT_EQ(
+            co_await values_at(sites, "korea", {"salvage.orders_y", PartitionId(0)}), Texts{"y"}
+        );
+    });
+}
+
+// Korea continues from the snapshot and acknowledges `written`. Then tokyo returns after all.
+Task<void> continue_from(ThreeSites& sites, simulation::Disk& snapshot, Texts written) {
+    co_await sites.sleep(8s);
+    for (const char* site : {"tokyo", "korea"}) co_await sites.apply(site, &SiteProcess::crash);
+    co_await restore_broker(sites, "korea-1", snapshot);
+    co_await sites.apply("korea-m", &SiteProcess::start);
+    co_await sites.sleep(5s);
+    co_await reconnect(sites);
+    must(co_await waive_lease(*sites.pool, link_to_tokyo(sites), sites.soon()));
+    co_await write_at_korea(sites, std::move(written));
+    co_await sites.apply("tokyo", &SiteProcess::start);
+    co_await sites.sleep(45s);
+    const PairStatus status = co_await sites.status();
+    EXPECT_THAT(pair_status_text({status}), HasSubstr("run: sealane pair rejoin shop"));
+    EXPECT_NE(status.sync.state, SyncHealth::kInSync);
+}
+
+TEST(WaivedSnapshot, HasItsStandbySalvagedAndRejoined) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await write_at_korea(sites, {"common"});
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk("korea-1"), snapshot, "/var");
+        const TopicPartition created = co_await add_topic(sites, "korea", "orders2");
+        const TopicPartition added{"orders", PartitionId(2)};
+        client::Admin admin(sites.cluster("korea"));
+        must(co_await admin.create_partitions("orders", 3, sites.soon()));
+        for (const TopicPartition& to : {kOrders, created, added})
+            co_await write_at_korea(sites, {"later"}, to);
+        must(co_await commit_at(sites, "korea", "billing", 2));
+        client::TransactionalProducer producer(sites.cluster("korea"), "billing", 60s);
+        must(co_await begin_order(sites, producer, "open"));
+        co_await continue_from(sites, snapshot, {"waived"});
+        EXPECT_THAT(
+            co_await rejoin_pair(sites, "korea"), HasSubstr("open transaction at offset 2")
+        );
+        const auto move =
+            must(co_await plan_switchover(*sites.pool, link_to_tokyo(sites), sites.soon()));
+        must(co_await run_switchover(*sites.pool, move, 30s));
+        auto catalog =
+            must(co_await read_salvage_catalog(*sites.pool, link_to_tokyo(sites), {}, 30s));
+        must(co_await run_replay(
+            {sites.world(), [] { return false; }}, *sites.pool, std::move(catalog), {}
+        ));
+        co_await await_sync_from(sites, "tokyo");
+        EXPECT_EQ(
+            co_await values_at(sites, "korea", kOrders), (Texts{"common", "waived", "later"})
+        );
+        for (const TopicPartition& at : {created, added})
+            EXPECT_EQ(co_await values_at(sites, "korea", at), Texts{"later"});
+    });
+}
+
+TEST(WaivedSnapshot, IsNotInSyncWithAStandbyThatHasTrimmedMore) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await write_at_korea(sites, {"one", "two"});
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk("korea-1"), snapshot, "/var");
+        must(co_await trim_at(sites, "korea", kOrders, 1));
+        co_await continue_from(sites, snapshot, {"waived"});
+        co_await rejoin_pair(sites, "korea");
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), (Texts{"one", "two", "waived"}));
+    });
+}
+
+TEST(WaivedSnapshot, IsNotInSyncWithOtherRecordsOfTheSameLeaderEpoch) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await write_at_korea(sites, {"common"});
+        co_await sites.apply("korea-1", &SiteProcess::crash);
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk("korea-1"), snapshot, "/var");
+        co_await sites.apply("korea-1", &SiteProcess::start);
+        co_await write_at_korea(sites, {"later"});
+        co_await continue_from(sites, snapshot, {"waived"});
+        co_await rejoin_pair(sites, "korea");
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), (Texts{"common", "waived"}));
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kSalvagedOrders), Texts{"later"});
+    });
+}
+
+}  // namespace
+}  // namespace sealane::topology::testing
