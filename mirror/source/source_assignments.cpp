@@ -51,16 +51,19 @@ std::optional<Stopped> is_outside(Offset from, const LogExtent& log) {
     );
 }
 
-Stopped stopped_by_mark(const Assign& what) {
+Stopped stopped_by_mark(const Assign& what, const std::string& pair) {
     const std::string detail = "the source has a different record at offset " +
                                std::to_string(what.mark.offset.value) +
                                " than the one that was replicated";
     if (what.topic_id.is_zero()) return stopped(Cause::kTopicRecreated, detail, what.offset);
     return stopped(
         Cause::kTruncated,
-        detail +
-            ", as after a restore from a snapshot. Save the records that only the target has, and "
-            "delete the topic there to copy it again",
+        detail + ", as after a restore from a snapshot. " +
+            (pair.empty()
+                 ? "Save the records that only the target has, and delete the topic there to copy "
+                   "it again"
+                 : "To salvage the standby's records and continue, run: sealane pair rejoin " + pair
+            ),
         what.mark.offset
     );
 }
@@ -239,7 +242,7 @@ void RecordFeed::begin_reading(
     if (!trouble) trouble = is_outside(from, log);
     if (mark.is_contradicted && what.mark.offset != kNoOffset &&
         (!trouble || what.topic_id.is_zero()))
-        trouble = stopped_by_mark(what);
+        trouble = stopped_by_mark(what, context_.half.pair);
     if (trouble) return stop_assignment(what.assignment, *std::move(trouble));
     Started started;
     started.assignment = what.assignment;

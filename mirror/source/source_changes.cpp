@@ -4,6 +4,7 @@
 #include "common/client/list_offsets.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/kafka/messages/pair.hpp"
+#include "common/link/incomplete_copies.hpp"
 #include "common/link/leases.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/link/changed_names.hpp"
@@ -38,6 +39,25 @@ Task<Result<std::vector<LeaderEpoch>>> coordinator_epochs(
         epochs.push_back(partition.leader_epoch);
     }
     co_return epochs;
+}
+
+Task<Status> check_standby_starts(HalfContext& context, const ChangesApplied& response) {
+    const kafka::TopicPatterns scope{context.half.topics_include, context.half.topics_exclude};
+    failover::LinkEnds starts;
+    for (const Changes::LogStart& start : response.later_starts)
+        if (config::covers_topic(scope, start.topic))
+            starts.push_back({start.topic, start.partition, start.offset});
+    if (starts.empty()) co_return Status{};
+    SEALANE_CO_TRY(
+        const auto late,
+        co_await client::find_late_starts(context.cluster, std::move(starts), kPatience)
+    );
+    if (late.empty()) co_return Status{};
+    co_return fail(
+        ErrorCode::kBusy,
+        "the standby lacks the first records of " + late.front().topic +
+            "; run: sealane pair rejoin " + context.half.pair
+    );
 }
 
 }  // namespace
@@ -145,7 +165,7 @@ Task<Status> SourceChanges::replicate(std::vector<kafka::Change> changes) {
     if (!response)
         co_return fail(ErrorCode::kDeadlineExceeded, "the standby's mirror does not respond");
     if (response->error) co_return fail(ErrorCode::kBusy, *response->error);
-    co_return Status{};
+    co_return co_await check_standby_starts(context_, *response);
 }
 
 void SourceChanges::take(const ChangesApplied& response) {

@@ -24,7 +24,10 @@ class SourceHold {
 
     // `last_epoch` is that of the last record which the link has read.
     void carried(
-        const TopicPartition& partition, const Uuid& topic, Offset offset, LeaderEpoch last_epoch
+        const TopicPartition& partition,
+        const Uuid& topic,
+        Offset offset,
+        LeaderEpoch last_epoch = kNoLeaderEpoch
     );
     // The link reads the partition from `offset` on. If the other target has no hold there yet,
     // because it lacks the partition or its mirror is down, it gets one at that offset.

@@ -1,5 +1,6 @@
 // RecordFeed: notices a source that has other records at replicated offsets, although its leader
-// epochs fit. The brokers of a pair recognize a restored primary themselves.
+// epochs fit. A pair is checked only when an assignment begins, because its brokers recognize a
+// restored primary while they reach the standby.
 
 #include "common/link/many_partitions.hpp"
 #include "common/link/range_reader.hpp"
@@ -12,7 +13,7 @@ using runtime::Task;
 
 Task<Result<RecordFeed::MarkCheck>> RecordFeed::check_mark(Assign what) {
     MarkCheck check;
-    if (!context_.half.pair.empty()) co_return check;
+    if (!context_.half.pair.empty() && what.mark.offset == kNoOffset) co_return check;
     if (tasks_.stopping()) co_return fail(Error::stopped());
     const TopicPartition partition{what.topic, what.partition};
     SEALANE_CO_TRY(

@@ -276,7 +276,7 @@ PairWord SourceSession::other_target() const {
 }
 
 void SourceSession::note_stored(const std::vector<StoredTo>& stored) {
-    for (const auto& [origin, offset] : stored) {
+    for (const auto& [origin, offset, last_epoch] : stored) {
         const std::string& name = origin.topic_name;
         const client::TopicInfo* topic = context_.cluster.metadata().topic(name);
         if (topic == nullptr || !topics_.takes(name) || !asked_topics_.takes(name)) continue;
@@ -284,7 +284,7 @@ void SourceSession::note_stored(const std::vector<StoredTo>& stored) {
                              (pair_ && pair_->continues(name, topic->id, origin.topic_id));
         const PartitionId index = origin.partition_index;
         if (is_same && index.value >= 0 && index.value < std::ssize(topic->partitions))
-            hold_.carried({name, index}, topic->id, offset);
+            hold_.carried({name, index}, topic->id, offset, last_epoch);
     }
 }
 

@@ -17,13 +17,23 @@ constexpr Duration kCheckChangesEvery = 25ms;
 constexpr std::size_t kMostSessionTasks = 1024;
 
 // The primary may remember confirmations from before the standby was restored from a snapshot.
-Task<Status> check_confirmed_ends(LinkBoard& board, const Changes& frame) {
+// Returns the log starts that are later than the primary's.
+Task<Result<std::vector<Changes::LogStart>>> check_joining_logs(
+    LinkBoard& board, const Changes& frame
+) {
     std::set<TopicPartition> asked;
     std::map<TopicPartition, Offset> confirmed;
     for (const auto& [key, carried] : board.copies) {
         const TopicPartition partition{key.first, key.second};
         const bool is_synchronous =
             config::is_pair_log(key.first) || config::covers_topic(frame.synchronous, key.first);
+        const auto& cause = carried.copy.cause();
+        // A rehearsal takes its probes out of the link.
+        if (is_synchronous && cause && cause->cause == Cause::kTruncated &&
+            std::ranges::count(
+                board.registered.topics, key.first, &kafka::MirrorLinkTopic::source_topic
+            ) > 0)
+            co_return fail(ErrorCode::kBusy, partition.to_string() + " has diverged");
         if (!is_synchronous || carried.copy.state() == PartitionCopy::State::kStopped) continue;
         if (!carried.copy.is_placed() && !carried.copy.is_remote())
             co_return fail(ErrorCode::kBusy, partition.to_string() + " is not replicated yet");
@@ -32,13 +42,20 @@ Task<Status> check_confirmed_ends(LinkBoard& board, const Changes& frame) {
     }
     const TargetPositions positions =
         co_await ask_target_positions(board, std::move(asked), board.world().now() + kPatience);
+    std::map<TopicPartition, Offset> starts;
+    for (const Changes::LogStart& start : frame.log_starts)
+        starts[{start.topic, start.partition}] = start.offset;
+    std::vector<Changes::LogStart> later;
     for (const auto& [partition, end] : confirmed) {
         const auto found = positions.partitions.find(partition);
         if (found == positions.partitions.end() || found->second.error_code != ErrorCode::kNone ||
             found->second.log_end_offset < end)
             co_return fail(ErrorCode::kBusy, partition.to_string() + " may lack confirmed records");
+        const Offset start = found->second.log_start_offset;
+        if (board.follows_log_start() && start > starts.try_emplace(partition, 0).first->second)
+            later.push_back({partition.topic, partition.partition, start, {}});
     }
-    co_return Status{};
+    co_return later;
 }
 
 }  // namespace
@@ -52,21 +69,23 @@ void ChangeConfirmer::take(const Changes& frame) {
 
 Task<void> ChangeConfirmer::respond(Changes frame) {
     const Instant end = board_.world().now() + kApplyChangesFor;
-    Status applied = co_await apply(frame);
+    ChangesApplied response{frame.round, std::nullopt};
+    Status applied = co_await apply(frame, response);
     while (!applied && board_.world().now() < end) {
         if (!co_await session_->sleep(kCheckChangesEvery)) co_return;
-        applied = co_await apply(frame);
+        applied = co_await apply(frame, response);
     }
-    ChangesApplied response{frame.round, std::nullopt};
     if (!applied) response.error = applied.error().to_string();
     board_.stream->send(std::move(response));
 }
 
-Task<Status> ChangeConfirmer::apply(const Changes& frame) {
+Task<Status> ChangeConfirmer::apply(const Changes& frame, ChangesApplied& response) {
     if (!board_.running()) co_return fail(ErrorCode::kBusy, "the link does not run");
     SEALANE_CO_CHECK(topics_.confirm(frame));
     SEALANE_CO_CHECK(co_await apply_log_starts(frame));
-    if (is_join(frame)) SEALANE_CO_CHECK(co_await check_confirmed_ends(board_, frame));
+    if (is_join(frame)) {
+        SEALANE_CO_TRY(response.later_starts, co_await check_joining_logs(board_, frame));
+    }
     SEALANE_CO_CHECK(co_await groups_.confirm(frame));
     if (is_join(frame) || confirmer_.has_stored_mark()) co_return Status{};
     co_return fail(ErrorCode::kBusy, "the standby has not stored the primary's mark yet");

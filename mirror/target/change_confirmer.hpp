@@ -21,7 +21,7 @@ class ChangeConfirmer {
 
  private:
     [[nodiscard]] runtime::Task<void> respond(Changes frame);
-    [[nodiscard]] runtime::Task<Status> apply(const Changes& frame);
+    [[nodiscard]] runtime::Task<Status> apply(const Changes& frame, ChangesApplied& response);
     [[nodiscard]] runtime::Task<Status> apply_log_starts(const Changes& frame);
 
     LinkBoard& board_;

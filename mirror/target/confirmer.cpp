@@ -17,7 +17,7 @@ constexpr Duration kWatchForRejoinEvery = 100ms;
 void Confirmer::start(runtime::TaskGroup& session) {
     epoch_.reset();
     heard_ = recorded_ = {};
-    is_recording_due_ = false;
+    is_recording_due_ = board_.primary_waits = false;
     if (board_.confirms) session.spawn([this, &session] { return confirm_loop(session); });
     // Also without synchronous topics: the standby has to learn that there are none any more.
     if (!board_.context.half.pair.empty())
@@ -53,7 +53,10 @@ Task<void> Confirmer::confirm_loop(runtime::TaskGroup& session) {
 }
 
 void Confirmer::on_primary_state(const kafka::SyncState& state) {
-    if (state == kafka::SyncState{} || state == recorded_) return;
+    if (state == kafka::SyncState{}) return;
+    board_.primary_waits =
+        state.is_on() && state.phase() != kafka::SyncPhase::kAlone && !state.waived;
+    if (state == recorded_) return;
     heard_ = state;
     is_recording_due_ = true;
     board_.tell();

@@ -44,7 +44,8 @@ Task<Result<kafka::SourceMark>> read_copied_mark(
     const kafka::SourceMark none;
     const HalfConfig& half = board.context.half;
     const auto carried = board.copies.find(key);
-    if (carried == board.copies.end() || log.error_code != ErrorCode::kNone || !half.pair.empty())
+    // A primary that waits for this standby has acknowledged no other records.
+    if (carried == board.copies.end() || log.error_code != ErrorCode::kNone || board.primary_waits)
         co_return none;
     if (board.foreign != nullptr) co_return board.foreign->mark_of(carried->second);
     const kafka::MirrorOrigin origin = carried->second.origin;

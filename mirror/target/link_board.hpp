@@ -58,9 +58,10 @@ struct CarriedPartition {
     // In a pair: the source's log start, and where the target's was moved during this assignment.
     Offset source_start{};
     Offset target_start{};
-    Offset confirmed_end{};           // what the target has confirmed last
-    Route route = {};                 // of its last assignment
-    BrokerId appends_at = kNoBroker;  // where its parts in flight were sent
+    Offset confirmed_end{};                     // what the target has confirmed last
+    Route route = {};                           // of its last assignment
+    BrokerId appends_at = kNoBroker;            // where its parts in flight were sent
+    LeaderEpoch remote_epoch = kNoLeaderEpoch;  // of the last record that a worker has appended
 };
 
 struct LinkBoard {
@@ -114,6 +115,7 @@ struct LinkBoard {
     // Set if the source's writers wait for this target, with what is to be confirmed to them next.
     bool confirms = false;
     Confirmed confirmations;
+    bool primary_waits = false;  // its last state was not "alone"
     // Until then another mirror may still be appending to partitions that this one has taken over.
     Instant contested_until;
     bool is_worker = false;     // it replicates a share of the partitions for the leading mirror
@@ -198,6 +200,7 @@ struct LinkBoard {
                 {carried.origin.topic_id, carried.origin.partition_index}
             );
         carried.copy.set_remote(is_remote);
+        carried.remote_epoch = kNoLeaderEpoch;
         stir(carried);
     }
     void collect_credit(CarriedPartition& carried) {

@@ -463,7 +463,7 @@ void ProducerHalf::ping(LeaseWord lease) {
         if ((now.assignment == 0 && !is_remote) || !lag.told_at() || now == carried.told) continue;
         carried.told = now;
         if (is_remote) {
-            said.stored.push_back({carried.origin, now.offset});
+            said.stored.push_back({carried.origin, now.offset, carried.remote_epoch});
         } else {
             said.carried.push_back(now);
         }

@@ -128,7 +128,8 @@ Task<void> ShareKeeper::observe(bool also_idle) {
         if (entry == found.partitions.end() || entry->second.error_code != ErrorCode::kNone)
             continue;
         const auto& log = entry->second;
-        const auto next = position_in(board_.context.half.kind, carried.origin, log).next;
+        const auto position = position_in(board_.context.half.kind, carried.origin, log);
+        const auto& next = position.next;
         if (!next || *next < carried.copy.known_place(carried.copy.lag().position())) {
             recalled_.insert({carried.origin.topic_id, key.second});
             board_.set_remote(carried, false);
@@ -137,6 +138,7 @@ Task<void> ShareKeeper::observe(bool also_idle) {
         // The position includes records that are not committed yet, and may be lost again.
         const Offset committed(next->value - (log.log_end_offset - log.high_watermark));
         carried.copy.observe(board_.world().now(), committed);
+        carried.remote_epoch = position.last_epoch;
         if (board_.confirms) carried.confirmed_end = std::max(carried.confirmed_end, committed);
     }
 }

@@ -562,9 +562,11 @@ struct CarriedTo {
 struct StoredTo {
     kafka::MirrorOrigin origin;
     Offset offset{};
+    LeaderEpoch last_epoch = kNoLeaderEpoch;  // as in kafka::MirrorHold
     static void fields(auto& io, auto& m) {
         io.field("Origin", m.origin, kafka::Since{0});
         io.field("Offset", m.offset, kafka::Since{0});
+        io.field("LastEpoch", m.last_epoch, kafka::Since{0}, kafka::Tagged{53});
     }
     friend bool operator==(const StoredTo&, const StoredTo&) = default;
 };
@@ -752,10 +754,13 @@ struct ChangesApplied {
     static constexpr auto kSchema = frame_schema("ChangesApplied", 54);
     std::int64_t round = 0;
     std::optional<std::string> error;  // null: the standby has committed the changes
+    // In a join: the standby's log starts that are later than the primary's.
+    std::vector<Changes::LogStart> later_starts = {};
 
     static void fields(auto& io, auto& m) {
         io.field("Round", m.round, kafka::Since{0});
         io.field("Error", m.error, kafka::Since{0}, kafka::NullableSince{0});
+        io.field("LaterStarts", m.later_starts, kafka::Since{0}, kafka::Tagged{53});
     }
     friend bool operator==(const ChangesApplied&, const ChangesApplied&) = default;
 };
