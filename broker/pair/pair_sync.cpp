@@ -81,7 +81,7 @@ bool PairSync::add_partition(kafka::SyncReport& report, const Partition& partiti
 kafka::SyncReport PairSync::report(bool is_primary, bool lists_partitions) {
     kafka::SyncReport report;
     report.state = state_;
-    bool keeps_up = true;
+    bool keeps_up = is_primary;  // the time before a takeover says nothing about the new standby
     for (const auto& [id, topic] : topics_) {
         for (std::size_t i = 0; is_primary && i < topic->partitions.size(); ++i) {
             ++report.partitions;

@@ -7,9 +7,8 @@ using runtime::Task;
 namespace {
 
 // `retained` is the response to kafka::kRetainedRecords.
-bool keeps_whole_below(const kafka::PartitionDigestResponse& retained, Offset end) {
-    return retained.digest.empty() &&
-           std::max(retained.log_start_offset, retained.rewritten_to) < end;
+bool keeps_records_below(const kafka::PartitionDigestResponse& retained, Offset end) {
+    return retained.digest.empty() && retained.log_start_offset < end;
 }
 
 }  // namespace
@@ -37,10 +36,12 @@ Task<Status> mark_incomplete_copies(
         const Offset whole_from = ranges[i].end.end_offset;
         const Offset first = retained.at(i).log_start_offset;
         const bool starts_late =
-            retained[i].digest.empty() && first < std::min(copies[i].log_start_offset, whole_from);
+            keeps_records_below(retained[i], std::min(copies[i].log_start_offset, whole_from));
+        const bool has_compacted_alone =
+            keeps_records_below(retained[i], whole_from) && retained[i].rewritten_to < whole_from;
         // Only an empty log can continue inside a batch, where a primary's log may start.
         const bool shares_nothing = first == cuts[i]->end_offset && whole_from < first;
-        if (starts_late || shares_nothing || keeps_whole_below(retained[i], whole_from))
+        if (starts_late || shares_nothing || has_compacted_alone)
             cuts[i]->start_offset = kafka::kCopyAgain;
     }
     co_return Status{};
@@ -56,7 +57,7 @@ Task<Result<failover::LinkEnds>> find_late_starts(
     SEALANE_CO_TRY(const Digests retained, co_await connected.digests(std::move(ranges), timeout));
     failover::LinkEnds late;
     for (std::size_t i = 0; i < starts.size(); ++i)
-        if (keeps_whole_below(retained[i], starts[i].end_offset)) late.push_back(starts[i]);
+        if (keeps_records_below(retained[i], starts[i].end_offset)) late.push_back(starts[i]);
     co_return late;
 }
 

@@ -15,8 +15,7 @@ namespace sealane::client {
     Duration timeout
 );
 
-// Returns those log starts of a standby that are too late. The copy of a compacted topic starts at
-// whichever record was left when it began, so its start is never too late.
+// Returns those log starts of a standby that are too late.
 [[nodiscard]] runtime::Task<Result<failover::LinkEnds>> find_late_starts(
     ClusterClient& primary, failover::LinkEnds starts, Duration timeout
 );

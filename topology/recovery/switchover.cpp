@@ -2,6 +2,7 @@
 
 #include "common/client/admin_cluster.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/config/log_start.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/mirror.hpp"
@@ -172,6 +173,9 @@ Error has_stale_copies(const SwitchoverPlan& plan) {
                        link.from.value + ". Nothing was changed.\n";
     for (const OldCopy& copy : plan.stale_copies)
         text += "  " + copy.topic + ": up to " + count_text(copy.records) + " records\n";
+    if (config::follows_log_start(link.pair, link.topic_policy))
+        text += "If " + link.from.value + " has lost them to a snapshot instead, salvage them: " +
+                SuggestedCommand{"pair rejoin", {link.pair}}.text() + "\n";
     const SuggestedCommand command =
         link.pair.empty() ? SuggestedCommand{"link switchover", {link.name.value}}
                           : SuggestedCommand{"pair switchover", {link.pair, link.to.value}};

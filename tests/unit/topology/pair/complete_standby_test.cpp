@@ -40,6 +40,8 @@ Task<void> fail_over_from_lone_korea(ThreeSites& sites) {
     co_await sites.apply("korea", &SiteProcess::start);
     co_await sites.sleep(10s);
     co_await reconnect(sites);
+    EXPECT_THAT((co_await sites.status()).sync.reason, HasSubstr("since the failover"))
+        << "writers have waited for a cluster that has not rejoined";
 }
 
 // Returns the text of the plan.
@@ -79,6 +81,26 @@ TEST(CompleteStandby, GetsBackWhatOnlyTheOldPrimaryTrimmedOrDeleted) {
         const auto leader = must(co_await sites.cluster("korea").leader(kOrders, sites.soon()));
         co_await sites.apply("korea-" + std::to_string(leader.broker.value), &SiteProcess::crash);
         EXPECT_EQ(co_await values_at(sites, "korea", kOrders), (Texts{"one", "two"}));
+    });
+}
+
+TEST(CompleteStandby, GetsBackWhatOnlyTheOldPrimaryCompacted) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await configure_orders(sites, "korea", "segment.ms", "1000"));
+        const Texts values{"one", "two", "three"};
+        client::Producer producer(sites.cluster("korea"), {});
+        for (const std::string& value : values) {
+            co_await sites.sleep(2s);
+            const auto record = kafka::text_record("key", value, sites.world().wall());
+            must(co_await producer.send(kOrders.topic, kOrders.partition, record, sites.soon()));
+        }
+        co_await producer.stop();
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        must(co_await configure_orders(sites, "korea", "cleanup.policy", "compact"));
+        while (co_await values_at(sites, "korea", kOrders) == values) co_await sites.sleep(1s);
+        co_await fail_over_from_lone_korea(sites);
+        co_await rejoin_pair(sites, "tokyo");
+        EXPECT_EQ(co_await values_at(sites, "korea", kOrders), values);
     });
 }
 
