@@ -87,7 +87,7 @@ TEST(CompleteStandby, GetsBackWhatOnlyTheOldPrimaryTrimmedOrDeleted) {
 TEST(CompleteStandby, GetsBackWhatOnlyTheOldPrimaryCompacted) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         must(co_await configure_orders(sites, "korea", "segment.ms", "1000"));
-        const Texts values{"one", "two", "three"};
+        const Texts values{"one", "two", "three", "four", "five"};
         client::Producer producer(sites.cluster("korea"), {});
         for (const std::string& value : values) {
             co_await sites.sleep(2s);
