@@ -150,6 +150,12 @@ Task<Status> list_one(Services& services, OffsetQuery query, OffsetAnswer* answe
     if (query.version == 0) {
         co_return co_await look_up_old_style(partition, query.partition, end, answer);
     }
+    // A pair's standby would follow the loss like a trim, and it has the only copy.
+    if (query.reader.sees_unconfirmed && query.partition.timestamp == kafka::kEarliestTimestamp &&
+        partition->log().lacks_first_segments()) {
+        at_offset(*answer, *partition, Offset(0));
+        co_return Status{};
+    }
     co_return co_await look_up_offset(partition, query.partition.timestamp, end, answer);
 }
 

@@ -216,7 +216,9 @@ class SyncDecision {
                     SyncPhase::kJoining, "the standby lost records of " + report->shrunk_partition
                 );
         if (std::ranges::any_of(reports_, &SyncReport::needs_join))
-            return enter(SyncPhase::kJoining, "the standby has restarted, and is being checked");
+            return enter(
+                SyncPhase::kJoining, "the standby has restarted or is damaged, and is being checked"
+            );
         return give_up().value_or(state_);
     }
 

@@ -160,6 +160,8 @@ Task<Status> PartitionLog::Inner::restart_at(Offset start) {
     end = durable = log_start = start;
     note_durable_change();
     rewritten_to = written_point = start;
+    lacks_first_segments = false;
+    replayed_damage.reset();
     trust_to(start);
     sync_requested = start;
     // The new segment may need the space and the inodes of the old ones.

@@ -52,6 +52,8 @@ kafka::MirrorPositionsResponse::Partition position_of(
     answer.log_end_offset = partition->log_end();
     answer.high_watermark = partition->high_watermark();
     answer.is_final = pair_switches_over && rests_in_switchover(*partition);
+    answer.is_damaged = partition->damage().has_value();
+    if (!partition->config().cleanup_compact) answer.gaps_below = partition->log().rewritten_end();
     // Of the last record; this broker's own newer epochs mean nothing to the source.
     if (partition->log_end() > Offset(0))
         answer.last_leader_epoch = partition->log().epochs().epoch_at(partition->log_end() - 1);
@@ -71,6 +73,7 @@ kafka::MirrorPositionsResponse::Partition position_of(
 Task<Result<Offset>> first_retained_below(PartitionPtr partition, Offset end, WallTime now) {
     const Offset start = partition->log_start();
     if (start >= end) co_return start;
+    if (partition->damage()) co_return end;  // it must not replace a copy
     const TopicConfig config = partition->config();
     SEALANE_CO_TRY(
         const auto read, co_await partition->read(start, 1, true, Partition::UpTo::kLogEnd)

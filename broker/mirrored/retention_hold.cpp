@@ -74,14 +74,28 @@ Task<Result<std::size_t>> RetentionHold::expire(PartitionPtr partition, WallTime
     co_return gone;
 }
 
-// A standby's own default must not compact what the primary keeps.
+bool RetentionHold::has_current_settings(const std::string& link) const {
+    constexpr Duration kMarkRisesWithin = 10s;
+    constexpr Duration kSettingsArriveWithin = 10s;
+    const std::int64_t mark =
+        stored_sync_state(*broker_.metadata.image(), kPrimarySyncFamily, link).mark;
+    if (mark == 0) return true;  // the primary is an earlier version
+    const Instant now = broker_.world.now();
+    Contact& contact = contacts_.try_emplace(link, Contact{mark}).first->second;
+    if (mark != contact.mark) contact = {mark, contact.since.value_or(now), now};
+    if (now - contact.last > kMarkRisesWithin) contact.since.reset();
+    return contact.since && now - *contact.since >= kSettingsArriveWithin;
+}
+
+// Neither a standby's outdated setting nor its own default may compact what the primary keeps.
 bool RetentionHold::may_compact(const Partition& partition) const {
     if (awaits_primary(partition)) return false;
     const auto image = broker_.metadata.image();
     const LinkTable& links = links_.at(image);
     const auto topic = image->topic(partition.id().topic);
-    return topic == nullptr || !follows_log_start(links, topic->name) ||
-           may_compact_copy(*image, links.owner_of(topic->name)->name, *topic, partition.config());
+    if (topic == nullptr || !follows_log_start(links, topic->name)) return true;
+    const std::string& link = links.owner_of(topic->name)->name;
+    return has_current_settings(link) && may_compact_copy(*image, link, *topic, partition.config());
 }
 
 // Any replica may lead later, so both holds come from the metadata, which followers have too. It

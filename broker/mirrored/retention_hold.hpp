@@ -22,6 +22,13 @@ class RetentionHold final : public runtime::MetricSource {
     void collect(runtime::MetricSink& sink) const override;
 
  private:
+    // A standby hears its primary as long as the primary's mark rises.
+    struct Contact {
+        std::int64_t mark = 0;
+        std::optional<Instant> since = std::nullopt;
+        Instant last = {};
+    };
+    [[nodiscard]] bool has_current_settings(const std::string& link) const;
     [[nodiscard]] bool awaits_primary(const Partition& partition) const;
     // Below it every link has what it takes; nothing: no link waits for the partition.
     [[nodiscard]] std::optional<Offset> carried(const Partition& partition) const;
@@ -30,6 +37,7 @@ class RetentionHold final : public runtime::MetricSource {
     runtime::Log log_;
     mutable HoldView view_;
     mutable LinkView links_;
+    mutable std::map<std::string, Contact> contacts_;  // by link
     double waits_ = 1;  // how much of a log may: less while the disk runs full
 };
 

@@ -4,6 +4,7 @@
 #include "broker/api/topic_creation.hpp"
 #include "broker/failover/fence.hpp"
 #include "broker/failover/lease.hpp"
+#include "broker/failover/standby.hpp"
 #include "broker/failover/standby_restart.hpp"
 #include "broker/failover/sync_table.hpp"
 #include "broker/metadata/retired_topic_ids.hpp"
@@ -261,6 +262,18 @@ void Pair::encode_view(PairRole role) {
         !role_.is_primary && std::ranges::any_of(config().links, [this](const std::string& link) {
             return standby_restart(*image_, link) == StandbyRestart::kNeedsJoin;
         });
+    const auto is_damaged_copy = [this](const auto& entry) {
+        return entry.second->damage() && entry.second->leads() &&
+               std::ranges::any_of(
+                   config().links,
+                   [&](const std::string& link) {
+                       return is_synchronous_copy(*image_, link, entry.first.topic);
+                   }
+               ) &&
+               follows_log_start(LinkTable::of(*image_), entry.first.topic);
+    };
+    if (!role_.is_primary && std::ranges::any_of(services_.partitions.all(), is_damaged_copy))
+        view.needs_join = true;
     view.certificate_is_invalid = own_view_has_invalid_certificate_ = certificate_.is_invalid();
     view.is_impaired = own_view_is_impaired_ = !health_.blocked().text.empty();
     auto bytes = kafka::encode(view, 0);

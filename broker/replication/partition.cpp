@@ -363,6 +363,7 @@ Task<Status> Partition::restart_at(Offset start) {
     high_watermark_ = start;
     remember_committed(checkpointed_commit_);
     leadership_.on_cut(start);
+    if (replica_count() < 2) damage_.reset();  // otherwise its repair has begun
     notify();
     co_return Status{};
 }

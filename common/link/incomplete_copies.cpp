@@ -7,8 +7,12 @@ using runtime::Task;
 namespace {
 
 // `retained` is the response to kafka::kRetainedRecords.
-bool keeps_records_below(const kafka::PartitionDigestResponse& retained, Offset end) {
-    return retained.digest.empty() && retained.log_start_offset < end;
+bool keeps_more(
+    const kafka::PartitionDigestResponse& retained, const kafka::MirrorLinkEnd& intact
+) {
+    const Offset first = retained.log_start_offset;
+    return retained.digest.empty() && first < intact.end_offset &&
+           (first < intact.start_offset || retained.rewritten_to < intact.end_offset);
 }
 
 }  // namespace
@@ -27,6 +31,7 @@ Task<Status> mark_incomplete_copies(
     SEALANE_CO_TRY(const Digests copies, co_await own.digests(ranges, timeout));
     for (std::size_t i = 0; i < cuts.size(); ++i) {
         ranges[i].from = kafka::kRetainedRecords;
+        ranges[i].end.start_offset = copies[i].log_start_offset;
         ranges[i].end.end_offset = std::min(
             cuts[i]->end_offset, std::max(copies[i].log_start_offset, copies[i].rewritten_to)
         );
@@ -35,16 +40,19 @@ Task<Status> mark_incomplete_copies(
     for (std::size_t i = 0; i < cuts.size(); ++i) {
         const Offset whole_from = ranges[i].end.end_offset;
         const Offset first = retained.at(i).log_start_offset;
-        const bool starts_late =
-            keeps_records_below(retained[i], std::min(copies[i].log_start_offset, whole_from));
-        const bool has_compacted_alone =
-            keeps_records_below(retained[i], whole_from) && retained[i].rewritten_to < whole_from;
         // Only an empty log can continue inside a batch, where a primary's log may start.
         const bool shares_nothing = first == cuts[i]->end_offset && whole_from < first;
-        if (starts_late || shares_nothing || has_compacted_alone)
+        if (shares_nothing || keeps_more(retained[i], ranges[i].end))
             cuts[i]->start_offset = kafka::kCopyAgain;
     }
     co_return Status{};
+}
+
+kafka::MirrorLinkEnd intact_start_of(
+    const std::string& topic, const kafka::MirrorPositionsResponse::Partition& log
+) {
+    const Offset start = log.is_damaged ? log.high_watermark : log.log_start_offset;
+    return {topic, log.partition_index, std::max(start, log.gaps_below), {}, kNoOffset, start};
 }
 
 Task<Result<failover::LinkEnds>> find_late_starts(
@@ -57,7 +65,7 @@ Task<Result<failover::LinkEnds>> find_late_starts(
     SEALANE_CO_TRY(const Digests retained, co_await connected.digests(std::move(ranges), timeout));
     failover::LinkEnds late;
     for (std::size_t i = 0; i < starts.size(); ++i)
-        if (keeps_records_below(retained[i], starts[i].end_offset)) late.push_back(starts[i]);
+        if (keeps_more(retained[i], starts[i])) late.push_back(starts[i]);
     co_return late;
 }
 

@@ -3,6 +3,7 @@
 // appends, so they have to be copied again. Records beyond the primary's retention do not count,
 // because the clusters roll their segments at different offsets.
 
+#include "common/kafka/messages/mirror_append.hpp"
 #include "common/link/new_primary.hpp"
 
 namespace sealane::client {
@@ -15,7 +16,12 @@ namespace sealane::client {
     Duration timeout
 );
 
-// Returns those log starts of a standby that are too late.
+// A standby's log is of no use below `start_offset`, and may have gaps below `end_offset`.
+[[nodiscard]] kafka::MirrorLinkEnd intact_start_of(
+    const std::string& topic, const kafka::MirrorPositionsResponse::Partition& log
+);
+
+// Returns those intact starts below which the primary keeps more.
 [[nodiscard]] runtime::Task<Result<failover::LinkEnds>> find_late_starts(
     ClusterClient& primary, failover::LinkEnds starts, Duration timeout
 );

@@ -3,6 +3,7 @@
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/config/name_scope.hpp"
+#include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/incomplete_copies.hpp"
 #include "common/link/leases.hpp"
@@ -44,9 +45,10 @@ Task<Result<std::vector<LeaderEpoch>>> coordinator_epochs(
 Task<Status> check_standby_starts(HalfContext& context, const ChangesApplied& response) {
     const kafka::TopicPatterns scope{context.half.topics_include, context.half.topics_exclude};
     failover::LinkEnds starts;
-    for (const Changes::LogStart& start : response.later_starts)
-        if (config::covers_topic(scope, start.topic))
-            starts.push_back({start.topic, start.partition, start.offset});
+    for (const kafka::MirrorLinkEnd& start : response.later_starts)
+        if (config::covers_topic(scope, start.topic) ||
+            config::is_log_of_pair(start.topic, context.half.pair))
+            starts.push_back(start);
     if (starts.empty()) co_return Status{};
     SEALANE_CO_TRY(
         const auto late,
@@ -55,8 +57,8 @@ Task<Status> check_standby_starts(HalfContext& context, const ChangesApplied& re
     if (late.empty()) co_return Status{};
     co_return fail(
         ErrorCode::kBusy,
-        "the standby lacks the first records of " + late.front().topic +
-            "; run: sealane pair rejoin " + context.half.pair
+        "the standby lacks records of " + late.front().topic + "; run: sealane pair rejoin " +
+            context.half.pair
     );
 }
 

@@ -2,6 +2,7 @@
 
 #include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/link/incomplete_copies.hpp"
 #include "mirror/link/changed_names.hpp"
 #include "mirror/target/target_leaders.hpp"
 
@@ -17,10 +18,8 @@ constexpr Duration kCheckChangesEvery = 25ms;
 constexpr std::size_t kMostSessionTasks = 1024;
 
 // The primary may remember confirmations from before the standby was restored from a snapshot.
-// Returns the log starts that are later than the primary's.
-Task<Result<std::vector<Changes::LogStart>>> check_joining_logs(
-    LinkBoard& board, const Changes& frame
-) {
+// Returns the intact starts that are later than the primary's.
+Task<Result<failover::LinkEnds>> check_joining_logs(LinkBoard& board, const Changes& frame) {
     std::set<TopicPartition> asked;
     std::map<TopicPartition, Offset> confirmed;
     for (const auto& [key, carried] : board.copies) {
@@ -45,15 +44,16 @@ Task<Result<std::vector<Changes::LogStart>>> check_joining_logs(
     std::map<TopicPartition, Offset> starts;
     for (const Changes::LogStart& start : frame.log_starts)
         starts[{start.topic, start.partition}] = start.offset;
-    std::vector<Changes::LogStart> later;
+    failover::LinkEnds later;
     for (const auto& [partition, end] : confirmed) {
         const auto found = positions.partitions.find(partition);
         if (found == positions.partitions.end() || found->second.error_code != ErrorCode::kNone ||
             found->second.log_end_offset < end)
             co_return fail(ErrorCode::kBusy, partition.to_string() + " may lack confirmed records");
-        const Offset start = found->second.log_start_offset;
-        if (board.follows_log_start() && start > starts.try_emplace(partition, 0).first->second)
-            later.push_back({partition.topic, partition.partition, start, {}});
+        auto intact = client::intact_start_of(partition.topic, found->second);
+        if (board.follows_log_start() &&
+            intact.end_offset > starts.try_emplace(partition, 0).first->second)
+            later.push_back(std::move(intact));
     }
     co_return later;
 }

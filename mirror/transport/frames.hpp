@@ -754,8 +754,8 @@ struct ChangesApplied {
     static constexpr auto kSchema = frame_schema("ChangesApplied", 54);
     std::int64_t round = 0;
     std::optional<std::string> error;  // null: the standby has committed the changes
-    // In a join: the standby's log starts that are later than the primary's.
-    std::vector<Changes::LogStart> later_starts = {};
+    // In a join: each client::intact_start_of() that is later than the primary's log start.
+    std::vector<kafka::MirrorLinkEnd> later_starts = {};
 
     static void fields(auto& io, auto& m) {
         io.field("Round", m.round, kafka::Since{0});

@@ -276,13 +276,15 @@ Task<Result<StandbyLogs>> read_standby_logs(
         if (end) logs[id].last_epoch = *end;
     if (!config::follows_log_start(link.pair, link.topic_policy)) co_return logs;
     failover::LinkEnds starts;
+    std::map<TopicPartition, Offset> at_source;
     for (const LinkPartitionStatus& one : state.partitions)
-        if (const auto log = logs.find(one.source);
-            log != logs.end() &&
-            log->second.copy.log_start_offset > std::max(one.source_start, Offset(0)))
-            starts.push_back(
-                {one.source.topic, one.source.partition, log->second.copy.log_start_offset}
-            );
+        at_source[one.source] = std::max(one.source_start, Offset(0));
+    for (const auto& [id, log] : logs) {
+        auto intact = client::intact_start_of(id.topic, log.copy);
+        if (log.has_original && source.metadata().leader(id) &&
+            intact.end_offset > at_source.try_emplace(id, 0).first->second)
+            starts.push_back(std::move(intact));
+    }
     SEALANE_CO_TRY(
         const auto late,
         co_await client::find_late_starts(
@@ -305,13 +307,15 @@ Task<Result<std::string>> find_diverged_partition(
         const auto logs, co_await read_standby_logs(source, target, link, state, deadline)
     );
     for (const auto& [id, log] : logs) {
+        if (log.starts_late && log.copy.is_damaged)
+            co_return concat(id.to_string(), ": damaged at ", link.to.value, ". To copy it again");
         if (log.starts_late)
             co_return concat(
                 id.to_string(),
                 ": ",
                 link.to.value,
-                " lacks the records before offset ",
-                log.copy.log_start_offset.value,
+                " lacks records before offset ",
+                client::intact_start_of(id.topic, log.copy).end_offset.value,
                 ", which ",
                 link.from.value,
                 " keeps. To copy them"

@@ -1,8 +1,10 @@
 #include "topology/links/pair_status.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/client/admin_cluster.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/failover/lost_successor.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
 #include "topology/links/current_primary.hpp"
@@ -141,6 +143,28 @@ std::string problem_of_broker(
     return {};
 }
 
+// The link's status reports a damaged log of the standby.
+Task<std::string> damage_at_primary(
+    client::ClusterClient& cluster, BrokerId broker, const Pair& pair, std::string standby
+) {
+    client::ClusterAdmin admin(cluster);
+    const auto conditions =
+        co_await admin.conditions(broker, cluster.world().now() + kPairBrokerTimeout);
+    if (!conditions) co_return "";
+    for (const client::BrokerCondition& one : *conditions) {
+        if (one.kind != kafka::condition::kLogDamaged) continue;
+        for (const auto& [topic, index] : one.partitions) {
+            const TopicPartition log{topic, index};
+            const auto leader = cluster.metadata().leader(log);
+            if (pair.topics.selects(topic) && leader && leader->broker == broker)
+                co_return log.to_string() + " is damaged at the primary, so " + standby +
+                    " may have the only intact copy. Do not accept the loss; run: " +
+                    SuggestedCommand{"pair switchover", {pair.name.value, standby}}.text();
+        }
+    }
+    co_return "";
+}
+
 // Brokers with the same problem share a line.
 Task<void> check_pair_brokers(
     ClusterPool& pool,
@@ -170,9 +194,11 @@ Task<void> check_pair_brokers(
             if (side == facts.primary) facts.reports.push_back(response->sync);
             if (side != facts.primary) facts.noted_at_standby = response->primary_sync;
         }
-        const std::string problem = problem_of_broker(
+        std::string problem = problem_of_broker(
             response, pair, name == status.primary, pair.clusters.at(1 - side).value
         );
+        if (problem.empty() && name == status.primary)
+            problem = co_await damage_at_primary(**cluster, broker, pair, status.standby);
         if (problem.empty()) continue;
         std::string& brokers = brokers_by_problem[problem];
         brokers += (brokers.empty() ? "" : ", ") + name + "-" + std::to_string(broker.value);

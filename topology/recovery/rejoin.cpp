@@ -1,8 +1,11 @@
 #include "topology/recovery/rejoin.hpp"
 
+#include "common/base/text.hpp"
+#include "common/client/list_offsets.hpp"
 #include "common/config/log_start.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/link/incomplete_copies.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -192,6 +195,56 @@ std::string rejoin_topic_text(const RejoinTopic& topic, const Link& reverse) {
     return "";
 }
 
+// A trim looks like an expiry under a retention that the failover has reverted, so only the
+// operator knows whether these records are still wanted.
+Task<Status> name_followed_deletions(ClusterPool& pool, RejoinPlan& plan, Instant deadline) {
+    if (!config::follows_log_start(plan.back.pair, plan.back.topic_policy)) co_return Status{};
+    SEALANE_CO_TRY(client::ClusterClient* const old_primary, pool.get(plan.link.from.value));
+    SEALANE_CO_TRY(client::ClusterClient* const new_primary, pool.get(plan.link.to.value));
+    std::map<TopicPartition, client::StartAt> asked;
+    for (const kafka::MirrorLinkEnd& cut : plan.cuts)
+        if (cut.end_offset > Offset(0))
+            asked[{cut.topic, cut.partition_index}] = client::StartAt::earliest();
+    const auto starts =
+        co_await client::list_offsets(*new_primary, std::move(asked), false, deadline);
+    failover::LinkEnds moved;
+    for (kafka::MirrorLinkEnd end : plan.common) {
+        const auto found = starts.find({end.topic, end.partition_index});
+        if (found == starts.end()) continue;
+        SEALANE_CO_TRY(const auto start, found->second);
+        if (start.offset <= std::max(end.start_offset, Offset(0))) continue;
+        end.start_offset = end.end_offset = std::min(end.end_offset, start.offset);
+        moved.push_back(std::move(end));
+    }
+    SEALANE_CO_TRY(
+        const auto kept,
+        co_await client::find_late_starts(
+            *old_primary, std::move(moved), deadline - pool.world().now()
+        )
+    );
+    for (const kafka::MirrorLinkEnd& end : kept)
+        plan.differences.push_back(concat(
+            "WARNING: ",
+            plan.link.to.value,
+            " has trimmed or expired ",
+            end.topic,
+            "-",
+            end.partition_index.value,
+            " below offset ",
+            end.end_offset.value,
+            " since it took over. ",
+            plan.link.from.value,
+            " has the last copy of those records, and deletes it without a salvage. To keep them, "
+            "first run: ",
+            SuggestedCommand{
+                "topic consume",
+                {end.topic},
+                {{"cluster", plan.link.from.value}, {"exit"}, {"output", "json"}}
+            }.text()
+        ));
+    co_return Status{};
+}
+
 Task<Result<RejoinPlan>> plan_rejoin_after(
     client::RejoinAfter after, ClusterPool& pool, const Link& link, Instant deadline
 ) {
@@ -265,7 +318,9 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
     if (link.pair.empty() || !may_follow) co_return plan;
     for (const Link* outward : {reverse_link(pool.topology(), link), &link}) {
         if (outward == nullptr) continue;
-        SEALANE_CO_TRY(auto standby, co_await plan_standby_rejoin(pool, *outward, timeout));
+        auto planned = co_await plan_standby_rejoin(pool, *outward, timeout);
+        if (!planned) co_return fail(with_disk_advice(fail(planned.error()), link).error());
+        auto& standby = *planned;
         if (standby && (!plan || standby->stage == Stage::kNotBegun)) co_return *std::move(standby);
     }
     co_return plan;
@@ -283,6 +338,8 @@ Task<void> add_differences(ClusterPool& pool, RejoinPlan& plan, Instant deadline
     } else {
         plan.differences = {"settings and groups were not compared: " + found.error().to_string()};
     }
+    if (const Status named = co_await name_followed_deletions(pool, plan, deadline); !named)
+        plan.differences.push_back("log starts were not compared: " + named.error().to_string());
 }
 
 Task<Result<RejoinOutcome>> run_rejoin(
@@ -362,7 +419,7 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
         if (cut.start_offset == kafka::kCopyAgain)
             text += "  " + TopicPartition{cut.topic, cut.partition_index}.to_string() +
                     " is emptied at " + old +
-                    " and copied again, because the clusters have deleted different records\n";
+                    " and copied again, because its older records differ\n";
     for (const std::string& line : plan.differences) text += "  " + line + "\n";
     if (is_standby_rejoin(plan))
         return text + old + " is truncated to what it shares with " + now +

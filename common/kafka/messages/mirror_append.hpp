@@ -73,6 +73,9 @@ struct MirrorPositionsResponse {
         // A drill or a migration wave has taken the topic out of the link. Clients may have written
         // to it since, so the log end is no position in the source's log.
         bool is_split_off = false;
+        bool is_damaged = false;
+        // The topic is not compacted, but its log may have gaps below this offset.
+        Offset gaps_below{0};
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
             io.field("ErrorCode", m.error_code, Since{0});
@@ -83,6 +86,8 @@ struct MirrorPositionsResponse {
             io.field("Origins", m.origins, Since{0});
             io.field("IsFinal", m.is_final, Since{0}, Tagged{45});
             io.field("IsSplitOff", m.is_split_off, Since{0}, Tagged{46});
+            io.field("IsDamaged", m.is_damaged, Since{0}, Tagged{53});
+            io.field("GapsBelow", m.gaps_below, Since{0}, Tagged{54});
         }
         friend bool operator==(const Partition&, const Partition&) = default;
     };

@@ -48,7 +48,8 @@ Task<void> fail_over_from_lone_korea(ThreeSites& sites) {
 Task<std::string> rejoin_pair(ThreeSites& sites, std::string primary) {
     const Link& link =
         *sites.topology.find_link(primary == "tokyo" ? "korea->tokyo" : "tokyo->korea");
-    const auto plan = must(co_await plan_rejoin(*sites.pool, link, sites.soon()));
+    auto plan = must(co_await plan_rejoin(*sites.pool, link, sites.soon()));
+    co_await add_differences(*sites.pool, plan, sites.soon());
     must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
     co_await await_sync_from(sites, primary);
     EXPECT_EQ(
@@ -84,22 +85,76 @@ TEST(CompleteStandby, GetsBackWhatOnlyTheOldPrimaryTrimmedOrDeleted) {
     });
 }
 
+// Writes values of one key into several segments.
+Task<Texts> write_segments(ThreeSites& sites) {
+    must(co_await configure_orders(sites, "korea", "segment.ms", "1000"));
+    Texts values{"one", "two", "three", "four", "five"};
+    client::Producer producer(sites.cluster("korea"), {});
+    for (const std::string& value : values) {
+        co_await sites.sleep(2s);
+        const auto record = kafka::text_record("key", value, sites.world().wall());
+        must(co_await producer.send(kOrders.topic, kOrders.partition, record, sites.soon()));
+    }
+    co_await producer.stop();
+    co_return values;
+}
+
+TEST(CompleteStandby, DoesNotCompactUnderAnOutdatedPolicy) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await configure_orders(sites, "korea", "min.compaction.lag.ms", "20000"));
+        must(co_await configure_orders(sites, "korea", "cleanup.policy", "compact"));
+        const Texts values = co_await write_segments(sites);
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        must(co_await configure_orders(sites, "korea", "cleanup.policy", "delete"));
+        co_await sites.apply("tokyo-1", &SiteProcess::start);
+        co_await sites.sleep(35s);
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), values);
+        must(co_await configure_orders(sites, "korea", "cleanup.policy", "compact"));
+        co_await sites.apply("tokyo-m", &SiteProcess::start);
+        co_await sites.sleep(45s);
+        EXPECT_NE(co_await values_at(sites, "tokyo", kOrders), values);
+    });
+}
+
+TEST(CompleteStandby, MakesUpForASegmentThatEitherClusterHasLost) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const Texts values = co_await write_segments(sites);
+        for (const char* advice : {"pair switchover shop tokyo", "damaged at korea"}) {
+            co_await sites.apply("korea-1", &SiteProcess::crash);
+            must(sites.disk("korea-1").remove(
+                "/var/lib/sealane/korea-1/orders-0/00000000000000000000.log"
+            ));
+            co_await sites.apply("korea-1", &SiteProcess::start);
+            co_await sites.sleep(10s);
+            const PairStatus status = co_await sites.status();
+            EXPECT_THAT(pair_status_text({status}), HasSubstr(advice));
+            if (status.primary == "korea") {
+                const auto plan =
+                    must(co_await plan_switchover(*sites.pool, link_to_tokyo(sites), sites.soon()));
+                must(co_await run_switchover(*sites.pool, plan, 30s));
+            } else {
+                EXPECT_NE(status.sync.state, SyncHealth::kInSync);
+            }
+            co_await rejoin_pair(sites, "tokyo");
+            EXPECT_EQ(co_await values_at(sites, "korea", kOrders), values);
+        }
+    });
+}
+
 TEST(CompleteStandby, GetsBackWhatOnlyTheOldPrimaryCompacted) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
-        must(co_await configure_orders(sites, "korea", "segment.ms", "1000"));
-        const Texts values{"one", "two", "three", "four", "five"};
-        client::Producer producer(sites.cluster("korea"), {});
-        for (const std::string& value : values) {
-            co_await sites.sleep(2s);
-            const auto record = kafka::text_record("key", value, sites.world().wall());
-            must(co_await producer.send(kOrders.topic, kOrders.partition, record, sites.soon()));
-        }
-        co_await producer.stop();
+        const TopicPartition trimmed = co_await add_topic(sites, "korea", "orders2");
+        co_await write_at_korea(sites, {"trimmed"}, trimmed);
+        const Texts values = co_await write_segments(sites);
         co_await sites.apply("tokyo", &SiteProcess::crash);
         must(co_await configure_orders(sites, "korea", "cleanup.policy", "compact"));
         while (co_await values_at(sites, "korea", kOrders) == values) co_await sites.sleep(1s);
         co_await fail_over_from_lone_korea(sites);
-        co_await rejoin_pair(sites, "tokyo");
+        must(co_await trim_at(sites, "tokyo", trimmed, 1));
+        EXPECT_THAT(
+            co_await rejoin_pair(sites, "tokyo"),
+            HasSubstr("tokyo has trimmed or expired orders2-0 below offset 1")
+        );
         EXPECT_EQ(co_await values_at(sites, "korea", kOrders), values);
     });
 }
