@@ -147,16 +147,17 @@ std::string problem_of_broker(
 Task<std::string> damage_at_primary(
     client::ClusterClient& cluster, BrokerId broker, const Pair& pair, std::string standby
 ) {
+    const Instant deadline = cluster.world().now() + kPairBrokerTimeout;
     client::ClusterAdmin admin(cluster);
-    const auto conditions =
-        co_await admin.conditions(broker, cluster.world().now() + kPairBrokerTimeout);
+    const auto conditions = co_await admin.conditions(broker, deadline);
     if (!conditions) co_return "";
     for (const client::BrokerCondition& one : *conditions) {
         if (one.kind != kafka::condition::kLogDamaged) continue;
         for (const auto& [topic, index] : one.partitions) {
             const TopicPartition log{topic, index};
-            const auto leader = cluster.metadata().leader(log);
-            if (pair.topics.selects(topic) && leader && leader->broker == broker)
+            if (!pair.topics.selects(topic)) continue;
+            const auto leader = co_await cluster.leader(log, deadline);
+            if (leader && leader->broker == broker)
                 co_return log.to_string() + " is damaged at the primary, so " + standby +
                     " may have the only intact copy. Do not accept the loss; run: " +
                     SuggestedCommand{"pair switchover", {pair.name.value, standby}}.text();

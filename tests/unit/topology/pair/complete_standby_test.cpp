@@ -119,25 +119,27 @@ TEST(CompleteStandby, DoesNotCompactUnderAnOutdatedPolicy) {
 TEST(CompleteStandby, MakesUpForASegmentThatEitherClusterHasLost) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         const Texts values = co_await write_segments(sites);
-        for (const char* advice : {"pair switchover shop tokyo", "damaged at korea"}) {
-            co_await sites.apply("korea-1", &SiteProcess::crash);
-            must(sites.disk("korea-1").remove(
-                "/var/lib/sealane/korea-1/orders-0/00000000000000000000.log"
+        const auto lose_segment = [&sites](std::string host) -> Task<PairStatus> {
+            co_await sites.apply(host, &SiteProcess::crash);
+            must(sites.disk(host).remove(
+                "/var/lib/sealane/" + host + "/orders-0/00000000000000000000.log"
             ));
-            co_await sites.apply("korea-1", &SiteProcess::start);
+            co_await sites.apply(host, &SiteProcess::start);
             co_await sites.sleep(10s);
-            const PairStatus status = co_await sites.status();
-            EXPECT_THAT(pair_status_text({status}), HasSubstr(advice));
-            if (status.primary == "korea") {
-                const auto plan =
-                    must(co_await plan_switchover(*sites.pool, link_to_tokyo(sites), sites.soon()));
-                must(co_await run_switchover(*sites.pool, plan, 30s));
-            } else {
-                EXPECT_NE(status.sync.state, SyncHealth::kInSync);
-            }
-            co_await rejoin_pair(sites, "tokyo");
-            EXPECT_EQ(co_await values_at(sites, "korea", kOrders), values);
-        }
+            co_await reconnect(sites);
+            co_return co_await sites.status();
+        };
+        PairStatus status = co_await lose_segment("tokyo-1");
+        EXPECT_THAT(pair_status_text({status}), HasSubstr("damaged at tokyo"));
+        EXPECT_NE(status.sync.state, SyncHealth::kInSync);
+        co_await rejoin_pair(sites, "korea");
+        status = co_await lose_segment("korea-1");
+        EXPECT_THAT(pair_status_text({status}), HasSubstr("pair switchover shop tokyo"));
+        const auto plan =
+            must(co_await plan_switchover(*sites.pool, link_to_tokyo(sites), sites.soon()));
+        must(co_await run_switchover(*sites.pool, plan, 30s));
+        co_await await_sync_from(sites, "tokyo");
+        EXPECT_EQ(co_await values_at(sites, "korea", kOrders), values);
     });
 }
 
