@@ -223,8 +223,10 @@ Result<WitnessDecision> PairWitness::claim_if_in_sync(
         mark_out_of_sync(known, "the standby knows of a later state than the witness", now_);
     known.standby_id = claim.standby_id;
     known.leases_given = std::max(known.leases_given, standby_.leases_given);
-    // A rebuilt witness gets the hold back. A standby cannot change one that the witness has.
-    if (record.hold.changed_ms < 0 && record.hold.since_ms < 0)
+    // A rebuilt or restored witness gets the hold back. A standby cannot change or end one.
+    const bool has_missed_hold =
+        standby_.hold.since_ms >= 0 && standby_.hold.changed_ms > record.hold.changed_ms;
+    if (record.hold.since_ms < 0 && (record.hold.changed_ms < 0 || has_missed_hold))
         record.hold = bounded_hold(standby_.hold);
     const std::int8_t verdict = verdict_on(record, link, claim);
     if (verdict == kafka::kVerdictWouldGrant && is_due) {

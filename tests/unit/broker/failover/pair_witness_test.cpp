@@ -173,7 +173,7 @@ TEST_F(PairWitnessTest, AStandbyFromASnapshotIsNotInSync) {
     EXPECT_EQ(forces(1), "records may be lost");
 }
 
-TEST_F(PairWitnessTest, TakesAHoldFromTheStandbyOnlyIfItWasRebuilt) {
+TEST_F(PairWitnessTest, TakesAHoldFromTheStandbyButNotItsEnd) {
     memory_.hold = commit(witness().hold("alice", "")).record.hold;
     image_ = {};
     EXPECT_EQ(in_sync(0, 4), "accepted");
@@ -182,6 +182,15 @@ TEST_F(PairWitnessTest, TakesAHoldFromTheStandbyOnlyIfItWasRebuilt) {
     EXPECT_EQ(watches(1), "would grant");
     commit(witness().hold("bob", ""));
     memory_.hold = {.changed_ms = INT64_MAX};
+    EXPECT_EQ(claims(1), "on hold");
+}
+
+TEST_F(PairWitnessTest, TakesAHoldFromTheStandbyThatItsSnapshotLacks) {
+    EXPECT_EQ(in_sync(0, 4), "accepted");
+    commit(witness().resume());
+    const auto snapshot = image_;
+    memory_.hold = commit(witness().hold("alice", "")).record.hold;
+    image_ = snapshot;
     EXPECT_EQ(claims(1), "on hold");
 }
 
