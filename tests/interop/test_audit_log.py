@@ -324,6 +324,8 @@ def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fa
     reader.until("sealane pair status", words)
     refused(reader, "sealane status --exit-code", words)
     refused(reader, "sealane drill run main --rehearse --baseline=1s --report=report", words)
+    if fault == "host":
+        refused(reader, "sealane pair switchover main west --yes", words)
     reader.do("sealane topology apply --yes")
     if fault == "subject":
         reader.until("sealane pair status", "keep that name; restart the process")

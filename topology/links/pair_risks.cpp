@@ -150,15 +150,24 @@ void add_witness_risks(const Topology& topology, const SiteRisks& witness, PairP
         );
 }
 
-// No application uses the standby's listeners before a failover, and each broker has its own files.
-Task<void> add_listener_risk(
-    ClusterPool& pool, const Pair& pair, std::size_t side, PairProtection& status, Instant deadline
+// A primary without any lease may be handing over, and the status names that expiry elsewhere.
+bool lacks_witness_lease(const SiteRisks& primary) {
+    return !primary.brokers.empty() && std::ranges::all_of(primary.brokers, [](const auto& entry) {
+        return entry.second.terms.witnessed && entry.second.witness_left_ms == 0 &&
+               entry.second.target_left_ms > 0;
+    });
+}
+
+}  // namespace
+
+Task<std::string> pair_listener_problem(
+    ClusterPool& pool, const Pair& pair, std::size_t side, Instant deadline
 ) {
     const client::ClientOptions options = pair_client_options(pool.topology(), pair, {}, side);
-    if (!options.tls) co_return;
+    if (!options.tls) co_return "";
     const runtime::TlsIdentity& tls = *options.tls;
     for (const std::string& file : {tls.ca_file, tls.certificate_file, tls.key_file})
-        if (!file.empty() && identity::stamp_of(file).size < 0) co_return;
+        if (!file.empty() && identity::stamp_of(file).size < 0) co_return "";
     deadline = std::min(deadline, pool.world().now() + 1s);
     std::string refusal;
     const auto try_broker = [&](runtime::Endpoint broker) -> Task<void> {
@@ -169,23 +178,11 @@ Task<void> add_listener_risk(
     co_await runtime::for_each_at_once<runtime::Endpoint>(
         pool.world(), options.bootstrap, try_broker
     );
-    if (!refusal.empty())
-        status.risks.push_back(
-            "a client cannot connect to the pair listener of " + pair.clusters.at(side).value +
-            ": " + refusal + "; renew the certificates with sealane domain issue " + tls.domain +
-            ", and run: " + SuggestedCommand{"topology apply"}.text()
-        );
+    if (refusal.empty()) co_return "";
+    co_return "a client cannot connect to the pair listener of " + pair.clusters.at(side).value +
+        ": " + refusal + "; renew the certificates with sealane domain issue " + tls.domain +
+        ", and run: " + SuggestedCommand{"topology apply"}.text();
 }
-
-// A primary without any lease may be handing over, and the status names that expiry elsewhere.
-bool lacks_witness_lease(const SiteRisks& primary) {
-    return !primary.brokers.empty() && std::ranges::all_of(primary.brokers, [](const auto& entry) {
-        return entry.second.terms.witnessed && entry.second.witness_left_ms == 0 &&
-               entry.second.target_left_ms > 0;
-    });
-}
-
-}  // namespace
 
 Task<void> add_latent_risks(
     ClusterPool& pool,
@@ -202,9 +199,11 @@ Task<void> add_latent_risks(
     const bool both_respond = !source.brokers.empty() && !standby.brokers.empty();
     add_site_risks(pool, source, both_respond, status);
     add_site_risks(pool, standby, both_respond, status);
-    if (!source.brokers.empty()) co_await add_listener_risk(pool, pair, primary, status, deadline);
-    if (!standby.brokers.empty())
-        co_await add_listener_risk(pool, pair, 1 - primary, status, deadline);
+    for (const std::size_t side : {primary, 1 - primary}) {
+        if ((side == primary ? source : standby).brokers.empty()) continue;
+        std::string problem = co_await pair_listener_problem(pool, pair, side, deadline);
+        if (!problem.empty()) status.risks.push_back(std::move(problem));
+    }
     if (!pair.witness) co_return;
     const SiteRisks witness = co_await ask(*pair.witness);
     add_site_risks(pool, witness, both_respond, status);

@@ -6,6 +6,12 @@
 
 namespace sealane::topology {
 
+// Tries a TLS handshake with each broker of one side, as a client of the pair. Returns the failure
+// and its remedy. Empty if there is none, or if this machine lacks the client's files.
+[[nodiscard]] runtime::Task<std::string> pair_listener_problem(
+    ClusterPool& pool, const Pair& pair, std::size_t side, Instant deadline
+);
+
 // Adds risks with their remedies: the primary lacks the witness's lease, a certificate needs
 // renewal, a mirror cannot reach a peer, or the witness has one mirror left. `primary` is an
 // index into Pair::clusters.

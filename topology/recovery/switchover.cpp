@@ -15,6 +15,7 @@
 #include "topology/links/link_lag.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_hold.hpp"
+#include "topology/links/pair_risks.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/final_offsets.hpp"
@@ -165,6 +166,19 @@ Task<Status> check_logs_are_online(ClusterPool& pool, const Link& link, const Li
         co_return fail(ErrorCode::kInvalidRequest, std::move(text));
     }
     co_return Status{};
+}
+
+// If both sides fail, the fault may lie in this machine's files, and a switchover does no harm.
+Task<Status> check_clients_can_follow(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Pair* pair = pool.topology().find_pair(link.pair);
+    if (pair == nullptr) co_return Status{};
+    const std::size_t standby = pair->clusters.at(0).value == link.to.value ? 0 : 1;
+    const std::string problem = co_await pair_listener_problem(pool, *pair, standby, deadline);
+    if (problem.empty()) co_return Status{};
+    const std::string at_primary =
+        co_await pair_listener_problem(pool, *pair, 1 - standby, deadline);
+    if (!at_primary.empty()) co_return Status{};
+    co_return fail(ErrorCode::kInvalidRequest, "nothing was changed, because " + problem);
 }
 
 Error has_stale_copies(const SwitchoverPlan& plan) {
@@ -322,6 +336,7 @@ Task<Result<SwitchoverPlan>> plan_switchover(
     const Status close = co_await check_close(pool, link, deadline);
     if (!close && pool.silent(link.from.value) != nullptr) co_return fail(close.error());
     SEALANE_CO_CHECK(co_await check_logs_are_online(pool, link, state));
+    SEALANE_CO_CHECK(co_await check_clients_can_follow(pool, link, deadline));
     if (!close) {
         SEALANE_CO_TRY(plan.stale_copies, co_await find_stale_copies(pool, link, state, deadline));
         if (plan.stale_copies.empty()) co_return fail(close.error());
