@@ -153,7 +153,7 @@ std::string restore_plan_text(
     text += table.text() + "\n";
     text += future_point_warning(plan.time, session.context.world.wall());
     for (const auto& [name, offsets] : target.replaced)
-        text += offsets == 0
+        text += offsets == 0 && !plan.choice.replaces_topics
                     ? "replace the existing topic " + name + ", which has never had a record\n"
                     : concat(
                           "replace the existing topic ",
