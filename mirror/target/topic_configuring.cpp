@@ -77,6 +77,28 @@ std::string refusal_text(const std::map<std::string, Error>& refused, const std:
     );
 }
 
+std::string unapplied_text(
+    const std::map<std::string, Error>& refused,
+    const std::vector<SettingChange>& lacking,
+    const TargetSettings& settings,
+    const std::string& cluster
+) {
+    if (lacking.empty()) return refusal_text(refused, cluster);
+    const auto& [name, value] = lacking.front();
+    return concat(
+        cluster,
+        " would delete records early, because ",
+        name,
+        " is ",
+        settings.at(name).value,
+        " there instead of ",
+        *value,
+        "; ",
+        refused.contains(name) ? refusal_text(refused, cluster)
+                               : "change it, or exclude or override it in the link's topic_config"
+    );
+}
+
 }  // namespace
 
 // Even a link without `sync` gives a topic that it creates the source's settings.
@@ -192,24 +214,9 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
     const TargetSettings after = with_changes(there, changes);
     const std::vector<SettingChange> lacking = to_retain(asked, after);
     board_.topics[topic.name].may_lose_records = !lacking.empty();
-    std::string unapplied = refusal_text(refused, half.cluster);
-    if (!lacking.empty()) {
-        const auto& [name, value] = lacking.front();
-        unapplied = concat(
-            half.cluster,
-            " would delete records early, because ",
-            name,
-            " is ",
-            after.at(name).value,
-            " there instead of ",
-            *value,
-            "; ",
-            refused.contains(name)
-                ? unapplied
-                : "change it, or exclude or override it in the link's topic_config"
-        );
-    }
-    warn(topic.name, &CarriedTopic::unapplied, std::move(unapplied));
+    warn(
+        topic.name, &CarriedTopic::unapplied, unapplied_text(refused, lacking, after, half.cluster)
+    );
     co_return warning;
 }
 

@@ -132,7 +132,9 @@ TEST_F(OnePrimary, AFailoverToAnIncompleteCopyFencesItsSource) {
     kafka::AlterMirrorLinkRequest hold;
     hold.link_name = "a->b";
     hold.operation = kafka::kLinkHold;
-    hold.holds = {{"a->b", "orders", orders, {{PartitionId(0), Offset(10)}}}};
+    hold.holds = {
+        {"a->b", "orders", orders, {{.partition_index = PartitionId(0), .carried = Offset(10)}}}
+    };
     cluster.apply(decide_hold(cluster.image, hold).records);
     fence(scope_of("*"));
     EXPECT_TRUE(is_fenced("orders"));
