@@ -47,8 +47,9 @@ struct QuorumConfig {
     Duration election_timeout = 500ms;  // drawn from [x, 2x)
     Duration fetch_wait = 500ms;        // MaxWait of a fetch; at most half the fetch timeout counts
     Duration request_timeout = 1s;      // of votes and epoch announcements
-    std::int32_t fetch_bytes = 8 << 20;
-    std::int32_t snapshot_chunk_bytes = 1 << 20;
+    // A response must arrive within fetch_timeout, also on a congested network.
+    std::int32_t fetch_bytes = 256 << 10;
+    std::int32_t snapshot_chunk_bytes = 256 << 10;
     // Whether a leader's snapshot lacks some of this node's committed batches, which end at `end`.
     using Batches = std::vector<BufferSlice>;
     bool (*lacks_committed)(const Batches& snapshot, const Batches& own, SnapshotId end) = nullptr;

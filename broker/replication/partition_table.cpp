@@ -96,7 +96,7 @@ bool is_after_forced_election(const PartitionState& state, BrokerId self) {
 Task<Status> note_logs_left_out(SetAsideStore& store, TopicPartition partition) {
     std::string paths;
     for (const SetAsideStore::Entry& entry : store.entries()) {
-        if (entry.reason.kind == SetAsideKind::kDamaged &&
+        if (entry.reason.kind != SetAsideKind::kLost &&
             entry.name.substr(0, entry.name.rfind('.')) == partition.to_string())
             paths += (paths.empty() ? "" : ", ") + store.path(entry.name);
     }

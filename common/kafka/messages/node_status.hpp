@@ -55,7 +55,7 @@ struct NodeStatus {
         io.field("FaultMessage", m.fault_message, Since{0});
         io.field("DiskFull", m.disk_full, Since{0}, Tagged{54});
         io.field("OfflineLogs", m.offline_logs, Since{0}, Tagged{55});
-        io.field("ReachedBy", m.reached_by, Since{0}, Tagged{51});
+        io.field("ReachedBy", m.reached_by, Since{0}, Tagged{56});
     }
     friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };
