@@ -290,6 +290,18 @@ def test_a_drill_takes_no_credit_for_a_switchover(reader):
     refused(reader, f"{drill} --lose='sealane pair switchover main east --yes'", "an operator has ordered")
 
 
+@pytest.mark.long
+@pytest.mark.usefixtures("topology")
+def test_an_old_copy_of_the_secrets_does_not_replace_valid_certificates(reader):
+    deployed = reader.hosts.root / "w/etc/pki/west/mirror.crt"
+    valid = deployed.read_bytes()
+    certify(reader.work / "pki/west", "mirror", "/O=west/CN=mirror", leaf_extensions(), "ca", days=-1, suffix=".crt", keep_key=True)
+    refused(reader, "sealane topology apply --yes", "would get the expired pki/west/mirror.crt")
+    assert deployed.read_bytes() == valid
+    reader.do("sealane domain issue west && sealane topology apply --yes && rm pki/apps/ca.key")
+    assert "the CA key of domain apps is not here" in reader.do("sealane drill run main --rehearse --baseline=1s --report=report")
+
+
 def spoil_tls_file(reader, fault):
     """Changes one file on west's host. Returns the words with which Sealane must report that."""
     deployed, issued = reader.hosts.root / "w/etc/pki/west", reader.work / "by-hand"

@@ -77,6 +77,8 @@ Task<ExitCode> apply(CommandContext context) {
     }
     if (const auto& refusals = planned->pairs.refusals; !refusals.empty())
         co_return refused({ErrorCode::kBadConfig, "nothing was changed: " + refusals.front()});
+    if (const Status valid = check_none_expired(planned->processes, context.world.wall()); !valid)
+        co_return refused(valid.error());
     const ExitCode success = any_unknown(*planned) ? ExitCode::kUnreachable : ExitCode::kOk;
     if (!any_work(*planned)) co_return success;
     if (const auto ends = co_await confirm(context, "Do it?")) co_return *ends;

@@ -48,4 +48,28 @@ std::vector<std::string> expired_role_warnings(const Topology& topology, WallTim
     return warnings;
 }
 
+Status check_none_expired(const std::vector<PlannedProcess>& processes, WallTime now) {
+    const auto has_expired = [now](const auto& facts) { return facts.not_after < now; };
+    for (const PlannedProcess& process : processes) {
+        if (process.trouble) continue;
+        for (const WantedFile* file : process.changed()) {
+            if (!file->is_key || file->is_secret) continue;
+            const auto chain = identity::read_certificates(file->content);
+            if (!chain || chain->empty()) continue;
+            // A bundle of CAs may keep an expired one.
+            if (chain->front().is_authority ? !std::ranges::all_of(*chain, has_expired)
+                                            : !has_expired(chain->front()))
+                continue;
+            return fail(
+                ErrorCode::kBadConfig,
+                "nothing was changed, because " + process.name + " would get the expired " +
+                    file->path +
+                    "; renew it with `sealane domain issue DOMAIN`, or use the current secrets "
+                    "folder"
+            );
+        }
+    }
+    return {};
+}
+
 }  // namespace sealane::topology

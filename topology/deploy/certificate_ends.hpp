@@ -3,6 +3,7 @@
 
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
+#include "topology/deploy/host_plan.hpp"
 #include "topology/model/topology.hpp"
 
 #include <string>
@@ -28,5 +29,8 @@ struct CertificateEnd {
 [[nodiscard]] std::vector<std::string> expired_role_warnings(
     const Topology& topology, WallTime now
 );
+
+// Fails if a host would get an expired certificate, as from an old copy of the secrets folder.
+[[nodiscard]] Status check_none_expired(const std::vector<PlannedProcess>& processes, WallTime now);
 
 }  // namespace sealane::topology

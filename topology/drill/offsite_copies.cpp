@@ -73,9 +73,9 @@ std::vector<ReadinessCheck> judge_offsite_copies(
                 copy);
             break;
     }
-    if (host.lacks_standby_ca_key)
+    for (const std::string& lacking : host.lacking_ca_keys)
         add(Verdict::kUnknown,
-            "the CA key of domain " + domain + " is not here; renewing certificates needs it",
+            "the CA key of domain " + lacking + " is not here; renewing certificates needs it",
             "see that it is stored outside the site of " + primary);
     for (const MirrorProcess* mirror : topology.mirrors_of(domain))
         if (mirror->host && site_of(topology, link, mirror->host->value) == Site::kPrimary)

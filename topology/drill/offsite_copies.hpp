@@ -9,7 +9,8 @@ namespace sealane::topology {
 
 struct RehearsalHost {
     std::string name;
-    bool lacks_standby_ca_key = false;  // the standby uses TLS, and its domain's ca.key is not here
+    // Domains that outlive the primary, and whose ca.key is not here.
+    std::vector<std::string> lacking_ca_keys = {};
 };
 
 [[nodiscard]] std::vector<ReadinessCheck> judge_offsite_copies(

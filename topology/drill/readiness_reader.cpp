@@ -268,12 +268,21 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
 }
 
 void check_offsite_copies(const Topology& topology, const Link& link, Checks& checks) {
-    const Domain* domain = topology.find_domain(topology.domain_of(link.to.value));
-    std::error_code error;
-    const bool lacks_key = domain != nullptr &&
-                           topology.find_cluster(link.to.value)->uses_domain_ca() &&
-                           !std::filesystem::exists(domain->secrets.value + "/ca.key", error);
-    for (ReadinessCheck& check : judge_offsite_copies(topology, link, {this_host(), lacks_key}))
+    std::set<std::string> needed;
+    for (const Text& site : {link.to, link.witness.value_or(link.to)}) {
+        const Cluster* cluster = topology.find_cluster(site.value);
+        if (cluster != nullptr && cluster->uses_domain_ca()) needed.insert(cluster->domain.value);
+    }
+    if (const Pair* pair = topology.find_pair(link.pair); pair != nullptr && pair->client_domain)
+        needed.insert(pair->client_domain->value);
+    RehearsalHost host{this_host()};
+    for (const std::string& name : needed) {
+        const Domain* domain = topology.find_domain(name);
+        std::error_code error;
+        if (domain != nullptr && !std::filesystem::exists(domain->secrets.value + "/ca.key", error))
+            host.lacking_ca_keys.push_back(name);
+    }
+    for (ReadinessCheck& check : judge_offsite_copies(topology, link, host))
         checks.push_back(std::move(check));
 }
 

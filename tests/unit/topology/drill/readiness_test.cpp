@@ -238,7 +238,7 @@ TEST(OffsiteCopies, OnlyAHostOfAnotherSiteIsOk) {
     }
     const Link link = korea_and_tokyo().link;
     const auto on = [&](const std::string& host) {
-        return judge_offsite_copies(topology, link, {host, false}).at(0).verdict;
+        return judge_offsite_copies(topology, link, {host}).at(0).verdict;
     };
     EXPECT_EQ(on("tokyo-1"), Verdict::kOk);
     EXPECT_EQ(on("korea-1"), Verdict::kWarning);
@@ -247,7 +247,7 @@ TEST(OffsiteCopies, OnlyAHostOfAnotherSiteIsOk) {
     MirrorProcess& mirror = topology.mirrors.emplace_back();
     mirror.domain.value = "tokyo";
     mirror.host = Text{"korea-1", {}};
-    const auto checks = judge_offsite_copies(topology, link, {"tokyo-1", true});
+    const auto checks = judge_offsite_copies(topology, link, {"tokyo-1", {"tokyo"}});
     EXPECT_EQ(checks.at(1).verdict, Verdict::kUnknown);
     EXPECT_EQ(checks.at(2).verdict, Verdict::kWarning);
 }
