@@ -46,7 +46,7 @@ TEST_F(BrokerTest, GarbageClosesTheConnectionAndTheBrokerLives) {
     EXPECT_GE(sink_.count("connection closed: not a request"), 4U);
     EXPECT_EQ(sink_.count("connection closed: unknown API"), 1U);
     EXPECT_EQ(sink_.count("connection closed: unsupported version"), 1U);
-    EXPECT_EQ(sink_.count_at_least(runtime::LogLevel::kWarning), 0U);
+    expect_no_warnings();
 }
 
 TEST_F(BrokerTest, RandomBytesNeverKillTheBroker) {

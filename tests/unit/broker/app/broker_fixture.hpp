@@ -160,6 +160,13 @@ class BrokerTest : public testing::Test {
         EXPECT_EQ(response.topics.at(0).error_code, ErrorCode::kNone)
             << response.topics.at(0).error_message.value_or("");
     }
+    // These brokers use the machine's disk, whose free space says nothing about them.
+    void expect_no_warnings() const {
+        for (const auto& line : sink_.lines()) {
+            if (line.event == "the disk is filling up") continue;
+            EXPECT_LT(line.level, runtime::LogLevel::kWarning) << line.to_string();
+        }
+    }
 
     telemetry::MemoryLogSink sink_;
     asio_runtime::AsioWorld world_{sink_};

@@ -153,7 +153,7 @@ TEST_F(BrokerTest, StopAnswersWhatWaits) {
         co_await broker.stop();
     });
     EXPECT_TRUE(std::filesystem::exists(config_.log_dir + "/.kafka_cleanshutdown"));
-    EXPECT_EQ(sink_.count_at_least(runtime::LogLevel::kWarning), 0U);
+    expect_no_warnings();
 }
 
 }  // namespace
