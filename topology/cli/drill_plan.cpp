@@ -134,7 +134,9 @@ Result<DrillPlan> plan_drill(
     if (context.invocation.has("rate"))
         plan.probes.records_per_second = context.invocation.number("rate");
     if (plan.probes.records_per_second < 1 || plan.probes.records_per_second > 100'000) {
-        return fail(ErrorCode::kBadConfig, "--rate is 1 to 100000 records a second");
+        const std::string setting =
+            context.invocation.has("rate") ? "--rate" : "records_per_second in drills";
+        return fail(ErrorCode::kBadConfig, setting + " must be 1 to 100000 records a second");
     }
     if (context.invocation.has("baseline")) {
         SEALANE_TRY(plan.baseline, config::parse_duration(context.invocation.text("baseline")));

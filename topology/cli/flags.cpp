@@ -109,7 +109,7 @@ DEFINE_bool(
     false,
     "first delete the target's copies of topics that the source has deleted or recreated"
 );
-DEFINE_bool(force, false, "proceed even though acknowledged records may be lost");
+DEFINE_bool(force, false, "proceed even though records may be lost or duplicated");
 DEFINE_bool(
     other_side_is_off,
     false,
@@ -151,13 +151,13 @@ DEFINE_string(listen, "127.0.0.1:9600", "ADDRESS:PORT: the address to listen on"
 DEFINE_string(
     login, "", "DOMAIN: serve over TLS, and admit this domain's operator, admins and viewers"
 );
-DEFINE_string(to, "", "PATH: write to this path instead of standard output");
+DEFINE_string(to, "", "PATH: write the result to this file or folder");
 DEFINE_string(
     metrics, "", "FILE: also write the result as metrics, for node_exporter's textfile collector"
 );
 DEFINE_string(link, "", "NAME: a link of the topology, as in seoul->korea");
-DEFINE_int64(rate, 200, "NUMBER: probe records per second");
-DEFINE_string(baseline, "5s", "DURATION: how long to measure before the fault");
+DEFINE_int64(rate, 100, "NUMBER: probe records per second; overrides the topology's drill");
+DEFINE_string(baseline, "", "DURATION: time before the fault; overrides the topology's drill");
 DEFINE_string(report, "", "DIR: where to write report.html and report.json");
 DEFINE_bool(rehearse, false, "check whether a failover would work, and move only a probe topic");
 DEFINE_bool(switchover, false, "drill a switchover, which loses nothing");
