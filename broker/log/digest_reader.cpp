@@ -3,6 +3,8 @@
 #include "broker/log/segment.hpp"
 #include "common/base/endian.hpp"
 
+#include <algorithm>
+#include <cstring>
 #include <utility>
 
 namespace sealane::broker {
@@ -47,7 +49,10 @@ Task<Status> DigestReader::seek(Offset at) {
 void DigestReader::drop_later(const std::function<bool(ByteView)>& is_before) {
     while (later_.size() >= DigestEntry::kSize && is_before(later_.view())) {
         const auto dropped = DigestEntry::decode(base_, later_.view().first(DigestEntry::kSize));
-        if (dropped) before_later_ = dropped->hash;
+        if (dropped) {
+            before_later_ = dropped->hash;
+            pass(dropped->batch);
+        }
         later_ = later_.from(DigestEntry::kSize);
     }
 }
@@ -76,11 +81,37 @@ Task<Status> DigestReader::skip(std::function<bool(ByteView)> is_before) {
         )
     );
     if (!before) co_return Status{};
-    const auto entry = DigestEntry::decode(base_, before->bytes.view());
-    if (entry) hash_ = entry->hash;
-    position_ = DigestHeader::kSize + (before->number + 1) * DigestEntry::kSize;
-    if (!entry) file_.reset();
+    // A damaged entry can lead the search too far, so the one that it ends at is checked too.
+    position_ = DigestHeader::kSize + before->number * DigestEntry::kSize;
+    if (before->number > 0) {
+        DigestHash previous{};
+        SEALANE_CO_TRY(
+            const auto bytes, co_await file_->read_at(position_ - previous.size(), previous.size())
+        );
+        if (bytes.size() == previous.size())
+            std::memcpy(previous.data(), bytes.data(), previous.size());
+        hash_ = previous;
+    }
+    position_ += DigestEntry::kSize;
+    if (const auto entry = chained(before->bytes.view())) pass(*entry);
     co_return Status{};
+}
+
+void DigestReader::pass(const BatchFacts& batch) {
+    next_position_ = std::max(next_position_, batch.position + batch.length);
+}
+
+std::optional<BatchFacts> DigestReader::chained(ByteView bytes) {
+    const auto entry = DigestEntry::decode(base_, bytes);
+    if (!entry || (hash_ && chain(*hash_, topic_id_, entry->batch) != entry->hash)) return stop();
+    hash_ = entry->hash;
+    return entry->batch;
+}
+
+std::nullopt_t DigestReader::stop() {
+    file_.reset();
+    window_ = later_ = {};
+    return std::nullopt;
 }
 
 Task<Result<std::optional<BatchFacts>>> DigestReader::next() {
@@ -102,16 +133,12 @@ Task<Result<std::optional<BatchFacts>>> DigestReader::next() {
 
 std::optional<BatchFacts> DigestReader::next_loaded() {
     if (window_.size() < DigestEntry::kSize) return std::nullopt;
-    const auto entry = DigestEntry::decode(base_, window_.view().first(DigestEntry::kSize));
+    const auto batch = chained(window_.view().first(DigestEntry::kSize));
+    // The hash leaves the position out.
+    if (!batch || batch->position != next_position_) return stop();
     window_ = window_.from(DigestEntry::kSize);
-    if (!entry || (hash_ && chain(*hash_, topic_id_, entry->batch) != entry->hash)) {
-        file_.reset();
-        window_ = later_ = {};
-        return std::nullopt;
-    }
-    hash_ = entry->hash;
-    next_position_ = entry->batch.position + entry->batch.length;
-    return entry->batch;
+    pass(*batch);
+    return batch;
 }
 
 }  // namespace sealane::broker

@@ -32,6 +32,10 @@ class DigestReader {
     // Behind the entries for which `is_before` holds.
     [[nodiscard]] runtime::Task<Status> skip(std::function<bool(ByteView)> is_before);
     void drop_later(const std::function<bool(ByteView)>& is_before);
+    // The batch of an entry that continues the chain. Any other entry stops the reader.
+    [[nodiscard]] std::optional<BatchFacts> chained(ByteView bytes);
+    void pass(const BatchFacts& batch);
+    std::nullopt_t stop();
 
     Uuid topic_id_;
     Offset base_;
@@ -40,7 +44,7 @@ class DigestReader {
     BufferSlice window_;
     BufferSlice later_;
     std::optional<DigestHash> before_later_;  // of the last entry that was left out of it
-    std::uint32_t next_position_ = 0;         // after the last entry that was given
+    std::uint32_t next_position_ = 0;         // after the last entry that was given or skipped
     std::optional<DigestHash> hash_;          // before the next entry; none: it is taken on trust
 };
 

@@ -2,9 +2,8 @@
 
 #include "broker/log/batch_stream.hpp"
 #include "broker/log/batch_time.hpp"
+#include "broker/log/checked_stream.hpp"
 #include "broker/log/log_inner.hpp"
-#include "broker/log/segment_name.hpp"
-#include "common/base/endian.hpp"
 #include "common/kafka/records/record_reader.hpp"
 
 namespace sealane::broker {
@@ -24,6 +23,14 @@ Result<std::optional<TimestampOffset>> first_record_at(
         if (record->offset < from || record->timestamp < at) continue;
         return TimestampOffset{record->offset, record->timestamp, batch->leader_epoch()};
     }
+}
+
+void add_batch(RangeDigest& digest, const BatchFacts& batch) {
+    digest.hash = chain(digest.hash, Uuid{}, batch);
+    ++digest.batches;
+    digest.bytes += batch.length;
+    if (digest.first_offset == kNoOffset) digest.first_offset = batch.base_offset;
+    digest.next_offset = batch.last_offset + 1;
 }
 
 }  // namespace
@@ -123,6 +130,7 @@ Task<Result<RangeDigest>> PartitionLog::Inner::digest_of_range(Offset from, Offs
     SEALANE_CO_CHECK(check_usable());
     SEALANE_CO_CHECK(co_await files.save_indexes(active()));
     RangeDigest digest;
+    if (from >= std::min(to, end)) co_return digest;
     for (std::size_t i = segment_index(from); i < segments.size(); ++i) {
         if (segments[i]->base >= to) break;
         SEALANE_CO_CHECK(co_await digest_segment(segments[i], from, to, digest));
@@ -130,51 +138,35 @@ Task<Result<RangeDigest>> PartitionLog::Inner::digest_of_range(Offset from, Offs
     co_return digest;
 }
 
+// Replicas and rejoins give up records whose digests differ. So where the digest file is damaged or
+// incomplete, the batches are read instead.
 Task<Status> PartitionLog::Inner::digest_segment(
     SegmentPtr segment, Offset from, Offset to, RangeDigest& digest
 ) {
-    constexpr std::uint64_t kEntriesAtOnce = 4096;
-    const std::string name = files.path(segment->base, kDigestSuffix);
-    SEALANE_CO_TRY(
-        const std::shared_ptr<runtime::File> file,
-        co_await shared.world.files().open(name, runtime::OpenMode::kRead)
-    );
-    SEALANE_CO_TRY(const std::uint64_t size, file->size());
-    if (size < DigestHeader::kSize) co_return Status{};
-    const std::uint64_t count = (size - DigestHeader::kSize) / DigestEntry::kSize;
-    const std::int64_t relative = from - segment->base;
-    const auto is_below = [relative](ByteView entry) {
-        return load_be<std::uint32_t>(entry.data()) < relative;
-    };
-    SEALANE_CO_TRY(
-        const auto below,
-        co_await find_last_entry(file, DigestHeader::kSize, DigestEntry::kSize, count, is_below)
-    );
-    for (std::uint64_t number = below ? below->number + 1 : 0; number < count;) {
-        const std::uint64_t entries = std::min(kEntriesAtOnce, count - number);
-        SEALANE_CO_TRY(
-            const BufferSlice bytes,
-            co_await file->read_at(
-                DigestHeader::kSize + number * DigestEntry::kSize,
-                static_cast<std::size_t>(entries) * DigestEntry::kSize
-            )
-        );
-        for (std::size_t at = 0; at + DigestEntry::kSize <= bytes.size();
-             at += DigestEntry::kSize) {
-            SEALANE_CO_TRY(
-                const DigestEntry entry,
-                DigestEntry::decode(segment->base, bytes.view().subspan(at, DigestEntry::kSize))
-            );
-            if (entry.batch.last_offset >= to) co_return Status{};
-            digest.hash = chain(digest.hash, Uuid{}, entry.batch);
-            ++digest.batches;
-            digest.bytes += entry.batch.length;
-            if (digest.first_offset == kNoOffset) digest.first_offset = entry.batch.base_offset;
-            digest.next_offset = entry.batch.last_offset + 1;
+    SEALANE_CO_TRY(auto entries, co_await digest_from(files, *segment, opening.topic_id, from));
+    std::uint32_t position = 0;
+    for (;;) {
+        auto batch = entries.next_loaded();
+        if (!batch) {
+            SEALANE_CO_TRY(batch, co_await entries.next());
         }
-        number += entries;
+        if (!batch) break;
+        if (batch->last_offset >= to) co_return Status{};
+        if (batch->base_offset >= from) add_batch(digest, *batch);
+        position = batch->position + batch->length;
     }
-    co_return Status{};
+    if (position >= segment->size) co_return Status{};
+    if (position == 0) {
+        SEALANE_CO_TRY(position, co_await files.floor_position(*segment, from));
+    }
+    SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
+    BatchStream stream(file, position, segment->size, CrcCheck::kYes);
+    for (;;) {
+        SEALANE_CO_TRY(const auto batch, co_await stream.next());
+        if (!batch || batch->view().last_offset() >= to) co_return Status{};
+        if (batch->view().base_offset() >= from)
+            add_batch(digest, BatchFacts::of(batch->view(), 0));
+    }
 }
 
 }  // namespace sealane::broker

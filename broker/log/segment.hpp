@@ -118,6 +118,10 @@ class SegmentFiles {
  private:
     static void note_time(Segment& segment, WallTime time, Offset last_offset);
     [[nodiscard]] runtime::Task<Status> look_at_end(Segment& segment, Offset end) const;
+    // The last entry of an index file for which `holds` is true. Entries have `size` bytes.
+    [[nodiscard]] runtime::Task<Result<std::optional<BufferSlice>>> last_index_entry(
+        Offset base, std::string_view suffix, std::size_t size, std::function<bool(ByteView)> holds
+    ) const;
     [[nodiscard]] BufferChain unsaved_digest(const Segment& segment) const;
     [[nodiscard]] runtime::Task<Status> save_digest(Segment& segment) const;
     [[nodiscard]] runtime::Task<Result<bool>> load_digest(Segment& segment, std::uint32_t until)

@@ -1,6 +1,7 @@
 // Lookups in the index files of segments, and loading them again when a log is opened.
 
 #include "broker/log/batch_stream.hpp"
+#include "broker/log/batch_time.hpp"
 #include "broker/log/segment.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/base/endian.hpp"
@@ -14,6 +15,7 @@ using runtime::Task;
 namespace {
 constexpr std::uint64_t kMaxIndexFile = 256U << 20U;
 constexpr std::uint64_t kBlockEntries = 256;  // read at once at the end of a search
+constexpr std::size_t kBatchHeader = kafka::batch_layout::kHeaderSize;
 }  // namespace
 
 Task<Result<std::optional<FoundEntry>>> find_last_entry(
@@ -53,49 +55,79 @@ Task<Result<std::optional<FoundEntry>>> find_last_entry(
     co_return found;
 }
 
+Task<Result<std::optional<BufferSlice>>> SegmentFiles::last_index_entry(
+    Offset base, std::string_view suffix, std::size_t size, std::function<bool(ByteView)> holds
+) const {
+    auto file = co_await cache_->files().open(path(base, suffix), OpenMode::kRead);
+    if (!file) co_return std::nullopt;  // without an index the segment is read from its start
+    SEALANE_CO_TRY(const std::uint64_t bytes, (*file)->size());
+    SEALANE_CO_TRY(
+        const auto found,
+        co_await find_last_entry(std::move(*file), 0, size, bytes / size, std::move(holds))
+    );
+    co_return found.transform([](const FoundEntry& entry) { return entry.bytes; });
+}
+
+// Indexes have no checksums. A damaged entry can lead a search too far only by being its result, so
+// this function and the next compare the result with the batch that it names.
 Task<Result<std::uint32_t>> SegmentFiles::floor_position(Segment& segment, Offset offset) const {
     const auto relative =
         static_cast<std::uint32_t>(std::clamp<std::int64_t>(offset - segment.base, 0, INT32_MAX));
-    if (segment.active != nullptr) co_return segment.active->index.floor(relative);
-    auto file = co_await cache_->files().open(path(segment.base, kIndexSuffix), OpenMode::kRead);
-    if (!file) co_return 0U;  // without an index the segment is read from its start
-    SEALANE_CO_TRY(const std::uint64_t size, (*file)->size());
-    SEALANE_CO_TRY(
-        const auto found,
-        co_await find_last_entry(
-            std::move(*file),
-            0,
-            OffsetIndex::kEntrySize,
-            size / OffsetIndex::kEntrySize,
-            [relative](ByteView entry) { return load_be<std::uint32_t>(entry.data()) <= relative; }
-        )
-    );
-    if (!found) co_return 0U;
-    const auto position = load_be<std::uint32_t>(found->bytes.data() + 4);
-    co_return position < segment.size ? position : 0U;
+    std::uint32_t position = 0;
+    if (segment.active != nullptr) {
+        position = segment.active->index.floor(relative);
+    } else {
+        const auto is_before = [relative](ByteView entry) {
+            return load_be<std::uint32_t>(entry.data()) <= relative;
+        };
+        SEALANE_CO_TRY(
+            const auto entry,
+            co_await last_index_entry(
+                segment.base, kIndexSuffix, OffsetIndex::kEntrySize, is_before
+            )
+        );
+        if (entry) position = load_be<std::uint32_t>(entry->data() + 4);
+    }
+    if (position == 0 || position >= segment.size) co_return 0U;
+    SEALANE_CO_TRY(const auto file, co_await log(segment));
+    SEALANE_CO_TRY(const BufferSlice header, co_await file->read_at(position, kBatchHeader));
+    if (header.size() < kBatchHeader || !kafka::announced_batch_size(header.view())) co_return 0U;
+    const Offset first(load_be<std::int64_t>(header.data()));
+    co_return first > segment.base&& first <= offset ? position : 0U;
 }
 
 Task<Result<Offset>> SegmentFiles::floor_offset(Segment& segment, WallTime at) const {
+    std::optional<TimeIndex::Entry> found;
     if (segment.active != nullptr) {
-        const auto entry = segment.active->time_index.floor(at);
-        co_return entry ? segment.base + entry->relative_offset : segment.base;
+        found = segment.active->time_index.floor(at);
+    } else {
+        const auto is_before = [at](ByteView entry) {
+            return load_be<std::int64_t>(entry.data()) <= at.ms;
+        };
+        SEALANE_CO_TRY(
+            const auto entry,
+            co_await last_index_entry(
+                segment.base, kTimeIndexSuffix, TimeIndex::kEntrySize, is_before
+            )
+        );
+        if (entry) {
+            found = {
+                WallTime{load_be<std::int64_t>(entry->data())},
+                load_be<std::uint32_t>(entry->data() + 8)
+            };
+        }
     }
-    auto file =
-        co_await cache_->files().open(path(segment.base, kTimeIndexSuffix), OpenMode::kRead);
-    if (!file) co_return segment.base;
-    SEALANE_CO_TRY(const std::uint64_t size, (*file)->size());
-    SEALANE_CO_TRY(
-        const auto found,
-        co_await find_last_entry(
-            std::move(*file),
-            0,
-            TimeIndex::kEntrySize,
-            size / TimeIndex::kEntrySize,
-            [at](ByteView entry) { return load_be<std::int64_t>(entry.data()) <= at.ms; }
-        )
-    );
     if (!found) co_return segment.base;
-    co_return segment.base + load_be<std::uint32_t>(found->bytes.data() + 8);
+    const Offset named = segment.base + found->relative_offset;
+    SEALANE_CO_TRY(const std::uint32_t position, co_await floor_position(segment, named));
+    SEALANE_CO_TRY(const auto file, co_await log(segment));
+    BatchStream stream(file, position, segment.size, CrcCheck::kNo);
+    for (;;) {
+        SEALANE_CO_TRY(const auto batch, co_await stream.next());
+        if (!batch || batch->view().last_offset() > named) co_return segment.base;
+        if (batch->view().last_offset() == named)
+            co_return latest_time(batch->view()) == found->timestamp ? named : segment.base;
+    }
 }
 
 Task<DigestHash> SegmentFiles::chain_after(Segment& segment) const {

@@ -52,6 +52,53 @@ TEST(LogSearch, FindsTheFirstRecordAtOrAfterATimeLikeALinearScan) {
     }
 }
 
+// What the log says by way of its indexes and digests. Reads go backwards, so that each one seeks.
+std::string lookups(LogBench& bench, std::int64_t records) {
+    std::string text;
+    for (std::int64_t i = records - 1; i >= 0; i -= 3) {
+        const auto read = bench.read(Offset(i), 1);
+        const auto found =
+            bench.world.run(bench.log->offset_for_timestamp(WallTime{1000 + i}, Offset(records)));
+        const auto digest = bench.world.run(bench.log->digest_of_range(Offset(i), Offset(i + 9)));
+        if (!read || !found || !*found || !digest) return "an error at " + std::to_string(i);
+        text += std::to_string(read->next_offset.value) + " " +
+                std::to_string((*found)->offset.value) + " " + std::to_string(digest->batches) +
+                " " + std::to_string(digest->hash[0]) + "\n";
+    }
+    return text;
+}
+
+TEST(LogSearch, NoDamageToAnIndexOrADigestChangesAResult) {
+    constexpr std::int64_t kRecords = 44;
+    LogBench bench(small_segments());
+    ASSERT_TRUE(bench.open());
+    for (std::int64_t i = 0; i < kRecords; i += 2)
+        ASSERT_TRUE(bench.append(make_batch("value", 2, 1000 + i)));
+    ASSERT_TRUE(bench.sync());
+    ASSERT_TRUE(bench.open(Offset(kRecords)));
+    ASSERT_GT(bench.log->segment_count(), 1U);
+    const std::string expected = lookups(bench, kRecords);
+    ASSERT_TRUE(expected.starts_with("44 43 0 ")) << expected;
+    Rng rng(5);
+    for (const std::string suffix : {".index", ".timeindex", ".digest"}) {
+        std::string& file = bench.world.files().content(bench.path(std::string(20, '0') + suffix));
+        const std::string intact = file;
+        ASSERT_FALSE(intact.empty());
+        // Digests are long, and their hashes treat all bits alike.
+        const int flips = suffix == ".digest" ? 1 : 8;
+        for (std::size_t at = 0; at < intact.size(); ++at) {
+            for (int flip = 0; flip < flips; ++flip) {
+                const auto bit = flips == 1 ? rng.between(0, 7) : flip;
+                file[at] = static_cast<char>(intact[at] ^ (1 << bit));
+                ASSERT_EQ(lookups(bench, kRecords), expected) << suffix << ", byte " << at;
+            }
+            file = intact.substr(0, at);
+            ASSERT_EQ(lookups(bench, kRecords), expected) << suffix << ", length " << at;
+            file = intact;
+        }
+    }
+}
+
 TEST(LogSearch, AnEmptyLogHasNoTimes) {
     LogBench bench;
     ASSERT_TRUE(bench.open());
