@@ -220,7 +220,8 @@ Task<Reply<AlterMirrorLeaseResponse>> alter_mirror_lease(
                     response.consents = mirror.ready_standbys.contains(
                         request.link_name, mirror.broker.world.now()
                     );
-                    return Records{};
+                    // A witness that cannot commit cannot grant the failover either.
+                    return response.consents ? Records{kafka::NoOpRecord{}} : Records{};
                 case kafka::kStandbyDescribe:
                 case kafka::kStandbyWatch:
                 case kafka::kStandbyTakeOver:

@@ -15,6 +15,11 @@ bool ListenerCertificate::is_invalid() {
     const WallTime now = world_.wall();
     const WallTime soon{now.ms + 1000};
     is_invalid_ = chain && !(chain->front().is_valid_at(now) && chain->front().is_valid_at(soon));
+    if (!chain) return is_invalid_;
+    const std::string host = listener_.advertised.value_or(listener_.address).host;
+    const bool names_host = identity::names_host(chain->front(), host);
+    has_named_host_ = has_named_host_ || names_host;
+    is_invalid_ = is_invalid_ || (has_named_host_ && !names_host);
     return is_invalid_;
 }
 

@@ -1,5 +1,7 @@
 #pragma once
-// ListenerCertificate: whether clients would refuse a listener's certificate because of its dates.
+// ListenerCertificate: whether clients would refuse a listener's certificate, because of its dates
+// or because a renewal has dropped the advertised host. If no certificate has named that host, the
+// clients may not be checking it.
 
 #include "broker/config/broker_config.hpp"
 #include "common/runtime/world.hpp"
@@ -19,6 +21,7 @@ class ListenerCertificate {
     const ListenerConfig& listener_;
     Instant next_reading_;
     bool is_invalid_ = false;
+    bool has_named_host_ = false;
 };
 
 }  // namespace sealane::broker
