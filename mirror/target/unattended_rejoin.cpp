@@ -90,6 +90,13 @@ Task<Status> UnattendedRejoin::rejoin(Fence fence, runtime::TaskGroup& session) 
             "the new primary's mirror is an earlier version, which does not report aborted "
             "transactions"
         );
+    // Only records can be salvaged. A rejoin undoes all else, such as a longer retention.
+    if (fence.was_alone)
+        co_return fail(
+            ErrorCode::kPolicyViolation,
+            "it may have continued without its standby, and acknowledged records and changes of "
+            "topics that the new primary lacks"
+        );
     RemotePrimary new_primary(
         board_.world(),
         [this, &session](RejoinRequest request, Instant deadline) {

@@ -114,10 +114,8 @@ Task<ExitCode> operate_pair(
     // The link's operation can be rerun, but it knows nothing of a primary that never moved.
     if (!rejoins && to == now.primary && !now.lacks_primary && !now.has_moved &&
         pool.silent(primary) == nullptr) {
-        if (operation == LinkOperation::kFailover) {
-            const Status works = co_await check_working_primary(pool, link);
-            if (!works) co_return refused(works.error());
-        }
+        const Status works = co_await check_working_primary(pool, link);
+        if (!works) co_return refused(works.error());
         if (context.invocation.json()) {
             print_json(boost::json::object{{"pair", pair.name.value}, {"primary", primary}});
         } else {

@@ -55,6 +55,22 @@ std::string why_no_primary(const Pair& pair, const PairDirection& direction) {
            SuggestedCommand{"pair failover", {pair.name.value, standby}, {{"force"}}}.text();
 }
 
+// Returns an empty text unless a failover waits for the consent of the witness.
+Task<std::string> awaited_consent_advice(
+    ClusterPool& pool, const Pair& pair, std::size_t primary, Instant deadline
+) {
+    if (!pair.witness) co_return "";
+    const Link& outward = *pool.topology().find_link(pair.links.at(primary).value);
+    const auto state = co_await link_state(pool, outward, deadline);
+    if (!state || !state->awaits_witness) co_return "";
+    const CommandFlags flags{{"force"}, {"other-side-is-off"}};
+    co_return "neither cluster accepts writes; the failover to " + outward.to.value +
+        " continues when witness " + pair.witness->value +
+        " consents, so it must run, with its mirror and that of " + outward.to.value +
+        ". If that is not possible, stop the brokers of " + outward.from.value + ", and run: " +
+        SuggestedCommand{"pair failover", {pair.name.value, outward.to.value}, flags}.text();
+}
+
 PairStatus without_primary(const Pair& pair, std::string why) {
     PairStatus status;
     status.pair = pair.name.value;
@@ -134,8 +150,8 @@ std::string problem_of_broker(
                     : "") +
                "; check the mirrors";
     if (response->certificate_is_invalid)
-        return "the pair listener's certificate has expired or is not valid yet; renew it with "
-               "sealane domain issue, and run: " +
+        return "the pair listener's certificate has expired, is not valid yet or names another "
+               "host; renew it with sealane domain issue, and run: " +
                SuggestedCommand{"topology apply"}.text();
     if (at_primary && !response->other_has_identities)
         return other +
@@ -429,7 +445,9 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     PairFacts facts;
     facts.primary = direction.primary;
     if (direction.lacks_primary) {
-        status = without_primary(pair, why_no_primary(pair, direction));
+        const std::string consent =
+            co_await awaited_consent_advice(pool, pair, direction.primary, deadline);
+        status = without_primary(pair, consent.empty() ? why_no_primary(pair, direction) : consent);
         if (direction.is_switching_over)
             co_await check_pair_brokers(pool, pair, direction.primary, status, facts, deadline);
         co_return status;

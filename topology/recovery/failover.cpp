@@ -22,6 +22,7 @@ using runtime::Task;
 constexpr Duration kLookAtSource = 100ms;
 constexpr Duration kLastLook = 2s;
 constexpr Duration kCountPatience = 10s;
+constexpr Duration kWitnessRespondsWithin = 5s;
 
 struct Source {
     SourceLife life = SourceLife::kLost;
@@ -153,6 +154,32 @@ Task<Status> reopen_unfinished_waves(ClusterPool& pool, const Link& link, Instan
     co_return Status{};
 }
 
+// A failover fences a running primary at once, and opens the standby only when the witness
+// consents.
+Task<Status> check_witness_can_consent(ClusterPool& pool, const Link& link) {
+    if (!link.witness || link.pair.empty()) co_return Status{};
+    const Instant deadline = pool.world().now() + kWitnessRespondsWithin;
+    while (true) {
+        const auto report = co_await standby_report(pool, link, pool.world().now() + kLastLook);
+        if (!report || report->claim.authority_epoch == 0 ||
+            report->witness.verdict != kafka::kVerdictUnknown)
+            co_return Status{};
+        if (pool.world().now() >= deadline) break;
+        co_await pool.world().sleep(kLookAtSource);
+    }
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        link.to.value + " gets no response from witness " + link.witness->value +
+            ", so a failover would leave no primary. Nothing was changed.\n"
+            "A switchover needs no witness: " +
+            SuggestedCommand{"pair switchover", {link.pair, link.to.value}}.text() +
+            "\nIf that is refused, stop the brokers of " + link.from.value + ", and run: " +
+            SuggestedCommand{
+                "pair failover", {link.pair, link.to.value}, {{"force"}, {"other-side-is-off"}}
+            }.text()
+    );
+}
+
 Task<Error> explain_failure(ClusterPool& pool, const Link& link, Error why) {
     if (why.code() == ErrorCode::kPolicyViolation) co_return why;
     const Instant deadline = pool.world().now() + kLastLook;
@@ -246,6 +273,8 @@ Task<Result<FailoverPlan>> plan_failover(
                 "\nTo give up the records that are not replicated yet: " +
                 link_command("failover", name, " --force")
         );
+    if (source.life == SourceLife::kAlive && !options.other_side_is_off)
+        SEALANE_CO_CHECK(co_await check_witness_can_consent(pool, link));
     plan.source_text =
         source.life == SourceLife::kAlive ? source.sign : link.from.value + " does not answer";
     plan.obstacle = co_await failover_obstacle(pool, link, state, deadline);
@@ -300,8 +329,14 @@ Task<Result<FailoverOutcome>> run_failover(
     request.source_is_off = plan.options.other_side_is_off;
     // The operator may have taken a while to confirm. A witness decides when it consents.
     const failover::LossFacts before = co_await facts_before(pool, plan, deadline);
-    request.lossless =
-        plan.verdict.in_sync && !before.is_witnessed && failover::judge_loss(before).in_sync;
+    const failover::LossVerdict now = failover::judge_loss(before);
+    if (plan.verdict.is_none() && now.kind == failover::LossVerdict::Kind::kUnreplicated)
+        co_return fail(
+            ErrorCode::kPolicyViolation,
+            "the failover was not started, because it may lose records by now: " + now.reason +
+                ". To see the loss, rerun the command"
+        );
+    request.lossless = plan.verdict.in_sync && !before.is_witnessed && now.in_sync;
     request.was_waived = before.was_waived;
     auto answer = co_await alter_link(pool, link, std::move(request), limit);
     if (!answer) co_return fail(co_await explain_failure(pool, link, answer.error()));

@@ -1,4 +1,5 @@
 // A primary that still responds, but cannot serve, leaves its role to a standby that can.
+#include "broker/pair/listener_certificate.hpp"
 #include "common/identity/identity_files.hpp"
 #include "common/identity/issue.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
@@ -188,6 +189,36 @@ TEST(Handover, APrimaryKeepsItsLeaseWhenTheWitnessHangsMeanwhile) {
     });
 }
 
+TEST(Handover, AFullPrimaryKeepsItsLeaseWhenTheWitnessIsFullToo) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        sites.disk("region-1").faults.capacity = 0;
+        co_await sites.sleep(20s);
+        sites.fill_disk("korea-1");
+        for (int look = 0; look < 8; ++look) {
+            co_await sites.sleep(5s);
+            EXPECT_THAT(sites.gauge("korea", "sealane_pair_primary"), Contains(1)) << look;
+        }
+    });
+}
+
+TEST(ForcedFailover, LeavesThePrimaryAloneIfTheWitnessCannotConsent) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const Link& link = *sites.topology.find_link("korea->tokyo");
+        const auto earlier =
+            must(co_await plan_failover(*sites.pool, link, {.force = true}, sites.soon()));
+        co_await sites.apply("region", &SiteProcess::crash);
+        co_await sites.sleep(6s);
+        const auto plan = co_await plan_failover(*sites.pool, link, {.force = true}, sites.soon());
+        EXPECT_THAT(plan ? "" : plan.error().detail(), HasSubstr("pair switchover shop tokyo"));
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "still the primary"));
+
+        EXPECT_FALSE(co_await run_failover(*sites.pool, earlier, sites.soon()));
+        co_await expect_advice(sites, "when witness region consents", "--other-side-is-off");
+        co_await sites.apply("region", &SiteProcess::start);
+        EXPECT_LT(co_await time_to_takeover(sites), 30s);
+    });
+}
+
 TEST(Handover, APrimaryWithoutTheLeaseClosesItsConnectionsAndClaimsNoSync) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         client::ClientOptions options;
@@ -268,6 +299,28 @@ TEST(Handover, OneIsolationWithinTheLeaseMovesNothing) {
         EXPECT_FALSE(co_await has_taken_over(sites));
         co_await writer.stop();
     });
+}
+
+TEST(Handover, ARenewalThatDropsTheAdvertisedHostMakesACertificateInvalid) {
+    const std::string file = ::testing::TempDir() + "host-" + std::to_string(::getpid()) + ".crt";
+    ThreeSites().play([&file](ThreeSites& sites) -> Task<void> {
+        const auto validity = identity::Validity::days_from(sites.world().wall(), 1);
+        const auto authority = must(identity::make_authority({"ca", "shop"}, validity));
+        broker::ListenerConfig listener;
+        listener.address.host = "tokyo-1";
+        listener.tls.emplace().certificate_file = file;
+        broker::ListenerCertificate certificate(sites.world(), listener);
+        std::vector<bool> is_invalid;
+        for (const std::string host : {"korea-1", "tokyo-1", "korea-1", "tokyo-1"}) {
+            const auto issued =
+                identity::make_server_certificate(authority, {"pair", "shop"}, {host}, validity);
+            must(identity::write_credential(must(issued), file, file + ".key"));
+            co_await sites.sleep(2s);
+            is_invalid.push_back(certificate.is_invalid());
+        }
+        EXPECT_EQ(is_invalid, (std::vector{false, false, true, false}));
+    });
+    for (const std::string& one : {file, file + ".key"}) std::filesystem::remove(one);
 }
 
 TEST(PairStatus, AdvisesARestartOfAStandbyThatHangsWhileItTakesOver) {

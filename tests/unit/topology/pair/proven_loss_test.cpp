@@ -42,7 +42,9 @@ Task<void> await_rejoin(ThreeSites& sites) {
 
 // Loses korea after `prepare`, and lets it rejoin: once by itself and once by the commands. Both
 // must salvage the same records, and correct the failover's report.
-void expect_salvage(const ThreeSites::Script& prepare, const Texts& salvage) {
+void expect_salvage(
+    const ThreeSites::Script& prepare, const Texts& salvage, bool needs_operator = false
+) {
     for (const bool by_command : {false, true}) {
         SCOPED_TRACE(by_command ? "by command" : "unattended");
         ThreeSites().play([&](ThreeSites& sites) -> Task<void> {
@@ -52,7 +54,7 @@ void expect_salvage(const ThreeSites::Script& prepare, const Texts& salvage) {
             if (by_command) co_await fail_over_to_tokyo(sites);
             EXPECT_LT(co_await time_to_takeover(sites), 40s);
             co_await sites.apply("korea", &SiteProcess::start);
-            if (by_command) {
+            if (by_command || needs_operator) {
                 co_await sites.sleep(10s);
                 co_await sites.pool->call({"korea"}, sites.soon());
                 EXPECT_EQ((co_await sites.status()).rejoin, failover::RejoinPhase::kFenced);
@@ -141,7 +143,52 @@ TEST(OneRejoin, SalvagesATransactionThatOnlyTheOldPrimaryCommitted) {
 }
 
 TEST(OneRejoin, SalvagesWhatWasAcknowledgedUnderAWaiver) {
-    expect_salvage(lose_korea_after_a_waiver, {"alone"});
+    expect_salvage(lose_korea_after_a_waiver, {"alone"}, true);
+}
+
+TEST(OneRejoin, LetsAnOperatorSeeWhichChangesUnderAWaiverItUndoes) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        for (const char* other : {"tokyo", "region"}) sites.cut("korea", other);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        must(co_await waive_lease(*sites.pool, outward(sites), sites.soon()));
+        co_await sites.sleep(5s);
+        must(co_await configure_orders(sites, "korea", "retention.ms", "-1"));
+        sites.heal();
+        co_await sites.sleep(30s);
+        EXPECT_THAT(
+            (co_await sites.status()).problems, Contains(HasSubstr("continued without its standby"))
+        );
+        auto plan = must(co_await plan_rejoin(*sites.pool, outward(sites), sites.soon()));
+        co_await add_differences(*sites.pool, plan, sites.soon());
+        EXPECT_THAT(rejoin_plan_text(plan), HasSubstr("orders has retention.ms=-1 at korea"));
+    });
+}
+
+TEST(LossVerdict, StopsAFailoverThatWasConfirmedAsLosslessAndNoLongerIs) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "in sync"));
+        co_await sites.sleep(3s);
+        const auto plan =
+            must(co_await plan_failover(*sites.pool, outward(sites), {.force = true}, sites.soon())
+            );
+        EXPECT_TRUE(plan.verdict.is_none()) << plan.verdict.reason;
+        sites.cut("korea", "tokyo");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "alone", kOrders, 20s));
+        EXPECT_THAT(
+            refusal_of(co_await run_failover(*sites.pool, plan, sites.soon())),
+            HasSubstr("may lose records by now")
+        );
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "still the primary"));
+    });
+}
+
+TEST(LossVerdict, DoesNotCountTheRecordsOfTheNewPrimaryAsLeftBehind) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await fail_over_to_tokyo(sites, {.force = true});
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "new"));
+        const LinkStatus status = co_await link_status(*sites.pool, outward(sites), sites.soon());
+        EXPECT_THAT(status.cause, HasSubstr("; 0 records that tokyo never got"));
+    });
 }
 
 TEST(OneRejoin, SalvagesTheStartOfALogThatTheNewPrimaryLacks) {

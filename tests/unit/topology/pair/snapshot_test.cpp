@@ -323,6 +323,15 @@ TEST(LastFailover, IsNotLosslessOnceItsPrimaryWasAbandoned) {
     });
 }
 
+// An old primary that has had another standby does not rejoin by itself.
+Task<void> rejoin_as_advised(ThreeSites& sites, const Link& link) {
+    co_await sites.becomes([](const PairStatus& now) {
+        return pair_status_text({now}).contains("cannot rejoin by itself");
+    });
+    const auto plan = must(co_await plan_rejoin(*sites.pool, link, sites.soon()));
+    must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
+}
+
 TEST(EmptyNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
     for (const bool has_disks : {true, false}) {
         ThreeSites().play([has_disks](ThreeSites& sites) -> Task<void> {
@@ -343,6 +352,7 @@ TEST(EmptyNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
             const Link& link = *sites.topology.find_link("korea->tokyo");
             if (has_disks) {
                 co_await restore_broker(sites, "tokyo-1", unmounted);
+                co_await rejoin_as_advised(sites, link);
             } else {
                 must(co_await check_may_continue_alone(*sites.pool, link, sites.soon()));
                 must(co_await waive_lease(*sites.pool, link, sites.soon()));
@@ -354,6 +364,7 @@ TEST(EmptyNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
             EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "in sync"));
             co_await restore_broker(sites, "tokyo-1", unmounted);
             co_await reconnect(sites);
+            co_await rejoin_as_advised(sites, link);
             co_await await_sync_from(sites, "tokyo");
             EXPECT_THAT(pair_status_text({co_await sites.status()}), HasSubstr("CORRECTION"));
             EXPECT_THAT(
