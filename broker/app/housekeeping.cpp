@@ -44,8 +44,10 @@ Task<void> Housekeeping::run_once() {
     const WallTime now = world_.wall();
     // A partition without a leader may need a set-aside log for its repair.
     SetAsideStore& set_aside = partitions_.directory().set_aside_store();
+    // A step of the clock must not delete what may be the last copy of committed records.
+    const std::int64_t steady_ms = std::min(now.ms, wall_start_.ms + to_ms(world_.now() - start_));
     if (!set_aside.entries().empty() && partitions_.leaderless().empty())
-        co_await set_aside.expire({now.ms - to_ms(config_.cluster.set_aside_retention)});
+        co_await set_aside.expire({steady_ms - to_ms(config_.cluster.set_aside_retention)});
     co_await hold_.look_at_disk();
     for (const PartitionPtr& partition : all) {
         if (tasks_.stopping()) co_return;

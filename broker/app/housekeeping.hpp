@@ -37,6 +37,8 @@ class Housekeeping {
     [[nodiscard]] runtime::Task<Status> expire(PartitionPtr partition, WallTime now);
 
     runtime::World& world_;
+    Instant start_ = world_.now();
+    WallTime wall_start_ = world_.wall();
     const BrokerConfig& config_;
     PartitionTable& partitions_;
     RetentionHold& hold_;

@@ -227,7 +227,8 @@ class Judge {
         } else if (reported.kind == kind::kFutureTimestamp) {
             say(ClusterVerdict::kHealthy,
                 "retention is held back in " + partitions + ": " + reported.message,
-                "delete the records up to and including that offset, or set retention.bytes");
+                "check that broker's clock; if it is right, delete the records up to and including "
+                "that offset, or set retention.bytes");
         } else if (reported.kind == kind::kAuditDelayed) {
             say(ClusterVerdict::kHealthy, reported.message, "");
         } else if (reported.kind == kind::kLinkUnreadable) {

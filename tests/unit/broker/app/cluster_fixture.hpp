@@ -28,6 +28,7 @@ class BrokerCluster : public testing::Test {
     struct Node {
         BrokerConfig config;
         simulation::Disk disk;
+        simulation::HostClock clock;
         std::unique_ptr<simulation::SimWorld> world;
         std::unique_ptr<Broker> broker;
         std::unique_ptr<runtime::TaskGroup> tasks;
@@ -71,7 +72,7 @@ class BrokerCluster : public testing::Test {
         Node& node = *nodes_[index];
         node.started.reset();
         node.world = std::make_unique<simulation::SimWorld>(
-            simulator_, network_, node.disk, host(index), host(index)
+            simulator_, network_, node.disk, host(index), host(index), &node.clock
         );
         node.broker = std::make_unique<Broker>(*node.world, node.config);
         node.tasks = std::make_unique<runtime::TaskGroup>(*node.world);

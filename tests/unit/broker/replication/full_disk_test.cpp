@@ -191,6 +191,37 @@ TEST_F(SmallDisks, DeletingRecordsFreesAFullFollower) {
     EXPECT_TRUE(run_until([&] { return used(full) < kCapacity / 4 && in_sync() == 3; }, 30s));
 }
 
+TEST_F(SmallDisks, AFullReplicaThatAnElectionOverruledKeepsItsRecordsThroughATrimAndAClockStep) {
+    start_all(3);
+    create_topic(2);
+    const std::size_t full = leader();
+    const auto other = static_cast<std::size_t>(state(full, kTopic)->replicas.back().value - 1);
+    ASSERT_NE(other, full);
+    stop(other);
+    simulator_.run_for(10s);
+    for (int i = 0; i < 3; ++i) ASSERT_EQ(produce(full), ErrorCode::kNone);
+    fill(full, 1U << 20U);
+    stop(full);
+    start(other);
+    simulator_.run_for(20s);
+    set_topic_config("unclean.leader.election.enable", "true");
+    ASSERT_TRUE(run_until([&] { return replica(other) && replica(other)->leads(); }));
+    for (int i = 0; i < 5; ++i) ASSERT_EQ(produce(other), ErrorCode::kNone);
+    administer([&](client::Admin& admin, Instant deadline) -> runtime::Task<Status> {
+        SEALANE_CO_CHECK(
+            co_await admin.delete_records({kTopic, PartitionId(0)}, Offset(6), deadline)
+        );
+        co_return Status{};
+    });
+    start(full);
+    simulator_.run_for(30s);
+    EXPECT_TRUE(conditions(full).contains("records-lost")) << conditions(full);
+
+    nodes_[full]->clock.jump(to_ms(30 * 24h));
+    simulator_.run_for(std::chrono::minutes(6));
+    EXPECT_TRUE(conditions(full).contains("records-lost")) << conditions(full);
+}
+
 TEST_F(SmallDisks, ABrokerStartsOnAFullDiskAndDeletesATopic) {
     fill_with_records(1);
     const std::size_t at = leader();
