@@ -60,14 +60,11 @@ std::map<BrokerId, std::string> Reachability::cut_off_brokers() const {
     BrokerIds rest = brokers_;
     while (has_failures() && has_connection(rest)) {
         const Suspect worst = worst_of(rest);
-        if (worst.inbound.size() >= std::min<std::size_t>(2, rest.size() - 1)) {
-            cut_off[worst.id] =
-                brokers_in_words(worst.inbound) + " cannot reach its inter-broker listener";
-        } else if (worst.outbound.size() >= 2) {
-            cut_off[worst.id] = "it cannot reach " + brokers_in_words(worst.outbound);
-        } else {
-            break;
-        }
+        if (worst.inbound.empty() && worst.outbound.empty()) break;
+        cut_off[worst.id] =
+            worst.inbound.size() >= std::min<std::size_t>(2, worst.outbound.size())
+                ? brokers_in_words(worst.inbound) + " cannot reach its inter-broker listener"
+                : "it cannot reach " + brokers_in_words(worst.outbound);
         std::erase(rest, worst.id);
     }
     return cut_off;

@@ -21,8 +21,9 @@ class Reachability {
     [[nodiscard]] bool fails(BrokerId from, BrokerId to) const {
         return failures_.contains({from, to});
     }
-    // Returns the brokers that explain the failures, each with the cause for people. It returns
-    // none for a single failing connection among three brokers, or if no connection works.
+    // Returns brokers without which no connection fails, each with the cause for people; none if no
+    // connection works. One failing connection counts, because transactions need every coordinator
+    // to reach every leader.
     [[nodiscard]] std::map<BrokerId, std::string> cut_off_brokers() const;
 
  private:

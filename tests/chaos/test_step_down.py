@@ -182,6 +182,21 @@ def test_firewall(sandboxed, start_cluster, blocked, role, words):
         assert_recovers(cluster, node, application)
 
 
+def test_transactions_continue_while_two_brokers_cannot_reach_each_other(sandboxed, start_cluster):
+    cluster = start_cluster(IsolatedCluster, brokers=3, megabytes=256)
+    controller = choose(cluster, "controller")
+    leader, coordinator = others(cluster, controller)
+    with contextlib.closing(Application(cluster, cluster.nodes[coordinator])) as application:
+        cluster.create_assigned("payments", [leader, coordinator, controller.number])
+        cluster.network.block_port([leader], [coordinator], PORT)
+        cluster.network.block_port([coordinator], [leader], PORT)
+        application.producer.begin_transaction()
+        application.producer.produce("payments", "during")
+        application.producer.commit_transaction(RESUME_SECONDS)
+        wait_for("the committed record is readable", lambda: kcat.values(cluster.bootstrap, "payments") == ["during"])
+        cluster.network.heal()
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("role", ["controller", "broker"])
 def test_a_wrong_mtu(sandboxed, start_cluster, role):

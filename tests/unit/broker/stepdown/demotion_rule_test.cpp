@@ -86,9 +86,22 @@ TEST_F(Demotion, TheOnlyCompleteReplicaKeepsLeading) {
     EXPECT_EQ(leader("logs"), 1);
 }
 
-TEST_F(Demotion, NothingMovesIfOneConnectionFailsOrAllDo) {
+TEST_F(Demotion, OfTwoBrokersThatCannotConnectOnlyOneLeads) {
+    cluster_.create("logs", {ids({2, 3, 1})});
     block(ids({1, 2}), ids({1, 2}));
-    EXPECT_EQ(run_for(1min), 0U);
+    EXPECT_EQ(run_for(1min), 2U);
+    EXPECT_EQ(leader(), 1);
+    EXPECT_EQ(leader("logs"), 3);
+}
+
+TEST_F(Demotion, TheTargetOfOneFailingConnectionIsDemotedBecauseItCanStillFollow) {
+    block(ids({2}), ids({1}));
+    EXPECT_EQ(run_for(1min), 2U);
+    EXPECT_EQ(cause(), "broker 2 cannot reach its inter-broker listener");
+    EXPECT_EQ(leader(), 2);
+}
+
+TEST_F(Demotion, NothingMovesIfAllConnectionsFail) {
     block(ids({1, 2, 3}), ids({1, 2, 3}));
     EXPECT_EQ(run_for(1min), 0U);
 }
