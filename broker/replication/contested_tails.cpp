@@ -72,6 +72,15 @@ Task<Offset> start_of_split_transactions(
     co_return tail;
 }
 
+// A truncation removes the whole batch that holds its offset.
+Task<Offset> start_of_batch(PartitionPtr partition, Offset offset) {
+    const auto read = co_await partition->read(offset, 1, true, Partition::UpTo::kLogEnd);
+    if (!read || read->records.empty()) co_return offset;
+    const BufferSlice bytes = read->records.joined();
+    const auto batch = kafka::RecordBatchView::parse(bytes.view());
+    co_return batch ? std::min(offset, std::max(batch->base_offset(), read->log_start)) : offset;
+}
+
 }  // namespace
 
 void ContestedTails::start() {
@@ -131,8 +140,8 @@ Task<void> ContestedTails::settle(std::vector<PartitionPtr> contested) {
 
 Task<Status> ContestedTails::set_aside(PartitionPtr partition) {
     const LogTailRange tail = *partition->contested_tail();
-    const Offset first = std::max(tail.from, partition->log_start());
-    if (first < tail.end) {
+    if (const Offset cut = std::max(tail.from, partition->log_start()); cut < tail.end) {
+        const Offset first = co_await start_of_batch(partition, cut);
         const Offset split = co_await start_of_split_transactions(partition, first, tasks_);
         if (partition->closed() || partition->contested_tail() != tail) co_return Status{};
         const Offset from = std::max(split, partition->log_start());

@@ -211,8 +211,8 @@ Task<Status> Partition::cut_fetched(Offset end, LeaderEpoch epoch) {
     if (drops_committed) SEALANE_CO_CHECK(retire_if(history_.check_truncation(extent(), end)));
     SEALANE_CO_CHECK(co_await log_->truncate_to(end));
     if (closed_) co_return Status{};
+    remember_committed(committed());
     high_watermark_ = std::min(high_watermark_, log_->trusted_end());
-    remember_committed(checkpointed_commit_);
     notify();
     co_return Status{};
 }

@@ -186,6 +186,7 @@ Task<Status> ReplicaFetcher::append(Followed& followed, PartitionData data) {
         if (partition->has_unproven_start(data.log_start_offset))
             co_return co_await partition->restart_fetched(data.log_start_offset, epoch);
     }
+    if (!partition->compares()) partition->history().on_matching_fetch();
     if (data.records && !data.records->empty()) {
         if (data.purged_to > Offset(0))
             SEALANE_CO_CHECK(co_await follow_leaders_purges(partition, data.purged_to));

@@ -156,7 +156,10 @@ bool ReplicaFetcher::ready(const Followed& followed, Instant now, Reading readin
         return false;
     }
     if (partition.log().offline_cause() || partition.damage()) return false;
-    if (partition.disk_full() && (!followed.needed || reading == Reading::kOn)) return false;
+    if (partition.disk_full()) {
+        const bool must_fetch = followed.needed || partition.history().awaits_comparison();
+        if (!must_fetch || reading == Reading::kOn) return false;
+    }
     if (followed.throttled && now < throttled_until(now)) return false;
     if (reading == Reading::kOn && partition.compares()) return false;
     const bool settled = partition.reached() == partition.log_end() || reading == Reading::kOn ||

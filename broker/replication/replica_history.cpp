@@ -9,8 +9,10 @@ namespace sealane::broker {
 
 bool ReplicaHistory::on_state(const PartitionState& state, const Log& log, Circumstances now) {
     const bool is_news = stated_ != state.tail_of(self_);
-    if (std::exchange(leader_, state.leader) != state.leader || is_news)
+    if (std::exchange(leader_, state.leader) != state.leader || is_news) {
         is_copy_of_leader_ = log.is_empty();
+        matches_leader_ = is_copy_of_leader_;
+    }
     stated_ = state.tail_of(self_);
     is_eligible_ = has(state.elr, self_);
     if (leader_ == self_) guards_start_ = false;

@@ -49,6 +49,14 @@ class ReplicaHistory {
     // The leader has compacted a range that the replica compares.
     [[nodiscard]] Outdated check_compacted() const;
 
+    // A fetch from the end of the log has found no divergence.
+    void on_matching_fetch() { matches_leader_ = true; }
+
+    // Whether its offsets may name other records than the leader's. Until a fetch has ruled that
+    // out, the replica must not adopt the leader's log start, even if its disk is full.
+    [[nodiscard]] bool awaits_comparison() const {
+        return has_missed_election(tail()) && !matches_leader_;
+    }
     // Whether on_return() is needed before the replica fetches.
     [[nodiscard]] bool is_in_doubt() const;
     [[nodiscard]] ReplicaTail tail() const;
@@ -68,6 +76,7 @@ class ReplicaHistory {
     bool guards_start_ = false;
     bool was_in_sync_ = false;
     bool is_copy_of_leader_ = false;  // it was empty under the present leader
+    bool matches_leader_ = false;     // the present one
 };
 
 }  // namespace sealane::broker

@@ -36,11 +36,7 @@ Task<void> ReplicaFetcher::follow_log_starts() {
 Task<Status> ReplicaFetcher::follow_log_start(Asked asked, Offset start) {
     Partition& partition = *asked.partition;
     if (partition.closed() || partition.leader_epoch() != asked.epoch) co_return Status{};
-    // Without a fetch, such a log is not compared, and its offsets may name other records.
-    if (has_lost_election(partition.tail()) && start > partition.log_start())
-        co_return partition.retire_if(
-            "it has lost an election, and the leader has deleted offsets that it holds"
-        );
+    if (partition.history().awaits_comparison()) co_return Status{};
     SEALANE_CO_CHECK(co_await partition.take_bounds(
         partition.high_watermark(), std::min(start, partition.log_end()), asked.epoch
     ));

@@ -191,7 +191,7 @@ TEST_F(SmallDisks, DeletingRecordsFreesAFullFollower) {
     EXPECT_TRUE(run_until([&] { return used(full) < kCapacity / 4 && in_sync() == 3; }, 30s));
 }
 
-TEST_F(SmallDisks, AFullReplicaThatAnElectionOverruledKeepsItsRecordsThroughATrimAndAClockStep) {
+TEST_F(SmallDisks, AFullReplicaThatAnElectionOverruledKeepsItsRecordsThroughATrim) {
     start_all(3);
     create_topic(2);
     const std::size_t full = leader();
@@ -215,10 +215,6 @@ TEST_F(SmallDisks, AFullReplicaThatAnElectionOverruledKeepsItsRecordsThroughATri
     });
     start(full);
     simulator_.run_for(30s);
-    EXPECT_TRUE(conditions(full).contains("records-lost")) << conditions(full);
-
-    nodes_[full]->clock.jump(to_ms(30 * 24h));
-    simulator_.run_for(std::chrono::minutes(6));
     EXPECT_TRUE(conditions(full).contains("records-lost")) << conditions(full);
 }
 

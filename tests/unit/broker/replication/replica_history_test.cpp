@@ -39,6 +39,18 @@ TEST_F(ReplicaHistoryTest, ASupersededLogIsOutdatedUnlessItWasCopiedFromThePrese
     EXPECT_TRUE(history.on_return(kPlain, {Offset(10), Offset(200)}));
 }
 
+TEST_F(ReplicaHistoryTest, ALogThatMissedAnElectionIsComparedWithEachLeader) {
+    learn(ReplicaTail::kUncommitted, 2);
+    EXPECT_FALSE(history.awaits_comparison());
+    learn(ReplicaTail::kUncompared, 2);
+    EXPECT_TRUE(history.awaits_comparison());
+    history.on_matching_fetch();
+    learn(ReplicaTail::kUncompared, 2);
+    EXPECT_FALSE(history.awaits_comparison());
+    learn(ReplicaTail::kUncompared, 3);
+    EXPECT_TRUE(history.awaits_comparison());
+}
+
 TEST_F(ReplicaHistoryTest, AfterALossOfMetadataALogIsComparedUnlessItIsCompacted) {
     EXPECT_TRUE(learn(ReplicaTail::kUncompared, 2, true));
     EXPECT_FALSE(history.on_return(kPlain, {Offset(10), Offset(200)}));
