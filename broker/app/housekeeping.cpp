@@ -14,13 +14,15 @@ Housekeeping::Housekeeping(
     const BrokerConfig& config,
     PartitionTable& partitions,
     RetentionHold& hold,
-    const MetadataLoss& loss
+    const MetadataLoss& loss,
+    std::function<WallTime()> cleanup_time
 )
     : world_(world),
       config_(config),
       partitions_(partitions),
       hold_(hold),
       loss_(loss),
+      cleanup_time_(std::move(cleanup_time)),
       log_(world.log("broker.housekeeping")),
       tasks_(world) {}
 
@@ -41,13 +43,12 @@ void Housekeeping::start() {
 Task<void> Housekeeping::run_once() {
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : partitions_.all()) all.push_back(partition);
-    const WallTime now = world_.wall();
-    // A partition without a leader may need a set-aside log for its repair.
+    const WallTime now = cleanup_time_();
     SetAsideStore& set_aside = partitions_.directory().set_aside_store();
-    // A step of the clock must not delete what may be the last copy of committed records.
-    const std::int64_t steady_ms = std::min(now.ms, wall_start_.ms + to_ms(world_.now() - start_));
+    // A partition without a leader may need a set-aside log for its repair.
     if (!set_aside.entries().empty() && partitions_.leaderless().empty())
-        co_await set_aside.expire({steady_ms - to_ms(config_.cluster.set_aside_retention)});
+        co_await set_aside.expire(config_.cluster.set_aside_retention);
+    co_await set_aside.save_ages();
     co_await hold_.look_at_disk();
     for (const PartitionPtr& partition : all) {
         if (tasks_.stopping()) co_return;
@@ -92,9 +93,10 @@ Task<void> Housekeeping::free_space() {
                 urgent.push_back(std::move(partition));
         }
     }
+    const WallTime now = cleanup_time_();
     for (const PartitionPtr& partition : urgent) {
         if (tasks_.stopping()) co_return;
-        (void)co_await expire(partition, world_.wall());
+        (void)co_await expire(partition, now);
         if (full && !partition->closed()) (void)co_await partition->log().delete_emptied_segment();
     }
     LogDirectory& directory = partitions_.directory();

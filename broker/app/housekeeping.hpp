@@ -10,6 +10,7 @@
 #include "broker/replication/partition_table.hpp"
 #include "common/runtime/task_group.hpp"
 
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -22,7 +23,8 @@ class Housekeeping {
         const BrokerConfig& config,
         PartitionTable& partitions,
         RetentionHold& hold,
-        const MetadataLoss& loss
+        const MetadataLoss& loss,
+        std::function<WallTime()> cleanup_time
     );
     void start();
     [[nodiscard]] runtime::Task<void> stop() { return tasks_.stop_and_join(); }
@@ -37,12 +39,11 @@ class Housekeeping {
     [[nodiscard]] runtime::Task<Status> expire(PartitionPtr partition, WallTime now);
 
     runtime::World& world_;
-    Instant start_ = world_.now();
-    WallTime wall_start_ = world_.wall();
     const BrokerConfig& config_;
     PartitionTable& partitions_;
     RetentionHold& hold_;
     const MetadataLoss& loss_;
+    std::function<WallTime()> cleanup_time_;
     std::weak_ptr<const Image> examined_;
     std::vector<TopicPartition> under_replicated_;  // in that image
     runtime::Log log_;

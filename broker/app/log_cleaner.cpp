@@ -12,13 +12,15 @@ LogCleaner::LogCleaner(
     const CleanerConfig& config,
     PartitionTable& partitions,
     const RetentionHold& hold,
-    const MetadataLoss& loss
+    const MetadataLoss& loss,
+    std::function<WallTime()> cleanup_time
 )
     : world_(world),
       config_(config),
       partitions_(partitions),
       hold_(hold),
       loss_(loss),
+      cleanup_time_(std::move(cleanup_time)),
       log_(world.log("broker.cleaner")),
       tasks_(world) {}
 
@@ -48,11 +50,11 @@ Task<PartitionPtr> LogCleaner::dirtiest() {
     largest_ratio_ = 0;
     PartitionPtr found;
     double ratio = 0;
+    const WallTime now = cleanup_time_();
     for (const PartitionPtr& partition : all) {
         if (tasks_.stopping()) co_return nullptr;
         if (partition->closed() || partition->damage()) continue;
-        const auto due =
-            co_await partition->log().cleaning_due(world_.wall(), partition->readable_stable());
+        const auto due = co_await partition->log().cleaning_due(now, partition->readable_stable());
         if (!due || partition->closed()) continue;
         largest_ratio_ = std::max(largest_ratio_, due->dirty_ratio());
         if (!due->due || (found != nullptr && due->dirty_ratio() <= ratio)) continue;
@@ -67,7 +69,7 @@ Task<bool> LogCleaner::clean_one() {
     last_run_ = world_.wall();
     if (partition == nullptr || partition->closed()) co_return false;
     CleaningOrder order;
-    order.now = world_.wall();
+    order.now = cleanup_time_();
     order.bound = partition->readable_stable();
     order.map_bytes = static_cast<std::size_t>(config_.dedupe_buffer_bytes);
     order.pace = [this](std::uint64_t bytes) { return pace(bytes); };

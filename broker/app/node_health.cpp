@@ -51,9 +51,12 @@ void add_set_aside(
         if (is_lost != (kind == kafka::condition::kRecordsLost)) continue;
         // Readers of the audit log look for its name.
         if (!entry.name.starts_with(kAuditTopic) && ++count > kNamed) continue;
-        const WallTime expiry{entry.since.ms + to_ms(services.config.cluster.set_aside_retention)};
-        const std::string until =
-            entry.since.ms < 0 ? "it is deleted" : identity::to_utc_text(expiry);
+        std::string until = "it is deleted";
+        if (entry.since) {
+            const Duration age = services.world.now() - *entry.since;
+            const Duration rest = services.config.cluster.set_aside_retention - age;
+            until = identity::to_utc_text({services.world.wall().ms + to_ms(rest)});
+        }
         conditions.push_back(condition_of(
             kind,
             concat(

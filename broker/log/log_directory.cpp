@@ -196,6 +196,9 @@ bool LogDirectory::is_missing(const TopicPartition& partition) const {
     const auto found = inner_->failed.find(partition);
     return found != inner_->failed.end() && found->second.code() == ErrorCode::kLogDirNotFound;
 }
+bool LogDirectory::lacked_checkpoints() const {
+    return inner_->lacked_checkpoints;
+}
 const std::map<TopicPartition, Error>& LogDirectory::failed() const {
     return inner_->failed;
 }

@@ -113,6 +113,8 @@ class LogDirectory : public runtime::MetricSource {
     [[nodiscard]] const std::map<TopicPartition, Error>& failed() const;
     // The checkpoints name the log, but its directory was gone when the broker started.
     [[nodiscard]] bool is_missing(const TopicPartition& partition) const;
+    // The broker found logs at its start, but no checkpoint, so is_missing() cannot tell.
+    [[nodiscard]] bool lacked_checkpoints() const;
     // The open log is not the one that this broker had under that name: it was copied from another
     // disk, or put back after the partition had continued without it.
     [[nodiscard]] bool is_replaced(const TopicPartition& partition) const;

@@ -113,6 +113,7 @@ struct LogDirectory::Inner {
     std::optional<std::uint64_t> checkpointed_changes;
     std::function<HighWatermarks()> current_high_watermarks;
     bool clean_stop = false;
+    bool lacked_checkpoints = false;
     std::int64_t previous_broker_epoch = -1;  // of the clean stop
     std::int64_t broker_epoch = -1;           // noted at the next one
     bool opened = false;

@@ -177,6 +177,7 @@ Task<Status> LogDirectory::Inner::open_all(LogSettingsOf settings_of) {
         return open_one(std::move(partition), settings_of);
     });
     note_missing_logs();
+    lacked_checkpoints = !logs.empty() && recovery_points.empty() && promises.empty();
     co_return Status{};
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 
 namespace sealane::broker {
 
@@ -17,6 +18,10 @@ constexpr std::array<std::string_view, 3> kSetAsideSuffixes{
 };
 constexpr std::string_view kSetAsideNote = "/set-aside-note";
 constexpr std::uint64_t kMaxNoteBytes = 64U << 10U;
+// Each line has an age in milliseconds, a blank, and the name of a directory.
+constexpr const char* kAgesFile = "set-aside-ages";
+constexpr std::uint64_t kMaxAgesBytes = 64U << 20U;
+constexpr std::int64_t kMaxAgeMs = to_ms(24h) * 365 * 100;
 }  // namespace
 
 std::optional<SetAsideKind> set_aside_kind(std::string_view name) {
@@ -24,6 +29,33 @@ std::optional<SetAsideKind> set_aside_kind(std::string_view name) {
         if (name.ends_with(kSetAsideSuffixes[i])) return static_cast<SetAsideKind>(i);
     }
     return std::nullopt;
+}
+
+// A directory without a readable line has the age zero.
+Task<SetAsideStore::Ages> SetAsideStore::read_ages() const {
+    Ages ages;
+    const auto file = co_await runtime::read_file(world_.files(), path(kAgesFile), kMaxAgesBytes);
+    if (!file) co_return ages;
+    for (const auto part : std::views::split(file->text(), '\n')) {
+        const std::string_view line(part);
+        const std::size_t blank = line.find(' ');
+        const std::int64_t ms = parse_decimal(line.substr(0, blank)).value_or(-1);
+        if (blank != std::string_view::npos && ms >= 0 && ms <= kMaxAgeMs)
+            ages.emplace(line.substr(blank + 1), std::chrono::milliseconds(ms));
+    }
+    co_return ages;
+}
+
+Task<void> SetAsideStore::save_ages() {
+    std::string text;
+    for (const Entry& entry : entries_) {
+        if (entry.since) text += concat(to_ms(world_.now() - *entry.since), " ", entry.name, "\n");
+    }
+    if (text.empty()) co_return;
+    // After a failure, the records stay longer.
+    (void)co_await runtime::write_file_atomically(
+        world_.files(), path(kAgesFile), BufferSlice::copy_of(text)
+    );
 }
 
 Task<void> SetAsideStore::load(std::string name) {
@@ -34,10 +66,11 @@ Task<void> SetAsideStore::load(std::string name) {
     );
     // Version 0.2 wrote no note, and left its damaged logs to the operator.
     if (!note && *kind == SetAsideKind::kDamaged) co_return;
+    if (!ages_at_start_) ages_at_start_ = co_await read_ages();
     Entry entry{std::move(name), {*kind, "records"}, {}};
     const std::string_view text = note ? note->text() : "";
     if (const std::size_t line_end = text.find('\n'); line_end != std::string_view::npos) {
-        entry.since = {parse_decimal(text.substr(0, line_end)).value_or(-1)};
+        entry.since = world_.now() + -(*ages_at_start_)[entry.name];
         const std::string_view rest = text.substr(line_end + 1);
         entry.reason.text = rest.substr(0, rest.find('\n'));
     }
@@ -91,25 +124,24 @@ Task<Result<std::string>> SetAsideStore::adopt(
     );
     SEALANE_CO_CHECK(co_await files.rename(std::move(from), path(name)));
     SEALANE_CO_CHECK(co_await files.sync_directory(root_));
-    const WallTime now = world_.wall();
     // A full disk must not keep a replica from continuing. Without the note, the records stay
     // longer.
     (void)co_await runtime::write_file_atomically(
         files,
         concat(path(name), kSetAsideNote),
-        BufferSlice::copy_of(concat(now.ms, "\n", reason.text, "\n"))
+        BufferSlice::copy_of(concat(world_.wall().ms, "\n", reason.text, "\n"))
     );
     world_.log("log").warning(
         "records set aside", {{"directory", path(name)}, {"reason", reason.text}}
     );
-    entries_.push_back({name, std::move(reason), now});
+    entries_.push_back({name, std::move(reason), world_.now()});
     co_return path(name);
 }
 
-Task<void> SetAsideStore::expire(WallTime before) {
+Task<void> SetAsideStore::expire(Duration retention) {
     const std::vector<Entry> known = entries_;
     for (const Entry& entry : known) {
-        if (entry.since.ms < 0 || entry.since >= before) continue;
+        if (!entry.since || world_.now() - *entry.since < retention) continue;
         if (const Status removed = co_await world_.files().remove_tree(path(entry.name));
             !removed) {
             world_.log("log").warning(

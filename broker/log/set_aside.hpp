@@ -2,11 +2,15 @@
 // SetAsideStore: records that a replica had to give up, kept in `<topic>-<partition>.<id>-<kind>`
 // in the data directory. Such a directory has ordinary segment files, and a note whose first line
 // is the time in milliseconds and whose second line is the reason.
+//
+// A wrong clock must not delete what may be the last copy of committed records. So a directory ages
+// only by the monotonic clock of a running broker, and one file saves the ages across restarts.
 
 #include "broker/log/segment_writer.hpp"
 #include "common/runtime/world.hpp"
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,7 +35,8 @@ class SetAsideStore {
     struct Entry {
         std::string name;
         SetAsideReason reason;
-        WallTime since;  // -1 if it has no note, and then it never expires
+        // When its age was zero. Empty if it has no note, and then it never expires.
+        std::optional<Instant> since;
     };
     SetAsideStore(runtime::World& world, std::string data_directory)
         : world_(world), root_(std::move(data_directory)) {}
@@ -55,8 +60,10 @@ class SetAsideStore {
     [[nodiscard]] runtime::Task<Status> note_loss(
         TopicPartition partition, const std::string& what
     );
-    // Deletes what was set aside before that time.
-    [[nodiscard]] runtime::Task<void> expire(WallTime before);
+    // Deletes the directories that have reached that age.
+    [[nodiscard]] runtime::Task<void> expire(Duration retention);
+    // A restart loses the time since the last call, and the records stay longer by that time.
+    [[nodiscard]] runtime::Task<void> save_ages();
     // Forgets the directories that an operator has removed.
     [[nodiscard]] runtime::Task<void> forget_removed();
 
@@ -64,6 +71,8 @@ class SetAsideStore {
     [[nodiscard]] std::string path(const std::string& name) const { return root_ + "/" + name; }
 
  private:
+    using Ages = std::map<std::string, Duration, std::less<>>;
+    [[nodiscard]] runtime::Task<Ages> read_ages() const;
     [[nodiscard]] runtime::Task<Result<std::string>> adopt(
         std::string from, TopicPartition partition, SetAsideReason reason
     );
@@ -71,6 +80,7 @@ class SetAsideStore {
     runtime::World& world_;
     std::string root_;
     std::vector<Entry> entries_;
+    std::optional<Ages> ages_at_start_;
 };
 
 }  // namespace sealane::broker

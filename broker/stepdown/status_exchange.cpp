@@ -161,6 +161,8 @@ NodeViews StatusExchange::views() const {
         if (!view.is_voter && !view.is_broker) continue;
         if (world_.now() - peer.heard_at <= kStatusLifetime) {
             view.status = peer.status;
+            if (view.status && view.status->clock_ms >= 0)
+                view.status->clock_ms += to_ms(world_.now() - peer.heard_at);
         } else {
             view.contact = peer.refuses ? NodeView::Contact::kRefuses : NodeView::Contact::kSilent;
         }

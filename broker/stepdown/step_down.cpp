@@ -1,7 +1,9 @@
 #include "broker/stepdown/step_down.hpp"
 
 #include "broker/metadata/demoted_brokers.hpp"
+#include "broker/stepdown/cluster_time.hpp"
 #include "broker/stepdown/demotion_rule.hpp"
+#include "common/base/text.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 
 namespace sealane::broker {
@@ -175,6 +177,7 @@ kafka::NodeStatus StepDown::own_status() const {
     status.disk_synced = disk_.has_synced_within(now, kSyncEvidenceLifetime);
     status.disk_full = services_.partitions.context().disk_full;
     status.offline_logs = offline_logs_;
+    status.clock_ms = world_.wall().ms;
     if (auto fault = own_fault()) {
         status.fault_kind = std::move(fault->kind);
         status.fault_message = std::move(fault->message);
@@ -246,6 +249,11 @@ std::optional<std::size_t> StepDown::blocked_partitions() const {
     );
 }
 
+WallTime StepDown::cleanup_time() const {
+    const std::int64_t skew_ms = has_started_ ? clock_skew_ms(exchange_.views()) : 0;
+    return {world_.wall().ms - std::max<std::int64_t>(skew_ms, 0)};
+}
+
 void StepDown::add_conditions(std::vector<Condition>& conditions) const {
     if (!has_started_) return;
     const auto add = [&](const NodeView& node) {
@@ -259,6 +267,14 @@ void StepDown::add_conditions(std::vector<Condition>& conditions) const {
     // NodeHealth reports this node's failed metadata log, with the cause.
     if (!services_.quorum.figures().failed) add(nodes.self);
     std::ranges::for_each(nodes.peers, add);
+    const std::int64_t skew_s = clock_skew_ms(nodes) / 1000;
+    if (skew_s == 0) return;
+    const std::string_view direction = skew_s > 0 ? " s ahead of" : " s behind";
+    conditions.push_back(
+        {std::string(kafka::condition::kClockSkew),
+         concat("its clock is ", std::abs(skew_s), direction, " the median of the cluster's nodes"),
+         {}}
+    );
 }
 
 void StepDown::collect(runtime::MetricSink& sink) const {

@@ -229,6 +229,8 @@ class Judge {
                 "retention is held back in " + partitions + ": " + reported.message,
                 "check that broker's clock; if it is right, delete the records up to and including "
                 "that offset, or set retention.bytes");
+        } else if (reported.kind == kind::kClockSkew) {
+            say(ClusterVerdict::kHealthy, reported.message, "synchronize the clocks of the hosts");
         } else if (reported.kind == kind::kAuditDelayed) {
             say(ClusterVerdict::kHealthy, reported.message, "");
         } else if (reported.kind == kind::kLinkUnreadable) {
@@ -319,7 +321,7 @@ class Judge {
         };
         add("start ", down, "");
         add("fix the storage of running ", blocked, "");
-        add("fix the advertised address that isolates running ", isolated, "");
+        add("fix the advertised address or the network of running ", isolated, "");
         add("fix the network of running ", cut_off, "");
         if (needs_election) {
             advice +=

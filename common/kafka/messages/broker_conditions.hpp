@@ -18,6 +18,7 @@ inline constexpr std::string_view kLinkUnreadable = "link-unreadable";
 inline constexpr std::string_view kFileDescriptors = "file-descriptors";
 inline constexpr std::string_view kMemory = "memory";
 inline constexpr std::string_view kFutureTimestamp = "future-timestamp";
+inline constexpr std::string_view kClockSkew = "clock-skew";
 // A partition lacks committed records that the broker has set aside.
 inline constexpr std::string_view kRecordsLost = "records-lost";
 // The broker has set aside other records: a damaged log, or some that may not have been committed.

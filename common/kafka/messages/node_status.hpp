@@ -40,6 +40,7 @@ struct NodeStatus {
     std::int32_t reached_by = 0;  // brokers that can connect to the node, including itself
     // The metadata does not show these if they have no other replica, or if the quorum has failed.
     std::vector<OfflineLog> offline_logs;
+    std::int64_t clock_ms = -1;  // its wall clock; -1 if it does not report one
 
     static void fields(auto& io, auto& m) {
         io.field("ClusterId", m.cluster_id, Since{0});
@@ -56,6 +57,7 @@ struct NodeStatus {
         io.field("DiskFull", m.disk_full, Since{0}, Tagged{54});
         io.field("OfflineLogs", m.offline_logs, Since{0}, Tagged{55});
         io.field("ReachedBy", m.reached_by, Since{0}, Tagged{56});
+        io.field("ClockMs", m.clock_ms, Since{0}, Tagged{57});
     }
     friend bool operator==(const NodeStatus&, const NodeStatus&) = default;
 };

@@ -132,6 +132,63 @@ TEST_F(NodeHealthTest, AFutureTimestampThatHoldsBackRetentionIsReported) {
     EXPECT_EQ(conditions(at), "");
 }
 
+TEST_F(NodeHealthTest, OneClockThatIsAheadIsReportedAndDeletesNothing) {
+    configs_ = {{"retention.ms", "3600000"}};
+    create_topic();
+    const std::size_t at = leader();
+    nodes_[at]->clock.jump(to_ms(2h));
+    simulator_.run_for(6min);
+    EXPECT_EQ(replica(at)->log_start(), Offset(0));
+    EXPECT_EQ(conditions(at), "clock-skew");
+    EXPECT_EQ(conditions((at + 1) % 3), "");
+
+    nodes_[(at + 1) % 3]->clock.jump(to_ms(2h));
+    EXPECT_TRUE(run_until([&] { return replica(at)->log_start() == Offset(1); }, 6min));
+}
+
+class LostReplica : public NodeHealthTest {
+ protected:
+    // Restarts the only replica's broker without that directory and without these files.
+    std::size_t lose_only_replica(std::initializer_list<const char*> files) {
+        make(3);
+        for (std::size_t i = 0; i < 3; ++i) {
+            nodes_[i]->config.retention_check_interval = 1s;
+            nodes_[i]->config.cluster.set_aside_retention = 2min;
+            start(i);
+        }
+        for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
+        create_topic(1);
+        const std::size_t at = leader();
+        stop(at);
+        nodes_[at]->disk.remove_tree("/data/orders-0");
+        for (const char* file : files)
+            EXPECT_TRUE(nodes_[at]->disk.remove(std::string("/data/") + file));
+        start(at);
+        wait_serving(at);
+        return at;
+    }
+};
+
+TEST_F(LostReplica, IsReportedEvenIfTheCheckpointsAreGone) {
+    const std::size_t at =
+        lose_only_replica({"recovery-point-offset-checkpoint", "durable-offset-checkpoint"});
+    ASSERT_EQ(conditions(at), "records-lost");
+    EXPECT_THAT(health(at).conditions()[0].message, HasSubstr("orders-0"));
+}
+
+TEST_F(LostReplica, ItsNoteAgesAcrossRestartsAndNotByTheWallClock) {
+    const std::size_t at = lose_only_replica({});
+    simulator_.run_for(80s);
+    stop(at);
+    for (const auto& node : nodes_) node->clock.jump(to_ms(30 * 24h));
+    start(at);
+    wait_serving(at);
+    simulator_.run_for(20s);
+    EXPECT_EQ(conditions(at), "records-lost");
+    simulator_.run_for(30s);
+    EXPECT_EQ(conditions(at), "");
+}
+
 class AdvertisedAddresses : public NodeHealthTest {
  protected:
     void advertise(std::size_t index, const std::string& name) {
