@@ -117,14 +117,14 @@ Result<Records> record_opening(const Image& image, std::string_view link, WallTi
 }
 
 Result<Records> record_comparison(
-    const LinkState& link, std::int32_t authority_epoch, std::int64_t missing_records, WallTime now
+    const LinkState& link, const kafka::AlterMirrorLeaseRequest& finding, WallTime now
 ) {
     const kafka::Takeover& known = link.takeover;
-    if (known.grant.claim.authority_epoch != authority_epoch ||
-        (known.compared_ms >= 0 && missing_records <= known.missing_records))
-        return Records{};
+    if (known.grant.claim.authority_epoch != finding.authority_epoch) return Records{};
     LinkState compared = link;
-    compared.takeover.missing_records = missing_records;
+    compared.takeover.missing_records = std::max(known.missing_records, finding.missing_records);
+    compared.takeover.was_alone = known.was_alone || finding.was_alone;
+    if (known.compared_ms >= 0 && compared.takeover == known) return Records{};
     compared.takeover.compared_ms = now.ms;
     SEALANE_TRY(MetadataRecord record, record_of(compared));
     return Records{std::move(record)};

@@ -4,6 +4,7 @@
 
 #include "broker/failover/link_state.hpp"
 #include "common/base/time.hpp"
+#include "common/kafka/messages/mirror_lease.hpp"
 
 #include <functional>
 #include <string>
@@ -44,7 +45,7 @@ inline constexpr std::string_view kStandbyMemoryFamily = "standby-memory";
 
 // Records what the rejoin after the failover of that epoch has found. A rerun cannot lower it.
 [[nodiscard]] Result<Records> record_comparison(
-    const LinkState& link, std::int32_t authority_epoch, std::int64_t missing_records, WallTime now
+    const LinkState& link, const kafka::AlterMirrorLeaseRequest& finding, WallTime now
 );
 
 }  // namespace sealane::broker

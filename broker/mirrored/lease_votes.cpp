@@ -52,9 +52,7 @@ Result<Records> serve_standby(
     if (request.operation == kafka::kStandbyTakeOver)
         return take_over(image, *link, takeover_by(mirror, *link, request.grant));
     if (request.operation == kafka::kStandbyCompared)
-        return record_comparison(
-            *link, request.authority_epoch, request.missing_records, mirror.broker.world.wall()
-        );
+        return record_comparison(*link, request, mirror.broker.world.wall());
     LinkState watched = *link;
     if (request.operation == kafka::kStandbyWatch) {
         mirror.watch.hear(link->name, request.watch);

@@ -207,6 +207,12 @@ Task<Reply<kafka::MirrorLeaseResponse>> mirror_lease(
             .is_behind(request.promise.seen_mark))
         request.promise = {};
     kafka::MirrorLeaseResponse response = mirror.leases.answer(request);
+    if (response.terms.witnessed) {
+        constexpr Duration kSuccessorHoldsFor = 1s;
+        Instant& until = mirror.successor_until[request.link_name];
+        if (request.has_successor) until = context.received + kSuccessorHoldsFor;
+        response.has_successor = context.received < until;
+    }
     if (request.heartbeat.id != 0) {
         const auto peer = runtime::Endpoint::parse(context.client_address);
         if (request.heartbeat.host.empty())

@@ -53,6 +53,8 @@ struct MirrorServices {
     AppendsUnderWay appends;
     // As the witness of a pair, by link: from when this process gives the source leases.
     std::map<std::string, Instant> leases_from;
+    // As the primary of a pair, by link: until when a mirror vouches that the standby is ready.
+    std::map<std::string, Instant> successor_until;
     WallTime started = broker.world.wall();
     bool is_registered = false;  // this process, so that the image shows its restart
     std::map<std::string, std::shared_ptr<Promotion>, std::less<>> promotions;

@@ -72,6 +72,12 @@ LossVerdict judge_loss(const LossFacts& facts) {
 LossFacts facts_of(const kafka::Takeover& takeover) {
     LossFacts facts;
     facts.record = SyncStatement{takeover.grant.in_sync, "it was not in sync"};
+    if (takeover.was_alone && takeover.grant.in_sync)
+        facts.record = SyncStatement{
+            false,
+            "the old primary had continued alone, and the rejoin has undone any changes of topics "
+            "that it made then"
+        };
     facts.was_waived = takeover.was_waived;
     facts.coverage = takeover.coverage;
     if (takeover.missing_records >= 0) facts.missing_records = takeover.missing_records;

@@ -121,6 +121,7 @@ Task<Status> ConnectedPrimary::report(Finding finding, Instant deadline) {
     auto request = lease_order(std::move(finding.link), kafka::kStandbyCompared);
     request.authority_epoch = finding.authority_epoch;
     request.missing_records = finding.missing_records;
+    request.was_alone = finding.was_alone;
     const auto stored = co_await alter_lease(cluster_, std::move(request), deadline);
     // An earlier version does not know the operation. The rejoin's own output has the finding.
     if (stored || stored.error().code() == ErrorCode::kInvalidRequest) co_return Status{};

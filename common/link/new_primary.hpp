@@ -24,7 +24,8 @@ class NewPrimary {
     struct Finding {
         std::string link;  // that has failed over
         std::int32_t authority_epoch = 0;
-        std::int64_t missing_records = -1;  // as in kafka::Takeover
+        std::int64_t missing_records = -1;  // these two as in kafka::Takeover
+        bool was_alone = false;
     };
 
     virtual ~NewPrimary() = default;

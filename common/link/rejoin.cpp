@@ -157,7 +157,9 @@ Task<Result<RejoinComparison>> Rejoin::compare(
         co_await find_missing_records(old_, new_, std::move(searched), std::move(fenced), timeout_)
     );
     if (exclude) SEALANE_CO_CHECK(co_await exclude(plan.parts));
-    SEALANE_CO_CHECK(co_await count_parts(plan));
+    // A switchover has no report that the rejoin could have to correct.
+    if (after == RejoinAfter::kFailover || !plan.parts.empty())
+        SEALANE_CO_CHECK(co_await count_parts(plan));
     co_return plan;
 }
 
@@ -174,8 +176,10 @@ Task<Result<kafka::MirrorLinksResponse::Fence>> Rejoin::read_fence() {
 Task<Status> Rejoin::count_parts(RejoinComparison& plan) {
     SEALANE_CO_TRY(const auto fence, co_await read_fence());
     if (!fence.synchronous.include.empty() &&
-        fence.authority_epoch == order_.failover.authority_epoch)
+        fence.authority_epoch == order_.failover.authority_epoch) {
         plan.missing_records = 0;
+        plan.was_alone = fence.was_alone;
+    }
     std::set<TopicPartition> empty;
     const auto count = [&](const SalvagePart& part) -> Task<Status> {
         SEALANE_CO_TRY(
@@ -224,7 +228,10 @@ Task<Result<std::int64_t>> Rejoin::save(
     // A rerun could not count the records of a topic that is deleted below.
     if (plan.missing_records || order_.is_unattended) {
         NewPrimary::Finding finding{
-            order_.failover.link, order_.failover.authority_epoch, plan.missing_records.value_or(-1)
+            order_.failover.link,
+            order_.failover.authority_epoch,
+            plan.missing_records.value_or(-1),
+            plan.was_alone
         };
         SEALANE_CO_CHECK(co_await new_.report(std::move(finding), deadline()));
     }

@@ -35,6 +35,8 @@ struct RejoinComparison {
     bool cuts_nothing = false;  // so no group offset can be above a truncation
     // The records in `parts` that a synchronous pair should not have lost. Empty for other links.
     std::optional<std::int64_t> missing_records;
+    // The primary of a synchronous pair had continued alone, so it may also have changed topics.
+    bool was_alone = false;
 };
 
 // Writers wait for the rejoin of a switchover, whose logs the link has just found to be equal.

@@ -81,15 +81,22 @@ std::size_t HandoverRule::unreachable_leaders(Duration silence) const {
 bool HandoverRule::has_successor() const {
     const Instant isolated = isolations_.empty() ? Instant{} : isolations_.back().to;
     if (standby_heard_ - std::max(witness_heard_, isolated) > lease_ / 2) return false;
-    // A lost broker cannot report that the standby has recovered.
-    const auto doubts_standby = [this](const auto& entry) {
+    return standby_would_take_over_ && now_ - witness_heard_ < 2 * lease_ + kSteadyAfter &&
+           !doubts_standby();
+}
+
+// A lost broker cannot report that the standby has recovered.
+bool HandoverRule::doubts_standby() const {
+    return std::ranges::any_of(brokers_, [this](const auto& entry) {
         const auto& [id, broker] = entry;
         const Instant reached = reached_.contains(id) ? reached_.at(id) : Instant{};
         return broker.health.other_is_impaired &&
                now_ - std::max(broker.heard, reached) < kBrokerLost;
-    };
-    return standby_would_take_over_ && now_ - witness_heard_ < 2 * lease_ + kSteadyAfter &&
-           std::ranges::none_of(brokers_, doubts_standby);
+    });
+}
+
+bool HandoverRule::witness_vouches() const {
+    return standby_would_take_over_ && now_ - witness_heard_ < kShortestIsolation;
 }
 
 bool HandoverRule::is_flapping() const {
@@ -98,12 +105,16 @@ bool HandoverRule::is_flapping() const {
     return isolations_.size() >= 2 && total >= kFlappingIsolation;
 }
 
-std::string HandoverRule::fault_of(const Broker& broker) const {
+std::string HandoverRule::own_fault_of(const Broker& broker) {
     if (broker.health.cannot_serve)
         return broker.health.impairment.empty() ? "the pair listener's certificate is not valid"
                                                 : broker.health.impairment;
-    if (broker.heard - broker.had_controller >= kLongestWithoutController)
-        return "it has no controller";
+    const bool lacks_controller = broker.heard - broker.had_controller >= kLongestWithoutController;
+    return lacks_controller ? "it has no controller" : "";
+}
+
+std::string HandoverRule::fault_of(const Broker& broker) const {
+    if (std::string fault = own_fault_of(broker); !fault.empty()) return fault;
     if (2 * unreachable_leaders(kLongestWithoutMostBrokers) > reached_.size() ||
         unreachable_leaders(kLongestWithoutOneLeader) > 0)
         return "this mirror cannot reach other brokers that lead partitions of the pair";
@@ -112,7 +123,11 @@ std::string HandoverRule::fault_of(const Broker& broker) const {
 
 std::string HandoverRule::why_withheld(BrokerId broker) const {
     const auto found = brokers_.find(broker);
-    return found != brokers_.end() && has_successor() ? fault_of(found->second) : "";
+    if (found == brokers_.end()) return "";
+    if (has_successor()) return fault_of(found->second);
+    // This mirror's own bad connections are no fault of the cluster.
+    const bool is_vouched_for = now_ < successor_until_ && !doubts_standby();
+    return is_vouched_for ? own_fault_of(found->second) : "";
 }
 
 bool HandoverRule::may_continue_alone() const {

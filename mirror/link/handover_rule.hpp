@@ -5,7 +5,8 @@
 // a fault must outlast a lease, and every mirror must find it at every broker.
 //
 // A  Leases are withheld only while the witness says that the standby would take over, and the
-//    standby has none of these faults itself.
+//    standby has none of these faults itself. The mirrors pass that response on through the
+//    brokers, because the one that hears the standby may not reach the witness.
 // B  A site that keeps losing both other sites has the bad network. It does not continue alone,
 //    which would rule out the failover.
 // C  A leader that no mirror reaches gets no lease, and its cluster sees no reason to replace it.
@@ -29,6 +30,8 @@ class HandoverRule {
     void tick();
     void hear_standby() { standby_heard_ = now_; }
     void hear_witness(bool standby_would_take_over);
+    // A broker has passed on witness_vouches() of a mirror.
+    void hear_of_successor() { successor_until_ = now_ + 2 * kTick; }
     // The brokers that the cluster counts as live.
     void list_brokers(const std::vector<BrokerId>& brokers);
     void reach_broker(BrokerId broker) { reached_[broker] = now_; }
@@ -40,6 +43,8 @@ class HandoverRule {
 
     // Why the broker gets no more leases. Empty if it does.
     [[nodiscard]] std::string why_withheld(BrokerId broker) const;
+    // Whether the witness has just told this mirror that the standby would take over.
+    [[nodiscard]] bool witness_vouches() const;
     [[nodiscard]] bool may_continue_alone() const;
     // Under heavy packet loss, requests for a lease reach the witness and put off the failover,
     // although no response returns. So they pause until the witness has been heard again.
@@ -62,15 +67,19 @@ class HandoverRule {
     // The standby may have become ready since the witness was last asked.
     [[nodiscard]] bool watches_contact() const { return standby_would_take_over_ || is_leaving_; }
     [[nodiscard]] bool has_successor() const;
+    [[nodiscard]] bool doubts_standby() const;
     [[nodiscard]] bool is_flapping() const;
     // Counts the live brokers that have been silent for so long. 0 if the others lead everything.
     [[nodiscard]] std::size_t unreachable_leaders(Duration silence) const;
+    // What the broker reports about its cluster, and then also what this mirror finds.
+    [[nodiscard]] static std::string own_fault_of(const Broker& broker);
     [[nodiscard]] std::string fault_of(const Broker& broker) const;
 
     Duration lease_;
     Instant now_;
     Instant standby_heard_;
     Instant witness_heard_;
+    Instant successor_until_;
     Instant in_contact_;  // with either of them
     bool standby_would_take_over_ = false;
     bool has_heard_witness_ = false;

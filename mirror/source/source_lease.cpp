@@ -88,10 +88,12 @@ Task<void> SourceLease::witness_loop() {
 Task<void> SourceLease::look_at(BrokerId broker) {
     kafka::MirrorLeaseRequest question;
     question.link_name = context_.half.link;
+    question.has_successor = handover_.witness_vouches();
     const auto held = co_await context_.cluster.send_to(
         broker, lane_, std::move(question), context_.world.now() + kHolderPatience
     );
     if (held) handover_.reach_broker(broker);
+    if (held && held->has_successor) handover_.hear_of_successor();
     const bool is_target_due = held && is_due(held->target_left_ms, held->terms);
     const bool is_witness_due =
         held && held->terms.witnessed && is_due(held->witness_left_ms, held->terms);

@@ -152,9 +152,7 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
     }
     SEALANE_CO_CHECK(co_await check_working_primary(session.pool, plan.link));
     print_failover(session, plan, *outcome);
-    // The primary can leave sync while the failover waits for the witness.
-    const bool is_worse = plan.verdict.is_none() && !outcome->verdict.in_sync;
-    co_return is_worse ? ExitCode::kObjectiveMissed : ExitCode::kOk;
+    co_return outcome->is_worse_than_planned ? ExitCode::kObjectiveMissed : ExitCode::kOk;
 }
 
 Task<Result<ExitCode>> abort_switch(const LinkSession& session) {

@@ -26,7 +26,9 @@ ExitCode site_exit_code(const SitePlan& done) {
                move.state == SiteMove::State::kMoved && move.needs_rejoin &&
                !move.link->synchronous.include.empty();
     };
-    if (done.is_complete() && std::ranges::none_of(done.moves, blocks_writes)) return ExitCode::kOk;
+    if (done.is_complete() && std::ranges::none_of(done.moves, blocks_writes) &&
+        std::ranges::none_of(done.moves, &SiteMove::is_worse_than_planned))
+        return ExitCode::kOk;
     if (has(SiteMove::State::kUnfinished)) return ExitCode::kUnreachable;
     return has(SiteMove::State::kMoved) ? ExitCode::kObjectiveMissed : ExitCode::kFailed;
 }
@@ -99,13 +101,15 @@ std::vector<CommandSpec> site_commands() {
         {.words = "site failover",
          .arguments = "DATACENTER",
          .summary = "Fail over every primary of a lost datacenter",
-         .details = "Shows what each pair and replica link whose primary is in DATACENTER would "
-                    "lose, asks once, and\n"
-                    "fails them over at the same time. One that cannot fail over does not hold up "
-                    "the others. A primary\n"
-                    "that still answers is left alone, unless --force is given. Rerun the command "
-                    "to resume it. The\n"
-                    "exit codes are those of `sealane site switchover`.",
+         .details =
+             "Shows what each pair and replica link whose primary is in DATACENTER would "
+             "lose, asks once, and\n"
+             "fails them over at the same time. One that cannot fail over does not hold up "
+             "the others. A primary\n"
+             "that still answers is left alone, unless --force is given. Rerun the command "
+             "to resume it. The\n"
+             "exit codes are those of `sealane site switchover`; 3 also means that a pair left "
+             "sync after its preview.",
          .flags = {"topology", "yes", "force", "other-side-is-off", "was-waived"},
          .arguments_min = 1,
          .arguments_max = 1,

@@ -22,6 +22,20 @@ std::string abandon_advice(const Link& link) {
 
 }  // namespace
 
+std::string override_advice(const Link& link) {
+    const SuggestedCommand failover =
+        link.pair.empty() ? SuggestedCommand{"link failover", {link.name.value}}
+                          : SuggestedCommand{"pair failover", {link.pair, link.to.value}};
+    return "stop the brokers of " + link.from.value +
+           ", and run: " + failover.with({{"force"}, {"other-side-is-off"}}).text();
+}
+
+std::string awaited_consent_text(const Link& link) {
+    return "witness " + link.witness->value + " has not consented to the failover yet. It does " +
+           "when the lease of " + link.from.value + " has expired, if it runs with its mirror " +
+           "and that of " + link.to.value + ". If they cannot run, " + override_advice(link);
+}
+
 Task<Result<kafka::WitnessAnswer>> ask_pair_witness(
     ClusterPool& pool, const Pair& pair, kafka::AlterMirrorLeaseRequest request, Instant deadline
 ) {

@@ -27,6 +27,10 @@ namespace sealane::topology {
 );
 // What an operator can do in that case.
 [[nodiscard]] std::string unheard_takeover_text(const Link& link);
+// How to fail over to the link's target if its witness cannot consent. It continues "If ..., ".
+[[nodiscard]] std::string override_advice(const Link& link);
+// What the failover to the link's target waits for, and how to override that.
+[[nodiscard]] std::string awaited_consent_text(const Link& link);
 // What an operator can do when the target has taken over, and an offline log blocks the rejoin.
 [[nodiscard]] std::string offline_log_advice(const Link& link);
 

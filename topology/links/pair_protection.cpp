@@ -65,9 +65,6 @@ class ProtectionJudge {
         return SuggestedCommand{words, {pair_.name.value}}.text();
     }
     [[nodiscard]] const kafka::WitnessAnswer* witness() const { return facts_.witness(); }
-    [[nodiscard]] bool standby_reaches_witness() const {
-        return facts_.at_standby && facts_.at_standby->witness.verdict != kafka::kVerdictUnknown;
-    }
 
     void read_sync() {
         PairSync& sync = out_.sync;
@@ -169,16 +166,19 @@ class ProtectionJudge {
     void read_correction(const std::optional<kafka::StandbyReport>& report, const Text& link) {
         if (!pair_.witness || !report) return;
         const kafka::Takeover& taken = report->takeover;
-        if (!taken.grant.in_sync || taken.missing_records <= 0) return;
+        if (!taken.grant.in_sync || (taken.missing_records <= 0 && !taken.was_alone)) return;
         if (witness() != nullptr && witness()->record.hold.changed_ms >= taken.compared_ms) return;
-        out_.risks.push_back(
-            "CORRECTION: the failover at " + utc_text(WallTime{taken.began_ms}) + " lost " +
-            count_text(taken.missing_records) +
-            " committed records, although the standby was recorded as in sync. To restore them, "
-            "run: " +
-            SuggestedCommand{"salvage produce", {link.value}}.text() +
-            "; to dismiss this notice, run: " + command("pair resume")
-        );
+        std::string text = "CORRECTION: the failover at " + utc_text(WallTime{taken.began_ms});
+        if (taken.missing_records > 0)
+            text += " lost " + count_text(taken.missing_records) +
+                    " committed records, although the standby was recorded as in sync. To restore "
+                    "them, run: " +
+                    SuggestedCommand{"salvage produce", {link.value}}.text();
+        if (taken.was_alone)
+            text += std::string(taken.missing_records > 0 ? "; it also" : "") +
+                    " undid the changes of topics, if any, that the old primary made while it "
+                    "continued alone, so repeat those";
+        out_.risks.push_back(text + "; to dismiss this notice, run: " + command("pair resume"));
     }
 
     // Returns the end of the forecast's sentence.
@@ -204,8 +204,11 @@ class ProtectionJudge {
             return "the mirror of " + standby_ +
                    " is not configured for it; run: " + SuggestedCommand{"topology apply"}.text();
         if (!report.obstacle.empty()) return "at " + standby_ + ", " + report.obstacle;
-        if (!standby_reaches_witness())
-            return "no mirror of " + standby_ + " reaches witness " + pair_.witness->value;
+        if (!report.hears_witness())
+            return "no mirror of " + standby_ + " reaches witness " + pair_.witness->value +
+                   ", or the witness cannot commit; see: " +
+                   SuggestedCommand{"cluster health", {}, {{"cluster", pair_.witness->value}}}.text(
+                   );
         switch (witness()->verdict) {
             case kafka::kVerdictWouldGrant:
             case kafka::kVerdictGranted:
@@ -284,8 +287,7 @@ class ProtectionJudge {
 
 const kafka::WitnessAnswer* PairFacts::witness() const {
     if (at_witness) return &*at_witness;
-    const bool is_heard = at_standby && at_standby->witness.verdict != kafka::kVerdictUnknown;
-    return is_heard ? &at_standby->witness : nullptr;
+    return at_standby && at_standby->hears_witness() ? &at_standby->witness : nullptr;
 }
 
 const kafka::SyncState* PairFacts::primary_state() const {

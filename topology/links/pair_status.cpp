@@ -63,12 +63,7 @@ Task<std::string> awaited_consent_advice(
     const Link& outward = *pool.topology().find_link(pair.links.at(primary).value);
     const auto state = co_await link_state(pool, outward, deadline);
     if (!state || !state->awaits_witness) co_return "";
-    const CommandFlags flags{{"force"}, {"other-side-is-off"}};
-    co_return "neither cluster accepts writes; the failover to " + outward.to.value +
-        " continues when witness " + pair.witness->value +
-        " consents, so it must run, with its mirror and that of " + outward.to.value +
-        ". If that is not possible, stop the brokers of " + outward.from.value + ", and run: " +
-        SuggestedCommand{"pair failover", {pair.name.value, outward.to.value}, flags}.text();
+    co_return "neither cluster accepts writes; " + awaited_consent_text(outward);
 }
 
 PairStatus without_primary(const Pair& pair, std::string why) {

@@ -315,7 +315,7 @@ struct Paths {
     std::string secrets = "pki";       // one folder a domain
 };
 
-// A mirror process of one domain. A domain has one or two; without an entry, one with defaults.
+// A mirror process of one domain. A domain has up to 16; without an entry, one with defaults.
 struct MirrorProcess {
     Text domain;
     std::optional<Text> data_dir;

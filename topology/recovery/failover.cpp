@@ -3,6 +3,7 @@
 #include "common/link/leases.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_loss.hpp"
 #include "topology/links/refetched_records.hpp"
 #include "topology/links/shrunk_copies.hpp"
@@ -161,8 +162,8 @@ Task<Status> check_witness_can_consent(ClusterPool& pool, const Link& link) {
     const Instant deadline = pool.world().now() + kWitnessRespondsWithin;
     while (true) {
         const auto report = co_await standby_report(pool, link, pool.world().now() + kLastLook);
-        if (!report || report->claim.authority_epoch == 0 ||
-            report->witness.verdict != kafka::kVerdictUnknown)
+        // A standby without a claim does not call the witness, so its silence shows nothing.
+        if (report && (report->hears_witness() || report->claim.authority_epoch == 0))
             co_return Status{};
         if (pool.world().now() >= deadline) break;
         co_await pool.world().sleep(kLookAtSource);
@@ -173,10 +174,7 @@ Task<Status> check_witness_can_consent(ClusterPool& pool, const Link& link) {
             ", so a failover would leave no primary. Nothing was changed.\n"
             "A switchover needs no witness: " +
             SuggestedCommand{"pair switchover", {link.pair, link.to.value}}.text() +
-            "\nIf that is refused, stop the brokers of " + link.from.value + ", and run: " +
-            SuggestedCommand{
-                "pair failover", {link.pair, link.to.value}, {{"force"}, {"other-side-is-off"}}
-            }.text()
+            "\nIf that is refused, " + override_advice(link)
     );
 }
 
@@ -188,13 +186,7 @@ Task<Error> explain_failure(ClusterPool& pool, const Link& link, Error why) {
     std::string obstacle = co_await failover_obstacle(pool, link, *state, deadline);
     if (!obstacle.empty()) co_return Error(why.code(), std::move(obstacle));
     if (!link.witness || !state->awaits_witness) co_return why;
-    co_return Error(
-        ErrorCode::kDeadlineExceeded,
-        "witness " + link.witness->value +
-            " has not consented: it must run, with its mirror and that of " + link.to.value +
-            ".\nIf that is not possible, and " + link.from.value +
-            " is off: " + link_command("failover", link.name.value, " --other-side-is-off")
-    );
+    co_return Error(ErrorCode::kDeadlineExceeded, awaited_consent_text(link));
 }
 
 Task<failover::LossFacts> facts_before(
@@ -344,6 +336,7 @@ Task<Result<FailoverOutcome>> run_failover(
     if (!link.synchronous.include.empty())
         outcome.verdict =
             failover::judge_loss(co_await read_takeover_facts(pool, link, before, limit));
+    outcome.is_worse_than_planned = plan.verdict.is_none() && !outcome.verdict.in_sync;
     if (plan.abandon && plan.abandon->target_is_lost) co_return outcome;
     FenceOutcome fence = co_await fence_source(pool, link, limit);
     // After both steps the source is fenced only if both have fenced it.

@@ -35,6 +35,8 @@ struct FailoverOutcome {
     // Records that only the source has, counted after it was fenced.
     std::optional<std::int64_t> left_behind;
     failover::LossVerdict verdict;  // if the link has synchronous topics
+    // The plan lost nothing, but the primary left sync while the failover waited for the witness.
+    bool is_worse_than_planned = false;
 };
 
 // Refuses with kInvalidRequest or kPolicyViolation, and says what to run instead. A source that the

@@ -55,7 +55,10 @@ client::SalvagedFailover failover_of(const RejoinPlan& plan) {
     return {plan.moved.link, plan.moved.authority_epoch, plan.moved.bound};
 }
 
-Task<Result<Stage>> find_stage(const RejoinClusters& at, RejoinPlan& plan, Instant deadline) {
+// `known` is the state of the link over which the old primary will follow, if it was just read.
+Task<Result<Stage>> find_stage(
+    const RejoinClusters& at, RejoinPlan& plan, std::optional<LinkStatus> known, Instant deadline
+) {
     const std::string& old = plan.link.from.value;
     if (!plan.moved.closed.empty()) co_return Stage::kNotBegun;
     if (!plan.moved.taken_back_by.empty())
@@ -80,7 +83,10 @@ Task<Result<Stage>> find_stage(const RejoinClusters& at, RejoinPlan& plan, Insta
             "link " + plan.link.name.value + " is " + std::string(name_of(plan.moved.state)) +
                 ", but " + old + " has not been replaced as the primary by a switchover or failover"
         );
-    SEALANE_CO_TRY(const LinkStatus back, co_await link_state(at.pool, plan.back, deadline));
+    if (!known) {
+        SEALANE_CO_TRY(known, co_await link_state(at.pool, plan.back, deadline));
+    }
+    const LinkStatus& back = *known;
     plan.back_epoch = back.epoch;
     if (back.state == LinkState::kPromoting && !plan.back.into_kafka) co_return Stage::kTruncating;
     if (back.state == LinkState::kPromoted || !follows_again(back.bound, back.rejoined, plan.moved))
@@ -258,14 +264,17 @@ Task<Result<RejoinPlan>> plan_rejoin_after(
     // After a failover and one back, both links of the pair name the same rejoin. Only the link
     // whose target was abandoned knows where the clusters diverge.
     const Link* const reverse = reverse_link(pool.topology(), link);
+    std::optional<LinkStatus> reverse_state;
     if (reverse != nullptr && plan.moved.writes_at_target()) {
-        SEALANE_CO_TRY(const LinkStatus other, co_await link_state(pool, *reverse, deadline));
-        if (!other.closed.empty()) co_return co_await plan_rejoin(pool, *reverse, deadline);
+        SEALANE_CO_TRY(reverse_state, co_await link_state(pool, *reverse, deadline));
+        if (!reverse_state->closed.empty())
+            co_return co_await plan_rejoin(pool, *reverse, deadline);
         SEALANE_CO_TRY(
             const bool abandoned,
             co_await fence_abandoned_target(pool, link, plan.moved.authority_epoch, deadline)
         );
         if (abandoned) {
+            reverse_state.reset();
             SEALANE_CO_TRY(plan.moved, co_await link_state(pool, link, deadline));
             plan.back_epoch = plan.moved.epoch;
         }
@@ -301,7 +310,7 @@ Task<Result<RejoinPlan>> plan_rejoin_after(
         );
     }
     SEALANE_CO_TRY(RejoinClusters at, clusters_of(pool, plan));
-    SEALANE_CO_TRY(plan.stage, co_await find_stage(at, plan, deadline));
+    SEALANE_CO_TRY(plan.stage, co_await find_stage(at, plan, std::move(reverse_state), deadline));
     plan.common = moved.ends;
     if (plan.stage == Stage::kNotBegun)
         SEALANE_CO_CHECK(with_disk_advice(co_await look(at, plan, deadline, after), plan.link));
@@ -407,6 +416,10 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
         text += "WARNING: the failover lost " + count_text(*plan.missing_records) +
                 " committed records of the synchronous pair, whatever it reported. They are among "
                 "those that are saved.\n";
+    if (plan.was_alone)
+        text += old +
+                " had continued alone. Topics that it changed, trimmed or deleted then return " +
+                "to their state at " + now + ".\n";
     if (plan.refetched > 0)
         text +=
             count_text(plan.refetched) +

@@ -205,6 +205,7 @@ Task<Status> fail_site_move(
         move, MoveState::kMoved, failover_sync_text(*move.failover, outcome) + outcome.source.text
     );
     if (!move.link->synchronous.include.empty()) move.lossless = outcome.verdict.is_none();
+    move.is_worse_than_planned = outcome.is_worse_than_planned;
     move.needs_rejoin = reverse_link(pool.topology(), *move.link) != nullptr;
     hooks.opened(move);
     co_return Status{};

@@ -35,7 +35,8 @@ struct SiteMove {
     std::optional<SwitchoverPlan> switchover = {};
     std::optional<FailoverPlan> failover = {};
     bool needs_rejoin = false;
-    std::optional<bool> lossless = {};  // the outcome of a synchronous pair's failover
+    std::optional<bool> lossless = {};   // the outcome of a synchronous pair's failover
+    bool is_worse_than_planned = false;  // as in FailoverOutcome
 
     // Whether running it starts something that an earlier run has not ordered.
     [[nodiscard]] bool is_new() const;

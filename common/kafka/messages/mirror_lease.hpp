@@ -85,6 +85,7 @@ struct MirrorLeaseRequest {
     LeaseToken token;  // that the broker gave before the promise was asked for
     MirrorHeartbeat heartbeat = {};
     bool wants_risks = false;
+    bool has_successor = false;  // the witness has just told this mirror that the standby is ready
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0});
         io.field("Promise", m.promise, Since{0});
@@ -92,6 +93,7 @@ struct MirrorLeaseRequest {
         io.field("Token", m.token, Since{0});
         io.field("Heartbeat", m.heartbeat, Since{0}, Tagged{540});
         io.field("WantsRisks", m.wants_risks, Since{0}, Tagged{541});
+        io.field("HasSuccessor", m.has_successor, Since{0}, Tagged{542});
     }
     friend bool operator==(const MirrorLeaseRequest&, const MirrorLeaseRequest&) = default;
 };
@@ -111,6 +113,7 @@ struct MirrorLeaseResponse {
     // These two are filled in for WantsRisks.
     std::vector<MirrorHeartbeat> mirrors = {};
     std::string expiring_certificate = {};  // the broker's own
+    bool has_successor = false;             // a mirror's request of the last second has said so
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{0});
@@ -122,6 +125,7 @@ struct MirrorLeaseResponse {
         io.field("LacksController", m.lacks_controller, Since{0}, Tagged{50});
         io.field("Mirrors", m.mirrors, Since{0}, Tagged{540});
         io.field("ExpiringCertificate", m.expiring_certificate, Since{0}, Tagged{541});
+        io.field("HasSuccessor", m.has_successor, Since{0}, Tagged{542});
     }
     friend bool operator==(const MirrorLeaseResponse&, const MirrorLeaseResponse&) = default;
 };
@@ -169,7 +173,8 @@ struct AlterMirrorLeaseRequest {
     FailoverGrant grant;   // take over; consent, if the link belongs to a pair
     SyncRound sync_round;  // these two for the operations in pair_sync.hpp
     SyncState sync_state;
-    std::int64_t missing_records = -1;  // as in Takeover
+    std::int64_t missing_records = -1;  // these two as in Takeover
+    bool was_alone = false;
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0});
         io.field("Operation", m.operation, Since{0});
@@ -183,6 +188,7 @@ struct AlterMirrorLeaseRequest {
         io.field("Grant", m.grant, Since{0}, Tagged{55});
         io.field("Memory", m.memory, Since{0}, Tagged{56});
         io.field("MissingRecords", m.missing_records, Since{0}, Tagged{57});
+        io.field("WasAlone", m.was_alone, Since{0}, Tagged{58});
         io.field("SyncRound", m.sync_round, Since{0}, Tagged{70});
         io.field("SyncState", m.sync_state, Since{0}, Tagged{71});
     }

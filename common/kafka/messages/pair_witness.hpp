@@ -195,6 +195,7 @@ struct Takeover {
     // The protected records that the rejoin found only at the old primary; -1: it has not counted.
     std::int64_t missing_records = -1;
     std::int64_t compared_ms = -1;  // when the rejoin reported that
+    bool was_alone = false;         // the rejoin found that the old primary had continued alone
     static void fields(auto& io, auto& m) {
         io.field("Grant", m.grant, Since{0});
         io.field("LastHeardMs", m.last_heard_ms, Since{0});
@@ -204,6 +205,7 @@ struct Takeover {
         io.field("WasWaived", m.was_waived, Since{0}, Tagged{1});
         io.field("MissingRecords", m.missing_records, Since{0}, Tagged{2});
         io.field("ComparedMs", m.compared_ms, Since{0}, Tagged{3});
+        io.field("WasAlone", m.was_alone, Since{0}, Tagged{4});
     }
     friend bool operator==(const Takeover&, const Takeover&) = default;
 };
@@ -241,6 +243,7 @@ struct StandbyReport {
     StandbyClaim held = {};      // the epoch in which this cluster is the primary; none: it is not
     StandbyClaim idle = {};      // what `claim` will be once the link replicates a topic
     std::int8_t rejoin_phase = 0;  // a failover::RejoinPhase, of the unattended rejoin
+    [[nodiscard]] bool hears_witness() const { return witness.verdict != kVerdictUnknown; }
     static void fields(auto& io, auto& m) {
         io.field("Claim", m.claim, Since{0});
         io.field("Awaited", m.awaited, Since{0});

@@ -55,6 +55,8 @@ TEST(JudgeLoss, TheRejoinSettlesAbortedTransactions) {
     EXPECT_EQ(judge_loss(facts_of(takeover)).kind, Verdict::kUnknown);
     takeover.missing_records = 0;
     EXPECT_EQ(judge_loss(facts_of(takeover)).kind, Verdict::kNone);
+    takeover.was_alone = true;
+    EXPECT_EQ(judge_loss(facts_of(takeover)).kind, Verdict::kUnreplicated);
     takeover.missing_records = 20;
     EXPECT_EQ(judge_loss(facts_of(takeover)).kind, Verdict::kCounted);
 }

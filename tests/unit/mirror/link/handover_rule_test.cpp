@@ -57,6 +57,19 @@ TEST_F(HandoverRuleTest, ADoubtAboutTheStandbyHoldsOnlyWhileItsBrokerResponds) {
     EXPECT_TRUE(withholds());
 }
 
+TEST_F(HandoverRuleTest, AMirrorWithoutTheWitnessReliesOnAnotherOne) {
+    report.health.cannot_serve = true;
+    pass(1s);
+    EXPECT_TRUE(rule.witness_vouches());
+    pass(20s, Contact::kStandby);
+    EXPECT_FALSE(withholds());
+    rule.hear_of_successor();
+    EXPECT_TRUE(withholds());
+    EXPECT_FALSE(rule.witness_vouches()) << "two mirrors must not keep an old response alive";
+    pass(1s, Contact::kStandby);
+    EXPECT_FALSE(withholds());
+}
+
 TEST_F(HandoverRuleTest, AnElectionOfTheControllerIsNoFault) {
     lacks_controller = true;
     pass(29s);

@@ -161,6 +161,11 @@ TEST(OneRejoin, LetsAnOperatorSeeWhichChangesUnderAWaiverItUndoes) {
         auto plan = must(co_await plan_rejoin(*sites.pool, outward(sites), sites.soon()));
         co_await add_differences(*sites.pool, plan, sites.soon());
         EXPECT_THAT(rejoin_plan_text(plan), HasSubstr("orders has retention.ms=-1 at korea"));
+        must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
+        co_await sites.sleep(10s);
+        const PairStatus status = co_await sites.status();
+        EXPECT_THAT(status.risks, Contains(HasSubstr("undid the changes of topics")));
+        EXPECT_FALSE(status.last_failover->lossless) << status.last_failover->text;
     });
 }
 
@@ -179,6 +184,22 @@ TEST(LossVerdict, StopsAFailoverThatWasConfirmedAsLosslessAndNoLongerIs) {
             HasSubstr("may lose records by now")
         );
         EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "still the primary"));
+    });
+}
+
+TEST(LossVerdict, TellsWhenThePrimaryLeftSyncAfterTheLastCheck) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "in sync"));
+        co_await sites.sleep(3s);
+        auto plan =
+            must(co_await plan_failover(*sites.pool, outward(sites), {.force = true}, sites.soon())
+            );
+        EXPECT_TRUE(plan.verdict.is_none()) << plan.verdict.reason;
+        sites.cut("korea", "tokyo");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "alone", kOrders, 20s));
+        plan.has_begun = true;  // skips the check before the promotion
+        const auto outcome = must(co_await run_failover(*sites.pool, plan, sites.soon()));
+        EXPECT_TRUE(outcome.is_worse_than_planned) << outcome.verdict.reason;
     });
 }
 
