@@ -74,7 +74,14 @@ struct Target {
         if (!fills) return fail(ErrorCode::kResourceNotFound, "another link has the topic now");
         return only_trims ? Status{} : partition->check_min_isr();
     }
+    [[nodiscard]] bool is_standby_of_pair() const {
+        return std::ranges::any_of(mirror.broker.config.listeners, [this](const auto& listener) {
+            return listener.pair && std::ranges::count(listener.pair->links, link.name) > 0;
+        });
+    }
+    // A primary keeps the batches that it accepted under a higher limit, and so must its standby.
     [[nodiscard]] std::size_t max_batch() const {
+        if (is_standby_of_pair()) return SIZE_MAX;
         return static_cast<std::size_t>(partition->config().max_message_bytes);
     }
 };
@@ -133,12 +140,7 @@ Task<Status> follow_log_start(const Target& target, const Request::Run& run) {
 // old records if it has its own log start. A pair's standby must be able to take over.
 bool may_outlast_source(const Target& target) {
     const TopicConfig& topic = target.partition->config();
-    const auto is_of_pair = [&target](const auto& listener) {
-        return listener.pair && std::ranges::count(listener.pair->links, target.link.name) > 0;
-    };
-    const auto& listeners = target.mirror.broker.config.listeners;
-    return !topic.cleanup_compact ||
-           (topic.cleanup_delete && std::ranges::none_of(listeners, is_of_pair));
+    return !topic.cleanup_compact || (topic.cleanup_delete && !target.is_standby_of_pair());
 }
 
 // A replica that has missed a purge is set aside and emptied. The mirror then finds no position,

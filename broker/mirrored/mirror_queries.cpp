@@ -99,6 +99,22 @@ Task<Result<Offset>> first_retained_below(PartitionPtr partition, Offset end, Wa
     co_return kept ? std::clamp(kept->offset, first, end) : end;
 }
 
+// Below the result, compaction has removed records or may do so at any time.
+Task<Result<Offset>> compactable_end(PartitionPtr partition, Offset end, WallTime now) {
+    constexpr std::int64_t kClockSkewMs = 30'000;
+    if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+    const Offset rewritten = partition->log().rewritten_end();
+    if (!partition->config().cleanup_compact) co_return rewritten;
+    const std::int64_t lag_ms = partition->config().min_compaction_lag_ms;
+    if (lag_ms <= kClockSkewMs || rewritten >= end) co_return end;
+    const WallTime oldest{std::max<std::int64_t>(now.ms - lag_ms + kClockSkewMs, 0)};
+    SEALANE_CO_TRY(
+        const auto kept,
+        co_await partition->log().offset_for_timestamp(oldest, partition->log_end())
+    );
+    co_return kept ? std::clamp(kept->offset, rewritten, end) : end;
+}
+
 kafka::PartitionDigestResponse failed_digest(const Error& error) {
     kafka::PartitionDigestResponse response;
     response.error_code = is_wire_code(error.code()) ? error.code() : ErrorCode::kKafkaStorageError;
@@ -257,12 +273,11 @@ Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
     response.log_start_offset = partition->log_start();
     response.high_watermark = partition->high_watermark();
     if (request.start_offset == kafka::kRetainedRecords) {
-        response.rewritten_to = partition->config().cleanup_compact
-                                    ? request.end_offset
-                                    : partition->log().rewritten_end();
-        const auto first = co_await first_retained_below(
-            partition, request.end_offset, mirror.broker.world.wall()
-        );
+        const WallTime now = mirror.broker.world.wall();
+        const auto compactable = co_await compactable_end(partition, request.end_offset, now);
+        if (!compactable) co_return failed_digest(compactable.error());
+        response.rewritten_to = *compactable;
+        const auto first = co_await first_retained_below(partition, request.end_offset, now);
         if (!first) co_return failed_digest(first.error());
         response.log_start_offset = *first;
         co_return response;

@@ -127,7 +127,7 @@ RunSplitter::Outcome RunSplitter::split(BufferSlice records, Transactions transa
 // Leaves out what lies before the place to begin in the first batch.
 Status RunSplitter::begin_inside(BufferSlice& records, Transactions& transactions) {
     const bool at_log_start = expected_ != read_position_ || is_target_empty_;
-    if (!first_ || (!passed_first_ && !at_log_start)) return {};
+    if (!first_ || (!passed_first_ && !at_log_start) || rules_.follows_log_start) return {};
     kafka::BatchCursor cursor(records, kafka::Truncation::kIsError);
     std::optional<kafka::RecordBatch> batch;
     do {

@@ -37,6 +37,8 @@ class RunSplitter {
         // Aggregates: records that came from there (their origin chain names it) are passed over.
         std::string target_cluster_id;
         bool source_compacts = false;  // holes between batches are its doing
+        // The target's log start hides trimmed records. A batch without them would look compacted.
+        bool follows_log_start = false;
     };
     // `position`: the target's next expected source offset; `read_from`: where reading began. They
     // differ when a gap was entered into the ledger. Nothing: the target knows no position, the

@@ -244,6 +244,7 @@ bool LinkWorker::add_copy(
         RunSplitter::Rules rules;
         rules.kind = board_.context.half.kind;
         rules.target_cluster_id = board_.target_cluster_id;
+        rules.follows_log_start = board_.follows_log_start();
         CarriedPartition carried{
             PartitionCopy(rules, OnGap::kStop),
             {board_.source_cluster_id, topic.source_topic_id, topic.source_topic, partition},

@@ -1,5 +1,7 @@
 // After a rejoin, the standby has all that the primary has, and the rest is in the salvage.
 
+#include "common/kafka/messages/produce.hpp"
+#include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/incomplete_copies.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -158,6 +160,47 @@ TEST(CompleteStandby, GetsBackWhatOnlyTheOldPrimaryCompacted) {
             HasSubstr("tokyo has trimmed or expired orders2-0 below offset 1")
         );
         EXPECT_EQ(co_await values_at(sites, "korea", kOrders), values);
+    });
+}
+
+TEST(CompleteStandby, GetsBackWhatTheOldPrimaryCompactedWithinTheNewOnesLag) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await configure_orders(sites, "korea", "min.compaction.lag.ms", "86400000"));
+        must(co_await configure_orders(sites, "korea", "cleanup.policy", "compact"));
+        const Texts values = co_await write_segments(sites);
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        must(co_await configure_orders(sites, "korea", "min.compaction.lag.ms", "0"));
+        while (co_await values_at(sites, "korea", kOrders) == values) co_await sites.sleep(1s);
+        co_await fail_over_from_lone_korea(sites);
+        co_await rejoin_pair(sites, "tokyo");
+        EXPECT_EQ(co_await values_at(sites, "korea", kOrders), values);
+    });
+}
+
+TEST(CompleteStandby, CopiesABatchThatWasTrimmedInPartAndExceedsTodaysLimits) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        const Texts values{"trimmed", std::string(3000, 'a'), std::string(3000, 'b')};
+        kafka::RecordBatchBuilder batch({});
+        for (const std::string& value : values)
+            EXPECT_TRUE(batch.add(kafka::text_record("key", value, sites.world().wall())));
+        kafka::ProduceRequest request;
+        request.acks = -1;
+        request.timeout_ms = 20'000;
+        auto& topic = request.topic_data.emplace_back();
+        topic.name = kOrders.topic;
+        client::ClusterClient& korea = sites.cluster("korea");
+        topic.topic_id = must(co_await korea.topic(kOrders.topic, sites.soon())).id;
+        topic.partition_data.emplace_back().records = std::move(batch).build()->bytes();
+        must(co_await korea.send_any(std::move(request), sites.soon()));
+        must(co_await trim_at(sites, "korea", kOrders, 1));
+        for (const char* limit : {"max.message.bytes", "segment.bytes"})
+            must(co_await configure_orders(sites, "korea", limit, "2000"));
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await sites.sleep(20s);
+        co_await reconnect(sites);
+        co_await await_sync_from(sites, "korea");
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), (Texts{values[1], values[2]}));
     });
 }
 
