@@ -193,6 +193,7 @@ Task<Status> show_switchover(const LinkSession& session, const SwitchoverPlan& p
         switchover_notice(session.pool.topology(), link) + " Then " + link.to.value +
         " is the primary."
     );
+    if (!plan.blocked_writes.empty()) note("warning: " + plan.blocked_writes);
     co_return Status{};
 }
 
@@ -265,6 +266,10 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
             {"epoch", outcome->state.epoch},
             {"source_follows", outcome->source_follows}
         });
+    if (!plan.blocked_writes.empty()) {
+        note(plan.blocked_writes);
+        co_return ExitCode::kObjectiveMissed;
+    }
     if (outcome->rejoin_error && session.link.has_kafka()) co_return ExitCode::kObjectiveMissed;
     if (!outcome->rejoin_error || session.link.synchronous.include.empty()) co_return ExitCode::kOk;
     note("Synchronous writes at " + to + " may be blocked until " + from + " has rejoined.");

@@ -23,7 +23,9 @@ ExitCode site_exit_code(const SitePlan& done) {
     // After a switchover, synchronous writes wait for the old primary's rejoin.
     const auto blocks_writes = [&done](const SiteMove& move) {
         return done.order.kind == SiteOrder::Kind::kSwitchover &&
-               move.state == SiteMove::State::kMoved && move.needs_rejoin &&
+               move.state == SiteMove::State::kMoved &&
+               (move.needs_rejoin || (move.switchover && !move.switchover->blocked_writes.empty())
+               ) &&
                !move.link->synchronous.include.empty();
     };
     if (done.is_complete() && std::ranges::none_of(done.moves, blocks_writes) &&

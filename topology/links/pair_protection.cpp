@@ -113,8 +113,8 @@ class ProtectionJudge {
         // A waiver overrides the witness, so it is not suggested while the pair may still degrade.
         if (waited >
             pair_.degrade_after.value_or(Duration(0)) + std::chrono::milliseconds(kLongStallMs))
-            risk += "; if " + standby_ +
-                    " is off, run: " + SuggestedCommand{"link waive", {link_.name.value}}.text();
+            risk += "; if " + standby_ + " is off or cannot commit, run: " +
+                    SuggestedCommand{"link waive", {link_.name.value}}.text();
         out_.risks.push_back(std::move(risk));
     }
 

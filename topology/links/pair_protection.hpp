@@ -7,6 +7,7 @@
 #include "common/kafka/messages/pair_witness.hpp"
 #include "topology/model/topology.hpp"
 
+#include <array>
 #include <optional>
 #include <string>
 #include <vector>
@@ -85,6 +86,7 @@ struct PairProtection {
 
 // An empty member means that the cluster has not responded.
 struct PairFacts {
+    std::array<bool, 2> is_impaired = {};    // by the pair's clusters: partitions cannot commit
     std::size_t primary = 0;                 // in Pair::clusters
     std::vector<kafka::SyncReport> reports;  // of the primary's brokers
     bool standby_responds = false;

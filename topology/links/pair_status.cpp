@@ -203,6 +203,7 @@ Task<void> check_pair_brokers(
             std::min(deadline, pool.world().now() + kPairBrokerTimeout)
         );
         if (response && response->error_code == ErrorCode::kNone) {
+            if (!response->health.impairment.empty()) facts.is_impaired.at(side) = true;
             if (side == facts.primary) facts.reports.push_back(response->sync);
             if (side != facts.primary) facts.noted_at_standby = response->primary_sync;
         }
@@ -304,16 +305,21 @@ Task<void> read_failover_facts(
     if (answer) facts.at_witness = *std::move(answer);
 }
 
-// The mirrors of a domain are the members of a group of the link that leads there.
+// The mirrors of a domain are the members of a group of the link that leads there. A cluster that
+// cannot commit may have lost that group while they run.
 Task<void> check_second_mirrors(
-    ClusterPool& pool, const Pair& pair, PairStatus& status, Instant deadline
+    ClusterPool& pool,
+    const Pair& pair,
+    const PairFacts& facts,
+    PairStatus& status,
+    Instant deadline
 ) {
     for (const std::size_t side : {0U, 1U}) {
         const std::string& name = pair.clusters.at(side).value;
         const std::string domain(pool.topology().domain_of(name));
         const auto cluster = pool.get(name);
         if (pool.topology().mirrors_of(domain).size() < 2 || !cluster ||
-            pool.silent(name) != nullptr)
+            facts.is_impaired.at(side) || pool.silent(name) != nullptr)
             continue;
         const auto mirrors = co_await link_mirrors(
             **cluster,
@@ -473,7 +479,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
     if (pool.silent(status.primary) == nullptr && pool.silent(standby) == nullptr)
         co_await compare_pair_topics(pool, pair, status, deadline);
-    co_await check_second_mirrors(pool, pair, status, deadline);
+    co_await check_second_mirrors(pool, pair, facts, status, deadline);
     co_await add_latent_risks(pool, pair, direction.primary, status, deadline);
     const auto is_new = [&status](const LinkPartitionStatus& partition) {
         return !status.link->binds(partition.source.topic);

@@ -186,6 +186,8 @@ Task<Status> switch_site_move(
     );
     move.needs_rejoin = outcome.rejoin_error.has_value();
     if (!outcome.fence.empty()) move.reason = outcome.fence + "\n";
+    if (const std::string& blocked = move.switchover->blocked_writes; !blocked.empty())
+        move.reason += blocked + "\n";
     for (const std::string& warning : outcome.warnings) move.reason += "warning: " + warning + "\n";
     if (outcome.rejoin_error)
         move.reason +=

@@ -83,6 +83,8 @@ std::string site_plan_text(const SitePlan& plan) {
         if (move.switchover)
             for (const OldCopy& copy : move.switchover->stale_copies)
                 if (copy.exists) details += given_up(*move.link, copy) + "\n";
+        if (move.switchover && !move.switchover->blocked_writes.empty())
+            details += move.switchover->blocked_writes + "\n";
         if (!details.empty()) text += subject_of(move) + ":\n" + indented_lines(details);
     }
     if (plan.order.kind == SiteOrder::Kind::kFailover) return text;

@@ -6,6 +6,7 @@
 #include "common/config/name_scope.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/pair.hpp"
 #include "common/link/fenced_ends.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
@@ -15,6 +16,7 @@
 #include "topology/links/link_lag.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_hold.hpp"
+#include "topology/links/pair_loss.hpp"
 #include "topology/links/pair_risks.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -136,11 +138,15 @@ Task<Status> check_bound_logs(client::ClusterClient& cluster, const LinkStatus& 
     client::ClusterAdmin admin(cluster);
     for (const auto& [leader, led] : by_leader) {
         SEALANE_CO_TRY(const auto conditions, co_await admin.conditions(leader, soon()));
-        for (const client::BrokerCondition& one : conditions)
+        for (const client::BrokerCondition& one : conditions) {
+            if (one.kind == kafka::condition::kDiskStalled &&
+                one.message.starts_with(kafka::condition::about(leader)))
+                co_return fail(ErrorCode::kKafkaStorageError, one.message);
             for (const auto& [topic, index] : one.partitions)
                 if (const TopicPartition log{topic, index};
                     one.kind == kafka::condition::kLogOffline && led.contains(log))
                     co_return fail(ErrorCode::kKafkaStorageError, log.to_string() + " is offline");
+        }
     }
     co_return Status{};
 }
@@ -179,6 +185,28 @@ Task<Status> check_clients_can_follow(ClusterPool& pool, const Link& link, Insta
         co_await pair_listener_problem(pool, *pair, 1 - standby, deadline);
     if (!at_primary.empty()) co_return Status{};
     co_return fail(ErrorCode::kInvalidRequest, "nothing was changed, because " + problem);
+}
+
+// An old primary that cannot commit confirms nothing as the standby, so its successor has to
+// continue alone.
+Task<std::string> find_blocked_writes(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Pair* pair = pool.topology().find_pair(link.pair);
+    const auto source = pool.get(link.from.value);
+    if (pair == nullptr || link.synchronous.include.empty() || !source) co_return "";
+    const auto state =
+        co_await (*source)->send_any(kafka::DescribePairRequest{link.pair}, deadline);
+    if (!state || state->health.impairment.empty()) co_return "";
+    std::string cause = "the pair has no degrade_after";
+    if (pair->degrade_after) {
+        if (!link.witness) co_return "";
+        const auto report = co_await standby_report(pool, link, deadline);
+        if (report && report->hears_witness()) co_return "";
+        cause = "witness " + link.witness->value + " does not respond";
+    }
+    co_return "Synchronous writes at " + link.to.value + " wait until " + link.from.value +
+        " can commit again, because " + cause + ". To continue without " + link.from.value +
+        " once " + link.to.value +
+        " is the primary, run: " + SuggestedCommand{"pair waive", {link.pair}}.text();
 }
 
 Error has_stale_copies(const SwitchoverPlan& plan) {
@@ -344,6 +372,7 @@ Task<Result<SwitchoverPlan>> plan_switchover(
     }
     SEALANE_CO_CHECK(co_await check_kafka_fence(pool, link, deadline));
     if (link.from_kafka) co_return plan;
+    plan.blocked_writes = co_await find_blocked_writes(pool, link, deadline);
     SEALANE_CO_TRY(client::ClusterClient* const client, pool.get(link.from.value));
     kafka::MirrorLinksRequest request;
     request.link_name = link.name.value;

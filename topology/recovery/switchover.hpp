@@ -15,6 +15,8 @@ struct SwitchoverPlan {
     bool has_begun = false;                  // an earlier run has ordered it
     std::int32_t authority_epoch = 0;        // that the target takes
     std::vector<OldCopy> stale_copies = {};  // deleted first
+    // Why synchronous writes will wait after the switchover, and the cure. Empty if they will not.
+    std::string blocked_writes = {};
 };
 
 // What a switchover does about copies of topics that the source has deleted or recreated. Opening

@@ -201,6 +201,23 @@ TEST(Handover, AFullPrimaryKeepsItsLeaseWhenTheWitnessIsFullToo) {
     });
 }
 
+TEST(Handover, ASwitchoverFromAFullPrimaryWithoutTheWitnessNamesTheWaiverThatItNeeds) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const Link& link = *sites.topology.find_link("korea->tokyo");
+        co_await sites.apply("region", &SiteProcess::crash);
+        co_await sites.sleep(10s);
+        EXPECT_EQ(
+            must(co_await plan_switchover(*sites.pool, link, sites.soon())).blocked_writes, ""
+        );
+        sites.fill_disk("korea-1");
+        co_await sites.sleep(3s);
+        EXPECT_THAT(
+            must(co_await plan_switchover(*sites.pool, link, sites.soon())).blocked_writes,
+            HasSubstr("pair waive shop")
+        );
+    });
+}
+
 TEST(ForcedFailover, LeavesThePrimaryAloneIfTheWitnessCannotConsent) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         const Link& link = *sites.topology.find_link("korea->tokyo");
