@@ -102,8 +102,8 @@ class Broker::Impl {
           admission_(world, forwarding_, config_.cluster.has(NodeRole::kBroker)),
           lifecycle_(world, config_, controller_, metadata_),
           hold_(services_),
-          housekeeping_(world, config_, partitions_, hold_, metadata_loss_, cleanup_time()),
-          cleaner_(world, config_.cleaner, partitions_, hold_, metadata_loss_, cleanup_time()),
+          housekeeping_(world, config_, partitions_, hold_, metadata_loss_),
+          cleaner_(world, config_.cleaner, partitions_, hold_, metadata_loss_),
           disk_watch_(world, partitions_, quorum_),
           addresses_(world, metadata_, config_.node_id, peer_options(config_)),
           step_down_(services_, world.disk_timer(), peer_options(config_), step_down_ports()),
@@ -323,10 +323,6 @@ class Broker::Impl {
             co_return co_await send(std::move(request));
         };
         return ports;
-    }
-
-    std::function<WallTime()> cleanup_time() {
-        return [this] { return step_down_.cleanup_time(); };
     }
 
     StepDown::Ports step_down_ports() {

@@ -14,15 +14,13 @@ Housekeeping::Housekeeping(
     const BrokerConfig& config,
     PartitionTable& partitions,
     RetentionHold& hold,
-    const MetadataLoss& loss,
-    std::function<WallTime()> cleanup_time
+    const MetadataLoss& loss
 )
     : world_(world),
       config_(config),
       partitions_(partitions),
       hold_(hold),
       loss_(loss),
-      cleanup_time_(std::move(cleanup_time)),
       log_(world.log("broker.housekeeping")),
       tasks_(world) {}
 
@@ -43,7 +41,7 @@ void Housekeeping::start() {
 Task<void> Housekeeping::run_once() {
     std::vector<PartitionPtr> all;
     for (const auto& [id, partition] : partitions_.all()) all.push_back(partition);
-    const WallTime now = cleanup_time_();
+    const WallTime now = partitions_.context().cleanup_time();
     SetAsideStore& set_aside = partitions_.directory().set_aside_store();
     // A partition without a leader may need a set-aside log for its repair.
     if (!set_aside.entries().empty() && partitions_.leaderless().empty())
@@ -93,7 +91,7 @@ Task<void> Housekeeping::free_space() {
                 urgent.push_back(std::move(partition));
         }
     }
-    const WallTime now = cleanup_time_();
+    const WallTime now = partitions_.context().cleanup_time();
     for (const PartitionPtr& partition : urgent) {
         if (tasks_.stopping()) co_return;
         (void)co_await expire(partition, now);

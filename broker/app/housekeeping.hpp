@@ -10,7 +10,6 @@
 #include "broker/replication/partition_table.hpp"
 #include "common/runtime/task_group.hpp"
 
-#include <functional>
 #include <memory>
 #include <vector>
 
@@ -23,8 +22,7 @@ class Housekeeping {
         const BrokerConfig& config,
         PartitionTable& partitions,
         RetentionHold& hold,
-        const MetadataLoss& loss,
-        std::function<WallTime()> cleanup_time
+        const MetadataLoss& loss
     );
     void start();
     [[nodiscard]] runtime::Task<void> stop() { return tasks_.stop_and_join(); }
@@ -43,7 +41,6 @@ class Housekeeping {
     PartitionTable& partitions_;
     RetentionHold& hold_;
     const MetadataLoss& loss_;
-    std::function<WallTime()> cleanup_time_;
     std::weak_ptr<const Image> examined_;
     std::vector<TopicPartition> under_replicated_;  // in that image
     runtime::Log log_;

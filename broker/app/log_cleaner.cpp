@@ -12,15 +12,13 @@ LogCleaner::LogCleaner(
     const CleanerConfig& config,
     PartitionTable& partitions,
     const RetentionHold& hold,
-    const MetadataLoss& loss,
-    std::function<WallTime()> cleanup_time
+    const MetadataLoss& loss
 )
     : world_(world),
       config_(config),
       partitions_(partitions),
       hold_(hold),
       loss_(loss),
-      cleanup_time_(std::move(cleanup_time)),
       log_(world.log("broker.cleaner")),
       tasks_(world) {}
 
@@ -50,7 +48,7 @@ Task<PartitionPtr> LogCleaner::dirtiest() {
     largest_ratio_ = 0;
     PartitionPtr found;
     double ratio = 0;
-    const WallTime now = cleanup_time_();
+    const WallTime now = partitions_.context().cleanup_time();
     for (const PartitionPtr& partition : all) {
         if (tasks_.stopping()) co_return nullptr;
         if (partition->closed() || partition->damage()) continue;
@@ -69,7 +67,7 @@ Task<bool> LogCleaner::clean_one() {
     last_run_ = world_.wall();
     if (partition == nullptr || partition->closed()) co_return false;
     CleaningOrder order;
-    order.now = cleanup_time_();
+    order.now = partitions_.context().cleanup_time();
     order.bound = partition->readable_stable();
     order.map_bytes = static_cast<std::size_t>(config_.dedupe_buffer_bytes);
     order.pace = [this](std::uint64_t bytes) { return pace(bytes); };

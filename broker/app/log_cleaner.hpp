@@ -10,7 +10,6 @@
 #include "common/runtime/metrics.hpp"
 #include "common/runtime/task_group.hpp"
 
-#include <functional>
 #include <map>
 
 namespace sealane::broker {
@@ -22,8 +21,7 @@ class LogCleaner final : public runtime::MetricSource {
         const CleanerConfig& config,
         PartitionTable& partitions,
         const RetentionHold& hold,
-        const MetadataLoss& loss,
-        std::function<WallTime()> cleanup_time
+        const MetadataLoss& loss
     );
     void start();
     [[nodiscard]] runtime::Task<void> stop() { return tasks_.stop_and_join(); }
@@ -49,7 +47,6 @@ class LogCleaner final : public runtime::MetricSource {
     PartitionTable& partitions_;
     const RetentionHold& hold_;
     const MetadataLoss& loss_;
-    std::function<WallTime()> cleanup_time_;
     runtime::Log log_;
     std::map<TopicPartition, Uncleanable> uncleanable_;
     std::uint64_t cleanings_ = 0;

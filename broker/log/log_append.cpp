@@ -77,7 +77,7 @@ Result<std::optional<DuplicateAppend>> PartitionLog::Inner::admit(AppendOrigin o
 }
 
 Task<Result<AppendOutcome>> PartitionLog::Inner::append(
-    BufferChain bytes, LeaderEpoch epoch, AppendOrigin origin
+    BufferChain bytes, LeaderEpoch epoch, AppendOrigin origin, std::optional<WallTime> time
 ) {
     const auto turn = co_await turns.take();
     SEALANE_CO_CHECK(check_usable());
@@ -95,12 +95,21 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append(
         outcome.expected = end;
         co_return outcome;
     }
+    // An append of several batches stays together, in a segment that is larger than wished if need
+    // be. So does a copied batch, which its leader may have accepted under a higher limit.
+    if (const std::size_t largest = largest_size(batches); largest > opening.config.segment_bytes) {
+        co_return fail(
+            ErrorCode::kRecordListTooLarge,
+            std::to_string(largest) + " bytes do not fit segment.bytes " +
+                std::to_string(opening.config.segment_bytes)
+        );
+    }
     std::int64_t offsets = 0;
     for (const auto& batch : batches) offsets += std::int64_t{batch.last_offset_delta()} + 1;
     // Mirrored runs come with checksums of their batches, which a stamp would change.
     const bool stamps = origin != AppendOrigin::kCoordinator &&
                         opening.config.timestamp_type == kafka::TimestampType::kLogAppendTime;
-    const WallTime now = stamps ? shared.world.wall() : WallTime{};
+    const WallTime now = stamps ? time.value_or(shared.world.wall()) : WallTime{};
     SEALANE_CO_CHECK(co_await prepare_append(
         bytes.size(), end + (offsets - 1), stamps ? now : latest_timestamp(batches)
     ));
@@ -159,16 +168,8 @@ Task<Result<AppendOutcome>> PartitionLog::Inner::append_as_is(
 Task<Status> PartitionLog::Inner::prepare_append(
     std::size_t bytes, Offset last, WallTime max_timestamp, ReserveAccess access
 ) {
-    // An append of several batches (mirrors, coordinators) stays together, in a segment that is
-    // larger than wished if need be; only a single batch must fit.
-    const std::size_t largest = largest_size(batches);
-    if (largest > opening.config.segment_bytes || last - end > INT32_MAX) {
-        co_return fail(
-            ErrorCode::kRecordListTooLarge,
-            std::to_string(largest) + " bytes do not fit segment.bytes " +
-                std::to_string(opening.config.segment_bytes)
-        );
-    }
+    if (last - end > INT32_MAX)
+        co_return fail(ErrorCode::kRecordListTooLarge, "the offsets do not fit into a segment");
     if (shared.disk != nullptr && !shared.disk->take_allowance(bytes)) {
         // An open transaction hides all later records from read_committed consumers.
         if (std::ranges::all_of(batches, &kafka::RecordBatchView::is_control))

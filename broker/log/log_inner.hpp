@@ -98,7 +98,7 @@ struct PartitionLog::Inner {
 
     // log_append.cpp
     runtime::Task<Result<AppendOutcome>> append(
-        BufferChain batches, LeaderEpoch epoch, AppendOrigin origin
+        BufferChain batches, LeaderEpoch epoch, AppendOrigin origin, std::optional<WallTime> time
     );
     runtime::Task<Result<AppendOutcome>> append_as_is(
         BufferSlice batches, OffsetGaps gaps, ReserveAccess access

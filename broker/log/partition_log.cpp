@@ -22,10 +22,10 @@ Task<Result<std::unique_ptr<PartitionLog>>> PartitionLog::open(
 }
 
 Task<Result<AppendOutcome>> PartitionLog::append(
-    BufferChain batches, LeaderEpoch epoch, AppendOrigin origin
+    BufferChain batches, LeaderEpoch epoch, AppendOrigin origin, std::optional<WallTime> time
 ) {
     const Inner::Use use(*inner_);
-    co_return co_await inner_->append(std::move(batches), epoch, origin);
+    co_return co_await inner_->append(std::move(batches), epoch, origin, time);
 }
 
 Task<Result<AppendOutcome>> PartitionLog::append_as_is(

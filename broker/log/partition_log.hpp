@@ -160,9 +160,12 @@ class PartitionLog {
     // caller gives the bytes away: base offset, leader epoch and, with LogAppendTime, the
     // timestamps are written into them. Errors: kRecordListTooLarge (a batch of more than
     // segment.bytes), kNoSpace, kKafkaStorageError (offline), kStopped, and what LogState::admit
-    // refuses with.
+    // refuses with. `time` replaces the wall clock for LogAppendTime.
     [[nodiscard]] runtime::Task<Result<AppendOutcome>> append(
-        BufferChain batches, LeaderEpoch epoch, AppendOrigin origin
+        BufferChain batches,
+        LeaderEpoch epoch,
+        AppendOrigin origin,
+        std::optional<WallTime> time = std::nullopt
     );
     // Appends batches that have their offsets and leader epochs. The first must start at the log
     // end (later with kAllowed), else the outcome is kUnexpectedPosition. Checks length, magic, CRC

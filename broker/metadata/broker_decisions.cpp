@@ -14,17 +14,6 @@ namespace {
 
 using Registration = kafka::BrokerRegistrationRequest;
 
-bool is_real(const Uuid& directory) {
-    return !directory.is_zero() && directory != kUnassignedDirectory && directory != kLostDirectory;
-}
-
-Uuid directory_of(const PartitionState& state, BrokerId broker) {
-    for (std::size_t i = 0; i < state.directories.size() && i < state.replicas.size(); ++i) {
-        if (state.replicas[i] == broker) return state.directories[i];
-    }
-    return kUnassignedDirectory;
-}
-
 bool contains(const std::vector<Uuid>& directories, const Uuid& directory) {
     return std::ranges::find(directories, directory) != directories.end();
 }
@@ -98,7 +87,7 @@ Status check_registration(const Image& image, const Registration& request) {
         return fail(ErrorCode::kInvalidRegistration, "a broker needs an id and a listener");
     }
     for (const Uuid& directory : request.log_dirs) {
-        if (!is_real(directory)) {
+        if (!is_real_directory(directory)) {
             return fail(ErrorCode::kInvalidRegistration, "a log directory has a reserved id");
         }
         for (const auto& [id, other] : image.brokers()) {
@@ -162,8 +151,8 @@ Result<RegistrationDecision> register_broker(
         policy,
         request.broker_id,
         [&](const TopicRules& rules, const PartitionState& state) {
-            const Uuid directory = directory_of(state, request.broker_id);
-            const bool has_it = !is_real(directory) || contains(request.log_dirs, directory);
+            const auto directory = state.directory_of(request.broker_id);
+            const bool has_it = !directory || contains(request.log_dirs, *directory);
             if ((!same_disks || !has_it) && !SEALANE_MUTANT("empty-disk-in-sync"))
                 return Departure::kEmpty;
             if (is_restored && state.replicas.size() > 1) return Departure::kEmpty;
@@ -263,7 +252,10 @@ Result<Records> assign_directory(
     const PartitionState* state = image.partition(asked.topic, asked.partition);
     if (state == nullptr) return fail(ErrorCode::kUnknownTopicOrPartition, topic->name);
     if (!has(state->replicas, asked.broker)) return fail(ErrorCode::kNotLeaderOrFollower);
-    if (directory_of(*state, asked.broker) == asked.directory) return Records{};
+    const Uuid known = state->has_lost_log(asked.broker)
+                           ? kLostDirectory
+                           : state->directory_of(asked.broker).value_or(kUnassignedDirectory);
+    if (known == asked.directory) return Records{};
     const ActiveBrokers active{.image = image};
     const TopicRules rules = rules_of(policy, *topic);
     PartitionChange change(*state, rules, active);

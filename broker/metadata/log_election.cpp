@@ -55,6 +55,13 @@ kafka::PartitionChangeRecord appoint_best(
 ) {
     const ActiveBrokers active{.image = image};
     PartitionChange change(at.state, at.rules, active);
+    // Any number of logs that look crashed may all be snapshots.
+    const auto is_current = [&at](const ReplicaLog& log) {
+        return has(at.state.elr, log.broker) &&
+               (log.is(LogCondition::kRestarted) || log.is(LogCondition::kConfirmed));
+    };
+    const bool may_be_misled =
+        best.completeness != Completeness::kCertain || std::ranges::none_of(logs, is_current);
     for (const BrokerId replica : without(at.state.replicas, {best.log->broker})) {
         const ReplicaLog* log = log_of(logs, replica);
         const bool was_compared = log != nullptr && log->is_intact();
@@ -65,8 +72,7 @@ kafka::PartitionChangeRecord appoint_best(
             change.set_tail(replica, ReplicaTail::kSuperseded);
         } else if (was_compared && tail == ReplicaTail::kUncompared) {
             change.set_tail(replica, ReplicaTail::kCompared);
-        } else if (!was_compared && !is_decided(tail) &&
-                   best.completeness != Completeness::kCertain) {
+        } else if (!was_compared && !is_decided(tail) && may_be_misled) {
             change.set_tail(replica, ReplicaTail::kUncompared);
         }
     }

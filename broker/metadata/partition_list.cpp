@@ -6,6 +6,13 @@
 
 namespace sealane::broker {
 
+std::optional<Uuid> PartitionState::directory_of(BrokerId replica) const {
+    for (std::size_t i = 0; i < directories.size() && i < replicas.size(); ++i) {
+        if (replicas[i] == replica && is_real_directory(directories[i])) return directories[i];
+    }
+    return std::nullopt;
+}
+
 ReplicaTail PartitionState::tail_of(BrokerId replica) const {
     const auto found = tails.find(replica);
     return found == tails.end() ? ReplicaTail::kUncommitted : found->second;

@@ -8,6 +8,7 @@
 #include <iterator>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace sealane::broker {
@@ -16,6 +17,9 @@ namespace sealane::broker {
 inline constexpr Uuid kUnassignedDirectory{{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}};
 // The replica's log is damaged or its disk failed; what it had does not count any more.
 inline constexpr Uuid kLostDirectory{{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2}};
+[[nodiscard]] inline bool is_real_directory(const Uuid& id) {
+    return !id.is_zero() && id != kUnassignedDirectory && id != kLostDirectory;
+}
 
 // What is known about the records that a replica outside the ISR has and its leader lacks. The
 // values are stored. Joining the ISR resets it.
@@ -60,6 +64,8 @@ struct PartitionState {
 
     [[nodiscard]] bool is_reassigning() const { return !adding.empty() || !removing.empty(); }
     [[nodiscard]] bool has_lost_log(BrokerId replica) const;
+    // The data directory with which the replica was last in sync. Empty if it is unknown or lost.
+    [[nodiscard]] std::optional<Uuid> directory_of(BrokerId replica) const;
     [[nodiscard]] ReplicaTail tail_of(BrokerId replica) const;
     friend bool operator==(const PartitionState&, const PartitionState&) = default;
 };

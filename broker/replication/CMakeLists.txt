@@ -1,6 +1,6 @@
 # Deciders: what leaders and followers do.
 sealane_core_library(sealane_broker_replication_core
-    SOURCES full_disk_pace.cpp partition_follower.cpp partition_leader.cpp replica_history.cpp standby_replica.cpp
+    SOURCES cluster_clock.cpp full_disk_pace.cpp partition_follower.cpp partition_leader.cpp replica_history.cpp standby_replica.cpp
     DEPS sealane_base sealane_broker_log_core sealane_broker_metadata_core)
 
 # Shells: replicas, their table, and the background work.

@@ -222,7 +222,10 @@ Task<Result<AppendOutcome>> Partition::append(BufferChain batches, AppendOrigin 
     repeat_resting_fetches(leadership_, context_, log_->end_offset());
     // Restored metadata can have an older epoch than the log. Recovery would drop such a batch.
     const LeaderEpoch epoch = std::max(leader_epoch_, log_->epochs().latest());
-    auto outcome = co_await log_->append(std::move(batches), epoch, origin);
+    std::optional<WallTime> time;
+    if (config_.log_append_time)
+        time = context_.clock.for_timestamp(context_.world.now(), context_.world.wall());
+    auto outcome = co_await log_->append(std::move(batches), epoch, origin, time);
     appended();
     if (!outcome) co_return fail(refusal(std::move(outcome).error()));
     count_appended(*outcome, bytes);

@@ -19,6 +19,7 @@
 #include "broker/log/partition_log.hpp"
 #include "broker/metadata/image.hpp"
 #include "broker/replication/change_watchers.hpp"
+#include "broker/replication/cluster_clock.hpp"
 #include "broker/replication/partition_follower.hpp"
 #include "broker/replication/partition_leader.hpp"
 #include "broker/replication/replica_history.hpp"
@@ -95,6 +96,10 @@ struct ReplicaContext {
     // Counts whatever may end a replica's fetching without its fetcher having a hand in it: another
     // role, damage, a full disk.
     std::uint64_t upsets = 0;
+    ClusterClock clock;
+    [[nodiscard]] WallTime cleanup_time() const {
+        return clock.for_cleanup(world.now(), world.wall());
+    }
     // `refused` is the access to the reserve that was not enough.
     void note_full_disk(ReserveAccess refused) {
         disk_full = true;

@@ -360,6 +360,10 @@ Task<Status> PartitionTable::open(const Change& change) {
         std::make_shared<Partition>(context_, *log, std::move(states.mapped()), high_watermark);
     partition->remember_committed(committed);
     if (is_suspect) partition->history().suspect_epochs();
+    const Uuid& disk = directory_.directory_id();
+    if (is_replicated && log->end_offset() > log->log_start_offset() &&
+        change.state.directory_of(node_).value_or(disk) != disk)
+        partition->history().note_returned_disk();
     if (is_suspect && history_ == History::kLost)
         partition->history().guard_start(partition->extent());
     if (is_replicated) {

@@ -18,6 +18,7 @@ bool ReplicaHistory::on_state(const PartitionState& state, const Log& log, Circu
     if (leader_ == self_) guards_start_ = false;
     if (has(state.isr, self_)) {
         was_in_sync_ = true;
+        is_returned_ = false;
         evidence_ = Evidence::kEpochs;
     }
     if (log.is_empty()) return false;
@@ -75,11 +76,12 @@ ReplicaHistory::Outdated ReplicaHistory::check_compacted() const {
 }
 
 bool ReplicaHistory::is_in_doubt() const {
-    return evidence_ != Evidence::kEpochs || stated_ != ReplicaTail::kUncommitted;
+    return evidence_ != Evidence::kEpochs || tail() != ReplicaTail::kUncommitted;
 }
 
 ReplicaTail ReplicaHistory::tail() const {
-    if (!has_suspect_epochs() || is_decided(stated_)) return stated_;
+    if (is_decided(stated_)) return stated_;
+    if (!has_suspect_epochs()) return is_returned_ ? ReplicaTail::kUncompared : stated_;
     // Nothing has been committed without an eligible replica, so an election can still rank it.
     return is_eligible_ ? ReplicaTail::kUncompared : ReplicaTail::kCompared;
 }

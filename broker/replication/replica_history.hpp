@@ -29,6 +29,9 @@ class ReplicaHistory {
 
     // The cluster may have reused this log's leader epochs, so no election can rank it.
     void suspect_epochs() { evidence_ = Evidence::kSuspectEpochs; }
+    // The replica has been in the ISR with another disk since this log was written, so what the
+    // controller knew about this log is gone.
+    void note_returned_disk() { is_returned_ = true; }
     // The leader may have deleted records under a reverted retention.
     void guard_start(const Log& log) { guards_start_ = !log.is_empty(); }
 
@@ -73,6 +76,7 @@ class ReplicaHistory {
     ReplicaTail stated_ = ReplicaTail::kUncommitted;
     Evidence evidence_ = Evidence::kEpochs;
     bool is_eligible_ = false;
+    bool is_returned_ = false;
     bool guards_start_ = false;
     bool was_in_sync_ = false;
     bool is_copy_of_leader_ = false;  // it was empty under the present leader

@@ -46,7 +46,7 @@ Task<Status> ReplicaFetcher::follow_log_start(Asked asked, Offset start) {
     // A replica that the leader counts on keeps them, because the leader may commit them meanwhile.
     if (start < partition.high_watermark() || start >= partition.log_end()) co_return Status{};
     SEALANE_CO_TRY(
-        const Offset expired, co_await partition.log().expired_end(context_.world.wall())
+        const Offset expired, co_await partition.log().expired_end(context_.replicas.cleanup_time())
     );
     if (partition.closed() || partition.leader_epoch() != asked.epoch) co_return Status{};
     const Followed* followed = find(asked.key);

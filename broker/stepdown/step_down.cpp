@@ -1,7 +1,6 @@
 #include "broker/stepdown/step_down.hpp"
 
 #include "broker/metadata/demoted_brokers.hpp"
-#include "broker/stepdown/cluster_time.hpp"
 #include "broker/stepdown/demotion_rule.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
@@ -25,6 +24,14 @@ constexpr Duration kResignationPause = 30s;
 // ready for the last part of each period.
 constexpr Duration kDemotedPeriod = 6min;
 constexpr Duration kDemotedUnreadyTime = 5min;
+
+std::vector<WallTime> clocks_of(const NodeViews& nodes) {
+    std::vector<WallTime> clocks{{nodes.self.status->clock_ms}};
+    for (const NodeView& peer : nodes.peers) {
+        if (peer.status && peer.status->clock_ms >= 0) clocks.push_back({peer.status->clock_ms});
+    }
+    return clocks;
+}
 
 }  // namespace
 
@@ -60,6 +67,7 @@ void StepDown::decide() {
     find_offline_logs();
     exchange_.add_new_nodes();
     const NodeViews nodes = exchange_.views();
+    services_.partitions.context().clock.hear(world_.now(), clocks_of(nodes));
     if (services_.metadata.is_active()) {
         for (const BrokerId id : equally_slow_brokers(nodes))
             services_.controller_duties.extend_session(id);
@@ -249,11 +257,6 @@ std::optional<std::size_t> StepDown::blocked_partitions() const {
     );
 }
 
-WallTime StepDown::cleanup_time() const {
-    const std::int64_t skew_ms = has_started_ ? clock_skew_ms(exchange_.views()) : 0;
-    return {world_.wall().ms - std::max<std::int64_t>(skew_ms, 0)};
-}
-
 void StepDown::add_conditions(std::vector<Condition>& conditions) const {
     if (!has_started_) return;
     const auto add = [&](const NodeView& node) {
@@ -267,7 +270,8 @@ void StepDown::add_conditions(std::vector<Condition>& conditions) const {
     // NodeHealth reports this node's failed metadata log, with the cause.
     if (!services_.quorum.figures().failed) add(nodes.self);
     std::ranges::for_each(nodes.peers, add);
-    const std::int64_t skew_s = clock_skew_ms(nodes) / 1000;
+    const std::int64_t skew_s =
+        (world_.wall().ms - services_.partitions.context().cleanup_time().ms) / 1000;
     if (skew_s == 0) return;
     const std::string_view direction = skew_s > 0 ? " s ahead of" : " s behind";
     conditions.push_back(

@@ -36,8 +36,6 @@ class StepDown {
     [[nodiscard]] NodeFaults faults() const {
         return has_started_ ? faults_of(exchange_.views()) : NodeFaults{};
     }
-    // The time for retention and compaction: the wall clock, unless that is ahead of the cluster's.
-    [[nodiscard]] WallTime cleanup_time() const;
     // Includes the faults of other nodes, because those may refuse clients.
     void add_conditions(std::vector<Condition>& conditions) const;
     void collect(runtime::MetricSink& sink) const;

@@ -20,6 +20,8 @@ constexpr Duration kStallReportTime = 2s;
 constexpr Duration kStallSeriesGap = 20s;
 constexpr Duration kDiskRecoveryTime = 5s;
 constexpr std::int64_t kOutlierFactor = 5;
+// A transaction waits for many syncs in a row, so a disk that stays slow blocks it like a stall.
+constexpr Duration kOutlierSeriesGap = 3s;
 constexpr std::int64_t kDelaysHeartbeatsMs = 500;
 // After the session and this time, the other side of a network partition has new leaders.
 constexpr Duration kElectionAllowance = 1s;
@@ -143,10 +145,9 @@ void StepDownRule::decide_on_disk(Instant now, const NodeViews& nodes, StepDownV
     const bool is_still_slow =
         wait_ms >= kSlowDiskMs && nodes.self.status->disk_latency_ms >= stall_limit_ms_;
     stalled_.observe(now, is_stalled || (stalled_.is_set() && is_still_slow));
-    // Stepping down takes both signs, and either one postpones the return.
-    stepped_down_.observe(
-        now, stepped_down_.is_set() ? is_stalled || is_outlier : is_stalled && is_outlier
-    );
+    const bool is_unfit = stays_outlier(now, is_outlier) || (is_stalled && is_outlier);
+    // Either sign postpones the return.
+    stepped_down_.observe(now, stepped_down_.is_set() ? is_stalled || is_outlier : is_unfit);
     const auto is_successor = [&](const NodeView& peer) { return could_succeed(nodes.self, peer); };
     if (!is_stalled && std::ranges::none_of(nodes.peers, is_successor)) stepped_down_.clear(now);
 
@@ -154,6 +155,12 @@ void StepDownRule::decide_on_disk(Instant now, const NodeViews& nodes, StepDownV
     verdict.resigns_as_controller = stepped_down_.is_set() && is_outlier;
     if (stalled_.is_set() || stepped_down_.is_set())
         verdict.fault = StepDownVerdict::Fault::kDiskStalled;
+}
+
+bool StepDownRule::stays_outlier(Instant now, bool is_outlier) {
+    if (outliers_ && now - outliers_->last > kOutlierSeriesGap) outliers_.reset();
+    if (is_outlier) outliers_ = {outliers_ ? outliers_->first : now, now};
+    return outliers_ && to_ms(outliers_->last - outliers_->first) >= 2 * stall_limit_ms_;
 }
 
 // An isolated broker and the survivor of a lost quorum see the same. A disconnect suits both: the

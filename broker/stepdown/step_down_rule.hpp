@@ -40,6 +40,7 @@ class StepDownRule {
 
  private:
     void decide_on_disk(Instant now, const NodeViews& nodes, StepDownVerdict& verdict);
+    [[nodiscard]] bool stays_outlier(Instant now, bool is_outlier);
     [[nodiscard]] StepDownVerdict::Clients next_disconnect(Instant now, bool voters_are_silent);
 
     std::int64_t stall_limit_ms_;
@@ -47,6 +48,11 @@ class StepDownRule {
     Hysteresis stepped_down_;
     Hysteresis without_controller_;
     Hysteresis hard_to_reach_{1s, 0s};
+    struct Series {
+        Instant first;
+        Instant last;
+    };
+    std::optional<Series> outliers_;  // slow operations in close succession
     int disconnects_ = 0;
     Instant disconnect_at_;
 };

@@ -82,6 +82,16 @@ TEST_F(LogElection, TheLongerOfTwoEligibleLogsWinsAtOnce) {
     returns(1, {{0, 300}});
     returns(2, {{0, 600}});
     EXPECT_EQ(leader_after(), 2);
+    EXPECT_EQ(at("t").tail_of(BrokerId(1)), ReplicaTail::kUncommitted);
+    EXPECT_EQ(at("t").tail_of(BrokerId(3)), ReplicaTail::kUncompared) << "both may be snapshots";
+}
+
+TEST_F(LogElection, ACleanStopShowsThatNoAbsentReplicaHasMore) {
+    stop_all();
+    returns(1, {{0, 600}});
+    condition_ = LogCondition::kRestarted;
+    returns(2, {{0, 600}});
+    EXPECT_EQ(leader_after(), 1);
     EXPECT_TRUE(at("t").tails.empty());
 }
 

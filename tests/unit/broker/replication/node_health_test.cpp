@@ -146,6 +146,27 @@ TEST_F(NodeHealthTest, OneClockThatIsAheadIsReportedAndDeletesNothing) {
     EXPECT_TRUE(run_until([&] { return replica(at)->log_start() == Offset(1); }, 6min));
 }
 
+TEST_F(NodeHealthTest, OneClockThatIsBehindDoesNotBackdateRecords) {
+    configs_ = {
+        {"retention.ms", "3600000"},
+        {"message.timestamp.type", "LogAppendTime"},
+        {"segment.bytes", "4096"}
+    };
+    create_topic();
+    const std::size_t at = leader();
+    simulator_.run_for(2s);
+    nodes_[at]->clock.jump(-to_ms(2h));
+    for (int i = 0; i < 3; ++i) ASSERT_EQ(produce(at, 3000), ErrorCode::kNone);
+    const auto last = replica(at)->log_end();
+    std::optional<TimestampOffset> newest;
+    nodes_[at]->tasks->spawn([&]() -> runtime::Task<void> {
+        const WallTime recent{client_world_.wall().ms - 1000};
+        newest = *co_await replica(at)->log().offset_for_timestamp(recent, last);
+    });
+    ASSERT_TRUE(run_until([&] { return newest.has_value(); }, 1s));
+    EXPECT_EQ(newest->offset, Offset(1));
+}
+
 class LostReplica : public NodeHealthTest {
  protected:
     // Restarts the only replica's broker without that directory and without these files.

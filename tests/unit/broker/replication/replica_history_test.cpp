@@ -51,6 +51,16 @@ TEST_F(ReplicaHistoryTest, ALogThatMissedAnElectionIsComparedWithEachLeader) {
     EXPECT_TRUE(history.awaits_comparison());
 }
 
+TEST_F(ReplicaHistoryTest, ALogOnAReturnedDiskMayHaveMissedAnElection) {
+    history.note_returned_disk();
+    learn(ReplicaTail::kUncommitted, 2);
+    EXPECT_EQ(history.tail(), ReplicaTail::kUncompared);
+    learn(ReplicaTail::kCompared, 2);
+    EXPECT_EQ(history.tail(), ReplicaTail::kCompared);
+    learn(ReplicaTail::kUncommitted, kSelf.value);
+    EXPECT_EQ(history.tail(), ReplicaTail::kUncommitted);
+}
+
 TEST_F(ReplicaHistoryTest, AfterALossOfMetadataALogIsComparedUnlessItIsCompacted) {
     EXPECT_TRUE(learn(ReplicaTail::kUncompared, 2, true));
     EXPECT_FALSE(history.on_return(kPlain, {Offset(10), Offset(200)}));

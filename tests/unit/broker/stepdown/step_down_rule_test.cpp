@@ -42,11 +42,27 @@ class SteppingDown : public testing::Test {
 
 TEST_F(SteppingDown, AStalledBrokerRefusesClientsOnceItIsFenced) {
     set_wait(1, 4s);
-    EXPECT_EQ(after(1min), StepDownVerdict{});
+    EXPECT_EQ(after(5s), StepDownVerdict{});
     set_wait(1, 5s);
     EXPECT_EQ(after(1s), (StepDownVerdict{Fault::kDiskStalled, true, true, Clients::kServe}));
     status(2).fenced = ids({1});
     EXPECT_EQ(after(1s).clients, Clients::kRefuse);
+}
+
+TEST_F(SteppingDown, ADiskThatStaysSlowCountsLikeAStallAndOccasionalSlowSyncsDoNot) {
+    const auto after_slow_syncs = [this](int count, Duration pause) {
+        StepDownVerdict verdict;
+        for (int i = 0; i < count; ++i) {
+            set_wait(1, 0s);
+            after(pause);
+            set_wait(1, 1500ms);
+            verdict = after(500ms);
+        }
+        return verdict;
+    };
+    EXPECT_FALSE(after_slow_syncs(20, 4s).wants_fence);
+    EXPECT_FALSE(after_slow_syncs(6, 1s).wants_fence);
+    EXPECT_TRUE(after_slow_syncs(2, 1s).wants_fence);
 }
 
 TEST_F(SteppingDown, StaysWhileAllDisksAreSlow) {
