@@ -108,24 +108,30 @@ bool is_from_before_failback(const Image& image, const kafka::AlterMirrorLinkReq
 }
 
 // The same where the new copies have the old ids. The failover is the earlier event if it ended
-// before offsets that this cluster has copied from the new primary since. A link that has read
-// from this cluster's present disks has a hold here. In case of doubt the cluster is fenced.
+// before offsets that this cluster has copied from the new primary since. A later failover to an
+// incomplete copy ends there too. That copy has rejoined, and so takes over in a higher leader
+// epoch than this cluster did, or it has read from this cluster's present disks, and so has a hold
+// here. In case of doubt the cluster is fenced.
 bool ends_before_failback(const Image& image, const kafka::AlterMirrorLinkRequest& request) {
     const HoldTable holds = HoldTable::of(image);
     for (const auto& [topic, of_links] : holds.holds())
         if (std::ranges::count(of_links, request.link_name, &kafka::MirrorHold::link) > 0)
             return false;
-    std::map<TopicPartition, Offset> failback;
+    std::map<TopicPartition, const kafka::MirrorLinkEnd*> failback;
     const LinkTable links = LinkTable::of(image);
     for (const auto& [name, link] : links.links()) {
         if (!kafka::has_opened(link.state)) continue;
         if (link.source_cluster_id != request.writer_cluster_id) continue;
         for (const kafka::MirrorLinkEnd& end : link.ends)
-            failback[{end.topic, end.partition_index}] = end.end_offset;
+            failback[{end.topic, end.partition_index}] = &end;
     }
     return std::ranges::any_of(request.ends, [&failback](const kafka::MirrorLinkEnd& end) {
-        const auto later = failback.find({end.topic, end.partition_index});
-        return later != failback.end() && end.end_offset < later->second;
+        const auto found = failback.find({end.topic, end.partition_index});
+        if (found == failback.end()) return false;
+        const kafka::MirrorLinkEnd& own = *found->second;
+        const bool has_higher_epoch =
+            own.leader_epoch != kNoLeaderEpoch && end.leader_epoch > own.leader_epoch;
+        return end.end_offset < own.end_offset && !has_higher_epoch;
     });
 }
 

@@ -128,7 +128,8 @@ Result<Records> end_promotion(
              answer->end,
              image.topic(id.topic)->id,
              answer->open_since,
-             answer->start}
+             answer->start,
+             first}
         );
         return {};
     };

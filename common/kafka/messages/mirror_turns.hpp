@@ -22,6 +22,8 @@ struct MirrorLinkEnd {
     Offset open_since = kNoOffset;
     // The target's log start when it took over; kNoOffset: an earlier version did not record it.
     Offset start_offset = kNoOffset;
+    // The leader epoch in which the target took over; none: an earlier version did not record it.
+    LeaderEpoch leader_epoch = kNoLeaderEpoch;
     static void fields(auto& io, auto& m) {
         io.field("Topic", m.topic, Since{0});
         io.field("PartitionIndex", m.partition_index, Since{0});
@@ -29,6 +31,7 @@ struct MirrorLinkEnd {
         io.field("TopicId", m.topic_id, Since{0}, Tagged{0});
         io.field("OpenSince", m.open_since, Since{0}, Tagged{1});
         io.field("StartOffset", m.start_offset, Since{0}, Tagged{2});
+        io.field("LeaderEpoch", m.leader_epoch, Since{0}, Tagged{3});
     }
     friend bool operator==(const MirrorLinkEnd&, const MirrorLinkEnd&) = default;
 };

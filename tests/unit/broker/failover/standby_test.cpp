@@ -38,6 +38,7 @@ class OnePrimary : public ::testing::Test {
         request.topics = {{"orders", orders, "orders"}};
         request.scope = scope;
         request.ends = {{"orders", PartitionId(0), failover_at}};
+        request.ends.front().leader_epoch = failover_epoch;
         const LinkDecision decision = decide_fence(cluster.image, request, "a");
         cluster.apply(decision.records);
         Names names;
@@ -52,8 +53,10 @@ class OnePrimary : public ::testing::Test {
         link.scope = scope_of("*");
         for (const std::string& name : pinned) {
             link.topics.push_back({name, uuid_of(2, 2), name});
-            if (const auto topic = cluster.image.topic(name))
-                link.ends.push_back({name, PartitionId(0), failback_at, topic->id});
+            const auto topic = cluster.image.topic(name);
+            if (topic == nullptr) continue;
+            link.ends.push_back({name, PartitionId(0), failback_at, topic->id});
+            link.ends.back().leader_epoch = failback_epoch;
         }
         cluster.apply(Records{*record_of(link)});
         return link;
@@ -68,6 +71,8 @@ class OnePrimary : public ::testing::Test {
     Uuid orders;
     Offset failover_at{0};  // where b's own records begin
     Offset failback_at{0};
+    LeaderEpoch failover_epoch = kNoLeaderEpoch;
+    LeaderEpoch failback_epoch = kNoLeaderEpoch;
 };
 
 TEST_F(OnePrimary, AFenceCoversTopicsThatTheTargetNeverHeardOf) {
@@ -116,6 +121,8 @@ TEST_F(OnePrimary, AClusterWithNewDisksIsNotFencedByTheFailoverBeforeItsFailback
 TEST_F(OnePrimary, NorIsItFencedWhenItsNewCopiesHaveTheOldIds) {
     failover_at = Offset(10);
     failback_at = Offset(20);
+    failover_epoch = LeaderEpoch(65'536);
+    failback_epoch = LeaderEpoch(131'072);
     store_link_from_b(kafka::kLinkPromoted, {"orders"});
     fence(scope_of("*"));
     fence(scope_of("*"));
@@ -136,6 +143,16 @@ TEST_F(OnePrimary, AFailoverToAnIncompleteCopyFencesItsSource) {
         {"a->b", "orders", orders, {{.partition_index = PartitionId(0), .carried = Offset(10)}}}
     };
     cluster.apply(decide_hold(cluster.image, hold).records);
+    fence(scope_of("*"));
+    EXPECT_TRUE(is_fenced("orders"));
+}
+
+TEST_F(OnePrimary, AFailoverRightAfterARejoinFencesTheSourceBeforeItHasAHold) {
+    failback_at = Offset(20);
+    failback_epoch = LeaderEpoch(65'536);
+    failover_at = Offset(10);  // the rejoin has truncated b below a's takeover
+    failover_epoch = LeaderEpoch(262'144);
+    store_link_from_b(kafka::kLinkPromoted, {"orders"});
     fence(scope_of("*"));
     EXPECT_TRUE(is_fenced("orders"));
 }
