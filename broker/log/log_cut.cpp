@@ -3,6 +3,7 @@
 // Segments at the end go newest first and at the start oldest first after the log start is durable,
 // so that a crash at any moment leaves one run of offsets without a hole.
 
+#include "broker/log/batch_stream.hpp"
 #include "broker/log/disk_space.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/retention_plan.hpp"
@@ -58,6 +59,8 @@ Task<Status> PartitionLog::Inner::truncate_to(Offset to) {
     }
     co_await wait_sync_idle();
     SEALANE_CO_CHECK(check_usable());
+    SEALANE_CO_TRY(const bool ends_below_start, co_await would_end_below_start(to));
+    if (ends_below_start) co_return co_await restart_in_turn(log_start);
     // First the promise about durable records is taken back, then the records go. Where exactly the
     // batch that holds `to` begins is not known yet: not below its segment.
     const Offset limit = segments[segment_index(to)]->base;
@@ -88,6 +91,23 @@ Task<Status> PartitionLog::Inner::truncate_to(Offset to) {
         co_return fail(ErrorCode::kKafkaStorageError, offline->to_string());
     }
     co_return Status{};
+}
+
+// The log start may lie within the first batch that a truncation removes, or in a hole before it.
+Task<Result<bool>> PartitionLog::Inner::would_end_below_start(Offset to) {
+    const SegmentPtr segment = segments[segment_index(to)];
+    if (segment->base >= log_start) co_return false;
+    SEALANE_CO_TRY(const auto position, co_await files.floor_position(*segment, log_start - 1));
+    SEALANE_CO_TRY(const auto file, co_await files.log(*segment));
+    BatchStream stream(file, position, segment->size, CrcCheck::kNo);
+    for (;;) {
+        const auto next = co_await stream.next();
+        // The truncation reports damage, if any of it is left.
+        if (!next && next.error().code() != ErrorCode::kCorrupt) co_return fail(next.error());
+        if (!next || !*next) co_return false;
+        const Offset batch_end = (*next)->view().next_offset();
+        if (batch_end >= log_start) co_return batch_end > to;
+    }
 }
 
 Task<Status> PartitionLog::Inner::truncate_active(Offset to) {
@@ -152,6 +172,10 @@ Task<Status> PartitionLog::Inner::restart_at(Offset start) {
     if (offline) co_return check_usable();
     co_await wait_sync_idle();
     SEALANE_CO_CHECK(check_usable());
+    co_return co_await restart_in_turn(start);
+}
+
+Task<Status> PartitionLog::Inner::restart_in_turn(Offset start) {
     LogBounds next = bounds;
     next.recovery_point_limit = next.first_dirty = next.rewritten_to = Offset(0);
     SEALANE_CO_CHECK(co_await save_bounds(next));

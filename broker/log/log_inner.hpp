@@ -256,9 +256,11 @@ struct PartitionLog::Inner {
     runtime::Task<Status> truncate_to(Offset to);
     void begin_cut();
     void end_cut();
+    runtime::Task<Result<bool>> would_end_below_start(Offset to);
     runtime::Task<Status> truncate_active(Offset to);
     runtime::Task<Status> leave_lent_file();
     runtime::Task<Status> restart_at(Offset start);
+    runtime::Task<Status> restart_in_turn(Offset start);
     runtime::Task<Status> drop_last_segments(std::size_t keep);
     runtime::Task<Status> raise_log_start(Offset start);
     void note_log_start(Offset start);

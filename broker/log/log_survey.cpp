@@ -62,7 +62,9 @@ class Surveyor {
             log_.recovery_point = std::min(log_.recovery_point, limit);
             log_.durable_end = std::min(log_.durable_end, limit);
         }
-        needed_end_ = std::max({log_.recovery_point, log_.durable_end, log_.open_end});
+        needed_end_ =
+            std::max({log_.recovery_point, log_.durable_end, log_.open_end, found_.bounds.log_start}
+            );
         if (!found_.epochs.entries().empty()) epochs_saved_to_ = log_.recovery_point;
         co_return Status{};
     }

@@ -94,6 +94,27 @@ TEST(LogCut, TheLogStartMayLieWithinABatchWhenABrokerIsKilledTwice) {
     EXPECT_EQ(bench.log->end_offset(), Offset(6));
 }
 
+TEST(LogCut, ATruncationNeverLeavesTheEndBelowTheLogStart) {
+    for (std::int64_t start = 0; start < 30; ++start) {
+        for (const std::int64_t to : {start, start + 1}) {
+            SCOPED_TRACE(std::to_string(start) + " to " + std::to_string(to));
+            LogBench bench(small_segments());
+            ASSERT_TRUE(bench.open());
+            fill(bench, 20);  // two records a batch
+            ASSERT_TRUE(bench.world.run(bench.log->delete_records(Offset(start))));
+            ASSERT_TRUE(bench.world.run(bench.log->truncate_to(Offset(to))));
+            const Offset end(std::max(start, to / 2 * 2));
+            EXPECT_EQ(bench.log->end_offset(), end);
+            ASSERT_TRUE(bench.open());
+            EXPECT_FALSE(bench.log->offline_cause());
+            EXPECT_EQ(bench.log->log_start_offset(), Offset(start));
+            const auto appended = bench.append(make_batch("new"), LeaderEpoch(3));
+            ASSERT_TRUE(appended) << appended.error().to_string();
+            EXPECT_EQ(appended->base_offset, end);
+        }
+    }
+}
+
 TEST(LogCut, TruncatingBelowTheStartIsRefused) {
     LogBench bench(small_segments());
     ASSERT_TRUE(bench.open());
