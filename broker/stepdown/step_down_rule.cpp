@@ -58,10 +58,18 @@ bool peers_form_quorum(const NodeViews& nodes, const auto& matches) {
     return balance > 0;
 }
 
+// The wait is sampled early in most operations, and concurrent ones each get only a share of it.
+// The latency shows how long they take, but also counts a queue that advances quickly.
+bool has_slow_disk(const kafka::NodeStatus& status) {
+    return status.disk_latency_ms >= kSlowDiskMs &&
+           status.disk_wait_ms >= kSlowDiskMs / kOutlierFactor;
+}
+
 // Whether at least half of the possible successors have shown a much faster disk, and a quorum that
 // can record the change does not wait for its disks too.
 bool has_faster_successors(const NodeViews& nodes) {
-    const std::int64_t fast_ms = nodes.self.status->disk_wait_ms / kOutlierFactor;
+    const std::int64_t fast_ms =
+        std::max(nodes.self.status->disk_wait_ms, kSlowDiskMs) / kOutlierFactor;
     int successors = 0;
     int faster = 0;
     for (const NodeView& peer : nodes.peers) {
@@ -141,7 +149,7 @@ StepDownVerdict StepDownRule::decide(Instant now, const NodeViews& nodes) {
 void StepDownRule::decide_on_disk(Instant now, const NodeViews& nodes, StepDownVerdict& verdict) {
     const std::int64_t wait_ms = nodes.self.status->disk_wait_ms;
     const bool is_stalled = wait_ms >= stall_limit_ms_;
-    const bool is_outlier = wait_ms >= kSlowDiskMs && has_faster_successors(nodes);
+    const bool is_outlier = has_slow_disk(*nodes.self.status) && has_faster_successors(nodes);
     const bool is_still_slow =
         wait_ms >= kSlowDiskMs && nodes.self.status->disk_latency_ms >= stall_limit_ms_;
     stalled_.observe(now, is_stalled || (stalled_.is_set() && is_still_slow));
@@ -177,7 +185,7 @@ StepDownVerdict::Clients StepDownRule::next_disconnect(Instant now, bool voters_
 
 bool needs_disk_test(const NodeViews& nodes) {
     const auto is_suspect = [](const NodeView& node) {
-        return node_is_stalled(node) || (node.status && node.status->disk_wait_ms >= kSlowDiskMs);
+        return node_is_stalled(node) || (node.status && has_slow_disk(*node.status));
     };
     return is_suspect(nodes.self) || std::ranges::any_of(nodes.peers, is_suspect);
 }

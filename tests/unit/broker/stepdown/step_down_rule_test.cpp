@@ -65,6 +65,26 @@ TEST_F(SteppingDown, ADiskThatStaysSlowCountsLikeAStallAndOccasionalSlowSyncsDoN
     EXPECT_TRUE(after_slow_syncs(2, 1s).wants_fence);
 }
 
+TEST_F(SteppingDown, NoticesConcurrentSlowSyncsAndIgnoresAQueueThatAdvances) {
+    status(1).disk_latency_ms = 1200;
+    const auto after_syncs = [this](int count) {
+        StepDownVerdict verdict;
+        for (int i = 0; i < count; ++i) {
+            status(1).disk_wait_ms = 100;
+            after(500ms);
+            status(1).disk_wait_ms = 300;
+            verdict = after(500ms);
+        }
+        return verdict;
+    };
+    EXPECT_FALSE(after_syncs(9).wants_fence);
+    EXPECT_TRUE(after_syncs(4).wants_fence);
+    EXPECT_TRUE(after_syncs(60).wants_fence);
+    status(1).disk_wait_ms = 50;
+    EXPECT_FALSE(after(6s).wants_fence);
+    EXPECT_FALSE(after(1min).wants_fence);
+}
+
 TEST_F(SteppingDown, StaysWhileAllDisksAreSlow) {
     set_wait(1, 9s);
     status(2).disk_latency_ms = status(3).disk_latency_ms = 2000;
