@@ -95,7 +95,9 @@ class ProtectionJudge {
         sync.reason = state.reason;
         out_.risks.push_back(
             standby_ + " is out of sync" + (sync.since ? " since " + utc_text(*sync.since) : "") +
-            (sync.reason.empty() ? "" : ": " + sync.reason)
+            (sync.reason.empty() ? "" : ": " + sync.reason) +
+            (sync.state == SyncHealth::kAlone ? "; this ends by itself within 2 min of catching up"
+                                              : "")
         );
     }
 
@@ -176,8 +178,8 @@ class ProtectionJudge {
                     SuggestedCommand{"salvage produce", {link.value}}.text();
         if (taken.was_alone)
             text += std::string(taken.missing_records > 0 ? "; it also" : "") +
-                    " undid the changes of topics, if any, that the old primary made while it "
-                    "continued alone, so repeat those";
+                    " undid the changes of topics and committed offsets, if any, that the old "
+                    "primary made while it continued alone, so repeat those";
         out_.risks.push_back(text + "; to dismiss this notice, run: " + command("pair resume"));
     }
 

@@ -418,8 +418,8 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
                 "those that are saved.\n";
     if (plan.was_alone)
         text += old +
-                " had continued alone. Topics that it changed, trimmed or deleted then return " +
-                "to their state at " + now + ".\n";
+                " had continued alone. Topics that it changed, trimmed or deleted then, and " +
+                "its groups' offsets, return to their state at " + now + ".\n";
     if (plan.refetched > 0)
         text +=
             count_text(plan.refetched) +
