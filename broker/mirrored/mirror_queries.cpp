@@ -273,7 +273,7 @@ Task<Reply<kafka::PartitionDigestResponse>> partition_digest(
     response.log_start_offset = partition->log_start();
     response.high_watermark = partition->high_watermark();
     if (request.start_offset == kafka::kRetainedRecords) {
-        const WallTime now = mirror.broker.world.wall();
+        const WallTime now = mirror.broker.partitions.context().cleanup_time();
         const auto compactable = co_await compactable_end(partition, request.end_offset, now);
         if (!compactable) co_return failed_digest(compactable.error());
         response.rewritten_to = *compactable;

@@ -22,6 +22,7 @@ constexpr Duration kStillWithoutAcls = 3s;
 struct FencedEnd {
     Offset offset = kNoOffset;
     bool is_final = false;  // the leader says so, whatever transactions are open
+    Offset trimmed_to = kNoOffset;
 };
 using Ends = std::map<TopicPartition, FencedEnd>;
 
@@ -68,7 +69,9 @@ Task<Status> ask_end_of(
                 old_writer.leader_changed(id);
                 co_return fail(partition.error_code, id.to_string());
             }
-            ends[id] = {partition.log_end_offset, partition.is_final};
+            // A damaged log may start late without a trim, and then its copy is the only one.
+            const Offset trimmed_to = partition.is_damaged ? kNoOffset : partition.log_start_offset;
+            ends[id] = {partition.log_end_offset, partition.is_final, trimmed_to};
         }
     }
     co_return Status{};
@@ -137,15 +140,15 @@ Task<Result<std::vector<kafka::MirrorLinkEnd>>> ends_now(
     const auto stable = co_await list_offsets(old_writer, std::move(places), true, deadline);
     std::vector<kafka::MirrorLinkEnd> found;
     for (const auto& [partition, end] : ends) {
-        if (end.is_final) {
-            found.push_back({partition.topic, partition.partition, end.offset});
-            continue;
-        }
+        kafka::MirrorLinkEnd& one =
+            found.emplace_back(partition.topic, partition.partition, end.offset);
+        one.start_offset = end.trimmed_to;
+        if (end.is_final) continue;
         const auto& until = stable.at(partition);
         if (!until) co_return fail(until.error());
         if (end.offset == kNoOffset || until->offset < end.offset)
             co_return fail(ErrorCode::kBusy, "a transaction is open in " + partition.to_string());
-        found.push_back({partition.topic, partition.partition, until->offset});
+        one.end_offset = until->offset;
     }
     co_return found;
 }

@@ -19,6 +19,37 @@ namespace {
 
 constexpr Duration kFarewellHolds = 5s;
 constexpr Duration kLookAtPair = 1s;
+constexpr Duration kLookAtLogStarts = 50ms;
+// Producers wait meanwhile, and a broker of an older version never moves a log start.
+constexpr Duration kAwaitLogStartsFor = 3s;
+
+// The reverse link would undo a trim that the standby lacks. The LogStartKeeper applies it.
+Task<void> await_log_starts(LinkBoard& board, std::vector<kafka::MirrorLinkEnd> ends) {
+    const Instant deadline = board.world().now() + kAwaitLogStartsFor;
+    while (board.follows_log_start()) {
+        bool is_due = false;
+        for (const kafka::MirrorLinkEnd& end : ends) {
+            const auto found = board.copies.find({end.topic, end.partition_index});
+            if (found == board.copies.end()) continue;
+            CarriedPartition& carried = found->second;
+            if (carried.origin.topic_id != end.topic_id || end.start_offset <= carried.target_start)
+                continue;
+            carried.source_start = std::max(carried.source_start, end.start_offset);
+            is_due = true;
+        }
+        if (!is_due) co_return;
+        if (board.world().now() >= deadline) {
+            board.world()
+                .log("mirror.topics")
+                .warning(
+                    "the switchover undoes a trim that the standby has not applied in time",
+                    {{"link", board.context.half.link}}
+                );
+            co_return;
+        }
+        co_await board.world().sleep(kLookAtLogStarts);
+    }
+}
 
 }  // namespace
 
@@ -120,6 +151,8 @@ Task<void> ProducerHalf::close_target() {
 }
 
 Task<bool> ProducerHalf::end_switchover() {
+    co_await await_log_starts(board_, farewell_.ends);
+    if (!has_everything()) co_return false;
     const bool called_off = farewell_.called_off;
     if (!called_off && !co_await target_has_everything()) co_return false;
     const bool ended =

@@ -22,12 +22,14 @@ std::string abandon_advice(const Link& link) {
 
 }  // namespace
 
+SuggestedCommand failover_command(const Link& link) {
+    return link.pair.empty() ? SuggestedCommand{"link failover", {link.name.value}}
+                             : SuggestedCommand{"pair failover", {link.pair, link.to.value}};
+}
+
 std::string override_advice(const Link& link) {
-    const SuggestedCommand failover =
-        link.pair.empty() ? SuggestedCommand{"link failover", {link.name.value}}
-                          : SuggestedCommand{"pair failover", {link.pair, link.to.value}};
     return "stop the brokers of " + link.from.value +
-           ", and run: " + failover.with({{"force"}, {"other-side-is-off"}}).text();
+           ", and run: " + failover_command(link).with({{"force"}, {"other-side-is-off"}}).text();
 }
 
 std::string awaited_consent_text(const Link& link) {

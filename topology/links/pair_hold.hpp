@@ -2,6 +2,7 @@
 // The operator's requests to a pair's witness, and the advice for a failover that is stuck.
 
 #include "common/kafka/messages/mirror_lease.hpp"
+#include "topology/base/suggested_command.hpp"
 #include "topology/links/cluster_pool.hpp"
 
 namespace sealane::topology {
@@ -27,6 +28,8 @@ namespace sealane::topology {
 );
 // What an operator can do in that case.
 [[nodiscard]] std::string unheard_takeover_text(const Link& link);
+// The command that fails over to the link's target.
+[[nodiscard]] SuggestedCommand failover_command(const Link& link);
 // How to fail over to the link's target if its witness cannot consent. It continues "If ..., ".
 [[nodiscard]] std::string override_advice(const Link& link);
 // What the failover to the link's target waits for, and how to override that.

@@ -93,11 +93,11 @@ class ProtectionJudge {
             );
         if (sync.state == SyncHealth::kInSync) return;
         sync.reason = state.reason;
+        const bool ends_by_itself = sync.state == SyncHealth::kAlone && !facts_.awaits_rejoin;
         out_.risks.push_back(
             standby_ + " is out of sync" + (sync.since ? " since " + utc_text(*sync.since) : "") +
             (sync.reason.empty() ? "" : ": " + sync.reason) +
-            (sync.state == SyncHealth::kAlone ? "; this ends by itself within 2 min of catching up"
-                                              : "")
+            (ends_by_itself ? "; this ends by itself within 2 min of catching up" : "")
         );
     }
 

@@ -163,12 +163,9 @@ Task<Status> check_logs_are_online(ClusterPool& pool, const Link& link, const Li
                            online.error().to_string() +
                            ". Nothing was changed.\nTo find the cause, run: " +
                            SuggestedCommand{"cluster health", {}, {{"cluster", name}}}.text();
-        const SuggestedCommand failover =
-            link.pair.empty() ? SuggestedCommand{"link failover", {link.name.value}}
-                              : SuggestedCommand{"pair failover", {link.pair, link.to.value}};
         if (name == link.from.value)
             text += "\nTo move without that log, after a preview of the loss, run: " +
-                    failover.with({{"force"}}).text();
+                    failover_command(link).with({{"force"}}).text();
         co_return fail(ErrorCode::kInvalidRequest, std::move(text));
     }
     co_return Status{};
@@ -189,12 +186,16 @@ Task<Status> check_clients_can_follow(ClusterPool& pool, const Link& link, Insta
 
 // An old primary that cannot commit confirms nothing as the standby, so its successor has to
 // continue alone.
-Task<std::string> find_blocked_writes(ClusterPool& pool, const Link& link, Instant deadline) {
+Task<Result<std::string>> find_blocked_writes(
+    ClusterPool& pool, const Link& link, Instant deadline
+) {
     const Pair* pair = pool.topology().find_pair(link.pair);
     const auto source = pool.get(link.from.value);
     if (pair == nullptr || link.synchronous.include.empty() || !source) co_return "";
     const auto state =
         co_await (*source)->send_any(kafka::DescribePairRequest{link.pair}, deadline);
+    if (!state && state.error().code() != ErrorCode::kUnsupportedVersion)
+        co_return fail(state.error().in("nothing was changed: the health of " + link.from.value));
     if (!state || state->health.impairment.empty()) co_return "";
     std::string cause = "the pair has no degrade_after";
     if (pair->degrade_after) {
@@ -372,7 +373,7 @@ Task<Result<SwitchoverPlan>> plan_switchover(
     }
     SEALANE_CO_CHECK(co_await check_kafka_fence(pool, link, deadline));
     if (link.from_kafka) co_return plan;
-    plan.blocked_writes = co_await find_blocked_writes(pool, link, deadline);
+    SEALANE_CO_TRY(plan.blocked_writes, co_await find_blocked_writes(pool, link, deadline));
     SEALANE_CO_TRY(client::ClusterClient* const client, pool.get(link.from.value));
     kafka::MirrorLinksRequest request;
     request.link_name = link.name.value;

@@ -8,6 +8,7 @@
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/link_release.hpp"
 #include "topology/links/pair_hold.hpp"
+#include "topology/recovery/switchover.hpp"
 
 #include <gmock/gmock.h>
 
@@ -136,6 +137,22 @@ TEST(ConfirmedChanges, MakeThePairDegradeAndAreReplicatedBeforeItIsInSyncAgain) 
         co_await sites.becomes_protected("korea");
         EXPECT_EQ(co_await partitions_at(sites, "tokyo", "orders"), 0U);
         EXPECT_EQ(co_await partitions_at(sites, "tokyo", "orders2"), 1U);
+    });
+}
+
+TEST(ConfirmedChanges, IncludeATrimJustBeforeTheSwitchoverOfAPairThatIsOutOfSync) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        for (const char* text : {"a", "b"})
+            EXPECT_TRUE(co_await is_acknowledged(sites, "korea", text, kOrders, 30s));
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await sites.sleep(15s);
+        EXPECT_EQ((co_await sites.status()).sync.state, SyncHealth::kAlone);
+        const Link& link = *sites.topology.find_link("korea->tokyo");
+        const auto plan = must(co_await plan_switchover(*sites.pool, link, sites.soon()));
+        must(co_await trim_at(sites, "korea", kOrders, 1));
+        must(co_await run_switchover(*sites.pool, plan, 20s));
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"b"});
     });
 }
 
