@@ -94,23 +94,25 @@ Task<Status> ChangeConfirmer::apply(const Changes& frame, ChangesApplied& respon
 Task<Status> ChangeConfirmer::apply_log_starts(const Changes& frame) {
     if (frame.log_starts.empty() || !board_.follows_log_start()) co_return Status{};
     std::set<TopicPartition> asked;
-    for (const Changes::LogStart& start : frame.log_starts) {
+    for (const Changes::LogStart& start : frame.log_starts)
         asked.insert({start.topic, start.partition});
-        const auto copy = board_.copies.find({start.topic, start.partition});
-        if (copy != board_.copies.end() && copy->second.origin.topic_id == start.topic_id &&
-            (copy->second.copy.is_placed() || copy->second.copy.is_remote()))
-            copy->second.source_start = std::max(copy->second.source_start, start.offset);
-    }
     const TargetPositions positions =
         co_await ask_target_positions(board_, std::move(asked), board_.world().now() + kPatience);
+    Status trimmed;
     for (const Changes::LogStart& start : frame.log_starts) {
         const TopicPartition partition{start.topic, start.partition};
         const auto found = positions.partitions.find(partition);
-        if (found == positions.partitions.end() || found->second.error_code != ErrorCode::kNone ||
-            found->second.log_start_offset < start.offset)
-            co_return fail(ErrorCode::kBusy, partition.to_string() + " is not trimmed yet");
+        const bool is_known =
+            found != positions.partitions.end() && found->second.error_code == ErrorCode::kNone;
+        const Offset at_target = is_known ? found->second.log_start_offset : Offset(0);
+        const auto copy = board_.copies.find({start.topic, start.partition});
+        if (copy != board_.copies.end() && copy->second.origin.topic_id == start.topic_id &&
+            (copy->second.copy.is_placed() || copy->second.copy.is_remote()))
+            copy->second.note_log_starts(start.offset, at_target);
+        if (at_target < start.offset)
+            trimmed = fail(ErrorCode::kBusy, partition.to_string() + " is not trimmed yet");
     }
-    co_return Status{};
+    co_return trimmed;
 }
 
 }  // namespace sealane::mirror

@@ -62,6 +62,14 @@ struct CarriedPartition {
     Route route = {};                           // of its last assignment
     BrokerId appends_at = kNoBroker;            // where its parts in flight were sent
     LeaderEpoch remote_epoch = kNoLeaderEpoch;  // of the last record that a worker has appended
+
+    // Takes what both logs were just seen to start at, because a target that returns from a
+    // snapshot has forgotten its trims. Returns whether the target has followed the source.
+    bool note_log_starts(Offset at_source, Offset at_target) {
+        source_start = std::max(source_start, at_source);
+        target_start = std::min(target_start, at_target);
+        return at_target >= at_source;
+    }
 };
 
 struct LinkBoard {
@@ -139,6 +147,14 @@ struct LinkBoard {
     }
     [[nodiscard]] bool follows_log_start() const {
         return config::follows_log_start(context.half.pair, context.half.topic_policy);
+    }
+    [[nodiscard]] RunSplitter::Rules splitter_rules(bool source_compacts) const {
+        RunSplitter::Rules rules;
+        rules.kind = context.half.copy_kind();
+        if (!context.half.into_kafka) rules.target_cluster_id = target_cluster_id;
+        rules.source_compacts = source_compacts;
+        rules.follows_log_start = follows_log_start();
+        return rules;
     }
     // Whether the target has rejoined: what it has from its time as the primary is out of date.
     [[nodiscard]] bool target_was_primary() const { return registered.rejoined; }

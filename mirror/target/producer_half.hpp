@@ -94,6 +94,7 @@ class ProducerHalf {
     // Of a source that has ended for a planned move.
     [[nodiscard]] bool has_everything() const;
     [[nodiscard]] runtime::Task<bool> target_has_everything();
+    [[nodiscard]] bool has_applied_trims(const TargetPositions& found);
     [[nodiscard]] runtime::Task<bool> answer_farewell(std::int8_t operation);
     [[nodiscard]] runtime::Task<bool> end_switchover();
     [[nodiscard]] bool is_overruled() const;
@@ -152,6 +153,7 @@ class ProducerHalf {
     AuthorityWord authority_;              // as the target has it
     Farewell farewell_;                    // of the source
     Instant farewell_told_;
+    std::pair<std::int32_t, Instant> trims_awaited_;  // in which switchover, and since when
     std::int64_t lease_round_ = 0;        // that the source has asked for last; 0: it is answered
     bool authority_is_sent_ = false;      // in this session, since it last changed
     std::optional<RecordIntake> intake_;  // of the present session

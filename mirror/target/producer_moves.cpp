@@ -19,37 +19,8 @@ namespace {
 
 constexpr Duration kFarewellHolds = 5s;
 constexpr Duration kLookAtPair = 1s;
-constexpr Duration kLookAtLogStarts = 50ms;
 // Producers wait meanwhile, and a broker of an older version never moves a log start.
-constexpr Duration kAwaitLogStartsFor = 3s;
-
-// The reverse link would undo a trim that the standby lacks. The LogStartKeeper applies it.
-Task<void> await_log_starts(LinkBoard& board, std::vector<kafka::MirrorLinkEnd> ends) {
-    const Instant deadline = board.world().now() + kAwaitLogStartsFor;
-    while (board.follows_log_start()) {
-        bool is_due = false;
-        for (const kafka::MirrorLinkEnd& end : ends) {
-            const auto found = board.copies.find({end.topic, end.partition_index});
-            if (found == board.copies.end()) continue;
-            CarriedPartition& carried = found->second;
-            if (carried.origin.topic_id != end.topic_id || end.start_offset <= carried.target_start)
-                continue;
-            carried.source_start = std::max(carried.source_start, end.start_offset);
-            is_due = true;
-        }
-        if (!is_due) co_return;
-        if (board.world().now() >= deadline) {
-            board.world()
-                .log("mirror.topics")
-                .warning(
-                    "the switchover undoes a trim that the standby has not applied in time",
-                    {{"link", board.context.half.link}}
-                );
-            co_return;
-        }
-        co_await board.world().sleep(kLookAtLogStarts);
-    }
-}
+constexpr Duration kAwaitTrimsFor = 5s;
 
 }  // namespace
 
@@ -122,7 +93,30 @@ Task<bool> ProducerHalf::target_has_everything() {
         lacks = lacks || held->second.log_end_offset < end;
     }
     if (lacks) board_.restart_copies();
-    co_return !lacks;
+    co_return !lacks && has_applied_trims(found);
+}
+
+// The reverse link would undo a trim that the standby lacks. The LogStartKeeper applies it.
+bool ProducerHalf::has_applied_trims(const TargetPositions& found) {
+    if (!board_.follows_log_start()) return true;
+    bool has_all = true;
+    for (const kafka::MirrorLinkEnd& end : farewell_.ends) {
+        const auto copy = board_.copies.find({end.topic, end.partition_index});
+        if (copy == board_.copies.end()) continue;
+        const auto log = found.partitions.find({copy->second.target_topic, end.partition_index});
+        if (log != found.partitions.end() &&
+            !copy->second.note_log_starts(end.start_offset, log->second.log_start_offset))
+            has_all = false;
+    }
+    if (has_all) return true;
+    const Instant now = board_.world().now();
+    if (trims_awaited_.first != farewell_.epoch) trims_awaited_ = {farewell_.epoch, now};
+    if (now - trims_awaited_.second < kAwaitTrimsFor) return false;
+    log_.warning(
+        "the switchover undoes a trim that the standby has not applied in time",
+        {{"link", board_.context.half.link}}
+    );
+    return true;
 }
 
 // The source was told to go on without this cluster, which has taken over before.
@@ -151,8 +145,6 @@ Task<void> ProducerHalf::close_target() {
 }
 
 Task<bool> ProducerHalf::end_switchover() {
-    co_await await_log_starts(board_, farewell_.ends);
-    if (!has_everything()) co_return false;
     const bool called_off = farewell_.called_off;
     if (!called_off && !co_await target_has_everything()) co_return false;
     const bool ended =

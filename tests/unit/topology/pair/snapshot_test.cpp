@@ -424,6 +424,20 @@ TEST(RestoredStandby, HasItsSettingsAgainBeforeItIsInSync) {
     });
 }
 
+TEST(RestoredStandby, IsTrimmedAgainAlthoughItLacksNoRecord) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        for (const char* text : {"a", "b"})
+            EXPECT_TRUE(co_await is_acknowledged(sites, "korea", text));
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk("tokyo-1"), snapshot, "/var");
+        must(co_await trim_at(sites, "korea", kOrders, 1));
+        co_await restore_broker(sites, "tokyo-1", snapshot);
+        co_await reconnect(sites);
+        co_await sites.becomes_protected("korea");
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"b"});
+    });
+}
+
 TEST(RestoredStandby, FromARecentSnapshotDoesNotClaimThatNothingWasLost) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         simulation::Disk snapshot;
