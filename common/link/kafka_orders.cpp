@@ -5,7 +5,7 @@
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/kafka_tail.hpp"
-#include "common/link/link_positions.hpp"
+#include "common/link/link_writers.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/new_primary.hpp"
 #include "common/link/role_topic.hpp"
@@ -16,8 +16,6 @@ namespace sealane::client {
 namespace {
 
 using runtime::Task;
-
-constexpr Duration kMirrorJoinsWithin = 3s;
 
 std::map<TopicPartition, StartAt> places_in_topics(
     const KafkaFacts& facts, const std::vector<kafka::MirrorLinkTopic>& topics, StartAt place
@@ -49,30 +47,15 @@ Task<Status> find_unused(
     co_return Status{};
 }
 
-// Taking the link's transactional ID ends the mirror's transaction. The mirror reads the roles
-// whenever it takes that ID back, so it never writes the link's topics again.
-Task<Result<kafka::LinkPositions>> read_final_positions(
-    ClusterClient& cluster, std::string link, Instant deadline
-) {
-    TransactionalProducer producer(cluster, transactional_id_of(link), 60s);
-    LinkPositionsReader reader(cluster, link);
-    while (true) {
-        SEALANE_CO_CHECK(co_await producer.begin_anew(deadline));
-        const Instant limit = std::min(deadline, cluster.world().now() + kMirrorJoinsWithin);
-        const Status stable = co_await await_stable(cluster, reader.partition(), limit);
-        if (stable) break;
-        if (stable.error().code() != ErrorCode::kBusy || limit == deadline)
-            co_return fail(stable.error());
-    }
-    SEALANE_CO_CHECK(co_await reader.read(deadline));
-    co_return reader.positions();
-}
-
 Task<Status> seal_takeover(
     ClusterClient& cluster, kafka::MirrorLinksResponse::Link link, Instant deadline
 ) {
     const std::string& writer = link.split_from.empty() ? link.name : link.split_from;
-    SEALANE_CO_TRY(const auto kept, co_await read_final_positions(cluster, writer, deadline));
+    // A mirror reads the roles whenever it takes its transactional ID back, so it never writes the
+    // link's topics again.
+    LinkPositionsReader reader(cluster, writer);
+    SEALANE_CO_CHECK(co_await fence_and_read(cluster, writer, Writers::kAll, reader, deadline));
+    const kafka::LinkPositions& kept = reader.positions();
     SEALANE_CO_TRY(const KafkaFacts facts, co_await read_kafka_facts(cluster, deadline));
     const auto starts = co_await list_offsets(
         cluster, places_in_topics(facts, link.topics, StartAt::earliest()), false, deadline

@@ -8,10 +8,6 @@
 
 namespace sealane::client {
 
-[[nodiscard]] inline std::string transactional_id_of(const std::string& link) {
-    return "sealane-link." + link;
-}
-
 [[nodiscard]] runtime::Task<Result<KafkaFacts>> read_kafka_facts(
     ClusterClient& cluster, Instant deadline
 );

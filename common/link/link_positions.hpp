@@ -25,7 +25,9 @@ class LinkPositionsReader {
     // A record was just appended at `offset`. If that was read before, the topic has lost its tail,
     // and is read again in full.
     void on_appended(Offset offset) {
-        if (offset >= next_) return;
+        if (offset < next_) rewind();
+    }
+    void rewind() {
         positions_.positions.clear();
         next_ = Offset(0);
     }

@@ -40,7 +40,9 @@ Task<Status> read_on(
             status = fail(ErrorCode::kDeadlineExceeded, "reading " + partition.to_string());
             break;
         }
-        const auto records = co_await consumer.poll(deadline);
+        // Aborted records and markers move the position, but do not end a poll.
+        const auto records =
+            co_await consumer.poll(std::min(deadline, cluster.world().now() + 50ms));
         if (!records) {
             status = fail(records.error());
             break;

@@ -5,7 +5,6 @@
 #include "common/link/worker_assignment.hpp"
 
 #include <algorithm>
-#include <set>
 
 namespace sealane::kafka {
 template struct MessageCodec<mirror::WorkerOffer>;
@@ -66,6 +65,22 @@ WorkerShares divide_link(
         }
     }
     return shares;
+}
+
+std::set<kafka::SyncPartition> partitions_in(const WorkerShares& shares) {
+    std::set<kafka::SyncPartition> all;
+    for (const auto& [member, share] : shares)
+        for (const WorkerShare::Topic& topic : share.topics)
+            for (const PartitionId partition : topic.partitions) all.insert({topic.id, partition});
+    return all;
+}
+
+bool extends(const WorkerShares& after, const WorkerShares& before) {
+    return std::ranges::all_of(before, [&after](const auto& entry) {
+        const auto found = after.find(entry.first);
+        if (found == after.end()) return entry.second.topics.empty();
+        return std::ranges::includes(partitions_in({*found}), partitions_in({entry}));
+    });
 }
 
 BufferSlice to_metadata(const WorkerOffer& offer) {

@@ -2,11 +2,13 @@
 // How the mirrors of a link's target divide its partitions. They are the members of one group, and
 // these are the metadata and the assignments of its protocol. The group's leader runs the link, and
 // the others work for it. Two mirrors that copy one partition waste bandwidth but duplicate
-// nothing, because the target accepts only the append that continues its log. A core.
+// nothing, because a Sealane target accepts only the append that continues its log. At Apache
+// Kafka, a worker needs a WriteGrant instead. A core.
 
 #include "mirror/transport/frames.hpp"
 
 #include <map>
+#include <set>
 
 namespace sealane::mirror {
 
@@ -27,6 +29,19 @@ struct WorkerOffer {
     friend bool operator==(const WorkerOffer&, const WorkerOffer&) = default;
 };
 
+// Lets a worker write into Apache Kafka while the link's LinkOwner there is this leader and turn.
+struct WriteGrant {
+    Uuid leader;
+    std::int64_t turn = 0;
+    std::int32_t worker = 0;  // selects the transactional ID; 0 grants nothing
+    static void fields(auto& io, auto& m) {
+        io.field("Leader", m.leader, kafka::Since{0});
+        io.field("Turn", m.turn, kafka::Since{0});
+        io.field("Worker", m.worker, kafka::Since{0});
+    }
+    friend bool operator==(const WriteGrant&, const WriteGrant&) = default;
+};
+
 // A worker's assignment in SyncGroup. Without topics, it invites the member to get ready.
 struct WorkerShare {
     static constexpr auto kSchema = frame_schema("WorkerShare", 62);
@@ -44,10 +59,16 @@ struct WorkerShare {
     std::int32_t link_epoch = -1;  // the share ends with it
     std::int32_t source_turn = 0;  // which of the source's mirrors to call first
     std::vector<Topic> topics = {};
+    // These are set only for a target without the mirror API.
+    std::string source_cluster_id = {};
+    WriteGrant grant = {};
+    [[nodiscard]] bool has_foreign_target() const { return !source_cluster_id.empty(); }
     static void fields(auto& io, auto& m) {
         io.field("LinkEpoch", m.link_epoch, kafka::Since{0});
         io.field("SourceTurn", m.source_turn, kafka::Since{0});
         io.field("Topics", m.topics, kafka::Since{0});
+        io.field("SourceClusterId", m.source_cluster_id, kafka::Since{0}, kafka::Tagged{0});
+        io.field("Grant", m.grant, kafka::Since{0}, kafka::Tagged{1});
     }
     friend bool operator==(const WorkerShare&, const WorkerShare&) = default;
 };
@@ -62,6 +83,10 @@ using WorkerShares = std::map<std::string, WorkerShare>;
 [[nodiscard]] WorkerShares divide_link(
     const WorkerShare& all, const WorkerOffers& offers, const WorkerShares& before
 );
+
+[[nodiscard]] std::set<kafka::SyncPartition> partitions_in(const WorkerShares& shares);
+// Whether each partition of `before` has the same worker in `after`.
+[[nodiscard]] bool extends(const WorkerShares& after, const WorkerShares& before);
 
 [[nodiscard]] BufferSlice to_metadata(const WorkerOffer& offer);
 [[nodiscard]] BufferSlice to_assignment(const WorkerShare& share);

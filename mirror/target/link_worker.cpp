@@ -1,7 +1,9 @@
 #include "mirror/target/link_worker.hpp"
 
 #include "common/client/backoff.hpp"
+#include "common/link/link_order.hpp"
 #include "mirror/target/appender.hpp"
+#include "mirror/target/kafka/foreign_appender.hpp"
 #include "mirror/target/log_start_keeper.hpp"
 #include "mirror/target/position_keeper.hpp"
 #include "mirror/target/source_choice.hpp"
@@ -69,6 +71,8 @@ Task<void> LinkWorker::run(runtime::TaskGroup& tasks) {
 Task<Status> LinkWorker::run_session(runtime::TaskGroup& tasks, std::size_t turn) {
     HalfContext& context = board_.context;
     std::optional<Meeting> met = std::exchange(returned_, std::nullopt);
+    foreign_.reset();
+    board_.foreign = seat_.share()->has_foreign_target() ? &foreign_.emplace(board_) : nullptr;
     SEALANE_CO_CHECK(co_await read_link());
     if (!met) {
         SEALANE_CO_TRY(
@@ -81,6 +85,7 @@ Task<Status> LinkWorker::run_session(runtime::TaskGroup& tasks, std::size_t turn
     RecordIntake intake(board_, session, context.half.socket, turn, [](const auto&, const auto&) {
     });
     Appender appender(board_, session);
+    ForeignAppender foreign_appender(board_, session);
     PositionKeeper positions(board_, ledger_, session);
     LogStartKeeper log_starts(board_, session);
     board_.stream = stream.get();
@@ -90,7 +95,7 @@ Task<Status> LinkWorker::run_session(runtime::TaskGroup& tasks, std::size_t turn
         trouble_.clear();
         intake.start();
         confirmer_.start(session);
-        session.spawn([&appender] { return appender.loop(); });
+        session.spawn([&] { return foreign_ ? foreign_appender.loop() : appender.loop(); });
         session.spawn([&positions] { return positions.loop(); });
         if (board_.follows_log_start()) session.spawn([&log_starts] { return log_starts.loop(); });
         session.spawn([this, &session] { return link_loop(session); });
@@ -140,12 +145,30 @@ Task<Status> LinkWorker::greet(RecordIntake& intake) {
     co_return Status{};
 }
 
+Task<Status> LinkWorker::read_notes() {
+    const Instant now = board_.world().now();
+    SEALANE_CO_CHECK(co_await board_.notebook.read(now + kWorkerLinkHolds));
+    if (!seat_.share()) co_return fail(Error::stopped());
+    board_.target_cluster_id = board_.context.cluster.metadata().cluster_id();
+    board_.registered.source_cluster_id = seat_.share()->source_cluster_id;
+    board_.link_epoch = board_.notebook.notes().order.epoch;
+    board_.link_state = board_.notebook.notes().order.state;
+    link_read_at_ = now;
+    co_return Status{};
+}
+
 Task<Status> LinkWorker::read_link() {
+    if (!board_.is_registered()) co_return co_await read_notes();
+    client::ClusterClient& cluster = board_.context.cluster;
     kafka::MirrorLinksRequest request;
     request.link_name = board_.context.half.link;
     const Instant now = board_.world().now();
     SEALANE_CO_TRY(
-        auto response, co_await board_.context.cluster.send_any(request, now + kWorkerLinkHolds)
+        auto response,
+        co_await (
+            foreign_ ? client::send_link_request(cluster, request, now + kWorkerLinkHolds)
+                     : cluster.send_any(request, now + kWorkerLinkHolds)
+        )
     );
     if (response.links.empty())
         co_return fail(ErrorCode::kResourceNotFound, "the target does not know the link");
@@ -172,7 +195,8 @@ Task<void> LinkWorker::link_loop(runtime::TaskGroup& session) {
 }
 
 Task<void> LinkWorker::share_loop(runtime::TaskGroup& session) {
-    while (!session.stopping() && seat_.share()) {
+    while (!session.stopping() && seat_.share() &&
+           seat_.share()->has_foreign_target() == foreign_.has_value()) {
         apply_share();
         renew_offer();
         co_await rebalanced_.wait_until(board_.world().now() + kWorkerRoundEvery);
@@ -197,14 +221,33 @@ Task<void> LinkWorker::return_loop(runtime::TaskGroup& session, std::size_t turn
 bool LinkWorker::is_ready() const {
     const auto& share = seat_.share();
     return is_connected_ && share && share->link_epoch == board_.link_epoch && board_.running() &&
-           !board_.registered.switching_over &&
+           !board_.registered.switching_over && board_.world().now() >= rests_until_ &&
+           share->has_foreign_target() == foreign_.has_value() &&
            board_.world().now() - link_read_at_ < kWorkerLinkHolds &&
            declined_.size() <= kMostDeclinedPartitions;
 }
 
+bool LinkWorker::apply_grant() {
+    if (const auto failure = foreign_->grant_failure()) {
+        rests_until_ = board_.world().now() + kDeclinedFor;
+        board_.world()
+            .log("mirror.link")
+            .info(
+                "this mirror returns its share to the leading one",
+                {{"link", board_.context.half.link}, {"why", *failure}}
+            );
+    }
+    const bool has_share = is_ready() && seat_.is_current();
+    return !foreign_->take_grant(has_share ? seat_.share()->grant : WriteGrant{}) &&
+           foreign_->joined();
+}
+
 void LinkWorker::apply_share() {
-    if (!is_ready() || !seat_.is_current()) return drop_copies_except({});
+    if ((foreign_ && !apply_grant()) || !is_ready() || !seat_.is_current())
+        return drop_copies_except({});
     const Instant now = board_.world().now();
+    if (!board_.is_registered())
+        board_.registered.topics = foreign_->begun_topics(board_.source_cluster_id);
     std::map<Uuid, const kafka::MirrorLinkTopic*> pinned;
     for (const kafka::MirrorLinkTopic& topic : board_.registered.topics)
         pinned[topic.source_topic_id] = &topic;
@@ -241,12 +284,8 @@ bool LinkWorker::add_copy(
     if (found == board_.copies.end()) {
         // The mirrors' files differ while a change is rolled out.
         if (!topics_.takes(topic.source_topic)) return false;
-        RunSplitter::Rules rules;
-        rules.kind = board_.context.half.kind;
-        rules.target_cluster_id = board_.target_cluster_id;
-        rules.follows_log_start = board_.follows_log_start();
         CarriedPartition carried{
-            PartitionCopy(rules, OnGap::kStop),
+            PartitionCopy(board_.splitter_rules(compacts), OnGap::kStop),
             {board_.source_cluster_id, topic.source_topic_id, topic.source_topic, partition},
             topic.target_topic
         };

@@ -6,6 +6,7 @@
 #include "mirror/ledger/gap_ledger.hpp"
 #include "mirror/link/name_filter.hpp"
 #include "mirror/target/confirmer.hpp"
+#include "mirror/target/kafka/foreign_target.hpp"
 #include "mirror/target/link_seat.hpp"
 #include "mirror/target/record_intake.hpp"
 
@@ -25,11 +26,15 @@ class LinkWorker {
     [[nodiscard]] runtime::Task<Status> run_session(runtime::TaskGroup& tasks, std::size_t turn);
     [[nodiscard]] runtime::Task<Status> greet(RecordIntake& intake);
     [[nodiscard]] runtime::Task<Status> read_link();
+    // For an aggregate link into Apache Kafka, which is not registered there.
+    [[nodiscard]] runtime::Task<Status> read_notes();
     [[nodiscard]] runtime::Task<void> link_loop(runtime::TaskGroup& session);
     [[nodiscard]] runtime::Task<void> share_loop(runtime::TaskGroup& session);
     // Ends the session when the source's mirror that the leader has chosen accepts calls again.
     [[nodiscard]] runtime::Task<void> return_loop(runtime::TaskGroup& session, std::size_t turn);
     [[nodiscard]] bool is_ready() const;
+    // Passes the share's grant to a foreign target. False: this mirror may not write there now.
+    [[nodiscard]] bool apply_grant();
     void apply_share();
     // False: this mirror cannot replicate the partition yet.
     [[nodiscard]] bool add_copy(
@@ -44,9 +49,11 @@ class LinkWorker {
     runtime::Event& rebalanced_;
     NameFilter topics_{board_.context.half.topics_include, board_.context.half.topics_exclude};
     Confirmer confirmer_{board_};
-    std::size_t detours_ = 0;          // how many of the source's mirrors were passed over
-    std::optional<Meeting> returned_;  // the connection that return_loop() has opened
-    bool is_connected_ = false;        // to a source side that reaches its cluster and has no limit
+    std::optional<ForeignTarget> foreign_;  // during a session with such a target
+    Instant rests_until_;                   // after it has failed to write there
+    std::size_t detours_ = 0;               // how many of the source's mirrors were passed over
+    std::optional<Meeting> returned_;       // the connection that return_loop() has opened
+    bool is_connected_ = false;  // to a source side that reaches its cluster and has no limit
     Instant link_read_at_;
     std::map<kafka::SyncPartition, Instant> declined_;  // until when
     LagGauge::Carried copied_before_;                   // by copies that were dropped

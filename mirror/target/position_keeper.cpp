@@ -4,6 +4,7 @@
 #include "common/link/many_partitions.hpp"
 #include "mirror/target/copied_mark.hpp"
 #include "mirror/target/existing_records.hpp"
+#include "mirror/target/kafka/foreign_target.hpp"
 
 #include <algorithm>
 #include <set>
@@ -363,6 +364,8 @@ void PositionKeeper::begin(
 ) {
     PartitionCopy& copy = carried.copy;
     if (board_.stream == nullptr || copy.state() != PartitionCopy::State::kAsking) return;
+    if (board_.foreign != nullptr && board_.foreign->is_shared(carried.origin))
+        return board_.set_remote(carried, true);
     if (answer.is_split_off)
         return copy.stop({Cause::kTargetRefused, "another link has the topic now"});
     auto position = position_in(board_.context.half.copy_kind(), carried.origin, answer);

@@ -1,5 +1,6 @@
 #include "mirror/target/share_keeper.hpp"
 
+#include "mirror/target/kafka/foreign_appender.hpp"
 #include "mirror/target/target_leaders.hpp"
 
 #include <tuple>
@@ -21,14 +22,13 @@ constexpr int kObserveIdleEvery = 8;  // rounds
 }  // namespace
 
 void ShareKeeper::start(runtime::TaskGroup& tasks) {
-    seat_.divide_with([this](const WorkerOffers& offers) { return divide(offers); });
+    seat_.divide_with([this](const WorkerOffers& offers) { return assign(offers); });
     tasks.spawn([this, &tasks] { return share_loop(tasks); });
     tasks.spawn([this, &tasks] { return observe_loop(tasks); });
 }
 
-// Apache Kafka has no conditional append, so it allows only one writer.
 bool ShareKeeper::may_share() const {
-    return seat_.taken() && board_.running() && board_.has_channels && board_.foreign == nullptr &&
+    return seat_.taken() && board_.running() && board_.has_channels &&
            !board_.registered.switching_over && source_turn_().has_value();
 }
 
@@ -36,8 +36,9 @@ bool ShareKeeper::is_shareable(const CarriedPartition& carried) const {
     // Only the leading mirror has a TombstoneWatch.
     if (board_.source_lacks_hold && carried.copy.compacts()) return false;
     const auto topic = board_.topics.find(carried.origin.topic_name);
-    return topic != board_.topics.end() && topic->second.ready &&
-           !carried.origin.topic_id.is_zero() &&
+    if (topic == board_.topics.end() || board_.moved.contains(topic->first)) return false;
+    if (board_.foreign != nullptr && has_small_batch_limit(topic->second)) return false;
+    return topic->second.ready && !carried.origin.topic_id.is_zero() &&
            !recalled_.contains({carried.origin.topic_id, carried.origin.partition_index}) &&
            carried.copy.is_shareable();
 }
@@ -54,36 +55,62 @@ WorkerShares ShareKeeper::divide(const WorkerOffers& offers) const {
     return divide_link(all, offers, seat_.shares());
 }
 
+WorkerShares ShareKeeper::assign(const WorkerOffers& offers) const {
+    return board_.foreign == nullptr ? divide(offers) : board_.foreign->with_grants(divide(offers));
+}
+
 Task<void> ShareKeeper::share_loop(runtime::TaskGroup& tasks) {
-    std::tuple<bool, std::int64_t, std::int32_t> reviewed;
+    std::tuple<bool, std::int64_t, std::int32_t, std::int64_t> reviewed;
     Instant next_review;
-    Instant next_extension;
     while (!tasks.stopping()) {
         const Instant now = board_.world().now();
+        const ForeignTarget* const foreign = board_.foreign;
         const std::tuple state{
-            may_share() && seat_.is_current(), seat_.rounds(), board_.link_epoch
+            may_share() && seat_.is_current(),
+            seat_.rounds(),
+            board_.link_epoch,
+            foreign != nullptr && foreign->joined() ? foreign->turn() : 0
         };
         if (std::exchange(reviewed, state) != state || now >= next_review) {
             next_review = now + kReviewSharesEvery;
-            const bool is_due = !apply_shares() || now >= next_extension;
-            if (is_due && seat_.taken() && divide(seat_.offers()) != seat_.shares()) {
-                seat_.request_rebalance();
-                next_extension = now + kExtendSharesEvery;
-            }
+            foreign == nullptr ? review_shares() : review_grants();
         }
         co_await board_.changed.wait_until(now + kObserveEvery);
     }
 }
 
-bool ShareKeeper::apply_shares() {
-    std::set<kafka::SyncPartition> shared;
-    bool hold = may_share() && seat_.is_current();
-    for (const auto& [member, share] : seat_.shares()) {
-        hold = hold && share.link_epoch == board_.link_epoch;
-        for (const WorkerShare::Topic& topic : share.topics)
-            for (const PartitionId partition : topic.partitions)
-                shared.insert({topic.id, partition});
+void ShareKeeper::review_shares() {
+    const Instant now = board_.world().now();
+    const bool is_due = !apply_shares() || now >= next_extension_;
+    if (is_due && seat_.taken() && divide(seat_.offers()) != seat_.shares()) {
+        seat_.request_rebalance();
+        next_extension_ = now + kExtendSharesEvery;
     }
+}
+
+void ShareKeeper::review_grants() {
+    ForeignTarget& target = *board_.foreign;
+    const Instant now = board_.world().now();
+    const auto shared = partitions_in(target.shares());
+    std::erase_if(recalled_, [&shared](const auto& one) { return !shared.contains(one); });
+    // A mirror of an earlier version would not fence the workers if it became the leader.
+    const bool all_fence = seat_.members() == seat_.offers().size() + 1;
+    WorkerShares wanted = all_fence && seat_.is_current() ? divide(seat_.offers()) : WorkerShares{};
+    // Each change interrupts all workers, so additions are gathered.
+    const bool is_addition = extends(wanted, target.shares());
+    if (!is_addition || now >= next_extension_) {
+        if (partitions_in(wanted) != shared) next_extension_ = now + kExtendSharesEvery;
+        target.want_shares(std::move(wanted));
+    }
+    if (seat_.taken() && !target.must_join() && assign(seat_.offers()) != seat_.shares())
+        seat_.request_rebalance();
+}
+
+bool ShareKeeper::apply_shares() {
+    const auto shared = partitions_in(seat_.shares());
+    bool hold = may_share() && seat_.is_current();
+    for (const auto& [member, share] : seat_.shares())
+        hold = hold && share.link_epoch == board_.link_epoch;
     std::erase_if(recalled_, [&shared](const auto& one) { return !shared.contains(one); });
     std::size_t remote = 0;
     for (auto& [key, carried] : board_.copies) {
@@ -128,7 +155,7 @@ Task<void> ShareKeeper::observe(bool also_idle) {
         if (entry == found.partitions.end() || entry->second.error_code != ErrorCode::kNone)
             continue;
         const auto& log = entry->second;
-        const auto position = position_in(board_.context.half.kind, carried.origin, log);
+        const auto position = position_in(board_.context.half.copy_kind(), carried.origin, log);
         const auto& next = position.next;
         if (!next || *next < carried.copy.known_place(carried.copy.lag().position())) {
             recalled_.insert({carried.origin.topic_id, key.second});

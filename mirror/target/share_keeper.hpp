@@ -25,9 +25,14 @@ class ShareKeeper {
     [[nodiscard]] bool may_share() const;
     [[nodiscard]] bool is_shareable(const CarriedPartition& carried) const;
     [[nodiscard]] WorkerShares divide(const WorkerOffers& offers) const;
+    // What the members get in a rebalance.
+    [[nodiscard]] WorkerShares assign(const WorkerOffers& offers) const;
     [[nodiscard]] runtime::Task<void> share_loop(runtime::TaskGroup& tasks);
     // Makes the copies follow the group's shares. False: a worker has a partition that it must not.
     [[nodiscard]] bool apply_shares();
+    void review_shares();
+    // At Apache Kafka, a partition changes hands only when the ForeignTarget has fenced its writer.
+    void review_grants();
     [[nodiscard]] runtime::Task<void> observe_loop(runtime::TaskGroup& tasks);
     [[nodiscard]] runtime::Task<void> observe(bool also_idle);
 
@@ -37,6 +42,7 @@ class ShareKeeper {
     // The target has lost records of these partitions, which an idle worker would not notice. They
     // stay with the leader until no share has them.
     std::set<kafka::SyncPartition> recalled_;
+    Instant next_extension_;
 };
 
 }  // namespace sealane::mirror

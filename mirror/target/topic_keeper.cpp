@@ -285,11 +285,7 @@ void TopicKeeper::add_copies(const Topics::Topic& topic) {
             unfinished_ = true;
             return;
         }
-        RunSplitter::Rules rules;
-        rules.kind = board_.context.half.copy_kind();
-        if (!board_.context.half.into_kafka) rules.target_cluster_id = board_.target_cluster_id;
-        rules.source_compacts = compacts(topic.configs);
-        rules.follows_log_start = board_.follows_log_start();
+        const RunSplitter::Rules rules = board_.splitter_rules(compacts(topic.configs));
         kafka::MirrorOrigin origin;
         origin.cluster_id = board_.source_cluster_id;
         origin.topic_id = topic.id;

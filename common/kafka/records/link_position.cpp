@@ -2,6 +2,8 @@
 
 #include "common/kafka/records/versioned_record.hpp"
 
+#include <algorithm>
+
 namespace sealane::kafka {
 
 template struct MessageCodec<LinkPositionKey>;
@@ -30,6 +32,7 @@ Status LinkPositions::apply(const Record& record) {
     SEALANE_TRY(const LinkPositionKey key, read_versioned<LinkPositionKey>(record.key));
     if (key.origin == MirrorOrigin{}) {
         SEALANE_TRY(owner, read_versioned<LinkOwner>(record.value));
+        most_workers = std::max(most_workers, owner.workers);
     } else if (!record.value) {
         positions.erase(key.origin);
     } else {

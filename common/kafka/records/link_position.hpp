@@ -105,9 +105,12 @@ struct LinkOwner {
     static constexpr MessageSchema kSchema{"LinkOwner", MessageKind::kData, 0x5EA4, {0, 0}, 0};
     Uuid instance;          // drawn when the process starts
     std::int64_t turn = 0;  // grows each time the instance begins anew
+    // How many transactional IDs the link has ever given to the workers of its leading mirror.
+    std::int32_t workers = 0;
     static void fields(auto& io, auto& m) {
         io.field("Instance", m.instance, Since{0});
         io.field("Turn", m.turn, Since{0});
+        io.field("Workers", m.workers, Since{0}, Tagged{0});
     }
     friend bool operator==(const LinkOwner&, const LinkOwner&) = default;
 };
@@ -116,6 +119,7 @@ struct LinkOwner {
 struct LinkPositions {
     std::map<MirrorOrigin, LinkPosition> positions;
     LinkOwner owner;
+    std::int32_t most_workers = 0;  // of all owners
     // kMalformed: no record of ours.
     [[nodiscard]] Status apply(const Record& record);
     // Of a source partition in one target topic; null when nothing of it was carried there.

@@ -34,6 +34,10 @@ std::size_t combined_bytes(const CarriedTopic& topic) {
 
 }  // namespace
 
+bool has_small_batch_limit(const CarriedTopic& topic) {
+    return combined_bytes(topic) < kCombinedBytes;
+}
+
 std::size_t ForeignAppender::part_bytes() const {
     return pace_.is_slow() ? pace_.bytes() : kForeignPartBytes;
 }
@@ -64,13 +68,14 @@ Task<void> ForeignAppender::loop() {
             continue;
         }
         ForeignTarget& target = *board_.foreign;
-        if (!target.joined()) {
+        if (target.must_join()) {
             guard_.forget();
             const Status joined = co_await target.join(board_.world().now() + kForeignPatience);
             board_.tell();
             if (!joined) co_await tasks_.sleep(kPauseAfterJoin);
             continue;
         }
+        co_await target.follow_workers();
         Status checked = co_await tails_.store_findings();
         if (checked && board_.context.half.into_kafka) checked = co_await guard_.check();
         if (!checked) target.lose(checked.error().code());
@@ -78,7 +83,9 @@ Task<void> ForeignAppender::loop() {
         const std::optional<std::size_t> ready = ready_bytes();
         const Instant now = board_.world().now();
         if (!ready || (now < next && *ready < kWorthOne)) {
-            co_await board_.flow.wait_until(ready ? next : now + 1s);
+            co_await board_.flow.wait_until(
+                ready ? next : now + (target.shares().empty() ? Duration(1s) : kGathered * 5)
+            );
             continue;
         }
         std::vector<Part> parts = collect();

@@ -12,6 +12,9 @@
 
 namespace sealane::mirror {
 
+// Whether the appender must know the topic's max.message.bytes when it combines batches.
+[[nodiscard]] bool has_small_batch_limit(const CarriedTopic& topic);
+
 class ForeignAppender {
  public:
     ForeignAppender(LinkBoard& board, runtime::TaskGroup& tasks) : board_(board), tasks_(tasks) {}

@@ -4,10 +4,10 @@
 #include "common/client/topic_settings.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
-#include "common/link/kafka_orders.hpp"
 #include "common/link/kafka_tail.hpp"
 #include "common/link/link_order.hpp"
 #include "common/link/link_topic.hpp"
+#include "common/link/link_writers.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/role_topic.hpp"
 #include "mirror/link/topic_settings.hpp"
@@ -20,13 +20,12 @@ using runtime::Task;
 
 namespace {
 
-// A mirror that hangs for longer loses its transaction, and readers of committed records at the
-// target wait for no longer than this when it has died and nobody starts it again.
-constexpr Duration kTransactionTimeout = 60s;
 constexpr Duration kLookAgain = 10ms;
 constexpr Duration kWordPatience = 3s;  // of a mirror that takes over
 constexpr Duration kLookForWord = 100ms;
 constexpr Duration kReadBackPatience = 3s;
+// Each failure of the leader interrupts all workers, so it continues alone for this long.
+constexpr Duration kAloneAfterFailure = 30s;
 
 }  // namespace
 
@@ -34,6 +33,7 @@ ForeignTarget::ForeignTarget(LinkBoard& board)
     : board_(board),
       reader_(board.context.cluster, board.context.half.link),
       producer_(
+          std::in_place,
           board.context.cluster,
           client::transactional_id_of(board.context.half.link),
           kTransactionTimeout
@@ -43,6 +43,26 @@ ForeignTarget::ForeignTarget(LinkBoard& board)
 
 Task<Status> ForeignTarget::join(Instant deadline) {
     joined_ = false;
+    const Status joined =
+        co_await (board_.is_worker ? join_as_worker(deadline) : join_as_leader(deadline));
+    if (!joined) {
+        apart_cause_ = joined.error();
+        co_return joined;
+    }
+    if (positions_ != reader_.positions().positions) board_.restart_copies();
+    positions_ = reader_.positions().positions;
+    joined_ = true;
+    co_return Status{};
+}
+
+void ForeignTarget::lose(ErrorCode why) {
+    joined_ = false;
+    was_fenced_ = why == ErrorCode::kProducerFenced || why == ErrorCode::kInvalidProducerEpoch;
+    apart_since_ = board_.world().now();
+    shares_again_at_ = apart_since_ + kAloneAfterFailure;
+}
+
+Task<Status> ForeignTarget::join_as_leader(Instant deadline) {
     SEALANE_CO_CHECK(co_await client::make_link_topic(
         board_.context.cluster, reader_.partition().topic, deadline
     ));
@@ -56,22 +76,31 @@ Task<Status> ForeignTarget::join(Instant deadline) {
             "another mirror runs this link now; stop one of the two, and restart this one if it "
             "should continue"
         );
-    SEALANE_CO_CHECK(co_await producer_.begin_anew(deadline));
+    SEALANE_CO_CHECK(co_await producer_->begin_anew(deadline));
     // A takeover that begins after this check takes the transactional ID away again.
     const bool is_standby = board_.context.half.into_kafka;
     if (is_standby) {
         SEALANE_CO_TRY(link_epoch_, co_await check_standby(deadline));
     }
+    SEALANE_CO_TRY(WorkerShares shares, co_await prepare_shares(deadline));
+    // The new turn ends every grant, and only then are the workers fenced.
     ++owner_.turn;
     SEALANE_CO_TRY(auto said, kafka::owner_record(owner_, board_.world().wall()));
     std::vector<kafka::Record> records;
     records.push_back(std::move(said));
     SEALANE_CO_CHECK(co_await write_and_commit(std::move(records), deadline));
+    // With several writers, an append does not show whether the topic has lost its tail.
+    if (!shares_.empty()) reader_.rewind();
+    SEALANE_CO_CHECK(co_await client::fence_and_read(
+        board_.context.cluster,
+        board_.context.half.link,
+        client::Writers::kWorkers,
+        reader_,
+        deadline
+    ));
     SEALANE_CO_CHECK(co_await reader_.read_to(owner_, deadline));
-    if (positions_ != reader_.positions().positions) board_.restart_copies();
-    positions_ = reader_.positions().positions;
     owned_ = true;
-    joined_ = true;
+    grant_shares(std::move(shares));
     co_return Status{};
 }
 
@@ -84,7 +113,7 @@ Task<Result<std::int32_t>> ForeignTarget::check_standby(Instant deadline) {
         )
     );
     for (const std::string& topic : split_topics(now, name))
-        if (board_.topics.contains(topic)) board_.moved.insert(topic);
+        if (board_.is_worker || board_.topics.contains(topic)) board_.moved.insert(topic);
     for (const auto& link : now.links)
         if (link.name == name && link.state == kafka::kLinkRunning &&
             link.epoch == board_.link_epoch)
@@ -149,11 +178,11 @@ Task<void> ForeignTarget::learn_limits(Instant deadline) {
 
 Task<Status> ForeignTarget::write_and_commit(std::vector<kafka::Record> records, Instant deadline) {
     const auto written = co_await client::write_in_transaction(
-        producer_, reader_.partition(), std::move(records), deadline
+        *producer_, reader_.partition(), std::move(records), deadline
     );
     if (!written) co_return fail(written.error().in("positions of the link"));
     reader_.on_appended(*written);
-    co_return co_await producer_.commit(deadline);
+    co_return co_await producer_->commit(deadline);
 }
 
 Task<TargetPositions> ForeignTarget::positions(std::set<TopicPartition> asked, Instant deadline) {
@@ -306,6 +335,8 @@ Task<Status> ForeignTarget::end(std::vector<Moved> moved, Instant deadline) {
     std::map<kafka::MirrorOrigin, kafka::LinkPosition> reached;
     for (Moved& one : moved) {
         const kafka::LinkPosition* before = position_in(one.target_topic, one.origin);
+        if (before == nullptr && board_.is_worker)
+            co_return fail(ErrorCode::kBusy, one.target_topic + " was recreated at the target");
         kafka::LinkPosition now = before == nullptr ? kafka::LinkPosition{} : *before;
         now.target_topic = one.target_topic;
         now.target_topic_id = id_of(one.target_topic);
@@ -322,9 +353,9 @@ Task<Status> ForeignTarget::end(std::vector<Moved> moved, Instant deadline) {
         if (!one.ranges.empty()) {
             now.written = {
                 failover::target_end(one.ranges) - 1,
-                producer_.id(),
-                producer_.epoch(),
-                producer_.next_sequence({one.target_topic, one.origin.partition_index})
+                producer_->id(),
+                producer_->epoch(),
+                producer_->next_sequence({one.target_topic, one.origin.partition_index})
             };
             now.has_lost_tail = false;
         }
@@ -338,6 +369,8 @@ Task<Status> ForeignTarget::commit(
 ) {
     std::vector<kafka::Record> records;
     for (const auto& [origin, position] : positions) {
+        if (is_shared(origin))
+            co_return fail(ErrorCode::kBusy, "another mirror replicates " + origin.topic_name);
         SEALANE_CO_TRY(
             auto record, kafka::position_record(origin, position, board_.world().wall())
         );

@@ -1,10 +1,12 @@
 #pragma once
 // ForeignTarget: the target of a link when it serves no mirror API, as Apache Kafka:
 // what the link has carried lies in a topic of its own there, written in the transactions that
-// carry the records. One mirror at a time fills the link: whoever begins fences the one before.
+// carry the records. One mirror at a time leads the link: whoever begins fences the one before,
+// and all workers. foreign_shares.cpp has the parts that concern workers.
 
 #include "common/client/transactional_producer.hpp"
 #include "common/link/link_positions.hpp"
+#include "mirror/link/link_shares.hpp"
 #include "mirror/target/link_board.hpp"
 #include "mirror/target/target_leaders.hpp"
 
@@ -15,26 +17,46 @@ namespace sealane::mirror {
 
 // With one exchange with such a cluster.
 inline constexpr Duration kForeignPatience = std::chrono::seconds(30);
+// A mirror that hangs for longer loses its transaction, and readers of committed records at the
+// target wait for no longer than this when it has died and nobody starts it again.
+inline constexpr Duration kTransactionTimeout = std::chrono::seconds(60);
 
 class ForeignTarget {
  public:
     explicit ForeignTarget(LinkBoard& board);
 
-    // Takes the link over, and knows then what was committed. Again after lose(), by whoever
-    // writes.
+    // Takes the link or a worker's share over, and knows then what was committed. Whoever writes
+    // calls it between transactions, whenever must_join() says so.
     [[nodiscard]] runtime::Task<Status> join(Instant deadline);
     [[nodiscard]] bool joined() const {
         return joined_ && (!board_.context.half.into_kafka || link_epoch_ == board_.link_epoch);
     }
+    [[nodiscard]] bool must_join() const { return !joined() || next_shares() != shares_; }
     // Rises with each join(), which reads the positions.
     [[nodiscard]] std::int64_t turn() const { return owner_.turn; }
     // A transaction failed.
-    void lose(ErrorCode why) {
-        joined_ = false;
-        was_fenced_ = why == ErrorCode::kProducerFenced || why == ErrorCode::kInvalidProducerEpoch;
-    }
+    void lose(ErrorCode why);
     // Another mirror has taken over; this one may not go on until it is started anew.
     [[nodiscard]] bool replaced() const { return replaced_; }
+
+    // For the leader. The next join() withdraws all shares and grants these, unless a transaction
+    // has failed lately.
+    void want_shares(WorkerShares shares);
+    [[nodiscard]] const WorkerShares& shares() const { return shares_; }
+    [[nodiscard]] bool is_shared(const kafka::MirrorOrigin& origin) const {
+        return shared_.contains({origin.topic_id, origin.partition_index});
+    }
+    // Replaces the partitions in the members' assignments by those that were granted.
+    [[nodiscard]] WorkerShares with_grants(WorkerShares assignments) const;
+    // Reads how far the workers have come. Call it only between transactions.
+    [[nodiscard]] runtime::Task<void> follow_workers();
+
+    // For a worker, which drops all its copies when this returns true.
+    [[nodiscard]] bool take_grant(const WriteGrant& grant);
+    // Why the worker cannot write under its grant. The leader must then take the share back.
+    [[nodiscard]] std::optional<Error> grant_failure() const;
+    // The source's topics that have positions.
+    [[nodiscard]] std::vector<kafka::MirrorLinkTopic> begun_topics(const std::string& source_id);
 
     // As the leaders of a Sealane cluster would answer; waits until this is joined.
     [[nodiscard]] runtime::Task<TargetPositions> positions(
@@ -67,7 +89,7 @@ class ForeignTarget {
     [[nodiscard]] std::optional<Offset> translated(const CarriedPartition& carried, Offset source);
 
     // Records go into the open transaction, and end() commits them together with the positions.
-    [[nodiscard]] client::TransactionalProducer& producer() { return producer_; }
+    [[nodiscard]] client::TransactionalProducer& producer() { return *producer_; }
     struct Moved {
         kafka::MirrorOrigin origin;
         std::string target_topic;
@@ -83,6 +105,13 @@ class ForeignTarget {
     );
 
  private:
+    [[nodiscard]] runtime::Task<Status> join_as_leader(Instant deadline);
+    [[nodiscard]] runtime::Task<Status> join_as_worker(Instant deadline);
+    [[nodiscard]] const WorkerShares& next_shares() const;
+    // Returns the next shares, or none if their transactional IDs cannot be used.
+    [[nodiscard]] runtime::Task<Result<WorkerShares>> prepare_shares(Instant deadline);
+    void grant_shares(WorkerShares shares);
+    [[nodiscard]] runtime::Task<Status> check_grant(WriteGrant grant, Instant deadline);
     // Whether another mirror has taken the link over. Whoever fences this one says so a moment
     // later.
     [[nodiscard]] runtime::Task<Result<bool>> look_for_another(Instant deadline);
@@ -110,7 +139,7 @@ class ForeignTarget {
 
     LinkBoard& board_;
     client::LinkPositionsReader reader_;
-    client::TransactionalProducer producer_;
+    std::optional<client::TransactionalProducer> producer_;  // never empty
     std::map<kafka::MirrorOrigin, kafka::LinkPosition> positions_;
     std::map<std::string, Uuid> topic_ids_;  // of target topics, as last seen
     kafka::LinkOwner owner_;
@@ -120,6 +149,19 @@ class ForeignTarget {
     bool was_fenced_ = false;
     bool replaced_ = false;
     bool limits_times_ = false;
+    // Of the leader. Only members that have partitions have an entry.
+    WorkerShares wanted_;
+    WorkerShares shares_;  // granted in the current turn
+    std::set<kafka::SyncPartition> shared_;
+    Instant shares_again_at_;
+    Instant next_follow_;
+    // Of a worker. It never continues under a grant after a transaction has failed.
+    enum class GrantUse : std::uint8_t { kUnused, kUsed, kFailed };
+    WriteGrant grant_;
+    WriteGrant read_for_;  // the positions are read in full for each grant
+    GrantUse grant_use_ = GrantUse::kUnused;
+    Instant apart_since_;
+    Error apart_cause_{ErrorCode::kBusy, "the target does not respond"};
 };
 
 }  // namespace sealane::mirror
