@@ -11,6 +11,7 @@
 #include <array>
 #include <charconv>
 #include <numeric>
+#include <ranges>
 
 namespace sealane::backup {
 
@@ -303,6 +304,11 @@ Task<Status> Archive::summarize(Generation& generation) {
     co_return Status{};
 }
 
+Task<bool> Archive::store_responds() {
+    const auto probe = co_await store_->read({std::string(store::kStoreProbeKey)}, std::nullopt);
+    co_return probe || probe.error().code() == ErrorCode::kNotFound;
+}
+
 Task<Result<BufferSlice>> Archive::read_object(
     store::StoredObject object, std::optional<store::ByteRange> range
 ) {
@@ -317,8 +323,7 @@ Task<Result<BufferSlice>> Archive::read_object(
         co_return bytes;
     // Expired credentials or an outage must not look like lost objects. The object counts as lost
     // only if it fails both before and after a successful read of another one.
-    const auto probe = co_await store_->read({std::string(store::kStoreProbeKey)}, std::nullopt);
-    if (!probe && probe.error().code() != ErrorCode::kNotFound) co_return bytes;
+    if (!co_await store_responds()) co_return bytes;
     bytes = co_await store_->read(object, range);
     if (bytes || bytes.error().code() != code) co_return bytes;
     co_return fail(ErrorCode::kCorrupt, object.key + " cannot be read: " + bytes.error().detail());
@@ -422,7 +427,12 @@ Task<void> Archive::read_pack(
     co_await read_version(entries, "", sections);
     if (std::ranges::none_of(sections, is_damaged_section)) co_return;
     const std::string& pack = entries.front().pack;
-    const auto versions = co_await store_->list(pack);
+    auto versions = co_await store_->list(pack);
+    // What forbids or breaks one pack may do the same to the listing of its versions.
+    if (!versions && co_await store_responds()) {
+        versions = co_await store_->list(pack);
+        if (!versions) versions.emplace();
+    }
     if (!versions) {
         for (Result<Section>& section : sections) section = fail(versions.error());
         co_return;
@@ -508,6 +518,21 @@ Task<Result<std::string>> Archive::close_newest_generation() {
     );
 }
 
+// A proxy can confirm a deletion that has not reached the store.
+Task<Status> Archive::check_removed(const std::vector<store::StoredObject>& objects) {
+    if (objects.empty()) co_return Status{};
+    std::set<std::pair<std::string, std::string>> removed;
+    for (const store::StoredObject& one : objects) removed.emplace(one.key, one.version);
+    Status checked;
+    const auto check = [&](const store::StoredObject& one) {
+        if (!one.is_delete_marker && removed.contains({one.key, one.version}))
+            checked = fail(ErrorCode::kIo, one.key + " is still there after its deletion");
+    };
+    const std::string& key = objects.front().key;
+    SEALANE_CO_CHECK(co_await store_->for_each_object(key.substr(0, key.rfind('/') + 1), check));
+    co_return checked;
+}
+
 Task<Result<std::uint64_t>> Archive::remove(std::int64_t generation) {
     const std::string first = manifest_key(generation, 0);
     SEALANE_CO_TRY(const auto manifests, co_await store_->list(manifests_prefix(generation)));
@@ -530,6 +555,7 @@ Task<Result<std::uint64_t>> Archive::remove(std::int64_t generation) {
             bytes += objects[i].size;
         });
         SEALANE_CO_CHECK(removed);
+        SEALANE_CO_CHECK(co_await check_removed(objects));
     }
     co_return bytes;
 }
@@ -547,6 +573,29 @@ WallTime oldest_kept_time(const std::vector<Generation>& all, WallTime now, Dura
     for (const Generation& one : all)
         newest = std::max({newest, one.last_point, one.current_as_of});
     return {std::min(now.ms, std::min(now, newest).ms + to_ms(kIdleManifestEvery)) - to_ms(keep)};
+}
+
+std::size_t generations_to_keep(
+    const std::vector<Generation>& all, const config::BackupSchedule& schedule
+) {
+    const auto usual = static_cast<std::size_t>(schedule.keep / schedule.full_every) + 1;
+    std::vector<std::int64_t> spans;
+    for (const Generation& one : all | std::views::reverse)
+        spans.push_back(
+            one.has_points() ? std::max(one.last_point, one.current_as_of).ms - one.first_point.ms
+                             : 0
+        );
+    if (spans.size() < 2) return usual;
+    // The longest one may have a point of the wrong clock.
+    std::vector<std::int64_t> sorted = spans;
+    std::ranges::sort(sorted, std::greater());
+    const std::int64_t longest = std::max(sorted[1], to_ms(schedule.full_every));
+    std::int64_t covered = 0;
+    for (std::size_t count = 1; count <= std::min(usual, spans.size()); ++count) {
+        covered += std::min(spans[count - 1], longest);
+        if (covered >= to_ms(schedule.keep)) return count;
+    }
+    return usual;
 }
 
 std::vector<std::int64_t> expired_generations(

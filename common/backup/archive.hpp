@@ -116,6 +116,10 @@ class Archive {
     [[nodiscard]] runtime::Task<Status> summarize(Generation& generation);
     [[nodiscard]] runtime::Task<Status> find_lost_ends(std::vector<Generation>& all);
     [[nodiscard]] runtime::Task<Result<std::vector<Generation>>> list_manifests(std::string prefix);
+    [[nodiscard]] runtime::Task<bool> store_responds();
+    [[nodiscard]] runtime::Task<Status> check_removed(
+        const std::vector<store::StoredObject>& objects
+    );
     // kCorrupt: the trouble is with this object, and not with the store.
     [[nodiscard]] runtime::Task<Result<BufferSlice>> read_object(
         store::StoredObject object, std::optional<store::ByteRange> range
@@ -140,6 +144,11 @@ class Archive {
 // due, so a stopped backup or a fast clock does not expire the history.
 [[nodiscard]] WallTime oldest_kept_time(
     const std::vector<Generation>& all, WallTime now, Duration keep
+);
+// A folder has no clock of its own, so a mirror that starts with its clock far ahead would find
+// every generation expired. This many cover `keep`, whatever the time is now.
+[[nodiscard]] std::size_t generations_to_keep(
+    const std::vector<Generation>& all, const config::BackupSchedule& schedule
 );
 // The generations that no restore to a time in that period needs. The newest `at_least` generations
 // stay in any case.

@@ -274,29 +274,6 @@ class GenerationCheck {
     std::set<std::string> incomplete_;
 };
 
-void note_former_topics(
-    const RestorePoint& before, const PointChanges& changes, FoundPoint& found
-) {
-    std::set<std::string> gone(changes.removed_topics.begin(), changes.removed_topics.end());
-    if (changes.is_whole)
-        for (const auto& [name, topic] : before.topics) gone.insert(name);
-    for (const SavedTopic& topic : changes.topics) {
-        const auto old = before.topics.find(topic.name);
-        if (old != before.topics.end() && old->second.id != topic.id)
-            gone.insert(topic.name);
-        else
-            gone.erase(topic.name);
-    }
-    for (const std::string& name : gone) found.last_seen[name] = before.time;
-    for (const std::string& name : changes.replicas) gone.erase(name);
-    for (const std::string& name : gone) {
-        const auto old = before.topics.find(name);
-        const std::int64_t offsets = old == before.topics.end() ? 0 : offsets_written(old->second);
-        if (offsets > 0 && offsets >= found.former_topics[name].offsets)
-            found.former_topics[name] = {before.time, offsets, gone.size() == before.topics.size()};
-    }
-}
-
 // Advances through the points of a generation up to `wanted`, and calls `on_point` at each. The
 // result's `manifest` is -1 if there is none.
 Task<Result<FoundPoint>> replay_generation(
@@ -331,7 +308,7 @@ Task<Result<FoundPoint>> replay_generation(
         }
         if (!manifest.has_point) co_return true;
         if (manifest.point.is_whole) found.lost_manifests.clear();
-        note_former_topics(found.point, manifest.point, found);
+        found.history.note(found.point, manifest.point, WallTime{manifest.last_point_ms});
         found.point.advance(manifest);
         found.manifest = next.number;
         if (manifest.pair_epoch != kNotPairPrimary) found.last_as_pair_primary = found.point.time;
@@ -345,22 +322,18 @@ Task<Result<FoundPoint>> replay_generation(
     const Status walked = co_await archive.walk(generation, 0, visit, on_damage);
     if (!walked && walked.error().code() != ErrorCode::kCorrupt) co_return fail(walked.error());
     if (!walked) on_damage(walked.error(), false);
+    found.history.close(found.point);
     co_return found;
 }
 
-// The cluster may have lost its disks before the generation began.
-Task<void> add_topics_of_earlier_generations(
-    Archive& archive, const std::vector<Generation>& all, FoundPoint& found
-) {
-    for (const auto& [name, topic] : found.point.topics)
-        if (offsets_written(topic) > 0) co_return;
-    for (auto at = all.rbegin(); at != all.rend() && found.former_topics.empty(); ++at) {
-        if (at->number >= found.generation.number) continue;
-        auto earlier = co_await replay_generation(archive, *at, found.point.time, nullptr);
-        if (!earlier) continue;
-        found.former_topics = std::move(earlier->former_topics);
-        note_former_topics(earlier->point, found.point.changes_since(nullptr), found);
-    }
+bool shares_topic(const RestorePoint& earlier, const RestorePoint& later) {
+    return std::ranges::any_of(later.topics, [&earlier](const auto& entry) {
+        const auto has_it = [&entry](const std::map<std::string, SavedTopic>& topics) {
+            const auto found = topics.find(entry.first);
+            return found != topics.end() && found->second.id == entry.second.id;
+        };
+        return has_it(earlier.topics) || has_it(earlier.copies);
+    });
 }
 
 }  // namespace
@@ -396,10 +369,7 @@ Task<Result<FoundPoint>> find_point(
         FoundPoint found, co_await replay_generation(archive, *generation, wanted, on_point)
     );
     found.lost_manifests.insert(found.lost_manifests.end(), later.begin(), later.end());
-    if (found.manifest >= 0 && (accepts || found.lost_manifests.empty())) {
-        if (!time) co_await add_topics_of_earlier_generations(archive, all, found);
-        co_return found;
-    }
+    if (found.manifest >= 0 && (accepts || found.lost_manifests.empty())) co_return found;
     if (found.lost_manifests.empty())
         co_return fail(ErrorCode::kNotFound, "the backup has no restore point for that time");
     std::string detail = found.lost_manifests.front();
@@ -410,6 +380,43 @@ Task<Result<FoundPoint>> find_point(
             ": that generation has expired or lost its beginning; `sealane backup list` shows what "
             "is left";
     co_return fail(ErrorCode::kCorrupt, std::move(detail));
+}
+
+Task<bool> may_have_been_wiped(std::vector<Archive*> archives, const FoundPoint& found) {
+    for (Archive* const archive : archives) {
+        const auto all = co_await archive->generations();
+        if (!all) co_return true;
+        const auto oldest = std::ranges::find_if(*all, [](const Generation& one) {
+            return one.has_points() && one.has_beginning();
+        });
+        if (oldest == all->end() ||
+            (archive == archives.front() && oldest->number == found.generation.number))
+            continue;
+        const auto first =
+            co_await replay_generation(*archive, *oldest, oldest->first_point, nullptr);
+        if (!first || !shares_topic(first->point, found.point)) co_return true;
+    }
+    co_return false;
+}
+
+Task<Status> add_earlier_history(std::vector<Archive*> archives, FoundPoint& found) {
+    for (Archive* const archive : archives) {
+        SEALANE_CO_TRY(const auto all, co_await archive->generations());
+        for (const Generation& one : all) {
+            const bool is_known =
+                archive == archives.front() && one.number == found.generation.number;
+            if (is_known || !one.has_points() || !one.has_beginning() ||
+                one.first_point > found.point.time)
+                continue;
+            const auto earlier =
+                co_await replay_generation(*archive, one, found.point.time, nullptr);
+            // A generation under a key that was removed cannot be restored either.
+            if (!earlier && earlier.error().code() == ErrorCode::kPermissionDenied) continue;
+            SEALANE_CO_CHECK(earlier);
+            found.history.merge(earlier->history);
+        }
+    }
+    co_return Status{};
 }
 
 Task<Result<std::optional<WallTime>>> newest_complete_point(

@@ -3,6 +3,7 @@
 // it can be read.
 
 #include "common/backup/inventory.hpp"
+#include "common/backup/topic_history.hpp"
 
 #include <functional>
 #include <map>
@@ -13,13 +14,6 @@ namespace sealane::backup {
 
 // Long operations call it now and then with the bytes of records read so far. An error stops them.
 using ByteProgress = std::function<Status(std::int64_t bytes)>;
-
-// A topic that had records, and was then deleted or recreated.
-struct FormerTopic {
-    WallTime last_point;
-    std::int64_t offsets = 0;
-    bool went_with_all_others = false;  // as when a cluster loses its disks
-};
 
 // Records that the source had, or may have had, and that the restore does not bring back.
 struct MissingRecords {
@@ -41,9 +35,7 @@ struct FoundPoint {
     // The manifests whose changes the point may lack, and those that a copy has replaced.
     std::vector<std::string> lost_manifests;
     std::vector<std::string> recovered_manifests;
-    std::map<std::string, FormerTopic> former_topics;
-    // For each topic that the generation had earlier, the last point that has it.
-    std::map<std::string, WallTime> last_seen;
+    TopicHistory history;  // of the generation, until add_earlier_history() extends it
     // The generation's last point so far at which its source was the primary of a pair.
     WallTime last_as_pair_primary;
     // Set to the next point if the wanted time falls into a period in which the link took none.
@@ -59,6 +51,15 @@ enum class LostManifests : std::uint8_t { kRefuse, kAccept };
 // point. kResourceNotFound: the store has no backup.
 [[nodiscard]] runtime::Task<Result<FoundPoint>> find_point(
     Archive& archive, std::optional<WallTime> time, LostManifests lost = LostManifests::kRefuse
+);
+// Both take the archive of the point first, and then that of the other cluster of a pair.
+// Whether the cluster may have lost all its topics since the oldest point. It reads few manifests.
+[[nodiscard]] runtime::Task<bool> may_have_been_wiped(
+    std::vector<Archive*> archives, const FoundPoint& found
+);
+// Adds all other generations up to the point. It reads all their manifests, and skips damage.
+[[nodiscard]] runtime::Task<Status> add_earlier_history(
+    std::vector<Archive*> archives, FoundPoint& found
 );
 // The last point at or before `time` that has a selected topic, and no known gap in any of them.
 using TopicSelection = std::function<bool(const std::string& topic)>;

@@ -32,7 +32,7 @@ std::string advice_for_missing_topic(const FoundPoint& found, const std::string&
                 ? ", or add --accept-gaps to restore the standby's copy"
                 : ""
         );
-    for (const auto& [name, time] : found.last_seen)
+    for (const auto& [name, time] : found.history.last_seen())
         if (matches(name))
             return concat(
                 advice, "; the last point with ", name, ": --time=", point_time_text(time)
@@ -243,7 +243,7 @@ std::map<std::string, FormerTopic> shrunken_topics(
     const FoundPoint& found, const RestoreChoice& choice
 ) {
     std::map<std::string, FormerTopic> shrunken;
-    for (const auto& [name, former] : found.former_topics) {
+    for (const auto& [name, former] : found.history.former_topics(found.point)) {
         const auto now = found.point.topics.find(name);
         const bool has_shrunk = now == found.point.topics.end()
                                     ? former.went_with_all_others

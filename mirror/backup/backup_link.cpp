@@ -523,10 +523,7 @@ class BackupLink::Impl {
     }
 
     Task<Status> expire(std::vector<backup::Generation> all) {
-        // A folder has no clock of its own, so a mirror that starts with its clock far ahead would
-        // find every generation expired. Their number limits the damage.
-        const auto usual =
-            static_cast<std::size_t>(config_.schedule.keep / config_.schedule.full_every);
+        const std::size_t at_least = backup::generations_to_keep(all, config_.schedule);
         std::erase_if(damaged_successors_, [&all](const auto& entry) {
             return all.empty() || entry.first < all.front().number;
         });
@@ -541,7 +538,7 @@ class BackupLink::Impl {
         SEALANE_CO_TRY(
             auto plan,
             co_await backup::plan_expiry(
-                *context_.archive, all, config_.schedule.keep, usual + 1, until_stopped
+                *context_.archive, all, config_.schedule.keep, at_least, until_stopped
             )
         );
         if (rereads) {

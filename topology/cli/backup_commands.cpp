@@ -336,6 +336,12 @@ Task<Result<ExitCode>> verify_backup(const CommandContext& context, const OpenBa
         );
     if (code == ExitCode::kOk && report.points.empty())
         co_return fail(ErrorCode::kNotFound, "the backup has no restore point yet");
+    const backup::RestorePoint& newest = report.newest;
+    if (code == ExitCode::kOk && report.events.empty() && newest.topics.empty() &&
+        newest.replicas.empty())
+        co_return fail(
+            ErrorCode::kNotFound, "no restore point has a topic; check the link's `topics`"
+        );
     if (code == ExitCode::kOk && backups.size() == 2)
         SEALANE_CO_CHECK(co_await check_newest_pair_point(backups));
     co_return code;

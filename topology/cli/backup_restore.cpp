@@ -674,6 +674,29 @@ Task<Status> check_newest_point(
     co_return rolled_back.value_or(false) ? Status{} : plausible;
 }
 
+// Advice about a deleted topic must name its very last point, which another generation or the other
+// cluster of a pair may have. Reading all of them is slow, so it needs a reason.
+Task<Status> add_history_if_needed(
+    const OpenBackups& backups,
+    backup::PairPoint& point,
+    const backup::RestoreChoice& choice,
+    bool is_newest
+) {
+    std::vector<backup::Archive*> archives{backups.at(point.cluster).archive.get()};
+    if (backups.size() == 2) archives.push_back(backups.at(1 - point.cluster).archive.get());
+    backup::FoundPoint& found = point.found;
+    const auto plan = backup::plan_restore(found, choice);
+    if (!plan && plan.error().code() != ErrorCode::kNotFound) co_return Status{};
+    bool is_needed = !plan || !backup::shrunken_topics(found, choice).empty();
+    if (!is_needed && is_newest) {
+        is_needed = std::ranges::none_of(plan->topics, [](const backup::PlannedTopic& topic) {
+            return backup::offsets_written(topic.saved) > 0;
+        });
+        if (!is_needed) is_needed = co_await backup::may_have_been_wiped(archives, found);
+    }
+    co_return is_needed ? co_await backup::add_earlier_history(archives, found) : Status{};
+}
+
 void warn_of_point(const backup::FoundPoint& found, const backup::RestoreChoice& choice) {
     for (const auto& [name, former] : backup::shrunken_topics(found, choice))
         print(concat(
@@ -741,6 +764,7 @@ Task<Result<ExitCode>> plan_and_restore(const CommandContext& context, const Ope
                 "; check its time zone, or omit it for the newest point"
             )
         );
+    SEALANE_CO_CHECK(co_await add_history_if_needed(backups, *found, choice, !time));
     SEALANE_CO_TRY(backup::RestorePlan plan, backup::plan_restore(point.found, choice));
     if (!time)
         SEALANE_CO_CHECK(

@@ -131,6 +131,24 @@ TEST(PairBackup, FollowsSwitchoversWithoutCopyingAgain) {
     });
 }
 
+TEST(PairBackup, TheLastPointOfADeletedTopicMayBeInTheOtherPart) {
+    BackedUpPair p;
+    p.play([&](ListeningPair&) -> Task<void> {
+        co_await p.write("source", kOrders, {"a"});
+        co_await p.backed_up();
+        co_await p.switch_over("link");
+        co_await p.write("target", kOrders, {"b"});
+        co_await p.backed_up();
+        must(co_await client::Admin(p.bench.cluster("target")).delete_topic("orders", p.soon()));
+        co_await p.bench.sleep(30s);
+        const std::array archives{p.open(0), p.open(1)};
+        auto found = must(co_await backup::find_point(*archives[0], std::nullopt));
+        must(co_await backup::add_earlier_history({archives[0].get(), archives[1].get()}, found));
+        const WallTime last = found.history.last_seen().at("orders");
+        EXPECT_EQ(co_await p.restore("target", last, "again"), (Texts{"a", "b"}));
+    });
+}
+
 TEST(PairBackup, TheStandbyFollowsARestoreInPlace) {
     BackedUpPair p;
     p.play([&](ListeningPair&) -> Task<void> {

@@ -553,6 +553,25 @@ TEST(BackupExpiry, AQuietSourceExpiresAndOnlyADeletionWithoutExpiryIsDamage) {
 }
 
 // The mirror runs in the script's own process here, so that both see one disk.
+TEST(BackupExpiry, AShorterFullEveryKeepsNoGenerationLongerAndAWrongClockNoneShorter) {
+    const auto generations = [](std::initializer_list<int> days_each) {
+        std::vector<backup::Generation> all;
+        WallTime time{1};
+        for (const int days : days_each) {
+            all.emplace_back().first_point = time;
+            time.ms += to_ms(days * 24h);
+            all.back().last_point = time;
+        }
+        return all;
+    };
+    config::BackupSchedule schedule;
+    schedule.keep = 30 * 24h;
+    schedule.full_every = 2 * 24h;
+    EXPECT_EQ(backup::generations_to_keep(generations({10, 10, 10, 9, 2}), schedule), 4U);
+    schedule.full_every = 10 * 24h;
+    EXPECT_EQ(backup::generations_to_keep(generations({10, 10, 10, 3650, 0}), schedule), 4U);
+}
+
 TEST(BackupExpiry, AFolderStopsGrowingAndKeepsEveryPointOfItsPeriod) {
     BackupBench b;
     b.link().store = {"/vault"};

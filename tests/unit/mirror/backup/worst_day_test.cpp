@@ -372,9 +372,13 @@ TEST(WorstDay, TheNewestPointOfAWipedClusterNeedsItsTime) {
         co_await b.set_running(b.mirror(), true);
         co_await b.backed_up();
         EXPECT_THAT(b.status().warnings, Contains(HasSubstr(good)));
+        must(co_await b.produce(kLive, kLog0, "new", 1));
+        co_await b.backed_up();
         for (int generation = 1; generation <= 2; ++generation) {
-            const auto found = must(co_await backup::find_point(*archive, std::nullopt));
+            auto found = must(co_await backup::find_point(*archive, std::nullopt));
             EXPECT_EQ(found.generation.number, generation);
+            if (co_await backup::may_have_been_wiped({archive.get()}, found))
+                must(co_await backup::add_earlier_history({archive.get()}, found));
             EXPECT_THAT(error_text(backup::check_not_wiped(found, {})), HasSubstr(good));
             must(co_await archive->close_newest_generation());
             co_await b.restart_mirror();
