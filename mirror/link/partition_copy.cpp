@@ -48,11 +48,26 @@ Cause cause_of(ErrorCode error) {
         case ErrorCode::kRecordListTooLarge:
             return Cause::kTooLarge;
         case ErrorCode::kCorruptMessage:
-        case ErrorCode::kInvalidRecord:
             return Cause::kCorrupt;
         default:
             return Cause::kTargetRefused;
     }
+}
+
+// Apache Kafka judges a replicated record by the topic's current settings, as it does a new one.
+std::string refusal_text(const PartitionCopy::Answer& answer) {
+    std::string_view cure;
+    if (cause_of(answer.error) == Cause::kTooLarge)
+        cure = "raise max.message.bytes at the source, or in the link's topic_config.override";
+    if (answer.error == ErrorCode::kInvalidRecord)
+        cure =
+            "if records without a key precede the topic's compaction, set cleanup.policy to delete "
+            "in the link's topic_config.override until they are replicated";
+    if (answer.error == ErrorCode::kInvalidTimestamp)
+        cure =
+            "raise message.timestamp.before.max.ms or message.timestamp.after.max.ms of the target "
+            "topic (before Kafka 3.6, message.timestamp.difference.max.ms)";
+    return answer.detail + (answer.detail.empty() || cure.empty() ? "" : "; ") + std::string(cure);
 }
 
 std::string trouble_text(const PartitionCopy::Answer& answer) {
@@ -272,7 +287,7 @@ void PartitionCopy::on_answer(Instant now, const Answer& answer) {
         restart();
     } else if (state_ == State::kReading && meaning == Meaning::kStops) {
         const Offset from = answer.next != kNoOffset ? answer.next : lag_.position();
-        cause_ = StopCause{cause_of(answer.error), answer.detail, from, kNoOffset};
+        cause_ = StopCause{cause_of(answer.error), refusal_text(answer), from, kNoOffset};
         drop_queue();
         assignment_ = 0;
     } else if (state_ == State::kReading) {

@@ -379,6 +379,27 @@ def test_a_standby_that_was_compacted_for_a_while_is_broken_and_a_rejoin_keeps_t
     estate.wait_in_sync("east")
 
 
+def test_verify_finds_compaction_before_the_last_salvage(workspace):
+    estate, east, west = quickly_cleaned(workspace, "stand-in", "delete")
+    for price in "234":
+        assert east.accepts(PRICES, price, "coffee")
+    estate.wait_in_sync("east")
+    estate.mirror.kill()
+    assert east.accepts(PRICES, "lost", "milk")
+    estate.must("link", "failover", "east->west", "--force", "--yes")
+    estate.mirror.start()
+    estate.must("link", "rejoin", "east->west", "--yes")
+    assert west.accepts(PRICES, "5", "sugar")
+    estate.wait_in_sync("west")
+    assert "checked only for trims and compaction" in estate.must("link", "verify", "west->east")
+    estate.mirror.kill()
+    estate.at("east", "topic", "set", PRICES, "cleanup.policy=compact")
+    wait_for("the standby is compacted", lambda: "2" not in east.values(PRICES), SECONDS, pause=0.5)
+    code, output = estate.run("link", "verify", "west->east")
+    assert code != 0
+    assert "compaction at the target has removed records" in output
+
+
 @pytest.mark.long
 def test_a_rejoin_restores_a_key_whose_unreplicated_tombstone_has_expired(workspace):
     estate, east, _ = quickly_cleaned(workspace, "stand-in", "compact")

@@ -73,6 +73,13 @@ Task<Result<GroupsSeen>> compare_groups(
     for (const std::string& group : groups) {
         const auto& at_primary = here.at(group);
         const auto& at_standby = is_of_pair(group) ? at_primary : there.at(group);
+        const auto is_forbidden = [](const auto& offsets) {
+            return !offsets && offsets.error().code() == ErrorCode::kGroupAuthorizationFailed;
+        };
+        if (!link.groups.selects(group) && (is_forbidden(at_primary) || is_forbidden(at_standby))) {
+            ++seen.forbidden;
+            continue;
+        }
         if (!at_primary) co_return fail(at_primary.error().in(group));
         if (!at_standby) co_return fail(at_standby.error().in(group));
         count(group, *at_primary, *at_standby, link, seen);

@@ -148,8 +148,12 @@ ReadinessCheck judge_lag(
 
 ReadinessCheck judge_groups(const std::string& standby, const GroupsSeen& groups) {
     ReadinessCheck check{"groups", Verdict::kOk, "", ""};
+    const std::string unchecked =
+        groups.forbidden == 0
+            ? ""
+            : fmt::format("; groups outside the link that may not be read: {}", groups.forbidden);
     if (groups.at_primary == 0) {
-        check.what = "no group has offsets in the link's topics";
+        check.what = "no group has offsets in the link's topics" + unchecked;
         return check;
     }
     check.what = fmt::format(
@@ -161,6 +165,7 @@ ReadinessCheck judge_groups(const std::string& standby, const GroupsSeen& groups
     if (groups.behind > 0)
         check.what +=
             fmt::format("; {} would read {} records again", groups.furthest, groups.behind);
+    check.what += unchecked;
     if (groups.missing.empty()) return check;
     check.verdict = Verdict::kWarning;
     check.what += "; missing: " + groups.missing.front();

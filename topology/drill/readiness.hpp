@@ -51,8 +51,9 @@ struct BrokerRoom {
 struct GroupsSeen {
     std::int64_t at_primary = 0;  // with offsets in topics of the link
     std::vector<std::string> missing;
-    std::string furthest;     // the one that would read most again
-    std::int64_t behind = 0;  // records that it would
+    std::string furthest;        // the one that would read most again
+    std::int64_t behind = 0;     // records that it would
+    std::int64_t forbidden = 0;  // groups outside the link whose offsets may not be read
 };
 [[nodiscard]] ReadinessCheck judge_groups(const std::string& standby, const GroupsSeen& groups);
 

@@ -30,6 +30,11 @@ using runtime::Task;
 constexpr std::int64_t kLaggingRecords = 10'000;
 
 // Makes the command the status's remedy, and returns it as text for the cause.
+SuggestedCommand rejoin_command(const Link& link) {
+    return link.pair.empty() ? SuggestedCommand{"link rejoin", {link.name.value}}
+                             : SuggestedCommand{"pair rejoin", {link.pair}};
+}
+
 std::string remedy_text(LinkStatus& status, SuggestedCommand command) {
     status.remedy = std::move(command);
     return status.remedy->text();
@@ -264,8 +269,8 @@ Task<void> judge_way_back(
     status.remedy.reset();
     status.partitions.clear();
     status.verdict = left ? LinkHealth::kPaused : LinkHealth::kOk;
-    status.cause = left ? link.to.value + " does not follow yet: " +
-                              remedy_text(status, {"link rejoin", {there->name.value}})
+    status.cause = left ? link.to.value +
+                              " does not follow yet: " + remedy_text(status, rejoin_command(*there))
                         : "idle: the primary is " + link.to.value;
 }
 
@@ -303,6 +308,21 @@ Task<void> find_stranded(
     if (found) status.stranded = *std::move(found);
 }
 
+// The link's target has been fenced by the link named `back`.
+Task<std::string> failback_text(
+    ClusterPool& pool, const Link& link, std::string back, Instant deadline
+) {
+    const std::string text =
+        "clients write to " + link.from.value + " again, since link " + back + " has failed back";
+    const Link* const reverse = pool.topology().find_link(back);
+    if (reverse == nullptr || pool.silent(link.from.value) != nullptr) co_return text;
+    const auto state = co_await link_state(pool, *reverse, deadline);
+    if (!state) co_return text;
+    if (state->switching_over) co_return "idle: link " + back + " is switching over";
+    co_return text + "; " + link.to.value +
+        " does not follow yet: " + rejoin_command(*reverse).text();
+}
+
 // Says which cluster is the primary if that has changed, or is changing.
 Task<void> explain_authority(
     ClusterPool& pool, const Link& link, bool source_answers, LinkStatus& status, Instant deadline
@@ -317,8 +337,7 @@ Task<void> explain_authority(
                        link.to.value + "; to let " + link.to.value +
                        " follow: " + remedy_text(status, {"link rejoin", {link.name.value}});
     else if (!status.taken_back_by.empty())
-        status.cause = "clients write to " + link.from.value + " again, since link " +
-                       status.taken_back_by + " has failed back";
+        status.cause = co_await failback_text(pool, link, status.taken_back_by, deadline);
     else if (status.state == LinkState::kPromoting && status.is_taken() && link.lease)
         status.cause = "failing over: " + link.to.value + " waits for the lease to expire" +
                        (status.awaits_witness ? ", and for the consent of the witness" : "");

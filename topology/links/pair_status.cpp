@@ -468,7 +468,8 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     std::vector links{pool.topology().find_link(pair.links.at(direction.primary).value)};
     auto asked = co_await ask_links(pool, std::move(links), deadline);
     status.link = std::move(asked.front());
-    if (facts.at_standby && status.link->remedy == SuggestedCommand{"pair rejoin", {status.pair}})
+    if (facts.at_standby && !status.link->rests &&
+        status.link->remedy == SuggestedCommand{"pair rejoin", {status.pair}})
         facts.at_standby->coverage.weakness = "the logs of the two clusters differ";
     facts.authority_epoch = status.link->authority_epoch;
     facts.awaits_rejoin = standby_must_rejoin(*status.link, direction);

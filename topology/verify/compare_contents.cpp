@@ -1,5 +1,7 @@
 #include "topology/verify/compare_contents.hpp"
 
+#include "common/failover/carried_ranges.hpp"
+#include "common/link/range_reader.hpp"
 #include "topology/verify/content_match.hpp"
 #include "topology/verify/deleted_records.hpp"
 #include "topology/verify/record_cursor.hpp"
@@ -218,6 +220,64 @@ Task<Status> count_deleted_contents(
     co_return status;
 }
 
+// The offsets of the range that compaction has left without a record.
+Task<Result<std::int64_t>> count_holes(
+    client::ClusterClient& cluster, TopicPartition partition, LogExtent range, Duration timeout
+) {
+    client::RangeReader reader(
+        cluster, partition, range.start, range.end, client::Isolation::kReadUncommitted
+    );
+    Result<std::int64_t> holes = 0;
+    while (holes && !reader.at_end()) {
+        const auto fetched = co_await reader.fetch(timeout);
+        if (!fetched) holes = fail(fetched.error());
+        for (std::size_t i = 0; holes && i < fetched->batches.size() && range.start < range.end;
+             ++i) {
+            const kafka::RecordBatch& batch = fetched->batches[i];
+            const std::int64_t offsets = batch->next_offset() - range.start;
+            *holes += std::max<std::int64_t>(0, offsets - batch->record_count());
+            range.start = batch->next_offset();
+        }
+    }
+    co_await reader.stop();
+    co_return holes;
+}
+
+// Before `known`, either log may have the tail of a failover, so records cannot be matched. Kafka
+// removes records there only by a trim or by compaction, and both show without matching.
+Task<Status> check_unmatched_records(
+    ComparedSides sides, kafka::LinkPosition carried, Beginning known, PartitionVerdict& verdict
+) {
+    const Offset start = sides.target_extent.start;
+    const Offset unknown_from(known.source.value - known.unknown);
+    const Offset kept_from = std::max(
+        unknown_from, failover::translated_back(carried.ranges, start).value_or(Offset(0))
+    );
+    SEALANE_CO_CHECK(co_await count_deleted_contents(
+        sides, {unknown_from, std::min(kept_from, known.source)}, verdict
+    ));
+    if (sides.compacted) co_return Status{};
+    const Offset first =
+        std::max(start, failover::translated(carried.ranges, kept_from).value_or(start));
+    SEALANE_CO_TRY(
+        const std::int64_t at_target,
+        co_await count_holes(sides.target, verdict.target, {first, known.target}, sides.timeout)
+    );
+    if (at_target == 0) co_return Status{};
+    // The topic may once have been meant to be compacted.
+    SEALANE_CO_TRY(
+        const std::int64_t at_source,
+        co_await count_holes(sides.source, verdict.source, {kept_from, known.source}, sides.timeout)
+    );
+    if (at_target > at_source)
+        verdict.differs(
+            "compaction at the target has removed records below its offset " +
+                std::to_string(known.target.value),
+            at_target - at_source
+        );
+    co_return Status{};
+}
+
 }  // namespace
 
 Task<Status> compare_contents(
@@ -238,6 +298,8 @@ Task<Status> compare_contents(
         };
         SEALANE_CO_CHECK(co_await count_deleted_contents(sides, deleted, verdict));
     }
+    if (from && from->unknown > 0)
+        SEALANE_CO_CHECK(co_await check_unmatched_records(sides, *carried, *from, verdict));
     RecordCursor source(
         sides.source,
         verdict.source,

@@ -173,9 +173,9 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
                          " offsets were not compared: they precede the target's log, as its "
                          "retention or the link's start position allows\n";
             if (one.not_compared > 0)
-                notes +=
-                    one.target.to_string() + ": " + count_text(one.not_compared) +
-                    " records were not compared: the link no longer knows their target offsets\n";
+                notes += one.target.to_string() + ": " + count_text(one.not_compared) +
+                         " records were checked only for trims and compaction: the link no longer "
+                         "knows their target offsets\n";
         }
         if (verdict.by_digest() > 0)
             notes += verdict.link + ": " + count_text(verdict.by_digest()) +
