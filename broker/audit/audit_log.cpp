@@ -24,12 +24,17 @@ Task<RawReply> refuse_private(RequestContext context, Error why) {
     co_return response ? RawReply(*std::move(response)) : RawReply(std::move(why));
 }
 
-// A commit is certainly a reset if it comes from `sealane`, Kafka's Java admin client or rpk.
+// `sealane`, Kafka's Java admin client or rpk.
+bool is_admin_tool(const RequestContext& context) {
+    const std::string& id = context.client_id;
+    return id == "sealane-cli" || id == "rpk" || id.contains("adminclient");
+}
+
+// A commit is certainly a reset if it comes from an admin tool.
 bool may_be_consumer_commit(const RequestContext& context) {
     if (kafka::ApiKey{context.api_key} == kafka::ApiKey::kTxnOffsetCommit) return true;
-    const std::string& id = context.client_id;
-    return kafka::ApiKey{context.api_key} == kafka::ApiKey::kOffsetCommit && id != "sealane-cli" &&
-           id != "rpk" && !id.contains("adminclient");
+    return kafka::ApiKey{context.api_key} == kafka::ApiKey::kOffsetCommit &&
+           !is_admin_tool(context);
 }
 
 // Returns the offsets of a transaction in the form of an ordinary commit.
@@ -77,13 +82,16 @@ AuditLog::AuditLog(Services& services) : services_(services), writer_(services),
         services_.tasks.spawn([this] { return writer_.restore(); });
     });
     if (!services.config.audit_enable) {
-        services.on_ready.emplace_back([this] { record_that_log_is_off(); });
+        services.on_ready.emplace_back([this] {
+            services_.tasks.spawn([this] { return record_that_log_is_off(); });
+        });
         return;
     }
     services.metric_sources.push_back(&writer_);
     services.metric_sources.push_back(&drills_);
     services.on_ready.emplace_back([this] {
         record_unclean_stop();
+        services_.tasks.spawn([this] { return record_that_log_was_off(); });
         services_.tasks.spawn([this] { return drills_.follow(); });
     });
     services.on_topic_auto_created =
@@ -132,8 +140,11 @@ EventReader AuditLog::reader_for(const RequestContext& context) const {
     if (listener != config.listeners.end() && listener->pair && context.pair == nullptr)
         return nullptr;
     // So has a broker that creates a topic for a client.
-    const bool is_passed_on = api == kafka::ApiKey::kCreateTopics && is_from_node(config, context);
-    return is_passed_on ? nullptr : reader;
+    if (api == kafka::ApiKey::kCreateTopics && is_from_node(config, context)) return nullptr;
+    // Producers and coordinators send these requests in their ordinary work.
+    const bool is_routine =
+        api == kafka::ApiKey::kInitProducerId || api == kafka::ApiKey::kWriteTxnMarkers;
+    return is_routine && !is_admin_tool(context) ? nullptr : reader;
 }
 
 bool AuditLog::is_mirror(const RequestContext& context) const {
@@ -220,13 +231,33 @@ void AuditLog::record_unclean_stop() {
     )));
 }
 
-void AuditLog::record_that_log_is_off() {
-    if (!has_topic()) return;
+std::string AuditLog::off_file() const {
+    return services_.config.log_dir + "/audit-log-off";
+}
+
+Task<void> AuditLog::record_that_log_is_off() {
+    if (!has_topic()) co_return;
     writer_.add(audit_gap(concat(
         "broker ",
         services_.config.node_id.value,
         " has started with sealane.audit.enable=false, and records nothing until its next start"
     )));
+    const Status noted =
+        co_await runtime::write_file_atomically(services_.world.files(), off_file(), BufferSlice());
+    if (!noted)
+        services_.world.log("broker.audit")
+            .warning("the end of this gap will not be recorded", {{"error", noted.error()}});
+}
+
+// Without this event, a period that begins inside the gap would look complete.
+Task<void> AuditLog::record_that_log_was_off() {
+    const auto noted = co_await runtime::read_file(services_.world.files(), off_file(), 1);
+    if (!noted && noted.error().code() == ErrorCode::kNotFound) co_return;
+    writer_.add(audit_gap(concat(
+        "broker ", services_.config.node_id.value, " had its audit log turned off until this start"
+    )));
+    co_await writer_.flush();
+    (void)co_await services_.world.files().remove(off_file());
 }
 
 void AuditLog::record(const RequestContext& context, audit::Event event) {

@@ -41,7 +41,9 @@ class AuditLog {
     void record_commit(const Watched& request, audit::Event event);
     [[nodiscard]] bool has_topic() const;
     void record_unclean_stop();
-    void record_that_log_is_off();
+    [[nodiscard]] std::string off_file() const;
+    [[nodiscard]] runtime::Task<void> record_that_log_is_off();
+    [[nodiscard]] runtime::Task<void> record_that_log_was_off();
     void record(const RequestContext& context, audit::Event event);
     [[nodiscard]] bool is_repeated(const audit::Event& event);
 

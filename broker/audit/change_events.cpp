@@ -13,6 +13,7 @@
 #include "common/kafka/messages/reassignments.hpp"
 #include "common/kafka/messages/sasl.hpp"
 #include "common/kafka/messages/topics.hpp"
+#include "common/kafka/messages/transaction_admin.hpp"
 #include "common/kafka/messages/transactions.hpp"
 #include "common/kafka/messages/voters.hpp"
 
@@ -292,6 +293,34 @@ void gather(const kafka::DeleteGroupsRequest& request, const auto& response, Cha
     for (const auto& answer : response.results) changes.result(answer.group_id, answer);
 }
 
+// An admin tool takes a transactional ID to fence its producer. `sealane` also writes in
+// transactions, under IDs of its own.
+void gather(const kafka::InitProducerIdRequest& request, const auto& response, ChangeSet& changes) {
+    if (!request.transactional_id || request.transactional_id->starts_with("sealane-")) return;
+    // The tool repeats the request until the coordinator has ended the transaction.
+    if (is_retriable(response.error_code) ||
+        response.error_code == ErrorCode::kConcurrentTransactions)
+        return;
+    changes.add("transaction.abort", *request.transactional_id, "its producer is fenced");
+    changes.result(*request.transactional_id, response);
+}
+
+void gather(
+    const kafka::WriteTxnMarkersRequest& request, const auto& response, ChangeSet& changes
+) {
+    for (const auto& marker : request.markers)
+        for (const auto& topic : marker.topics)
+            for (const PartitionId partition : topic.partition_indexes)
+                changes.add(
+                    marker.transaction_result ? "transaction.commit" : "transaction.abort",
+                    topic.name,
+                    concat("producer ", marker.producer_id.value, " in partition ", partition.value)
+                );
+    for (const auto& marker : response.markers)
+        for (const auto& topic : marker.topics)
+            for (const auto& partition : topic.partitions) changes.result(topic.name, partition);
+}
+
 void gather(const kafka::OffsetCommitRequest& request, const auto& response, ChangeSet& changes) {
     if (!request.member_id.empty()) return;
     for (const auto& topic : request.topics) {
@@ -459,6 +488,8 @@ EventReader event_reader_of(kafka::ApiKey api) {
         OffsetCommitRequest,
         TxnOffsetCommitRequest,
         OffsetDeleteRequest,
+        InitProducerIdRequest,
+        WriteTxnMarkersRequest,
         AlterPartitionReassignmentsRequest,
         ElectLeadersRequest,
         UpdateFeaturesRequest,

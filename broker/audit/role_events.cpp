@@ -101,6 +101,14 @@ RoleEvent sync_event(const kafka::SyncState& state) {
     return event;
 }
 
+// If the primary loses its log, this shows that it had one. The ID merges the repetitions.
+RoleEvent standby_event(const kafka::SyncState& state) {
+    if (!state.is_in_sync()) return std::nullopt;
+    audit::Event event = role_event("pair.join", "this cluster is a standby in sync", "first");
+    event.pair = state.terms.pair;
+    return event;
+}
+
 RoleEvent witness_event(std::int8_t verdict, std::int32_t epoch) {
     const auto refusal = [](std::string_view why) {
         return role_event("witness.refuse", concat("no automatic failover, because ", why));
@@ -138,6 +146,8 @@ RoleEvent role_event_of(
             // It shows since when the witness's log exists. The ID merges its repetitions.
             if (response.error_code != ErrorCode::kNone) return std::nullopt;
             return role_event("witness.join", "this cluster is the witness", "first");
+        case kafka::kSyncRecord:
+            return standby_event(request.sync_state);
         case kafka::kWitnessHold:
             return role_event("pair.hold", request.hold.reason);
         case kafka::kWitnessResume:

@@ -205,6 +205,9 @@ Result<Credential> make_server_certificate(
             return fail(ErrorCode::kBadConfig, "'" + name + "' is no DNS name or IP address");
         if (!alternatives.empty()) alternatives += ',';
         alternatives += (is_ip_address(name) ? "IP:" : "DNS:") + name;
+        // Kafka's clients drop the final dot of an absolute name before they compare it.
+        if (name.size() > 1 && name.ends_with('.'))
+            alternatives += ",DNS:" + name.substr(0, name.size() - 1);
     }
     if (alternatives.empty())
         return fail(ErrorCode::kBadConfig, "a server certificate needs a DNS name or IP address");

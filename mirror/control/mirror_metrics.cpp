@@ -1,5 +1,7 @@
 #include "mirror/control/mirror_metrics.hpp"
 
+#include "common/kafka/messages/mirror_types.hpp"
+
 #include <algorithm>
 #include <limits>
 
@@ -42,7 +44,9 @@ void collect_lag(const LinkStatus& link, runtime::MetricSink& sink) {
     constexpr double kUnknown = std::numeric_limits<double>::quiet_NaN();
     const LagStatus& lag = link.lag;
     const auto add = [&](std::string_view name, std::string_view help, double value) {
-        sink.gauge(name, help, value, {{"link", label_of(link)}});
+        // A promoted link replicates nothing, and its source follows the target by now.
+        const bool is_idle = kafka::has_opened(link.link_state);
+        sink.gauge(name, help, is_idle ? kUnknown : value, {{"link", label_of(link)}});
     };
     add("sealane_mirror_lag_records",
         "Source offsets not durable at the target; NaN: not known.",

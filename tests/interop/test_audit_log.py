@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import signal
+import time
 
 import pytest
 import yaml
@@ -67,6 +68,15 @@ def test_neither_resets_nor_a_time_without_the_log_go_unnoticed(start_cluster):
     node.start()
     wait_for("the gap is recorded", lambda: "records nothing" in cluster.sealane("events", "audit.gap")[1])
     assert cluster.sealane("events", "--exit-code")[0] != 0
+    inside = int(time.time()) + 1
+    wait_for("the next second has begun", lambda: time.time() > inside)
+    node.stop()
+    cluster.settings = "sealane.audit.enable: true\n"
+    cluster.configure(1)
+    node.start()
+    since = time.strftime("--since=%Y-%m-%dT%H:%M:%SZ", time.gmtime(inside))
+    wait_for("a period that begins in the gap has a warning", lambda: "turned off" in cluster.sealane("events", since)[1])
+    assert cluster.sealane("events", "--exit-code", since)[0] == 10
 
 
 def test_offsets_in_a_transaction_and_the_loss_of_the_log_are_reported(start_cluster, work):
@@ -178,6 +188,8 @@ def check_commands_take_the_pair(reader):
     reader.do("echo two | kcat -F main.conf -P -t unplanned -X transactional.id=till")
     reader.expect("sealane transaction list --pair=main", "till ...")
     reader.do("sealane transaction abort till --pair=main --yes && sealane pair status --pair=main")
+    reader.expect("sealane events transaction.", "... east transaction.abort OK User:CN=operator,O=east ... pair:main:till...")
+    reader.expect("sealane events pair.join", "... west pair.join OK automatic ...")
     refused(reader, "sealane topic list --cluster=main", "use --pair=main")
     reader.do("sealane group delete-offsets billing --pair=main --topic=unplanned")
     reader.expect("sealane group describe billing --pair=main --output=json | jq -c '[.offsets[].topic]'", '["orders"]')
@@ -288,6 +300,13 @@ def test_a_drill_takes_no_credit_for_a_switchover(reader):
     reader.until("sealane pair status", r"(?s)\A(?!.*topic delete).*in sync .* automatic")
     refused(reader, f"{drill} --lose=false", "exit code 1")
     refused(reader, f"{drill} --lose='sealane pair switchover main east --yes'", "an operator has ordered")
+
+
+@pytest.mark.usefixtures("topology")
+def test_a_broker_that_trusts_the_common_root_is_not_isolated(reader):
+    deployed = reader.hosts.root / "w/etc/pki/west/ca.crt"
+    deployed.write_bytes((reader.work / "pki/west/chain.pem").read_bytes())
+    reader.until("sealane domain check east; true", "west-1 .* ACCEPTED")
 
 
 @pytest.mark.long

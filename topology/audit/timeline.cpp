@@ -172,7 +172,9 @@ void Timeline::note_coverage(Position& position, Offset offset, const audit::Eve
     if (event.action == "audit.gap") position.last_gap = event;
     if (event.pair.empty()) return;
     position.pairs.insert(event.pair);
-    if (event.action != "pair.sync" || !event.details.starts_with("in sync")) return;
+    const bool is_in_sync = event.action == "pair.join" ||
+                            (event.action == "pair.sync" && event.details.starts_with("in sync"));
+    if (!is_in_sync) return;
     WallTime& first = first_in_sync_.try_emplace(event.pair, event.time).first->second;
     first = std::min(first, event.time);
 }

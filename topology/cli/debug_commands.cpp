@@ -100,7 +100,7 @@ Task<Result<ExitCode>> show_disk_use(ClusterSession& session) {
     co_return code;
 }
 
-// Passwords can only be in broker options, in `reach` and in URLs.
+// Passwords can only be in broker options, SASL extensions, `reach` and URLs.
 void hide_secrets(config::Node& node, bool may_be_secret = false) {
     const bool is_number =
         config::parse_int(node.scalar).has_value() || config::parse_bool(node.scalar).has_value();
@@ -109,7 +109,7 @@ void hide_secrets(config::Node& node, bool may_be_secret = false) {
         node.scalar = "hidden";
     for (config::Node& item : node.items) hide_secrets(item, may_be_secret);
     for (config::NodeEntry& entry : node.entries) {
-        if (entry.key == "reach" || entry.key.contains("password") ||
+        if (entry.key == "reach" || entry.key == "extensions" || entry.key.contains("password") ||
             (may_be_secret && entry.key.contains("secret")))
             entry.value = config::scalar_node("hidden");
         hide_secrets(entry.value, may_be_secret || entry.key == "options");

@@ -12,6 +12,7 @@
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/domain_keys.hpp"
 #include "topology/deploy/isolation_check.hpp"
+#include "topology/deploy/trial_chains.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/pair.hpp"
 
@@ -377,9 +378,10 @@ Task<ExitCode> check_domains(CommandContext context) {
         if (const auto named = named_domain(*topology, only); !named)
             co_return refused(named.error());
     }
-    const auto attempts = co_await check_isolation(
-        context.operation(), plan_isolation_check(*topology, only, context.world.wall()), *deadline
-    );
+    auto targets = plan_isolation_check(*topology, only, context.world.wall());
+    const TrialChains chains(targets);
+    const auto attempts =
+        co_await check_isolation(context.operation(), std::move(targets), *deadline);
     if (context.invocation.json()) {
         print_json(isolation_json(attempts));
     } else {

@@ -67,7 +67,9 @@ std::vector<TrialCredential> trial_credentials(
                  name,
                  files.certificate,
                  files.key,
-                 obstacle_to_trying(files, now)}
+                 obstacle_to_trying(files, now),
+                 {},
+                 files.ca}
             );
         }
     }

@@ -18,6 +18,7 @@ struct TrialCredential {
     std::string key = {};
     std::string obstacle = {};             // why it cannot be tried; empty if it can
     std::set<std::string> own_links = {};  // at a link port: those that the topology gives it
+    std::string issuer = {};               // the file of its domain's CA
 };
 
 // One listener or link port, with the credentials that it must refuse.

@@ -106,6 +106,23 @@ const HostFolder& folder_named(const std::vector<HostFolder>& folders, const std
     return *found;
 }
 
+// The alerts page once for each site, and two datacenters may use the same namespace.
+std::string metrics_values(
+    const Topology& topology, const KubernetesPlace& place, const std::optional<HostPort>& admin
+) {
+    const auto site = std::ranges::find_if(topology.datacenters, [&place](const Datacenter& one) {
+        return one.kubernetes && &*one.kubernetes == &place;
+    });
+    SEALANE_ASSERT(site != topology.datacenters.end());
+    return concat(
+        "metrics:\n  port: ",
+        admin.value_or(HostPort{}).port,
+        "\n  site: ",
+        config::yaml_quote(site->name.value),
+        "\n"
+    );
+}
+
 void describe_brokers(
     ChartRelease& release,
     const Topology& topology,
@@ -118,7 +135,7 @@ void describe_brokers(
     };
     std::string values =
         concat("replicas: ", cluster.brokers.size(), "\nfirstNodeId: ", first.id, "\n");
-    values += concat("metrics:\n  port: ", first.admin.value_or(HostPort{}).port, "\n");
+    values += metrics_values(topology, *kubernetes_of(topology, cluster), first.admin);
     const auto is_external = [](const PairSide& side) {
         return !side.pair.advertised_host.empty();
     };
@@ -142,7 +159,7 @@ void describe_mirror(
     const HostFolder& folder
 ) {
     std::string values = "brokers:\n  enabled: false\n";
-    values += concat("metrics:\n  port: ", mirror.admin.value_or(HostPort{}).port, "\n");
+    values += metrics_values(topology, *kubernetes_of_mirror(topology, mirror), mirror.admin);
     values += concat(
         "mirror:\n  enabled: true\n  port: ", mirror.address.value_or(HostPort{}).port, "\n"
     );

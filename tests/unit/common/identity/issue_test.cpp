@@ -109,10 +109,11 @@ TEST(Issue, ClientsFindTheHostThatTheyLookFor) {
     const auto server = *make_server_certificate(
         ca,
         {"b", "seoul"},
-        {"b1.Example", "10.0.0.1", "*.wild.example"},
+        {"b1.Example", "10.0.0.1", "*.wild.example", "absolute.example."},
         Validity::days_from(kNow, 90)
     );
     const CertificateFacts facts = read_certificates(server.certificate_pem)->front();
+    EXPECT_THAT(facts.names, testing::Contains("DNS:absolute.example"));
     for (const char* host : {"b1.example", "B1.EXAMPLE", "10.0.0.1", "x.wild.example"})
         EXPECT_TRUE(names_host(facts, host)) << host;
     for (const char* host : {"b2.example", "10.0.0.2", "wild.example", "x.y.wild.example", "wild"})
