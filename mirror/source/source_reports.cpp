@@ -320,6 +320,16 @@ Task<Status> SourceSession::tell_groups() {
     SEALANE_CO_TRY(
         const auto listed, co_await admin_.list_groups(context_.world.now() + kPatience)
     );
+    // A pair's log is created with its first group, so the cached metadata may lack it.
+    std::set<std::string> unknown_logs;
+    for (const auto& group : listed)
+        if (const auto key = config::PairKey::parse(group.group_id);
+            key && !pair_group(context_.cluster.metadata(), group.group_id))
+            unknown_logs.insert(config::pair_groups_log(key->pair));
+    if (!unknown_logs.empty())
+        SEALANE_CO_CHECK(co_await context_.cluster.refresh(
+            std::move(unknown_logs), context_.world.now() + kPatience
+        ));
     std::vector<std::string> names;
     std::set<std::string> with_members;
     std::map<std::string, std::string> of_pairs;  // from the listed name to the applications' name

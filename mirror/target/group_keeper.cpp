@@ -67,6 +67,10 @@ void GroupKeeper::forget_source() {
 
 void GroupKeeper::on_groups(const Groups& groups) {
     for (const Groups::Group& group : groups.groups) {
+        // An older source may report them. The standby would refuse them until each round times
+        // out.
+        const auto key = config::PairKey::parse(group.name);
+        if (key && key->pair == board_.context.half.pair) continue;
         if (!filter_.takes(group.name)) continue;
         GroupStatus& status = status_[group.name];
         status.group = group.name;

@@ -496,6 +496,24 @@ TEST(PairCoordinators, ALinkOutsideThePairReplicatesItsGroupsUnderTheirOwnNames)
     });
 }
 
+TEST(PairCoordinators, ThePairsFirstGroupDoesNotDelayASwitchover) {
+    ListeningPair().play([](ListeningPair& pair) -> Task<void> {
+        co_await pair.stop_mirror();
+        // The mirror lists the group before it lists the pair's log.
+        pair.bench.mirror_config().topic_interval = 3s;
+        pair.bench.mirror_config().group_interval = 100ms;
+        co_await pair.set_running(pair.bench.mirror(), true);
+        co_await pair.write("source", kOrders, {"a"});
+        co_await pair.bench.sleep(4s);
+        co_await commit_at(*pair.clients, "billing", 1);
+        co_await pair.bench.sleep(4s);
+        const Instant began = pair.world().now();
+        co_await pair.switch_over("link");
+        EXPECT_LT(pair.world().now() - began, 15s) << "switch_over() sleeps for 10 s itself";
+        EXPECT_EQ(co_await offset_at(*pair.clients, "billing"), 1);
+    });
+}
+
 TEST(PairCoordinators, APairsMarkersDoNotReachOtherTopics) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
         client::ClusterClient& source = pair.bench.cluster("source");
