@@ -7,6 +7,7 @@
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
+#include "common/kafka/records/batch_patch.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -31,6 +32,7 @@ struct LoadedPartition {
     TopicPartition id;  // in the target
     kafka::MirrorOrigin origin;
     SavedPartition saved;
+    bool is_renamed = false;
     Offset position = kNoOffset;           // the target's durable log end; -1: its log is empty
     std::deque<BufferSlice> waiting = {};  // runs of whole batches
 
@@ -58,6 +60,24 @@ BufferSlice empty_batch_before(Offset end, LeaderEpoch epoch, WallTime time) {
     store_be(out + layout::kBaseSequence, kafka::kNoSequence);
     store_be(out + layout::kCrc, crc32c(batch.view().subspan(layout::kChecksummed)));
     return std::move(batch).freeze();
+}
+
+// A running producer numbers its records from 0 in a topic that is new to it. With the sequence
+// numbers of the original topic in the log, the broker would drop those records as duplicates.
+Result<BufferSlice> without_sequences(const BufferSlice& run) {
+    const BufferSlice copy = kafka::mutable_copy(run.view()).freeze();
+    SEALANE_TRY(const auto batches, kafka::split_batches(copy, kafka::Truncation::kIsError));
+    for (const kafka::RecordBatch& batch : batches) {
+        if (batch->is_control() || !batch->has_producer()) continue;
+        kafka::BatchPatch cleared{.base_sequence = kafka::kNoSequence};
+        // Consumers need the producer of a transaction to skip it if it was aborted.
+        if (!batch->is_transactional()) {
+            cleared.producer_id = kNoProducerId;
+            cleared.producer_epoch = kNoProducerEpoch;
+        }
+        kafka::patch(kafka::writable(batch.view()), cleared);
+    }
+    return copy;
 }
 
 struct LoadLane {
@@ -127,7 +147,8 @@ class LogLoader {
                 const kafka::MirrorOrigin origin{
                     link_.source_cluster_id, pinned[topic.name], id.topic, id.partition
                 };
-                if (!partitions_.emplace(saved.log, LoadedPartition{id, origin, saved}).second)
+                const LoadedPartition loaded{id, origin, saved, topic.name != topic.saved.name};
+                if (!partitions_.emplace(saved.log, loaded).second)
                     co_return fail(ErrorCode::kCorrupt, "the point gives two partitions one log");
                 lanes_[asked.size() % kLoadLanes].partitions.push_back(&partitions_.at(saved.log));
                 asked[id] = client::StartAt::latest();
@@ -161,8 +182,13 @@ class LogLoader {
     Task<Status> load(std::vector<StoredRun> runs) {
         co_await appends_.join();
         SEALANE_CO_CHECK(appended_);
-        for (StoredRun& run : runs)
-            partitions_.at(run.log).waiting.push_back(std::move(run.batches));
+        for (StoredRun& run : runs) {
+            LoadedPartition& partition = partitions_.at(run.log);
+            if (partition.is_renamed) {
+                SEALANE_CO_TRY(run.batches, without_sequences(run.batches));
+            }
+            partition.waiting.push_back(std::move(run.batches));
+        }
         for (const LoadLane& one : lanes_)
             appends_.spawn([this, &one]() -> Task<void> {
                 if (Status done = co_await append_waiting(one); !done) appended_ = std::move(done);

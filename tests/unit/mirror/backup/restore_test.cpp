@@ -163,6 +163,26 @@ TEST(Restore, TheSlowerOfTwoIdenticalRestoresNamesTheOther) {
     });
 }
 
+TEST(Restore, ARunningProducerCanMoveToTheNewName) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        co_await b.create(kLive, "log", 1);
+        client::Producer producer(b.cluster(kLive), {.linger = 0ms});
+        const auto send = [&](std::string topic, std::string text) -> Task<void> {
+            const auto record = kafka::text_record(std::nullopt, text, b.world().wall());
+            must(co_await producer.send(std::move(topic), PartitionId(0), record, b.soon()));
+        };
+        co_await send("log", "old");
+        must(co_await b.restore(kLive, co_await b.backed_up(), {{"log"}, "copy"}));
+        co_await send("copy", "new");
+        co_await producer.stop();
+        EXPECT_EQ(
+            co_await b.records(kLive, {"copy", PartitionId(0)}),
+            (BackupBench::Records{{0, "old"}, {1, "new"}})
+        );
+    });
+}
+
 TEST(Restore, AclsComeBackUnderTheNewName) {
     BackupBench b;
     b.secure_with("admin", "User:CN=admin");
