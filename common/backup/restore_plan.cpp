@@ -239,16 +239,14 @@ std::vector<MissingRecords> missing_records(const RestorePlan& plan) {
     return all;
 }
 
-std::map<std::string, FormerTopic> shrunken_topics(
-    const FoundPoint& found, const RestoreChoice& choice
-) {
-    std::map<std::string, FormerTopic> shrunken;
+FormerTopics shrunken_topics(const FoundPoint& found, const RestoreChoice& choice) {
+    FormerTopics shrunken;
     for (const auto& [name, former] : found.history.former_topics(found.point)) {
         const auto now = found.point.topics.find(name);
-        const bool has_shrunk = now == found.point.topics.end()
-                                    ? former.went_with_all_others
-                                    : offsets_written(now->second) < former.offsets;
-        if (has_shrunk && choice.selects(name)) shrunken[name] = former;
+        const bool has_shrunk =
+            former.went_with_all_others ||
+            (now != found.point.topics.end() && offsets_written(now->second) < former.offsets);
+        if (has_shrunk && choice.selects(name)) shrunken.emplace(name, former);
     }
     return shrunken;
 }
@@ -257,24 +255,39 @@ Status check_not_wiped(const FoundPoint& found, const RestoreChoice& choice) {
     const bool is_empty = std::ranges::none_of(found.point.topics, [&choice](const auto& entry) {
         return choice.selects(entry.first) && offsets_written(entry.second) > 0;
     });
+    // The latest loss of all topics comes first, because a rollback also recreates a topic.
+    std::map<std::pair<bool, WallTime>, std::pair<std::string, std::int64_t>, std::greater<>>
+        losses;
     for (const auto& [name, former] : shrunken_topics(found, choice))
         if (is_empty || former.went_with_all_others)
-            return fail(
-                ErrorCode::kNotFound,
-                concat(
-                    "the newest point lacks the earlier records of ",
-                    name,
-                    ", because ",
-                    former.went_with_all_others
-                        ? "every topic was deleted or recreated, as when a cluster is rebuilt"
-                        : "the topic was recreated",
-                    ". Nothing was restored.\nFor the last point with those records, add --time=",
-                    point_time_text(former.last_point),
-                    "\nFor the newest point, add --time=",
-                    point_time_text(found.point.time)
-                )
+            losses.try_emplace(
+                {former.went_with_all_others, former.last_point}, name, former.offsets
             );
-    return {};
+    if (losses.empty()) return {};
+    const auto& [latest, topic] = *losses.begin();
+    std::string text = concat(
+        "the newest point lacks the earlier records of ",
+        topic.first,
+        ", because ",
+        latest.first ? "every topic was deleted or recreated, as when a cluster is rebuilt"
+                     : "the topic was recreated",
+        ". Nothing was restored.\nFor the last point with those records, add --time=",
+        point_time_text(latest.second),
+        "\nFor the newest point, add --time=",
+        point_time_text(found.point.time)
+    );
+    for (const auto& [when, other] : losses)
+        if (losses.size() > 1)
+            text += concat(
+                "\nAt --time=",
+                point_time_text(when.second),
+                ", ",
+                other.first,
+                " had ",
+                other.second,
+                " offsets before it was deleted or recreated."
+            );
+    return fail(ErrorCode::kNotFound, std::move(text));
 }
 
 Result<RestorePlan> plan_restore(const FoundPoint& found, const RestoreChoice& choice) {

@@ -89,11 +89,9 @@ struct RestorePlan {
 
 [[nodiscard]] std::vector<MissingRecords> missing_records(const RestorePlan& plan);
 
-// The selected topics that had more records before they were recreated, or before all topics were
-// deleted.
-[[nodiscard]] std::map<std::string, FormerTopic> shrunken_topics(
-    const FoundPoint& found, const RestoreChoice& choice
-);
+// The selected topics that had more records before they were recreated, or had any when all topics
+// were deleted.
+[[nodiscard]] FormerTopics shrunken_topics(const FoundPoint& found, const RestoreChoice& choice);
 // Fails if the newest point is probably not the wanted one, because the source had lost its records
 // by then.
 [[nodiscard]] Status check_not_wiped(const FoundPoint& found, const RestoreChoice& choice);

@@ -35,14 +35,15 @@ void TopicHistory::merge(const TopicHistory& other) {
     for (const auto& [key, life] : other.lives_) add(key, life);
 }
 
-std::map<std::string, FormerTopic> TopicHistory::former_topics(const RestorePoint& now) const {
+FormerTopics TopicHistory::former_topics(const RestorePoint& now) const {
     // For each time at which a topic began: the latest end of the topics that had begun by then.
     std::map<WallTime, WallTime> reach;
     for (const auto& [key, life] : lives_)
         reach[life.first] = std::max(reach[life.first], life.last);
     WallTime latest;
     for (auto& [first, last] : reach) last = latest = std::max(latest, last);
-    std::map<std::string, FormerTopic> former;
+    FormerTopics former;
+    std::map<std::string, FormerTopic> largest;
     for (const auto& [key, life] : lives_) {
         const auto& [name, id] = key;
         const auto current = now.topics.find(name);
@@ -52,10 +53,13 @@ std::map<std::string, FormerTopic> TopicHistory::former_topics(const RestorePoin
         const FormerTopic one{
             life.last, life.offsets, std::prev(reach.upper_bound(life.last))->second == life.last
         };
-        FormerTopic& kept = former[name];
+        if (one.went_with_all_others) former.emplace(name, one);
+        FormerTopic& kept = largest[name];
         if (std::pair(one.offsets, one.last_point) > std::pair(kept.offsets, kept.last_point))
             kept = one;
     }
+    for (const auto& [name, one] : largest)
+        if (!one.went_with_all_others) former.emplace(name, one);
     return former;
 }
 

@@ -13,6 +13,8 @@ struct FormerTopic {
     bool went_with_all_others = false;  // as when a cluster loses its disks
 };
 
+using FormerTopics = std::multimap<std::string, FormerTopic>;
+
 class TopicHistory {
  public:
     // Call it before `before` advances by the changes.
@@ -21,8 +23,9 @@ class TopicHistory {
     void close(const RestorePoint& last);
     void merge(const TopicHistory& other);
 
-    // Of the topics with one name, the result has the one that had the most records.
-    [[nodiscard]] std::map<std::string, FormerTopic> former_topics(const RestorePoint& now) const;
+    // Of the topics with one name, the result has those that went with all others, and the one that
+    // had the most records.
+    [[nodiscard]] FormerTopics former_topics(const RestorePoint& now) const;
     // For each name, the last point that has a topic of that name.
     [[nodiscard]] std::map<std::string, WallTime> last_seen() const;
 

@@ -152,7 +152,9 @@ class BackupLink::Impl {
             status.warnings.push_back(
                 "every topic was deleted or recreated; the last point with the earlier ones is "
                 "--time=" +
-                backup::point_time_text(last)
+                backup::point_time_text(last) +
+                (config_.pair_links.empty() ? ""
+                                            : ", unless the pair's other cluster has a later one")
             );
         if (lacks_older_key_ && key_problem_.empty() &&
             world_.wall().ms - keys_read_at_.ms <

@@ -97,11 +97,9 @@ Task<Result<bool>> were_rolled_back(
     backup::ByteProgress progress
 ) {
     std::map<WallTime, backup::RestoreChoice> by_last_point;
-    std::set<std::string> unexplained;
     for (const auto& [name, former] : backup::shrunken_topics(found, choice)) {
         if (!found.point.topics.contains(name)) co_return false;
         by_last_point[former.last_point].topics.push_back(name);
-        unexplained.insert(name);
     }
     for (const auto& [time, topics] : by_last_point) {
         SEALANE_CO_TRY(const auto earlier, co_await backup::find_point(archive, time));
@@ -111,11 +109,12 @@ Task<Result<bool>> were_rolled_back(
             narrow_to_first_shared_offsets(before.topics[i].saved, after.topics.at(i).saved);
         SEALANE_CO_TRY(const auto old, co_await first_batch_checksums(archive, before, progress));
         SEALANE_CO_TRY(const auto now, co_await first_batch_checksums(archive, after, progress));
+        std::set<std::string> unexplained(topics.topics.begin(), topics.topics.end());
         for (const auto& [id, checksum] : now)
             if (old.contains(id) && old.at(id) == checksum) unexplained.erase(id.topic);
+        if (!unexplained.empty()) co_return false;
     }
-    const bool is_explained = unexplained.empty();
-    co_return is_explained;
+    co_return true;
 }
 
 }  // namespace sealane::topology

@@ -301,6 +301,27 @@ Task<Status> check_newest_pair_point(const OpenBackups& backups) {
     co_return fail(ErrorCode::kCorrupt, std::move(text));
 }
 
+Status check_no_offline_partitions(const backup::RestorePoint& newest) {
+    std::string missing;
+    for (const auto& [name, topic] : newest.topics)
+        for (std::size_t i = 0; i < topic.partitions.size(); ++i)
+            if (topic.partitions[i].is_offline)
+                missing += concat(
+                    "\nmissing: ",
+                    name,
+                    "-",
+                    i,
+                    " from offset ",
+                    topic.partitions[i].end.value,
+                    " on"
+                );
+    if (missing.empty()) return {};
+    return fail(
+        ErrorCode::kCorrupt,
+        "the newest restore point is incomplete; `sealane link status` says why" + missing
+    );
+}
+
 Task<Result<ExitCode>> verify_backup(const CommandContext& context, const OpenBackups& backups) {
     Progress progress(context.invocation.enabled("quiet"));
     SEALANE_CO_TRY(
@@ -342,6 +363,7 @@ Task<Result<ExitCode>> verify_backup(const CommandContext& context, const OpenBa
         co_return fail(
             ErrorCode::kNotFound, "no restore point has a topic; check the link's `topics`"
         );
+    if (code == ExitCode::kOk) SEALANE_CO_CHECK(check_no_offline_partitions(newest));
     if (code == ExitCode::kOk && backups.size() == 2)
         SEALANE_CO_CHECK(co_await check_newest_pair_point(backups));
     co_return code;

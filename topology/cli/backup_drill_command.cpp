@@ -34,8 +34,13 @@ Task<Result<const OpenBackup*>> backup_of_cluster(
     );
 }
 
+struct BackupDrills {
+    boost::json::array documents;
+    std::size_t without_topics = 0;  // as at a standby
+};
+
 Task<Result<ExitCode>> drill_at(
-    ClusterSession& session, const OpenBackups& backups, boost::json::array& documents
+    ClusterSession& session, const OpenBackups& backups, BackupDrills& drills
 ) {
     const CommandContext& context = session.context;
     SEALANE_CO_TRY(const OpenBackup* const chosen, co_await backup_of_cluster(session, backups));
@@ -58,12 +63,17 @@ Task<Result<ExitCode>> drill_at(
     );
     rules.warnings.insert(rules.warnings.end(), others.begin(), others.end());
     const SampleReport& sample = report.sample;
+    if (sample.topics_in_point == 0 && ++drills.without_topics == 2)
+        report.findings.emplace_back(
+            "the newest points of both clusters have no topic; `sealane pair status` shows whether "
+            "the pair has a primary"
+        );
     if (store.link && store.link->rpo && report.rpo > *store.link->rpo)
         report.findings.push_back(
             "the RPO objective of " + config::format_duration(*store.link->rpo) + " was missed"
         );
     if (context.invocation.json()) {
-        documents.push_back(boost::json::object{
+        drills.documents.push_back(boost::json::object{
             {"store", store.name},
             {"passed", report.findings.empty()},
             {"point", point_time_text(report.point)},
@@ -106,7 +116,7 @@ Task<Result<ExitCode>> drill_at(
 Task<Result<ExitCode>> drill_backup(const CommandContext& context, const OpenBackups& backups) {
     const Invocation& asked = context.invocation;
     const bool names_cluster = asked.has("bootstrap") || asked.has("cluster");
-    boost::json::array documents;
+    BackupDrills drills;
     ExitCode worst = ExitCode::kOk;
     for (const OpenBackup& one : backups) {
         Invocation at_source = asked;
@@ -114,12 +124,13 @@ Task<Result<ExitCode>> drill_backup(const CommandContext& context, const OpenBac
             at_source.flags["cluster"] = {one.store.link->from.value};
         const ExitCode code = co_await with_cluster(
             {context.world, at_source, context.interrupted},
-            [&](ClusterSession& session) { return drill_at(session, backups, documents); }
+            [&](ClusterSession& session) { return drill_at(session, backups, drills); }
         );
         if (code != ExitCode::kOk && code != ExitCode::kObjectiveMissed) co_return code;
         if (code != ExitCode::kOk) worst = code;
         if (names_cluster || !one.store.link) break;
     }
+    const boost::json::array& documents = drills.documents;
     if (documents.size() == 1) print_json(documents.front());
     if (documents.size() > 1)
         print_json(boost::json::object{{"passed", worst == ExitCode::kOk}, {"drills", documents}});

@@ -380,10 +380,40 @@ TEST(WorstDay, TheNewestPointOfAWipedClusterNeedsItsTime) {
             if (co_await backup::may_have_been_wiped({archive.get()}, found))
                 must(co_await backup::add_earlier_history({archive.get()}, found));
             EXPECT_THAT(error_text(backup::check_not_wiped(found, {})), HasSubstr(good));
+            // In the second round, the new topic has more records than the old one had.
+            must(co_await b.produce(kLive, kLog0, "new", 10));
             must(co_await archive->close_newest_generation());
             co_await b.restart_mirror();
             co_await b.backed_up();
         }
+    });
+}
+
+TEST(WorstDay, ARecreatedTopicDoesNotHideTheLossOfTheCluster) {
+    BackupBench b;
+    b.play([&]() -> Task<void> {
+        client::Admin admin(b.cluster(kLive));
+        const auto recreate_log = [&](int records) -> Task<void> {
+            must(co_await admin.delete_topic("log", b.soon()));
+            co_await b.create(kLive, "log", 1);
+            must(co_await b.produce(kLive, kLog0, "a", records));
+        };
+        for (const char* const name : {"log", "other"}) co_await b.create(kLive, name, 1);
+        must(co_await b.produce(kLive, kLog0, "a", 9));
+        co_await b.backed_up();
+        co_await recreate_log(2);
+        co_await b.backed_up();
+        co_await b.set_running(b.mirror(), false);
+        const WallTime last = must(co_await b.plan(std::nullopt)).time;
+        must(co_await admin.delete_topic("other", b.soon()));
+        co_await recreate_log(20);
+        co_await b.set_running(b.mirror(), true);
+        co_await b.backed_up();
+        const auto found = must(co_await backup::find_point(*b.archive(), std::nullopt));
+        EXPECT_THAT(
+            error_text(backup::check_not_wiped(found, {})),
+            HasSubstr("those records, add --time=" + backup::point_time_text(last))
+        );
     });
 }
 
