@@ -52,7 +52,12 @@ Status check_none_expired(const std::vector<PlannedProcess>& processes, WallTime
     const auto has_expired = [now](const auto& facts) { return facts.not_after < now; };
     for (const PlannedProcess& process : processes) {
         if (process.trouble) continue;
-        for (const WantedFile* file : process.changed()) {
+        std::vector<const WantedFile*> files = process.changed();
+        // New certificates are of no use under an expired CA.
+        if (std::ranges::any_of(files, &WantedFile::is_key))
+            for (const WantedFile& file : process.wanted)
+                if (is_authority_file(file)) files.push_back(&file);
+        for (const WantedFile* file : files) {
             if (!file->is_key || file->is_secret) continue;
             const auto chain = identity::read_certificates(file->content);
             if (!chain || chain->empty()) continue;
@@ -64,8 +69,10 @@ Status check_none_expired(const std::vector<PlannedProcess>& processes, WallTime
                 ErrorCode::kBadConfig,
                 "nothing was changed, because " + process.name + " would get the expired " +
                     file->path +
-                    "; renew it with `sealane domain issue DOMAIN`, or use the current secrets "
-                    "folder"
+                    (chain->front().is_authority
+                         ? "; rotate the CA"
+                         : "; renew it with `sealane domain issue DOMAIN`") +
+                    ", or use the current secrets folder"
             );
         }
     }

@@ -2,6 +2,7 @@
 
 #include "topology/deploy/health_wait.hpp"
 #include "topology/deploy/host_access.hpp"
+#include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/link_primaries.hpp"
 #include "topology/deploy/pair_removal.hpp"
 
@@ -206,9 +207,7 @@ Task<Result<DeploymentPlan>> plan_deployment(
         co_await look_at_contents(context, planned.topology, context.world.now() + kLookPatience);
     planned.pairs =
         co_await look_at_running_pairs(context.world, planned, running_clusters(planned));
-    std::ranges::move(
-        renumbered_brokers(planned.processes), std::back_inserter(planned.pairs.refusals)
-    );
+    std::ranges::move(host_refusals(planned.processes), std::back_inserter(planned.pairs.refusals));
     if (any_unknown(planned))
         planned.lost = (co_await read_link_primaries(context.world, planned.topology)).lost;
     if (!skipped.empty()) planned.lost.try_emplace(std::move(skipped));

@@ -7,6 +7,7 @@
 #include "topology/base/text_format.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/host_access.hpp"
+#include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/principal_names.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kubernetes.hpp"
@@ -51,17 +52,12 @@ std::string_view mirror_head(std::string_view text) {
     return text.substr(0, text.find("\nclusters:"));
 }
 
-const FileThere* there(const PlannedProcess& one, const WantedFile& file) {
-    const auto found = one.there.files.find(file.path);
-    return found == one.there.files.end() ? nullptr : &found->second;
-}
-
 std::string process_text(const PlannedProcess& one) {
     std::string text = one.name + " on " + one.process.host + "\n";
     if (one.trouble) return text + "  ? " + one.trouble->to_string() + "\n";
     if (one.is_idle) text += "  - " + one.wanted.front().path + ", because it has no link left\n";
     for (const WantedFile* file : one.changed()) {
-        const FileThere* before = there(one, *file);
+        const FileThere* before = one.file_there(*file);
         text += (before != nullptr ? "  ~ " : "  + ") + file->path + "\n";
         if (before == nullptr || file->is_key) continue;
         for (const std::string& line : line_changes(before->text, file->content))
@@ -71,12 +67,6 @@ std::string process_text(const PlannedProcess& one) {
         text += "  ! " + one.wanted.front().path + " has changed since the process started\n";
     if (one.action() == ServiceAction::kNone) return text;
     return text + "  then " + std::string(name_of(one.action())) + " " + one.process.unit + "\n";
-}
-
-// Empty if the host lacks it.
-std::string_view configuration_there(const PlannedProcess& one) {
-    const FileThere* const file = there(one, one.wanted.front());
-    return file == nullptr ? std::string_view() : file->text;
 }
 
 // The lines of a broker's configuration with the pair's cluster ID and node ID offset.
@@ -212,11 +202,21 @@ Result<std::string> read_copied(const CopiedFile& file) {
     return text;
 }
 
+const FileThere* PlannedProcess::file_there(const WantedFile& file) const {
+    const auto found = there.files.find(file.path);
+    return found == there.files.end() ? nullptr : &found->second;
+}
+
+std::string_view PlannedProcess::configuration_there() const {
+    const FileThere* const file = file_there(wanted.front());
+    return file == nullptr ? std::string_view() : file->text;
+}
+
 std::vector<const WantedFile*> PlannedProcess::changed() const {
     std::vector<const WantedFile*> files;
     if (is_idle) return files;
     for (const WantedFile& file : wanted) {
-        const FileThere* before = topology::there(*this, file);
+        const FileThere* before = file_there(file);
         if (before == nullptr || before->is_exposed ||
             before->digest != identity::sha256_hex(file.content))
             files.push_back(&file);
@@ -231,7 +231,7 @@ ServiceAction PlannedProcess::action() const {
     const auto files = changed();
     const auto found = std::ranges::find(files, false, &WantedFile::is_key);
     if (found == files.end()) return ServiceAction::kNone;
-    const FileThere* const before = topology::there(*this, **found);
+    const FileThere* const before = file_there(**found);
     const bool same_process = process.cluster.empty() && before != nullptr &&
                               mirror_head(before->text) == mirror_head((*found)->content);
     return same_process ? ServiceAction::kReload : ServiceAction::kRestart;
@@ -274,7 +274,8 @@ Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology) {
                 return fail(
                     ErrorCode::kNotFound,
                     content.error().detail() +
-                        "; create keys with: " + SuggestedCommand{"domain issue", {domain}}.text()
+                        "; copy the keys of a running deployment here, or create new ones with: " +
+                        SuggestedCommand{"domain issue", {domain}}.text()
                 );
             }
             one.wanted.push_back({key.to, *std::move(content), true, key.secret});
@@ -299,14 +300,25 @@ Task<void> look_at_hosts(
             continue;
         }
         progress.update("checking " + host);
-        const auto answer = co_await run_on_host(
-            context,
-            topology.reach,
-            host,
-            look_script(one.process.unit, one.wanted),
-            context.world.now() + kLookPatience
-        );
-        auto state = answer ? parse_look(*answer) : Result<ServiceState>(fail(answer.error()));
+        const auto look = [&](std::vector<std::string> others) -> Task<Result<ServiceState>> {
+            SEALANE_CO_TRY(
+                const auto answer,
+                co_await run_on_host(
+                    context,
+                    topology.reach,
+                    host,
+                    look_script(one.process.unit, one.wanted, others),
+                    context.world.now() + kLookPatience
+                )
+            );
+            co_return parse_look(answer);
+        };
+        const std::vector<std::string> evidence = files_to_compare(one);
+        auto state = co_await look(evidence);
+        // The host's configuration may name further files.
+        if (state) one.there = *state;
+        if (auto more = files_to_compare(one); more != evidence)
+            state = co_await look(std::move(more));
         if (!state) {
             one.trouble = silent.emplace(host, state.error()).first->second;
         } else if (!state->installed) {
@@ -317,7 +329,7 @@ Task<void> look_at_hosts(
     }
     const std::string origin = ". Rendered from topology " + topology.name.value + ".\n";
     std::erase_if(all, [&origin](const PlannedProcess& one) {
-        return one.is_idle && !configuration_there(one).contains(origin);
+        return one.is_idle && !one.configuration_there().contains(origin);
     });
     progress.done("checked " + std::to_string(all.size()) + " processes");
 }
@@ -329,7 +341,7 @@ std::set<std::string> dropped_links(
     std::set<std::string> links;
     for (const PlannedProcess& one : all) {
         if (!one.process.cluster.empty()) continue;
-        for (const auto part : std::views::split(configuration_there(one), '\n')) {
+        for (const auto part : std::views::split(one.configuration_there(), '\n')) {
             std::string_view line(part.begin(), part.end());
             if (!line.starts_with(kLinkKey)) continue;
             line.remove_prefix(kLinkKey.size());
@@ -347,31 +359,12 @@ std::set<std::string> renumbered_pairs(
     std::set<std::string> pairs;
     for (const PlannedProcess& one : all) {
         for (const Pair& pair : topology.pairs) {
-            const std::string_view before = pair_identity_in(configuration_there(one), pair);
+            const std::string_view before = pair_identity_in(one.configuration_there(), pair);
             const std::string_view after = pair_identity_in(one.wanted.front().content, pair);
             if (!before.empty() && !after.empty() && before != after) pairs.insert(pair.name.value);
         }
     }
     return pairs;
-}
-
-std::vector<std::string> renumbered_brokers(const std::vector<PlannedProcess>& all) {
-    std::vector<std::string> refusals;
-    for (const PlannedProcess& one : all) {
-        const std::string heading = "# Cluster " + one.process.cluster + ", broker ";
-        std::string_view before = configuration_there(one);
-        if (!one.there.active || !before.starts_with(heading)) continue;
-        before.remove_prefix(heading.size());
-        const std::string running =
-            one.process.cluster + "-" + std::string(before.substr(0, before.find('.')));
-        if (running != one.name)
-            refusals.push_back(
-                one.process.host + " runs broker " + running + ", and would run " + one.name +
-                " instead. Keep the order of `hosts`, or list `brokers` with their IDs. To replace "
-                "the broker, stop it first"
-            );
-    }
-    return refusals;
 }
 
 std::string plan_text(const std::vector<PlannedProcess>& all) {
@@ -401,7 +394,7 @@ boost::json::array plan_json(const std::vector<PlannedProcess>& all) {
             for (const WantedFile* file : one.changed())
                 files.push_back(boost::json::object{
                     {"path", file->path},
-                    {"change", there(one, *file) != nullptr ? "update" : "create"}
+                    {"change", one.file_there(*file) != nullptr ? "update" : "create"}
                 });
             row["files"] = std::move(files);
             row["unread"] = one.there.unread;

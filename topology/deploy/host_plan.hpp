@@ -25,6 +25,9 @@ struct PlannedProcess {
     bool is_idle = false;
     std::string data_dir = {};
 
+    // Null or empty if the host lacks the file.
+    [[nodiscard]] const FileThere* file_there(const WantedFile& file) const;
+    [[nodiscard]] std::string_view configuration_there() const;
     [[nodiscard]] std::vector<const WantedFile*> changed() const;
     // Changed keys and certificates are read anew without a restart.
     [[nodiscard]] ServiceAction action() const;
@@ -54,9 +57,6 @@ struct PlannedProcess {
 [[nodiscard]] std::set<std::string> renumbered_pairs(
     const Topology& topology, const std::vector<PlannedProcess>& all
 );
-
-// A sentence for each host whose broker would get another ID, and with it an empty data directory.
-[[nodiscard]] std::vector<std::string> renumbered_brokers(const std::vector<PlannedProcess>& all);
 
 [[nodiscard]] std::string plan_text(const std::vector<PlannedProcess>& all);
 [[nodiscard]] boost::json::array plan_json(const std::vector<PlannedProcess>& all);

@@ -81,7 +81,15 @@ std::string_view take_word(std::string_view& line) {
 
 }  // namespace
 
-std::string look_script(std::string_view unit, const std::vector<WantedFile>& files) {
+bool is_authority_file(const WantedFile& file) {
+    return file.path.ends_with("/ca.crt");
+}
+
+std::string look_script(
+    std::string_view unit,
+    const std::vector<WantedFile>& files,
+    const std::vector<std::string>& others
+) {
     const std::string program(unit.substr(0, unit.find('@')));
     std::string script(kLookScript);
     script += "program=no; ! command -v " + program + " >/dev/null 2>&1 || program=yes\n";
@@ -92,10 +100,12 @@ std::string look_script(std::string_view unit, const std::vector<WantedFile>& fi
     if (!unit.contains('@') && !files.empty())
         script += "unread " + shell_word(unit) + " " + shell_word(files.front().path) + "\n";
     for (const WantedFile& file : files)
-        script += (!file.is_key     ? "text "
-                   : file.is_secret ? "secret "
-                                    : "key ") +
+        script += (!file.is_key || is_authority_file(file) ? "text "
+                   : file.is_secret                        ? "secret "
+                                                           : "key ") +
                   shell_word(file.path) + "\n";
+    for (const std::string& path : others)
+        script += (path.starts_with('/') ? "(d=; text " : "(text ") + shell_word(path) + ")\n";
     return whole(script + "echo end\n");
 }
 

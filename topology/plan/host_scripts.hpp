@@ -37,7 +37,15 @@ struct ServiceState {
 // kRemove: the service is stopped and disabled, and the files that were seen are deleted.
 enum class ServiceAction : std::uint8_t { kNone, kStart, kReload, kRestart, kRemove };
 
-[[nodiscard]] std::string look_script(std::string_view unit, const std::vector<WantedFile>& files);
+// A domain's CA file, whose text is read from the host too.
+[[nodiscard]] bool is_authority_file(const WantedFile& file);
+
+// `others`: further files whose text is read. Their paths may be absolute.
+[[nodiscard]] std::string look_script(
+    std::string_view unit,
+    const std::vector<WantedFile>& files,
+    const std::vector<std::string>& others
+);
 // What the host greets with before the answer is skipped. kMalformed: that was no answer.
 [[nodiscard]] Result<ServiceState> parse_look(std::string_view answer);
 

@@ -1,6 +1,8 @@
 // The topics of the topology file are applied at the current primary.
+#include "common/identity/issue.hpp"
 #include "tests/unit/topology/pair/pair_bench.hpp"
 #include "topology/deploy/deployment.hpp"
+#include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/link_primaries.hpp"
 
 namespace sealane::topology::testing {
@@ -80,6 +82,54 @@ TEST(Apply, ContinuesWhileTheOldPrimaryIsDown) {
         );
         EXPECT_TRUE(is_blocked(plan));
     });
+}
+
+PlannedProcess running_broker(std::string before, std::string after) {
+    PlannedProcess one{"east-1", {"e1", "sealane-broker", "east"}, {}, {}, {}};
+    one.wanted = {{"broker.yaml", std::move(after)}};
+    one.there.active = true;
+    one.there.files["broker.yaml"].text = std::move(before);
+    return one;
+}
+
+std::string refusal_of(const PlannedProcess& one) {
+    const auto refusals = host_refusals({one});
+    return refusals.empty() ? "" : refusals.front();
+}
+
+TEST(Apply, KeepsABrokerWithItsData) {
+    const std::string before = "log.dirs: '/old,'  # written by hand";
+    EXPECT_EQ(refusal_of(running_broker(before, "log.dir: //old/")), "");
+    PlannedProcess one = running_broker(before, "log.dir: /new\ncluster.id: B");
+    EXPECT_EQ(files_to_compare(one), (Texts{"/new/meta.properties", "/old/meta.properties"}));
+    one.there.files["/old/meta.properties"].text = "version=1\ncluster.id=A\n";
+    EXPECT_TRUE(refusal_of(one).contains("set `cluster_id: A`"));
+    one.wanted.front().content = "log.dir: /new\ncluster.id: A";
+    for (const bool is_running : {true, false}) {
+        one.there.active = is_running;
+        EXPECT_TRUE(refusal_of(one).contains("has its data in /old,"));
+    }
+    one.there.files["/new/meta.properties"] = one.there.files["/old/meta.properties"];
+    EXPECT_EQ(refusal_of(one), "");
+}
+
+TEST(Apply, KeepsACaThatARunningBrokerTrusts) {
+    const auto new_ca = [] {
+        const auto validity = identity::Validity::days_from(WallTime{1'700'000'000'000}, 1);
+        return must(identity::make_authority({"CA", "east"}, validity)).certificate_pem;
+    };
+    const auto trusting = [](const std::string& path) {
+        return "listeners: [{name: tls, tls: {ca: " + path + "}}]";
+    };
+    const std::string old_ca = new_ca();
+    for (const char* const path : {"pki/east/ca.crt", "pki/renamed/ca.crt"}) {
+        PlannedProcess one = running_broker(trusting("pki/east/ca.crt"), trusting(path));
+        one.there.files["pki/east/ca.crt"].text = old_ca;
+        one.wanted.push_back({path, new_ca(), true});
+        EXPECT_TRUE(refusal_of(one).contains("trusts another CA"));
+        one.wanted.back().content += old_ca;
+        EXPECT_EQ(refusal_of(one), "");
+    }
 }
 
 TEST(Apply, SkipsAStandbyThatIsDownOnRequest) {

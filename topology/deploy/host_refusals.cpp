@@ -1,0 +1,191 @@
+#include "topology/deploy/host_refusals.hpp"
+
+#include "common/base/text.hpp"
+#include "common/config/yaml.hpp"
+#include "common/identity/certificate_facts.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+
+namespace sealane::topology {
+namespace {
+
+std::string renumbered_broker(const PlannedProcess& one) {
+    const std::string heading = "# Cluster " + one.process.cluster + ", broker ";
+    std::string_view before = one.configuration_there();
+    if (!one.there.active || !before.starts_with(heading)) return {};
+    before.remove_prefix(heading.size());
+    const auto running = concat(one.process.cluster, "-", before.substr(0, before.find('.')));
+    if (running == one.name) return {};
+    return concat(
+        one.process.host,
+        " runs broker ",
+        running,
+        ", and would run ",
+        one.name,
+        " instead. Keep the order of `hosts`, or list `brokers` with their IDs. To replace the "
+        "broker, stop it and rename its data directory first"
+    );
+}
+
+// What a broker's or mirror's file says. A part that it lacks is empty.
+struct Placement {
+    std::string directory;
+    std::string cluster_id;
+    std::map<std::string, std::string> authority_files;  // by listener
+
+    [[nodiscard]] std::string identity_file() const { return directory + "/meta.properties"; }
+};
+
+std::string scalar_at(const config::Node& mapping, std::string_view key) {
+    const config::Node* const value = mapping.find(key);
+    if (value == nullptr) return {};
+    return value->items.empty() ? value->scalar : value->items.front().scalar;
+}
+
+Placement placement_in(std::string_view configuration) {
+    config::Problems ignored("");
+    const config::Node root = config::parse_yaml(configuration, ignored);
+    Placement placement{
+        .directory = {}, .cluster_id = scalar_at(root, "cluster.id"), .authority_files = {}
+    };
+    for (const char* const key : {"data.dir", "log.dir", "log.dirs"}) {
+        const std::string value = scalar_at(root, key);
+        const std::filesystem::path first = value.substr(0, value.find(','));
+        if (!first.empty()) placement.directory = (first / "").lexically_normal().parent_path();
+    }
+    if (const config::Node* const listeners = root.find("listeners"))
+        for (const config::Node& listener : listeners->items)
+            if (const config::Node* const tls = listener.find("tls"))
+                placement.authority_files[scalar_at(listener, "name")] = scalar_at(*tls, "ca");
+    return placement;
+}
+
+class ProcessChange {
+ public:
+    explicit ProcessChange(const PlannedProcess& one)
+        : one_(one),
+          name_(one.name + " on " + one.process.host),
+          before_(placement_in(one.configuration_there())),
+          after_(placement_in(one.wanted.front().content)) {}
+
+    [[nodiscard]] std::vector<std::string> files() const {
+        if (one_.process.cluster.empty()) return {};
+        std::vector<std::string> paths{after_.identity_file()};
+        if (moves()) paths.push_back(before_.identity_file());
+        for (const auto& [listener, path] : before_.authority_files)
+            if (!path.empty() && wanted_at(path) == nullptr) paths.push_back(path);
+        return paths;
+    }
+
+    [[nodiscard]] std::string refusal() const {
+        for (std::string text :
+             {renumbered_broker(one_), other_cluster_id(), moved_data(), other_authority()})
+            if (!text.empty()) return text;
+        return {};
+    }
+
+ private:
+    [[nodiscard]] bool moves() const {
+        return !before_.directory.empty() && before_.directory != after_.directory;
+    }
+    [[nodiscard]] std::string_view text_there(const std::string& path) const {
+        const auto found = one_.there.files.find(path);
+        return found == one_.there.files.end() ? std::string_view() : found->second.text;
+    }
+    [[nodiscard]] const WantedFile* wanted_at(const std::string& path) const {
+        const auto found = std::ranges::find(one_.wanted, path, &WantedFile::path);
+        return found == one_.wanted.end() ? nullptr : &*found;
+    }
+
+    // The broker would refuse to start.
+    [[nodiscard]] std::string other_cluster_id() const {
+        constexpr std::string_view kKey = "cluster.id=";
+        std::string_view stored = text_there(after_.identity_file());
+        if (stored.empty()) stored = text_there(before_.identity_file());
+        if (after_.cluster_id.empty() || !stored.contains(kKey)) return {};
+        stored.remove_prefix(stored.find(kKey) + kKey.size());
+        stored = stored.substr(0, stored.find_first_of("\r\n"));
+        if (stored == after_.cluster_id) return {};
+        return concat(
+            name_,
+            " has the data of cluster ID ",
+            stored,
+            ", but the file gives ",
+            one_.process.cluster,
+            " the ID ",
+            after_.cluster_id,
+            ". To keep the data, set `cluster_id: ",
+            stored,
+            "` on that cluster"
+        );
+    }
+
+    [[nodiscard]] std::string moved_data() const {
+        const bool is_left_behind = !text_there(before_.identity_file()).empty() &&
+                                    text_there(after_.identity_file()).empty();
+        if (!moves() || (!one_.there.active && !is_left_behind)) return {};
+        return concat(
+            name_,
+            " has its data in ",
+            before_.directory,
+            ", and would start without it in ",
+            after_.directory,
+            ". Stop ",
+            one_.process.unit,
+            " there, move the directory, and apply again. To move one process at a time, set its "
+            "`data_dir`"
+        );
+    }
+
+    [[nodiscard]] std::string other_authority() const {
+        if (!one_.there.active) return {};
+        std::vector<std::pair<std::string, const WantedFile*>> replacements;
+        for (const WantedFile& file : one_.wanted)
+            if (is_authority_file(file)) replacements.emplace_back(file.path, &file);
+        // A renamed domain has another folder.
+        for (const auto& [listener, path] : after_.authority_files)
+            if (before_.authority_files.contains(listener) && wanted_at(path) != nullptr)
+                replacements.emplace_back(before_.authority_files.at(listener), wanted_at(path));
+        for (const auto& [path, file] : replacements) {
+            const auto before = identity::read_certificates(text_there(path));
+            const auto after = identity::read_certificates(file->content);
+            const auto key = &identity::CertificateFacts::key_fingerprint;
+            if (!before || !after ||
+                std::ranges::find_first_of(*before, *after, {}, key, key) != before->end())
+                continue;
+            return concat(
+                name_,
+                " trusts another CA than ",
+                file->path,
+                " has, so its clients would be locked out. Use the keys with which it was "
+                "deployed. To rotate the CA, first apply a ca.crt that has both certificates"
+            );
+        }
+        return {};
+    }
+
+    const PlannedProcess& one_;
+    std::string name_;
+    Placement before_;
+    Placement after_;
+};
+
+}  // namespace
+
+std::vector<std::string> files_to_compare(const PlannedProcess& one) {
+    return ProcessChange(one).files();
+}
+
+std::vector<std::string> host_refusals(const std::vector<PlannedProcess>& all) {
+    std::vector<std::string> refusals;
+    for (const PlannedProcess& one : all) {
+        if (one.trouble || one.is_idle) continue;
+        if (std::string text = ProcessChange(one).refusal(); !text.empty())
+            refusals.push_back(std::move(text));
+    }
+    return refusals;
+}
+
+}  // namespace sealane::topology

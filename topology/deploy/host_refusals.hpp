@@ -1,0 +1,14 @@
+#pragma once
+// Changes that would separate a process from its data or from its clients. No I/O.
+
+#include "topology/deploy/host_plan.hpp"
+
+namespace sealane::topology {
+
+// The files of the host that the decision needs, besides those that the process gets.
+[[nodiscard]] std::vector<std::string> files_to_compare(const PlannedProcess& one);
+
+// A sentence for each of these changes.
+[[nodiscard]] std::vector<std::string> host_refusals(const std::vector<PlannedProcess>& all);
+
+}  // namespace sealane::topology
