@@ -1,6 +1,7 @@
 #include "broker/audit/audit_log.hpp"
 
 #include "broker/api/rights.hpp"
+#include "broker/audit/file_settings.hpp"
 #include "broker/audit/request_filter.hpp"
 #include "common/base/own_topics.hpp"
 #include "common/base/text.hpp"
@@ -89,8 +90,11 @@ AuditLog::AuditLog(Services& services) : services_(services), writer_(services),
     }
     services.metric_sources.push_back(&writer_);
     services.metric_sources.push_back(&drills_);
-    services.on_ready.emplace_back([this] {
+    services.on_ready.emplace_back([this, settings = file_settings_text(services.config)] {
         record_unclean_stop();
+        services_.tasks.spawn([this, settings] {
+            return record_file_settings(services_, writer_, settings);
+        });
         services_.tasks.spawn([this] { return record_that_log_was_off(); });
         services_.tasks.spawn([this] { return drills_.follow(); });
     });

@@ -77,6 +77,13 @@ def test_neither_resets_nor_a_time_without_the_log_go_unnoticed(start_cluster):
     since = time.strftime("--since=%Y-%m-%dT%H:%M:%SZ", time.gmtime(inside))
     wait_for("a period that begins in the gap has a warning", lambda: "turned off" in cluster.sealane("events", since)[1])
     assert cluster.sealane("events", "--exit-code", since)[0] == 10
+    node.stop()
+    cluster.settings += "num.partitions: 7\n"
+    cluster.configure(1)
+    node.start()
+    wait_for("a setting of the file is recorded",
+             lambda: re.findall(r"broker 1: (.*)", cluster.sealane("events", "configure-file")[1])
+             == ["num.partitions is 7, and was the default"])
 
 
 def test_offsets_in_a_transaction_and_the_loss_of_the_log_are_reported(start_cluster, work):

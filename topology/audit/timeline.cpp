@@ -170,6 +170,11 @@ Task<Status> Timeline::read_on(
 void Timeline::note_coverage(Position& position, Offset offset, const audit::Event& event) {
     if (offset == Offset(0)) position.begins = event.time;
     if (event.action == "audit.gap") position.last_gap = event;
+    if (event.action == "topic.elect-unclean" && event.resource == kAuditTopic &&
+        (event.result == audit::kResultOk || event.result == audit::kResultUnknown)) {
+        position.last_gap = event;
+        position.last_gap->details = "an unclean election may have dropped earlier events";
+    }
     if (event.pair.empty()) return;
     position.pairs.insert(event.pair);
     const bool is_in_sync = event.action == "pair.join" ||
@@ -197,7 +202,9 @@ std::string Timeline::past_gap(const Position& position) const {
     if (const auto& gap = position.last_gap; gap && gap->time >= from)
         text += concat(
             text.empty() ? "" : "; ",
-            "its last audit.gap is of ",
+            "its last ",
+            gap->action,
+            " is of ",
             utc_text(gap->time),
             ": ",
             gap->details
