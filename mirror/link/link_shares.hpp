@@ -22,9 +22,11 @@ struct WorkerOffer {
     static constexpr auto kSchema = frame_schema("WorkerOffer", 61);
     bool is_ready = false;  // it is connected to the source side and reaches the target
     std::vector<kafka::SyncPartition> declined = {};  // they have stopped or stalled at this member
+    std::string translation = {};                     // as translation_digest() returns it
     static void fields(auto& io, auto& m) {
         io.field("IsReady", m.is_ready, kafka::Since{0});
         io.field("Declined", m.declined, kafka::Since{0});
+        io.field("Translation", m.translation, kafka::Since{0}, kafka::Tagged{0});
     }
     friend bool operator==(const WorkerOffer&, const WorkerOffer&) = default;
 };

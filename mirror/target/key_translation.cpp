@@ -64,7 +64,16 @@ Task<Result<std::string>> check_key_translation(
         auto notes,
         co_await client::read_copy_notes(cluster, half.link, board.world().now() + kPatience)
     );
-    if (notes[target.name].translates_keys == translates) co_return "";
+    // Consumers would decode further records with other schemas.
+    const bool has_ended = !half.schemas.framing_of(source.name).has_ids() &&
+                           std::ranges::any_of(notes[target.name].ids, [](const auto& entry) {
+                               return entry.second.source != entry.second.latest;
+                           });
+    const std::string obstacle =
+        has_ended ? "its schema IDs were translated so far, but this mirror's `schemas` does not "
+                    "list it; restore that setting, or delete the target topic to copy it again"
+                  : "";
+    if (notes[target.name].translates_keys == translates) co_return obstacle;
     SEALANE_CO_TRY(const bool has_begun, co_await has_replicated(board, source, target));
     // A pair's new primary has the link's records, but not its notes.
     const bool may_lack_notes =
@@ -80,7 +89,7 @@ Task<Result<std::string>> check_key_translation(
         co_return "";
     }
     SEALANE_CO_TRY(const bool compacts, co_await may_compact(cluster, target.name));
-    if (!compacts) co_return "";
+    if (!compacts) co_return obstacle;
     co_return concat(
         "it was ",
         translates ? "added to" : "removed from",

@@ -32,6 +32,14 @@ LinkSeat::LinkSeat(client::ClusterClient& cluster, const HalfConfig& half, runti
 Task<void> LinkSeat::loop(runtime::TaskGroup& tasks) {
     client::Backoff backoff(100ms, 5s);
     while (!tasks.stopping() && !left_) {
+        if (std::exchange(steps_down_, false)) {
+            taken_ = false;
+            shares_.clear();
+            changed_.notify_all();
+            co_await leave_group();
+            co_await tasks.sleep(session_timeout_);
+            continue;
+        }
         if (std::exchange(wants_rebalance_, false)) membership_.must_rejoin();
         const bool joined = membership_.state() == client::GroupMembership::State::kJoined;
         const Status done = joined ? co_await beat() : co_await join();
@@ -136,6 +144,10 @@ Task<Status> LinkSeat::beat() {
 
 Task<void> LinkSeat::leave() {
     left_ = true;
+    co_await leave_group();
+}
+
+Task<void> LinkSeat::leave_group() {
     if (membership_.member_id().empty()) co_return;
     kafka::LeaveGroupRequest request;
     request.group_id = group_;

@@ -41,6 +41,8 @@ class LinkSeat {
         divide_ = std::move(divide);
     }
     [[nodiscard]] std::size_t members() const { return members_; }
+    // Leaves the group for one session, so that another member becomes the leader.
+    void step_down() { steps_down_ = true; }
     [[nodiscard]] const WorkerOffers& offers() const { return offers_; }
     [[nodiscard]] const WorkerShares& shares() const { return shares_; }
 
@@ -53,6 +55,7 @@ class LinkSeat {
     [[nodiscard]] runtime::Task<Status> join();
     [[nodiscard]] runtime::Task<Status> sync(kafka::JoinGroupResponse joined);
     [[nodiscard]] runtime::Task<Status> beat();
+    [[nodiscard]] runtime::Task<void> leave_group();
     [[nodiscard]] Status react(ErrorCode code);
 
     client::ClusterClient& cluster_;
@@ -64,6 +67,7 @@ class LinkSeat {
     bool taken_ = false;
     bool left_ = false;
     bool wants_rebalance_ = false;
+    bool steps_down_ = false;
     std::int64_t rounds_ = 0;
     Instant confirmed_at_;
     std::function<WorkerShares(const WorkerOffers&)> divide_;

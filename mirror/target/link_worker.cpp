@@ -6,6 +6,7 @@
 #include "mirror/target/kafka/foreign_appender.hpp"
 #include "mirror/target/log_start_keeper.hpp"
 #include "mirror/target/position_keeper.hpp"
+#include "mirror/target/share_keeper.hpp"
 #include "mirror/target/source_choice.hpp"
 
 #include <utility>
@@ -322,7 +323,7 @@ void LinkWorker::drop_copies_except(const std::set<kafka::SyncPartition>& kept) 
 void LinkWorker::renew_offer() {
     const Instant now = board_.world().now();
     std::erase_if(declined_, [now](const auto& entry) { return entry.second <= now; });
-    WorkerOffer offer{is_ready()};
+    WorkerOffer offer{is_ready(), {}, translation_digest(board_.context)};
     if (offer.is_ready)
         for (const auto& [partition, until] : declined_) offer.declined.push_back(partition);
     seat_.offer(std::move(offer));

@@ -380,6 +380,7 @@ Status ProducerHalf::take(const Frame& frame) {
         return views_.take(*view);
     } else if (const auto* ping = std::get_if<Ping>(&frame)) {
         hear_of_source(ping->source);
+        if (shares_ && source_) shares_->on_source_silence(source_->silence);
         bandwidth_ = ping->bandwidth;
         unreadable_ = ping->unreadable;
         confirmer_.on_primary_state(ping->sync);

@@ -112,6 +112,7 @@ LinkStatus ProducerHalf::status() const {
         nothing = "topics cannot be bound: " + topics_.trouble();
     if (!nothing.empty() && status.verdict == Verdict::kOk) status.verdict = Verdict::kStalled;
     if (status.cause.empty()) status.cause = nothing;
+    if (shares_) shares_->add_warnings(status.warnings);
     add_bandwidth(status);
     add_topics(status);
     add_partitions(status, now);

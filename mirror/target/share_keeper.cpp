@@ -1,8 +1,11 @@
 #include "mirror/target/share_keeper.hpp"
 
+#include "common/base/text.hpp"
+#include "common/identity/sha256.hpp"
 #include "mirror/target/kafka/foreign_appender.hpp"
 #include "mirror/target/target_leaders.hpp"
 
+#include <algorithm>
 #include <tuple>
 #include <utility>
 
@@ -18,13 +21,48 @@ constexpr Duration kHandOverTime = 3s;       // until the former owner of a part
 constexpr Duration kObserveEvery = 250ms;
 constexpr Duration kObserveTimeout = 3s;
 constexpr int kObserveIdleEvery = 8;  // rounds
+// By then, the workers have noticed a loss of the whole source too.
+constexpr Duration kStepDownAfter = 15s;
 
 }  // namespace
+
+std::string translation_digest(const HalfContext& context) {
+    if (context.half.schemas.empty()) return {};
+    const config::RegistryAccess* const registry = context.config.registry_of(context.half.cluster);
+    return identity::sha256_hex(
+        config::schemas_line(context.half.schemas) + (registry == nullptr ? "" : registry->url)
+    );
+}
 
 void ShareKeeper::start(runtime::TaskGroup& tasks) {
     seat_.divide_with([this](const WorkerOffers& offers) { return assign(offers); });
     tasks.spawn([this, &tasks] { return share_loop(tasks); });
     tasks.spawn([this, &tasks] { return observe_loop(tasks); });
+}
+
+void ShareKeeper::on_source_silence(Duration silence) {
+    const auto is_ready = [](const auto& entry) { return entry.second.is_ready; };
+    if (silence < kStepDownAfter || !seat_.taken() ||
+        std::ranges::none_of(seat_.offers(), is_ready))
+        return;
+    board_.world()
+        .log("mirror.link")
+        .warning(
+            "the source responds only to other mirrors, so this one stops leading",
+            {{"link", board_.context.half.link}}
+        );
+    seat_.step_down();
+}
+
+void ShareKeeper::add_warnings(std::vector<std::string>& warnings) const {
+    const std::string own = translation_digest(board_.context);
+    const auto differs = [&own](const auto& entry) { return entry.second.translation != own; };
+    if (const auto count = std::ranges::count_if(seat_.offers(), differs); count > 0)
+        warnings.push_back(concat(
+            count,
+            " mirror(s) have other schema settings than the leading one, and get no partitions; "
+            "give all the same file, as `sealane topology apply` does"
+        ));
 }
 
 bool ShareKeeper::may_share() const {
@@ -52,7 +90,11 @@ WorkerShares ShareKeeper::divide(const WorkerOffers& offers) const {
             all.topics.push_back({carried.origin.topic_id, carried.copy.compacts()});
         all.topics.back().partitions.push_back(key.second);
     }
-    return divide_link(all, offers, seat_.shares());
+    WorkerOffers usable = offers;
+    const std::string own = translation_digest(board_.context);
+    for (auto& [member, offer] : usable)
+        if (offer.translation != own) offer.is_ready = false;
+    return divide_link(all, usable, seat_.shares());
 }
 
 WorkerShares ShareKeeper::assign(const WorkerOffers& offers) const {

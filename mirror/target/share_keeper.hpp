@@ -10,6 +10,9 @@
 
 namespace sealane::mirror {
 
+// Mirrors write the same bytes only if this is equal. Empty for a link without `schemas`.
+[[nodiscard]] std::string translation_digest(const HalfContext& context);
+
 class ShareKeeper {
  public:
     // Which of the source's mirrors the leader is connected to. Empty if it is not, or if the link
@@ -20,6 +23,9 @@ class ShareKeeper {
         : board_(board), seat_(seat), source_turn_(std::move(source_turn)) {}
 
     void start(runtime::TaskGroup& tasks);
+    // Lets another mirror lead if the source responds to that one, but no longer to this one.
+    void on_source_silence(Duration silence);
+    void add_warnings(std::vector<std::string>& warnings) const;
 
  private:
     [[nodiscard]] bool may_share() const;

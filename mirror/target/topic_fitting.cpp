@@ -176,7 +176,8 @@ Task<Result<std::string>> TopicKeeper::fit_target(Topics::Topic topic, const Tar
 
 Task<bool> TopicKeeper::has_begun(const Topics::Topic& topic) {
     const std::string target = target_of(topic.name);
-    if (board_.foreign != nullptr)
+    // A standby's positions are unknown until the mirror has joined, but only the link writes it.
+    if (board_.foreign != nullptr && (board_.foreign->joined() || !board_.context.half.into_kafka))
         co_return board_.foreign->carried_id(topic.name, target).has_value();
     std::map<TopicPartition, client::StartAt> asked;
     for (std::int32_t i = 0; i < topic.partition_count; ++i)

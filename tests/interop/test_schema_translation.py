@@ -114,6 +114,11 @@ def test_ids_are_translated_or_the_partition_waits(workspace, target):
     link["schemas"]["copy_unframed"] = True
     estate.deploy(clusters, [link])
     estate.wait_verified(19)
+    estate.deploy(clusters, [{"from": "site", "to": "hub"}])
+    produce(site, framed(first))
+    estate.wait_status("STALLED", "its schema IDs were translated so far")
+    estate.deploy(clusters, [link])
+    estate.wait_verified(20)
     assert decoded(hub, theirs) == decoded(site, ours)
 
     theirs.schemas[theirs.subjects["site.money"][0] - 1]["schema"] = "other money"

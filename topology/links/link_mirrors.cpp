@@ -19,13 +19,17 @@ runtime::Task<std::vector<LinkMirror>> link_mirrors(
     for (const auto& member : group->members) {
         // Kafka writes a slash before the address.
         const std::string& host = member.client_host;
+        const std::string_view assignment = member.member_assignment.text();
+        const bool is_worker = assignment.starts_with(client::kWorkerReplicates);
         mirrors.push_back(
             {host.starts_with('/') ? host.substr(1) : host,
-             member.member_assignment.text() == kafka::kMirrorCarries ||
-                 member.member_assignment.text().starts_with(client::kWorkerReplicates)}
+             is_worker || assignment == kafka::kMirrorCarries,
+             is_worker}
         );
     }
-    std::ranges::sort(mirrors, std::ranges::greater(), &LinkMirror::carries);
+    std::ranges::sort(mirrors, {}, [](const LinkMirror& one) {
+        return std::pair(!one.carries, one.is_worker);
+    });
     co_return mirrors;
 }
 
@@ -34,7 +38,9 @@ std::string mirrors_text(const std::vector<LinkMirror>& mirrors) {
     std::string text;
     for (const LinkMirror& mirror : mirrors)
         text += (text.empty() ? "" : ", ") + mirror.host +
-                (mirror.carries ? " is active" : " is on standby");
+                (mirror.is_worker ? " has a share"
+                 : mirror.carries ? " is active"
+                                  : " is on standby");
     return text + (mirrors.size() == 1 ? ", and there is no standby mirror" : "");
 }
 

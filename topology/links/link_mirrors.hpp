@@ -12,9 +12,10 @@ namespace sealane::topology {
 struct LinkMirror {
     std::string host;
     bool carries = false;
+    bool is_worker = false;  // it replicates the partitions that the leading mirror gives it
 };
 
-// The one that carries first. None: no mirror runs, or nobody can be asked.
+// The leading one is first. None: no mirror runs, or nobody can be asked.
 [[nodiscard]] runtime::Task<std::vector<LinkMirror>> link_mirrors(
     client::ClusterClient& target, std::string link, Instant deadline
 );

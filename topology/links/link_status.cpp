@@ -29,12 +29,12 @@ using runtime::Task;
 
 constexpr std::int64_t kLaggingRecords = 10'000;
 
-// Makes the command the status's remedy, and returns it as text for the cause.
 SuggestedCommand rejoin_command(const Link& link) {
     return link.pair.empty() ? SuggestedCommand{"link rejoin", {link.name.value}}
                              : SuggestedCommand{"pair rejoin", {link.pair}};
 }
 
+// Makes the command the status's remedy, and returns it as text for the cause.
 std::string remedy_text(LinkStatus& status, SuggestedCommand command) {
     status.remedy = std::move(command);
     return status.remedy->text();
@@ -68,6 +68,14 @@ std::string stopped_by_topics(
             deleted.push_back(bound);
         } else if (now->id == bound.source_topic_id) {
             others_flow = true;
+        } else if (status.kept && link.kind == LinkKind::kAggregate) {
+            return bound.source_topic +
+                   ": recreated at the source with a new topic id; to replicate it, save the "
+                   "records "
+                   "of the old copy and delete it: " +
+                   remedy_text(
+                       status, {"topic delete", {bound.target_topic}, {{"cluster", link.to.value}}}
+                   );
         } else {
             return bound.source_topic +
                    ": recreated at the source with a new topic id; to replicate it: " +

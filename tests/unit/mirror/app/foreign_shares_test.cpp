@@ -121,6 +121,20 @@ TEST(ForeignShares, SpreadTheRecordsAndLeaveLagAndGroupsToTheLeader) {
     }
 }
 
+TEST(ForeignShares, MoveAwayFromALeaderThatAloneHasLostTheSource) {
+    ThreeMirrors link(LinkKind::kReplica, 1);
+    link.bench.run([&link](LinkBench& b) -> Task<void> {
+        co_await link.begin();
+        const std::array hosts{"mirror", "second", "third"};
+        for (std::size_t i = 0; i < hosts.size(); ++i)
+            if (std::ranges::count(link.workers(), link.mirrors().at(i)) == 0)
+                b.network().cut(hosts.at(i), "source");
+        co_await link.write_to_all();
+        co_await b.sleep(35s);
+        co_await link.expect_equal_logs();
+    });
+}
+
 // A paused mirror continues with what it knew, long after the others have replaced it.
 void run_with_faults(std::uint64_t seed) {
     ThreeMirrors link(seed % 2 == 0 ? LinkKind::kAggregate : LinkKind::kReplica, seed);
