@@ -45,6 +45,25 @@ identity::Validity validity(const CommandContext& context, std::int64_t days) {
     return identity::Validity::days_from(context.world.wall(), static_cast<int>(wanted));
 }
 
+Status issue_now(
+    const CommandContext& context,
+    const identity::Credential& authority,
+    const Domain& domain,
+    const RoleKeys& role
+) {
+    const auto issuer = identity::read_certificates(authority.certificate_pem);
+    if (issuer && issuer->front().not_after < context.world.wall())
+        return fail(
+            ErrorCode::kBadConfig,
+            "the CA of " + domain.name.value + " expired at " +
+                identity::to_utc_text(issuer->front().not_after) +
+                ". Move its ca.crt and ca.key aside, run `" +
+                SuggestedCommand{"domain ca", {domain.name.value}}.text() +
+                "`, append the old certificate to the new ca.crt, and try again"
+        );
+    return issue_role(authority, domain, role, validity(context, kCertificateDays));
+}
+
 Status check_days(const Invocation& invocation) {
     if (!invocation.has("days")) return {};
     if (invocation.number("days") >= 1 && invocation.number("days") <= kAuthorityDays * 3)
@@ -181,7 +200,7 @@ Result<bool> complete_domain(
         SEALANE_TRY(
             const auto authority, identity::read_credential(trusted, authority_key(domain))
         );
-        SEALANE_CHECK(issue_role(authority, domain, role, validity(context, kCertificateDays)));
+        SEALANE_CHECK(issue_now(context, authority, domain, role));
     }
     const std::vector<std::string> problems = domain_file_problems(domain, roles);
     for (const std::string& problem : problems) note(domain.name.value + ": " + problem);
@@ -288,7 +307,7 @@ Result<ExitCode> issue(const CommandContext& context) {
     for (const RoleKeys& role : roles) {
         const std::string& name = role.files.common_name;
         if (!wanted.empty() && std::ranges::find(wanted, name) == wanted.end()) continue;
-        SEALANE_CHECK(issue_role(authority, *domain, role, validity(context, kCertificateDays)));
+        SEALANE_CHECK(issue_now(context, authority, *domain, role));
         std::string names;
         for (const std::string& one : role.names) names += (names.empty() ? ", for " : ", ") + one;
         note("issued " + role.files.certificate + names);

@@ -1,7 +1,6 @@
 #include "topology/deploy/domain_keys.hpp"
 
 #include "common/identity/certificate_chain.hpp"
-#include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/plan/render.hpp"
@@ -152,16 +151,6 @@ Status issue_role(
     const RoleKeys& role,
     const identity::Validity& validity
 ) {
-    // A validity begins an hour before the present.
-    const auto issuer = identity::read_certificates(authority.certificate_pem);
-    if (issuer && issuer->front().not_after < WallTime{validity.not_before.ms + to_ms(1h)})
-        return fail(
-            ErrorCode::kBadConfig,
-            "the CA of " + domain.name.value + " expired at " +
-                identity::to_utc_text(issuer->front().not_after) +
-                ", so peers would refuse what it signs; see \"Rotate the CA\" in the manual's "
-                "cluster/security.md"
-        );
     const identity::Subject subject{role.files.common_name, domain.name.value};
     const auto make = [&](const std::vector<std::string>& names) -> Result<identity::Credential> {
         SEALANE_TRY(

@@ -66,7 +66,12 @@ std::string process_text(const PlannedProcess& one) {
     if (one.there.unread)
         text += "  ! " + one.wanted.front().path + " has changed since the process started\n";
     if (one.action() == ServiceAction::kNone) return text;
-    return text + "  then " + std::string(name_of(one.action())) + " " + one.process.unit + "\n";
+    const bool starts_empty =
+        !one.process.cluster.empty() && std::ranges::none_of(one.there.files, [](const auto& file) {
+            return file.first.ends_with("/meta.properties");
+        });
+    return text + "  then " + std::string(name_of(one.action())) + " " + one.process.unit +
+           (starts_empty ? ", with an empty data directory\n" : "\n");
 }
 
 // The lines of a broker's configuration with the pair's cluster ID and node ID offset.

@@ -11,21 +11,32 @@
 namespace sealane::topology {
 namespace {
 
-std::string renumbered_broker(const PlannedProcess& one) {
-    const std::string heading = "# Cluster " + one.process.cluster + ", broker ";
-    std::string_view before = one.configuration_there();
-    if (!one.there.active || !before.starts_with(heading)) return {};
-    before.remove_prefix(heading.size());
-    const auto running = concat(one.process.cluster, "-", before.substr(0, before.find('.')));
-    if (running == one.name) return {};
+constexpr std::string_view kToStartEmpty =
+    "To start an empty broker there, stop the old one and delete /etc/sealane/broker.yaml";
+
+// A cluster that the file no longer has was renamed, and its broker keeps the host.
+std::string other_broker(const PlannedProcess& one, const std::vector<PlannedProcess>& all) {
+    constexpr std::string_view kHeading = "# Cluster ";
+    constexpr std::string_view kBroker = ", broker ";
+    std::string_view text = one.configuration_there();
+    text = text.substr(0, text.find('\n'));
+    if (!text.starts_with(kHeading) || !text.contains(kBroker)) return {};
+    text.remove_prefix(kHeading.size());
+    const std::string_view cluster = text.substr(0, text.find(kBroker));
+    text.remove_prefix(cluster.size() + kBroker.size());
+    const std::string running = concat(cluster, "-", text.substr(0, text.find('.')));
+    const auto is_of_cluster = [cluster](const auto& any) {
+        return any.process.cluster == cluster;
+    };
+    if (running == one.name || std::ranges::none_of(all, is_of_cluster)) return {};
     return concat(
         one.process.host,
         " runs broker ",
         running,
         ", and would run ",
         one.name,
-        " instead. Keep the order of `hosts`, or list `brokers` with their IDs. To replace the "
-        "broker, stop it and rename its data directory first"
+        " instead. Keep the order of `hosts`, or list `brokers` with their IDs. ",
+        kToStartEmpty
     );
 }
 
@@ -80,8 +91,7 @@ class ProcessChange {
     }
 
     [[nodiscard]] std::string refusal() const {
-        for (std::string text :
-             {renumbered_broker(one_), other_cluster_id(), moved_data(), other_authority()})
+        for (std::string text : {other_cluster_id(), moved_data(), other_authority()})
             if (!text.empty()) return text;
         return {};
     }
@@ -123,9 +133,22 @@ class ProcessChange {
     }
 
     [[nodiscard]] std::string moved_data() const {
-        const bool is_left_behind = !text_there(before_.identity_file()).empty() &&
-                                    text_there(after_.identity_file()).empty();
-        if (!moves() || (!one_.there.active && !is_left_behind)) return {};
+        const bool is_broker = !one_.process.cluster.empty();
+        const bool has_old = !text_there(before_.identity_file()).empty();
+        const bool has_new = !text_there(after_.identity_file()).empty();
+        // A copy may be older than its original.
+        const bool was_moved = !one_.there.active && (!is_broker || (has_new && !has_old));
+        if (!moves() || was_moved) return {};
+        if (!one_.there.active && !has_old)
+            return concat(
+                name_,
+                " had its data in ",
+                before_.directory,
+                ", and would start empty, because there is no ",
+                after_.identity_file(),
+                ". Move the data there. ",
+                kToStartEmpty
+            );
         return concat(
             name_,
             " has its data in ",
@@ -134,8 +157,8 @@ class ProcessChange {
             after_.directory,
             ". Stop ",
             one_.process.unit,
-            " there, move the directory, and apply again. To move one process at a time, set its "
-            "`data_dir`"
+            " there, move the directory without leaving a copy, and apply again. To move one "
+            "process at a time, set its `data_dir`"
         );
     }
 
@@ -182,8 +205,9 @@ std::vector<std::string> host_refusals(const std::vector<PlannedProcess>& all) {
     std::vector<std::string> refusals;
     for (const PlannedProcess& one : all) {
         if (one.trouble || one.is_idle) continue;
-        if (std::string text = ProcessChange(one).refusal(); !text.empty())
-            refusals.push_back(std::move(text));
+        std::string text = other_broker(one, all);
+        if (text.empty()) text = ProcessChange(one).refusal();
+        if (!text.empty()) refusals.push_back(std::move(text));
     }
     return refusals;
 }

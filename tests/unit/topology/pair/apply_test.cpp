@@ -110,7 +110,19 @@ TEST(Apply, KeepsABrokerWithItsData) {
         EXPECT_TRUE(refusal_of(one).contains("has its data in /old,"));
     }
     one.there.files["/new/meta.properties"] = one.there.files["/old/meta.properties"];
+    EXPECT_TRUE(refusal_of(one).contains("without leaving a copy"));
+    one.there.files.erase("/old/meta.properties");
     EXPECT_EQ(refusal_of(one), "");
+    one.there.files.erase("/new/meta.properties");
+    EXPECT_TRUE(refusal_of(one).contains("would start empty"));
+}
+
+TEST(Apply, TellsSwappedHostsFromARenamedCluster) {
+    const PlannedProcess east = running_broker("# Cluster west, broker 1. Rendered", "");
+    PlannedProcess west = running_broker("", "");
+    west.process.cluster = "west";
+    EXPECT_EQ(refusal_of(east), "");
+    EXPECT_TRUE(host_refusals({east, west}).at(0).starts_with("e1 runs broker west-1, and would"));
 }
 
 TEST(Apply, KeepsACaThatARunningBrokerTrusts) {
