@@ -122,6 +122,10 @@ Task<Status> RightsKeeper::follow(std::vector<std::string> groups) {
     }
     spare_moved_topics(board_.moved, owned, wanted);
     RightsPlan plan = plan_rights(wanted, there, owned);
+    // The link may have adopted the ACLs that the mirror itself needs at the target.
+    std::erase_if(plan.remove_allow, [&half](const AclEntry& entry) {
+        return entry.principal == half.fence_principal;
+    });
     if (!plan.empty()) SEALANE_CO_CHECK(co_await carry_out(std::move(plan), deadline));
     carried_ = wanted.size();
     co_return Status{};

@@ -138,7 +138,11 @@ Task<void> judge_kafka_standby(
         const bool runs =
             status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
         if (!runs || is_fenced_by_hand(pool.topology(), link.to.value)) co_return;
-        const Status fenced = co_await client::check_fenced(**standby, status.bound, deadline);
+        std::vector<kafka::MirrorLinkTopic> topics = status.bound;
+        std::erase_if(topics, [&link](const auto& one) {
+            return !link.topics.selects(one.source_topic);
+        });
+        const Status fenced = co_await client::check_fenced(**standby, std::move(topics), deadline);
         if (fenced) co_return;
         status.verdict = LinkHealth::kStalled;
         status.cause = client::unfenced_standby_text(link.to.value, fenced.error());

@@ -208,7 +208,8 @@ std::string mirror_key(const std::string& domain, int number) {
     return number == 1 ? domain : domain + "+" + std::to_string(number);
 }
 
-// Each half is reported by the mirror that runs it actively, if there is one.
+// Each half is reported by the mirror that runs it actively, if there is one. A cluster is not lost
+// while it responds to any mirror.
 void merge_second_page(std::optional<json::value>& page, std::optional<json::value> second) {
     if (!page) page.swap(second);
     if (!second || !page || !page->is_object()) return;
@@ -216,11 +217,21 @@ void merge_second_page(std::optional<json::value>& page, std::optional<json::val
     if (links == nullptr || !links->is_array()) return;
     for (json::value& value : links->get_array()) {
         const json::object* const own = value.if_object();
-        if (own == nullptr || text_of(*own, "verdict") != "STANDBY") continue;
+        if (own == nullptr) continue;
         const json::object* const other = entry_of(
             *second, text_of(*own, "link"), text_of(*own, "role"), text_of(*own, "target")
         );
-        if (other != nullptr) value = *other;
+        if (other == nullptr) continue;
+        const std::string verdict = text_of(*own, "verdict");
+        const std::string others = text_of(*other, "verdict");
+        if (verdict == "STANDBY") {
+            value = *other;
+        } else if (verdict.ends_with("_LOST") && (others == "OK" || others == "LAGGING")) {
+            const std::string warning = "one of the mirrors reports: " + text_of(*own, "cause");
+            json::value& warnings = (value = *other).get_object()["warnings"];
+            (warnings.is_array() ? warnings.get_array() : warnings.emplace_array())
+                .emplace_back(warning);
+        }
     }
 }
 

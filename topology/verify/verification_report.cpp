@@ -61,6 +61,26 @@ std::set<std::string> equal_topics(const LinkVerdict& verdict) {
     return topics;
 }
 
+// Kafka does not list the topics that it hides, but refuses any name that it would hide.
+runtime::Task<Status> check_globs_are_visible(
+    client::ClusterClient& source, const Link& link, Instant deadline
+) {
+    for (const Text& glob : link.topics.include) {
+        std::string example = glob.value;
+        std::ranges::replace_if(example, [](char c) { return c == '*' || c == '?'; }, 'x');
+        if (example == glob.value || !link.topics.selects(example)) continue;
+        SEALANE_CO_CHECK(co_await source.refresh({example}, deadline));
+        if (source.metadata().topic_error(example) == ErrorCode::kTopicAuthorizationFailed)
+            co_return fail(
+                ErrorCode::kTopicAuthorizationFailed,
+                link.from.value + " may hide topics that match '" + glob.value +
+                    "', so they were not compared; grant Describe on all of them, or narrow the "
+                    "link's patterns"
+            );
+    }
+    co_return Status{};
+}
+
 }  // namespace
 
 runtime::Task<bool> is_idle_link(ClusterPool& pool, const Link& link, Instant deadline) {
@@ -139,6 +159,9 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
                 co_await check_not_hidden(*source, read, *state, listed, world.now() + timeout)
             );
         }
+        if (read.from_kafka && verdict->different() == 0)
+            SEALANE_CO_CHECK(co_await check_globs_are_visible(*source, read, world.now() + timeout)
+            );
         progress.done(
             "verified " + name + ": " + count_text(verdict->compared()) + " records equal, " +
             count_text(verdict->different()) + " different"

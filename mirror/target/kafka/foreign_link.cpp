@@ -72,10 +72,15 @@ Task<void> ProducerHalf::kafka_roles_loop() {
                 {{"link", board_.context.half.link}, {"why", why}}
             );
         Status fenced;
-        if (board_.running() && !board_.context.half.fence_principal.empty() &&
-            !board_.registered.topics.empty())
+        const HalfConfig& half = board_.context.half;
+        const NameFilter filter(half.topics_include, half.topics_exclude);
+        std::vector<kafka::MirrorLinkTopic> topics = board_.registered.topics;
+        std::erase_if(topics, [&filter](const auto& one) {
+            return !filter.takes(one.source_topic);
+        });
+        if (board_.running() && !half.fence_principal.empty() && !topics.empty())
             fenced = co_await client::check_fenced(
-                board_.context.cluster, board_.registered.topics, board_.world().now() + kPatience
+                board_.context.cluster, std::move(topics), board_.world().now() + kPatience
             );
         fence_error_.note(fenced, board_.world().now());
     }
