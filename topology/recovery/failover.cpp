@@ -88,6 +88,25 @@ Task<std::string> find_target_loss(ClusterPool& pool, const Link& link, LinkStat
     co_return status.verdict == LinkHealth::kBroken ? status.verdict_and_cause() : "";
 }
 
+// The mirror keeps the position of a copy that it has set aside, until the new topic exists.
+Task<void> note_missing_copies(ClusterPool& pool, FailoverPlan& plan) {
+    const std::string& to = plan.link.to.value;
+    const auto target = pool.get(to);
+    if (!target || !co_await (*target)->refresh_all(pool.world().now() + kLastLook)) co_return;
+    std::set<std::string> missing;
+    for (PartitionLoss& one : plan.loss->known.partitions) {
+        const std::string& topic = one.partition.topic;
+        if (one.end <= Offset(0) || (*target)->metadata().topic(topic) != nullptr) continue;
+        one.end = Offset(0);
+        one.records.reset();
+        if (missing.insert(topic).second)
+            plan.source_text +=
+                ".\n" + to + " no longer has the topic " + topic +
+                ", as after its deletion or a restore. If its copy was set aside, " +
+                SuggestedCommand{"cluster health", {}, {{"cluster", to}}}.text() + " names it";
+    }
+}
+
 // Replaces what the mirror knew last with the ends of both clusters, if both report them.
 Task<void> count_loss(ClusterPool& pool, FailoverPlan& plan, Instant deadline) {
     const Link& link = plan.link;
@@ -277,6 +296,7 @@ Task<Result<FailoverPlan>> plan_failover(
     if (!state.taken_back_by.empty()) co_return plan;
     plan.verdict = failover::judge_loss(co_await facts_before(pool, plan, deadline));
     if (source.word) loss.known = *std::move(source.word);
+    co_await note_missing_copies(pool, plan);
     if (pool.silent(link.from.value) == nullptr) co_await count_loss(pool, plan, deadline);
     if (link.has_kafka() && reverse != nullptr && !state.drilled.empty())
         plan.source_text +=
