@@ -414,6 +414,8 @@ Task<Status> add_earlier_history(std::vector<Archive*> archives, FoundPoint& fou
             if (!earlier && earlier.error().code() == ErrorCode::kPermissionDenied) continue;
             SEALANE_CO_CHECK(earlier);
             found.history.merge(earlier->history);
+            if (!earlier->lost_manifests.empty())
+                found.history_damage.push_back(earlier->lost_manifests.front());
         }
     }
     co_return Status{};

@@ -44,6 +44,7 @@ struct FoundPoint {
     std::int64_t interval_ms = 0;  // as in Manifest
     // The backup of a pair's standby shows that these were written by the wanted time.
     std::vector<MissingRecords> later_records = {};
+    std::vector<std::string> history_damage = {};  // the first of each earlier generation
 };
 enum class LostManifests : std::uint8_t { kRefuse, kAccept };
 // The last point at or before `time`, or without a time the newest one. If damage could hide a

@@ -251,14 +251,16 @@ FormerTopics shrunken_topics(const FoundPoint& found, const RestoreChoice& choic
     return shrunken;
 }
 
-Status check_not_wiped(const FoundPoint& found, const RestoreChoice& choice) {
+Status check_not_wiped(
+    const FoundPoint& found, const RestoreChoice& choice, const FormerTopics& shrunken
+) {
     const bool is_empty = std::ranges::none_of(found.point.topics, [&choice](const auto& entry) {
         return choice.selects(entry.first) && offsets_written(entry.second) > 0;
     });
     // The latest loss of all topics comes first, because a rollback also recreates a topic.
     std::map<std::pair<bool, WallTime>, std::pair<std::string, std::int64_t>, std::greater<>>
         losses;
-    for (const auto& [name, former] : shrunken_topics(found, choice))
+    for (const auto& [name, former] : shrunken)
         if (is_empty || former.went_with_all_others)
             losses.try_emplace(
                 {former.went_with_all_others, former.last_point}, name, former.offsets
@@ -266,7 +268,7 @@ Status check_not_wiped(const FoundPoint& found, const RestoreChoice& choice) {
     if (losses.empty()) return {};
     const auto& [latest, topic] = *losses.begin();
     std::string text = concat(
-        "the newest point lacks the earlier records of ",
+        "the newest point may lack the earlier records of ",
         topic.first,
         ", because ",
         latest.first ? "every topic was deleted or recreated, as when a cluster is rebuilt"
@@ -287,6 +289,8 @@ Status check_not_wiped(const FoundPoint& found, const RestoreChoice& choice) {
                 other.second,
                 " offsets before it was deleted or recreated."
             );
+    for (const std::string& damage : found.history_damage)
+        text += "\nA later point with those records may be lost: " + damage;
     return fail(ErrorCode::kNotFound, std::move(text));
 }
 

@@ -93,8 +93,10 @@ struct RestorePlan {
 // were deleted.
 [[nodiscard]] FormerTopics shrunken_topics(const FoundPoint& found, const RestoreChoice& choice);
 // Fails if the newest point is probably not the wanted one, because the source had lost its records
-// by then.
-[[nodiscard]] Status check_not_wiped(const FoundPoint& found, const RestoreChoice& choice);
+// by then. `shrunken` is all or part of what shrunken_topics() returns.
+[[nodiscard]] Status check_not_wiped(
+    const FoundPoint& found, const RestoreChoice& choice, const FormerTopics& shrunken
+);
 
 // kNotFound: a pattern matches no topic at the point. kBadConfig: the new names are not valid.
 [[nodiscard]] Result<RestorePlan> plan_restore(

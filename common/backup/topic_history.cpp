@@ -42,6 +42,10 @@ FormerTopics TopicHistory::former_topics(const RestorePoint& now) const {
         reach[life.first] = std::max(reach[life.first], life.last);
     WallTime latest;
     for (auto& [first, last] : reach) last = latest = std::max(latest, last);
+    // For each name, the last points of its topics with records, by their first points.
+    std::map<std::string, std::map<WallTime, WallTime>> filled;
+    for (const auto& [key, life] : lives_)
+        if (life.offsets > 0) filled[key.first][life.first] = life.last;
     FormerTopics former;
     std::map<std::string, FormerTopic> largest;
     for (const auto& [key, life] : lives_) {
@@ -50,9 +54,12 @@ FormerTopics TopicHistory::former_topics(const RestorePoint& now) const {
         const bool exists = (current != now.topics.end() && current->second.id == id) ||
                             now.replicas.contains(name);
         if (exists || life.offsets == 0) continue;
-        const FormerTopic one{
+        FormerTopic one{
             life.last, life.offsets, std::prev(reach.upper_bound(life.last))->second == life.last
         };
+        const auto& namesakes = filled[name];
+        if (const auto next = namesakes.upper_bound(life.last); next != namesakes.end())
+            one.successor_point = next->second;
         if (one.went_with_all_others) former.emplace(name, one);
         FormerTopic& kept = largest[name];
         if (std::pair(one.offsets, one.last_point) > std::pair(kept.offsets, kept.last_point))

@@ -11,6 +11,7 @@ struct FormerTopic {
     WallTime last_point;
     std::int64_t offsets = 0;
     bool went_with_all_others = false;  // as when a cluster loses its disks
+    WallTime successor_point = {};      // the last one of the next topic of that name with records
 };
 
 using FormerTopics = std::multimap<std::string, FormerTopic>;

@@ -90,31 +90,34 @@ Task<Result<std::set<std::string>>> topics_that_lost_records(
     co_return topics;
 }
 
-Task<Result<bool>> were_rolled_back(
+Task<Result<backup::FormerTopics>> unrestored_topics(
     backup::Archive& archive,
     const backup::FoundPoint& found,
     const backup::RestoreChoice& choice,
     backup::ByteProgress progress
 ) {
-    std::map<WallTime, backup::RestoreChoice> by_last_point;
-    for (const auto& [name, former] : backup::shrunken_topics(found, choice)) {
-        if (!found.point.topics.contains(name)) co_return false;
-        by_last_point[former.last_point].topics.push_back(name);
-    }
-    for (const auto& [time, topics] : by_last_point) {
-        SEALANE_CO_TRY(const auto earlier, co_await backup::find_point(archive, time));
+    backup::FormerTopics shrunken = backup::shrunken_topics(found, choice);
+    std::map<std::pair<WallTime, WallTime>, backup::RestoreChoice> by_points;
+    for (const auto& [name, former] : shrunken)
+        if (former.successor_point > former.last_point)
+            by_points[{former.last_point, former.successor_point}].topics.push_back(name);
+    for (const auto& [points, topics] : by_points) {
+        SEALANE_CO_TRY(const auto earlier, co_await backup::find_point(archive, points.first));
+        SEALANE_CO_TRY(const auto later, co_await backup::find_point(archive, points.second));
         SEALANE_CO_TRY(auto before, backup::plan_restore(earlier, topics));
-        SEALANE_CO_TRY(auto after, backup::plan_restore(found, topics));
+        SEALANE_CO_TRY(auto after, backup::plan_restore(later, topics));
         for (std::size_t i = 0; i < before.topics.size(); ++i)
             narrow_to_first_shared_offsets(before.topics[i].saved, after.topics.at(i).saved);
         SEALANE_CO_TRY(const auto old, co_await first_batch_checksums(archive, before, progress));
         SEALANE_CO_TRY(const auto now, co_await first_batch_checksums(archive, after, progress));
-        std::set<std::string> unexplained(topics.topics.begin(), topics.topics.end());
+        std::set<std::string> restored;
         for (const auto& [id, checksum] : now)
-            if (old.contains(id) && old.at(id) == checksum) unexplained.erase(id.topic);
-        if (!unexplained.empty()) co_return false;
+            if (old.contains(id) && old.at(id) == checksum) restored.insert(id.topic);
+        std::erase_if(shrunken, [&](const auto& entry) {
+            return entry.second.last_point == points.first && restored.contains(entry.first);
+        });
     }
-    co_return true;
+    co_return shrunken;
 }
 
 }  // namespace sealane::topology

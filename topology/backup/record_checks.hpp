@@ -14,9 +14,9 @@ namespace sealane::topology {
     backup::ByteProgress progress
 );
 
-// Whether each shrunken topic shares a record batch with the topic that had its name before. A
-// restore has then rolled it back, whereas a rebuilt cluster would have only new records.
-[[nodiscard]] runtime::Task<Result<bool>> were_rolled_back(
+// The shrunken topics, without those that share a record batch with the next topic of their name. A
+// restore has brought those back, whereas a rebuilt cluster would have only new records.
+[[nodiscard]] runtime::Task<Result<backup::FormerTopics>> unrestored_topics(
     backup::Archive& archive,
     const backup::FoundPoint& found,
     const backup::RestoreChoice& choice,

@@ -665,13 +665,14 @@ Task<Status> check_newest_point(
     const backup::FoundPoint& found,
     const backup::RestoreChoice& choice
 ) {
-    Status plausible = backup::check_not_wiped(found, choice);
+    Status plausible =
+        backup::check_not_wiped(found, choice, backup::shrunken_topics(found, choice));
     if (plausible) co_return plausible;
     Progress silent(true);
-    const auto rolled_back = co_await were_rolled_back(
+    const auto unrestored = co_await unrestored_topics(
         *source.archive, found, choice, byte_progress(context, silent, "checking")
     );
-    co_return rolled_back.value_or(false) ? Status{} : plausible;
+    co_return unrestored ? backup::check_not_wiped(found, choice, *unrestored) : plausible;
 }
 
 // Advice about a deleted topic must name its very last point, which another generation or the other
@@ -706,6 +707,11 @@ void warn_of_point(const backup::FoundPoint& found, const backup::RestoreChoice&
             point_time_text(former.last_point),
             "\n"
         ));
+    for (const std::string& damage : found.history_damage)
+        print(
+            "warning: an earlier generation is damaged, and may have had deleted topics: " +
+            damage + "\n"
+        );
     if (const auto next = found.outage_until)
         print(
             "warning: the backup took no points around that time, so this point may lack records "

@@ -379,7 +379,10 @@ TEST(WorstDay, TheNewestPointOfAWipedClusterNeedsItsTime) {
             EXPECT_EQ(found.generation.number, generation);
             if (co_await backup::may_have_been_wiped({archive.get()}, found))
                 must(co_await backup::add_earlier_history({archive.get()}, found));
-            EXPECT_THAT(error_text(backup::check_not_wiped(found, {})), HasSubstr(good));
+            EXPECT_THAT(
+                error_text(backup::check_not_wiped(found, {}, backup::shrunken_topics(found, {}))),
+                HasSubstr(good)
+            );
             // In the second round, the new topic has more records than the old one had.
             must(co_await b.produce(kLive, kLog0, "new", 10));
             must(co_await archive->close_newest_generation());
@@ -411,7 +414,7 @@ TEST(WorstDay, ARecreatedTopicDoesNotHideTheLossOfTheCluster) {
         co_await b.backed_up();
         const auto found = must(co_await backup::find_point(*b.archive(), std::nullopt));
         EXPECT_THAT(
-            error_text(backup::check_not_wiped(found, {})),
+            error_text(backup::check_not_wiped(found, {}, backup::shrunken_topics(found, {}))),
             HasSubstr("those records, add --time=" + backup::point_time_text(last))
         );
     });
