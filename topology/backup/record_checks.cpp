@@ -58,6 +58,27 @@ void narrow_to_first_shared_offsets(backup::SavedTopic& one, backup::SavedTopic&
     }
 }
 
+// For each topic that has records at the same offsets in both points, whether a batch is equal.
+Task<Result<std::map<std::string, bool>>> share_batches(
+    backup::Archive& archive,
+    std::pair<WallTime, WallTime> points,
+    const backup::RestoreChoice& topics,
+    backup::ByteProgress progress
+) {
+    SEALANE_CO_TRY(const auto earlier, co_await backup::find_point(archive, points.first));
+    SEALANE_CO_TRY(const auto later, co_await backup::find_point(archive, points.second));
+    SEALANE_CO_TRY(auto before, backup::plan_restore(earlier, topics));
+    SEALANE_CO_TRY(auto after, backup::plan_restore(later, topics));
+    for (std::size_t i = 0; i < before.topics.size(); ++i)
+        narrow_to_first_shared_offsets(before.topics[i].saved, after.topics.at(i).saved);
+    SEALANE_CO_TRY(const auto old, co_await first_batch_checksums(archive, before, progress));
+    SEALANE_CO_TRY(const auto now, co_await first_batch_checksums(archive, after, progress));
+    std::map<std::string, bool> shares;
+    for (const auto& [id, checksum] : now)
+        if (old.contains(id)) shares[id.topic] = shares[id.topic] || old.at(id) == checksum;
+    co_return shares;
+}
+
 }  // namespace
 
 Task<Result<std::set<std::string>>> topics_that_lost_records(
@@ -102,19 +123,16 @@ Task<Result<backup::FormerTopics>> unrestored_topics(
         if (former.successor_point > former.last_point)
             by_points[{former.last_point, former.successor_point}].topics.push_back(name);
     for (const auto& [points, topics] : by_points) {
-        SEALANE_CO_TRY(const auto earlier, co_await backup::find_point(archive, points.first));
-        SEALANE_CO_TRY(const auto later, co_await backup::find_point(archive, points.second));
-        SEALANE_CO_TRY(auto before, backup::plan_restore(earlier, topics));
-        SEALANE_CO_TRY(auto after, backup::plan_restore(later, topics));
-        for (std::size_t i = 0; i < before.topics.size(); ++i)
-            narrow_to_first_shared_offsets(before.topics[i].saved, after.topics.at(i).saved);
-        SEALANE_CO_TRY(const auto old, co_await first_batch_checksums(archive, before, progress));
-        SEALANE_CO_TRY(const auto now, co_await first_batch_checksums(archive, after, progress));
-        std::set<std::string> restored;
-        for (const auto& [id, checksum] : now)
-            if (old.contains(id) && old.at(id) == checksum) restored.insert(id.topic);
+        const auto compared = co_await share_batches(archive, points, topics, progress);
+        if (!compared && compared.error().is_stopped()) co_return fail(compared.error());
         std::erase_if(shrunken, [&](const auto& entry) {
-            return entry.second.last_point == points.first && restored.contains(entry.first);
+            const auto& [name, former] = entry;
+            if (std::pair(former.last_point, former.successor_point) != points) return false;
+            if (compared && compared->contains(name)) return compared->at(name);
+            // After damage or a trim, only the sizes can be compared.
+            const auto now = found.point.topics.find(name);
+            return now != found.point.topics.end() &&
+                   backup::offsets_written(now->second) >= former.offsets;
         });
     }
     co_return shrunken;
