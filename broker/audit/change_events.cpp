@@ -9,6 +9,7 @@
 #include "common/kafka/messages/configs.hpp"
 #include "common/kafka/messages/group_admin.hpp"
 #include "common/kafka/messages/offsets.hpp"
+#include "common/kafka/messages/producers.hpp"
 #include "common/kafka/messages/quotas.hpp"
 #include "common/kafka/messages/reassignments.hpp"
 #include "common/kafka/messages/sasl.hpp"

@@ -65,7 +65,7 @@ BufferSlice empty_batch_before(Offset end, LeaderEpoch epoch, WallTime time) {
 // A running producer numbers its records from 0 in a topic that is new to it. With the sequence
 // numbers of the original topic in the log, the broker would drop those records as duplicates.
 Result<BufferSlice> without_sequences(const BufferSlice& run) {
-    const BufferSlice copy = kafka::mutable_copy(run.view()).freeze();
+    BufferSlice copy = kafka::mutable_copy(run.view()).freeze();
     SEALANE_TRY(const auto batches, kafka::split_batches(copy, kafka::Truncation::kIsError));
     for (const kafka::RecordBatch& batch : batches) {
         if (batch->is_control() || !batch->has_producer()) continue;

@@ -45,7 +45,7 @@ Result<std::string> TrialChains::chain_file_of(const TrialCredential& credential
             return fail(ErrorCode::kPermissionDenied, "no temporary folder; set TMPDIR");
         folder_ = std::move(name);
     }
-    const std::string file = folder_ + "/" + std::to_string(++files_) + ".crt";
+    std::string file = folder_ + "/" + std::to_string(++files_) + ".crt";
     SEALANE_CHECK(identity::write_secret_file(file, own + "\n" + issuer));
     return file;
 }
