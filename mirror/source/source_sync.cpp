@@ -260,6 +260,12 @@ Task<void> SourceSync::note_loop() {
 void SourceSync::hear(
     const Confirmed& frame, const std::string& standby_cluster_id, const Uuid& worker
 ) {
+    if (outdated_workers_.contains(worker)) return;
+    // A session speaks for one cluster. A late frame about the former standby would erase the
+    // confirmations of the new one, which an idle partition never repeats.
+    if (standby_cluster_id != standby_cluster_id_)
+        for (const auto& [other, offsets] : latest_)
+            if (!other.is_zero() && other != worker) outdated_workers_.insert(other);
     if (frame.authority_epoch != epoch_ || standby_cluster_id != standby_cluster_id_) {
         // A worker that is behind must not erase what the others have confirmed.
         if (!worker.is_zero() && frame.authority_epoch < epoch_ &&

@@ -32,6 +32,7 @@ class SourceSync {
     void hear(const Confirmed& frame, const std::string& standby_cluster_id, const Uuid& worker);
     void forget_worker(const Uuid& worker) {
         if (!worker.is_zero()) latest_.erase(worker);
+        outdated_workers_.erase(worker);
     }
     // The default state unless this cluster is the primary.
     [[nodiscard]] const kafka::SyncState& state() const { return state_; }
@@ -86,7 +87,8 @@ class SourceSync {
     std::int64_t standby_mark_ = 0;
     Instant next_commit_mark_;
 
-    std::string standby_cluster_id_;  // with `epoch_`, whose confirmations `latest_` holds
+    std::string standby_cluster_id_;   // with `epoch_`, whose confirmations `latest_` holds
+    std::set<Uuid> outdated_workers_;  // sessions that began with an earlier standby
     std::int32_t epoch_ = 0;
     Instant standby_heard_;
     std::map<Uuid, Offsets> latest_;  // by worker

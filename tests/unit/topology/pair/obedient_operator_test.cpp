@@ -345,5 +345,13 @@ TEST(ObedientOperator, LosesNoRecordUnannouncedAndEndsWithAProtectedPair) {
     }
 }
 
+// A worker reports on the wiped standby after the leading mirror has confirmed the new one.
+TEST(WipedStandby, EndsInSyncAfterALateConfirmationOfAFormerStandby) {
+    ThreeSites(1, 811'677).play([](ThreeSites& sites) -> Task<void> {
+        ObedientOperator person(sites);
+        co_await person.run();
+    });
+}
+
 }  // namespace
 }  // namespace sealane::topology::testing
