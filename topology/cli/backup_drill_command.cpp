@@ -34,6 +34,10 @@ Task<Result<const OpenBackup*>> backup_of_cluster(
     );
 }
 
+constexpr std::string_view kNeitherHasTopics =
+    "the newest points of both clusters have no topic; `sealane pair status` shows whether the "
+    "pair has a primary";
+
 struct BackupDrills {
     boost::json::array documents;
     std::size_t without_topics = 0;  // as at a standby
@@ -64,10 +68,7 @@ Task<Result<ExitCode>> drill_at(
     rules.warnings.insert(rules.warnings.end(), others.begin(), others.end());
     const SampleReport& sample = report.sample;
     if (sample.topics_in_point == 0 && ++drills.without_topics == 2)
-        report.findings.emplace_back(
-            "the newest points of both clusters have no topic; `sealane pair status` shows whether "
-            "the pair has a primary"
-        );
+        report.findings.emplace_back(kNeitherHasTopics);
     if (store.link && store.link->rpo && report.rpo > *store.link->rpo)
         report.findings.push_back(
             "the RPO objective of " + config::format_duration(*store.link->rpo) + " was missed"

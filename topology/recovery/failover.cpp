@@ -88,6 +88,13 @@ Task<std::string> find_target_loss(ClusterPool& pool, const Link& link, LinkStat
     co_return status.verdict == LinkHealth::kBroken ? status.verdict_and_cause() : "";
 }
 
+std::vector<std::string> names_of_following_links(const Topology& topology, const Link& link) {
+    std::vector<std::string> names;
+    for (const Link* aggregate : following_links(topology, link))
+        names.push_back(aggregate->name.value);
+    return names;
+}
+
 // The mirror keeps the position of a copy that it has set aside, until the new topic exists.
 Task<void> note_missing_copies(ClusterPool& pool, FailoverPlan& plan) {
     const std::string& to = plan.link.to.value;
@@ -289,20 +296,19 @@ Task<Result<FailoverPlan>> plan_failover(
     plan.source_text =
         source.life == SourceLife::kAlive ? source.sign : link.from.value + " does not answer";
     plan.obstacle = co_await failover_obstacle(pool, link, state, deadline);
-    FailoverLoss& loss = plan.loss.emplace();
-    for (const Link* aggregate : following_links(pool.topology(), link))
-        plan.following.push_back(aggregate->name.value);
+    plan.loss.emplace();
+    plan.following = names_of_following_links(pool.topology(), link);
     // If the source has continued without the target, their offsets cannot be compared.
     if (!state.taken_back_by.empty()) co_return plan;
     plan.verdict = failover::judge_loss(co_await facts_before(pool, plan, deadline));
-    if (source.word) loss.known = *std::move(source.word);
+    if (source.word) plan.loss->known = *std::move(source.word);
     co_await note_missing_copies(pool, plan);
     if (pool.silent(link.from.value) == nullptr) co_await count_loss(pool, plan, deadline);
     if (link.has_kafka() && reverse != nullptr && !state.drilled.empty())
         plan.source_text +=
             ".\nIf a wave was rolled back without its rejoin, all of its records since then are "
             "lost too";
-    if (!link.into_kafka) co_await add_unended(pool, link, loss.known, deadline);
+    if (!link.into_kafka) co_await add_unended(pool, link, plan.loss->known, deadline);
     co_return plan;
 }
 
