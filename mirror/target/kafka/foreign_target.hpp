@@ -1,7 +1,7 @@
 #pragma once
 // ForeignTarget: the target of a link when it serves no mirror API, as Apache Kafka:
 // what the link has carried lies in a topic of its own there, written in the transactions that
-// carry the records. One mirror at a time leads the link: whoever begins fences the one before,
+// carry the records. One mirror at a time leads the link: a new leader fences the one before,
 // and all workers. foreign_shares.cpp has the parts that concern workers.
 
 #include "common/client/transactional_producer.hpp"
@@ -25,7 +25,7 @@ class ForeignTarget {
  public:
     explicit ForeignTarget(LinkBoard& board);
 
-    // Takes the link or a worker's share over, and knows then what was committed. Whoever writes
+    // Takes the link or a worker's share over, and knows then what was committed. The writer
     // calls it between transactions, whenever must_join() says so.
     [[nodiscard]] runtime::Task<Status> join(Instant deadline);
     [[nodiscard]] bool joined() const {
