@@ -222,7 +222,7 @@ def test_the_newest_point_is_restored_after_a_rollback_but_not_after_a_rebuild(w
     workspace.must("topic", "create", "orders", "--partitions=1", "-b", live)
     assert kcat.kcat_produce(live, "orders", ["new"])[0] == 0
     take_point()
-    assert "lacks the earlier records" in backup("restore", "--as=second", "--yes", exits=1)
+    assert "may lack the earlier records of orders" in backup("restore", "--as=second", "--yes", exits=1)
 
 
 def test_a_damaged_generation_does_not_replace_an_intact_one(workspace):

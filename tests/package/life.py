@@ -179,8 +179,10 @@ YAML""")
     expect_text(machine.run("sealane topology plan /srv/t.yaml 2>&1", check=False), "has changed since the process started")
     machine.run("sealane topology apply --yes /srv/t.yaml 2>&1")
     expect_text(machine.run("sealane topology plan /srv/t.yaml 2>&1"), "0 of 1 processes to change")
-    # The default data directory lies where only root can create it.
     machine.run(f"systemctl stop {UNIT}; sed -i 's| data_dir: [^,]*,||' /srv/t.yaml")
+    expect_text(machine.run("sealane topology apply --yes /srv/t.yaml 2>&1", check=False), f"has its data in {DATA}/broker")
+    # The default data directory lies where only root can create it.
+    machine.run(f"rm {CONFIG}")
     expect_text(machine.run("sealane topology apply --yes /srv/t.yaml 2>&1"), "one-1 on localhost: done")
     expect_text(machine.run(f"stat -c '%U:%a' {DATA}/one-1"), "sealane:750")
     machine.run(f"systemctl stop {UNIT}; rm -r {DATA}/one-1")
