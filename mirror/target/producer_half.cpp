@@ -342,7 +342,8 @@ Task<Status> ProducerHalf::register_link() {
 }
 
 // The link refuses a source that was rebuilt, but that cluster may be the pair's standby by now,
-// and clients must learn its addresses.
+// and clients must learn its addresses. It must also learn that this cluster has taken over, or its
+// own next takeover would count as the earlier one.
 Task<void> ProducerHalf::relay_only_views(FrameStream& stream) {
     const Instant end = board_.world().now() + kRelayOnlyViewsFor;
     Instant next_try = board_.world().now() + kRegisterAgainAfter;
@@ -353,6 +354,7 @@ Task<void> ProducerHalf::relay_only_views(FrameStream& stream) {
         if (view != nullptr && !views_.take(*view)) co_return;
         if (board_.world().now() < next_try) continue;
         if (!is_of_other_source(co_await register_link())) co_return;
+        if (authority_.epoch == 0) co_await repeat_takeover();
         next_try = board_.world().now() + kRegisterAgainAfter;
     }
 }

@@ -87,6 +87,8 @@ class ProducerHalf {
     // Resumed or unpinned: what was stopped may go on.
     void look_at_all_again();
     void follow_authority(const kafka::MirrorLinksResponse::Link& link);
+    // Tells a rebuilt source of the takeover that its predecessor saw, if there was one.
+    [[nodiscard]] runtime::Task<void> repeat_takeover();
     void ping(LeaseWord lease = {});
     // In producer_leases.cpp.
     void hear_lease_question(std::int64_t round);

@@ -41,6 +41,18 @@ void ProducerHalf::follow_authority(const kafka::MirrorLinksResponse::Link& link
     ping();
 }
 
+Task<void> ProducerHalf::repeat_takeover() {
+    kafka::MirrorLinksRequest request;
+    request.link_name = board_.context.half.link;
+    const auto response = co_await client::send_link_request(
+        board_.context.cluster, std::move(request), board_.world().now() + kPatience
+    );
+    if (!response || response->cluster_id != board_.target_cluster_id) co_return;
+    for (const auto& link : response->links)
+        if (AuthorityEpoch{link.authority_epoch}.target_writes() && !link.switching_over)
+            follow_authority(link);
+}
+
 // Of two that both write the one that has begun later does so rightly; the other has not heard of
 // it.
 Task<void> ProducerHalf::pair_loop(runtime::TaskGroup& session) {

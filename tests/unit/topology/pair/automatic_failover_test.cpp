@@ -285,8 +285,26 @@ TEST(AutomaticFailover, AStandbyThatWasRebuiltAfterSwitchoversTakesOver) {
         const std::size_t before = writer.acknowledged.size();
         co_await sites.sleep(1s);
         EXPECT_GT(writer.acknowledged.size(), before);
+        EXPECT_EQ((co_await sites.status()).primary, "tokyo");
         co_await sites.apply("korea", &SiteProcess::start);
         co_await expect_rejoin(sites, writer);
+    });
+}
+
+// The witness remembers tokyo's takeover, which the rebuilt cluster must hear of in time.
+TEST(AutomaticFailover, ARebuiltPrimaryThatTakesOverAgainIsNotCalledOutdated) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        SteadyWriter writer(sites, kBothSites, kOrders);
+        co_await rebuild_brokers(sites, "korea");
+        co_await await_sync_from(sites, "tokyo");
+        must(co_await resume_pair(*sites.pool, sites.pair(), sites.soon()));
+        co_await sites.becomes_protected("tokyo");
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites, "korea"), 18s);
+        EXPECT_EQ((co_await sites.status()).primary, "korea");
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await await_sync_from(sites, "korea");
+        co_await writer.stop();
     });
 }
 
