@@ -308,7 +308,8 @@ Status SourceSession::take(const Frame& frame) {
     } else if (const auto* gone = std::get_if<Unassign>(&frame)) {
         for (RecordFeed& feed : feeds_) feed.unassign(gone->assignment);
     } else if (const auto* confirmed = std::get_if<Confirmed>(&frame)) {
-        if (sends_views_) sync_.hear(*confirmed, target_cluster_id_, is_worker_ ? id_ : Uuid{});
+        if (sends_views_)
+            sync_.hear(*confirmed, {target_cluster_id_, began_, is_worker_ ? id_ : Uuid{}});
     } else if (const auto* request = std::get_if<RejoinRequest>(&frame)) {
         rejoin_.take(*request);
     } else if (const auto* applied = std::get_if<ChangesApplied>(&frame)) {

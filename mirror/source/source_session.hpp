@@ -142,6 +142,7 @@ class SourceSession {
     std::string source_cluster_id_;          // when the session began
     std::string target_cluster_id_;          // older producer halves do not report it
     std::int32_t flushed_epoch_ = 0;         // the switchover for which settings and ACLs were sent
+    Instant began_ = context_.world.now();
     bool greeted_ = false;
     bool only_looks_ = false;
     PairWord target_state_;  // reign 0: the link has one target

@@ -6,6 +6,7 @@
 #include "mirror/witness/witness_call.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace sealane::mirror {
@@ -257,15 +258,14 @@ Task<void> SourceSync::note_loop() {
     }
 }
 
-void SourceSync::hear(
-    const Confirmed& frame, const std::string& standby_cluster_id, const Uuid& worker
-) {
-    if (outdated_workers_.contains(worker)) return;
-    // A session speaks for one cluster. A late frame about the former standby would erase the
-    // confirmations of the new one, which an idle partition never repeats.
-    if (standby_cluster_id != standby_cluster_id_)
-        for (const auto& [other, offsets] : latest_)
-            if (!other.is_zero() && other != worker) outdated_workers_.insert(other);
+void SourceSync::hear(const Confirmed& frame, const Sender& sender) {
+    const auto& [standby_cluster_id, began, worker] = sender;
+    // A late frame about the former standby would erase the confirmations of the new one, which an
+    // idle partition never repeats.
+    if (standby_cluster_id != standby_cluster_id_ && began < newest_session_ &&
+        context_.world.now() < standby_heard_ + kStandbySilentAfter)
+        return;
+    newest_session_ = std::max(newest_session_, began);
     if (frame.authority_epoch != epoch_ || standby_cluster_id != standby_cluster_id_) {
         // A worker that is behind must not erase what the others have confirmed.
         if (!worker.is_zero() && frame.authority_epoch < epoch_ &&

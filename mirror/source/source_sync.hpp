@@ -13,7 +13,6 @@
 
 #include <functional>
 #include <map>
-#include <set>
 
 namespace sealane::mirror {
 
@@ -28,11 +27,15 @@ class SourceSync {
     );
 
     void start();
-    // `worker` is the session of a worker, or zero for the leading mirror.
-    void hear(const Confirmed& frame, const std::string& standby_cluster_id, const Uuid& worker);
+    // The session that has sent a frame. It speaks for one cluster.
+    struct Sender {
+        const std::string& standby_cluster_id;
+        Instant began;
+        Uuid worker;  // zero for the leading mirror
+    };
+    void hear(const Confirmed& frame, const Sender& sender);
     void forget_worker(const Uuid& worker) {
         if (!worker.is_zero()) latest_.erase(worker);
-        outdated_workers_.erase(worker);
     }
     // The default state unless this cluster is the primary.
     [[nodiscard]] const kafka::SyncState& state() const { return state_; }
@@ -87,8 +90,8 @@ class SourceSync {
     std::int64_t standby_mark_ = 0;
     Instant next_commit_mark_;
 
-    std::string standby_cluster_id_;   // with `epoch_`, whose confirmations `latest_` holds
-    std::set<Uuid> outdated_workers_;  // sessions that began with an earlier standby
+    std::string standby_cluster_id_;  // with `epoch_`, whose confirmations `latest_` holds
+    Instant newest_session_;          // when the last session of that standby began
     std::int32_t epoch_ = 0;
     Instant standby_heard_;
     std::map<Uuid, Offsets> latest_;  // by worker
