@@ -74,7 +74,13 @@ bool is_deleted_copy(const Services& services, const std::string& topic) {
            !services.may_create(*image, topic);
 }
 
-Task<Status> delete_one(Services& services, TopicName name, TopicResult* result, Instant began) {
+Task<Status> delete_one(
+    Services& services,
+    const RequestContext& context,
+    TopicName name,
+    TopicResult* result,
+    Instant began
+) {
     if (!services.config.delete_topic_enable) {
         co_return fail(ErrorCode::kTopicDeletionDisabled, "delete.topic.enable is false");
     }
@@ -85,6 +91,10 @@ Task<Status> delete_one(Services& services, TopicName name, TopicResult* result,
     if (topic->name == kAuditTopic && services.config.audit_enable)
         co_return fail(
             ErrorCode::kPolicyViolation, "the audit log stays while sealane.audit.enable is true"
+        );
+    if (topic->name == kDrillTopic && services.config.audit_enable && !context.cluster_action)
+        co_return fail(
+            ErrorCode::kTopicAuthorizationFailed, "only super users delete the record of drills"
         );
     SEALANE_CO_CHECK(
         co_await check_no_pair_needs(services, topic->name, began + kStandbyHearsOfDeletionWithin)
@@ -119,7 +129,7 @@ Task<Reply<DeleteTopicsResponse>> delete_topics(
         );
         if (one_of_both && times == 1) {
             TopicName name{asked.name.value_or(""), asked.topic_id};
-            done = co_await delete_one(services, std::move(name), &result, began);
+            done = co_await delete_one(services, context, std::move(name), &result, began);
         }
         if (!done) {
             result.error_code =

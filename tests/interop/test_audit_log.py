@@ -285,6 +285,8 @@ def check_false_verdicts(reader, topology):
     produce = "sealane topic produce __sealane_drills --key-separator='|' --file=verdict"
     keys = "--tls-ca=pki/east/ca.crt --tls-cert=pki/east/client.crt --tls-key=pki/east/client.key"
     refused(reader, f"{produce} -b {broker['listeners'][0]['address']} {keys}", "AUTHORIZATION_FAILED")
+    delete = "sealane topic delete __sealane_drills --yes"
+    refused(reader, f"{delete} -b {broker['listeners'][0]['address']} {keys}", "AUTHORIZATION_FAILED")
     reader.do(f"{produce} --cluster=east")
     metrics = f"curl -s {broker['admin']}/metrics | grep 'subject=.future'"
     reader.until(metrics, "^sealane_drill_passed")
