@@ -124,7 +124,9 @@ Task<Result<backup::FormerTopics>> unrestored_topics(
             by_points[{former.last_point, former.successor_point}].topics.push_back(name);
     for (const auto& [points, topics] : by_points) {
         const auto compared = co_await share_batches(archive, points, topics, progress);
-        if (!compared && compared.error().is_stopped()) co_return fail(compared.error());
+        if (!compared && compared.error().code() != ErrorCode::kCorrupt &&
+            compared.error().code() != ErrorCode::kNotFound)
+            co_return fail(compared.error());
         std::erase_if(shrunken, [&](const auto& entry) {
             const auto& [name, former] = entry;
             if (std::pair(former.last_point, former.successor_point) != points) return false;
