@@ -101,6 +101,7 @@ Task<HealthAnswer> ask_health(ClusterSession& session, Instant deadline) {
         co_return answer;
     }
     co_await add_unfinished_restores(session.cluster, *state, deadline);
+    state->declared = session.declared_brokers;
     const ClusterHealth health = judge_health(*state);
     answer.verdict = name_of(health.verdict);
     answer.text = health_text(session.name, *state, health);

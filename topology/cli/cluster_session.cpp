@@ -6,6 +6,7 @@
 #include "topology/cli/environment.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/model/quorum.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -231,7 +232,12 @@ Result<ChosenCluster> choose_cluster(const Invocation& invocation) {
     CommandFlags access =
         flags_to_repeat(invocation, {"listener", invocation.has("topology") ? "topology" : "home"});
     access.insert(access.begin(), {"cluster", cluster->name.value});
-    return ChosenCluster{cluster->name.value, std::move(options), std::move(access)};
+    return ChosenCluster{
+        cluster->name.value,
+        std::move(options),
+        std::move(access),
+        declared_brokers(topology, cluster->name.value)
+    };
 }
 
 bool has_topology(const Invocation& invocation) {
@@ -265,7 +271,8 @@ Task<ExitCode> with_cluster(CommandContext context, ClusterBody body, Patience p
         flags_text(chosen->access_flags),
         cluster,
         *deadline,
-        chosen->access_flags
+        chosen->access_flags,
+        chosen->declared_brokers
     };
     Status answers{};
     if (chosen->is_default) answers = co_await check_local_broker(session);

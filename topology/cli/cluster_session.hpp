@@ -22,6 +22,7 @@ struct ClusterSession {
     client::ClusterClient& cluster;
     Instant deadline;                // of the whole command, from --timeout
     CommandFlags access_flags = {};  // by which a suggested command reaches the same cluster
+    std::vector<BrokerId> declared_brokers = {};
 
     // The line that runs `command` on this cluster.
     [[nodiscard]] std::string line_of(const SuggestedCommand& command) const {
@@ -47,6 +48,7 @@ struct ChosenCluster {
     std::string name;
     client::ClientOptions options;
     CommandFlags access_flags = {};
+    std::vector<BrokerId> declared_brokers = {};
     bool is_default = false;  // nothing named a cluster, so it is the local broker
 };
 [[nodiscard]] Result<ChosenCluster> choose_cluster(const Invocation& invocation);

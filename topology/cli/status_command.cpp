@@ -14,6 +14,7 @@
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_report.hpp"
 #include "topology/links/pair_status.hpp"
+#include "topology/model/quorum.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -56,13 +57,14 @@ class StatusReport {
             }
             const ClusterHealth health = judge_health(*state);
             const auto live = std::ranges::count(state->brokers, false, &ClusterBroker::fenced);
+            const auto expected = std::ssize(state->brokers) + std::ssize(state->unregistered());
             std::set<std::string_view> topics;
             for (const ClusterPartition& partition : state->partitions)
                 topics.insert(partition.id.topic);
             table.row(
                 {name,
                  std::string(name_of(health.verdict)),
-                 count_text(live) + " of " + count_text(std::ssize(state->brokers)),
+                 count_text(live) + " of " + count_text(expected),
                  count_text(std::ranges::count_if(topics, is_shown)),
                  count_text(std::ranges::count_if(
                      state->partitions,
@@ -76,7 +78,7 @@ class StatusReport {
             boost::json::object row = health_json(name, *state, health).as_object();
             row["counts"] = boost::json::object{
                 {"live_brokers", live},
-                {"brokers", state->brokers.size()},
+                {"brokers", expected},
                 {"topics", topics.size()},
                 {"partitions", state->partitions.size()}
             };
@@ -168,6 +170,7 @@ Task<Result<ExitCode>> glance_at_cluster(ClusterSession& session) {
     SEALANE_CO_TRY(
         auto state, co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
+    state.declared = session.declared_brokers;
     StatusReport report;
     report.add_clusters({{session.name, std::move(state)}});
     co_return report.finish(session.context.invocation);
@@ -182,7 +185,9 @@ Task<Result<ClusterState>> state_in_pool(
     CommandFlags access =
         flags_to_repeat(invocation, {invocation.has("topology") ? "topology" : "home"});
     access.insert(access.begin(), {"cluster", name});
-    co_return co_await read_cluster_state(*cluster, flags_text(access), deadline);
+    auto state = co_await read_cluster_state(*cluster, flags_text(access), deadline);
+    if (state) state->declared = declared_brokers(pool.topology(), name);
+    co_return state;
 }
 
 // Runs one question with a pool of its own, because a pool remembers which clusters were silent.

@@ -453,8 +453,10 @@ class Judge {
             );
         }
         // Replicas on a broker that is not even registered will never come back by themselves.
+        std::vector<BrokerId> absent = state_.unregistered();
         for (const auto& [id, load] : broker_loads(state_)) {
             if (state_.broker(id) != nullptr || load.holds == 0) continue;
+            std::erase(absent, id);
             const std::string text = std::to_string(id.value);
             find(
                 ClusterVerdict::kDegraded,
@@ -466,6 +468,14 @@ class Judge {
                 SuggestedCommand{"cluster drain", {text}}
             );
         }
+        for (const BrokerId id : absent)
+            find(
+                ClusterVerdict::kDegraded,
+                "broker",
+                "broker " + std::to_string(id.value) +
+                    " is in the topology file, but not registered",
+                "start it, or remove it from the file"
+            );
         if (state_.brokers.empty())
             find(ClusterVerdict::kUnavailable, "broker", "no broker is registered", "");
     }

@@ -55,6 +55,12 @@ bool QuorumState::is_silent(const QuorumNode& node) const {
     return now >= 0 && now - node.last_fetch_ms > kSilentMs;
 }
 
+std::vector<BrokerId> ClusterState::unregistered() const {
+    std::vector<BrokerId> ids = declared;
+    std::erase_if(ids, [this](BrokerId id) { return broker(id) != nullptr; });
+    return ids;
+}
+
 const ClusterBroker* ClusterState::broker(BrokerId id) const {
     const auto found = std::ranges::find(brokers, id, &ClusterBroker::id);
     return found == brokers.end() ? nullptr : &*found;

@@ -92,9 +92,12 @@ struct ClusterState {
     std::string standby_of = {};                   // a pair of which this cluster is the standby
     std::vector<std::string> being_restored = {};  // topics
     bool is_quorum_forbidden = false;              // this client may not describe it
+    std::vector<BrokerId> declared = {};  // by the topology file; empty: the reader has none
 
     [[nodiscard]] const ClusterBroker* broker(BrokerId id) const;
     [[nodiscard]] const ClusterPartition* partition(const TopicPartition& id) const;
+    // Declared brokers that have never started, or were removed.
+    [[nodiscard]] std::vector<BrokerId> unregistered() const;
 };
 
 struct BrokerLoad {

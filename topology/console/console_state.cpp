@@ -6,6 +6,7 @@
 #include "topology/demo/demo_home.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/shrunk_copies.hpp"
+#include "topology/model/quorum.hpp"
 
 #include <boost/json/serialize.hpp>
 
@@ -226,6 +227,7 @@ Task<void> ConsoleState::look_at(std::string name, SeenCluster& seen) {
         seen.trouble = state.error().to_string();
         co_return;
     }
+    state->declared = declared_brokers(topology_, name);
     seen.health = judge_health(*state);
     seen.state = *std::move(state);
 }

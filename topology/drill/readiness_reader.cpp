@@ -26,6 +26,7 @@
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/pair.hpp"
+#include "topology/model/quorum.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/recovery/last_word.hpp"
 
@@ -186,11 +187,12 @@ void check_application_certificates(const Domain& domain, WallTime now, Checks& 
 Task<void> check_health(ClusterPool& pool, std::string name, Checks& checks, Instant deadline) {
     const auto cluster = pool.get(name);
     if (!cluster || pool.silent(name) != nullptr) co_return;
-    const auto state = co_await read_cluster_state(**cluster, "--cluster=" + name, deadline);
+    auto state = co_await read_cluster_state(**cluster, "--cluster=" + name, deadline);
     if (!state) {
         checks.push_back(failed("health", state.error().in(name).to_string()));
         co_return;
     }
+    state->declared = declared_brokers(pool.topology(), name);
     const ClusterHealth health = judge_health(*state);
     ReadinessCheck check{
         "health", Verdict::kOk, name + " is " + std::string(name_of(health.verdict)), ""

@@ -39,6 +39,13 @@ std::string cluster_id_of(const Topology& topology, const Pair& pair) {
     return id_from(topology.name.value + "/pairs/" + pair.name.value).to_string();
 }
 
+std::vector<BrokerId> declared_brokers(const Topology& topology, const std::string& cluster) {
+    std::vector<BrokerId> ids;
+    if (const Cluster* const found = topology.find_cluster(cluster))
+        for (const Broker& broker : found->brokers) ids.emplace_back(broker.id);
+    return ids;
+}
+
 std::vector<std::int32_t> voters_of(const Cluster& cluster) {
     if (!cluster.voters.empty()) return cluster.voters;
     std::size_t count = std::min(cluster.brokers.size(), kVotersMax);

@@ -2,6 +2,7 @@
 // How the brokers of one cluster of the file find each other: the cluster's id, who votes in its
 // metadata quorum, and over which listener its nodes talk.
 
+#include "common/base/ids.hpp"
 #include "topology/model/topology.hpp"
 
 namespace sealane::topology {
@@ -14,6 +15,10 @@ inline constexpr std::size_t kVotersMax = 5;
 [[nodiscard]] std::string cluster_id_of(const Topology& topology, const Cluster& cluster);
 // The id that the clients of a pair see.
 [[nodiscard]] std::string cluster_id_of(const Topology& topology, const Pair& pair);
+// Empty if the topology has no such cluster, or does not list its brokers.
+[[nodiscard]] std::vector<BrokerId> declared_brokers(
+    const Topology& topology, const std::string& cluster
+);
 // The file's voters, or the first one, three or five brokers in the order of the file: an even
 // number survives no more losses than the odd number below it.
 [[nodiscard]] std::vector<std::int32_t> voters_of(const Cluster& cluster);

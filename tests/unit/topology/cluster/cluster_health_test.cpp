@@ -38,6 +38,17 @@ TEST(ClusterHealth, SaysHealthyWhenNothingIsWrong) {
     EXPECT_TRUE(health.findings.empty());
 }
 
+TEST(ClusterHealth, NamesADeclaredBrokerThatHasNeverStarted) {
+    ClusterState state = three().state();
+    state.declared = ids({1, 2, 3});
+    EXPECT_TRUE(judge_health(state).healthy());
+    state.declared = ids({1, 2, 3, 4});
+    const auto health = judge_health(state);
+    EXPECT_EQ(health.verdict, ClusterVerdict::kDegraded);
+    ASSERT_EQ(kinds(health), "broker");
+    EXPECT_EQ(health.findings[0].what, "broker 4 is in the topology file, but not registered");
+}
+
 TEST(ClusterHealth, BlamesAnAdvertisedAddressAndDoesNotAskToStartItsBroker) {
     StateBuilder cluster = three();
     cluster.state().brokers[0].unreachable = "connection refused";
