@@ -22,11 +22,11 @@ runtime::Task<Result<bool>> probe_mirror(
     runtime::World& world, const MirrorConfig& config, CalledMirror peer, Instant deadline
 ) {
     SEALANE_CO_TRY(
-        const auto met, co_await connect_to(world, config, peer.address, peer.principal, deadline)
+        const auto stream,
+        co_await connect_to(world, config, peer.address, peer.principal, deadline)
     );
-    runtime::Stream& stream = *std::get<std::unique_ptr<runtime::Stream>>(met);
-    const auto links = co_await client::probe_link_port(stream, deadline);
-    stream.close();
+    const auto links = co_await client::probe_link_port(*stream, deadline);
+    stream->close();
     if (!links) co_return fail(links.error());
     co_return links->contains(peer.link);
 }

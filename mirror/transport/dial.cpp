@@ -6,7 +6,7 @@
 
 namespace sealane::mirror {
 
-runtime::Task<Result<Meeting>> connect_to(
+runtime::Task<Result<std::unique_ptr<runtime::Stream>>> connect_to(
     runtime::World& world,
     const MirrorConfig& config,
     runtime::Endpoint socket,

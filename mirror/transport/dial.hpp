@@ -16,7 +16,7 @@ using NearHalves = std::map<runtime::Endpoint, std::function<NearEnd()>>;
 
 // Connects to another mirror. With a `peer` the connection uses TLS, and the mirror at `socket`
 // must present that peer's certificate, signed by that peer's CA.
-[[nodiscard]] runtime::Task<Result<Meeting>> connect_to(
+[[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::Stream>>> connect_to(
     runtime::World& world,
     const MirrorConfig& config,
     runtime::Endpoint socket,

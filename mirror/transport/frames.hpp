@@ -185,6 +185,7 @@ struct Welcome {
     // The topics of kSynchronousChannel, beside the pair's logs. Empty: the link has one channel.
     kafka::TopicPatterns synchronous = {};
     bool lacks_hold = false;  // the source neither holds tombstones nor reports their removal
+    bool stays_open = false;  // a witness takes another question on this connection
     static void fields(auto& io, auto& m) {
         io.field("ProtocolVersion", m.protocol_version, kafka::Since{0});
         io.field("Refusal", m.refusal, kafka::Since{0}, kafka::NullableSince{0});
@@ -209,6 +210,7 @@ struct Welcome {
         io.field("Session", m.session, kafka::Since{0}, kafka::Tagged{80});
         io.field("Synchronous", m.synchronous, kafka::Since{0}, kafka::Tagged{81});
         io.field("LacksHold", m.lacks_hold, kafka::Since{0}, kafka::Tagged{567});
+        io.field("StaysOpen", m.stays_open, kafka::Since{0}, kafka::Tagged{568});
     }
     friend bool operator==(const Welcome&, const Welcome&) = default;
 };

@@ -5,6 +5,7 @@
 #include "mirror/transport/eviction.hpp"
 #include "mirror/transport/frame_stream.hpp"
 #include "mirror/transport/frames.hpp"
+#include "mirror/transport/greeting.hpp"
 #include "mirror/transport/peer_authority.hpp"
 
 #include <algorithm>
@@ -19,7 +20,6 @@ namespace {
 
 constexpr Duration kDoorReportEvery = 10s;
 constexpr std::int64_t kRefusalsLogged = 20;  // in that time
-constexpr std::size_t kLargestHello = 4U << 20U;
 
 // What was read already, then the rest.
 class HeardStream final : public runtime::Stream {
@@ -44,21 +44,6 @@ class HeardStream final : public runtime::Stream {
     BufferSlice heard_;
     std::unique_ptr<runtime::Stream> rest_;
 };
-
-// The first frame with its length, as it came.
-Task<Result<BufferSlice>> read_first(runtime::Stream& stream, Instant deadline) {
-    std::array<std::byte, kFrameLengthBytes> head;
-    SEALANE_CO_CHECK(co_await runtime::read_exactly(stream, head, deadline));
-    SEALANE_CO_TRY(const std::uint32_t size, announced_frame_size(head));
-    if (size > kLargestHello)
-        co_return fail(ErrorCode::kOutOfBounds, "the peer does not speak the link protocol");
-    MutableBuffer bytes(head.size() + size);
-    std::ranges::copy(head, bytes.data());
-    SEALANE_CO_CHECK(
-        co_await runtime::read_exactly(stream, bytes.view().subspan(head.size()), deadline)
-    );
-    co_return std::move(bytes).freeze();
-}
 
 }  // namespace
 
@@ -148,7 +133,7 @@ Task<Status> LinkDoor::hand_over(Caller& caller) {
         co_await runtime::peer_checks_of(world_).handshake_under(stream, rules, deadline)
     );
     caller.authenticated = true;
-    SEALANE_CO_TRY(BufferSlice heard, co_await read_first(stream, deadline));
+    SEALANE_CO_TRY(BufferSlice heard, co_await read_greeting(stream, deadline));
     if (heard.text() == client::port_probe_frame().text())
         co_return co_await stream.write(
             client::port_probe_frame(links_that_admit(stream)), deadline
@@ -170,8 +155,7 @@ Task<Status> LinkDoor::hand_over(Caller& caller) {
     }
     Welcome refusal;
     refusal.refusal = half.error().detail();
-    if (auto encoded = encode_frame(refusal))
-        SEALANE_CO_CHECK(co_await stream.write(*std::move(encoded), deadline));
+    SEALANE_CO_CHECK(co_await write_greeting(stream, std::move(refusal), deadline));
     co_return fail(half.error());
 }
 

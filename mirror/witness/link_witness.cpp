@@ -2,6 +2,7 @@
 
 #include "common/link/leases.hpp"
 #include "mirror/transport/accept_streams.hpp"
+#include "mirror/transport/greeting.hpp"
 
 #include <utility>
 
@@ -12,13 +13,20 @@ using runtime::Task;
 namespace {
 // Shorter than a half waits, so that it hears why there is no vote.
 constexpr Duration kVotePatience = 2s;
-constexpr std::size_t kMostQuestions = 16;
+constexpr Duration kKeepIdleFor = 10s;
+constexpr std::size_t kMostQuestions = 32;
+// Idle connections must leave room for the questions of other mirrors.
+constexpr std::size_t kMostKeptOpen = kMostQuestions / 2;
 }  // namespace
 
 LinkWitness::LinkWitness(HalfContext context)
     : context_(std::move(context)),
       log_(context_.world.log("mirror.witness")),
-      tasks_(context_.world) {}
+      tasks_(context_.world) {
+    tasks_.on_stop([this] {
+        for (runtime::Stream* const stream : std::exchange(open_, {})) stream->close();
+    });
+}
 
 Task<Status> LinkWitness::start() {
     if (context_.half.socket == runtime::Endpoint{}) co_return Status{};
@@ -36,33 +44,40 @@ Task<Status> LinkWitness::start() {
 
 void LinkWitness::take(std::unique_ptr<runtime::Stream> stream) {
     if (tasks_.running() > kMostQuestions) return;  // it is closed, and its half asks again
-    const auto met = std::make_shared<Meeting>(std::move(stream));
-    tasks_.spawn([this, met] { return serve(std::move(*met)); });
+    tasks_.spawn([this, shared = std::shared_ptr(std::move(stream))] { return serve(shared); });
 }
 
-Task<void> LinkWitness::serve(Meeting meeting) {
+Task<void> LinkWitness::serve(std::shared_ptr<runtime::Stream> stream) {
     runtime::World& world = context_.world;
-    runtime::TaskGroup question(world);
-    const auto stream = frames_over(world, question, std::move(meeting));
-    const auto voted = co_await vote(*stream, world.now() + kVotePatience);
+    open_.insert(stream.get());
+    for (Duration patience = kVotePatience; !tasks_.stopping(); patience = kKeepIdleFor) {
+        auto question = co_await read_greeting(*stream, world.now() + patience);
+        if (!question) break;
+        const Welcome answer = co_await respond(*std::move(question));
+        const Status sent = co_await write_greeting(*stream, answer, world.now() + kVotePatience);
+        if (!sent || !answer.stays_open) break;
+    }
+    open_.erase(stream.get());
+}
+
+Task<Welcome> LinkWitness::respond(BufferSlice question) {
+    const auto voted = co_await vote(std::move(question));
     Welcome answer;
     answer.domain = context_.config.domain;
     if (voted) {
         answer.promise = voted->promise;
         answer.consents = voted->consents;
         answer.witness = voted->witness;
+        answer.stays_open = open_.size() <= kMostKeptOpen;
     } else {
         answer.refusal = voted.error().in("witness " + context_.half.cluster).to_string();
     }
-    stream->send(std::move(answer));
-    co_await stream->flush(world.now() + kVotePatience);
-    co_await question.stop_and_join();
+    co_return answer;
 }
 
-Task<Result<kafka::AlterMirrorLeaseResponse>> LinkWitness::vote(
-    FrameStream& stream, Instant deadline
-) {
-    SEALANE_CO_TRY(const Frame frame, co_await stream.read(deadline));
+Task<Result<kafka::AlterMirrorLeaseResponse>> LinkWitness::vote(BufferSlice question) {
+    const Instant deadline = context_.world.now() + kVotePatience;
+    SEALANE_CO_TRY(const Frame frame, decode_frame(question.from(kFrameLengthBytes)));
     const std::string& link = context_.half.link;
     const auto* hello = std::get_if<Hello>(&frame);
     if (hello == nullptr || hello->link != link || hello->of_witness.lease_ms == 0)

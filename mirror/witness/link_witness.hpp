@@ -6,6 +6,7 @@
 #include "mirror/link/half_context.hpp"
 
 #include <memory>
+#include <set>
 
 namespace sealane::mirror {
 
@@ -19,14 +20,14 @@ class LinkWitness {
     void take(std::unique_ptr<runtime::Stream> stream);
 
  private:
-    [[nodiscard]] runtime::Task<void> serve(Meeting meeting);
-    [[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLeaseResponse>> vote(
-        FrameStream& stream, Instant deadline
-    );
+    [[nodiscard]] runtime::Task<void> serve(std::shared_ptr<runtime::Stream> stream);
+    [[nodiscard]] runtime::Task<Welcome> respond(BufferSlice question);
+    [[nodiscard]] runtime::Task<Result<kafka::AlterMirrorLeaseResponse>> vote(BufferSlice question);
 
     HalfContext context_;
     runtime::Log log_;
     std::unique_ptr<runtime::Listener> listener_;
+    std::set<runtime::Stream*> open_;
     runtime::TaskGroup tasks_;
 };
 

@@ -1,6 +1,7 @@
 #include "mirror/witness/witness_call.hpp"
 
 #include "common/link/leases.hpp"
+#include "mirror/transport/greeting.hpp"
 
 #include <utility>
 
@@ -10,7 +11,9 @@ using runtime::Task;
 
 namespace {
 constexpr Duration kWitnessPatience = 3s;
-}
+// Changed certificates and addresses take effect within this time.
+constexpr Duration kReuseConnectionFor = 30s;
+}  // namespace
 
 Task<std::optional<Welcome>> WitnessCall::ask(WitnessQuestion question) {
     auto answer = co_await call(std::move(question));
@@ -59,30 +62,35 @@ Task<std::optional<kafka::WitnessAnswer>> WitnessCall::ask_for_pair(WitnessQuest
 
 Task<Result<Welcome>> WitnessCall::call(WitnessQuestion question) {
     const HalfConfig& half = context_.half;
-    const Instant deadline = context_.world.now() + kWitnessPatience;
-    SEALANE_CO_TRY(
-        Meeting met,
-        co_await connect_to(
-            context_.world,
-            context_.config,
-            half.mirror_at(*half.witness_socket, turn_),
-            half.witness_peer,
-            deadline
-        )
-    );
-    runtime::TaskGroup tasks(context_.world);
-    const auto stream = frames_over(context_.world, tasks, std::move(met));
+    runtime::World& world = context_.world;
+    const Instant deadline = world.now() + kWitnessPatience;
     Hello hello;
     hello.link = half.link;
     hello.domain = context_.config.domain;
     hello.of_witness = std::move(question);
-    stream->send(std::move(hello));
-    const auto frame = co_await stream->read(deadline);
-    co_await tasks.stop_and_join();
-    if (!frame) co_return fail(frame.error());
-    const auto* answer = std::get_if<Welcome>(&*frame);
+    auto idle = std::exchange(idle_, std::nullopt);
+    if (idle && world.now() < idle->opened + kReuseConnectionFor) {
+        auto answer = co_await call_over(*std::move(idle), hello, deadline);
+        // The witness may have closed the connection, and every question can be repeated.
+        if (answer || world.now() >= deadline) co_return answer;
+    }
+    const runtime::Endpoint socket = half.mirror_at(*half.witness_socket, turn_);
+    SEALANE_CO_TRY(
+        auto stream,
+        co_await connect_to(world, context_.config, socket, half.witness_peer, deadline)
+    );
+    Connection connection{std::move(stream), world.now()};
+    co_return co_await call_over(std::move(connection), std::move(hello), deadline);
+}
+
+Task<Result<Welcome>> WitnessCall::call_over(Connection connection, Hello hello, Instant deadline) {
+    SEALANE_CO_CHECK(co_await write_greeting(*connection.stream, std::move(hello), deadline));
+    SEALANE_CO_TRY(const BufferSlice bytes, co_await read_greeting(*connection.stream, deadline));
+    SEALANE_CO_TRY(const Frame frame, decode_frame(bytes.from(kFrameLengthBytes)));
+    const auto* answer = std::get_if<Welcome>(&frame);
     if (answer == nullptr) co_return fail(ErrorCode::kMalformed, "the first frame is no Welcome");
     if (answer->refusal) co_return fail(ErrorCode::kInvalidRequest, *answer->refusal);
+    if (answer->stays_open) idle_ = std::move(connection);
     co_return *answer;
 }
 

@@ -1,8 +1,10 @@
 #pragma once
-// WitnessCall: how either half of a link asks its witness, with one connection for each question.
+// WitnessCall: how either half of a link asks its witness. It keeps the connection for the next
+// question if the witness allows that, because a TLS handshake costs more than the question.
 
 #include "mirror/link/half_context.hpp"
 
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -24,11 +26,19 @@ class WitnessCall {
     [[nodiscard]] runtime::Task<std::optional<kafka::WitnessAnswer>> ask_for_pair(
         WitnessQuestion question
     );
+    struct Connection {
+        std::unique_ptr<runtime::Stream> stream;
+        Instant opened;
+    };
     [[nodiscard]] runtime::Task<Result<Welcome>> call(WitnessQuestion question);
+    [[nodiscard]] runtime::Task<Result<Welcome>> call_over(
+        Connection connection, Hello hello, Instant deadline
+    );
 
     HalfContext& context_;
     std::string trouble_;
-    std::size_t turn_ = 0;  // among the witness's mirrors
+    std::optional<Connection> idle_;  // no question is unanswered on it
+    std::size_t turn_ = 0;            // among the witness's mirrors
 };
 
 }  // namespace sealane::mirror
