@@ -15,7 +15,7 @@ using runtime::Task;
 
 namespace {
 
-// Roles are taken beside each other: each new epoch costs a sync of a small file.
+// Roles are taken beside each other, because opening a log waits for the disk.
 constexpr std::size_t kParallelChanges = 16;
 
 bool holds(const std::vector<BrokerId>& brokers, BrokerId id) {
@@ -534,17 +534,28 @@ PartitionPtr PartitionTable::find(const TopicPartition& partition) const {
 }
 
 PartitionPtr PartitionTable::find(std::string_view topic, PartitionId partition) const {
-    const auto found = by_name_.find({topic, partition});
-    return found == by_name_.end() ? nullptr : *found->second;
+    const auto found = by_name_.find(topic);
+    const auto index = static_cast<std::size_t>(partition.value);
+    return found == by_name_.end() || index >= found->second.size() ? nullptr
+                                                                    : found->second[index];
 }
 
 void PartitionTable::insert(const TopicPartition& id, PartitionPtr partition) {
-    const auto& [key, held] = *partitions_.insert_or_assign(id, std::move(partition)).first;
-    by_name_.emplace(Name{key.topic, key.partition}, &held);
+    SEALANE_ASSERT(id.partition.value >= 0 && partition != nullptr);
+    std::vector<PartitionPtr>& replicas = by_name_[id.topic];
+    const auto index = static_cast<std::size_t>(id.partition.value);
+    if (index >= replicas.size()) replicas.resize(index + 1);
+    replicas[index] = partition;
+    partitions_.insert_or_assign(id, std::move(partition));
 }
 
 void PartitionTable::erase(const TopicPartition& id) {
-    by_name_.erase({id.topic, id.partition});
+    if (find(id) == nullptr) return;
+    const auto topic = by_name_.find(id.topic);
+    std::vector<PartitionPtr>& replicas = topic->second;
+    replicas[static_cast<std::size_t>(id.partition.value)] = nullptr;
+    while (!replicas.empty() && replicas.back() == nullptr) replicas.pop_back();
+    if (replicas.empty()) by_name_.erase(topic);
     partitions_.erase(id);
 }
 

@@ -183,12 +183,8 @@ class PartitionTable {
     void insert(const TopicPartition& id, PartitionPtr partition);
     void erase(const TopicPartition& id);
 
-    using Name = std::pair<std::string_view, PartitionId>;
-    struct NameHash {
-        std::size_t operator()(const Name& name) const noexcept {
-            return std::hash<std::string_view>{}(name.first) +
-                   std::hash<PartitionId>{}(name.second);
-        }
+    struct NameHash : std::hash<std::string_view> {
+        using is_transparent = void;
     };
 
     runtime::World& world_;
@@ -210,8 +206,9 @@ class PartitionTable {
     // Made by settings_for, taken over when the image names the partition.
     std::map<TopicPartition, std::unique_ptr<PartitionStates>> made_states_;
     std::map<TopicPartition, PartitionPtr, std::less<>> partitions_;
-    // Every request looks here, for each of its partitions. Both sides point into partitions_.
-    std::unordered_map<Name, const PartitionPtr*, NameHash> by_name_;
+    // Every request looks here, for each of its partitions. A topic's replicas lie side by side, by
+    // index, so that a scan misses few cache lines. The last of them is never null.
+    std::unordered_map<std::string, std::vector<PartitionPtr>, NameHash, std::equal_to<>> by_name_;
     std::map<TopicPartition, Error, std::less<>> failures_;  // of those whose logs did not open
     std::set<std::string, std::less<>> unfinished_;  // topics that lack space for a partition
     std::vector<PartitionPtr> not_removed_;          // their logs still refer to their states
