@@ -273,12 +273,12 @@ Task<Status> PartitionLog::Inner::save_deferred_epochs() {
     return save_epochs();
 }
 
-// A log that has been idle since the start may stay so, and thousands of them need not replace a
-// file each. Any other one spares its next writer the wait.
+// A log may stay idle, and thousands of them need not replace a file each at a change of leader.
+// After a truncation, the file keeps recovery from taking back what was removed.
 Task<Status> PartitionLog::Inner::note_empty_epochs(bool have_changed) {
-    const bool is_idle = end == opened_end;
-    (is_idle ? epochs_deferred : epochs_dirty) |= have_changed;
-    if (is_idle) co_return Status{};
+    const bool may_wait = cuts == 0 || end == opened_end;
+    (may_wait ? epochs_deferred : epochs_dirty) |= have_changed;
+    if (may_wait) co_return Status{};
     co_return co_await save_epochs();
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// A log that has been idle since the start replaces a file before its first record. A request that
+// A log replaces a file before the first record of a leader epoch. A request that
 // writes to many logs, one after the other, has them all do that side by side when it meets the
 // first such log. A request that meets none pays nothing.
 
