@@ -41,6 +41,7 @@ class Sites:
         sizes = dict.fromkeys(SITES, (brokers, mirrors)) | ({WITNESS: (1, 1)} if witness else {})
         self.brokers = {site: list(itertools.islice(numbers, size)) for site, (size, _) in sizes.items()}
         self.mirrors = {site: list(itertools.islice(numbers, size)) for site, (_, size) in sizes.items()}
+        self.distance = distance
         self.network = Network(self.nodes(*sizes), distance, self.nodes("tokyo"))
         for node in self.network.nodes:
             reader.hosts.add(address(node))
