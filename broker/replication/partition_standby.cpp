@@ -16,7 +16,9 @@ void Partition::set_standby_policy(const StandbyPolicy& policy) {
 }
 
 std::optional<Duration> Partition::confirm(Offset end, LeaderEpoch last_epoch, bool is_repeat) {
-    if (!leads() || end < Offset(0) || end > log_->end_offset()) return std::nullopt;
+    const bool is_withdrawn = end == kNoOffset && standby_.policy().is_synchronous;
+    if (!leads() || (end < Offset(0) && !is_withdrawn) || end > log_->end_offset())
+        return std::nullopt;
     // Equal leader epochs at an offset mean equal records up to it. There is nothing to compare
     // below this log's start, nor if the standby's records have all expired or been deleted.
     const bool can_compare = end > log_start() && last_epoch != kNoLeaderEpoch;

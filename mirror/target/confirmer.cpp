@@ -33,7 +33,26 @@ void Confirmer::on_link(const kafka::MirrorLinksResponse::Link& link) {
     // Every partition is confirmed again from its position. The log may have been truncated.
     if (board_.confirms && (has_changed || link.epoch > board_.link_epoch)) board_.restart_copies();
     // Once a second, this also shows that the standby responds.
-    if (link.state == kafka::kLinkRunning) send();
+    if (link.state != kafka::kLinkRunning) return;
+    if (board_.confirms) withdraw_stopped_copies();
+    send();
+}
+
+// A standby that has returned with other disks confirms each log again. Where it has none that the
+// link can continue, the primary would still count the confirmation of the former disks.
+void Confirmer::withdraw_stopped_copies() {
+    for (const auto& [name, topic] : board_.topics) {
+        const bool is_stopped = topic.cause && topic.cause->cause != Cause::kTopicDeleted;
+        if (board_.is_worker || (!is_stopped && topic.blocker.empty())) continue;
+        for (std::int32_t i = 0; i < topic.source_partitions; ++i)
+            if (is_stopped || !board_.copies.contains({name, PartitionId(i)}))
+                board_.confirmations.offsets.push_back({{topic.id, PartitionId(i)}, kNoOffset});
+    }
+    for (const auto& [key, carried] : board_.copies)
+        if (carried.copy.cause() && carried.copy.cause()->cause == Cause::kDiverged)
+            board_.confirmations.offsets.push_back(
+                {{carried.origin.topic_id, key.second}, kNoOffset}
+            );
 }
 
 void Confirmer::send() {

@@ -22,6 +22,7 @@ class Confirmer {
  private:
     [[nodiscard]] runtime::Task<void> confirm_loop(runtime::TaskGroup& session);
     [[nodiscard]] runtime::Task<void> record_loop(runtime::TaskGroup& session);
+    void withdraw_stopped_copies();
     void send();
 
     LinkBoard& board_;

@@ -46,6 +46,7 @@ struct CarriedTopic {
     bool may_lose_records = false;         // its retention may be shorter than the link asks for
     bool is_new = false;   // this process has created it, and has not applied all settings yet
     LastingError failure;  // of `trouble`
+    std::int32_t source_partitions = 0;  // also of a topic that has never been ready
 };
 
 struct CarriedPartition {

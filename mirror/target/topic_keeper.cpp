@@ -139,6 +139,9 @@ Task<void> TopicKeeper::follow_once(bool report_is_new) {
     find_direction(*told_);  // with the topics that were just pinned
     co_await report_standby();
     co_await fit_targets(told, compare);
+    for (const Topics::Topic& topic : told.topics)
+        if (const auto carried = board_.topics.find(topic.name); carried != board_.topics.end())
+            carried->second.source_partitions = topic.partition_count;
     for (auto& [key, carried] : board_.copies) carried.copy.try_again(board_.world().now());
     board_.look_at_all();
 }

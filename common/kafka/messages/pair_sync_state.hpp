@@ -98,7 +98,8 @@ struct SyncPartition {
     friend auto operator<=>(const SyncPartition&, const SyncPartition&) = default;
 };
 
-// Every in-sync replica of the standby has the partition's records below `end`.
+// Every in-sync replica of the standby has the partition's records below `end`. With kNoOffset,
+// the standby withdraws what it has confirmed.
 struct Confirmation {
     SyncPartition of;
     Offset end{};
