@@ -22,6 +22,8 @@ constexpr std::int64_t kLeasesInFlight = 2;
 // More than a replaced primary can have added to its mark, and less than a promotion or a waiver
 // adds.
 constexpr std::int64_t kMarksOfSuccessor = 1'000;
+// A call that a standby made before it took over may arrive this long after the grant.
+constexpr std::int64_t kLateCallMs = 5'000;
 
 WitnessRecord::Link& witnessed_link(WitnessRecord& record, const std::string& link) {
     const auto found = std::ranges::find(record.links, link, &WitnessRecord::Link::name);
@@ -66,6 +68,20 @@ bool is_in_sync_for(
 
 bool is_from_snapshot(const WitnessRecord::Link& link, const kafka::StandbyMemory& standby) {
     return standby.leases_given < link.leases_given - kLeasesInFlight;
+}
+
+// The standby would take an epoch that it has taken before, so it has started from a snapshot. An
+// automatic grant is repeated instead, because the standby may not have received it.
+bool has_forgotten_takeover(
+    const WitnessRecord::Link& link, const kafka::StandbyClaim& claim, WallTime now
+) {
+    const kafka::StandbyClaim& granted = link.grant.claim;
+    if (link.note.mark == 0 || claim.standby_id != link.standby_id ||
+        now.ms - link.granted_ms < kLateCallMs)
+        return false;
+    return claim.authority_epoch < granted.authority_epoch ||
+           (claim.authority_epoch == granted.authority_epoch && !link.grant.automatic &&
+            link.note.authority_epoch < granted.authority_epoch);
 }
 
 kafka::PairHold bounded_hold(kafka::PairHold hold) {
@@ -180,6 +196,7 @@ Result<WitnessDecision> PairWitness::grant(
 ) const {
     SEALANE_TRY(Records claimed, record_claim(image_, link, granted.claim.authority_epoch));
     WitnessRecord::Link& known = witnessed_link(record, link);
+    if (known.grant.claim != granted.claim) known.granted_ms = now_.ms;
     known.grant = granted;
     // An abandoned cluster may repeat its claim after the source has continued in a later epoch.
     if (known.note.authority_epoch < granted.claim.authority_epoch &&
@@ -202,10 +219,12 @@ Result<WitnessDecision> PairWitness::claim_if_in_sync(
     const bool is_rebuilt = known.standby_id != 0 && known.standby_id != claim.standby_id;
     // If the primary was rebuilt earlier, neither cluster remembers the link's epochs. The standby
     // that made the recorded claim no longer exists, so the link may begin again.
+    const bool has_forgotten = has_forgotten_takeover(known, claim, now_);
     const bool begins_again =
-        is_rebuilt && claim.standby_id > known.standby_id &&
-        claim.authority_epoch <=
-            std::max(known.note.authority_epoch, witnessed_claim(image_, link));
+        has_forgotten || (is_rebuilt && claim.standby_id > known.standby_id &&
+                          claim.authority_epoch <=
+                              std::max(known.note.authority_epoch, witnessed_claim(image_, link)));
+    if (has_forgotten) mark_out_of_sync(known, "the standby has started from a snapshot", now_);
     if (begins_again) {
         // A source that has not taken over since lacks what its successor acknowledged.
         if (known.note.mark > 0 && known.grant.claim.authority_epoch > known.note.authority_epoch) {

@@ -6,6 +6,6 @@
 namespace sealane::failover {
 
 inline constexpr std::string_view kLostSuccessor =
-    "the standby had taken over, and has returned with empty disks";
+    "the standby had taken over, and has returned with empty or older disks";
 
 }  // namespace sealane::failover

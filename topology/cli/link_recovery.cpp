@@ -368,6 +368,8 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
     SEALANE_CO_CHECK(
         co_await check_may_continue_alone(session.pool, session.link, session.deadline())
     );
+    SEALANE_CO_CHECK(co_await check_is_not_replaced(session.pool, session.link, session.deadline())
+    );
     if (is_pair)
         note(
             from + " will stop waiting for " + to + " until that has caught up again.\nIf " + from +

@@ -71,8 +71,7 @@ std::string stopped_by_topics(
         } else if (status.kept && link.kind == LinkKind::kAggregate) {
             return bound.source_topic +
                    ": recreated at the source with a new topic id; to replicate it, save the "
-                   "records "
-                   "of the old copy and delete it: " +
+                   "records of the old copy and delete it: " +
                    remedy_text(
                        status, {"topic delete", {bound.target_topic}, {{"cluster", link.to.value}}}
                    );

@@ -1,6 +1,8 @@
 #include "topology/links/pair_hold.hpp"
 
+#include "common/failover/lost_successor.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
 #include "topology/base/suggested_command.hpp"
 
@@ -9,6 +11,8 @@ namespace sealane::topology {
 using runtime::Task;
 
 namespace {
+
+constexpr Duration kAskWitnessTimeout = 2s;
 
 std::string abandon_advice(const Link& link) {
     const SuggestedCommand abandon{
@@ -70,7 +74,6 @@ Task<Status> resume_pair(ClusterPool& pool, const Pair& pair, Instant deadline) 
 }
 
 Task<bool> has_unheard_takeover(ClusterPool& pool, const Link& link, Instant deadline) {
-    constexpr Duration kAskWitnessTimeout = 2s;
     const Pair* const pair = pool.topology().find_pair(link.pair);
     const auto source = pool.get(link.from.value);
     if (pair == nullptr || !source || pool.silent(link.from.value) != nullptr) co_return false;
@@ -100,6 +103,47 @@ std::string unheard_takeover_text(const Link& link) {
            " and its mirrors. If they run but a disk there has stalled or failed, repair it and "
            "restart its broker, which completes the failover. " +
            abandon_advice(link);
+}
+
+bool has_lost_successor(
+    const kafka::WitnessAnswer& witness, const Link& link, const kafka::SyncState& source
+) {
+    const kafka::WitnessRecord::Link* const known = witness.record.find(link.name.value);
+    return known != nullptr && known->note.reason == failover::kLostSuccessor &&
+           source.is_behind(known->note.mark);
+}
+
+std::string lost_successor_text(const Link& link) {
+    return link.to.value + " had taken over and has returned with empty or older disks, so " +
+           link.from.value + " is outdated and serves no clients. Start " + link.to.value +
+           " with its latest disks. If they are gone, and you accept losing all that clients wrote "
+           "to it, "
+           "run: " +
+           SuggestedCommand{"pair waive", {link.pair}}.text();
+}
+
+Task<Status> check_source_is_current(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Pair* const pair = pool.topology().find_pair(link.pair);
+    const auto source = pool.get(link.from.value);
+    if (pair == nullptr || !source || pool.silent(link.from.value) != nullptr) co_return Status{};
+    const Instant soon = std::min(deadline, pool.world().now() + kAskWitnessTimeout);
+    const auto described =
+        co_await (*source)->send_any(kafka::DescribePairRequest{link.pair}, soon);
+    if (!described) co_return Status{};
+    const kafka::SyncState& state = described->sync.state;
+    const auto witness = co_await ask_pair_witness(
+        pool, *pair, client::lease_order(link.name.value, kafka::kWitnessDescribe), soon
+    );
+    if (witness && has_lost_successor(*witness, link, state))
+        co_return fail(ErrorCode::kPolicyViolation, lost_successor_text(link));
+    if (!state.is_restored()) co_return Status{};
+    co_return fail(
+        ErrorCode::kPolicyViolation,
+        link.from.value +
+            " lacks data that it or its successor had, so a switchover would hide a "
+            "loss. Nothing was changed; see: " +
+            SuggestedCommand{"pair status"}.text()
+    );
 }
 
 std::string offline_log_advice(const Link& link) {

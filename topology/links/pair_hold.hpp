@@ -2,6 +2,7 @@
 // The operator's requests to a pair's witness, and the advice for a failover that is stuck.
 
 #include "common/kafka/messages/mirror_lease.hpp"
+#include "common/kafka/messages/pair_sync_state.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/links/cluster_pool.hpp"
 
@@ -28,6 +29,15 @@ namespace sealane::topology {
 );
 // What an operator can do in that case.
 [[nodiscard]] std::string unheard_takeover_text(const Link& link);
+// Whether the target had taken over from the source and has lost that, with its disks.
+[[nodiscard]] bool has_lost_successor(
+    const kafka::WitnessAnswer& witness, const Link& link, const kafka::SyncState& source
+);
+[[nodiscard]] std::string lost_successor_text(const Link& link);
+// Refuses a pair's primary that is behind what another site has seen of it.
+[[nodiscard]] runtime::Task<Status> check_source_is_current(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
 // The command that fails over to the link's target.
 [[nodiscard]] SuggestedCommand failover_command(const Link& link);
 // How to fail over to the link's target if its witness cannot consent. It continues "If ..., ".

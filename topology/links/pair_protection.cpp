@@ -208,7 +208,8 @@ class ProtectionJudge {
         if (!report.obstacle.empty()) return "at " + standby_ + ", " + report.obstacle;
         if (!report.hears_witness())
             return "no mirror of " + standby_ + " reaches witness " + pair_.witness->value +
-                   ", or the witness cannot commit; see: " +
+                   ", or the witness cannot commit; check that the mirrors of " + standby_ +
+                   " and " + pair_.witness->value + " run, and see: " +
                    SuggestedCommand{"cluster health", {}, {{"cluster", pair_.witness->value}}}.text(
                    );
         switch (witness()->verdict) {

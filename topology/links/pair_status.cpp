@@ -3,7 +3,6 @@
 #include "common/client/admin.hpp"
 #include "common/client/admin_cluster.hpp"
 #include "common/config/name_scope.hpp"
-#include "common/failover/lost_successor.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
@@ -72,24 +71,6 @@ PairStatus without_primary(const Pair& pair, std::string why) {
     status.problems.push_back(std::move(why));
     status.risks.emplace_back("the pair has no primary");
     return status;
-}
-
-// Returns an empty text unless the primary was replaced by a cluster that has lost its disks since.
-std::string lost_successor_advice(
-    const Pair& pair, const PairStatus& status, const PairFacts& facts
-) {
-    const auto* known = facts.witness() == nullptr
-                            ? nullptr
-                            : facts.witness()->record.find(pair.links.at(facts.primary).value);
-    const kafka::SyncState* const state = facts.primary_state();
-    if (known == nullptr || state == nullptr || known->note.reason != failover::kLostSuccessor ||
-        !state->is_behind(known->note.mark))
-        return {};
-    return status.standby + " had taken over and has returned with empty disks, so " +
-           status.primary + " is outdated and serves no clients. Start " + status.standby +
-           " with its disks. If they are gone, and you accept losing all that clients wrote to it, "
-           "run: " +
-           SuggestedCommand{"pair waive", {status.pair}}.text();
 }
 
 std::string switchover_remedy(const Pair& pair, const std::string& standby) {
@@ -463,10 +444,11 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
         co_await check_pair_brokers(pool, pair, side, status, facts, deadline);
     if (pair.witness || !pair.synchronous.include.empty())
         co_await read_failover_facts(pool, pair, facts, deadline);
-    if (std::string advice = lost_successor_advice(pair, status, facts); !advice.empty())
-        co_return without_primary(pair, std::move(advice));
-    std::vector links{pool.topology().find_link(pair.links.at(direction.primary).value)};
-    auto asked = co_await ask_links(pool, std::move(links), deadline);
+    const Link& outward = *pool.topology().find_link(pair.links.at(direction.primary).value);
+    if (facts.witness() != nullptr && facts.primary_state() != nullptr &&
+        has_lost_successor(*facts.witness(), outward, *facts.primary_state()))
+        co_return without_primary(pair, lost_successor_text(outward));
+    auto asked = co_await ask_links(pool, std::vector(1, &outward), deadline);
     status.link = std::move(asked.front());
     if (facts.at_standby && !status.link->rests &&
         status.link->remedy == SuggestedCommand{"pair rejoin", {status.pair}})

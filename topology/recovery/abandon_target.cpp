@@ -165,6 +165,20 @@ Task<Result<AbandonPlan>> plan_abandon_target(
         co_return plan;
     }
     plan.target_is_lost = co_await is_lost(pool, link, deadline);
+    if (!plan.target_is_lost && !link.has_kafka()) {
+        const auto state = co_await link_state(pool, link, deadline);
+        plan.target_has_forgotten =
+            state && !state->is_taken() && state->authority_epoch < fence->authority_epoch;
+    }
+    if (plan.target_has_forgotten && !options.force)
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            link.to.value +
+                " had taken over and has returned with empty or older disks. Start it "
+                "with its latest disks. If they are gone, and you accept losing all that clients "
+                "wrote to it, run: " +
+                link_command("failover", name, " --force")
+        );
     if (!plan.target_is_lost && !options.force)
         co_return fail(
             ErrorCode::kInvalidRequest,
@@ -174,7 +188,8 @@ Task<Result<AbandonPlan>> plan_abandon_target(
                 "\nTo give up what it has got since it took over: " +
                 link_command("failover", name, " --force")
         );
-    SEALANE_CO_CHECK(check_target_is_off(link, options.other_side_is_off));
+    if (!plan.target_has_forgotten)
+        SEALANE_CO_CHECK(check_target_is_off(link, options.other_side_is_off));
     plan.records_kept = co_await records_kept(pool, link, *fence, deadline);
     co_return plan;
 }
@@ -194,6 +209,7 @@ Task<Result<FenceOutcome>> run_abandon_target(
     if (plan.unheard_epoch > 0) SEALANE_CO_CHECK(co_await assume_takeover(pool, plan, deadline));
     SEALANE_CO_CHECK(co_await take_back(pool, link, true, deadline));
     if (plan.target_is_lost) co_return FenceOutcome{false, unfenced_text(pool, target)};
+    if (plan.target_has_forgotten) co_return co_await fence_of_target(pool, link, deadline);
     const auto fence = co_await fence_of(pool, link, deadline);
     if (!fence || !*fence) co_return FenceOutcome{false, target + " is not fenced yet"};
     kafka::AlterMirrorLinkRequest close;

@@ -17,6 +17,7 @@ struct AbandonPlan {
     Link link;             // whose target is abandoned
     bool is_done = false;  // the source is the primary already
     bool target_is_lost = false;
+    bool target_has_forgotten = false;  // it runs, with disks from before its takeover or none
     // The source is not fenced, but the lost target may have taken over in this authority epoch
     // while the source was away. 0: there is no such epoch that the source could pass.
     std::int32_t unheard_epoch = 0;

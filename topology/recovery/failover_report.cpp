@@ -117,6 +117,7 @@ std::string abandon_text(const AbandonPlan& plan) {
     if (plan.records_kept)
         text +=
             ", with " + count_text(*plan.records_kept) + " records that " + target + " never got";
+    if (plan.target_has_forgotten) return text + ".\n";
     return text + ".\nLost records stay on the disks of " + target +
            ", and can be salvaged when it is back.\n";
 }

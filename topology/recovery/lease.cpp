@@ -48,6 +48,22 @@ Task<Status> check_may_continue_alone(ClusterPool& pool, const Link& link, Insta
     co_return Status{};
 }
 
+Task<Status> check_is_not_replaced(ClusterPool& pool, const Link& link, Instant deadline) {
+    if (link.pair.empty()) co_return Status{};
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    kafka::MirrorLinksRequest request;
+    request.link_name = link.name.value;
+    SEALANE_CO_TRY(const auto links, co_await source->send_any(std::move(request), deadline));
+    if (links.fences.empty() || links.fences.front().planned || links.fences.front().topics.empty())
+        co_return Status{};
+    co_return fail(
+        ErrorCode::kPolicyViolation,
+        link.from.value + " is fenced since " + link.to.value +
+            " took over, and a waiver does not lift that. To make it the primary again, run: " +
+            SuggestedCommand{"pair failover", {link.pair, link.from.value}}.text()
+    );
+}
+
 Task<Status> waive_lease(ClusterPool& pool, const Link& link, Instant deadline) {
     if (!link.lease && link.pair.empty()) co_return Status{};
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));

@@ -79,7 +79,7 @@ class StandbyComparison {
                         plan_.back.from.value,
                         " has lost ",
                         name,
-                        ". Nothing was changed; see: ",
+                        ". Nothing was changed. First resolve what the status says of that topic: ",
                         SuggestedCommand{"pair status"}.text()
                     )
                 );

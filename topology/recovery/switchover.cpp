@@ -362,6 +362,7 @@ Task<Result<SwitchoverPlan>> plan_switchover(
         co_return plan;
     }
     if (plan.has_begun) co_return plan;
+    SEALANE_CO_CHECK(co_await check_source_is_current(pool, link, deadline));
     const Status close = co_await check_close(pool, link, deadline);
     if (!close && pool.silent(link.from.value) != nullptr) co_return fail(close.error());
     SEALANE_CO_CHECK(co_await check_logs_are_online(pool, link, state));

@@ -111,6 +111,7 @@ struct WitnessRecord {
         std::int64_t standby_id = 0;    // as in StandbyClaim; 0: the standby has not called yet
         FailoverGrant grant = {};       // the last one
         std::int64_t leases_given = 0;  // the most that this standby's StandbyMemory has shown
+        std::int64_t granted_ms = 0;    // when `grant` was first made; 0: by an earlier version
         static void fields(auto& io, auto& m) {
             io.field("Name", m.name, Since{0});
             io.field("Note", m.note, Since{0});
@@ -118,6 +119,7 @@ struct WitnessRecord {
             io.field("StandbyId", m.standby_id, Since{0});
             io.field("Grant", m.grant, Since{0});
             io.field("LeasesGiven", m.leases_given, Since{0}, Tagged{0});
+            io.field("GrantedMs", m.granted_ms, Since{0}, Tagged{1});
         }
         friend bool operator==(const Link&, const Link&) = default;
     };

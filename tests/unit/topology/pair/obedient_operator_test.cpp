@@ -5,6 +5,7 @@
 //    change of a topic, and offset.
 // B  A record leaves the topic only if the product has said so, and is in the salvage then.
 // C  Once the faults end, the advice leads to a protected pair.
+// D  The status does not name a stopped cluster as the primary after the other has taken writes.
 //
 // SEALANE_OPERATOR_SEEDS=FIRST-LAST runs other seeds.
 
@@ -40,6 +41,7 @@ class ObedientOperator {
             if (draw(3) != 0) co_await follow_advice(status);
         }
         sites_.heal();
+        replaced_.clear();
         for (const std::string& site : std::exchange(down_, {}))
             co_await sites_.apply(site, &SiteProcess::start);
         note("the faults end");
@@ -90,6 +92,7 @@ class ObedientOperator {
         PairStatus status = co_await sites_.status();
         note("  primary " + status.primary + "; " + status.if_lost.text);
         if (status.last_failover && !status.last_failover->lossless) was_warned_ = true;
+        EXPECT_FALSE(replaced_.contains(status.primary)) << story_;
         co_return status;
     }
 
@@ -107,6 +110,7 @@ class ObedientOperator {
             }
             if (!is_written) continue;
             acknowledged_.insert(text);
+            if (down_.contains(other(site))) replaced_.insert(other(site));
             note("acknowledged: " + text);
             co_await change(site);
         }
@@ -168,6 +172,7 @@ class ObedientOperator {
         const std::int64_t kind = draw(6);
         if (down_.erase(site) > 0) {
             note("start " + site);
+            replaced_.erase(site);
             co_await sites_.apply(site, &SiteProcess::start);
         } else if (kind == 0) {
             note("cut " + site + " from " + other(site));
@@ -321,6 +326,7 @@ class ObedientOperator {
     ThreeSites& sites_;
     ClusterPool& pool_;
     std::set<std::string> down_;
+    std::set<std::string> replaced_;  // the other cluster has acknowledged a write since it stopped
     std::set<std::string> acknowledged_;
     std::vector<Change> changes_;
     int writes_ = 0;

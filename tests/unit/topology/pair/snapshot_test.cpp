@@ -17,6 +17,15 @@ namespace {
 
 using ::testing::HasSubstr;
 
+constexpr const char* kStartTokyo = "Start tokyo with its latest disks";
+
+Task<void> fail_over_by_hand(ThreeSites& sites, std::string name, FailoverOptions options = {}) {
+    const Link& link = *sites.topology.find_link(name);
+    co_await sites.pool->call({"korea", "tokyo"}, sites.soon());
+    const auto plan = must(co_await plan_failover(*sites.pool, link, options, sites.soon()));
+    must(co_await run_failover(*sites.pool, plan, sites.soon() + 30s));
+}
+
 Task<void> switch_over_link(ThreeSites& sites, std::string name) {
     const Link& link = *sites.topology.find_link(name);
     const auto plan = must(co_await plan_switchover(*sites.pool, link, sites.soon()));
@@ -346,10 +355,10 @@ TEST(EmptyNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
                 co_await sites.apply(hosts, &SiteProcess::start);
             co_await reconnect(sites);
             EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "outdated", kOrders, 30s));
-            EXPECT_THAT(
-                pair_status_text({co_await sites.status()}), HasSubstr("Start tokyo with its disks")
-            );
+            EXPECT_THAT(pair_status_text({co_await sites.status()}), HasSubstr(kStartTokyo));
             const Link& link = *sites.topology.find_link("korea->tokyo");
+            const auto plan = co_await plan_switchover(*sites.pool, link, sites.soon());
+            EXPECT_THAT(plan ? "" : plan.error().detail(), HasSubstr(kStartTokyo));
             if (has_disks) {
                 co_await restore_broker(sites, "tokyo-1", unmounted);
                 co_await rejoin_as_advised(sites, link);
@@ -372,6 +381,100 @@ TEST(EmptyNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
             );
         });
     }
+}
+
+TEST(EmptyNewPrimary, IsGivenUpWhileItRunsIfTheOldOneIsFenced) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await hold_pair(*sites.pool, sites.pair(), "alice", "", sites.soon()));
+        co_await fail_over_by_hand(sites, "korea->tokyo", {.force = true});
+        co_await rebuild_brokers(sites, "tokyo");
+        co_await reconnect(sites);
+        co_await sites.sleep(10s);
+        const Link& moved = *sites.topology.find_link("korea->tokyo");
+        EXPECT_FALSE(co_await check_is_not_replaced(*sites.pool, moved, sites.soon()));
+        const Link& back = *sites.topology.find_link("tokyo->korea");
+        const auto plan = co_await plan_failover(*sites.pool, back, {}, sites.soon());
+        EXPECT_THAT(plan ? "" : plan.error().detail(), HasSubstr("empty or older disks"));
+        co_await fail_over_by_hand(sites, "tokyo->korea", {.force = true});
+        co_await await_sync_from(sites, "korea");
+    });
+}
+
+TEST(RestoredNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await hold_pair(*sites.pool, sites.pair(), "alice", "", sites.soon()));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk("tokyo-1"), snapshot, "/var");
+        co_await fail_over_by_hand(sites, "korea->tokyo");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "later"));
+        co_await restore_site(sites, "tokyo", snapshot);
+        co_await sites.sleep(5s);
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await reconnect(sites);
+        EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "outdated", kOrders, 30s));
+        EXPECT_THAT(pair_status_text({co_await sites.status()}), HasSubstr(kStartTokyo));
+        const Link& link = *sites.topology.find_link("korea->tokyo");
+        must(co_await check_may_continue_alone(*sites.pool, link, sites.soon()));
+        must(co_await waive_lease(*sites.pool, link, sites.soon()));
+        must(co_await resume_pair(*sites.pool, sites.pair(), sites.soon()));
+        co_await sites.becomes_protected("korea");
+    });
+}
+
+TEST(RestoredPair, IsProtectedAgainAlthoughTheWitnessKnowsLaterEpochs) {
+    for (const int failbacks : {1, 2}) {
+        ThreeSites().play([failbacks](ThreeSites& sites) -> Task<void> {
+            std::map<std::string, simulation::Disk> snapshots;
+            for (const char* host : {"korea-1", "tokyo-1"})
+                copy_disk_tree(sites.disk(host), snapshots[host], "/var");
+            for (int i = 0; i < failbacks; ++i) {
+                co_await switch_over_link(sites, "korea->tokyo");
+                co_await switch_over_link(sites, "tokyo->korea");
+            }
+            for (const char* site : {"korea", "tokyo"})
+                co_await sites.apply(site, &SiteProcess::crash);
+            for (auto& [host, snapshot] : snapshots) co_await restore_broker(sites, host, snapshot);
+            for (const char* hosts : {"korea-m", "tokyo-m"})
+                co_await sites.apply(hosts, &SiteProcess::start);
+            co_await reconnect(sites);
+            co_await sites.sleep(20s);
+            co_await fail_over_by_hand(sites, "korea->tokyo", {.force = true});
+            const Link& moved = *sites.topology.find_link("korea->tokyo");
+            const auto plan = must(co_await plan_rejoin(*sites.pool, moved, sites.soon()));
+            must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
+            co_await sites.becomes_protected("tokyo");
+            co_await switch_over_link(sites, "tokyo->korea");
+        });
+    }
+}
+
+Task<void> rebuild_pair(ThreeSites& sites) {
+    for (const std::string site : {"korea", "tokyo"}) {
+        co_await sites.apply(site, &SiteProcess::crash);
+        sites.disk(site + "-1").wipe();
+    }
+    for (const char* site : {"korea", "tokyo"}) co_await sites.apply(site, &SiteProcess::start);
+    co_await reconnect(sites);
+    co_await await_sync_from(sites, "korea");
+}
+
+TEST(RestoredStandby, WithOtherCoordinatorLogsIsNotInSync) {
+    ThreeSites sites;
+    sites.topology.clusters[0].cluster_id = Text{"AAAAAAAAAAAAAAAAAAAA1A", {}};
+    sites.topology.clusters[1].cluster_id = Text{"AAAAAAAAAAAAAAAAAAAA2A", {}};
+    sites.play([&sites](ThreeSites&) -> Task<void> {
+        co_await rebuild_pair(sites);
+        simulation::Disk unmounted;
+        copy_disk_tree(sites.disk("tokyo-1"), unmounted, "/var");
+        co_await rebuild_pair(sites);
+        co_await restore_site(sites, "tokyo", unmounted);
+        co_await sites.sleep(20s);
+        const PairStatus status = co_await sites.status();
+        EXPECT_NE(status.sync.state, SyncHealth::kInSync) << pair_status_text({status});
+        EXPECT_NE(status.if_lost.loss, Loss::kAsynchronousTopics);
+        EXPECT_NE(status.if_lost.loss, Loss::kNothing);
+    });
 }
 
 TEST(OfflineLog, StopsASwitchoverBeforeThePrimaryIsFenced) {
