@@ -326,6 +326,8 @@ Task<Result<FoundPoint>> replay_generation(
     co_return found;
 }
 
+}  // namespace
+
 bool shares_topic(const RestorePoint& earlier, const RestorePoint& later) {
     return std::ranges::any_of(later.topics, [&earlier](const auto& entry) {
         const auto has_it = [&entry](const std::map<std::string, SavedTopic>& topics) {
@@ -335,8 +337,6 @@ bool shares_topic(const RestorePoint& earlier, const RestorePoint& later) {
         return has_it(earlier.topics) || has_it(earlier.copies);
     });
 }
-
-}  // namespace
 
 std::string MissingRecords::text() const {
     return concat(

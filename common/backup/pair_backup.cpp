@@ -89,7 +89,23 @@ Task<Result<std::optional<LastPrimaryPoint>>> last_primary_point(
     co_return LastPrimaryPoint{{cluster, *std::move(found), std::nullopt}, is_still_primary};
 }
 
-LastPrimaryPoint choose_primary(std::vector<LastPrimaryPoint> candidates) {
+// Whether all topics of `later` are younger than the other cluster's last point. Then the pair was
+// rebuilt after the loss of both clusters, and its epochs have begun again.
+Task<Result<bool>> was_rebuilt_since(
+    Archive& own, const RestorePoint& other, const RestorePoint& later
+) {
+    const auto has_records = [](const auto& entry) { return offsets_written(entry.second) > 0; };
+    if (std::ranges::none_of(later.topics, has_records) || shares_topic(other, later))
+        co_return false;
+    const auto then = co_await find_point(own, other.time, LostManifests::kAccept);
+    if (!then && then.error().code() == ErrorCode::kNotFound) co_return true;
+    if (!then) co_return fail(then.error());
+    co_return !shares_topic(then->point, later);
+}
+
+Task<Result<LastPrimaryPoint>> choose_primary(
+    std::array<NamedArchive, 2> archives, std::vector<LastPrimaryPoint> candidates
+) {
     if (candidates.back().point.found.point.time < candidates.front().point.found.point.time)
         std::swap(candidates.front(), candidates.back());
     LastPrimaryPoint& earlier = candidates.front();
@@ -99,9 +115,14 @@ LastPrimaryPoint choose_primary(std::vector<LastPrimaryPoint> candidates) {
         earlier.is_still_primary &&
         earlier.point.found.point.pair_epoch > later.found.point.pair_epoch;
     if (!has_replaced_later || SEALANE_MUTANT("backup-follows-old-primary"))
-        return std::move(candidates.back());
+        co_return std::move(candidates.back());
+    const NamedArchive& own = archives.at(later.cluster);
+    const auto is_rebuilt =
+        co_await was_rebuilt_since(*own.archive, earlier.point.found.point, later.found.point);
+    if (!is_rebuilt) co_return fail(is_rebuilt.error().in(own.name));
+    if (*is_rebuilt) co_return std::move(candidates.back());
     earlier.point.diverged_point = later.found.point.time;
-    return std::move(earlier);
+    co_return std::move(earlier);
 }
 
 }  // namespace
@@ -161,7 +182,9 @@ Task<Result<PairPoint>> find_pair_point(
                 only.is_still_primary ? "" : " and add --accept-gaps"
             )
         );
-    LastPrimaryPoint chosen = choose_primary(std::move(candidates));
+    SEALANE_CO_TRY(
+        LastPrimaryPoint chosen, co_await choose_primary(archives, std::move(candidates))
+    );
     FoundPoint& found = chosen.point.found;
     // Either part may be ahead by an interval.
     const WallTime wanted = time.value_or(

@@ -6,6 +6,7 @@ import base64
 import json
 import os
 import shlex
+import shutil
 import time
 import urllib.parse
 
@@ -223,6 +224,21 @@ def test_the_newest_point_is_restored_after_a_rollback_but_not_after_a_rebuild(w
     assert kcat.kcat_produce(live, "orders", ["new"])[0] == 0
     take_point()
     assert "may lack the earlier records of orders" in backup("restore", "--as=second", "--yes", exits=1)
+
+
+def test_a_store_with_the_backups_of_a_cluster_and_a_pair_is_not_read_by_guessing(workspace):
+    live, lines = broker_with_orders(workspace, 'super.users: ["User:ANONYMOUS"]\n')
+    folder = workspace.path("vault")
+    backup = Backup(workspace, {"url": str(folder)}, live)
+    backup.start().stop()
+    shutil.copytree(folder / "log", folder / "cluster-1/log")
+    assert "--layout=pair" in backup("list")
+    restore = ["backup", "restore", str(folder), f"--key-file={workspace.path('vault.key')}", "--as=copy", "--yes", "-b", live]
+    code, output = workspace.sealane(*restore)
+    assert code != 0
+    assert "--layout=cluster" in output
+    workspace.must(*restore, "--layout=cluster")
+    assert kcat.values(live, "copy") == lines
 
 
 def test_a_damaged_generation_does_not_replace_an_intact_one(workspace):

@@ -286,21 +286,6 @@ Task<Result<ExitCode>> list_backup(const CommandContext& context, const OpenBack
     co_return exit_code_of_archive(report);
 }
 
-// A part that has lost its last manifests is intact by itself. Only the other part shows the loss.
-Task<Status> check_newest_pair_point(const OpenBackups& backups) {
-    const auto named = [&backups](std::size_t part) {
-        return backup::NamedArchive{backups.at(part).store.name, backups.at(part).archive.get()};
-    };
-    SEALANE_CO_TRY(
-        const auto newest, co_await backup::find_pair_point({named(0), named(1)}, std::nullopt)
-    );
-    if (newest.found.later_records.empty()) co_return Status{};
-    std::string text = "the newest restore point is incomplete; check the primary's backup link";
-    for (const backup::MissingRecords& missing : newest.found.later_records)
-        text += "\nmissing: " + printable(missing.text());
-    co_return fail(ErrorCode::kCorrupt, std::move(text));
-}
-
 Status check_no_offline_partitions(const backup::RestorePoint& newest) {
     std::string missing;
     for (const auto& [name, topic] : newest.topics)
@@ -320,6 +305,22 @@ Status check_no_offline_partitions(const backup::RestorePoint& newest) {
         ErrorCode::kCorrupt,
         "the newest restore point is incomplete; `sealane link status` says why" + missing
     );
+}
+
+// A part that has lost its last manifests is intact by itself. Only the other part shows the loss.
+Task<Status> check_newest_pair_point(const OpenBackups& backups) {
+    const auto named = [&backups](std::size_t part) {
+        return backup::NamedArchive{backups.at(part).store.name, backups.at(part).archive.get()};
+    };
+    SEALANE_CO_TRY(
+        const auto newest, co_await backup::find_pair_point({named(0), named(1)}, std::nullopt)
+    );
+    if (newest.found.later_records.empty())
+        co_return check_no_offline_partitions(newest.found.point);
+    std::string text = "the newest restore point is incomplete; check the primary's backup link";
+    for (const backup::MissingRecords& missing : newest.found.later_records)
+        text += "\nmissing: " + printable(missing.text());
+    co_return fail(ErrorCode::kCorrupt, std::move(text));
 }
 
 Task<Result<ExitCode>> verify_backup(const CommandContext& context, const OpenBackups& backups) {
@@ -363,7 +364,8 @@ Task<Result<ExitCode>> verify_backup(const CommandContext& context, const OpenBa
         co_return fail(
             ErrorCode::kNotFound, "no restore point has a topic; check the link's `topics`"
         );
-    if (code == ExitCode::kOk) SEALANE_CO_CHECK(check_no_offline_partitions(newest));
+    if (code == ExitCode::kOk && backups.size() == 1)
+        SEALANE_CO_CHECK(check_no_offline_partitions(newest));
     if (code == ExitCode::kOk && backups.size() == 2)
         SEALANE_CO_CHECK(co_await check_newest_pair_point(backups));
     co_return code;

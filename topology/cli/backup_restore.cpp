@@ -7,6 +7,7 @@
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
+#include "common/kafka/messages/mirror_restore.hpp"
 #include "topology/backup/record_checks.hpp"
 #include "topology/cli/backup_store.hpp"
 #include "topology/cli/cluster_session.hpp"
@@ -450,6 +451,13 @@ Task<Result<ExitCode>> report_failed_restore(
     }
     if (code == ErrorCode::kOffsetOutOfRange && plan.choice.has_new_offsets)
         co_return cannot_resume(pinned, error.detail());
+    if (code == ErrorCode::kPolicyViolation && error.detail().contains(kafka::kUnfinishedRestore))
+        co_return fail(
+            code,
+            "a topic is left from an unfinished restore that differs in --new-offsets. Rerun that "
+            "one, or first run: " +
+                pinned.command_line() + " --abort"
+        );
     if (code != ErrorCode::kAlreadyExists && code != ErrorCode::kTopicAlreadyExists &&
         code != ErrorCode::kNonEmptyGroup)
         note(

@@ -41,21 +41,80 @@ Result<ChosenStore> store_of_topology(const Invocation& invocation, const std::s
     return chosen;
 }
 
-// A store that is named by its URL shows by its folders whether it is that of a pair.
-Task<Result<OpenBackups>> open_backups(
-    runtime::World& world, ChosenStore chosen, Duration retry_for
+enum class StoreLayout : std::uint8_t { kCluster, kPair };
+
+// A store has both layouts once its link's source has changed between a cluster and a pair.
+Task<Result<bool>> holds_layout(
+    runtime::World& world, config::StoreAccess access, StoreLayout layout, Duration retry_for
 ) {
-    OpenBackups backups;
-    if (!chosen.link) {
-        SEALANE_CO_TRY(const auto whole, store::open_store(world, chosen.access, retry_for));
-        const auto is_pair = co_await backup::holds_pair_backup(*whole);
-        whole->stop();
-        SEALANE_CO_CHECK(is_pair);
-        for (std::size_t i = 0; *is_pair && i < 2; ++i) {
+    SEALANE_CO_TRY(const auto whole, store::open_store(world, access, retry_for));
+    Result<bool> holds = false;
+    if (layout == StoreLayout::kPair) {
+        holds = co_await backup::holds_pair_backup(*whole);
+    } else {
+        const auto manifests = co_await whole->list("log/");
+        holds = manifests ? Result<bool>(!manifests->empty()) : fail(manifests.error());
+    }
+    whole->stop();
+    co_return holds;
+}
+
+Task<Result<StoreLayout>> choose_layout(
+    const CommandContext& context, const ChosenStore& chosen, Duration retry_for
+) {
+    using enum StoreLayout;
+    if (context.invocation.has("layout")) {
+        const std::string wanted = context.invocation.text("layout");
+        if (wanted == "cluster" || wanted == "pair") co_return wanted == "pair" ? kPair : kCluster;
+        co_return fail(ErrorCode::kBadConfig, "--layout is cluster or pair, not '" + wanted + "'");
+    }
+    if (chosen.link) {
+        const bool is_pair = !chosen.parts.empty();
+        // The command itself reports a store that cannot be read.
+        const auto has_other = co_await holds_layout(
+            context.world, chosen.access, is_pair ? kCluster : kPair, Duration(0)
+        );
+        if (has_other.value_or(false))
+            note(concat(
+                "warning: ",
+                chosen.name,
+                " also holds the backup of a ",
+                is_pair ? "single cluster" : "pair",
+                ", which no link continues or expires; to read that one, add --layout=",
+                is_pair ? "cluster" : "pair"
+            ));
+        co_return is_pair ? kPair : kCluster;
+    }
+    SEALANE_CO_TRY(
+        const bool has_pair, co_await holds_layout(context.world, chosen.access, kPair, retry_for)
+    );
+    if (!has_pair) co_return kCluster;
+    SEALANE_CO_TRY(
+        const bool has_both,
+        co_await holds_layout(context.world, chosen.access, kCluster, retry_for)
+    );
+    if (!has_both) co_return kPair;
+    co_return fail(
+        ErrorCode::kBadConfig,
+        "the store holds the backups of a single cluster and of a pair; choose one with "
+        "--layout=cluster or --layout=pair. With either flag, `sealane backup list` shows its "
+        "points"
+    );
+}
+
+Task<Result<OpenBackups>> open_backups(
+    const CommandContext& context, ChosenStore chosen, Duration retry_for
+) {
+    runtime::World& world = context.world;
+    SEALANE_CO_TRY(const StoreLayout layout, co_await choose_layout(context, chosen, retry_for));
+    if ((layout == StoreLayout::kPair) == chosen.parts.empty()) {
+        chosen = {chosen.name, chosen.access};
+        for (std::size_t i = 0; layout == StoreLayout::kPair && i < 2; ++i) {
             const config::StoreAccess part = config::pair_cluster_store(chosen.access, i);
             chosen.parts.push_back({part.url, part});
         }
     }
+    OpenBackups backups;
     for (const ChosenStore& one : chosen.parts.empty() ? std::vector{chosen} : chosen.parts) {
         SEALANE_CO_TRY(auto archive, backup::Archive::open(world, one.access, retry_for));
         backups.push_back({one, std::move(archive)});
@@ -106,7 +165,8 @@ std::vector<std::string> with_store_access(std::vector<std::string> own) {
          "addressing",
          "store-ca",
          "store-auth",
-         "store-auth-endpoint"}
+         "store-auth-endpoint",
+         "layout"}
     );
     return own;
 }
@@ -115,8 +175,7 @@ Task<ExitCode> with_archive(CommandContext context, ArchiveBody body) {
     const auto chosen = choose_store(context.invocation);
     const auto deadline = command_deadline(context);
     if (!chosen || !deadline) co_return refused(!chosen ? chosen.error() : deadline.error());
-    const auto backups =
-        co_await open_backups(context.world, *chosen, *deadline - context.world.now());
+    const auto backups = co_await open_backups(context, *chosen, *deadline - context.world.now());
     if (!backups) co_return refused(backups.error().in(chosen->name));
     const auto code = co_await body(context, *backups);
     for (const OpenBackup& one : *backups) one.archive->store().stop();

@@ -100,6 +100,7 @@ DEFINE_string(
 DEFINE_string(
     store_auth_endpoint, "", "URL: where --store-auth gets them; default: the provider's"
 );
+DEFINE_string(layout, "", "cluster|pair: which backup to use, if the store holds one of each");
 DEFINE_string(kms_key, "", "KEY: the KMS key with which the bucket encrypts uploads");
 DEFINE_bool(purge, false, "also delete data, keys and logs");
 DEFINE_bool(yes, false, "do not ask for confirmation");
@@ -330,6 +331,7 @@ constexpr std::array kNames = {
     "replace",
     "store_auth",
     "store_auth_endpoint",
+    "layout",
     "kms_key",
     "points",
     "keep",

@@ -403,6 +403,29 @@ TEST(PairBackup, ATimeThatThePrimarysPartLacksIsRefused) {
     });
 }
 
+TEST(PairBackup, FollowsAPairThatWasRebuiltWhileItsLastPrimaryStaysAway) {
+    BackedUpPair p;
+    p.play([&](ListeningPair&) -> Task<void> {
+        co_await p.write("source", kOrders, {"a"});
+        co_await p.backed_up();
+        co_await p.lose_primary();
+        co_await p.write("target", kOrders, {"b"});
+        const WallTime before = co_await p.backed_up();
+        co_await p.stop_mirror();
+        co_await p.set_running(p.bench.broker("target"), false);
+        // Like a rebuilt cluster, it knows of no failover and has only new topics.
+        co_await p.restart("source");
+        client::Admin admin(p.bench.cluster("source"));
+        must(co_await admin.delete_topic("orders", p.soon()));
+        co_await p.bench.create("source", "orders", 1);
+        co_await p.write("source", kOrders, {"new"});
+        const WallTime after = co_await p.backed_up();
+        EXPECT_EQ(co_await p.restore("source", before, "before"), (Texts{"a", "b"}));
+        EXPECT_EQ(co_await p.restore("source", after, "after"), Texts{"new"});
+        EXPECT_FALSE(p.found.diverged_point);
+    });
+}
+
 TEST(PairBackup, PrefersTheNewPrimaryToLaterPointsOfTheOldOne) {
     BackedUpPair p;
     p.play([&](ListeningPair&) -> Task<void> {
