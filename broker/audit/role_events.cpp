@@ -70,7 +70,9 @@ RoleEvent role_event_of(
         case kafka::kLinkReplaceTopics:
             return role_event("topic.replace", "a restore replaces " + named_topics(request, true));
         case kafka::kLinkSetAside:
-            return role_event("link.set-aside", "the source recreated " + named_topics(request));
+            return role_event(
+                "link.set-aside", "the source deleted or recreated " + named_topics(request)
+            );
         case kafka::kLinkSetAsideDeleted:
             return role_event("link.set-aside", "the source deleted " + named_topics(request));
         case kafka::kLinkFence:

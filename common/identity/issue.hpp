@@ -20,7 +20,7 @@ struct Credential {
 struct Validity {
     WallTime not_before;
     WallTime not_after;
-    // From an hour before `now`, for clocks that differ, for `days` days.
+    // From a day before `now`, for clocks that differ, for `days` days.
     [[nodiscard]] static Validity days_from(WallTime now, int days);
 };
 

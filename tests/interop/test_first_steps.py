@@ -138,6 +138,9 @@ def test_removing_a_viewer_does_not_give_it_full_access(reader):
     reader.do("sealane topology render bob.yaml --to=out")
     expect_refusal(reader, "sealane topology render topology.yaml --to=out", "bob is no longer a viewer")
     reader.do("rm pki/one/bob.viewer && sealane topology render topology.yaml --to=out")
+    # The certificate exists before its owner becomes a viewer.
+    reader.do("sealane topology render bob.yaml --to=out")
+    expect_refusal(reader, "sealane topology render topology.yaml --to=out", "bob is no longer a viewer")
 
 
 def test_domain_commands_overlook_no_file(reader):

@@ -10,6 +10,7 @@
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/deployment.hpp"
+#include "topology/deploy/domain_keys.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -80,8 +81,10 @@ Task<ExitCode> apply(CommandContext context) {
     if (const Status valid = check_none_expired(planned->processes, context.world.wall()); !valid)
         co_return refused(valid.error());
     const ExitCode success = any_unknown(*planned) ? ExitCode::kUnreachable : ExitCode::kOk;
+    if (any_work(*planned))
+        if (const auto ends = co_await confirm(context, "Do it?")) co_return *ends;
+    for (const std::string& warning : mark_viewers(planned->topology)) note(warning);
     if (!any_work(*planned)) co_return success;
-    if (const auto ends = co_await confirm(context, "Do it?")) co_return *ends;
     PrintedSteps steps;
     const Status done = co_await run_deployment(context.operation(), *planned, patience, steps);
     if (done && success != ExitCode::kOk)

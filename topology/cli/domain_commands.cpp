@@ -208,6 +208,12 @@ Result<bool> complete_domain(
         if (problems.empty()) note(domain.name.value + ": has all its certificates");
     } else if (can_sign) {
         note(domain.name.value + ": issued " + names);
+        if (!domain.viewers.empty())
+            note(
+                domain.name.value +
+                ": hand out a new viewer's certificate only after `sealane topology apply` has "
+                "restricted it"
+            );
     } else {
         note(
             domain.name.value +

@@ -7,6 +7,7 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
+#include "topology/deploy/domain_keys.hpp"
 #include "topology/deploy/host_plan.hpp"
 #include "topology/plan/chart_values.hpp"
 #include "topology/plan/host_folders.hpp"
@@ -126,6 +127,7 @@ Task<ExitCode> render(CommandContext context) {
     if (const Status accepted = co_await check_broker_options(context.operation(), *topology);
         !accepted)
         co_return refused(accepted.error());
+    for (const std::string& warning : mark_viewers(*topology)) note(warning);
     Table table({"FOLDER", "FILES", "CHANGED"});
     bool whole = true;
     const auto report = [&](const fs::path& place, std::size_t files, const Written& written) {

@@ -52,7 +52,7 @@ Status mark_as_viewer(const IdentityFiles& files) {
     const std::string mark =
         std::filesystem::path(files.certificate).replace_extension(kViewerMark);
     std::set<std::string> principals = marked_viewers(mark);
-    principals.insert(files.principal);
+    if (!principals.insert(files.principal).second) return {};
     std::string text = "Certificates of this name were issued to these viewers:\n";
     for (const std::string& principal : principals) text += principal + "\n";
     return identity::write_secret_file(mark, text);
@@ -66,6 +66,24 @@ std::set<std::string> marked_viewers(const std::string& mark) {
     for (std::string line; std::getline(file, line);)
         if (line.starts_with("User:")) principals.insert(line);
     return principals;
+}
+
+std::vector<std::string> mark_viewers(const Topology& topology) {
+    std::vector<std::string> warnings;
+    for (const Domain& domain : topology.domains) {
+        std::error_code absent;
+        if (!std::filesystem::is_directory(domain.secrets.value, absent)) continue;
+        for (const std::string& viewer : domain.viewers) {
+            IdentityFiles files = role_identity(domain, role_named_by(viewer));
+            files.principal = viewer;
+            if (const Status marked = mark_as_viewer(files); !marked)
+                warnings.push_back(
+                    "warning: nothing will refuse the removal of the viewer " + viewer + ": " +
+                    marked.error().detail()
+                );
+        }
+    }
+    return warnings;
 }
 
 std::vector<RoleKeys> roles_of(const Topology& topology, const Domain& domain) {

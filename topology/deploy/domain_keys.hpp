@@ -17,7 +17,11 @@ inline constexpr const char* kConsoleRole = "console";
 inline constexpr const char* kViewerMark = ".viewer";
 // The principals in such a file. The result is empty if it cannot be read.
 [[nodiscard]] std::set<std::string> marked_viewers(const std::string& mark);
-// The same for an admin, whose certificate is not renewed once the topology no longer lists it.
+// Marks all viewers of the topology, also those whose certificates were issued for another role or
+// by another tool. Returns a warning for each mark that cannot be written.
+[[nodiscard]] std::vector<std::string> mark_viewers(const Topology& topology);
+// The same extension for an admin, whose certificate is not renewed once the topology no longer
+// lists it.
 inline constexpr std::string_view kAdminMark = ".admin";
 
 struct RoleKeys {

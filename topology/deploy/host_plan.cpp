@@ -9,6 +9,7 @@
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/principal_names.hpp"
+#include "topology/model/hosts.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kubernetes.hpp"
 #include "topology/model/load.hpp"
@@ -87,7 +88,13 @@ void add_idle_mirrors(const Topology& topology, std::vector<PlannedProcess>& all
     for (const Domain& domain : topology.domains) {
         const std::string& name = domain.name.value;
         if (std::ranges::count(needed, name) > 0) continue;
-        const auto mirrors = topology.mirrors_of(name);
+        auto mirrors = topology.mirrors_of(name);
+        std::vector<MirrorProcess> former;
+        for (const Cluster& cluster : topology.clusters)
+            if (mirrors.empty() && former.empty() && cluster.domain.value == name &&
+                kubernetes_of(topology, cluster) == nullptr)
+                former = default_mirrors(cluster);
+        for (const MirrorProcess& mirror : former) mirrors.push_back(&mirror);
         for (std::size_t i = 0; i < mirrors.size(); ++i) {
             const auto& host = mirrors[i]->host;
             if (!host || kubernetes_of_mirror(topology, *mirrors[i]) != nullptr) continue;

@@ -156,6 +156,22 @@ class PairComparison {
         co_return Status{};
     }
 
+    Task<void> compare_groups(const Pair& pair, std::string primary) {
+        client::Admin admin(**pool_.get(primary));
+        const auto groups = co_await admin.list_groups(pair_look_deadline(pool_));
+        if (!groups) co_return;
+        std::set<std::string> excluded;
+        for (const auto& group : *groups)
+            if (const auto key = config::PairKey::parse(group.group_id);
+                key && key->pair == pair.name.value && !pair.groups.selects(std::string(key->key)))
+                excluded.emplace(key->key);
+        if (!excluded.empty())
+            out_.warnings.push_back(
+                "pair " + pair.name.value + " refuses the consumers of " +
+                some_names_text(excluded) + ", because its `groups` do not select them"
+            );
+    }
+
     Task<void> compare_topics(const Pair& pair) {
         const auto first = reports_.find(pair.clusters[0].value);
         const auto second = reports_.find(pair.clusters[1].value);
@@ -164,6 +180,7 @@ class PairComparison {
         const auto primary = current_primary(topology_, forward, {first->second, second->second});
         if (!primary) co_return;
         const std::size_t side = pair.clusters[0] == *primary ? 0 : 1;
+        co_await compare_groups(pair, *primary);
         const auto& [standby, report] = side == 0 ? *second : *first;
         const auto found =
             std::ranges::find(report.links, pair.links.at(side).value, &StoredLink::name);

@@ -61,17 +61,20 @@ bool place_on_host(const Topology& topology, Broker& broker) {
     return is_bare;
 }
 
-void add_default_mirrors(Topology& topology, const Cluster& cluster) {
-    for (std::size_t i = 0; i < std::min(cluster.brokers.size(), kDefaultMirrors); ++i) {
-        MirrorProcess& mirror = topology.mirrors.emplace_back();
+}  // namespace
+
+std::vector<MirrorProcess> default_mirrors(const Cluster& cluster) {
+    std::vector<MirrorProcess> mirrors;
+    for (const Broker& broker : cluster.brokers) {
+        if (!broker.host || mirrors.size() == kDefaultMirrors) break;
+        MirrorProcess& mirror = mirrors.emplace_back();
         mirror.domain = cluster.domain;
-        mirror.host = cluster.brokers[i].host;
+        mirror.host = broker.host;
         mirror.admin = bound_for(*mirror.host, kHostMirrorAdminPort);
         mirror.admin_mark = mirror.host->mark;
     }
+    return mirrors;
 }
-
-}  // namespace
 
 void read_host(config::ObjectReader& r, std::optional<Text>& host) {
     if (r.optional("host", host)) check_host(r, "host", host->value);
@@ -115,7 +118,7 @@ void place_on_hosts(Topology& topology) {
         bool is_bare = !cluster.brokers.empty();
         for (Broker& broker : cluster.brokers) is_bare = place_on_host(topology, broker) && is_bare;
         if (is_bare && without_mirror.erase(cluster.domain.value) > 0)
-            add_default_mirrors(topology, cluster);
+            std::ranges::move(default_mirrors(cluster), std::back_inserter(topology.mirrors));
     }
     std::set<std::string> called;
     for (const Link& meeting : topology.meetings())

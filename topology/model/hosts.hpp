@@ -15,5 +15,7 @@ void read_host(config::ObjectReader& r, std::optional<Text>& host);
 // Fills in the addresses and mirrors that the file leaves out. It changes only what could not run
 // otherwise, so the processes of a complete file keep their configurations.
 void place_on_hosts(Topology& topology);
+// The mirrors that a domain with links gets on the hosts of this cluster, if the file lists none.
+[[nodiscard]] std::vector<MirrorProcess> default_mirrors(const Cluster& cluster);
 
 }  // namespace sealane::topology

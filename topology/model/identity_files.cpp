@@ -34,13 +34,15 @@ IdentityFiles operator_identity(const Domain& domain) {
 IdentityFiles acting_identity(const Domain& domain) {
     return role_identity(domain, domain.acting_role);
 }
+std::string role_named_by(const std::string& principal) {
+    const std::size_t begin = principal.find(principal.contains('=') ? '=' : ':') + 1;
+    return principal.substr(begin, principal.find_first_of(",/.", begin) - begin);
+}
 std::vector<std::string> personal_roles(const Domain& domain) {
     std::vector<std::string> roles;
     for (const auto* principals : {&domain.admins, &domain.viewers})
         for (const std::string& principal : *principals) {
-            const std::size_t begin = principal.find('=') + 1;
-            const std::string role =
-                principal.substr(begin, principal.find_first_of(",/.") - begin);
+            const std::string role = role_named_by(principal);
             if (role != "ca" && role_identity(domain, role).principal == principal)
                 roles.push_back(role);
         }

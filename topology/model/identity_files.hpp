@@ -37,6 +37,8 @@ struct IdentityFiles {
 [[nodiscard]] IdentityFiles acting_identity(const Domain& domain);
 // The admins and then the viewers whose principals `sealane domain issue` can create.
 [[nodiscard]] std::vector<std::string> personal_roles(const Domain& domain);
+// The first word of a principal's name, which can be part of a file name.
+[[nodiscard]] std::string role_named_by(const std::string& principal);
 // Where an intermediate CA is stored with its issuers, for clients that need a root.
 [[nodiscard]] std::string authority_chain_file(const Domain& domain);
 [[nodiscard]] IdentityFiles client_identity(const Domain& domain);

@@ -32,7 +32,7 @@ text() {
 unread() {
     began=$(TZ=UTC systemctl show --property=ExecMainStartTimestamp --value "$1" 2>/dev/null)
     [ -n "$began" ] && [ -f "$d/$2" ] || return 0
-    [ "$(stat -c %Y "$d/$2")" -le "$(date -d "$began" +%s)" ] || echo unread
+    [ "$(stat -c %Z "$d/$2")" -le "$(date -d "$began" +%s)" ] || echo unread
 }
 )sh";
 
