@@ -89,7 +89,8 @@ Task<bool> end_all(MirrorServices& mirror, std::shared_ptr<const Image> image) {
             const PartitionPtr partition =
                 mirror.broker.partitions.find(end.topic, end.partition_index);
             if (partition == nullptr || !is_led(*partition, *image, end)) continue;
-            if (partition->last_stable() >= end.end_offset) continue;
+            // Retention may have deleted all records of an open transaction.
+            if (partition->producers().last_stable(end.end_offset) >= end.end_offset) continue;
             const Status ended = co_await end_in(mirror.broker, link, partition, end.end_offset);
             done = done && ended;
         }

@@ -89,6 +89,24 @@ Task<Result<std::optional<LastPrimaryPoint>>> last_primary_point(
     co_return LastPrimaryPoint{{cluster, *std::move(found), std::nullopt}, is_still_primary};
 }
 
+// The damage may be in the standby's part, and an earlier point would then lose records needlessly.
+Task<Error> with_intact_primary(Error damage, NamedArchive other, std::optional<WallTime> time) {
+    if (damage.code() != ErrorCode::kCorrupt) co_return damage;
+    const auto found = co_await find_point(*other.archive, time);
+    if (!found || found->point.pair_epoch == kNotPairPrimary) co_return damage;
+    co_return Error(
+        damage.code(),
+        concat(
+            other.name,
+            " is the better choice if its point ",
+            point_time_text(found->point.time),
+            " is recent enough: that cluster was the primary then, and its manifests are intact. "
+            "The other part is damaged: ",
+            damage.detail()
+        )
+    );
+}
+
 // Whether all topics of `later` are younger than the other cluster's last point. Then the pair was
 // rebuilt after the loss of both clusters, and its epochs have begun again.
 Task<Result<bool>> was_rebuilt_since(
@@ -157,7 +175,10 @@ Task<Result<PairPoint>> find_pair_point(
                 !all.empty() && (all.front().earlier_point.ms > 0 || all.front().number > 1);
             continue;
         }
-        if (!one) co_return fail(one.error().in(archives.at(i).name));
+        if (!one)
+            co_return fail(co_await with_intact_primary(
+                one.error().in(archives.at(i).name), archives.at(1 - i), time
+            ));
         if (*one) candidates.push_back(**std::move(one));
     }
     for (LastPrimaryPoint& one : candidates)

@@ -499,6 +499,20 @@ class BackupLink::Impl {
         co_return co_await begin_generation(newest.generation + 1, newest.source_cluster_id, now);
     }
 
+    // The listing reads the last manifest of each generation, which may have a newer key.
+    Task<void> check_oldest_key(std::vector<backup::Generation> all) {
+        const WallTime oldest_kept{world_.wall().ms - to_ms(config_.schedule.keep)};
+        const backup::Generation* oldest = nullptr;
+        for (const backup::Generation& one : all)
+            if (one.has_points() && (oldest == nullptr || one.first_point <= oldest_kept))
+                oldest = &one;
+        if (oldest == nullptr || oldest->number == generation_with_key_) co_return;
+        const auto first = co_await context_.archive->read_manifest(oldest->number, 0);
+        if (first) generation_with_key_ = oldest->number;
+        if (!first && first.error().code() == ErrorCode::kPermissionDenied)
+            history_damage_ = first.error();
+    }
+
     Task<void> history_loop() {
         const Duration longest = std::min<Duration>(
             config_.store.is_folder() ? 1h : kBucketRulesEvery, config_.schedule.full_every / 2
@@ -514,6 +528,7 @@ class BackupLink::Impl {
             if (all)
                 history_damage_ =
                     backup::damage_to_history(*all, world_.wall(), config_.schedule.keep);
+            if (all && !history_damage_) co_await check_oldest_key(*all);
             // A bucket has a lifecycle rule, so that the mirror needs no permission to delete.
             Status expired;
             if (config_.store.is_folder())
@@ -690,6 +705,7 @@ class BackupLink::Impl {
     std::string key_problem_;
     WallTime keys_read_at_;  // objects from before then may need any key of the file
     bool lacks_older_key_ = false;
+    std::int64_t generation_with_key_ = -1;  // its first manifest has been decrypted
     bool is_expiring_ = false;
     std::int64_t highest_claimed_ = 0;  // generation
     Instant next_store_check_;

@@ -230,6 +230,15 @@ TEST_F(MirroredCluster, APromotionGoesOnUnderTheNextController) {
     expect_writable();
 }
 
+TEST_F(MirroredCluster, APromotionAbortsATransactionWhoseRecordsHaveExpired) {
+    fill_all();
+    simulator_.run_for(310s);
+    ASSERT_EQ(replica(leader(0), 0)->log_start(), Offset(4));
+    begin_promotion_at(controller());
+    expect_promoted_everywhere();
+    expect_writable();
+}
+
 TEST_F(MirroredCluster, APromotionGoesOnWhenALeaderDies) {
     fill_all();
     std::int32_t victim = 0;

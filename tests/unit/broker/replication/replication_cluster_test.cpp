@@ -151,7 +151,7 @@ TEST_F(ReplicationTest, ATopicThatTakesTheControllerLongIsAskedForOnce) {
     kafka::CreateTopicsRequest request;
     auto& topic = request.topics.emplace_back();
     topic.name = kTopic;
-    topic.num_partitions = 240;
+    topic.num_partitions = 300;
     topic.replication_factor = 3;
     const Instant asked = simulator_.now();
     run([&]() -> Task<void> {

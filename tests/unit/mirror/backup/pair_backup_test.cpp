@@ -407,6 +407,7 @@ TEST(PairBackup, FollowsAPairThatWasRebuiltWhileItsLastPrimaryStaysAway) {
     BackedUpPair p;
     p.play([&](ListeningPair&) -> Task<void> {
         co_await p.write("source", kOrders, {"a"});
+        co_await p.stop_mirror();
         co_await p.backed_up();
         co_await p.lose_primary();
         co_await p.write("target", kOrders, {"b"});
