@@ -180,6 +180,10 @@ Task<Status> Rejoin::count_parts(RejoinComparison& plan) {
         plan.missing_records = 0;
         plan.was_alone = fence.was_alone;
     }
+    // With other coordinator logs, the old primary has had another standby, or none.
+    const bool has_other_history = std::ranges::any_of(plan.topics, [](const RejoinTopic& topic) {
+        return config::is_pair_log(topic.name) && topic.action == RejoinTopic::Action::kReplace;
+    });
     std::set<TopicPartition> empty;
     const auto count = [&](const SalvagePart& part) -> Task<Status> {
         SEALANE_CO_TRY(
@@ -188,8 +192,8 @@ Task<Status> Rejoin::count_parts(RejoinComparison& plan) {
         if (any == 0) empty.insert(part.partition);
         if (any == 0 || !plan.missing_records) co_return Status{};
         // A primary that waited for its standby has acknowledged nothing of a synchronous tail.
-        const bool counts_tail =
-            fence.was_alone && config::patterns_select(fence.synchronous, part.partition.topic);
+        const bool counts_tail = (fence.was_alone || has_other_history) &&
+                                 config::patterns_select(fence.synchronous, part.partition.topic);
         // The new primary should have had every record below the offset at which it took over.
         const Offset taken_at = order_.has_kafka ? part.from : takeover_offset(order_.shared, part);
         const Offset end = counts_tail ? part.to : std::max(part.from, std::min(taken_at, part.to));

@@ -2,6 +2,7 @@
 
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
+#include "topology/links/pair_histories.hpp"
 
 namespace sealane::topology {
 
@@ -51,7 +52,10 @@ Task<failover::LossFacts> read_loss_facts(ClusterPool& pool, const Link& link, I
     // A cluster that has lost its disks knows no more than a silent one.
     if (primary && !primary->is_rebuilt && !primary->awaits_takeover)
         facts.reports.push_back(primary->sync);
-    co_return facts.for_loss(link);
+    failover::LossFacts loss = facts.for_loss(link);
+    if (!(co_await two_histories_advice(pool, link, deadline)).empty())
+        loss.primary = failover::SyncStatement{false, two_histories_reason(link)};
+    co_return loss;
 }
 
 Task<failover::LossFacts> read_takeover_facts(

@@ -142,7 +142,9 @@ class ProtectionJudge {
         const failover::LossVerdict verdict = failover::judge_loss(failover::facts_of(taken));
         failover.in_sync = verdict.in_sync;
         failover.lossless = verdict.is_none();
-        if (taken.missing_records >= 0) failover.missing_records = taken.missing_records;
+        // A standby that may have lost confirmed records leaves open which ones were acknowledged.
+        if (taken.missing_records >= (taken.coverage.weakness.empty() ? 0 : 1))
+            failover.missing_records = taken.missing_records;
         failover.at = WallTime{taken.began_ms};
         // A primary that was alive renews its lease until the end, which is no outage.
         const bool was_silent = taken.last_heard_ms >= 0 && taken.last_heard_ms <= taken.began_ms;

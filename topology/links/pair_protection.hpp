@@ -91,6 +91,7 @@ struct PairFacts {
     std::vector<kafka::SyncReport> reports;  // of the primary's brokers
     bool standby_responds = false;
     bool awaits_rejoin = false;
+    bool has_lost_data = false;     // the primary says so
     bool standby_is_empty = false;  // it is new or rebuilt, and nothing is replicated to it yet
     std::optional<kafka::SyncState> noted_at_standby;  // it counts only without a witness
     std::optional<kafka::StandbyReport> at_standby;    // of the link from the primary

@@ -8,6 +8,7 @@
 #include "common/link/leases.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/pair_histories.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_loss.hpp"
 #include "topology/links/pair_risks.hpp"
@@ -186,6 +187,7 @@ Task<void> check_pair_brokers(
         if (response && response->error_code == ErrorCode::kNone) {
             if (!response->health.impairment.empty()) facts.is_impaired.at(side) = true;
             if (side == facts.primary) facts.reports.push_back(response->sync);
+            if (side == facts.primary && response->is_rebuilt) facts.has_lost_data = true;
             if (side != facts.primary) facts.noted_at_standby = response->primary_sync;
         }
         std::string problem = problem_of_broker(
@@ -372,6 +374,49 @@ Task<void> check_rejoin(
     status.problems.push_back(rejoin_problem(status, facts, inward, is_automatic));
 }
 
+// All other advice would take one of the two histories for the right one.
+Task<bool> report_two_histories(
+    ClusterPool& pool, const Link& outward, PairFacts& facts, PairStatus& status, Instant deadline
+) {
+    auto advice = co_await two_histories_advice(pool, outward, deadline);
+    if (advice.empty()) co_return false;
+    status.problems = std::move(advice);
+    status.link->cause.clear();
+    status.link->remedy.reset();
+    status.link->warnings.clear();
+    facts.authority_epoch = status.link->authority_epoch;
+    if (facts.at_standby) facts.at_standby->coverage.weakness = two_histories_reason(outward);
+    co_return true;
+}
+
+// What the standby lacks although its link is OK.
+void check_copies(PairStatus& status, const PairDirection& direction) {
+    const auto is_new = [&status](const LinkPartitionStatus& partition) {
+        return !status.link->binds(partition.source.topic);
+    };
+    const auto& partitions = status.link->partitions;
+    const auto missing = std::ranges::find_if(partitions, is_new);
+    if (status.link->verdict == LinkHealth::kOk && missing != partitions.end())
+        status.problems.push_back(
+            status.standby + " has no copy of " + missing->source.topic + " yet"
+        );
+    if (direction.primary == 1 && !direction.has_moved && status.link->verdict == LinkHealth::kOk &&
+        !status.link->bound.empty())
+        status.problems.push_back(
+            status.primary +
+            " serves no clients of the pair; list it first in the pair's "
+            "`clusters`, because it has been the primary from the start"
+        );
+    const bool has_logs = status.link->binds(config::pair_groups_log(status.pair)) &&
+                          status.link->binds(config::pair_transactions_log(status.pair));
+    if (status.link->verdict == LinkHealth::kOk && !status.link->awaits_rejoin && !has_logs)
+        status.problems.push_back(
+            status.standby +
+            " has no copy of the pair's groups and transactions yet; if this lasts, run: " +
+            SuggestedCommand{"topology apply"}.text()
+        );
+}
+
 }  // namespace
 
 bool is_ready_for_switchover(const Pair& pair, const PairStatus& status) {
@@ -450,6 +495,15 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
         co_return without_primary(pair, lost_successor_text(outward));
     auto asked = co_await ask_links(pool, std::vector(1, &outward), deadline);
     status.link = std::move(asked.front());
+    if (status.link->verdict != LinkHealth::kOk &&
+        co_await report_two_histories(pool, outward, facts, status, deadline)) {
+        static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
+        co_return status;
+    }
+    // A rejoin fails until the standby has taken over.
+    if (facts.has_lost_data &&
+        status.link->remedy == SuggestedCommand{"pair rejoin", {status.pair}})
+        status.link->cause = status.primary + " lacks data that " + standby + " has";
     if (facts.at_standby && !status.link->rests &&
         status.link->remedy == SuggestedCommand{"pair rejoin", {status.pair}})
         facts.at_standby->coverage.weakness = "the logs of the two clusters differ";
@@ -464,28 +518,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
         co_await compare_pair_topics(pool, pair, status, deadline);
     co_await check_second_mirrors(pool, pair, facts, status, deadline);
     co_await add_latent_risks(pool, pair, direction.primary, status, deadline);
-    const auto is_new = [&status](const LinkPartitionStatus& partition) {
-        return !status.link->binds(partition.source.topic);
-    };
-    const auto& partitions = status.link->partitions;
-    const auto missing = std::ranges::find_if(partitions, is_new);
-    if (status.link->verdict == LinkHealth::kOk && missing != partitions.end())
-        status.problems.push_back(standby + " has no copy of " + missing->source.topic + " yet");
-    if (direction.primary == 1 && !direction.has_moved && status.link->verdict == LinkHealth::kOk &&
-        !status.link->bound.empty())
-        status.problems.push_back(
-            status.primary +
-            " serves no clients of the pair; list it first in the pair's "
-            "`clusters`, because it has been the primary from the start"
-        );
-    const bool has_logs = status.link->binds(config::pair_groups_log(status.pair)) &&
-                          status.link->binds(config::pair_transactions_log(status.pair));
-    if (status.link->verdict == LinkHealth::kOk && !status.link->awaits_rejoin && !has_logs)
-        status.problems.push_back(
-            standby +
-            " has no copy of the pair's groups and transactions yet; if this lasts, run: " +
-            SuggestedCommand{"topology apply"}.text()
-        );
+    check_copies(status, direction);
     co_return status;
 }
 

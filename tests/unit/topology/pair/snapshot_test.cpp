@@ -459,6 +459,40 @@ Task<void> rebuild_pair(ThreeSites& sites) {
     co_await await_sync_from(sites, "korea");
 }
 
+TEST(RestoredPrimary, OfAnEarlierPairIsKeptOrSalvagedAndNeverCalledLossless) {
+    for (const bool keeps_primary : {true, false}) {
+        ThreeSites().play([keeps_primary](ThreeSites& sites) -> Task<void> {
+            EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "real"));
+            simulation::Disk unmounted;
+            copy_disk_tree(sites.disk("korea-1"), unmounted, "/var");
+            co_await rebuild_pair(sites);
+            must(co_await hold_pair(*sites.pool, sites.pair(), "alice", "", sites.soon()));
+            co_await restore_site(sites, "korea", unmounted);
+            co_await sites.sleep(10s);
+            const std::string text = pair_status_text({co_await sites.status()});
+            EXPECT_THAT(text, HasSubstr("different histories"));
+            EXPECT_THAT(text, ::testing::Not(HasSubstr("nothing is lost")));
+            const Link& link = *sites.topology.find_link("korea->tokyo");
+            if (keeps_primary) {
+                co_await sites.apply("tokyo", &SiteProcess::crash);
+                sites.disk("tokyo-1").wipe();
+                must(co_await waive_lease(*sites.pool, link, sites.soon()));
+                co_await sites.apply("tokyo", &SiteProcess::start);
+                co_await reconnect(sites);
+                co_await await_sync_from(sites, "korea");
+                EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"real"});
+                co_return;
+            }
+            const auto plan =
+                must(co_await plan_failover(*sites.pool, link, {.force = true}, sites.soon()));
+            EXPECT_FALSE(plan.verdict.is_none());
+            must(co_await run_failover(*sites.pool, plan, sites.soon() + 30s));
+            const auto rejoin = must(co_await plan_rejoin(*sites.pool, link, sites.soon()));
+            EXPECT_EQ(rejoin.missing_records, 1);
+        });
+    }
+}
+
 TEST(RestoredStandby, WithOtherCoordinatorLogsIsNotInSync) {
     ThreeSites sites;
     sites.topology.clusters[0].cluster_id = Text{"AAAAAAAAAAAAAAAAAAAA1A", {}};

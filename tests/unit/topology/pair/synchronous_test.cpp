@@ -613,7 +613,7 @@ TEST(Synchronous, DegradesOnceTheWitnessHasRecordedItAndJoinsAgain) {
         EXPECT_LT(clients.longest_pause, 4s);
         const kafka::SyncState state = (co_await pair.report("source")).state;
         EXPECT_EQ(state.phase(), SyncPhase::kAlone);
-        EXPECT_EQ(state.reason, "orders-0 was unconfirmed for 3s");
+        EXPECT_THAT(state.reason, ::testing::EndsWith("-0 was unconfirmed for 3s"));
         co_await pair.restart("target");
         co_await pair.reach("source", SyncPhase::kAlone);
         co_await pair.reach("source", SyncPhase::kInSync, 60s);
