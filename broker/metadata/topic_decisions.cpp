@@ -165,6 +165,20 @@ Status check_audit_settings(
     );
 }
 
+// No setting may delete the record of drills or block its writers. Any may be removed again.
+Status check_drill_settings(const ConfigChanges& changes) {
+    for (const auto& [key, value] : changes) {
+        const bool is_harmless = key == "cleanup.policy"
+                                     ? value == "compact"
+                                     : !value || key.ends_with(".throttled.replicas");
+        if (!is_harmless)
+            return fail(
+                ErrorCode::kPolicyViolation, key + " of the record of drills cannot change"
+            );
+    }
+    return {};
+}
+
 }  // namespace
 
 Status check_topic_name(std::string_view name) {
@@ -314,6 +328,7 @@ Result<Records> configure_topic(
     SEALANE_CHECK(check_together(effective_config(policy.topic_defaults, after.configs)));
     if (name == kAuditTopic)
         SEALANE_CHECK(check_audit_settings(policy, topic->configs, after.configs));
+    if (name == kDrillTopic) SEALANE_CHECK(check_drill_settings(kept));
     Records records = config_records(kTopicResource, name, topic->configs, kept);
     const TopicRules rules = rules_of(policy, after);
     if (rules_of(policy, *topic) != rules) settle_topic(records, image, *topic, rules);

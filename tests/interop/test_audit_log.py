@@ -285,6 +285,7 @@ def check_false_verdicts(reader, topology):
     produce = "sealane topic produce __sealane_drills --key-separator='|' --file=verdict"
     keys = "--tls-ca=pki/east/ca.crt --tls-cert=pki/east/client.crt --tls-key=pki/east/client.key"
     refused(reader, f"{produce} -b {broker['listeners'][0]['address']} {keys}", "AUTHORIZATION_FAILED")
+    refused(reader, "sealane topic set __sealane_drills cleanup.policy=delete --cluster=east", "cannot change")
     delete = "sealane topic delete __sealane_drills --yes"
     refused(reader, f"{delete} -b {broker['listeners'][0]['address']} {keys}", "AUTHORIZATION_FAILED")
     reader.do(f"{produce} --cluster=east")

@@ -87,6 +87,7 @@ class DrillSession {
         } else {
             ++result_.runs;
             is_begun_ = true;
+            if (result_.phase == DrillPhase::kSettle) co_await add_unwatched_outage();
             mark("the drill resumes: " + std::string(name_of(result_.phase)));
             if (result_.phase != DrillPhase::kSetUp)
                 co_await learn_sent_probes(standby_, result_.plan.probes, result_.log);
@@ -321,6 +322,30 @@ class DrillSession {
     void add_outages_between(Instant from, Instant to) {
         result_.log.times.other_outages +=
             stalled_between(result_.log, std::max(from, run_began_), to);
+    }
+
+    // If the new primary has elected leaders since it took over, it has failed while no run was
+    // watching, or has ended the last run. All of that time then counts.
+    Task<void> add_unwatched_outage() {
+        const Instant limit = world_.now() + kSetupLimit;
+        const TopicPartition probes{result_.plan.probes.topic, PartitionId(0)};
+        const auto state = co_await link_state(pool_, link_, limit);
+        if (!state || !result_.log.times.first_write) co_return;
+        const auto opened =
+            std::ranges::find(state->ends, probes.topic, &kafka::MirrorLinkEnd::topic);
+        const auto leader = co_await standby_.leader(probes, limit);
+        if (opened == state->ends.end() || opened->leader_epoch == kNoLeaderEpoch || !leader ||
+            leader->epoch <= opened->leader_epoch)
+            co_return;
+        Instant watched = *result_.log.times.first_write;
+        for (const Probe& probe : result_.log.probes)
+            watched = std::max(watched, probe.acked.value_or(watched));
+        result_.log.times.other_outages += world_.now() - watched;
+        mark(
+            result_.plan.standby +
+            " has changed its leaders while the drill was not watching, so " +
+            duration_text(world_.now() - watched) + " count as an outage"
+        );
     }
 
     // The primary may have failed and recovered several times since the fault began.
