@@ -1,10 +1,13 @@
 #include "topology/deploy/deployment.hpp"
 
+#include "topology/base/suggested_command.hpp"
 #include "topology/deploy/health_wait.hpp"
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/link_primaries.hpp"
 #include "topology/deploy/pair_removal.hpp"
+#include "topology/links/mirror_word.hpp"
+#include "topology/links/pair_status.hpp"
 
 #include <algorithm>
 
@@ -71,6 +74,19 @@ Task<PairChanges> look_at_running_pairs(
     PairChanges changes = co_await look_at_pairs(
         pool, std::move(clusters), dropped_links(planned.topology, planned.processes)
     );
+    for (const std::string& pair : reordered_pairs(planned.topology, planned.processes)) {
+        const PairDirection direction = co_await pair_direction(
+            pool, *planned.topology.find_pair(pair), world.now() + kLookPatience
+        );
+        // A pair that was made of links serves no clients until their primary is listed first.
+        if (direction.primary == 0 && !direction.has_moved) continue;
+        changes.refusals.push_back(
+            "the order of the `clusters` of pair " + pair +
+            " has changed, so its clients would lose their "
+            "addresses. Restore the order; to change the primary, run: " +
+            SuggestedCommand{"pair switchover", {pair}}.text()
+        );
+    }
     co_await pool.stop();
     for (const std::string& pair : renumbered_pairs(planned.topology, planned.processes))
         changes.warnings.push_back(
@@ -185,8 +201,24 @@ class Application {
         );
         if (!done) co_return fail(done.error().in(one.name + " on " + one.process.host));
         if (is_broker && !others_start_later(one)) SEALANE_CO_CHECK(co_await healthy(cluster));
-        progress_.done(one.name + " on " + one.process.host + ": done");
+        const std::string doubt = co_await doubt_of_reload(one);
+        progress_.done(one.name + " on " + one.process.host + ": done" + doubt);
         co_return Status();
+    }
+
+    // A mirror reads its file by itself, unless it hangs. This machine may not reach its address.
+    Task<std::string> doubt_of_reload(const PlannedProcess& one) {
+        constexpr Duration kMirrorAnswerTimeout = 3s;
+        if (one.action() != ServiceAction::kReload || !one.process.cluster.empty()) co_return "";
+        for (const auto& [mirror, address] : mirror_addresses(planned_.topology)) {
+            if (!address.starts_with(one.process.host + ":")) continue;
+            if (!co_await ask_mirror(
+                    context_.world, address, context_.world.now() + kMirrorAnswerTimeout
+                ))
+                co_return ", but it may not have read its file, because nothing answers at " +
+                    address + "; see: " + SuggestedCommand{"topology drift"}.text();
+        }
+        co_return "";
     }
 
     OperationContext context_;

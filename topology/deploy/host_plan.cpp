@@ -379,6 +379,25 @@ std::set<std::string> renumbered_pairs(
     return pairs;
 }
 
+std::set<std::string> reordered_pairs(
+    const Topology& topology, const std::vector<PlannedProcess>& all
+) {
+    const auto is_first = [](std::string_view identity) {
+        return identity.ends_with("node.id.offset: 0");
+    };
+    std::set<std::string> pairs;
+    for (const PlannedProcess& one : all) {
+        for (const Pair& pair : topology.pairs) {
+            const std::string_view before = pair_identity_in(one.configuration_there(), pair);
+            const std::string_view after = pair_identity_in(one.wanted.front().content, pair);
+            if (one.there.active && !before.empty() && !after.empty() &&
+                is_first(before) != is_first(after))
+                pairs.insert(pair.name.value);
+        }
+    }
+    return pairs;
+}
+
 std::string plan_text(const std::vector<PlannedProcess>& all) {
     std::string text;
     std::size_t work = 0;

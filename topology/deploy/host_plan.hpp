@@ -57,6 +57,10 @@ struct PlannedProcess {
 [[nodiscard]] std::set<std::string> renumbered_pairs(
     const Topology& topology, const std::vector<PlannedProcess>& all
 );
+// Those of them whose running clusters have changed places in `clusters`.
+[[nodiscard]] std::set<std::string> reordered_pairs(
+    const Topology& topology, const std::vector<PlannedProcess>& all
+);
 
 [[nodiscard]] std::string plan_text(const std::vector<PlannedProcess>& all);
 [[nodiscard]] boost::json::array plan_json(const std::vector<PlannedProcess>& all);
