@@ -384,6 +384,15 @@ Task<Result<std::map<std::string, std::int64_t>>> existing_topics(
             for (const client::PartitionInfo& partition : topic->partitions)
                 asked[{name, partition.id}] = client::StartAt::latest();
     for (const auto& [id, end] : co_await client::list_offsets(target, asked, false, deadline)) {
+        if (!end && end.error().code() == ErrorCode::kLeaderNotAvailable)
+            co_return fail(
+                end.error().code(),
+                "the existing " + id.to_string() +
+                    " has no leader, so its topic cannot be replaced. Start "
+                    "its broker, or restore with --as='{topic}.restored'. If that broker is gone, "
+                    "you can also "
+                    "save the records of the other partitions, and delete the topic"
+            );
         SEALANE_CO_CHECK(end);
         existing[id.topic] += end->offset.value;
     }

@@ -145,6 +145,13 @@ class BackupLink::Impl {
             status.warnings.push_back(
                 "the full copy has taken more than a day: " + writers_.back()->obstacle()
             );
+        if (const auto& hidden = context_.source.hidden_topics(); !hidden.empty())
+            status.warnings.push_back(concat(
+                "new points lack ",
+                *hidden.begin(),
+                hidden.size() > 1 ? concat(" and ", hidden.size() - 1, " more") : "",
+                ", because the source's ACLs no longer let the mirror describe it"
+            ));
         if (!damage_.empty() && world_.now() - damage_found_ < kDamageShownFor)
             status.warnings.push_back(damage_);
         if (const WallTime last = context_.coverage.wiped_after();

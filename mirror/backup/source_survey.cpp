@@ -132,6 +132,7 @@ Task<Result<SourceSurvey>> BackupSource::survey() {
                backup::is_being_restored(entry.second);
     });
     find_offline(found);
+    co_await find_hidden(found);
     if (!with_acls_) co_return found;
     const auto acls = co_await client::read_acls(cluster_, identity::ResourceType::kAny, soon());
     if (!acls && acls.error().code() == ErrorCode::kSecurityDisabled) co_return found;
@@ -143,6 +144,24 @@ Task<Result<SourceSurvey>> BackupSource::survey() {
             acl.resource_type == identity::ResourceType::kTransactionalId)
             found.acls.insert(backup::saved_acl_of(acl));
     co_return found;
+}
+
+// A listing leaves out a hidden topic like a deleted one. Only a request for its name differs.
+Task<void> BackupSource::find_hidden(const SourceSurvey& survey) {
+    std::set<std::string> gone = std::exchange(listed_, {});
+    gone.insert(hidden_.begin(), hidden_.end());
+    for (const auto& [name, topic] : survey.layout) {
+        if (!name.starts_with("__")) listed_.insert(name);
+        gone.erase(name);
+    }
+    if (!gone.empty() && !co_await cluster_.refresh(gone, soon())) {
+        listed_.merge(gone);
+        co_return;
+    }
+    std::erase_if(gone, [this](const std::string& name) {
+        return cluster_.metadata().topic_error(name) != ErrorCode::kTopicAuthorizationFailed;
+    });
+    hidden_ = std::move(gone);
 }
 
 void BackupSource::find_offline(SourceSurvey& survey) {

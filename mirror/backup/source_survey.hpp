@@ -67,6 +67,8 @@ class BackupSource {
 
     [[nodiscard]] bool takes(const std::string& topic) const;
     [[nodiscard]] runtime::Task<Result<SourceSurvey>> survey();
+    // The topics that an earlier survey had, and that the mirror may no longer describe.
+    [[nodiscard]] const std::set<std::string>& hidden_topics() const { return hidden_; }
     // For each selected partition that is not offline, and those of replicas only `with_replicas`.
     // `epochs` names the leader epochs whose ends are wanted.
     [[nodiscard]] runtime::Task<LogExtents> extents(
@@ -90,6 +92,7 @@ class BackupSource {
         const kafka::MirrorLinksResponse& response, const SourceSurvey& survey
     ) const;
     void find_offline(SourceSurvey& survey);
+    [[nodiscard]] runtime::Task<void> find_hidden(const SourceSurvey& survey);
     [[nodiscard]] runtime::Task<Status> read_settings(SourceSurvey& survey);
     [[nodiscard]] runtime::Task<Result<kafka::ListTransactionsResponse>> transactions_at(
         BrokerId broker, std::vector<std::string> states
@@ -129,6 +132,8 @@ class BackupSource {
     bool with_acls_;
     std::vector<std::string> pair_links_;
     bool is_first_of_pair_;
+    std::set<std::string> listed_;  // by the last survey
+    std::set<std::string> hidden_;
     std::map<TopicPartition, Instant> leaderless_since_;
     // For the commits that the last check met, by producer and start time: when each was first
     // seen.

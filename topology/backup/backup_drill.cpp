@@ -96,6 +96,8 @@ class BackupDrill {
             const backup::FoundPoint found, co_await backup::find_point(archive_, report_.point)
         );
         has_group_ = found.point.groups.contains(name_);
+        report_.known_topics = {found.point.replicas.begin(), found.point.replicas.end()};
+        for (const auto& [name, topic] : found.point.topics) report_.known_topics.insert(name);
         SEALANE_CO_TRY(
             plan_,
             backup::plan_restore(

@@ -8,6 +8,7 @@
 #include "topology/backup/sample_restore.hpp"
 #include "topology/base/operation.hpp"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,7 @@ struct BackupDrillReport {
     std::vector<std::string> findings;  // empty: all that was restored is as it was
     SampleReport sample;
     std::vector<std::string> leftovers;  // the topics of other drills, when this one began
+    std::set<std::string> known_topics;  // to the point, also as a standby's copies
 };
 
 // `cluster` is the backup's source. `wait` limits the time until a point appears.

@@ -1,5 +1,6 @@
 // sealane backup drill
 
+#include "common/backup/restore_target.hpp"
 #include "common/base/printable.hpp"
 #include "common/base/text.hpp"
 #include "common/config/scalar.hpp"
@@ -43,6 +44,33 @@ struct BackupDrills {
     std::size_t without_topics = 0;  // as at a standby
 };
 
+// `earlier` are the topics that the source had before the drill. The mirror cannot notice one that
+// the source's ACLs have always hidden from it.
+Task<Status> find_omitted_topics(
+    client::ClusterClient& source,
+    const BackupLink& link,
+    std::vector<std::string> earlier,
+    BackupDrillReport& report
+) {
+    const Instant deadline = source.world().now() + 30s;
+    SEALANE_CO_CHECK(co_await source.refresh_all(deadline));
+    std::erase_if(earlier, [&](const std::string& name) {
+        return name.starts_with("__") || !link.topics.selects(name) ||
+               report.known_topics.contains(name) || source.metadata().topic(name) == nullptr;
+    });
+    if (earlier.empty()) co_return Status{};
+    SEALANE_CO_TRY(
+        const auto restoring, co_await backup::incomplete_topics(source, earlier, deadline)
+    );
+    for (const std::string& name : earlier)
+        if (!restoring.contains(name))
+            report.findings.push_back(
+                "the point lacks the topic " + name +
+                ", which the link selects; check that the mirror may describe it"
+            );
+    co_return Status{};
+}
+
 Task<Result<ExitCode>> drill_at(
     ClusterSession& session, const OpenBackups& backups, BackupDrills& drills
 ) {
@@ -53,6 +81,8 @@ Task<Result<ExitCode>> drill_at(
         store.link ? store.link->schedule.interval : config::BackupSchedule{}.interval;
     const Duration wait = 2 * interval + (session.deadline - context.world.now());
     SEALANE_CO_TRY(auto rules, co_await check_bucket_rules(context.invocation, *chosen));
+    SEALANE_CO_CHECK(co_await session.cluster.refresh_all(session.deadline));
+    const auto topics = session.cluster.metadata().topic_names();
     Progress progress(context.invocation.enabled("quiet"));
     SEALANE_CO_TRY(
         auto report,
@@ -60,6 +90,10 @@ Task<Result<ExitCode>> drill_at(
             context.operation(), *chosen->archive, session.cluster, wait, progress
         )
     );
+    if (store.link)
+        SEALANE_CO_CHECK(co_await find_omitted_topics(
+            session.cluster, *store.link, {topics.begin(), topics.end()}, report
+        ));
     report.findings.insert(report.findings.end(), rules.problems.begin(), rules.problems.end());
     const auto keep = store.link ? std::optional(store.link->schedule.keep) : std::nullopt;
     SEALANE_CO_TRY(
