@@ -6,6 +6,7 @@
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/link_primaries.hpp"
 #include "topology/deploy/pair_removal.hpp"
+#include "topology/deploy/voter_changes.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_status.hpp"
 
@@ -240,6 +241,11 @@ Task<Result<DeploymentPlan>> plan_deployment(
     planned.pairs =
         co_await look_at_running_pairs(context.world, planned, running_clusters(planned));
     std::ranges::move(host_refusals(planned.processes), std::back_inserter(planned.pairs.refusals));
+    std::ranges::move(
+        co_await voter_refusals(context.world, planned.topology, planned.processes),
+        std::back_inserter(planned.pairs.refusals)
+    );
+    start_survivors_first(planned.processes);
     if (any_unknown(planned))
         planned.lost = (co_await read_link_primaries(context.world, planned.topology)).lost;
     if (!skipped.empty()) planned.lost.try_emplace(std::move(skipped));

@@ -67,10 +67,7 @@ std::string process_text(const PlannedProcess& one) {
     if (one.there.unread)
         text += "  ! " + one.wanted.front().path + " has changed since the process started\n";
     if (one.action() == ServiceAction::kNone) return text;
-    const bool starts_empty =
-        !one.process.cluster.empty() && std::ranges::none_of(one.there.files, [](const auto& file) {
-            return file.first.ends_with("/meta.properties");
-        });
+    const bool starts_empty = !one.process.cluster.empty() && !one.has_data();
     return text + "  then " + std::string(name_of(one.action())) + " " + one.process.unit +
            (starts_empty ? ", with an empty data directory\n" : "\n");
 }
@@ -234,6 +231,12 @@ std::vector<const WantedFile*> PlannedProcess::changed() const {
             files.push_back(&file);
     }
     return files;
+}
+
+bool PlannedProcess::has_data() const {
+    return std::ranges::any_of(there.files, [](const auto& file) {
+        return file.first.ends_with("/meta.properties");
+    });
 }
 
 ServiceAction PlannedProcess::action() const {

@@ -31,6 +31,7 @@ struct PlannedProcess {
     [[nodiscard]] std::vector<const WantedFile*> changed() const;
     // Changed keys and certificates are read anew without a restart.
     [[nodiscard]] ServiceAction action() const;
+    [[nodiscard]] bool has_data() const;  // of a broker
     [[nodiscard]] bool has_work() const {
         return is_idle || !there.active || there.unread || !changed().empty();
     }
