@@ -2,6 +2,7 @@
 
 #include "common/link/leases.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/links/link_lease.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_loss.hpp"
@@ -239,6 +240,29 @@ Task<Result<LinkStatus>> newest_state(
     co_return co_await link_state(pool, link, deadline);
 }
 
+// A target from a snapshot may be promoted in an epoch that the source has passed. Both would fence
+// each other when they meet, so the target gives that epoch up, and the failover takes a new one.
+Task<Status> end_outdated_promotion(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Pair* const pair = pool.topology().find_pair(link.pair);
+    if (pair == nullptr || !pair->witness) co_return Status{};
+    const auto witness = co_await ask_pair_witness(
+        pool,
+        *pair,
+        client::lease_order(link.name.value, kafka::kWitnessDescribe),
+        std::min(deadline, pool.world().now() + kHolderPatience)
+    );
+    const auto* const known = witness ? witness->record.find(link.name.value) : nullptr;
+    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
+    if (known == nullptr || known->note.authority_epoch <= state.authority_epoch)
+        co_return Status{};
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = link.name.value;
+    request.operation = kafka::kLinkCallOff;
+    request.authority_epoch = known->note.authority_epoch;
+    SEALANE_CO_CHECK(co_await alter_link(pool, link, std::move(request), deadline));
+    co_return Status{};
+}
+
 }  // namespace
 
 Task<Result<FailoverPlan>> plan_failover(
@@ -338,6 +362,8 @@ Task<Result<FailoverOutcome>> run_failover(
         SEALANE_CO_TRY(outcome.source, co_await run_abandon_target(pool, *plan.abandon, deadline));
     }
     if (!plan.promotes) co_return outcome;
+    if (plan.has_begun && plan.abandon && !plan.abandon->is_done && plan.options.other_side_is_off)
+        SEALANE_CO_CHECK(co_await end_outdated_promotion(pool, link, deadline));
     if (!plan.has_begun) SEALANE_CO_CHECK(co_await reopen_unfinished_waves(pool, link, deadline));
     const Instant limit = deadline + link.lease.value_or(Duration(0));
     kafka::AlterMirrorLinkRequest request;

@@ -422,6 +422,37 @@ TEST(RestoredNewPrimary, DoesNotUndoItsFailoverWithoutAnOperator) {
     });
 }
 
+TEST(RestoredFormerPrimary, StaysThePrimaryOnceAnOperatorHasGivenUpItsSuccessor) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await switch_over_link(sites, "korea->tokyo");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "shared"));
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk("tokyo-1"), snapshot, "/var");
+        co_await switch_over_link(sites, "tokyo->korea");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "given up"));
+        must(co_await hold_pair(*sites.pool, sites.pair(), "alice", "", sites.soon()));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        co_await restore_site(sites, "tokyo", snapshot);
+        co_await sites.sleep(5s);
+        co_await fail_over_by_hand(
+            sites, "korea->tokyo", {.force = true, .other_side_is_off = true}
+        );
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "new", kOrders, 40s));
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await reconnect(sites);
+        co_await sites.sleep(20s);
+        EXPECT_EQ((co_await sites.status()).primary, "tokyo");
+        const Link& moved = *sites.topology.find_link("korea->tokyo");
+        const auto plan = must(co_await plan_rejoin(*sites.pool, moved, sites.soon()));
+        must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
+        co_await await_sync_from(sites, "tokyo");
+        EXPECT_EQ(co_await values_at(sites, "korea", kOrders), (Texts{"shared", "new"}));
+        EXPECT_THAT(
+            co_await values_at(sites, "korea", kSalvagedOrders), ::testing::Contains("given up")
+        );
+    });
+}
+
 TEST(RestoredPair, IsProtectedAgainAlthoughTheWitnessKnowsLaterEpochs) {
     for (const int failbacks : {1, 2}) {
         ThreeSites().play([failbacks](ThreeSites& sites) -> Task<void> {
