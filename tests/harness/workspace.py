@@ -47,9 +47,11 @@ class Workspace:
     def broker(self, name, extra="", listeners=None, data=None):
         """Creates a cluster of one broker. `extra` holds more settings, and `listeners` replaces the listener `plain`."""
         listeners = listeners or f"  - {{name: plain, address: '{ANY_PORT}'}}\n"
+        # With an authorizer, a broker refuses privileges for anonymous clients.
+        mirrors = "" if "authorizer.class.name" in extra else "mirror.principals: ['User:ANONYMOUS']\n"
         config = (
             f"node.id: 1\nlog.dir: {data or self.path(name + '-data')}\nlisteners:\n{listeners}"
-            f"mirror.principals: ['User:ANONYMOUS']\nadmin.address: {ANY_PORT}\n{extra}"
+            f"{mirrors}admin.address: {ANY_PORT}\n{extra}"
         )
         return self.add(Broker(self.binaries / "sealane-broker", name, self.directory, config))
 

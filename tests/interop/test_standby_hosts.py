@@ -72,3 +72,17 @@ def test_rehearsal_failover_and_salvage(sites):
     rehearse(sites)
     apply_without_the_old_primary(sites)
     salvage(sites)
+
+
+def test_apply_does_not_drop_a_voter(sandboxed, reader):
+    sites = Sites(reader, brokers=1)
+    korea = sites.topology["clusters"][0]
+    del sites.topology["links"], sites.topology["crossings"], sites.topology["mirrors"]
+    tokyo = sites.topology["clusters"].pop()
+    korea["brokers"].append(tokyo["brokers"][0] | {"id": 2})
+    korea["voters"] = [1, 2]
+    sites.issue_certificates()
+    sites.apply()
+    korea["voters"] = [1]
+    sites.save()
+    expect(sites, "topology apply --yes", 78, "would take the vote from broker 2 of korea", "cluster remove ID --voter")

@@ -152,7 +152,7 @@ def test_an_unfinished_restore_keeps_its_settings_and_is_aborted_alone(workspace
 def test_the_mirror_notices_that_a_rotated_key_is_gone(workspace):
     mirror = Backup(workspace, {}, broker_with_orders(workspace)[0]).start()
     mirror.stop()
-    file, new = next(mirror.cwd.rglob("vault*key")), base64.b64encode(os.urandom(32)).decode() + "\n"
+    file, new = next(mirror.cwd.rglob("*vault.key")), base64.b64encode(os.urandom(32)).decode() + "\n"
     file.write_text(new + file.read_text())
     mirror.start()
     wait_for("the link is OK", lambda: mirror.links()["live->vault"]["verdict"] == "OK", 60, mirror.links)
@@ -239,6 +239,31 @@ def test_a_store_with_the_backups_of_a_cluster_and_a_pair_is_not_read_by_guessin
     assert "--layout=cluster" in output
     workspace.must(*restore, "--layout=cluster")
     assert kcat.values(live, "copy") == lines
+
+
+def test_the_link_warns_if_an_acl_hides_a_topic(workspace):
+    live, _ = broker_with_orders(workspace, "authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer\n"
+                                            "allow.everyone.if.no.acl.found: true\n")  # fmt: skip
+    mirror = Backup(workspace, {}, live).start()
+    workspace.must("acl", "add", "--allow-principal=User:owner", "--operation=all", "--topic=orders", "-b", live)
+    wait_for("the link names the topic", lambda: "new points lack orders" in str(mirror.links()), 60, mirror.links)
+
+
+def test_a_restarted_mirror_warns_if_the_key_of_an_earlier_generation_is_gone(workspace):
+    backup = Backup(workspace, {}, broker_with_orders(workspace)[0])
+    mirror = backup.start()
+    mirror.stop()
+    new = base64.b64encode(os.urandom(32)).decode() + "\n"
+    mirrors_key = next(mirror.cwd.rglob("*vault.key"))
+    for file in (mirrors_key, workspace.path("vault.key")):
+        file.write_text(new + file.read_text())
+    mirror.start()
+    backup("renew", "--yes")
+    wait_for("a second generation", lambda: backup.generations().get(2, {}).get("points"), 60, backup.generations)
+    mirror.stop()
+    mirrors_key.write_text(new)
+    mirror.start()
+    wait_for("the link names the key", lambda: "key" in str(mirror.links()["live->vault"].get("warnings")), 60, mirror.links)
 
 
 def test_a_damaged_generation_does_not_replace_an_intact_one(workspace):
