@@ -1,5 +1,6 @@
 #include "topology/cli/pair_forms.hpp"
 
+#include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/link_recovery.hpp"
@@ -36,7 +37,7 @@ Task<ExitCode> run_as(CommandContext context, Invocation invocation, CommandBody
 }
 
 bool is_topic_of(const Pair& pair, const std::string& topic) {
-    return pair.topics.selects(topic) && !topic.starts_with("__");
+    return pair.topics.selects(topic) && !config::is_cluster_local(topic);
 }
 
 // An ordinary listener knows a pair's groups under qualified names.
@@ -57,7 +58,9 @@ Result<Invocation> at_cluster(
             return fail(
                 ErrorCode::kBadConfig,
                 "pair " + pair.name.value + " does not replicate " + topic +
-                    "; add it to the pair's topics, or use --cluster"
+                    (config::is_cluster_local(topic)
+                         ? ", because such a topic belongs to one cluster; use --cluster"
+                         : "; add it to the pair's topics, or use --cluster")
             );
         if (command.arguments != "TOPIC ...") break;
     }

@@ -172,7 +172,28 @@ class PairComparison {
             );
     }
 
+    // A link's name is the key of its stored state, so under new names nobody knows the primary.
+    [[nodiscard]] bool has_renamed_link(const Pair& pair) const {
+        for (std::size_t side = 0; side < 2; ++side) {
+            const auto report = reports_.find(pair.clusters.at(side).value);
+            if (report == reports_.end()) continue;
+            const std::vector<StoredLink>& stored = report->second.links;
+            if (std::ranges::count(stored, pair.links.at(1 - side).value, &StoredLink::name) == 0 &&
+                std::ranges::count(stored, pair.name.value, pair_of_stored_link) > 0)
+                return true;
+        }
+        return false;
+    }
+
     Task<void> compare_topics(const Pair& pair) {
+        if (has_renamed_link(pair)) {
+            out_.refusals.push_back(
+                "the links of pair " + pair.name.value +
+                " were renamed, but its clusters keep their roles under the old names. "
+                "Restore the pair's `links`"
+            );
+            co_return;
+        }
         const auto first = reports_.find(pair.clusters[0].value);
         const auto second = reports_.find(pair.clusters[1].value);
         if (first == reports_.end() || second == reports_.end()) co_return;

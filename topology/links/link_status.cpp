@@ -1,6 +1,7 @@
 #include "topology/links/link_status.hpp"
 
 #include "common/base/text.hpp"
+#include "common/config/drill_topic.hpp"
 #include "common/config/log_start.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
@@ -130,8 +131,15 @@ std::string stopped_by_target(
     if (link.kind != LinkKind::kReplica) return "";
     for (const auto& partition : status.partitions) {
         const std::string& topic = partition.source.topic;
-        if (!status.binds(topic) && target.topic(topic) != nullptr)
-            return topic + ": not replicated, because the target already has a topic of that name";
+        if (status.binds(topic) || target.topic(topic) == nullptr) continue;
+        std::string cause =
+            topic + ": not replicated, because the target already has a topic of that name";
+        const SuggestedCommand abort =
+            link.pair.empty() ? SuggestedCommand{"drill abort", {}, {{"link", link.name.value}}}
+                              : SuggestedCommand{"drill abort", {link.pair}};
+        if (config::is_drill_topic(topic))
+            cause += "; to end the drill that has left it, run: " + abort.text();
+        return cause;
     }
     return "";
 }

@@ -242,6 +242,14 @@ Task<void> compare_pair_topics(
             "switchover; delete its copy: " +
             SuggestedCommand{"topic delete", {dropped->first}, {{"cluster", status.standby}}}.text()
         );
+    const auto unlisted = std::ranges::find_if(at_standby, [&](const auto& entry) {
+        return !pair.topics.selects(entry.first) && config::scope_covers(link.scope, entry.first);
+    });
+    if (unlisted != at_standby.end())
+        status.warnings.push_back(
+            "the pair replicates topic " + unlisted->first +
+            ", which this topology file does not select; the file is outdated or not yet applied"
+        );
     const auto stray = std::ranges::find_if(at_standby, [&](const auto& entry) {
         const std::string& topic = entry.first;
         return !at_primary.contains(topic) && !link.binds(topic) && !link.drilled.contains(topic);

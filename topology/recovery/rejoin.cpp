@@ -1,8 +1,11 @@
 #include "topology/recovery/rejoin.hpp"
 
 #include "common/base/text.hpp"
+#include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/config/drill_topic.hpp"
 #include "common/config/log_start.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/incomplete_copies.hpp"
@@ -115,12 +118,37 @@ Task<Result<std::vector<kafka::MirrorLinkTopic>>> fence_old_primary(
     co_return std::move(fence.topics);
 }
 
+// The operator's file may be older than the running pair, whose two links have the same topics.
+bool is_rejoined(const RejoinPlan& plan, const std::string& topic) {
+    return plan.back.topics.selects(topic) ||
+           (!plan.back.pair.empty() && config::scope_covers(plan.moved.scope, topic));
+}
+
+// An unfinished rehearsal has taken its probe topic out of the link, so both clusters have one of
+// that name, which would stop the reverse link.
+Task<Status> delete_rehearsal_probes(ClusterPool& pool, const RejoinPlan& plan, Instant deadline) {
+    if (plan.back.pair.empty() || is_standby_rejoin(plan)) co_return Status{};
+    for (const std::string& topic : plan.moved.drilled) {
+        if (!config::is_drill_topic(topic) || !is_rejoined(plan, topic) ||
+            std::ranges::count(plan.topics, topic, &RejoinTopic::name) > 0)
+            continue;
+        for (const std::string& name : {plan.link.to.value, plan.link.from.value}) {
+            SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
+            client::Admin admin(*cluster);
+            const Status deleted = co_await admin.delete_topic(topic, deadline);
+            if (!deleted && deleted.error().code() != ErrorCode::kUnknownTopicOrPartition)
+                co_return fail(deleted.error().in(topic + " at " + name));
+        }
+    }
+    co_return Status{};
+}
+
 client::Rejoin rejoin_of(RejoinClusters& at, const RejoinPlan& plan, Duration timeout) {
     client::RejoinOrder order{
         .failover = failover_of(plan),
         .reverse_link = plan.back.name.value,
         .shared = plan.shared,
-        .replicates = [&plan](const std::string& name) { return plan.back.topics.selects(name); },
+        .replicates = [&plan](const std::string& name) { return is_rejoined(plan, name); },
         .follows_log_start = config::follows_log_start(plan.back.pair, plan.back.topic_policy),
         .has_kafka = plan.back.has_kafka()
     };
@@ -373,6 +401,7 @@ Task<Result<RejoinOutcome>> run_rejoin(
         SEALANE_CO_TRY(outcome.salvaged, co_await steps.save(plan, std::move(kept_as)));
         // The salvage takes as long as its records need, which does not count against the timeout.
         deadline = pool.world().now() + timeout;
+        SEALANE_CO_CHECK(co_await delete_rehearsal_probes(pool, plan, deadline));
         Link wave = plan.link;
         wave.groups = {};
         const Link* const outbound =

@@ -69,7 +69,7 @@ Error cannot_be_fenced(const Link& link, std::string_view why) {
     };
 }
 
-// A failback is a rejoin and then a switchover, and the mirror needs a moment to notice the rejoin.
+// A failback is a rejoin and then a switchover, and the mirror needs a moment to catch up.
 // It needs as long to notice a new topic, or that the copy of a deleted one was deleted too.
 Task<LinkStatus> settled_status(ClusterPool& pool, const Link& link, Instant deadline) {
     const Instant last_look = std::min(deadline, pool.world().now() + kMirrorNoticesRejoin);
@@ -80,8 +80,9 @@ Task<LinkStatus> settled_status(ClusterPool& pool, const Link& link, Instant dea
         const auto is_new = [&status](const LinkPartitionStatus& partition) {
             return !status.binds(partition.source.topic);
         };
-        const bool may_settle = (status.rejoined && status.verdict == LinkHealth::kStalled) ||
-                                !status.deleted.empty() ||
+        const bool is_behind =
+            status.verdict == LinkHealth::kStalled || status.verdict == LinkHealth::kLagging;
+        const bool may_settle = (status.rejoined && is_behind) || !status.deleted.empty() ||
                                 std::ranges::any_of(status.partitions, is_new);
         if (!may_settle || pool.world().now() + kLookForCopies >= last_look)
             co_return std::move(all.front());

@@ -3,6 +3,7 @@
 
 #include "common/client/transactional_producer.hpp"
 #include "tests/unit/topology/pair/three_sites.hpp"
+#include "topology/drill/drill_moves.hpp"
 
 #include <gmock/gmock.h>
 
@@ -257,6 +258,42 @@ TEST(PairTopics, ANarrowerPatternNamesTheCopyUntilItIsDeleted) {
         );
         co_await delete_at(sites, "tokyo", "clicks");
         co_await sites.becomes_protected("korea");
+    });
+}
+
+TEST(PairTopics, ASwitchoverWithAnOutdatedFileReversesEveryTopic) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        set_pair_topics(sites, {"orders*"});
+        EXPECT_THAT((co_await sites.status()).warnings, Contains(HasSubstr("topic clicks, which")));
+        co_await switch_to_tokyo(sites);
+        EXPECT_EQ(co_await refusal_of_write(sites, "tokyo", "clicks"), "");
+        EXPECT_TRUE((co_await sites.status()).link.value_or(LinkStatus{}).binds("clicks"));
+    });
+}
+
+TEST(PairTopics, TheProbesOfAnUnfinishedRehearsalDoNotStopTheReverseLink) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        set_pair_topics(sites, {"orders*", "clicks*", "drill.*"});
+        co_await restart_from_file(sites, {"korea-1", "tokyo-1"});
+        co_await restart_from_file(sites, kMirrorHosts);
+        const std::string probes = "drill.shop.1700000000000";
+        must(co_await create_at(sites, "korea", probes));
+        co_await sites.sleep(10s);
+        const DrillClusters clusters{sites.cluster("korea"), sites.cluster("tokyo"), [] {
+                                         return false;
+                                     }};
+        must(co_await move_probes(clusters, "korea->tokyo", probes, sites.soon()));
+        co_await switch_to_tokyo(sites);
+        EXPECT_THAT((co_await sites.status()).problems, ElementsAre());
+    });
+}
+
+TEST(PairTopics, RenamedLinksAreRefusedWithoutAdviceToDelete) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await switch_to_tokyo(sites);
+        for (Link& link : sites.topology.links) link.name.value += "-new";
+        for (Text& name : sites.topology.pairs.front().links) name.value += "-new";
+        EXPECT_THAT((co_await changes_in(sites)).refusals, ElementsAre(HasSubstr("were renamed")));
     });
 }
 
