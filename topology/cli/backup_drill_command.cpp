@@ -71,6 +71,29 @@ Task<Status> find_omitted_topics(
     co_return Status{};
 }
 
+std::string drill_summary_text(const BackupDrillReport& report, const std::string& store) {
+    const SampleReport& sample = report.sample;
+    return concat(
+        report.findings.empty() ? "PASSED: restored " : "FAILED: tried to restore ",
+        report.records,
+        " probe records to the point ",
+        point_time_text(report.point),
+        " of ",
+        store,
+        "\nRPO ",
+        duration_text(report.rpo),
+        ", from the last probe until the store had it\nRTO ",
+        duration_text(report.rto),
+        ", for the probes alone\nSample: ",
+        count_text(sample.records),
+        " restored records of ",
+        sample.topics.size(),
+        " of ",
+        sample.topics_in_point,
+        " topics equal the source's\n"
+    );
+}
+
 Task<Result<ExitCode>> drill_at(
     ClusterSession& session, const OpenBackups& backups, BackupDrills& drills
 ) {
@@ -121,25 +144,7 @@ Task<Result<ExitCode>> drill_at(
             {"findings", boost::json::array(report.findings.begin(), report.findings.end())}
         });
     } else {
-        print(concat(
-            report.findings.empty() ? "PASSED: restored " : "FAILED: tried to restore ",
-            report.records,
-            " probe records to the point ",
-            point_time_text(report.point),
-            " of ",
-            store.name,
-            "\nRPO ",
-            duration_text(report.rpo),
-            ", from the last probe until the store had it\nRTO ",
-            duration_text(report.rto),
-            ", for the probes alone\nSample: ",
-            count_text(sample.records),
-            " restored records of ",
-            sample.topics.size(),
-            " of ",
-            sample.topics_in_point,
-            " topics equal the source's\n"
-        ));
+        print(drill_summary_text(report, store.name));
         for (const std::string& finding : report.findings) print(printable(finding) + "\n");
         for (const std::string& warning : rules.warnings)
             print("warning: " + printable(warning) + "\n");
