@@ -55,6 +55,8 @@ kafka::SyncCoverage sync_coverage(
     for (const kafka::MirrorLinkTopic& bound : link.topics) {
         const std::string& name = bound.target_topic;
         const bool is_data = !config::is_cluster_local(name);
+        // The copy of a topic that was removed from the link stays bound until it is deleted.
+        if (is_data && !link.scope.empty() && !config::scope_covers(link.scope, name)) continue;
         const bool is_synchronous =
             is_data ? config::patterns_select(terms.topics, name) : config::is_pair_log(name);
         const Image::TopicPtr copy = image.topic(name);

@@ -1,5 +1,6 @@
 #include "topology/deploy/deployment.hpp"
 
+#include "common/kafka/messages/pair.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/deploy/health_wait.hpp"
 #include "topology/deploy/host_access.hpp"
@@ -68,6 +69,55 @@ std::set<std::string> running_clusters(const DeploymentPlan& planned) {
     return clusters;
 }
 
+bool starts_empty(const DeploymentPlan& planned, const std::string& cluster) {
+    bool has_broker = false;
+    for (const PlannedProcess& one : planned.processes) {
+        if (one.process.cluster != cluster) continue;
+        if (one.trouble || one.there.active || one.has_data()) return false;
+        has_broker = true;
+    }
+    return has_broker;
+}
+
+// Whether `cluster` keeps getting views of the pair's other cluster. One that has just stopped
+// sends none between the two questions.
+Task<bool> hears_other_cluster(ClusterPool& pool, std::string cluster, std::string pair) {
+    constexpr Duration kRecentView = 3s;
+    const auto asked = pool.get(cluster);
+    for (const Duration pause : {Duration(0), kRecentView}) {
+        if (!asked || pool.silent(cluster) != nullptr) co_return false;
+        co_await pool.world().sleep(pause);
+        const auto state = co_await (*asked)->send_any(
+            kafka::DescribePairRequest{pair}, pool.world().now() + kLookPatience
+        );
+        if (!state || state->other_view_age_ms < 0 ||
+            state->other_view_age_ms >= to_ms(kRecentView))
+            co_return false;
+    }
+    co_return true;
+}
+
+// An empty twin would replace a running cluster, and the operator would then lose sight of the
+// records that clients write to the old one.
+Task<void> refuse_twins(ClusterPool& pool, const DeploymentPlan& planned, PairChanges& changes) {
+    const std::set<std::string> running = running_clusters(planned);
+    for (const Pair& pair : planned.topology.pairs)
+        for (std::size_t side = 0; side < 2; ++side) {
+            const std::string& name = pair.clusters.at(side).value;
+            const std::string& other = pair.clusters.at(1 - side).value;
+            if (!starts_empty(planned, name) || !running.contains(other) ||
+                !co_await hears_other_cluster(pool, other, pair.name.value))
+                continue;
+            changes.refusals.push_back(
+                name + " would start empty, but " + other +
+                " still hears it from other hosts. "
+                "Restore its hosts in the file. To move it, first make " +
+                other + " the primary of pair " + pair.name.value +
+                ", and stop the brokers and mirrors on the old hosts"
+            );
+        }
+}
+
 Task<PairChanges> look_at_running_pairs(
     runtime::World& world, const DeploymentPlan& planned, std::set<std::string> clusters
 ) {
@@ -88,6 +138,7 @@ Task<PairChanges> look_at_running_pairs(
             SuggestedCommand{"pair switchover", {pair}}.text()
         );
     }
+    co_await refuse_twins(pool, planned, changes);
     co_await pool.stop();
     for (const std::string& pair : renumbered_pairs(planned.topology, planned.processes))
         changes.warnings.push_back(

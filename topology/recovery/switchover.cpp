@@ -90,6 +90,28 @@ Task<LinkStatus> settled_status(ClusterPool& pool, const Link& link, Instant dea
     }
 }
 
+// After the switchover, no link would guard the copy of a topic that has left the pair.
+Task<Status> check_no_dropped_copies(
+    ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
+) {
+    if (link.pair.empty() || status.scope.empty()) co_return Status{};
+    for (const kafka::MirrorLinkTopic& bound : status.bound) {
+        const std::string& topic = bound.target_topic;
+        if (config::is_cluster_local(topic) || config::scope_covers(status.scope, topic)) continue;
+        SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
+        SEALANE_CO_CHECK(co_await standby->refresh_all(deadline));
+        if (standby->metadata().topic(topic) != nullptr)
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                "topic " + topic +
+                    " is no longer in the pair, and both clusters would accept writes to it. "
+                    "Nothing was changed. First delete its copy: " +
+                    SuggestedCommand{"topic delete", {topic}, {{"cluster", link.to.value}}}.text()
+            );
+    }
+    co_return Status{};
+}
+
 Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) {
     const LinkStatus status = co_await settled_status(pool, link, deadline);
     for (const LinkPartitionStatus& partition : status.partitions)
@@ -102,6 +124,7 @@ Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) 
     // Its copy would come to life again at the new primary.
     if (!status.deleted.empty())
         co_return fail(ErrorCode::kInvalidRequest, status.warnings.front());
+    SEALANE_CO_CHECK(co_await check_no_dropped_copies(pool, link, status, deadline));
     const bool is_close = status.verdict == LinkHealth::kOk && status.lag_is_known;
     if (is_close && !link.pair.empty() &&
         !config::scope_covers(status.scope, config::pair_groups_log(link.pair)))

@@ -256,8 +256,15 @@ TEST(PairTopics, ANarrowerPatternNamesTheCopyUntilItIsDeleted) {
             (co_await sites.status()).problems,
             ElementsAre(HasSubstr("sealane topic delete clicks --cluster=tokyo"))
         );
+        EXPECT_EQ((co_await sites.status()).if_lost.synchronous_topics, 1);
+        const Link& link = *sites.topology.find_link("korea->tokyo");
+        const auto planned = co_await plan_switchover(*sites.pool, link, sites.soon());
+        EXPECT_THAT(
+            planned ? "" : planned.error().detail(), HasSubstr("delete clicks --cluster=tokyo")
+        );
         co_await delete_at(sites, "tokyo", "clicks");
         co_await sites.becomes_protected("korea");
+        co_await switch_to_tokyo(sites);
     });
 }
 
