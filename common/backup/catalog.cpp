@@ -307,7 +307,12 @@ Task<Result<FoundPoint>> replay_generation(
             );
         }
         if (!manifest.has_point) co_return true;
-        if (manifest.point.is_whole) found.lost_manifests.clear();
+        if (manifest.point.is_whole && !found.lost_manifests.empty()) {
+            // The point is complete again, but the history of its topics is not.
+            if (found.history_damage.empty())
+                found.history_damage.push_back(found.lost_manifests.front());
+            found.lost_manifests.clear();
+        }
         found.history.note(found.point, manifest.point, WallTime{manifest.last_point_ms});
         found.point.advance(manifest);
         found.manifest = next.number;
@@ -414,8 +419,9 @@ Task<Status> add_earlier_history(std::vector<Archive*> archives, FoundPoint& fou
             if (!earlier && earlier.error().code() == ErrorCode::kPermissionDenied) continue;
             SEALANE_CO_CHECK(earlier);
             found.history.merge(earlier->history);
-            if (!earlier->lost_manifests.empty())
-                found.history_damage.push_back(earlier->lost_manifests.front());
+            const auto& lost =
+                earlier->lost_manifests.empty() ? earlier->history_damage : earlier->lost_manifests;
+            if (!lost.empty()) found.history_damage.push_back(lost.front());
         }
     }
     co_return Status{};

@@ -717,8 +717,7 @@ void warn_of_point(const backup::FoundPoint& found, const backup::RestoreChoice&
         ));
     for (const std::string& damage : found.history_damage)
         print(
-            "warning: an earlier generation is damaged, and may have had deleted topics: " +
-            damage + "\n"
+            "warning: earlier points are damaged, and may have had deleted topics: " + damage + "\n"
         );
     if (const auto next = found.outage_until)
         print(
