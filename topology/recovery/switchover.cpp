@@ -95,11 +95,15 @@ Task<Status> check_no_dropped_copies(
     ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
 ) {
     if (link.pair.empty() || status.scope.empty()) co_return Status{};
-    for (const kafka::MirrorLinkTopic& bound : status.bound) {
-        const std::string& topic = bound.target_topic;
-        if (config::is_cluster_local(topic) || config::scope_covers(status.scope, topic)) continue;
-        SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
-        SEALANE_CO_CHECK(co_await standby->refresh_all(deadline));
+    std::vector<std::string> dropped;
+    for (const kafka::MirrorLinkTopic& bound : status.bound)
+        if (!config::is_cluster_local(bound.target_topic) &&
+            !config::scope_covers(status.scope, bound.target_topic))
+            dropped.push_back(bound.target_topic);
+    if (dropped.empty()) co_return Status{};
+    SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
+    SEALANE_CO_CHECK(co_await standby->refresh_all(deadline));
+    for (const std::string& topic : dropped) {
         if (standby->metadata().topic(topic) != nullptr)
             co_return fail(
                 ErrorCode::kInvalidRequest,
