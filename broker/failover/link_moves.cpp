@@ -157,8 +157,8 @@ Result<LinkDecision> call_off(
     LinkState changed = with_role(link, next);
     if (next.kind == RoleKind::kFenced && changed.takeover.began_ms >= 0)
         changed.takeover.coverage.weakness =
-            "an operator has since abandoned that primary, and with it the records that only it "
-            "had; see sealane salvage list";
+            "that primary has since been abandoned or restored from a snapshot; for records that "
+            "only it had, see sealane salvage list";
     return next.kind == RoleKind::kFenced ? overrule(image, link, changed) : accept(&link, changed);
 }
 

@@ -75,8 +75,11 @@ LossFacts facts_of(const kafka::Takeover& takeover) {
     if (takeover.was_alone && takeover.grant.in_sync)
         facts.record = SyncStatement{
             false,
-            "the old primary had continued alone, and the rejoin has undone any changes of topics "
-            "that it made then"
+            takeover.missing_records < 0
+                ? "the old primary had continued alone, so records may be lost; the rejoin counts "
+                  "them"
+                : "the old primary had continued alone, and the rejoin has undone any changes of "
+                  "topics that it made then"
         };
     facts.was_waived = takeover.was_waived;
     facts.coverage = takeover.coverage;

@@ -183,6 +183,14 @@ Task<Result<failover::LinkEnds>> lower_to_common_ends(
         for (const kafka::MirrorLinkEnd* end : ends) all.push_back(*end);
         return all;
     };
+    // Without a round, this only reads the state. Earlier versions refuse it.
+    const auto stored = co_await alter_lease(
+        old_primary, lease_order(link, kafka::kSyncRound), old_primary.world().now() + timeout
+    );
+    is_restored = is_restored || (stored && stored->sync_state.is_restored());
+    if (is_restored)
+        for (kafka::MirrorLinkEnd* end : ends)
+            end->start_offset = Offset(0);  // it had deleted that head itself
     const LinkEnds reported = present_ends();
     auto equal = co_await check_common_history(old_primary, new_primary, reported, timeout);
     if (!equal) {
@@ -191,10 +199,6 @@ Task<Result<failover::LinkEnds>> lower_to_common_ends(
             SEALANE_CO_CHECK(co_await lower_to_common(old_primary, new_primary, *end, timeout));
     }
     const Instant deadline = old_primary.world().now() + timeout;
-    // Without a round, this only reads the state. Earlier versions refuse it.
-    const auto stored =
-        co_await alter_lease(old_primary, lease_order(link, kafka::kSyncRound), deadline);
-    is_restored = is_restored || (stored && stored->sync_state.is_restored());
     const bool keeps_holds = stored && stored->sync_state.mark > 0;
     std::set<TopicPartition> wanted;
     for (const auto* some : {&ends, &deleted})

@@ -50,9 +50,6 @@ Task<Result<LinkEnds>> find_cuts(
         for (const kafka::MirrorLinkEnd* end : ends) all.push_back(*end);
         co_return co_await check_common_history(old_primary, new_primary, std::move(all), timeout);
     }
-    if (is_restored)
-        for (kafka::MirrorLinkEnd* end : ends)
-            end->start_offset = Offset(0);  // it had deleted that head itself
     co_return co_await lower_to_common_ends(
         old_primary,
         new_primary,

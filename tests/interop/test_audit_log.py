@@ -261,13 +261,13 @@ def check_drills(reader, topology):
     reader.until("sealane pair status", r"(?s)\A(?!.*warning).* automatic")
     reader.do("sealane pair hold main")
     reader.until("sealane pair status", "at risk")
-    for verdict in ("objectives missed", "not started"):
+    for verdict in ("objectives missed", "checks failed"):
         assert reader.terminal.type(rehearse)[0] == 3
         assert json.loads((reader.work / "report/report.json").read_text())["verdict"] == verdict
         reader.expect("sealane events drill.rehearsal", f"... east drill.rehearsal {verdict} User:CN=alice,O=east ... version ...")
         reader.do("sealane link pause east:west")
     reader.expect("sealane drill list --pair=main", "... User:CN=alice,O=west ... objectives met",
-              "... objectives missed", "... not started")
+              "... objectives missed", "... checks failed")
     reader.until(metrics, r"^sealane_drill_passed\S+ 0")
     reader.do("sealane link resume east:west && sealane pair resume main")
 

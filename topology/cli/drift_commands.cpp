@@ -131,11 +131,13 @@ Task<Drift> compare_links(CommandContext context, const Topology& topology, Inst
 }
 
 // A cluster that does not answer is reported by compare_cluster().
-Task<Drift> compare_pairs(CommandContext context, const Topology& topology) {
+Task<Drift> compare_pairs(CommandContext context, const Topology& topology, Instant deadline) {
     ClusterPool pool(context.world, topology);
     const PairChanges changes = co_await look_at_pairs(pool, sealane_clusters(topology));
-    co_await pool.stop();
     Drift drift;
+    for (const Pair& pair : topology.pairs)
+        co_await find_strange_mirrors(pool, pair, drift.found, deadline);
+    co_await pool.stop();
     for (const auto& [name, pair] : changes.removed)
         drift.found.push_back({removed_pair_text(name), SuggestedCommand{"topology plan"}.text()});
     co_return drift;
@@ -151,7 +153,7 @@ Task<Drift> compare_all(CommandContext context, const Topology& topology, Instan
         });
     }
     questions.spawn([&]() -> Task<void> {
-        parts[parts.size() - 3] = co_await compare_pairs(context, topology);
+        parts[parts.size() - 3] = co_await compare_pairs(context, topology, deadline);
     });
     questions.spawn([&]() -> Task<void> {
         parts[parts.size() - 2] = co_await compare_contents(context, topology, deadline);

@@ -51,8 +51,7 @@ struct Order {
 };
 
 std::string abort_command(const Order& order) {
-    if (!order.plan.pair.empty()) return SuggestedCommand{"drill abort", {order.plan.pair}}.text();
-    return SuggestedCommand{"drill abort", {}, {{"link", order.plan.link}}}.text();
+    return drill_abort_command(order.plan.link, order.plan.pair).text();
 }
 
 // Nothing: go on with the state.
@@ -354,7 +353,7 @@ Task<ExitCode> rehearse(Order order, Result<DrillPlan> plan) {
     const auto failed =
         std::ranges::find(order.checks, ReadinessCheck::Verdict::kFailed, &ReadinessCheck::verdict);
     co_await record_failure(
-        order, kDrillNotStarted, "the check '" + failed->name + "' failed: " + failed->what
+        order, kDrillChecksFailed, "the check '" + failed->name + "' failed: " + failed->what
     );
     co_return ExitCode::kObjectiveMissed;
 }

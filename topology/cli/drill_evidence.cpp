@@ -166,7 +166,7 @@ Task<ExitCode> list_drills(CommandContext context) {
              plan.principal.starts_with("User:") ? plan.principal + " (" + plan.by + ")" : plan.by,
              plan.link,
              plan.is_rehearsal ? "rehearsal" : move,
-             verdict == kDrillNotStarted || plan.standby.empty() ? "-" : now,
+             ends_before_probes(verdict) || plan.standby.empty() ? "-" : now,
              verdict.empty() ? "-" : verdict}
         );
         rows.push_back(boost::json::object{

@@ -7,8 +7,8 @@ enum class ExitCode : int {
     kOk = 0,
     kFailed = 1,       // the operation failed; stderr says what, where, why
     kWouldChange = 2,  // a plan that has something to do
-    // A drill ended, but records were lost or an objective was missed; a link was promoted, but
-    // some topics were never carried.
+    // The operation ended, but fell short: for example, a drill has lost records, or a switchover
+    // has left synchronous writes blocked.
     kObjectiveMissed = 3,
     kUnreachable = 4,  // timeout, or a cluster cannot be reached
     kNotTrusted = 5,   // TLS or authorization refused

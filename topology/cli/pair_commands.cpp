@@ -7,6 +7,7 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/links/current_primary.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_report.hpp"
 #include "topology/links/who_asks.hpp"
@@ -108,6 +109,7 @@ Task<ExitCode> operate_pair(
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
     const PairDirection now = co_await pair_direction(pool, pair, *deadline);
+    if (now.has_renamed_links) co_return refused({ErrorCode::kBadConfig, renamed_links_text(pair)});
     const std::size_t to = named->value_or(rejoins ? now.primary : 1 - now.primary);
     const std::string& primary = pair.clusters.at(to).value;
     const Link& link = *pool.topology().find_link(pair.links.at(1 - to).value);

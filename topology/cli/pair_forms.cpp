@@ -7,6 +7,7 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/links/current_primary.hpp"
 #include "topology/links/pair_report.hpp"
 #include "topology/links/pair_status.hpp"
 
@@ -27,7 +28,8 @@ Task<ExitCode> with_pair_direction(CommandContext context, std::string name, OnP
     if (!pair) co_return refused(pair.error());
     ClusterPool pool = open_pool(context, *topology);
     const PairDirection direction = co_await pair_direction(pool, **pair, *deadline);
-    const auto code = co_await body(pool, **pair, direction);
+    Result<ExitCode> code = fail(ErrorCode::kBadConfig, renamed_links_text(**pair));
+    if (!direction.has_renamed_links) code = co_await body(pool, **pair, direction);
     co_await pool.stop();
     co_return code ? *code : refused(code.error());
 }

@@ -73,53 +73,65 @@ Result<SalvageFilter> salvage_filter(const Invocation& invocation) {
     return filter;
 }
 
-Task<Result<ExitCode>> open_salvage(
-    CommandContext context, ClusterPool& pool, const Link& link, SalvageBody body
+// A pair stands for those of its two links that have salvage. If neither has any, it stands for the
+// one that leads to its primary.
+Task<Result<std::vector<SalvageCatalog>>> named_catalogs(
+    ClusterPool& pool, std::string name, SalvageFilter filter, Duration patience
 ) {
-    SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
-    SEALANE_CO_TRY(SalvageFilter filter, salvage_filter(context.invocation));
-    const Duration patience = deadline - context.world.now();
-    SEALANE_CO_TRY(auto catalog, co_await read_salvage_catalog(pool, link, filter, patience));
-    for (const std::string& line : catalog.notes) note(line);
-    for (const std::string& topic : filter.topics) {
-        const auto is_of_topic = [&topic](const SalvageTail& tail) {
-            return tail.part.partition.topic == topic;
-        };
-        if (std::ranges::none_of(catalog.tails, is_of_topic))
-            note("link " + link.name.value + " has no salvage of topic " + topic);
+    const Topology& topology = pool.topology();
+    const Pair* const pair =
+        topology.find_link(name) == nullptr ? topology.find_pair(name) : nullptr;
+    std::vector<SalvageCatalog> catalogs;
+    if (pair == nullptr) {
+        SEALANE_CO_TRY(const Link* const link, named_link(topology, name));
+        SEALANE_CO_TRY(auto catalog, co_await read_salvage_catalog(pool, *link, filter, patience));
+        if (!catalog.has_moved)
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                "link " + name + " has never failed over, so it has no salvage"
+            );
+        catalogs.push_back(std::move(catalog));
+        co_return catalogs;
     }
-    SalvageCall call{context, pool, std::move(catalog), std::move(filter), patience};
-    co_return co_await body(call);
+    for (const Text& direction : pair->links) {
+        const Link& link = *topology.find_link(direction.value);
+        SEALANE_CO_TRY(auto catalog, co_await read_salvage_catalog(pool, link, filter, patience));
+        catalogs.push_back(std::move(catalog));
+    }
+    const auto is_empty = [](const SalvageCatalog& one) {
+        return one.tails.empty() && one.notes.empty();
+    };
+    if (std::ranges::all_of(catalogs, is_empty)) {
+        const bool leads_to_primary = catalogs.back().primary == catalogs.back().link.to.value;
+        catalogs.erase(catalogs.begin() + (leads_to_primary && catalogs.back().has_moved ? 0 : 1));
+    } else {
+        std::erase_if(catalogs, is_empty);
+    }
+    co_return catalogs;
 }
 
-// A pair stands for those of its two links that have salvage.
 Task<Result<ExitCode>> open_named_salvage(
     CommandContext context, ClusterPool& pool, SalvageBody body
 ) {
-    const Topology& topology = pool.topology();
-    const std::string& name = context.invocation.arguments.front();
-    const Pair* const pair =
-        topology.find_link(name) == nullptr ? topology.find_pair(name) : nullptr;
-    SEALANE_CO_TRY(
-        const Link* const first, named_link(topology, pair == nullptr ? name : pair->links[0].value)
-    );
-    if (pair == nullptr) co_return co_await open_salvage(context, pool, *first, body);
     SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
     SEALANE_CO_TRY(const SalvageFilter filter, salvage_filter(context.invocation));
     const Duration patience = deadline - context.world.now();
-    std::vector<const Link*> links;
-    for (const Text& direction : pair->links) {
-        const Link* const link = topology.find_link(direction.value);
-        const auto catalog = co_await read_salvage_catalog(pool, *link, filter, patience);
-        if (!catalog && catalog.error().code() != ErrorCode::kInvalidRequest)
-            co_return fail(catalog.error());
-        if (!catalog) note(catalog.error().detail());
-        if (catalog && !catalog->tails.empty()) links.push_back(link);
-    }
-    if (links.empty()) links.push_back(first);
+    SEALANE_CO_TRY(
+        auto catalogs,
+        co_await named_catalogs(pool, context.invocation.arguments.front(), filter, patience)
+    );
     ExitCode code = ExitCode::kOk;
-    for (const Link* link : links) {
-        SEALANE_CO_TRY(const ExitCode one, co_await open_salvage(context, pool, *link, body));
+    for (SalvageCatalog& catalog : catalogs) {
+        for (const std::string& line : catalog.notes) note(line);
+        for (const std::string& topic : filter.topics) {
+            const auto is_of_topic = [&topic](const SalvageTail& tail) {
+                return tail.part.partition.topic == topic;
+            };
+            if (std::ranges::none_of(catalog.tails, is_of_topic))
+                note("link " + catalog.link.name.value + " has no salvage of topic " + topic);
+        }
+        SalvageCall call{context, pool, std::move(catalog), filter, patience};
+        SEALANE_CO_TRY(const ExitCode one, co_await body(call));
         if (one != ExitCode::kOk) code = one;
     }
     co_return code;

@@ -96,7 +96,7 @@ void DrillWatch::take(const std::string& key, const std::string& text) {
     }
     if (key.ends_with(audit::kVerdictKeySuffix) || key.ends_with(audit::kCopiedVerdictKeySuffix))
         if (const auto verdict = audit::parse_verdict(text))
-            drills_[verdict->drill].was_not_started = verdict->verdict == kDrillNotStarted;
+            drills_[verdict->drill].verdict = verdict->verdict;
     if (key.contains('/')) return;
     runtime::World& world = state_.context().world;
     auto told = read_state(text, world.now(), world.wall());
@@ -140,7 +140,7 @@ void DrillWatch::show(const std::string& drill) {
         {"verdict", name_of(state.phase)}
     };
     const std::string verdict = verdict_of_report(known.report);
-    if (known.was_not_started) row["verdict"] = kDrillNotStarted;
+    if (ends_before_probes(known.verdict)) row["verdict"] = known.verdict;
     if (state.phase == DrillPhase::kEnded && !verdict.empty()) row["verdict"] = verdict;
     if (broke_off(state)) {
         row["verdict"] = "interrupted";

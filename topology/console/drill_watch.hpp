@@ -26,7 +26,7 @@ class DrillWatch {
     struct Known {
         std::optional<DrillResult> state;
         boost::json::value report;  // null: it has none, or not yet
-        bool was_not_started = false;
+        std::string verdict;        // of the last attempt
     };
     ConsoleState& state_;
     std::map<std::string, Known> drills_;

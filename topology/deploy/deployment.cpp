@@ -82,7 +82,6 @@ bool starts_empty(const DeploymentPlan& planned, const std::string& cluster) {
 // Whether `cluster` keeps getting views of the pair's other cluster. One that has just stopped
 // sends none between the two questions.
 Task<bool> hears_other_cluster(ClusterPool& pool, std::string cluster, std::string pair) {
-    constexpr Duration kRecentView = 3s;
     const auto asked = pool.get(cluster);
     for (const Duration pause : {Duration(0), kRecentView}) {
         if (!asked || pool.silent(cluster) != nullptr) co_return false;
@@ -146,12 +145,24 @@ Task<PairChanges> look_at_running_pairs(
             " would see another cluster ID or other node IDs, and need a restart; keep the "
             "topology's name and the order of the pair's `clusters`"
         );
+    for (const std::string& pair : readdressed_pairs(planned.topology, planned.processes))
+        changes.warnings.push_back(
+            "the listeners of pair " + pair +
+            " get other addresses, so its clients need new bootstrap servers; see: " +
+            SuggestedCommand{"pair client-config", {pair}}.text()
+        );
     co_return changes;
 }
 
 // Only a removal needs every cluster.
 bool lacks_cluster(const PairChanges& changes) {
     return changes.has_work() && changes.trouble.has_value();
+}
+
+Task<bool> is_listening(runtime::World& world, std::string address, Instant deadline) {
+    const auto endpoint = runtime::Endpoint::parse(address);
+    if (!endpoint) co_return false;
+    co_return (co_await world.network().connect(*endpoint, {}, deadline)).has_value();
 }
 
 class Application {
@@ -253,22 +264,31 @@ class Application {
         );
         if (!done) co_return fail(done.error().in(one.name + " on " + one.process.host));
         if (is_broker && !others_start_later(one)) SEALANE_CO_CHECK(co_await healthy(cluster));
-        const std::string doubt = co_await doubt_of_reload(one);
+        SEALANE_CO_TRY(const std::string doubt, co_await check_reload(one));
         progress_.done(one.name + " on " + one.process.host + ": done" + doubt);
         co_return Status();
     }
 
-    // A mirror reads its file by itself, unless it hangs. This machine may not reach its address.
-    Task<std::string> doubt_of_reload(const PlannedProcess& one) {
+    // A mirror reads its file by itself, unless it hangs. If this machine does not reach its
+    // address, the result is a doubt.
+    Task<Result<std::string>> check_reload(const PlannedProcess& one) {
         constexpr Duration kMirrorAnswerTimeout = 3s;
+        constexpr int kAttempts = 3;
         if (one.action() != ServiceAction::kReload || !one.process.cluster.empty()) co_return "";
+        runtime::World& world = context_.world;
         for (const auto& [mirror, address] : mirror_addresses(planned_.topology)) {
             if (!address.starts_with(one.process.host + ":")) continue;
-            if (!co_await ask_mirror(
-                    context_.world, address, context_.world.now() + kMirrorAnswerTimeout
-                ))
-                co_return ", but it may not have read its file, because nothing answers at " +
-                    address + "; see: " + SuggestedCommand{"topology drift"}.text();
+            for (int attempt = 1; !co_await ask_mirror(world, address, limit()); ++attempt) {
+                if (!co_await is_listening(world, address, world.now() + kMirrorAnswerTimeout))
+                    co_return ", but it may not have read its file, because nothing answers at " +
+                        address + "; see: " + SuggestedCommand{"topology drift"}.text();
+                if (attempt == kAttempts)
+                    co_return fail(
+                        ErrorCode::kDeadlineExceeded,
+                        one.name + " has its new file, but hangs at " + address + "; restart " +
+                            one.process.unit + " on " + one.process.host
+                    );
+            }
         }
         co_return "";
     }

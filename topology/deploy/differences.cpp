@@ -1,6 +1,8 @@
 #include "topology/deploy/differences.hpp"
 
+#include "common/base/text.hpp"
 #include "common/client/admin.hpp"
+#include "common/kafka/messages/mirror_lease.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/links/mirror_page.hpp"
 
@@ -9,6 +11,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 
 namespace sealane::topology {
 namespace {
@@ -78,6 +81,34 @@ void find_strange_links(
             {"the mirror of domain " + domain + " runs link " + name +
                  ", which is not in the topology file",
              SuggestedCommand{"topology plan"}.text()}
+        );
+    }
+}
+
+Task<void> find_strange_mirrors(
+    ClusterPool& pool, const Pair& pair, Differences& found, Instant deadline
+) {
+    std::vector<Text> clusters(pair.clusters.begin(), pair.clusters.end());
+    if (pair.witness) clusters.push_back(*pair.witness);
+    kafka::MirrorLeaseRequest request;
+    request.link_name = pair.links[0].value;
+    request.wants_risks = true;
+    for (const Text& name : clusters) {
+        const auto cluster = pool.get(name.value);
+        if (!cluster || pool.silent(name.value) != nullptr) continue;
+        const auto heard = co_await (*cluster)->send_any(request, deadline);
+        if (!heard) continue;
+        std::set<std::string> hosts;
+        for (const kafka::MirrorHeartbeat& mirror : heard->mirrors) hosts.insert(mirror.host);
+        const std::string domain(pool.topology().domain_of(name.value));
+        const std::size_t listed = pool.topology().mirrors_of(domain).size();
+        if (hosts.size() <= std::max<std::size_t>(listed, 1)) continue;
+        std::string names;
+        for (const std::string& host : hosts) names += (names.empty() ? "" : ", ") + host;
+        found.push_back(
+            {concat("domain ", domain, " has mirrors on ", names, ", but the file lists ", listed),
+             "on each host that is not in the file, run: systemctl disable --now sealane-mirror@" +
+                 domain}
         );
     }
 }

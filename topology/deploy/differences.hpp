@@ -4,6 +4,7 @@
 #include "common/client/cluster_client.hpp"
 #include "topology/cluster/cluster_state.hpp"
 #include "topology/deploy/host_plan.hpp"
+#include "topology/links/cluster_pool.hpp"
 
 #include <boost/json/array.hpp>
 
@@ -40,5 +41,10 @@ void find_strange_links(
 );
 // The process must have been looked at, and have work.
 [[nodiscard]] Difference difference_of(const PlannedProcess& process);
+
+// Mirrors that report to the pair's clusters from more hosts than the file lists.
+[[nodiscard]] runtime::Task<void> find_strange_mirrors(
+    ClusterPool& pool, const Pair& pair, Differences& found, Instant deadline
+);
 
 }  // namespace sealane::topology

@@ -80,6 +80,31 @@ std::string_view pair_identity_in(std::string_view text, const Pair& pair) {
     return text.substr(begin, text.find("\n      links:", begin) - begin);
 }
 
+// The lines of a broker's configuration with the addresses of the pair's listener.
+std::string_view pair_addresses_in(std::string_view text, const Pair& pair) {
+    const std::string_view identity = pair_identity_in(text, pair);
+    if (identity.empty()) return {};
+    text = text.substr(0, static_cast<std::size_t>(identity.data() - text.data()));
+    text.remove_prefix(std::min(text.rfind("    address: "), text.size()));
+    return text.substr(0, std::min(text.find("    tls:"), text.find("    sasl:")));
+}
+
+using PairLines = std::string_view (*)(std::string_view, const Pair&);
+
+std::set<std::string> pairs_with_other(
+    PairLines lines, const Topology& topology, const std::vector<PlannedProcess>& all
+) {
+    std::set<std::string> pairs;
+    for (const PlannedProcess& one : all) {
+        for (const Pair& pair : topology.pairs) {
+            const std::string_view before = lines(one.configuration_there(), pair);
+            const std::string_view after = lines(one.wanted.front().content, pair);
+            if (!before.empty() && !after.empty() && before != after) pairs.insert(pair.name.value);
+        }
+    }
+    return pairs;
+}
+
 void add_idle_mirrors(const Topology& topology, std::vector<PlannedProcess>& all) {
     const std::vector<std::string> needed = mirror_domains(topology);
     for (const Domain& domain : topology.domains) {
@@ -371,15 +396,13 @@ std::set<std::string> dropped_links(
 std::set<std::string> renumbered_pairs(
     const Topology& topology, const std::vector<PlannedProcess>& all
 ) {
-    std::set<std::string> pairs;
-    for (const PlannedProcess& one : all) {
-        for (const Pair& pair : topology.pairs) {
-            const std::string_view before = pair_identity_in(one.configuration_there(), pair);
-            const std::string_view after = pair_identity_in(one.wanted.front().content, pair);
-            if (!before.empty() && !after.empty() && before != after) pairs.insert(pair.name.value);
-        }
-    }
-    return pairs;
+    return pairs_with_other(pair_identity_in, topology, all);
+}
+
+std::set<std::string> readdressed_pairs(
+    const Topology& topology, const std::vector<PlannedProcess>& all
+) {
+    return pairs_with_other(pair_addresses_in, topology, all);
 }
 
 std::set<std::string> reordered_pairs(

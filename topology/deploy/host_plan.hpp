@@ -58,7 +58,11 @@ struct PlannedProcess {
 [[nodiscard]] std::set<std::string> renumbered_pairs(
     const Topology& topology, const std::vector<PlannedProcess>& all
 );
-// Those of them whose running clusters have changed places in `clusters`.
+// The pairs whose listener would get another address on some broker.
+[[nodiscard]] std::set<std::string> readdressed_pairs(
+    const Topology& topology, const std::vector<PlannedProcess>& all
+);
+// The pairs whose running clusters have changed places in `clusters`.
 [[nodiscard]] std::set<std::string> reordered_pairs(
     const Topology& topology, const std::vector<PlannedProcess>& all
 );

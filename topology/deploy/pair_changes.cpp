@@ -38,15 +38,6 @@ std::string some_names_text(const std::set<std::string>& names) {
     return text;
 }
 
-// A pair's links name its coordinator logs in their scope. Empty for any other link.
-std::string pair_of_stored_link(const StoredLink& link) {
-    if (link.kind != kafka::kReplicaLink || !link.split_from.empty()) return {};
-    for (const kafka::TopicPatterns& patterns : link.scope.patterns)
-        for (const std::string& name : patterns.include)
-            if (config::is_pair_log(name)) return std::string(config::pair_of_log(name));
-    return {};
-}
-
 class PairComparison {
  public:
     explicit PairComparison(ClusterPool& pool) : pool_(pool), topology_(pool.topology()) {}
@@ -172,26 +163,11 @@ class PairComparison {
             );
     }
 
-    // A link's name is the key of its stored state, so under new names nobody knows the primary.
-    [[nodiscard]] bool has_renamed_link(const Pair& pair) const {
-        for (std::size_t side = 0; side < 2; ++side) {
-            const auto report = reports_.find(pair.clusters.at(side).value);
-            if (report == reports_.end()) continue;
-            const std::vector<StoredLink>& stored = report->second.links;
-            if (std::ranges::count(stored, pair.links.at(1 - side).value, &StoredLink::name) == 0 &&
-                std::ranges::count(stored, pair.name.value, pair_of_stored_link) > 0)
-                return true;
-        }
-        return false;
-    }
-
     Task<void> compare_topics(const Pair& pair) {
-        if (has_renamed_link(pair)) {
-            out_.refusals.push_back(
-                "the links of pair " + pair.name.value +
-                " were renamed, but its clusters keep their roles under the old names. "
-                "Restore the pair's `links`"
-            );
+        for (const std::size_t side : {0U, 1U}) {
+            const auto report = reports_.find(pair.clusters.at(side).value);
+            if (report == reports_.end() || !has_renamed_link(pair, side, report->second)) continue;
+            out_.refusals.push_back(renamed_links_text(pair));
             co_return;
         }
         const auto first = reports_.find(pair.clusters[0].value);

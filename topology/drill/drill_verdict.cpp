@@ -59,7 +59,7 @@ runtime::Task<Status> record_attempt(
                                 ? verdict.drill + std::string(audit::kStartKeySuffix)
                                 : verdict_key(verdict.drill);
     std::vector<DrillJournal::Entry> entries{{key, to_json(verdict)}};
-    if (verdict.verdict == kDrillNotStarted) {
+    if (ends_before_probes(verdict.verdict)) {
         // Readers list drills by their states, and must not resume this one.
         DrillResult state{plan, {}, {}};
         state.phase = DrillPhase::kAborted;

@@ -11,6 +11,12 @@
 namespace sealane::topology {
 
 inline constexpr const char* kDrillNotStarted = "not started";
+// The checks of a rehearsal have found that a failover would not work, so it moved no probes.
+inline constexpr const char* kDrillChecksFailed = "checks failed";
+
+[[nodiscard]] inline bool ends_before_probes(std::string_view verdict) {
+    return verdict == kDrillNotStarted || verdict == kDrillChecksFailed;
+}
 
 [[nodiscard]] std::string verdict_key(const std::string& drill);
 [[nodiscard]] std::string copied_verdict_key(const std::string& drill);

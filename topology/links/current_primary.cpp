@@ -1,5 +1,6 @@
 #include "topology/links/current_primary.hpp"
 
+#include "common/config/pair_logs.hpp"
 #include "common/failover/primary.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
@@ -85,6 +86,28 @@ Task<std::optional<std::string>> rebuilt_cluster(
     const auto backward = co_await creation_time_of(pool, *reverse, deadline);
     if (!forward || !backward || *forward == *backward) co_return std::nullopt;
     co_return *forward > *backward ? link.to.value : link.from.value;
+}
+
+std::string pair_of_stored_link(const kafka::MirrorLinksResponse::Link& link) {
+    if (link.kind != kafka::kReplicaLink || !link.split_from.empty()) return {};
+    for (const kafka::TopicPatterns& patterns : link.scope.patterns)
+        for (const std::string& name : patterns.include)
+            if (config::is_pair_log(name)) return std::string(config::pair_of_log(name));
+    return {};
+}
+
+bool has_renamed_link(
+    const Pair& pair, std::size_t side, const kafka::MirrorLinksResponse& report
+) {
+    const std::string& inward = pair.links.at(1 - side).value;
+    return std::ranges::count(report.links, inward, &kafka::MirrorLinksResponse::Link::name) == 0 &&
+           std::ranges::count(report.links, pair.name.value, pair_of_stored_link) > 0;
+}
+
+std::string renamed_links_text(const Pair& pair) {
+    return "the links of pair " + pair.name.value +
+           " were renamed, but its clusters keep their roles under the old names. Restore the "
+           "pair's `links` and the names of its clusters in the topology file";
 }
 
 }  // namespace sealane::topology

@@ -34,4 +34,13 @@ struct PairReports {
     ClusterPool& pool, const Link& link, const PairReports& reports, Instant deadline
 );
 
+// A pair's links name its coordinator logs in their scope. Empty for any other link.
+[[nodiscard]] std::string pair_of_stored_link(const kafka::MirrorLinksResponse::Link& link);
+// A link's name is the key of its stored role, so under another name the primary is unknown.
+// `report` is that of the pair's cluster with the index `side`.
+[[nodiscard]] bool has_renamed_link(
+    const Pair& pair, std::size_t side, const kafka::MirrorLinksResponse& report
+);
+[[nodiscard]] std::string renamed_links_text(const Pair& pair);
+
 }  // namespace sealane::topology

@@ -150,12 +150,12 @@ Offset next_of(
 }  // namespace
 
 Task<Result<std::vector<client::TopicInfo>>> carried_topics(
-    client::ClusterClient& source, const Link& link, Instant deadline
+    client::ClusterClient& source, const Link& link, Instant deadline, LinkStatus running
 ) {
     client::Admin admin(source);
     SEALANE_CO_TRY(auto topics, co_await admin.list_topics(deadline));
-    std::erase_if(topics, [&link](const client::TopicInfo& topic) {
-        return topic.internal || topic.name.starts_with("__") || !link.topics.selects(topic.name);
+    std::erase_if(topics, [&](const client::TopicInfo& topic) {
+        return topic.internal || topic.name.starts_with("__") || !running.covers(link, topic.name);
     });
     co_return topics;
 }

@@ -10,9 +10,10 @@
 
 namespace sealane::topology {
 
-// The source's topics that the link is to carry.
+// The source's topics that the link is to replicate, as the file or the `running` pair selects
+// them.
 [[nodiscard]] runtime::Task<Result<std::vector<client::TopicInfo>>> carried_topics(
-    client::ClusterClient& source, const Link& link, Instant deadline
+    client::ClusterClient& source, const Link& link, Instant deadline, LinkStatus running = {}
 );
 
 // Of these topics; `state`: the link's, as the target has it.

@@ -57,14 +57,16 @@ Task<Result<bool>> read_kept_state(
         const bool follows = found.rejoined && !kafka::has_opened(found.state);
         status.changed_by = found.changed_by;
         status.changed_at = WallTime{found.changed_at_ms};
+        const auto* const abandoned_by = client::abandoning_fence(found, *answer);
+        if (abandoned_by != nullptr) status.closed = abandoned_by->topics;
         for (const auto& fence : answer->fences) {
             // A drill moves only its probes, and that says nothing about who is the primary.
             if (fence.link.ends_with(probe_link_of(""))) continue;
             if (fence.link.contains("/wave:") && link.wave_of.empty()) continue;
             const bool is_closed =
                 kafka::has_opened(found.state) && client::is_taken_back(found, fence);
-            if (is_closed) status.taken_back_by = fence.link;
-            if (is_closed && fence.link == status.link) status.closed = fence.topics;
+            if (is_closed && (fence.link != found.name || abandoned_by != nullptr))
+                status.taken_back_by = fence.link;
             if (!follows && fence.writer_cluster_id == found.source_cluster_id &&
                 is_left_out(link, status, fence.topics))
                 status.awaits_rejoin = true;
@@ -209,6 +211,11 @@ std::string link_command(std::string_view verb, const std::string& link, std::st
     for (const auto name : std::views::split(flags, std::string_view(" --")))
         if (!name.empty()) command.flags.push_back({std::string(name.begin(), name.end())});
     return command.text();
+}
+
+SuggestedCommand drill_abort_command(const std::string& link, const std::string& pair) {
+    return pair.empty() ? SuggestedCommand{"drill abort", {}, {{"link", link}}}
+                        : SuggestedCommand{"drill abort", {pair}};
 }
 
 namespace {

@@ -63,7 +63,7 @@ std::string stopped_by_topics(
     std::vector<kafka::MirrorLinkTopic> deleted;
     bool others_flow = false;
     for (const auto& bound : status.bound) {
-        if (!link.topics.selects(bound.source_topic)) continue;
+        if (!status.covers(link, bound.source_topic)) continue;
         const auto now = std::ranges::find(topics, bound.source_topic, &client::TopicInfo::name);
         if (now == topics.end()) {
             deleted.push_back(bound);
@@ -134,11 +134,9 @@ std::string stopped_by_target(
         if (status.binds(topic) || target.topic(topic) == nullptr) continue;
         std::string cause =
             topic + ": not replicated, because the target already has a topic of that name";
-        const SuggestedCommand abort =
-            link.pair.empty() ? SuggestedCommand{"drill abort", {}, {{"link", link.name.value}}}
-                              : SuggestedCommand{"drill abort", {link.pair}};
         if (config::is_drill_topic(topic))
-            cause += "; to end the drill that has left it, run: " + abort.text();
+            cause += "; to end the drill that has left it, run: " +
+                     drill_abort_command(link.name.value, link.pair).text();
         return cause;
     }
     return "";
@@ -195,7 +193,7 @@ Task<Status> read_lag(
     LinkStatus& status,
     Instant deadline
 ) {
-    SEALANE_CO_TRY(auto topics, co_await carried_topics(source, link, deadline));
+    SEALANE_CO_TRY(auto topics, co_await carried_topics(source, link, deadline, status));
     std::erase_if(topics, [&status](const client::TopicInfo& topic) {
         return status.drilled.contains(topic.name);
     });
@@ -304,6 +302,17 @@ std::string LinkStatus::verdict_and_cause() const {
 bool LinkStatus::binds(const std::string& source_topic) const {
     return std::ranges::find(bound, source_topic, &kafka::MirrorLinkTopic::source_topic) !=
            bound.end();
+}
+
+bool LinkStatus::covers(const Link& declared, const std::string& source_topic) const {
+    return declared.topics.selects(source_topic) ||
+           (!declared.pair.empty() && !config::is_pair_log(source_topic) &&
+            config::scope_covers(scope, source_topic));
+}
+
+bool LinkStatus::has_dropped(const std::string& source_topic) const {
+    return !scope.empty() && !config::is_cluster_local(source_topic) &&
+           !config::scope_covers(scope, source_topic) && binds(source_topic);
 }
 
 namespace {

@@ -114,6 +114,10 @@ struct LinkStatus {
         return state == LinkState::kRunning || state == LinkState::kPaused;
     }
     [[nodiscard]] bool binds(const std::string& source_topic) const;
+    // Whether the file's link or the running pair selects the topic. The file may be outdated.
+    [[nodiscard]] bool covers(const Link& declared, const std::string& source_topic) const;
+    // Whether the topic was removed from the running link while the target still has its copy.
+    [[nodiscard]] bool has_dropped(const std::string& source_topic) const;
 };
 
 // Never fails: what cannot be reached is UNREACHABLE with the reason as its cause.
@@ -137,6 +141,11 @@ struct LinkStatus {
 // written as a literal: " --abort --force".
 [[nodiscard]] std::string link_command(
     std::string_view verb, const std::string& link, std::string_view flags = ""
+);
+
+// `pair` is empty for a link that belongs to none.
+[[nodiscard]] SuggestedCommand drill_abort_command(
+    const std::string& link, const std::string& pair
 );
 
 using client::send_link_order;

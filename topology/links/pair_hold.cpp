@@ -96,6 +96,32 @@ Task<bool> has_unheard_takeover(ClusterPool& pool, const Link& link, Instant dea
     });
 }
 
+Task<std::optional<std::size_t>> primary_at_witness(
+    ClusterPool& pool, const Pair& pair, Instant deadline
+) {
+    const auto answer = co_await ask_pair_witness(
+        pool,
+        pair,
+        client::lease_order(pair.links[0].value, kafka::kWitnessDescribe),
+        std::min(deadline, pool.world().now() + kAskWitnessTimeout)
+    );
+    if (!answer) co_return std::nullopt;
+    std::optional<std::size_t> primary;
+    std::int64_t latest_ms = -1;
+    for (const std::size_t from : {0U, 1U}) {
+        const kafka::WitnessRecord::Link* const known =
+            answer->record.find(pair.links.at(from).value);
+        if (known == nullptr) continue;
+        const bool is_taken = known->grant.claim.authority_epoch > known->note.authority_epoch;
+        // Only a primary sends notes, so the latest note or takeover names it.
+        const std::int64_t since_ms = is_taken ? known->granted_ms : known->since_ms;
+        if (since_ms <= latest_ms) continue;
+        latest_ms = since_ms;
+        primary = is_taken ? 1 - from : from;
+    }
+    co_return primary;
+}
+
 std::string unheard_takeover_text(const Link& link) {
     const std::string& now = link.to.value;
     return now + " has taken over, as the witness has recorded, so " + link.from.value +
@@ -126,11 +152,15 @@ Task<Status> check_source_is_current(ClusterPool& pool, const Link& link, Instan
     const Pair* const pair = pool.topology().find_pair(link.pair);
     const auto source = pool.get(link.from.value);
     if (pair == nullptr || !source || pool.silent(link.from.value) != nullptr) co_return Status{};
-    const Instant soon = std::min(deadline, pool.world().now() + kAskWitnessTimeout);
     const auto described =
-        co_await (*source)->send_any(kafka::DescribePairRequest{link.pair}, soon);
-    if (!described) co_return Status{};
+        co_await (*source)->send_any(kafka::DescribePairRequest{link.pair}, deadline);
+    if (!described && described.error().code() == ErrorCode::kUnsupportedVersion)
+        co_return Status{};
+    if (!described)
+        co_return fail(described.error().in("nothing was changed: the state of " + link.from.value)
+        );
     const kafka::SyncState& state = described->sync.state;
+    const Instant soon = std::min(deadline, pool.world().now() + kAskWitnessTimeout);
     const auto witness = co_await ask_pair_witness(
         pool, *pair, client::lease_order(link.name.value, kafka::kWitnessDescribe), soon
     );

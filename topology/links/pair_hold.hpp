@@ -47,4 +47,9 @@ namespace sealane::topology {
 // What an operator can do when the target has taken over, and an offline log blocks the rejoin.
 [[nodiscard]] std::string offline_log_advice(const Link& link);
 
+// The index of the cluster that the witness last knew as the primary. Empty without its answer.
+[[nodiscard]] runtime::Task<std::optional<std::size_t>> primary_at_witness(
+    ClusterPool& pool, const Pair& pair, Instant deadline
+);
+
 }  // namespace sealane::topology

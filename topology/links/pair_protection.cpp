@@ -171,7 +171,9 @@ class ProtectionJudge {
         if (!pair_.witness || !report) return;
         const kafka::Takeover& taken = report->takeover;
         if (!taken.grant.in_sync || (taken.missing_records <= 0 && !taken.was_alone)) return;
-        if (witness() != nullptr && witness()->record.hold.changed_ms >= taken.compared_ms) return;
+        const std::int64_t dismissed_ms =
+            witness() != nullptr ? witness()->record.hold.changed_ms : -1;
+        if (dismissed_ms >= taken.compared_ms) return;
         std::string text = "CORRECTION: the failover at " + utc_text(WallTime{taken.began_ms});
         if (taken.missing_records > 0)
             text += " lost " + count_text(taken.missing_records) +

@@ -7,6 +7,7 @@
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
 #include "topology/links/current_primary.hpp"
+#include "topology/links/dropped_copies.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_histories.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -21,8 +22,6 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kPairBrokerTimeout = 3s;
-// Views arrive every second, and a standby stops redirecting clients after this time.
-constexpr std::int64_t kOldViewMs = 3000;
 
 bool has_link(
     const Result<kafka::MirrorLinksResponse>& report,
@@ -66,11 +65,13 @@ Task<std::string> awaited_consent_advice(
     co_return "neither cluster accepts writes; " + awaited_consent_text(outward);
 }
 
-PairStatus without_primary(const Pair& pair, std::string why) {
+PairStatus without_primary(
+    const Pair& pair, std::string why, std::string risk = "the pair has no primary"
+) {
     PairStatus status;
     status.pair = pair.name.value;
     status.problems.push_back(std::move(why));
-    status.risks.emplace_back("the pair has no primary");
+    status.risks.push_back(std::move(risk));
     return status;
 }
 
@@ -118,7 +119,7 @@ std::string problem_of_broker(
                (pair.automatic_failover
                     ? "; if this is a handover, the mirrors' log gives its cause"
                     : "");
-    if (!has_heard || response->other_view_age_ms > kOldViewMs)
+    if (!has_heard || response->other_view_age_ms > to_ms(kRecentView))
         return "no recent view of " + other +
                (at_primary ? ", so clients may not learn its addresses"
                            : ", so clients are turned away instead of being sent there") +
@@ -203,6 +204,22 @@ Task<void> check_pair_brokers(
         status.problems.push_back(brokers + ": " + problem);
 }
 
+Task<PairStatus> status_without_primary(
+    ClusterPool& pool, const Pair& pair, PairDirection direction, Instant deadline
+) {
+    if (direction.has_renamed_links)
+        co_return without_primary(pair, renamed_links_text(pair), "the primary is unknown");
+    const std::string consent =
+        co_await awaited_consent_advice(pool, pair, direction.primary, deadline);
+    PairStatus status =
+        without_primary(pair, consent.empty() ? why_no_primary(pair, direction) : consent);
+    PairFacts facts;
+    facts.primary = direction.primary;
+    if (direction.is_switching_over)
+        co_await check_pair_brokers(pool, pair, direction.primary, status, facts, deadline);
+    co_return status;
+}
+
 // Of the pair's topics, and of former ones that `link` still binds.
 Task<Result<std::map<std::string, Uuid>>> pair_topic_ids(
     ClusterPool& pool, const Pair& pair, const LinkStatus& link, std::string name, Instant deadline
@@ -232,16 +249,6 @@ Task<void> compare_pair_topics(
     const bool first_is_primary = pair.clusters[0] == status.primary;
     const auto& at_primary = first_is_primary ? *first : *second;
     const auto& at_standby = first_is_primary ? *second : *first;
-    const auto dropped = std::ranges::find_if(at_standby, [&](const auto& entry) {
-        return !pair.topics.selects(entry.first) && !config::scope_covers(link.scope, entry.first);
-    });
-    if (dropped != at_standby.end())
-        status.problems.push_back(
-            "topic " + dropped->first +
-            " is no longer in the pair, and both clusters would accept writes to it after a "
-            "switchover; delete its copy: " +
-            SuggestedCommand{"topic delete", {dropped->first}, {{"cluster", status.standby}}}.text()
-        );
     const auto unlisted = std::ranges::find_if(at_standby, [&](const auto& entry) {
         return !pair.topics.selects(entry.first) && config::scope_covers(link.scope, entry.first);
     });
@@ -275,6 +282,31 @@ Task<void> compare_pair_topics(
     );
 }
 
+Task<void> check_dropped_copies(
+    ClusterPool& pool,
+    const Pair& pair,
+    PairDirection direction,
+    PairStatus& status,
+    Instant deadline
+) {
+    const auto name_copy = [&](const Link& link, const LinkStatus& state) -> Task<std::string> {
+        if (pool.silent(link.to.value) != nullptr) co_return "";
+        const auto advice = co_await dropped_copy_advice(pool, link, state, deadline);
+        co_return advice ? *advice
+                         : advice.error().in("the topics of " + link.to.value).to_string();
+    };
+    const Link& outward = *pool.topology().find_link(pair.links.at(direction.primary).value);
+    if (std::string text = co_await name_copy(outward, *status.link); !text.empty())
+        (status.link->target_follows() ? status.problems : status.warnings)
+            .push_back(std::move(text));
+    if (!direction.has_moved) co_return;
+    const Link& inward = *pool.topology().find_link(pair.links.at(1 - direction.primary).value);
+    const auto taken = co_await link_state(pool, inward, deadline);
+    if (!taken) co_return;
+    if (std::string text = co_await name_copy(inward, *taken); !text.empty())
+        status.warnings.push_back(std::move(text));
+}
+
 Task<void> read_failover_facts(
     ClusterPool& pool, const Pair& pair, PairFacts& facts, Instant deadline
 ) {
@@ -294,6 +326,10 @@ Task<void> read_failover_facts(
         pool, pair, std::move(request), std::min(deadline, pool.world().now() + kPairBrokerTimeout)
     );
     if (answer) facts.at_witness = *std::move(answer);
+    // The standby repeats the witness's last answer for some seconds, in which the primary may have
+    // left sync.
+    if (!answer && facts.reports.empty() && facts.at_standby)
+        facts.at_standby->coverage.weakness = "neither the primary nor the witness responds";
 }
 
 // The mirrors of a domain are the members of a group of the link that leads there. A cluster that
@@ -354,6 +390,18 @@ std::optional<failover::RejoinPhase> rejoin_phase(
     return facts.at_standby ? RejoinPhase{facts.at_standby->rejoin_phase} : RejoinPhase::kFenced;
 }
 
+// The new primary learns only from the rejoin that the old one had continued alone.
+Task<void> add_old_primarys_state(
+    ClusterPool& pool, const Link& inward, kafka::Takeover& takeover, Instant deadline
+) {
+    const PairReports reports = co_await read_pair_reports(pool, inward, deadline);
+    if (!reports.source) co_return;
+    for (const auto& fence : reports.source->fences)
+        if (fence.link == inward.name.value && fence.was_alone &&
+            fence.authority_epoch == takeover.grant.claim.authority_epoch)
+            takeover.was_alone = true;
+}
+
 // `inward` is the link to the primary.
 std::string rejoin_problem(
     const PairStatus& status, const PairFacts& facts, const Link& inward, bool is_automatic
@@ -369,15 +417,13 @@ std::string rejoin_problem(
 }
 
 Task<void> check_rejoin(
-    ClusterPool& pool,
-    const Pair& pair,
-    const PairFacts& facts,
-    PairStatus& status,
-    Instant deadline
+    ClusterPool& pool, const Pair& pair, PairFacts& facts, PairStatus& status, Instant deadline
 ) {
     status.rejoin = rejoin_phase(*status.link, facts);
     if (!facts.awaits_rejoin) co_return;
     const Link& inward = *pool.topology().find_link(pair.links.at(1 - facts.primary).value);
+    if (facts.at_primary)
+        co_await add_old_primarys_state(pool, inward, facts.at_primary->takeover, deadline);
     const bool is_automatic = co_await took_over_by_itself(pool, pair, facts, deadline);
     status.problems.push_back(rejoin_problem(status, facts, inward, is_automatic));
 }
@@ -439,6 +485,9 @@ Task<PairDirection> pair_direction(ClusterPool& pool, const Pair& pair, Instant 
     co_await pool.call({pair.clusters[0].value, pair.clusters[1].value}, deadline);
     const Link& forward = *pool.topology().find_link(pair.links[0].value);
     const PairReports reports = co_await read_pair_reports(pool, forward, deadline);
+    if ((reports.source && has_renamed_link(pair, 0, *reports.source)) ||
+        (reports.target && has_renamed_link(pair, 1, *reports.target)))
+        co_return PairDirection{.lacks_primary = true, .has_renamed_links = true};
     // The target of a link keeps its state.
     const std::array targets{&reports.target, &reports.source};
     const auto is_promoted = [](const auto& link) { return kafka::has_opened(link.state); };
@@ -460,6 +509,11 @@ Task<PairDirection> pair_direction(ClusterPool& pool, const Pair& pair, Instant 
         direction.primary = 1 - direction.primary;
         direction.is_known_to_witness_only = true;
     }
+    if (!reports.source && !reports.target) {
+        const auto recorded = co_await primary_at_witness(pool, pair, deadline);
+        direction.primary = recorded.value_or(0);
+        direction.is_assumed = !recorded;
+    }
     const auto is_changing = [](const auto& link) {
         return link.switching_over || kafka::is_changing_role(link.state);
     };
@@ -479,14 +533,8 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     const std::string& standby = pair.clusters.at(1 - direction.primary).value;
     PairFacts facts;
     facts.primary = direction.primary;
-    if (direction.lacks_primary) {
-        const std::string consent =
-            co_await awaited_consent_advice(pool, pair, direction.primary, deadline);
-        status = without_primary(pair, consent.empty() ? why_no_primary(pair, direction) : consent);
-        if (direction.is_switching_over)
-            co_await check_pair_brokers(pool, pair, direction.primary, status, facts, deadline);
-        co_return status;
-    }
+    if (direction.lacks_primary)
+        co_return co_await status_without_primary(pool, pair, direction, deadline);
     status.primary = pair.clusters.at(direction.primary).value;
     status.standby = standby;
     if (direction.is_known_to_witness_only)
@@ -495,6 +543,11 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
         ));
     for (const std::size_t side : {direction.primary, 1 - direction.primary})
         co_await check_pair_brokers(pool, pair, side, status, facts, deadline);
+    if (direction.is_assumed) {
+        status.primary = status.standby = "";
+        status.risks.emplace_back("the primary is unknown");
+        co_return status;
+    }
     if (pair.witness || !pair.synchronous.include.empty())
         co_await read_failover_facts(pool, pair, facts, deadline);
     const Link& outward = *pool.topology().find_link(pair.links.at(direction.primary).value);
@@ -524,6 +577,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
     if (pool.silent(status.primary) == nullptr && pool.silent(standby) == nullptr)
         co_await compare_pair_topics(pool, pair, status, deadline);
+    co_await check_dropped_copies(pool, pair, direction, status, deadline);
     co_await check_second_mirrors(pool, pair, facts, status, deadline);
     co_await add_latent_risks(pool, pair, direction.primary, status, deadline);
     check_copies(status, direction);

@@ -8,6 +8,9 @@
 
 namespace sealane::topology {
 
+// Views arrive every second, and a standby stops redirecting clients after this time.
+inline constexpr Duration kRecentView = 3s;
+
 struct PairStatus : PairProtection {
     std::string pair;
     std::string primary;  // both are empty in the middle of a switchover
@@ -39,6 +42,8 @@ struct PairDirection {
     bool has_moved = false;          // the primary has become it by a switchover or failover
     // Only the witness says so: `primary` is silent, and the other cluster has not heard of that.
     bool is_known_to_witness_only = false;
+    bool is_assumed = false;         // neither the clusters nor a witness have responded
+    bool has_renamed_links = false;  // so the primary is unknown, and lacks_primary is set
 };
 // Calls both clusters first, so that `pool` knows afterwards which of them is silent.
 [[nodiscard]] runtime::Task<PairDirection> pair_direction(

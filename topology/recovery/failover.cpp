@@ -1,6 +1,7 @@
 #include "topology/recovery/failover.hpp"
 
 #include "common/link/leases.hpp"
+#include "topology/links/dropped_copies.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lease.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -263,6 +264,33 @@ Task<Status> end_outdated_promotion(ClusterPool& pool, const Link& link, Instant
     co_return Status{};
 }
 
+// `state` is the link's, and `word` the last status of its mirror.
+Task<void> add_consequences(
+    ClusterPool& pool,
+    FailoverPlan& plan,
+    const LinkStatus& state,
+    std::optional<LastWord> word,
+    Instant deadline
+) {
+    const Link& link = plan.link;
+    plan.obstacle = co_await failover_obstacle(pool, link, state, deadline);
+    plan.dropped_copy = (co_await dropped_copy_advice(pool, link, state, deadline)).value_or("");
+    plan.loss.emplace();
+    plan.following = names_of_following_links(pool.topology(), link);
+    // If the source has continued without the target, their offsets cannot be compared.
+    if (!state.taken_back_by.empty()) co_return;
+    plan.verdict = failover::judge_loss(co_await facts_before(pool, plan, deadline));
+    if (word) plan.loss->known = *std::move(word);
+    co_await note_missing_copies(pool, plan);
+    if (pool.silent(link.from.value) == nullptr) co_await count_loss(pool, plan, deadline);
+    if (link.has_kafka() && reverse_link(pool.topology(), link) != nullptr &&
+        !state.drilled.empty())
+        plan.source_text +=
+            ".\nIf a wave was rolled back without its rejoin, all of its records since then are "
+            "lost too";
+    if (!link.into_kafka) co_await add_unended(pool, link, plan.loss->known, deadline);
+}
+
 }  // namespace
 
 Task<Result<FailoverPlan>> plan_failover(
@@ -281,6 +309,7 @@ Task<Result<FailoverPlan>> plan_failover(
     plan.options = options;
     plan.is_fenced_by_hand = is_fenced_by_hand(pool.topology(), link.from.value);
     plan.has_begun = state.is_taken() && !state.switching_over && state.taken_back_by.empty();
+    plan.was_primary = plan.has_begun && state.writes_at_target();
     // The link is still promoted from an earlier failback. Promoting it again would lose the
     // offsets at which the two clusters diverged, which the reverse link knows.
     const bool is_left_over = reverse != nullptr && state.taken_back_by == reverse->name.value;
@@ -288,7 +317,8 @@ Task<Result<FailoverPlan>> plan_failover(
     if (plan.has_begun) {
         // The source has rejoined since, so it may have taken over while the target was away.
         const bool may_be_unheard = reverse != nullptr && pool.silent(link.from.value) != nullptr;
-        if (may_be_unheard && co_await target_has_followed(pool, *reverse, deadline)) {
+        if (may_be_unheard && (co_await target_has_followed(pool, *reverse, deadline) ||
+                               co_await has_unheard_takeover(pool, *reverse, deadline))) {
             SEALANE_CO_TRY(
                 plan.abandon, co_await plan_abandon_target(pool, *reverse, options, deadline)
             );
@@ -319,20 +349,7 @@ Task<Result<FailoverPlan>> plan_failover(
         SEALANE_CO_CHECK(co_await check_witness_can_consent(pool, link));
     plan.source_text =
         source.life == SourceLife::kAlive ? source.sign : link.from.value + " does not answer";
-    plan.obstacle = co_await failover_obstacle(pool, link, state, deadline);
-    plan.loss.emplace();
-    plan.following = names_of_following_links(pool.topology(), link);
-    // If the source has continued without the target, their offsets cannot be compared.
-    if (!state.taken_back_by.empty()) co_return plan;
-    plan.verdict = failover::judge_loss(co_await facts_before(pool, plan, deadline));
-    if (source.word) plan.loss->known = *std::move(source.word);
-    co_await note_missing_copies(pool, plan);
-    if (pool.silent(link.from.value) == nullptr) co_await count_loss(pool, plan, deadline);
-    if (link.has_kafka() && reverse != nullptr && !state.drilled.empty())
-        plan.source_text +=
-            ".\nIf a wave was rolled back without its rejoin, all of its records since then are "
-            "lost too";
-    if (!link.into_kafka) co_await add_unended(pool, link, plan.loss->known, deadline);
+    co_await add_consequences(pool, plan, state, std::move(source.word), deadline);
     co_return plan;
 }
 

@@ -18,11 +18,13 @@ struct FailoverPlan {
     bool promotes = false;  // the link replicates topics, which become writable at the target
     bool is_fenced_by_hand = false;  // the source is Kafka with `fence: manual`
     bool has_begun = false;          // an earlier run has ordered the promotion
+    bool was_primary = false;        // and the target has opened its topics since
     // Of a promotion that has not begun.
     std::optional<FailoverLoss> loss;
     failover::LossVerdict verdict;       // if the link has synchronous topics
     std::vector<std::string> following;  // aggregate links that resume at the new primary
     std::string source_text;             // "korea does not answer"
+    std::string dropped_copy;            // as dropped_copy_advice() words it
     std::string obstacle;                // why it would not finish now; empty if it would
 
     // Whether running it gives up records, so that an operator should confirm it.

@@ -135,6 +135,7 @@ std::string failover_plan_text(const FailoverPlan& plan) {
     for (const std::string& aggregate : plan.following)
         text += "Not lost: the records of link " + aggregate + ", which " + link.to.value +
                 " fetches again from their source.\n";
+    if (!plan.dropped_copy.empty()) text += "Warning: " + plan.dropped_copy + "\n";
     if (!plan.obstacle.empty()) text += plan.obstacle + "\n";
     if (link.from_kafka)
         return text + "Failing over makes the topics of " + link.to.value + " writable. " + from +

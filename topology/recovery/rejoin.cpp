@@ -5,10 +5,10 @@
 #include "common/client/list_offsets.hpp"
 #include "common/config/drill_topic.hpp"
 #include "common/config/log_start.hpp"
-#include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/incomplete_copies.hpp"
+#include "common/link/pair_of_clusters.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -118,18 +118,12 @@ Task<Result<std::vector<kafka::MirrorLinkTopic>>> fence_old_primary(
     co_return std::move(fence.topics);
 }
 
-// The operator's file may be older than the running pair, whose two links have the same topics.
-bool is_rejoined(const RejoinPlan& plan, const std::string& topic) {
-    return plan.back.topics.selects(topic) ||
-           (!plan.back.pair.empty() && config::scope_covers(plan.moved.scope, topic));
-}
-
 // An unfinished rehearsal has taken its probe topic out of the link, so both clusters have one of
 // that name, which would stop the reverse link.
 Task<Status> delete_rehearsal_probes(ClusterPool& pool, const RejoinPlan& plan, Instant deadline) {
     if (plan.back.pair.empty() || is_standby_rejoin(plan)) co_return Status{};
     for (const std::string& topic : plan.moved.drilled) {
-        if (!config::is_drill_topic(topic) || !is_rejoined(plan, topic) ||
+        if (!config::is_drill_topic(topic) || !plan.moved.covers(plan.back, topic) ||
             std::ranges::count(plan.topics, topic, &RejoinTopic::name) > 0)
             continue;
         for (const std::string& name : {plan.link.to.value, plan.link.from.value}) {
@@ -148,7 +142,8 @@ client::Rejoin rejoin_of(RejoinClusters& at, const RejoinPlan& plan, Duration ti
         .failover = failover_of(plan),
         .reverse_link = plan.back.name.value,
         .shared = plan.shared,
-        .replicates = [&plan](const std::string& name) { return is_rejoined(plan, name); },
+        .replicates = [&plan](const std::string& name
+                      ) { return plan.moved.covers(plan.back, name); },
         .follows_log_start = config::follows_log_start(plan.back.pair, plan.back.topic_policy),
         .has_kafka = plan.back.has_kafka()
     };
@@ -295,7 +290,8 @@ Task<Result<RejoinPlan>> plan_rejoin_after(
     std::optional<LinkStatus> reverse_state;
     if (reverse != nullptr && plan.moved.writes_at_target()) {
         SEALANE_CO_TRY(reverse_state, co_await link_state(pool, *reverse, deadline));
-        if (!reverse_state->closed.empty())
+        if (!reverse_state->closed.empty() &&
+            (link.pair.empty() || !client::is_later_takeover(plan.moved.ends, reverse_state->ends)))
             co_return co_await plan_rejoin(pool, *reverse, deadline);
         SEALANE_CO_TRY(
             const bool abandoned,

@@ -35,7 +35,10 @@ class CatalogReader {
         if (!reports.target && (stranded || catalog_.journals.empty()))
             co_return fail(reports.target.error());
         if (stranded) SEALANE_CO_CHECK(co_await add_stranded(*stranded));
-        if (catalog_.journals.empty()) SEALANE_CO_CHECK(check_has_moved(target));
+        catalog_.has_moved = !catalog_.journals.empty() ||
+                             std::ranges::any_of(target.links, [&link](const auto& one) {
+                                 return one.name == link.name.value && one.authority_epoch > 0;
+                             });
         // `link promote` leaves the source open, but its records are meant for the target.
         if (stranded && !stranded->at_target &&
             AuthorityEpoch{stranded->authority_epoch}.source_writes())
@@ -48,16 +51,6 @@ class CatalogReader {
 
  private:
     [[nodiscard]] Instant limit() { return pool_.world().now() + patience_; }
-
-    [[nodiscard]] Status check_has_moved(const kafka::MirrorLinksResponse& target) const {
-        const Link& link = catalog_.link;
-        for (const auto& state : target.links)
-            if (state.name == link.name.value && state.authority_epoch > 0) return {};
-        return fail(
-            ErrorCode::kInvalidRequest,
-            "link " + link.name.value + " has never failed over, so it has no salvage"
-        );
-    }
 
     Task<Result<std::vector<client::TopicInfo>>> topics_of(std::string name) {
         SEALANE_CO_TRY(client::ClusterClient* const cluster, pool_.get(name));

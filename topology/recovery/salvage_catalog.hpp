@@ -43,14 +43,15 @@ struct SalvageCatalog {
     // The link's target, if it does not answer: its part of the journals is missing.
     std::optional<Error> silent_target;
     std::vector<std::string> notes;  // about tails that no longer exist
+    bool has_moved = false;          // the link has switched or failed over
 
     // Names a failover in journals and headers: "korea->tokyo@1".
     [[nodiscard]] std::string failover_name(std::int32_t authority_epoch) const;
     [[nodiscard]] bool was_produced(const SalvageTail& tail, Offset offset) const;
 };
 
-// Lists the tails of the partitions that `filter` selects. Fails if the link has never failed over,
-// or if a cluster that may store a tail does not answer. `patience` limits each request.
+// Lists the tails of the partitions that `filter` selects. Fails if a cluster that may store a tail
+// does not answer. `patience` limits each request.
 [[nodiscard]] runtime::Task<Result<SalvageCatalog>> read_salvage_catalog(
     ClusterPool& pool, const Link& link, SalvageFilter filter, Duration patience
 );

@@ -58,12 +58,11 @@ std::optional<StrandedTopics> stranded_topics(
     using Report = kafka::MirrorLinksResponse;
     const auto state = std::ranges::find(target.links, link, &Report::Link::name);
     const auto fence = std::ranges::find(source.fences, link, &Report::Fence::link);
-    const auto own_fence = std::ranges::find(target.fences, link, &Report::Fence::link);
     const bool promoted = state != target.links.end() && kafka::has_opened(state->state);
     const auto takes_back = [&state](const Report::Fence& one) {
         return client::is_taken_back(*state, one);
     };
-    if (promoted && own_fence != target.fences.end() && takes_back(*own_fence))
+    if (const auto* const own_fence = promoted ? client::abandoning_fence(*state, target) : nullptr)
         return StrandedTopics{
             true,
             state->authority_epoch,

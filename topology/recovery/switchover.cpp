@@ -11,6 +11,7 @@
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/dropped_copies.hpp"
 #include "topology/links/kafka_standby.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lag.hpp"
@@ -90,32 +91,6 @@ Task<LinkStatus> settled_status(ClusterPool& pool, const Link& link, Instant dea
     }
 }
 
-// After the switchover, no link would guard the copy of a topic that has left the pair.
-Task<Status> check_no_dropped_copies(
-    ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
-) {
-    if (link.pair.empty() || status.scope.empty()) co_return Status{};
-    std::vector<std::string> dropped;
-    for (const kafka::MirrorLinkTopic& bound : status.bound)
-        if (!config::is_cluster_local(bound.target_topic) &&
-            !config::scope_covers(status.scope, bound.target_topic))
-            dropped.push_back(bound.target_topic);
-    if (dropped.empty()) co_return Status{};
-    SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
-    SEALANE_CO_CHECK(co_await standby->refresh_all(deadline));
-    for (const std::string& topic : dropped) {
-        if (standby->metadata().topic(topic) != nullptr)
-            co_return fail(
-                ErrorCode::kInvalidRequest,
-                "topic " + topic +
-                    " is no longer in the pair, and both clusters would accept writes to it. "
-                    "Nothing was changed. First delete its copy: " +
-                    SuggestedCommand{"topic delete", {topic}, {{"cluster", link.to.value}}}.text()
-            );
-    }
-    co_return Status{};
-}
-
 Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) {
     const LinkStatus status = co_await settled_status(pool, link, deadline);
     for (const LinkPartitionStatus& partition : status.partitions)
@@ -128,7 +103,9 @@ Task<Status> check_close(ClusterPool& pool, const Link& link, Instant deadline) 
     // Its copy would come to life again at the new primary.
     if (!status.deleted.empty())
         co_return fail(ErrorCode::kInvalidRequest, status.warnings.front());
-    SEALANE_CO_CHECK(co_await check_no_dropped_copies(pool, link, status, deadline));
+    SEALANE_CO_TRY(const auto dropped, co_await dropped_copy_advice(pool, link, status, deadline));
+    if (!dropped.empty())
+        co_return fail(ErrorCode::kInvalidRequest, "nothing was changed: " + dropped);
     const bool is_close = status.verdict == LinkHealth::kOk && status.lag_is_known;
     if (is_close && !link.pair.empty() &&
         !config::scope_covers(status.scope, config::pair_groups_log(link.pair)))

@@ -3,7 +3,6 @@
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/client/topic_settings.hpp"
-#include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
@@ -220,14 +219,12 @@ class LinkVerification {
     Task<Result<std::vector<client::TopicInfo>>> selected_topics() {
         client::Admin admin(source_);
         SEALANE_CO_TRY(auto topics, co_await admin.list_topics(deadline()));
-        // The operator's file may be older than the running pair.
         LinkStatus running;
         if (!link_.pair.empty())
             SEALANE_CO_CHECK(co_await read_link_state(target_, link_, running, deadline()));
         std::erase_if(topics, [this, &running](const client::TopicInfo& topic) {
             const bool is_selected = !topic.internal && !topic.name.starts_with("__") &&
-                                     (link_.topics.selects(topic.name) ||
-                                      config::scope_covers(running.scope, topic.name));
+                                     running.covers(link_, topic.name);
             return !is_selected && !config::is_log_of_pair(topic.name, link_.pair);
         });
         SEALANE_CO_CHECK(co_await target_.refresh({}, deadline()));

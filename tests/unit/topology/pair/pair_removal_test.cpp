@@ -3,6 +3,7 @@
 
 #include "common/client/transactional_producer.hpp"
 #include "tests/unit/topology/pair/three_sites.hpp"
+#include "topology/deploy/differences.hpp"
 #include "topology/drill/drill_moves.hpp"
 
 #include <gmock/gmock.h>
@@ -268,10 +269,48 @@ TEST(PairTopics, ANarrowerPatternNamesTheCopyUntilItIsDeleted) {
     });
 }
 
+TEST(PairTopics, TheCopyOfARemovedTopicIsNamedInAFailoverAndIfItIsTheLastOne) {
+    for (const bool fails_over : {true, false}) {
+        ThreeSites().play([fails_over](ThreeSites& sites) -> Task<void> {
+            set_pair_topics(sites, {"orders*"});
+            co_await restart_from_file(sites, {"korea-1", "tokyo-1"});
+            co_await restart_from_file(sites, kMirrorHosts);
+            co_await sites.becomes([](const PairStatus& now) { return now.is_protected(); });
+            if (!fails_over) {
+                co_await delete_at(sites, "korea", "clicks");
+                EXPECT_THAT(
+                    (co_await sites.status()).problems, Contains(HasSubstr("deleted the original"))
+                );
+                co_return;
+            }
+            const Link& link = *sites.topology.find_link("korea->tokyo");
+            const auto plan =
+                must(co_await plan_failover(*sites.pool, link, {.force = true}, sites.soon()));
+            EXPECT_THAT(plan.dropped_copy, HasSubstr("topic clicks is no longer in the pair"));
+            must(co_await run_failover(*sites.pool, plan, sites.soon()));
+            EXPECT_THAT(
+                (co_await sites.status()).warnings, Contains(HasSubstr("accepts writes since"))
+            );
+        });
+    }
+}
+
+TEST(PairTopics, AMirrorOnAHostThatHasLeftTheFileIsDrift) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        Differences found;
+        co_await find_strange_mirrors(*sites.pool, sites.pair(), found, sites.soon());
+        EXPECT_TRUE(found.empty());
+        sites.topology.mirrors.erase(sites.topology.mirrors.begin());
+        co_await find_strange_mirrors(*sites.pool, sites.pair(), found, sites.soon());
+        EXPECT_THAT(found.empty() ? "" : found[0].what, HasSubstr("korea-m1, korea-m2, but"));
+    });
+}
+
 TEST(PairTopics, ASwitchoverWithAnOutdatedFileReversesEveryTopic) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         set_pair_topics(sites, {"orders*"});
         EXPECT_THAT((co_await sites.status()).warnings, Contains(HasSubstr("topic clicks, which")));
+        EXPECT_EQ((co_await sites.status()).link.value_or(LinkStatus{}).partitions.size(), 3U);
         co_await switch_to_tokyo(sites);
         EXPECT_EQ(co_await refusal_of_write(sites, "tokyo", "clicks"), "");
         EXPECT_TRUE((co_await sites.status()).link.value_or(LinkStatus{}).binds("clicks"));
@@ -301,6 +340,9 @@ TEST(PairTopics, RenamedLinksAreRefusedWithoutAdviceToDelete) {
         for (Link& link : sites.topology.links) link.name.value += "-new";
         for (Text& name : sites.topology.pairs.front().links) name.value += "-new";
         EXPECT_THAT((co_await changes_in(sites)).refusals, ElementsAre(HasSubstr("were renamed")));
+        const PairStatus status = co_await sites.status();
+        EXPECT_EQ(status.primary, "");
+        EXPECT_THAT(status.problems, ElementsAre(HasSubstr("were renamed")));
     });
 }
 

@@ -487,5 +487,105 @@ TEST(Witness, ConfirmsARestartedPrimary) {
     });
 }
 
+TEST(SilentSites, LeaveTheLossUnknownWhileTheStandbyRepeatsTheWitness) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        sites.cut("korea", "tokyo");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "alone", kOrders, 30s));
+        for (const char* site : {"region", "korea"})
+            co_await sites.apply(site, &SiteProcess::crash);
+        EXPECT_THAT(pair_status_text({co_await sites.status()}), Not(HasSubstr("nothing is lost")));
+    });
+}
+
+TEST(SilentSites, HaveTheirPrimaryNamedOnlyByTheWitness) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        EXPECT_EQ((co_await sites.status()).primary, "tokyo");
+        co_await sites.apply("region", &SiteProcess::crash);
+        EXPECT_EQ((co_await sites.status()).primary, "");
+    });
+}
+
+TEST(LastFailover, IsCorrectedIfTheNewPrimaryHasLostItsFiles) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "in sync"));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        co_await sites.apply("tokyo-1", &SiteProcess::crash);
+        sites.disk("tokyo-1").remove_tree("/var/lib/sealane/tokyo-1/orders-0");
+        for (const char* hosts : {"tokyo-1", "korea"})
+            co_await sites.apply(hosts, &SiteProcess::start);
+        co_await await_sync_from(sites, "tokyo");
+        EXPECT_THAT(pair_status_text({co_await sites.status()}), HasSubstr("CORRECTION"));
+    });
+}
+
+TEST(LastFailover, IsNotLosslessOnceItsPrimaryWasAbandoned) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "abandoned"));
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.sleep(3s);
+        const Link& back = *sites.topology.find_link("tokyo->korea");
+        const auto plan =
+            must(co_await plan_failover(*sites.pool, back, {true, true}, sites.soon()));
+        must(co_await run_failover(*sites.pool, plan, sites.soon()));
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await sites.sleep(10s);
+        co_await reconnect(sites);
+        const auto rejoin = must(co_await plan_rejoin(*sites.pool, back, sites.soon()));
+        must(co_await run_rejoin(*sites.pool, rejoin, sites.soon()));
+        const PairFailover last = (co_await sites.status()).last_failover.value_or(PairFailover{});
+        EXPECT_FALSE(last.lossless);
+        EXPECT_THAT(last.text, HasSubstr("has since been abandoned"));
+    });
+}
+
+TEST(LastFailover, IsNotCorrectedForATrimThatTheOldPrimarysSnapshotLacks) {
+    for (const bool is_restored_first : {false, true}) {
+        SCOPED_TRACE(is_restored_first);
+        ThreeSites().play([is_restored_first](ThreeSites& sites) -> Task<void> {
+            for (const char* text : {"trimmed", "kept"})
+                EXPECT_TRUE(co_await is_acknowledged(sites, "korea", text));
+            simulation::Disk snapshot;
+            copy_disk_tree(sites.disk("korea-1"), snapshot, "/var");
+            must(co_await trim_at(sites, "korea", kOrders, 1));
+            if (!is_restored_first) {
+                co_await sites.apply("korea", &SiteProcess::crash);
+                EXPECT_LT(co_await time_to_takeover(sites), 40s);
+            }
+            co_await restore_site(sites, "korea", snapshot);
+            co_await await_sync_from(sites, "tokyo");
+            const PairStatus status = co_await sites.status();
+            EXPECT_TRUE(status.last_failover.value_or(PairFailover{}).lossless)
+                << pair_status_text({status});
+            EXPECT_EQ(co_await values_at(sites, "korea", kOrders), Texts{"kept"});
+        });
+    }
+}
+
+TEST(LastFailover, IsNotLosslessOnceTheOldPrimaryShowsThatItWasAlone) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk("region-1"), snapshot, "/var");
+        sites.cut("korea", "tokyo");
+        sites.cut("region", "tokyo");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "alone", kOrders, 30s));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        co_await restore_site(sites, "region", snapshot);
+        sites.heal();
+        EXPECT_LT(co_await time_to_takeover(sites), 60s);
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await reconnect(sites);
+        co_await sites.becomes([](const PairStatus& now) {
+            return now.rejoin && now.last_failover && !now.last_failover->lossless;
+        });
+    });
+}
+
 }  // namespace
 }  // namespace sealane::topology::testing

@@ -65,11 +65,12 @@ Task<void> create_state(PairBench& b, Texts records) {
     co_await b.stop_mirror();
 }
 
-TEST(Salvage, IsRefusedBeforeAnyFailover) {
+TEST(Salvage, IsEmptyBeforeAnyFailover) {
     PairBench().run([](PairBench& b) -> Task<void> {
         co_await strand_orders(b);
-        const auto catalog = co_await read_salvage_catalog(*b.pool, b.link("link"), {}, 30s);
-        EXPECT_TRUE(!catalog && catalog.error().detail().contains("never failed over"));
+        const auto catalog = must(co_await read_salvage_catalog(*b.pool, b.link("link"), {}, 30s));
+        EXPECT_FALSE(catalog.has_moved);
+        EXPECT_TRUE(catalog.tails.empty());
     });
 }
 

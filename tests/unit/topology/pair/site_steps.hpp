@@ -70,6 +70,15 @@ inline Task<void> reconnect(ThreeSites& sites) {
     sites.pool.emplace(world, sites.topology);
 }
 
+// Waits until the other sites have seen a later mark, and restores the broker with new mirrors.
+inline Task<void> restore_site(ThreeSites& sites, std::string site, simulation::Disk& snapshot) {
+    co_await sites.sleep(8s);
+    co_await sites.apply(site + "-m", &SiteProcess::crash);
+    co_await restore_broker(sites, site + "-1", snapshot);
+    co_await reconnect(sites);
+    co_await sites.apply(site + "-m", &SiteProcess::start);
+}
+
 // Whether the cluster acknowledges the record at its ordinary listener.
 inline Task<bool> is_acknowledged(
     ThreeSites& sites,

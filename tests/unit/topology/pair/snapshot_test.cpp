@@ -8,6 +8,7 @@
 #include "topology/recovery/last_word.hpp"
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/salvage.hpp"
+#include "topology/recovery/salvage_catalog.hpp"
 #include "topology/recovery/working_primary.hpp"
 
 #include <gmock/gmock.h>
@@ -31,15 +32,6 @@ Task<void> switch_over_link(ThreeSites& sites, std::string name) {
     const auto plan = must(co_await plan_switchover(*sites.pool, link, sites.soon()));
     must(co_await run_switchover(*sites.pool, plan, 30s));
     co_await sites.becomes_protected(link.to.value);
-}
-
-// Waits until the other sites have seen a later mark, and restores the broker with new mirrors.
-Task<void> restore_site(ThreeSites& sites, std::string site, simulation::Disk& snapshot) {
-    co_await sites.sleep(8s);
-    co_await sites.apply(site + "-m", &SiteProcess::crash);
-    co_await restore_broker(sites, site + "-1", snapshot);
-    co_await reconnect(sites);
-    co_await sites.apply(site + "-m", &SiteProcess::start);
 }
 
 TEST(RestoredPrimary, AcknowledgesNothingAndIsTakenOver) {
@@ -295,43 +287,6 @@ TEST(SalvageTopic, TakesOldRecordsOfATopicWithTheLongestName) {
     });
 }
 
-TEST(LastFailover, IsCorrectedIfTheNewPrimaryHasLostItsFiles) {
-    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
-        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "in sync"));
-        co_await sites.apply("korea", &SiteProcess::crash);
-        EXPECT_LT(co_await time_to_takeover(sites), 40s);
-        co_await sites.apply("tokyo-1", &SiteProcess::crash);
-        sites.disk("tokyo-1").remove_tree("/var/lib/sealane/tokyo-1/orders-0");
-        for (const char* hosts : {"tokyo-1", "korea"})
-            co_await sites.apply(hosts, &SiteProcess::start);
-        co_await await_sync_from(sites, "tokyo");
-        EXPECT_THAT(pair_status_text({co_await sites.status()}), HasSubstr("CORRECTION"));
-    });
-}
-
-TEST(LastFailover, IsNotLosslessOnceItsPrimaryWasAbandoned) {
-    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
-        co_await sites.apply("korea", &SiteProcess::crash);
-        EXPECT_LT(co_await time_to_takeover(sites), 40s);
-        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "abandoned"));
-        co_await sites.apply("tokyo", &SiteProcess::crash);
-        co_await sites.apply("korea", &SiteProcess::start);
-        co_await sites.sleep(3s);
-        const Link& back = *sites.topology.find_link("tokyo->korea");
-        const auto plan =
-            must(co_await plan_failover(*sites.pool, back, {true, true}, sites.soon()));
-        must(co_await run_failover(*sites.pool, plan, sites.soon()));
-        co_await sites.apply("tokyo", &SiteProcess::start);
-        co_await sites.sleep(10s);
-        co_await reconnect(sites);
-        const auto rejoin = must(co_await plan_rejoin(*sites.pool, back, sites.soon()));
-        must(co_await run_rejoin(*sites.pool, rejoin, sites.soon()));
-        const PairFailover last = (co_await sites.status()).last_failover.value_or(PairFailover{});
-        EXPECT_FALSE(last.lossless);
-        EXPECT_THAT(last.text, HasSubstr("has since abandoned"));
-    });
-}
-
 // An old primary that has had another standby does not rejoin by itself.
 Task<void> rejoin_as_advised(ThreeSites& sites, const Link& link) {
     co_await sites.becomes([](const PairStatus& now) {
@@ -451,6 +406,42 @@ TEST(RestoredFormerPrimary, StaysThePrimaryOnceAnOperatorHasGivenUpItsSuccessor)
             co_await values_at(sites, "korea", kSalvagedOrders), ::testing::Contains("given up")
         );
     });
+}
+
+TEST(RestoredFormerPrimary, HasNoRecordSalvagedThatItsSuccessorHas) {
+    for (const bool has_failed_over : {false, true}) {
+        SCOPED_TRACE(has_failed_over);
+        ThreeSites().play([has_failed_over](ThreeSites& sites) -> Task<void> {
+            if (has_failed_over) {
+                co_await sites.apply("korea", &SiteProcess::crash);
+                EXPECT_LT(co_await time_to_takeover(sites), 40s);
+                co_await sites.apply("korea", &SiteProcess::start);
+                co_await await_sync_from(sites, "tokyo");
+                must(co_await resume_pair(*sites.pool, sites.pair(), sites.soon()));
+            } else {
+                co_await switch_over_link(sites, "korea->tokyo");
+            }
+            EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "shared"));
+            simulation::Disk snapshot;
+            copy_disk_tree(sites.disk("tokyo-1"), snapshot, "/var");
+            co_await switch_over_link(sites, "tokyo->korea");
+            EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "later"));
+            co_await restore_site(sites, "tokyo", snapshot);
+            co_await sites.sleep(20s);
+            for (const Link& link : sites.topology.links)
+                EXPECT_TRUE(
+                    must(co_await read_salvage_catalog(*sites.pool, link, {}, 30s)).tails.empty()
+                );
+            const Link& moved = *sites.topology.find_link("tokyo->korea");
+            const auto plan = must(co_await plan_rejoin(*sites.pool, moved, sites.soon()));
+            EXPECT_TRUE(plan.parts.empty()) << rejoin_plan_text(plan);
+            must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
+            co_await sites.becomes_protected("korea");
+            EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), (Texts{"shared", "later"}));
+            co_await switch_over_link(sites, "korea->tokyo");
+            EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "again"));
+        });
+    }
 }
 
 TEST(RestoredPair, IsProtectedAgainAlthoughTheWitnessKnowsLaterEpochs) {
