@@ -105,7 +105,10 @@ Task<Result<std::unique_ptr<SocketStream>>> AsioNetwork::connect_one(
     if (failure != 0) {
         descriptor->abandon();
         // A Unix listener whose backlog is full answers EAGAIN: as good as refused.
-        co_return fail(socket_error(failure == EAGAIN ? ECONNREFUSED : failure, what));
+        if (failure == EAGAIN) failure = ECONNREFUSED;
+        // Linux reports a blackhole route as EINVAL.
+        if (failure == EINVAL && address.family() != AF_UNIX) failure = EHOSTUNREACH;
+        co_return fail(socket_error(failure, what));
     }
     tune_connected(fd);
     runtime::Peer peer;

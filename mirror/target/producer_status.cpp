@@ -1,5 +1,6 @@
 // ProducerHalf: how the link stands, for people and scrapers.
 
+#include "common/config/drill_topic.hpp"
 #include "common/config/scalar.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "mirror/target/producer_half.hpp"
@@ -222,6 +223,8 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
     const bool settled = status.verdict == Verdict::kPromoted || status.verdict == Verdict::kPaused;
     for (const auto& [key, carried] : board_.copies) {
         const PartitionCopy& copy = carried.copy;
+        // A rehearsal takes its probe topic out of the link, and deletes it.
+        if (copy.cause() && config::is_drill_topic(key.first)) continue;
         PartitionStatus one;
         one.source_topic = key.first;
         one.target_topic = carried.target_topic;

@@ -15,11 +15,29 @@ groups:
         expr: |
           group by (cluster, instance, link) (sealane_mirror_link_connected{role!="witness"})
           or (sealane:mirror_link and on (cluster, instance) sealane:up == 0)
-      - record: sealane:link_end_down
+      - record: sealane:link_site_down
         expr: |
-          group by (link) (max by (site, link) (
+          max by (site, link) (
             sealane:mirror_link * on (cluster, instance) group_left (site) max by (cluster, instance, site) (sealane:up)
-          ) == 0)
+          ) == 0
+      - record: sealane:link_end_down
+        expr: group by (link) (sealane:link_site_down)
+      # The present time, while the loss of one of the link's sites pages.
+      - record: sealane:link_site_paged_seconds
+        expr: |
+          time() * group by (link) (sealane:link_site_down and on (site) ALERTS{alertname="SealaneSiteDown", alertstate="firing"})
+      - record: sealane:process_down
+        expr: label_replace(sealane:up == 0, "down_host", "$1", "instance", "(.*?)(:[0-9]+)?")
+      - record: sealane:at_primary
+        expr: group by (cluster) (sealane_pair_primary{cluster!=""} == 1)
+      # The idle link of a pair, while its link to the standby has stalled.
+      - record: sealane:idle_link_follows_stall
+        expr: |
+          group by (link) (label_replace(
+            sealane_mirror_link_verdict{verdict="STALLED", link=~".+->.+"} == 1 unless on (cluster) sealane:at_primary,
+            "link", "$2->$1", "link", "(.+)->(.+)"
+          ))
+          and on (link) (sealane_mirror_link_verdict == 1 and on (cluster) sealane:at_primary)
       - alert: SealaneSiteDown
         expr: sealane:site_down
         for: 1m
@@ -31,7 +49,14 @@ groups:
   - name: sealane-brokers
     rules:
       - alert: SealaneDown
-        expr: up{job=~"sealane.*"} == 0 unless on (cluster, instance) (sealane:up and on (site) sealane:site_down)
+        # A mirror does not page beside the broker of its host.
+        expr: |
+          up{job=~"sealane.*"} == 0
+          unless on (cluster, instance) (sealane:up and on (site) sealane:site_down)
+          unless on (cluster, instance) (
+            sealane:process_down and on (cluster, instance) sealane:mirror_link
+            and on (cluster, down_host) (sealane:process_down unless on (cluster, instance) sealane:mirror_link)
+          )
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -158,7 +183,8 @@ groups:
       - alert: SealaneLinkBroken
         expr: |
           max without (instance) (sealane_mirror_link_verdict{verdict="BROKEN"}) == 1
-          or (max without (instance) (sealane_mirror_link_verdict{verdict="STALLED"}) == 1 unless on (link) sealane:link_end_down)
+          or (max without (instance) (sealane_mirror_link_verdict{verdict="STALLED"}) == 1
+            unless on (link) sealane:link_end_down unless on (link) sealane:idle_link_follows_stall)
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -190,6 +216,7 @@ groups:
         expr: |
           min by (link) (max by (link, role) (sealane_mirror_link_connected)) == 0
           unless on (link) (sealane:link_end_down or sealane_mirror_link_verdict{verdict="STALLED"} == 1)
+          unless on (link) sealane:idle_link_follows_stall
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -300,11 +327,11 @@ groups:
           summary: "the standby of link {{ $labels.link }} would not take over by itself"
           description: It is out of sync, cannot reach the witness, is on hold, or has just failed over. See `sealane pair status`.
       - alert: SealaneAutomaticFailover
-        # It pages unless the loss of that site has paged.
+        # It pages unless the loss of a site of that link has paged since the failover.
         expr: |
           time() - max by (link) (sealane_pair_automatic_failover_timestamp_seconds) < 3600
-          unless on (link) (max_over_time(sealane:link_end_down[1h])
-            and on () max_over_time(ALERTS{alertname="SealaneSiteDown", alertstate="firing"}[1h]))
+          unless on (link) (max_over_time(sealane:link_site_paged_seconds[1h])
+            >= on (link) max by (link) (sealane_pair_automatic_failover_timestamp_seconds))
         for: 3m
         labels: {severity: critical}
         annotations:

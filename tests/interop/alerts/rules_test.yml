@@ -266,6 +266,52 @@ tests:
           - {labels: '{alertname="SealaneSiteDown"}', value: 1}
           - {labels: '{alertname="SealaneLinkBroken", link="c->b"}', value: 1}
 
+  - name: a failover pages although the standby's site has paged before it
+    interval: 30s
+    input_series:
+      - {series: 'up{job="sealane", cluster="b", instance="bm"}', values: "1x4 0x10 1x60"}
+      - {series: 'sealane_mirror_link_connected{cluster="b", instance="bm", link="a->b", role="producer"}', values: "1x4 stale _x10 1x60"}
+      - {series: 'sealane_pair_automatic_failover_timestamp_seconds{link="a->b"}', values: "_x30 900x40"}
+    promql_expr_test:
+      - expr: 'count by (alertname) (max_over_time(ALERTS{alertstate="firing"}[1h]))'
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="SealaneSiteDown"}', value: 1}
+          - {labels: '{alertname="SealaneAutomaticFailover"}', value: 1}
+
+  - name: a lost host pages once, and a mirror on another host pages too
+    interval: 30s
+    input_series:
+      - {series: 'up{job="sealane", cluster="a", instance="a1:9644"}', values: "1x4 0x20"}
+      - {series: 'up{job="sealane", cluster="a", instance="a1:9744"}', values: "1x4 0x20"}
+      - {series: 'up{job="sealane", cluster="a", instance="a2:9644"}', values: "1x24"}
+      - {series: 'up{job="sealane", cluster="a", instance="a2:9744"}', values: "1x4 0x20"}
+      - {series: 'sealane_mirror_link_connected{cluster="a", instance="a1:9744", link="a->b", role="consumer"}', values: "1x4 stale"}
+      - {series: 'sealane_mirror_link_connected{cluster="a", instance="a2:9744", link="a->b", role="consumer"}', values: "1x4 stale"}
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="SealaneDown", instance="a1:9644"}', value: 1}
+          - {labels: '{alertname="SealaneDown", instance="a2:9744"}', value: 1}
+
+  - name: a network partition between the sites pages once for each pair
+    interval: 30s
+    input_series:
+      - {series: 'sealane_pair_primary{pair="shop", cluster="a"}', values: "1x20"}
+      - {series: 'sealane_mirror_link_verdict{cluster="b", link="a->b", verdict="STALLED"}', values: "1x20"}
+      - {series: 'sealane_mirror_link_verdict{cluster="a", link="b->a", verdict="STALLED"}', values: "1x20"}
+      - {series: 'sealane_pair_primary{pair="bank", cluster="d"}', values: "1x20"}
+      - {series: 'sealane_mirror_link_verdict{cluster="c", link="d->c", verdict="STALLED"}', values: "1x20"}
+      - {series: 'sealane_mirror_link_verdict{cluster="d", link="c->d", verdict="PROMOTED"}', values: "1x20"}
+      - {series: 'sealane_mirror_link_connected{cluster="d", link="c->d", role="producer"}', values: "0x20"}
+    promql_expr_test:
+      - expr: 'count by (alertname, link) (ALERTS{alertstate="firing"})'
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="SealaneLinkBroken", link="a->b"}', value: 1}
+          - {labels: '{alertname="SealaneLinkBroken", link="d->c"}', value: 1}
+
   - name: drills fail, and the audit log is behind
     interval: 30s
     input_series:
