@@ -56,6 +56,7 @@ RoleEvent role_event_of(
         case kafka::kLinkSwitchOver:
             return role_event("link.switchover", "this cluster becomes the primary");
         case kafka::kLinkCallOff:
+        case kafka::kLinkAbortFailover:
             return role_event("link.abort", "the source is the primary again");
         case kafka::kLinkRejoin:
             return role_event("link.rejoin", "this cluster becomes the standby");

@@ -11,6 +11,6 @@ namespace sealane::broker {
 using MirrorCuts = std::vector<kafka::MirrorCut>;
 
 // Keeps of each partition those that matter still: an older one only where it goes further back.
-void add_cut(MirrorCuts& cuts, kafka::MirrorCut made);
+void add_cuts(MirrorCuts& cuts, MirrorCuts made);
 
 }  // namespace sealane::broker

@@ -58,9 +58,10 @@ void keep_cuts(const Image& image, const Fence& left, Fence& now) {
     now.cuts = left.cuts;
     if (left.since == kNoLeaderEpoch) return;
     const LeaderEpoch last(left.since.value - 1);
+    MirrorCuts made;
     for (const kafka::MirrorLinkEnd& end : left.ends) {
         const Offset parted = end.open_since == kNoOffset ? end.end_offset : end.open_since;
-        add_cut(now.cuts, {end.topic, end.partition_index, parted, last});
+        made.push_back({end.topic, end.partition_index, parted, last});
     }
     std::map<std::string_view, std::size_t> shared;  // partition counts at the takeover
     for (const kafka::MirrorLinkEnd& end : left.ends) ++shared[end.topic];
@@ -71,11 +72,11 @@ void keep_cuts(const Image& image, const Fence& left, Fence& now) {
         const Image::TopicPtr topic = image.topic(fenced.source_topic);
         const std::size_t count = topic == nullptr ? 0 : topic->partitions.size();
         for (std::size_t i = shared[fenced.source_topic]; i < count; ++i)
-            add_cut(
-                now.cuts,
+            made.push_back(
                 {fenced.source_topic, PartitionId(static_cast<std::int32_t>(i)), Offset(0), last}
             );
     }
+    add_cuts(now.cuts, std::move(made));
 }
 
 // A fence that an older program set gets its scope from the next request of its epoch, unless some
@@ -153,6 +154,14 @@ void remember_sync_state(const Image& image, Fence& fence) {
                                         state.phase() == kafka::SyncPhase::kAlone);
 }
 
+// Both links of a pair fence an abandoned primary, and its rejoin may use either fence.
+bool is_of_same_pair(const Fence& one, const Fence& other) {
+    return one.writer_cluster_id == other.writer_cluster_id &&
+           std::ranges::any_of(
+               one.topics, config::is_pair_log, &kafka::MirrorLinkTopic::source_topic
+           );
+}
+
 std::vector<kafka::MirrorLinkTopic> existing_topics(const Image& image, const Fence& fence) {
     std::vector<kafka::MirrorLinkTopic> topics = fence.topics;
     std::erase_if(topics, [&image](const kafka::MirrorLinkTopic& topic) {
@@ -175,7 +184,9 @@ void fence_scope(const Image& image, const kafka::TopicScope& scope, Fence& fenc
             owner != nullptr && !owner->name.starts_with(kafka::kRestoreLinkPrefix);
         if (!config::scope_covers(scope, name) || is_copy) continue;
         const std::string* other = fences.link_over(topic->id);
-        if (other == nullptr || *other == fence.link) topics[name] = {name, topic->id, name};
+        if (other == nullptr || *other == fence.link ||
+            is_of_same_pair(fences.fences().at(*other), fence))
+            topics[name] = {name, topic->id, name};
     }
     fence.topics.clear();
     for (auto& [name, topic] : topics) fence.topics.push_back(std::move(topic));

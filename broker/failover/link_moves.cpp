@@ -145,6 +145,22 @@ Result<LinkDecision> switch_over(const Image& image, const LinkState& link) {
     return accept(&link, changed);
 }
 
+Result<LinkDecision> abort_failover(const Image& image, const LinkState& link) {
+    SEALANE_TRY(
+        const failover::Role next,
+        failover::transition(role_of(image, link), {RoleEvent::kAbortFailover})
+    );
+    if (link.reopened)
+        return fail(
+            ErrorCode::kInvalidRequest,
+            "the cluster has not rejoined since it was the primary, so it cannot be the standby"
+        );
+    LinkState changed = with_role(link, next);
+    changed.awaits_lease = changed.awaits_witness = changed.lossless = false;
+    changed.takeover = {};
+    return accept(&link, changed);
+}
+
 Result<LinkDecision> call_off(
     const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
 ) {

@@ -11,6 +11,7 @@ namespace sealane::broker {
     const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request
 );
 [[nodiscard]] Result<LinkDecision> switch_over(const Image& image, const LinkState& link);
+[[nodiscard]] Result<LinkDecision> abort_failover(const Image& image, const LinkState& link);
 // A switchover; or, once the target is promoted, the source has gone on without it.
 [[nodiscard]] Result<LinkDecision> call_off(
     const Image& image, const LinkState& link, const kafka::AlterMirrorLinkRequest& request

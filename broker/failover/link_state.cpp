@@ -377,6 +377,8 @@ LinkDecision decide_link(const Image& image, const Request& request) {
             return or_refusal(promote(image, *link, request));
         case kafka::kLinkSwitchOver:
             return or_refusal(switch_over(image, *link));
+        case kafka::kLinkAbortFailover:
+            return or_refusal(abort_failover(image, *link));
         case kafka::kLinkCallOff:
             return or_refusal(call_off(image, *link, request));
         case kafka::kLinkSetAside:

@@ -45,15 +45,16 @@ bool is_planned_for_this_failover(
 }
 
 void note_cuts(const Image& image, LinkState& link) {
+    MirrorCuts made;
     for (const kafka::MirrorLinkEnd& end : link.ends) {
         const Image::TopicPtr topic = image.topic(end.topic);
         const auto index = static_cast<std::size_t>(end.partition_index.value);
         if (topic == nullptr || index >= topic->partitions.size()) continue;
-        add_cut(
-            link.cuts,
+        made.push_back(
             {end.topic, end.partition_index, end.end_offset, topic->partitions[index].leader_epoch}
         );
     }
+    add_cuts(link.cuts, std::move(made));
 }
 
 // Whether the link's source has taken over from this cluster, and nothing of the link has become

@@ -146,7 +146,12 @@ Result<LinkDecision> set_copy_aside(
     } else if (const std::string* fence = fences.link_over(topic->id)) {
         is_outdated = fences.fences().at(*fence).authority_epoch == request.authority_epoch;
     }
-    if (!is_outdated || config::is_pair_log(topic->name))
+    // An operator's rejoin names a topic of the standby's own, which is in the way of a copy.
+    const bool is_namesake = link.state == kafka::kLinkRunning && bound == link.topics.end() &&
+                             request.expected_epoch == link.epoch &&
+                             named.source_topic_id == topic->id &&
+                             config::scope_covers(link.scope, topic->name);
+    if (!(is_outdated || is_namesake) || config::is_pair_log(topic->name))
         return fail(
             ErrorCode::kPolicyViolation, topic->name + " is not known to be an outdated copy"
         );

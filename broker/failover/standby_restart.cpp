@@ -1,5 +1,6 @@
 #include "broker/failover/standby_restart.hpp"
 
+#include "common/config/name_scope.hpp"
 #include "common/kafka/codec/instantiate.hpp"
 
 #include <algorithm>
@@ -48,10 +49,25 @@ BrokerEpoch newest_registration(const Image& image) {
     return newest;
 }
 
-bool has_checked_broker(const Image& image, const RestartCheck& check) {
-    return std::ranges::any_of(image.brokers(), [&check](const auto& entry) {
-        return !entry.second.fenced && entry.second.epoch <= check.checked;
+// Whether a checked broker runs, and each synchronous copy has one among its in-sync replicas.
+bool has_checked_replicas(const Image& image, const std::string& link, const RestartCheck& check) {
+    const auto is_checked = [&](BrokerId id) {
+        const auto broker = image.brokers().find(id);
+        return broker != image.brokers().end() && broker->second.epoch <= check.checked;
+    };
+    const bool runs = std::ranges::any_of(image.brokers(), [&](const auto& entry) {
+        return !entry.second.fenced && is_checked(entry.first);
     });
+    if (!runs) return false;
+    const kafka::SyncState primary = stored_sync_state(image, kPrimarySyncFamily, link);
+    for (const auto& [name, topic] : image.topics()) {
+        if (!is_synchronous_under(primary, name) ||
+            !(config::is_pair_log(name) || config::covers_topic(primary.terms.scope, name)))
+            continue;
+        for (std::size_t i = 0; i < topic->partitions.size(); ++i)
+            if (std::ranges::none_of(topic->partitions[i].isr, is_checked)) return false;
+    }
+    return true;
 }
 
 // Earlier versions do not join at a standby's request.
@@ -64,7 +80,7 @@ bool joins_on_request(const kafka::SyncState& primary) {
 StandbyRestart standby_restart(const Image& image, const std::string& link) {
     const auto check = stored_restart_check(image, link);
     const BrokerEpoch newest = newest_registration(image);
-    if (!check || newest <= check->checked || has_checked_broker(image, *check) ||
+    if (!check || newest <= check->checked || has_checked_replicas(image, link, *check) ||
         !joins_on_request(stored_sync_state(image, kPrimarySyncFamily, link)))
         return StandbyRestart::kChecked;
     return check->has_left_sync && check->newest == newest ? StandbyRestart::kJoining
@@ -86,8 +102,9 @@ Result<Records> record_restart_check(
     const auto before = stored_restart_check(image, link);
     RestartCheck check = before.value_or(RestartCheck{newest});
     if (check.newest != newest) check = {check.checked, newest, primary.marked_ms};
-    const bool was_rolling = has_checked_broker(image, check) &&
-                             primary.marked_ms - check.marked_ms >= kOutliveSnapshotMs;
+    const bool was_rolling = check.checked != newest &&
+                             primary.marked_ms - check.marked_ms >= kOutliveSnapshotMs &&
+                             has_checked_replicas(image, link, check);
     if (!primary.is_in_sync()) {
         check.has_left_sync = true;
     } else if (check.has_left_sync || was_rolling) {

@@ -1,6 +1,7 @@
 #pragma once
-// A start from a recent snapshot looks like a restart after a crash. So a standby whose brokers
-// have all restarted does not vouch for its data until the pair has joined again. Deciders.
+// A start from a recent snapshot looks like a restart after a crash. So a standby does not vouch
+// for its data after all brokers, or all in-sync replicas of a copy, have restarted, until the pair
+// has joined again. Deciders.
 
 #include "broker/failover/sync_table.hpp"
 

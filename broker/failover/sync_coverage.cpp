@@ -71,7 +71,7 @@ kafka::SyncCoverage sync_coverage(
     if (coverage.weakness.empty() && standby_restart(image, link.name) != StandbyRestart::kChecked)
         coverage.weakness =
             "the primary has not checked the standby since its restart, so the standby lacks "
-            "records if it started from a snapshot";
+            "records if a broker started from a snapshot or with an empty disk";
     return coverage;
 }
 

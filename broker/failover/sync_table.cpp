@@ -40,12 +40,6 @@ bool is_standby_of(const LinkState* incoming) {
            kafka::follows_source(incoming->state);
 }
 
-bool is_synchronous_under(const kafka::SyncState& state, std::string_view topic) {
-    if (!state.is_on()) return false;
-    return is_coordinator_log_of(state.terms.pair, topic) ||
-           config::covers_topic(state.terms.topics, topic);
-}
-
 }  // namespace
 
 Result<kafka::SyncState> decode_sync_state(const BufferSlice& value) {
@@ -77,6 +71,12 @@ Result<Records> continue_alone(const Image& image, const std::string& taken, Wal
             return record_sync_state(image, kSyncFamily, link, sync_after_failover(state, now));
     }
     return Records{};
+}
+
+bool is_synchronous_under(const kafka::SyncState& state, std::string_view topic) {
+    if (!state.is_on()) return false;
+    return is_coordinator_log_of(state.terms.pair, topic) ||
+           config::covers_topic(state.terms.topics, topic);
 }
 
 bool is_synchronous_copy(const Image& image, const std::string& link, std::string_view topic) {

@@ -35,6 +35,8 @@ inline constexpr std::string_view kPrimarySyncFamily = "primary-sync";
 [[nodiscard]] bool is_synchronous_copy(
     const Image& image, const std::string& link, std::string_view topic
 );
+// Whether the state's patterns make the topic synchronous, whatever its phase is.
+[[nodiscard]] bool is_synchronous_under(const kafka::SyncState& state, std::string_view topic);
 // At a standby: a synchronous topic that the link binds and whose copy was deleted, or no name.
 // A failover cannot tell then whether the primary had deleted the topic too.
 [[nodiscard]] std::string deleted_synchronous_copy(const Image& image, const LinkState& link);

@@ -5,8 +5,8 @@
 // The link's target:
 //
 //   Standby <--> CatchingUp --> TakingOver --> Primary --> Fenced --> Rejoining --> Standby
-//    |  |                        ^      ^                    |
-//    |  +------- fail over ------+      +----- fail over ----+
+//    |  ^                        ^      ^                    |
+//    |  +--- fail over, abort ---+      +----- fail over ----+
 //    +--> Detaching --> Detached
 //
 // The link's source:

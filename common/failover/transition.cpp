@@ -42,6 +42,7 @@ constexpr auto kTransitions = std::to_array<TransitionRow>({
     {Is::kTakingOver, On::kSwitchOver, Is::kTakingOver, EpochRule::kSame},
     {Is::kTakingOver, On::kCaughtUp, Is::kTakingOver, EpochRule::kSame},
     {Is::kTakingOver, On::kFailOver, Is::kTakingOver, EpochRule::kSame},
+    {Is::kTakingOver, On::kAbortFailover, Is::kStandby, EpochRule::kOfSource},
     {Is::kTakingOver, On::kDetach, Is::kTakingOver, EpochRule::kSame},
     {Is::kTakingOver, On::kLogsReady, Is::kPrimary, EpochRule::kSame},
     {Is::kPrimary, On::kSwitchOver, Is::kPrimary, EpochRule::kSame},
@@ -138,11 +139,12 @@ std::string_view name_of(Role::Kind role) {
 }
 
 std::string_view name_of(Event::Kind event) {
-    constexpr std::array<std::string_view, 11> kNames{
+    constexpr std::array<std::string_view, 12> kNames{
         "switch over",
         "finish a switchover",
         "abort a switchover",
         "fail over",
+        "abort a failover",
         "detach",
         "open its logs",
         "be abandoned",

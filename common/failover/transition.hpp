@@ -20,6 +20,7 @@ struct Event {
         kCaughtUp,  // it has the last records of the switchover in `epoch`
         kAbort,     // the switchover in `epoch`; without an epoch, any switchover
         kFailOver,  // by an operator or by the witness's grant
+        kAbortFailover,
         kDetach,
         kLogsReady,  // all leaders have opened or truncated their logs
         kAbandoned,  // the source has continued in `epoch`

@@ -114,6 +114,7 @@ Task<Result<std::vector<SalvagePart>>> find_missing_records(
     std::vector<kafka::MirrorLinkTopic> topics,
     Duration timeout
 ) {
+    if (ends.empty()) co_return std::vector<SalvagePart>{};
     const auto deadline = [&] { return old_primary.world().now() + timeout; };
     ConnectedPrimary own(old_primary);
     SEALANE_CO_TRY(const auto at_old, co_await own.topics(deadline()));

@@ -1,7 +1,6 @@
 #include "common/link/rejoin.hpp"
 
 #include "common/base/mutants.hpp"
-#include "common/client/list_offsets.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/link/common_ends.hpp"
@@ -10,6 +9,7 @@
 #include "common/link/link_order.hpp"
 #include "common/link/missing_records.hpp"
 #include "common/link/rejoin_steps.hpp"
+#include "common/runtime/task_group.hpp"
 
 namespace sealane::client {
 
@@ -48,6 +48,14 @@ Task<Result<LinkEnds>> find_cuts(
     if (!is_restored && (!is_pair || after == RejoinAfter::kSwitchover)) {
         LinkEnds all;
         for (const kafka::MirrorLinkEnd* end : ends) all.push_back(*end);
+        // The link has just copied these logs, and the reverse link checks their last leader
+        // epochs.
+        const bool is_copied =
+            after == RejoinAfter::kSwitchover &&
+            std::ranges::all_of(all, [&own_ends](const auto& end) {
+                return own_ends.at({end.topic, end.partition_index}) == end.end_offset;
+            });
+        if (is_copied) co_return all;
         co_return co_await check_common_history(old_primary, new_primary, std::move(all), timeout);
     }
     co_return co_await lower_to_common_ends(
@@ -61,32 +69,38 @@ Task<Result<LinkEnds>> find_cuts(
     );
 }
 
+using LogStarts = std::map<TopicPartition, Offset>;
+
+// A log that is missing from the result may start anywhere.
+LogStarts known_starts(const LinkEnds& own_ends) {
+    LogStarts starts;
+    for (const kafka::MirrorLinkEnd& end : own_ends)
+        if (end.start_offset != kNoOffset)
+            starts[{end.topic, end.partition_index}] = end.start_offset;
+    return starts;
+}
+
+bool starts_at_or_before(const LogStarts& starts, const kafka::MirrorLinkEnd& end) {
+    const auto start = starts.find({end.topic, end.partition_index});
+    return start != starts.end() && start->second <= end.start_offset;
+}
+
 // Both clusters of a switchover have had the same settings, so only a last deletion can be missing.
-Task<Status> mark_copied_again(
-    ClusterClient& old_primary,
-    NewPrimary& new_primary,
-    RejoinAfter after,
-    LinkEnds& cuts,
-    Duration timeout
+std::vector<kafka::MirrorLinkEnd*> possibly_incomplete(
+    LinkEnds& cuts, const LogStarts& starts, RejoinAfter after
 ) {
     std::vector<kafka::MirrorLinkEnd*> suspects;
-    std::map<TopicPartition, StartAt> asked;
-    for (kafka::MirrorLinkEnd& cut : cuts) {
-        suspects.push_back(&cut);
-        asked[{cut.topic, cut.partition_index}] = StartAt::earliest();
-    }
-    if (after == RejoinAfter::kSwitchover) {
-        const auto starts = co_await list_offsets(
-            old_primary, std::move(asked), false, old_primary.world().now() + timeout
-        );
-        std::erase_if(suspects, [&starts](const kafka::MirrorLinkEnd* cut) {
-            const auto& start = starts.at({cut->topic, cut->partition_index});
-            return start && start->offset <= cut->start_offset;
-        });
-    }
-    co_return co_await mark_incomplete_copies(
-        old_primary, new_primary, std::move(suspects), timeout
-    );
+    for (kafka::MirrorLinkEnd& cut : cuts)
+        if (after != RejoinAfter::kSwitchover || !starts_at_or_before(starts, cut))
+            suspects.push_back(&cut);
+    return suspects;
+}
+
+// Whether the old primary's log may have a record before or after those of the new primary.
+bool may_have_more(const kafka::MirrorLinkEnd& common, const LogStarts& starts, Offset own_end) {
+    const auto start = starts.find({common.topic, common.partition_index});
+    return own_end != common.end_offset || start == starts.end() ||
+           common.start_offset == kNoOffset || start->second < common.start_offset;
 }
 
 Offset takeover_offset(const failover::SharedTopics& shared, const SalvagePart& part) {
@@ -103,8 +117,14 @@ Task<Result<RejoinComparison>> Rejoin::compare(
 ) {
     // When this returns, the old primary acknowledges nothing, and its transactions have ended.
     FencedTopics asked{order_.failover.link, order_.failover.authority_epoch, fenced};
+    Result<failover::TopicShapes> at_new;
+    runtime::TaskGroup beside(old_.world());
+    beside.spawn([&]() -> Task<void> { at_new = co_await new_.topics(deadline()); });
     const auto own_ends = co_await fenced_ends(old_, std::move(asked), deadline());
+    co_await beside.join();
     if (!own_ends) co_return fail(own_ends.error().in("the old primary"));
+    SEALANE_CO_CHECK(at_new);
+    const LogStarts starts = known_starts(*own_ends);
     failover::TopicShapes at_old;
     std::map<TopicPartition, Offset> ends;
     for (const kafka::MirrorLinkEnd& end : *own_ends) {
@@ -116,11 +136,10 @@ Task<Result<RejoinComparison>> Rejoin::compare(
         if (at_old.contains(topic.source_topic))
             at_old[topic.source_topic].id = topic.source_topic_id;
     }
-    SEALANE_CO_TRY(const auto at_new, co_await new_.topics(deadline()));
     RejoinComparison plan;
     plan.topics = failover::plan_rejoin_topics(
         at_old,
-        at_new,
+        *at_new,
         order_.shared,
         [this](const std::string& name) {
             return order_.replicates(name) || config::is_pair_log(name);
@@ -134,7 +153,9 @@ Task<Result<RejoinComparison>> Rejoin::compare(
         );
     }
     if (order_.follows_log_start)
-        SEALANE_CO_CHECK(co_await mark_copied_again(old_, new_, after, plan.cuts, timeout_));
+        SEALANE_CO_CHECK(co_await mark_incomplete_copies(
+            old_, new_, possibly_incomplete(plan.cuts, starts, after), timeout_
+        ));
     // The tails of topics that do not rejoin are kept too: the link forgets where they begin.
     LinkEnds searched;
     for (const RejoinTopic& topic : plan.topics) {
@@ -142,7 +163,9 @@ Task<Result<RejoinComparison>> Rejoin::compare(
         for (kafka::MirrorLinkEnd end : topic.common) {
             if (topic.action != RejoinTopic::Action::kLeave) plan.common.push_back(end);
             if (!is_truncated || !order_.follows_log_start) end.start_offset = Offset(0);
-            searched.push_back(std::move(end));
+            if (order_.has_kafka ||
+                may_have_more(end, starts, ends.at({end.topic, end.partition_index})))
+                searched.push_back(std::move(end));
         }
     }
     plan.cuts_nothing = std::ranges::all_of(plan.cuts, [&ends](const kafka::MirrorLinkEnd& cut) {
@@ -313,6 +336,10 @@ Task<Status> Rejoin::remove_from_standby(const RejoinTopic& topic) {
     request.operation = kafka::kLinkSetAsideDeleted;
     for (const kafka::MirrorLinkTopic& bound : order_.failover.topics)
         if (bound.target_topic == topic.name) request.topics.push_back(bound);
+    if (request.topics.empty()) {
+        request.operation = kafka::kLinkSetAside;
+        request.topics.push_back({topic.name, topic.at_old.id, topic.name});
+    }
     const Status removed = co_await alter_reverse_link(std::move(request));
     if (removed) co_return removed;
     // The mirror may have been first to replace the copy of a topic that was just created.

@@ -225,8 +225,13 @@ Task<Status> SourceSession::tell_topics(bool with_configs) {
     if (pair_ && !pair_->word().writes) co_return Status{};
     std::ranges::sort(topics.topics, {}, &Topics::Topic::name);
     told_topics_.clear();
+    // A pair's standby only holds copies, whose ends the idle link to the primary has no use for.
+    const bool is_idle =
+        !context_.half.pair.empty() && std::ranges::all_of(feeds_, [](const RecordFeed& feed) {
+            return feed.assignments().empty();
+        });
     for (const Topics::Topic& topic : topics.topics)
-        told_topics_[topic.name] = topic.partition_count;
+        told_topics_[topic.name] = is_idle && topic.is_copy ? 0 : topic.partition_count;
     stream_->send(id_.is_zero() ? std::move(topics) : reports_.encode(std::move(topics)));
     co_return Status{};
 }

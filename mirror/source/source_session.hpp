@@ -152,7 +152,7 @@ class SourceSession {
     std::map<std::string, std::vector<Topics::Config>> cluster_defaults_;
     std::map<std::string, std::vector<Topics::Config>> retention_defaults_;
     std::set<std::string> forbidden_settings_;         // topics
-    std::map<std::string, std::int32_t> told_topics_;  // and their partitions
+    std::map<std::string, std::int32_t> told_topics_;  // with the number of reported ends
     bool has_pair_logs_ = false;  // the source has, so its topics may be synchronous
     std::set<Uuid> listed_;       // in the last round
     std::set<BrokerId> telling_;  // ends are asked of them

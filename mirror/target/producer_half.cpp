@@ -432,8 +432,11 @@ Task<void> ProducerHalf::control_loop(runtime::TaskGroup& session) {
         if ((stands_by() || is_replaced) && board_.stream != nullptr) board_.stream->close();
         if (is_overruled() && now >= next_state) co_await close_target();
         if (board_.link_state_stale || now >= next_state) {
+            const bool was_running = board_.running();
             co_await follow_link_state();
             next_state = board_.world().now() + kLinkStateEvery;
+            // After a switchover, writers wait for the first round of the rejoined link.
+            if (!was_running && board_.running()) next_topics = now;
         }
         if (topics_.has_new_report() || (topics_.has_work() && now >= next_topics)) {
             co_await topics_.follow();

@@ -195,10 +195,11 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
     if (spared) {
         std::erase_if(changes, [](const SettingChange& one) { return one.name == kTimesAhead; });
         if (!changes.empty())
-            warning = "the link does not change " + setting_names(changes) + " of " +
-                      target_of(topic.name) +
-                      ", which has local producers; override or exclude these settings, or set "
-                      "alter.shared.topics on the link";
+            warning =
+                "the link does not change " + setting_names(changes) + " of " +
+                target_of(topic.name) +
+                ", which has local producers; override or exclude these settings, or set "
+                "alter_shared_topics on the link (alter.shared.topics in a mirror's own file)";
         changes.clear();
     }
     std::ranges::move(to_override(policy, there), std::back_inserter(changes));

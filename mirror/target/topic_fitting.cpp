@@ -206,7 +206,8 @@ Task<Result<std::int32_t>> TopicKeeper::fit_partitions(
                     existing.name + " has " + std::to_string(count) +
                     " partitions at the target and " + std::to_string(topic.partition_count) +
                     " at the source, and more would move the keys of its local producers; add the "
-                    "partitions yourself, or set alter.shared.topics on the link"
+                    "partitions yourself, or set alter_shared_topics on the link "
+                    "(alter.shared.topics in a mirror's own file)"
             );
             co_return count;
         }

@@ -247,7 +247,7 @@ std::vector<CommandSpec> moves() {
                     "switchover continues if\n"
                     "the command is interrupted; rerun the command to wait for it. --abort cancels "
                     "it until the target\n"
-                    "has opened.\n"
+                    "has opened, and with --force also a failover that cannot finish.\n"
                     "With Apache Kafka on either side, --topic=GLOB moves only those topics, as a "
                     "wave. The exit\n"
                     "code is then 3 if the old primary has not rejoined.",
@@ -337,11 +337,7 @@ std::vector<CommandSpec> link_commands() {
         change_command(
             "link pause", "Pause replication; the link keeps its positions", kafka::kLinkPause
         ),
-        change_command(
-            "link resume",
-            "Resume replication after a pause, or after fixing the cause of a stop",
-            kafka::kLinkResume
-        ),
+        change_command("link resume", "Resume replication after a pause", kafka::kLinkResume),
         {.words = "link waive",
          .arguments = "LINK",
          .summary = "Let the source accept writes without its target while that is off",

@@ -168,6 +168,13 @@ Task<Result<ExitCode>> abort_switch(const LinkSession& session) {
         co_return ExitCode::kOk;
     }
     const ExitCode code = refuse_operation(aborted.error());
+    const auto state = co_await link_state(session.pool, link, session.context.world.now() + 2s);
+    if (state && state->is_taking_over() && !session.options().force && !link.has_kafka())
+        note(
+            "To abort the takeover too, unless " + link.to.value +
+            " has opened its topics by then: " +
+            link_command("switchover", session.name, " --abort --force")
+        );
     if (session.pool.silent(link.to.value) != nullptr && !session.options().force)
         note(
             "If " + link.to.value + " is off, " + link.from.value + " can continue without it: " +

@@ -137,6 +137,9 @@ std::string stopped_by_target(
         if (config::is_drill_topic(topic))
             cause += "; to end the drill that has left it, run: " +
                      drill_abort_command(link.name.value, link.pair).text();
+        if (!link.pair.empty() && !config::is_drill_topic(topic))
+            cause += "; to salvage its records and replace it, stop its clients and run: " +
+                     rejoin_command(link).text();
         return cause;
     }
     return "";
@@ -362,12 +365,12 @@ Task<void> explain_authority(
                        " follow: " + remedy_text(status, {"link rejoin", {link.name.value}});
     else if (!status.taken_back_by.empty())
         status.cause = co_await failback_text(pool, link, status.taken_back_by, deadline);
-    else if (status.state == LinkState::kPromoting && status.is_taken() && link.lease)
+    else if (status.is_taking_over() && link.lease)
         status.cause = "failing over: " + link.to.value + " waits for the lease to expire" +
                        (status.awaits_witness ? ", and for the consent of the witness" : "");
     else if (status.is_taken())
         co_await look_at_fence(pool, link, source_answers, status, deadline);
-    if (status.state == LinkState::kPromoting && status.is_taken()) {
+    if (status.is_taking_over()) {
         const std::string obstacle = co_await failover_obstacle(pool, link, status, deadline);
         if (!obstacle.empty()) status.cause = "failing over: " + obstacle;
     }

@@ -106,6 +106,9 @@ struct LinkStatus {
     [[nodiscard]] std::string verdict_and_cause() const;
     // Whether the target has taken the right to write, or is about to.
     [[nodiscard]] bool is_taken() const { return AuthorityEpoch{authority_epoch}.target_writes(); }
+    [[nodiscard]] bool is_taking_over() const {
+        return state == LinkState::kPromoting && is_taken();
+    }
     // As far as the target has heard.
     [[nodiscard]] bool writes_at_target() const {
         return state == LinkState::kPromoted && is_taken() && taken_back_by.empty();

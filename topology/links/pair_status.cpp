@@ -8,6 +8,7 @@
 #include "common/link/leases.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/dropped_copies.hpp"
+#include "topology/links/link_fence.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_histories.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -54,15 +55,21 @@ std::string why_no_primary(const Pair& pair, const PairDirection& direction) {
            SuggestedCommand{"pair failover", {pair.name.value, standby}, {{"force"}}}.text();
 }
 
-// Returns an empty text unless a failover waits for the consent of the witness.
-Task<std::string> awaited_consent_advice(
+// Returns an empty text unless a failover waits for the witness or for a leader.
+Task<std::string> stalled_failover_advice(
     ClusterPool& pool, const Pair& pair, std::size_t primary, Instant deadline
 ) {
-    if (!pair.witness) co_return "";
     const Link& outward = *pool.topology().find_link(pair.links.at(primary).value);
     const auto state = co_await link_state(pool, outward, deadline);
-    if (!state || !state->awaits_witness) co_return "";
-    co_return "neither cluster accepts writes; " + awaited_consent_text(outward);
+    if (!state || !state->is_taking_over()) co_return "";
+    std::string text = co_await failover_obstacle(pool, outward, *state, deadline);
+    if (text.empty() && pair.witness && state->awaits_witness) text = awaited_consent_text(outward);
+    if (text.empty()) co_return "";
+    co_return "neither cluster accepts writes; " + text + ". To keep " + outward.from.value +
+        " as the primary instead, run: " +
+        SuggestedCommand{
+            "pair switchover", {pair.name.value, outward.to.value}, {{"abort"}, {"force"}}
+        }.text();
 }
 
 PairStatus without_primary(
@@ -204,15 +211,33 @@ Task<void> check_pair_brokers(
         status.problems.push_back(brokers + ": " + problem);
 }
 
+// The witness may have missed a last change of the primary, so its record is only a hint.
+Task<PairStatus> status_of_silent_pair(ClusterPool& pool, const Pair& pair, Instant deadline) {
+    PairStatus status;
+    status.pair = pair.name.value;
+    PairFacts facts;
+    for (const std::size_t side : {0U, 1U})
+        co_await check_pair_brokers(pool, pair, side, status, facts, deadline);
+    const auto recorded = co_await primary_at_witness(pool, pair, deadline);
+    status.risks.push_back(
+        "the primary is unknown" +
+        (recorded
+             ? "; the witness last knew " + pair.clusters.at(*recorded).value + " as the primary"
+             : "")
+    );
+    co_return status;
+}
+
 Task<PairStatus> status_without_primary(
     ClusterPool& pool, const Pair& pair, PairDirection direction, Instant deadline
 ) {
     if (direction.has_renamed_links)
         co_return without_primary(pair, renamed_links_text(pair), "the primary is unknown");
-    const std::string consent =
-        co_await awaited_consent_advice(pool, pair, direction.primary, deadline);
+    if (direction.is_assumed) co_return co_await status_of_silent_pair(pool, pair, deadline);
+    const std::string advice =
+        co_await stalled_failover_advice(pool, pair, direction.primary, deadline);
     PairStatus status =
-        without_primary(pair, consent.empty() ? why_no_primary(pair, direction) : consent);
+        without_primary(pair, advice.empty() ? why_no_primary(pair, direction) : advice);
     PairFacts facts;
     facts.primary = direction.primary;
     if (direction.is_switching_over)
@@ -509,11 +534,7 @@ Task<PairDirection> pair_direction(ClusterPool& pool, const Pair& pair, Instant 
         direction.primary = 1 - direction.primary;
         direction.is_known_to_witness_only = true;
     }
-    if (!reports.source && !reports.target) {
-        const auto recorded = co_await primary_at_witness(pool, pair, deadline);
-        direction.primary = recorded.value_or(0);
-        direction.is_assumed = !recorded;
-    }
+    direction.is_assumed = !reports.source && !reports.target;
     const auto is_changing = [](const auto& link) {
         return link.switching_over || kafka::is_changing_role(link.state);
     };
@@ -533,7 +554,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     const std::string& standby = pair.clusters.at(1 - direction.primary).value;
     PairFacts facts;
     facts.primary = direction.primary;
-    if (direction.lacks_primary)
+    if (direction.lacks_primary || direction.is_assumed)
         co_return co_await status_without_primary(pool, pair, direction, deadline);
     status.primary = pair.clusters.at(direction.primary).value;
     status.standby = standby;
@@ -543,11 +564,6 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
         ));
     for (const std::size_t side : {direction.primary, 1 - direction.primary})
         co_await check_pair_brokers(pool, pair, side, status, facts, deadline);
-    if (direction.is_assumed) {
-        status.primary = status.standby = "";
-        status.risks.emplace_back("the primary is unknown");
-        co_return status;
-    }
     if (pair.witness || !pair.synchronous.include.empty())
         co_await read_failover_facts(pool, pair, facts, deadline);
     const Link& outward = *pool.topology().find_link(pair.links.at(direction.primary).value);

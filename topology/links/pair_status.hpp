@@ -42,7 +42,7 @@ struct PairDirection {
     bool has_moved = false;          // the primary has become it by a switchover or failover
     // Only the witness says so: `primary` is silent, and the other cluster has not heard of that.
     bool is_known_to_witness_only = false;
-    bool is_assumed = false;         // neither the clusters nor a witness have responded
+    bool is_assumed = false;         // neither cluster has responded
     bool has_renamed_links = false;  // so the primary is unknown, and lacks_primary is set
 };
 // Calls both clusters first, so that `pool` knows afterwards which of them is silent.

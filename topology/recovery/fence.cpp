@@ -32,17 +32,26 @@ Task<FenceOutcome> fence_source(ClusterPool& pool, const Link& link, Instant dea
     if (pool.silent(from) != nullptr) co_return FenceOutcome{false, unfenced_text(pool, from)};
     const auto state = co_await link_state(pool, link, deadline);
     const auto target = pool.get(link.to.value);
+    if (!state || !target || !co_await (*target)->refresh({}, deadline))
+        co_return FenceOutcome{false, from + " is not fenced yet"};
+    co_return co_await fence_source(pool, link, *state, deadline);
+}
+
+Task<FenceOutcome> fence_source(
+    ClusterPool& pool, const Link& link, const LinkStatus& state, Instant deadline
+) {
+    const std::string& from = link.from.value;
+    const auto target = pool.get(link.to.value);
     const auto source = pool.get(from);
-    const bool known = state && target && source && co_await (*target)->refresh({}, deadline);
-    if (!known) co_return FenceOutcome{false, from + " is not fenced yet"};
+    if (!target || !source) co_return FenceOutcome{false, from + " is not fenced yet"};
     kafka::AlterMirrorLinkRequest request;
     request.link_name = link.name.value;
     request.operation = kafka::kLinkFence;
-    request.authority_epoch = state->authority_epoch;
+    request.authority_epoch = state.authority_epoch;
     request.writer_cluster_id = (*target)->metadata().cluster_id();
-    request.topics = state->bound;
-    request.ends = state->ends;
-    request.scope = state->scope.empty() ? scope_of(link) : state->scope;
+    request.topics = state.bound;
+    request.ends = state.ends;
+    request.scope = state.scope.empty() ? scope_of(link) : state.scope;
     const Status declared = co_await declare_if_kafka(pool, from, deadline);
     auto answer = co_await client::send_link_request(**source, std::move(request), deadline);
     if (!declared) answer = fail(declared.error());

@@ -23,6 +23,11 @@ struct FenceOutcome {
     ClusterPool& pool, const Link& link, Instant deadline
 );
 
+// The same for a takeover whose `state` was just read, at a target that the pool is connected to.
+[[nodiscard]] runtime::Task<FenceOutcome> fence_source(
+    ClusterPool& pool, const Link& link, const LinkStatus& state, Instant deadline
+);
+
 // The same where the source may have been away and the target may not have taken over: it is asked.
 [[nodiscard]] runtime::Task<void> tell_of_move(
     ClusterPool& pool, const Link& link, Instant deadline

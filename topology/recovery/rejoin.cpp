@@ -104,10 +104,14 @@ Task<Result<Stage>> find_stage(
 
 // Fences the old primary, and returns the topics that are fenced there.
 Task<Result<std::vector<kafka::MirrorLinkTopic>>> fence_old_primary(
-    const RejoinClusters& at, const RejoinPlan& plan, Instant deadline
+    const RejoinClusters& at, const RejoinPlan& plan, client::RejoinAfter after, Instant deadline
 ) {
     if (!plan.moved.closed.empty()) co_return plan.moved.closed;
-    FenceOutcome fence = co_await fence_source(at.pool, plan.link, deadline);
+    FenceOutcome fence = co_await (
+        after == client::RejoinAfter::kSwitchover
+            ? fence_source(at.pool, plan.link, plan.moved, deadline)
+            : fence_source(at.pool, plan.link, deadline)
+    );
     if (!fence.fenced && !fence.is_manual) co_return fail(ErrorCode::kDeadlineExceeded, fence.text);
     if (fence.topics.empty()) co_return plan.moved.bound;
     // Earlier waves have rejoins of their own.
@@ -176,7 +180,7 @@ Task<Status> exclude_recoverable(
 Task<Status> look(
     RejoinClusters& at, RejoinPlan& plan, Instant deadline, client::RejoinAfter after
 ) {
-    SEALANE_CO_TRY(auto fenced, co_await fence_old_primary(at, plan, deadline));
+    SEALANE_CO_TRY(auto fenced, co_await fence_old_primary(at, plan, after, deadline));
     const Duration timeout = deadline - at.pool.world().now();
     client::Rejoin steps = rejoin_of(at, plan, timeout);
     const auto exclude = [&](std::vector<SalvagePart>& parts) {
@@ -274,13 +278,18 @@ Task<Status> name_followed_deletions(ClusterPool& pool, RejoinPlan& plan, Instan
     co_return Status{};
 }
 
+// `state` is the link's.
 Task<Result<RejoinPlan>> plan_rejoin_after(
-    client::RejoinAfter after, ClusterPool& pool, const Link& link, Instant deadline
+    client::RejoinAfter after,
+    ClusterPool& pool,
+    const Link& link,
+    LinkStatus state,
+    Instant deadline
 ) {
     RejoinPlan plan;
     plan.link = link;
     plan.back = link;
-    SEALANE_CO_TRY(plan.moved, co_await link_state(pool, link, deadline));
+    plan.moved = std::move(state);
     plan.back_epoch = plan.moved.epoch;
     SEALANE_CO_TRY(const bool has_strays, co_await plan_stray_records(pool, plan, deadline));
     if (has_strays) co_return plan;
@@ -345,7 +354,10 @@ Task<Result<RejoinPlan>> plan_rejoin_after(
 
 Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instant deadline) {
     const Duration timeout = deadline - pool.world().now();
-    auto plan = co_await plan_rejoin_after(client::RejoinAfter::kFailover, pool, link, deadline);
+    SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, link, deadline));
+    auto plan = co_await plan_rejoin_after(
+        client::RejoinAfter::kFailover, pool, link, std::move(state), deadline
+    );
     const bool may_follow =
         plan ? plan->stage == Stage::kFollows : plan.error().code() == ErrorCode::kInvalidRequest;
     if (link.pair.empty() || !may_follow) co_return plan;
@@ -389,7 +401,7 @@ Task<Result<RejoinOutcome>> run_rejoin(
     const Duration timeout = deadline - pool.world().now();
     client::Rejoin steps = rejoin_of(at, plan, timeout);
     if (plan.stage == Stage::kNotBegun) {
-        client::SalvagedFailover kept_as = failover_of(plan);
+        client::SalvagedFailover kept_as = plan.kept_as.value_or(failover_of(plan));
         // A wave's tail is listed with the salvage of its link, under an epoch that no failover
         // has.
         if (!plan.link.wave_of.empty())
@@ -469,11 +481,17 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
            plan.back.name.value + ".";
 }
 
-Task<Status> rejoin_without_loss(ClusterPool& pool, const Link& link, Duration timeout) {
+Task<Status> rejoin_without_loss(
+    ClusterPool& pool, const Link& link, LinkStatus opened, Duration timeout
+) {
     SEALANE_CO_TRY(
         const RejoinPlan plan,
         co_await plan_rejoin_after(
-            client::RejoinAfter::kSwitchover, pool, link, pool.world().now() + timeout
+            client::RejoinAfter::kSwitchover,
+            pool,
+            link,
+            std::move(opened),
+            pool.world().now() + timeout
         )
     );
     // The start of a log is saved without asking, because synchronous writers wait for this rejoin.

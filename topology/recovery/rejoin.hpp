@@ -25,6 +25,7 @@ struct RejoinPlan : client::RejoinComparison {
     std::map<kafka::MirrorOrigin, kafka::LinkPosition> positions;
     std::int64_t refetched = 0;            // offsets that are left to aggregate links instead
     std::vector<std::string> differences;  // see rejoin_differences()
+    std::optional<client::SalvagedFailover> kept_as;  // empty: the salvage is named after `moved`
 };
 
 struct RejoinOutcome {
@@ -46,9 +47,9 @@ struct RejoinOutcome {
 [[nodiscard]] std::string rejoin_plan_text(const RejoinPlan& plan);
 
 // The end of a switchover. Fails, and changes nothing, if there would be records to salvage or
-// to delete.
+// to delete. `opened` is the link's state since its target has taken over.
 [[nodiscard]] runtime::Task<Status> rejoin_without_loss(
-    ClusterPool& pool, const Link& link, Duration timeout
+    ClusterPool& pool, const Link& link, LinkStatus opened, Duration timeout
 );
 
 }  // namespace sealane::topology

@@ -34,6 +34,15 @@ class CatalogReader {
         if (reports.target) SEALANE_CO_CHECK(co_await add_kept(link.to.value));
         if (!reports.target && (stranded || catalog_.journals.empty()))
             co_return fail(reports.target.error());
+        const bool is_opening = std::ranges::any_of(target.links, [&link](const auto& one) {
+            return one.name == link.name.value && kafka::is_changing_role(one.state);
+        });
+        if (stranded && stranded->ends.empty() && is_opening)
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                "the failover to " + link.to.value +
+                    " has not finished, so what it lacks is not known yet"
+            );
         if (stranded) SEALANE_CO_CHECK(co_await add_stranded(*stranded));
         catalog_.has_moved = !catalog_.journals.empty() ||
                              std::ranges::any_of(target.links, [&link](const auto& one) {

@@ -2,7 +2,9 @@
 
 #include "common/base/text.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/config/drill_topic.hpp"
 #include "common/config/log_start.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/common_ends.hpp"
@@ -30,18 +32,8 @@ class StandbyComparison {
         : primary_(primary), standby_(standby), plan_(plan), timeout_(timeout) {}
 
     Task<Status> run() {
-        SEALANE_CO_CHECK(co_await compare_topics());
-        SEALANE_CO_TRY(
-            const StandbyLogs found,
-            co_await read_standby_logs(primary_, standby_, plan_.back, plan_.moved, deadline())
-        );
-        const std::vector<StandbyLogs::value_type> logs(found.begin(), found.end());
-        const auto compare = [&](std::size_t i) {
-            return compare_log(logs[i].first, logs[i].second);
-        };
-        SEALANE_CO_CHECK(co_await client::for_each_index(
-            primary_.world(), logs.size(), client::kShortReadsAtOnce, compare
-        ));
+        SEALANE_CO_CHECK(co_await plan_namesakes());
+        if (plan_.topics.empty()) SEALANE_CO_CHECK(co_await compare_copies());
         if (plan_.common.empty()) co_return Status{};
         SEALANE_CO_CHECK(co_await client::idle_groups(standby_, plan_.common, deadline()));
         std::vector<kafka::MirrorLinkTopic> copies;
@@ -59,6 +51,53 @@ class StandbyComparison {
 
  private:
     [[nodiscard]] Instant deadline() const { return primary_.world().now() + timeout_; }
+
+    // Topics that clients have created at a rebuilt standby, under names that the primary has.
+    Task<Status> plan_namesakes() {
+        client::ConnectedPrimary own(standby_);
+        SEALANE_CO_TRY(auto namesakes, co_await own.topics(deadline()));
+        SEALANE_CO_TRY(const auto originals, co_await connected_.topics(deadline()));
+        std::erase_if(namesakes, [&](const auto& entry) {
+            const auto& [name, shape] = entry;
+            return config::is_cluster_local(name) || config::is_drill_topic(name) ||
+                   !plan_.moved.covers(plan_.back, name) || plan_.moved.binds(name) ||
+                   !originals.contains(name) || originals.at(name).id == shape.id;
+        });
+        plan_.topics = failover::plan_rejoin_topics(
+            namesakes, originals, {}, [](const std::string&) { return true; }
+        );
+        for (const failover::RejoinTopic& topic : plan_.topics)
+            std::ranges::copy(topic.common, std::back_inserter(plan_.common));
+        if (namesakes.empty()) co_return Status{};
+        // A fenced topic is listed as the salvage of its failover already, and may be produced.
+        SEALANE_CO_TRY(
+            const auto report, co_await standby_.send_any(kafka::MirrorLinksRequest{}, deadline())
+        );
+        for (const auto& fence : report.fences)
+            for (const kafka::MirrorLinkTopic& fenced : fence.topics)
+                if (const auto found = namesakes.find(fenced.source_topic);
+                    found != namesakes.end() && found->second.id == fenced.source_topic_id)
+                    plan_.kept_as = client::SalvagedFailover{
+                        fence.link, fence.authority_epoch, plan_.moved.bound
+                    };
+        co_return Status{};
+    }
+
+    Task<Status> compare_copies() {
+        SEALANE_CO_CHECK(co_await compare_topics());
+        SEALANE_CO_TRY(
+            const StandbyLogs found,
+            co_await read_standby_logs(primary_, standby_, plan_.back, plan_.moved, deadline())
+        );
+        const std::vector<StandbyLogs::value_type> logs(found.begin(), found.end());
+        const auto compare = [&](std::size_t i) {
+            return compare_log(logs[i].first, logs[i].second);
+        };
+        SEALANE_CO_CHECK(co_await client::for_each_index(
+            primary_.world(), logs.size(), client::kShortReadsAtOnce, compare
+        ));
+        co_return Status{};
+    }
 
     Task<Status> compare_topics() {
         client::ConnectedPrimary own(standby_);

@@ -420,7 +420,7 @@ Task<Result<SwitchoverOutcome>> run_switchover(
     const Link* const reverse = reverse_link(pool.topology(), link);
     if (reverse == nullptr) co_return outcome;
     outcome.reverse_link = reverse->name.value;
-    const Status follows = co_await rejoin_without_loss(pool, link, timeout);
+    const Status follows = co_await rejoin_without_loss(pool, link, outcome.state, timeout);
     outcome.source_follows = follows.has_value();
     if (!follows) outcome.rejoin_error = follows.error();
     co_return outcome;
@@ -438,9 +438,20 @@ Task<Status> abort_switchover(
         SEALANE_CO_CHECK(co_await take_back(pool, link, false, deadline));
         co_return co_await waive_lease(pool, link, deadline);
     }
-    SEALANE_CO_CHECK(co_await order(pool, link, kafka::kLinkCallOff, deadline));
+    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
+    const bool is_failover = options.force && !link.has_kafka() && state.is_taking_over();
+    if (is_failover) {
+        co_await pool.call({link.from.value}, deadline);
+        if (const Error* silent = pool.silent(link.from.value))
+            co_return fail(silent->in(
+                "nothing was changed, because no primary would remain: " + link.from.value
+            ));
+    }
+    SEALANE_CO_CHECK(co_await order(
+        pool, link, is_failover ? kafka::kLinkAbortFailover : kafka::kLinkCallOff, deadline
+    ));
     // If this fails, the link's mirrors lift the fence a second later.
-    (void)co_await take_back(pool, link, false, deadline);
+    (void)co_await take_back(pool, link, is_failover, deadline);
     co_return Status{};
 }
 

@@ -218,6 +218,8 @@ inline constexpr std::int8_t kLinkSetAside = 22;
 inline constexpr std::int8_t kLinkSetAsideDeleted = 23;
 // A pair's standby truncates its copies to Ends, as in a rejoin. ExpectedEpoch is required.
 inline constexpr std::int8_t kLinkTruncateCopies = 53;
+// A target whose failover has not opened its topics yet becomes the standby again.
+inline constexpr std::int8_t kLinkAbortFailover = 54;
 
 // The client ID of a mirror begins with this.
 inline constexpr std::string_view kMirrorClientIdPrefix = "sealane-mirror-";

@@ -17,17 +17,17 @@ kafka::MirrorCut cut(std::int64_t offset, std::int32_t epoch, std::int32_t parti
 
 TEST(Cuts, AnOlderOneCountsWhereItWentFurtherBack) {
     MirrorCuts cuts;
-    add_cut(cuts, cut(10, 1));
-    add_cut(cuts, cut(20, 2));
-    add_cut(cuts, cut(5, 1, 1));
+    add_cuts(cuts, {cut(10, 1)});
+    add_cuts(cuts, {cut(20, 2)});
+    add_cuts(cuts, {cut(5, 1, 1)});
     EXPECT_EQ(cuts, MirrorCuts({cut(10, 1), cut(20, 2), cut(5, 1, 1)}));
-    add_cut(cuts, cut(8, 3));
-    EXPECT_EQ(cuts, MirrorCuts({cut(5, 1, 1), cut(8, 3)}));
+    add_cuts(cuts, {cut(8, 3)});
+    EXPECT_EQ(cuts, MirrorCuts({cut(8, 3), cut(5, 1, 1)}));
 }
 
 TEST(Cuts, OfManyTheOldestSendReadersBackFarEnough) {
     MirrorCuts cuts;
-    for (std::int32_t turn = 1; turn <= 20; ++turn) add_cut(cuts, cut(10 * turn, turn));
+    for (std::int32_t turn = 1; turn <= 20; ++turn) add_cuts(cuts, {cut(10 * turn, turn)});
     EXPECT_EQ(cuts.size(), 8U);
     EXPECT_EQ(cuts.front(), cut(10, 13));
     EXPECT_EQ(cuts.back(), cut(200, 20));

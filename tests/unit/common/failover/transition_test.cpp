@@ -135,6 +135,17 @@ TEST(Transcript, LateMessagesOfAnEarlierSwitchover) {
     );
 }
 
+TEST(Transcript, AbortedFailover) {
+    expect_transcript(
+        "taking over 1",
+        "abort a failover: the standby 2\n"
+        "open its logs: refused\n"
+        "fail over: taking over 3\n"
+        "open its logs: the primary 3\n"
+        "abort a failover: refused\n"
+    );
+}
+
 TEST(Transcript, TooLateToAbort) {
     expect_transcript(
         "taking over 1",

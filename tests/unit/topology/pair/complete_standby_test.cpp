@@ -372,5 +372,95 @@ TEST(WaivedSnapshot, IsNotInSyncWithOtherRecordsOfTheSameLeaderEpoch) {
     });
 }
 
+// Gives the standby's copies one replica each.
+Task<std::string> add_single_replica_topic(ThreeSites& sites, TopicPartition partition) {
+    for (Link& link : sites.topology.links) link.topic_policy.replication_factor = 1;
+    for (const char* hosts : {"korea-m", "tokyo-m"})
+        for (const auto action : {&SiteProcess::crash, &SiteProcess::start})
+            co_await sites.apply(hosts, action);
+    co_await sites.sleep(5s);
+    client::Admin admin(sites.cluster("korea"));
+    must(co_await admin.create_topic({partition.topic, 1, -1, {}}, sites.soon()));
+    co_await sites.becomes_protected("korea");
+    co_await sites.sleep(15s);
+    const auto leader = must(co_await sites.cluster("tokyo").leader(partition, sites.soon()));
+    co_return "tokyo-" + std::to_string(leader.broker.value);
+}
+
+const TopicPartition kSingleOrders{"orders-single", PartitionId(0)};
+
+TEST(OnlyReplica, FromASnapshotLeavesTheLossOfAFailoverUnknown) {
+    ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
+        const std::string host = co_await add_single_replica_topic(sites, kSingleOrders);
+        simulation::Disk snapshot;
+        copy_disk_tree(sites.disk(host), snapshot, "/var");
+        co_await write_at_korea(sites, {"later"}, kSingleOrders);
+        co_await sites.apply("korea", &SiteProcess::crash);
+        co_await restore_broker(sites, host, snapshot);
+        co_await reconnect(sites);
+        co_await sites.sleep(40s);
+        const PairStatus status = co_await sites.status();
+        EXPECT_FALSE(status.last_failover.value_or(PairFailover{}).lossless);
+        EXPECT_THAT(pair_status_text({status}), HasSubstr("has not checked the standby"));
+    });
+}
+
+TEST(OnlyReplica, ThatStallsAFailoverLetsTheOperatorKeepTheOldPrimary) {
+    ThreeSites(3).play([](ThreeSites& sites) -> Task<void> {
+        const std::string host = co_await add_single_replica_topic(sites, kSingleOrders);
+        co_await write_at_korea(sites, {"before"}, kSingleOrders);
+        for (const std::string& hosts : {std::string("korea"), host})
+            co_await sites.apply(hosts, &SiteProcess::crash);
+        co_await sites.sleep(10s);
+        const Link& link = link_to_tokyo(sites);
+        const auto plan = must(co_await plan_failover(*sites.pool, link, {}, sites.soon()));
+        EXPECT_FALSE(co_await run_failover(*sites.pool, plan, sites.soon()));
+        EXPECT_FALSE(co_await abort_switchover(*sites.pool, link, {.force = true}, sites.soon()));
+        co_await sites.apply("korea", &SiteProcess::start);
+        co_await sites.becomes([](const PairStatus& now) {
+            return pair_status_text({now}).contains("switchover shop tokyo --abort --force");
+        });
+        must(co_await abort_switchover(*sites.pool, link, {.force = true}, sites.soon()));
+        co_await write_at_korea(sites, {"after"}, kSingleOrders);
+        co_await sites.apply(host, &SiteProcess::start);
+        co_await sites.becomes_protected("korea");
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kSingleOrders), (Texts{"before", "after"}));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        EXPECT_TRUE((co_await sites.status()).last_failover.value_or(PairFailover{}).lossless);
+    });
+}
+
+TEST(RebuiltCluster, HasItsOwnTopicOfAPairsNameSalvagedOnceAndReplaced) {
+    for (const std::string rebuilt : {"korea", "tokyo"}) {
+        SCOPED_TRACE(rebuilt);
+        ThreeSites().play([rebuilt](ThreeSites& sites) -> Task<void> {
+            const std::string primary = rebuilt == "korea" ? "tokyo" : "korea";
+            co_await write_at_korea(sites, {"real"});
+            co_await sites.apply(rebuilt, &SiteProcess::crash);
+            co_await sites.sleep(30s);
+            sites.disk(rebuilt + "-1").wipe();
+            co_await sites.apply(rebuilt + "-1", &SiteProcess::start);
+            co_await sites.sleep(2s);
+            co_await reconnect(sites);
+            client::Admin admin(sites.cluster(rebuilt));
+            must(co_await admin.create_topic({"orders", 1, -1, {}}, sites.soon()));
+            EXPECT_TRUE(co_await is_acknowledged(sites, rebuilt, "stray"));
+            co_await sites.apply(rebuilt + "-m", &SiteProcess::start);
+            co_await sites.becomes([](const PairStatus& now) {
+                return pair_status_text({now}).contains("run: sealane pair rejoin shop");
+            });
+            co_await sites.sleep(5s);
+            const Link& inward = *sites.topology.find_link(rebuilt + "->" + primary);
+            const auto plan = must(co_await plan_rejoin(*sites.pool, inward, sites.soon()));
+            must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
+            co_await await_sync_from(sites, primary);
+            co_await reconnect(sites);
+            EXPECT_EQ(co_await values_at(sites, rebuilt, kOrders), Texts{"real"});
+            EXPECT_EQ(co_await values_at(sites, rebuilt, kSalvagedOrders), Texts{"stray"});
+        });
+    }
+}
+
 }  // namespace
 }  // namespace sealane::topology::testing

@@ -497,14 +497,14 @@ TEST(SilentSites, LeaveTheLossUnknownWhileTheStandbyRepeatsTheWitness) {
     });
 }
 
-TEST(SilentSites, HaveTheirPrimaryNamedOnlyByTheWitness) {
+TEST(SilentSites, LeaveThePrimaryUnknown) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         co_await sites.apply("korea", &SiteProcess::crash);
         EXPECT_LT(co_await time_to_takeover(sites), 40s);
         co_await sites.apply("tokyo", &SiteProcess::crash);
-        EXPECT_EQ((co_await sites.status()).primary, "tokyo");
-        co_await sites.apply("region", &SiteProcess::crash);
-        EXPECT_EQ((co_await sites.status()).primary, "");
+        const PairStatus status = co_await sites.status();
+        EXPECT_EQ(status.primary, "");
+        EXPECT_THAT(status.risks, Contains(HasSubstr("the witness last knew tokyo")));
     });
 }
 

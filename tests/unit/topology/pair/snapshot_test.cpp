@@ -385,6 +385,8 @@ TEST(RestoredFormerPrimary, StaysThePrimaryOnceAnOperatorHasGivenUpItsSuccessor)
         copy_disk_tree(sites.disk("tokyo-1"), snapshot, "/var");
         co_await switch_over_link(sites, "tokyo->korea");
         EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "given up"));
+        client::Admin admin(sites.cluster("korea"));
+        must(co_await admin.create_topic({"orders2", 1, -1, {}}, sites.soon()));
         must(co_await hold_pair(*sites.pool, sites.pair(), "alice", "", sites.soon()));
         co_await sites.apply("korea", &SiteProcess::crash);
         co_await restore_site(sites, "tokyo", snapshot);
