@@ -38,6 +38,24 @@ groups:
             "link", "$2->$1", "link", "(.+)->(.+)"
           ))
           and on (link) (sealane_mirror_link_verdict == 1 and on (cluster) sealane:at_primary)
+      - record: sealane:at_standby
+        expr: group by (cluster) (sealane_pair_primary{cluster!=""} and on (pair) sealane_pair_primary == 1) unless sealane:at_primary
+      - record: sealane:link_into_primary
+        expr: group by (link) (sealane_mirror_link_verdict and on (cluster) sealane:at_primary)
+      # The present time, while the cluster is a primary whose standby is in sync.
+      - record: sealane:in_sync_seconds
+        expr: time() * (group by (cluster) (sealane_pair_sync_state{state="in_sync"} == 1) and sealane:at_primary)
+      - record: sealane:link_taken_over
+        expr: |
+          group by (link) (
+            sealane_pair_automatic_failover_timestamp_seconds > time() - 3600 and on (cluster) sealane:at_primary
+            unless sealane_pair_automatic_failover_timestamp_seconds <= on (cluster) group_left () max_over_time(sealane:in_sync_seconds[1h])
+          )
+      # The links whose interruption another alert explains. After an automatic failover, that holds for an hour at most.
+      - record: sealane:link_explained
+        expr: |
+          sealane:link_end_down or sealane:idle_link_follows_stall or sealane:link_taken_over
+          or label_replace(sealane:link_taken_over, "link", "$2->$1", "link", "(.+)->(.+)")
       - alert: SealaneSiteDown
         expr: sealane:site_down
         for: 1m
@@ -183,8 +201,7 @@ groups:
       - alert: SealaneLinkBroken
         expr: |
           max without (instance) (sealane_mirror_link_verdict{verdict="BROKEN"}) == 1
-          or (max without (instance) (sealane_mirror_link_verdict{verdict="STALLED"}) == 1
-            unless on (link) sealane:link_end_down unless on (link) sealane:idle_link_follows_stall)
+          or (max without (instance) (sealane_mirror_link_verdict{verdict="STALLED"}) == 1 unless on (link) sealane:link_explained)
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -215,8 +232,7 @@ groups:
         # A standby mirror need not be connected, and SealaneLinkBroken reports a link that has stalled.
         expr: |
           min by (link) (max by (link, role) (sealane_mirror_link_connected)) == 0
-          unless on (link) (sealane:link_end_down or sealane_mirror_link_verdict{verdict="STALLED"} == 1)
-          unless on (link) sealane:idle_link_follows_stall
+          unless on (link) (sealane:link_explained or sealane_mirror_link_verdict{verdict="STALLED"} == 1)
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -243,7 +259,10 @@ groups:
           summary: "a broker of {{ $labels.cluster }} has no lease from the {{ $labels.voter }} of {{ $labels.link }}"
           description: Writes stop when the last lease expires, and a failover needs the witness. See sealane link status.
       - alert: SealaneLeaseExpired
-        expr: min without (instance) (max without (voter) (sealane_mirror_lease_seconds)) == 0
+        # The standby of a pair needs no lease.
+        expr: |
+          min without (instance) (max without (voter) (sealane_mirror_lease_seconds)) == 0
+          unless on (cluster, link) (sealane_mirror_lease_seconds and on (cluster) sealane:at_standby and on (link) sealane:link_into_primary)
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -327,11 +346,13 @@ groups:
           summary: "the standby of link {{ $labels.link }} would not take over by itself"
           description: It is out of sync, cannot reach the witness, is on hold, or has just failed over. See `sealane pair status`.
       - alert: SealaneAutomaticFailover
-        # It pages unless the loss of a site of that link has paged since the failover.
+        # Each failover is an alert of its own. It pages unless the loss of a site of that link has paged since.
         expr: |
-          time() - max by (link) (sealane_pair_automatic_failover_timestamp_seconds) < 3600
-          unless on (link) (max_over_time(sealane:link_site_paged_seconds[1h])
-            >= on (link) max by (link) (sealane_pair_automatic_failover_timestamp_seconds))
+          count_values by (link) ("failed_over_at",
+            max by (link) (sealane_pair_automatic_failover_timestamp_seconds) > time() - 3600
+            unless on (link) (max_over_time(sealane:link_site_paged_seconds[1h])
+              >= on (link) max by (link) (sealane_pair_automatic_failover_timestamp_seconds))
+          )
         for: 3m
         labels: {severity: critical}
         annotations:

@@ -39,9 +39,11 @@ bool should_move(const LinkStatus& status) {
 }
 
 // A mirror that is starting has not found the link's faults yet. A pair is judged by its sync
-// state.
+// state while its mirrors are connected.
 void judge_start(const Link& link, const json::object& entry, LinkStatus& status) {
-    if (!link.pair.empty() || status.verdict != LinkHealth::kOk ||
+    const json::value* const connected = entry.if_contains("connected");
+    const bool is_apart = connected != nullptr && *connected == false && !status.rests;
+    if ((!link.pair.empty() && !is_apart) || status.verdict != LinkHealth::kOk ||
         link_health_named(text_of(entry, "verdict")) != LinkHealth::kStarting)
         return;
     status.verdict = LinkHealth::kStarting;

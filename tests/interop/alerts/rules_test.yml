@@ -312,6 +312,38 @@ tests:
           - {labels: '{alertname="SealaneLinkBroken", link="a->b"}', value: 1}
           - {labels: '{alertname="SealaneLinkBroken", link="d->c"}', value: 1}
 
+  - name: an isolated primary pages once, and so does each later fault
+    interval: 30s
+    input_series:
+      - {series: 'sealane_pair_primary{pair="shop", cluster="a"}', values: "1x3 0x60"}
+      - {series: 'sealane_pair_primary{pair="shop", cluster="b"}', values: "0x3 1x60"}
+      - {series: 'sealane_pair_sync_state{pair="shop", cluster="b", state="in_sync"}', values: "_x4 0x25 1x9 0x24"}
+      - {series: 'sealane_pair_automatic_failover_timestamp_seconds{cluster="b", link="a->b"}', values: "_x4 110x60"}
+      - {series: 'sealane_mirror_lease_seconds{cluster="a", link="a->b", voter="target"}', values: "9x3 0x25 9x9 0x24"}
+      - {series: 'sealane_mirror_link_verdict{cluster="b", link="a->b", verdict="STALLED"}', values: "0x3 1x25 0x9 1x24"}
+      - {series: 'sealane_mirror_link_verdict{cluster="a", link="b->a", verdict="STALLED"}', values: "0x39 1x24"}
+      - {series: 'sealane_mirror_link_connected{cluster="a", link="b->a", role="producer"}', values: "1x3 0x25 1x9 0x24"}
+    promql_expr_test:
+      - expr: 'count by (alertname) (max_over_time(ALERTS{alertstate="firing", severity="critical"}[1h]))'
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{alertname="SealaneAutomaticFailover"}', value: 1}
+      - expr: 'count by (alertname, link) (ALERTS{alertstate="firing", severity="critical"})'
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="SealaneAutomaticFailover", link="a->b"}', value: 1}
+          - {labels: '{alertname="SealaneLinkBroken", link="b->a"}', value: 1}
+
+  - name: a second failover within the hour pages again
+    interval: 30s
+    input_series:
+      - {series: 'sealane_pair_automatic_failover_timestamp_seconds{link="a->b"}', values: "60x20 600x20"}
+    promql_expr_test:
+      - expr: 'count by (alertname) (max_over_time(ALERTS{alertstate="firing"}[1h]))'
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{alertname="SealaneAutomaticFailover"}', value: 2}
+
   - name: drills fail, and the audit log is behind
     interval: 30s
     input_series:
