@@ -33,14 +33,19 @@ std::string trouble_with(
     return {};
 }
 
-// A mirror names the authority epoch for which it has found the ends. Its topics are all fenced.
+// A request may name the authority epoch for which it has found the ends. A topic of an abandoned
+// primary is in the fences of both links.
 bool is_planned_for_this_failover(
     const Image& image, const FenceTable& fences, const Request& request
 ) {
+    std::set<Uuid> fenced;
+    for (const auto& [link, fence] : fences.fences())
+        if (fence.authority_epoch == request.authority_epoch)
+            for (const kafka::MirrorLinkTopic& topic : fence.topics)
+                fenced.insert(topic.source_topic_id);
     return request.authority_epoch == 0 ||
            std::ranges::all_of(request.topics, [&](const kafka::MirrorLinkTopic& topic) {
-               const std::string* link = fences.link_over(image.topic(topic.target_topic)->id);
-               return fences.fences().at(*link).authority_epoch == request.authority_epoch;
+               return fenced.contains(image.topic(topic.target_topic)->id);
            });
 }
 

@@ -103,6 +103,27 @@ bool may_have_more(const kafka::MirrorLinkEnd& common, const LogStarts& starts, 
            common.start_offset == kNoOffset || start->second < common.start_offset;
 }
 
+// The old primary has records of a later time as the primary, which the plan does not salvage.
+Status check_no_later_failover(
+    const kafka::MirrorLinksResponse::Fence& fence, const SalvagedFailover& planned
+) {
+    if (fence.authority_epoch <= planned.authority_epoch) return {};
+    return fail(
+        ErrorCode::kFencedStateEpoch, "the primary has changed again meanwhile; rerun the command"
+    );
+}
+
+const RejoinTopic* unfenced_topic(
+    const kafka::MirrorLinksResponse::Fence& fence, const RejoinComparison& plan
+) {
+    std::set<Uuid> fenced;
+    for (const kafka::MirrorLinkTopic& topic : fence.topics) fenced.insert(topic.source_topic_id);
+    for (const RejoinTopic& topic : plan.topics)
+        if (topic.action != RejoinTopic::Action::kLeave && !fenced.contains(topic.at_old.id))
+            return &topic;
+    return nullptr;
+}
+
 Offset takeover_offset(const failover::SharedTopics& shared, const SalvagePart& part) {
     const auto topic = shared.find(part.partition.topic);
     if (topic == shared.end() || topic->second.old_id != part.topic_id) return Offset(0);
@@ -281,16 +302,14 @@ Task<Status> Rejoin::check_still_fenced(const RejoinComparison& plan) {
         );
     }
     SEALANE_CO_TRY(const auto fence, co_await read_fence());
-    std::set<Uuid> fenced;
-    for (const kafka::MirrorLinkTopic& topic : fence.topics) fenced.insert(topic.source_topic_id);
-    for (const RejoinTopic& topic : plan.topics)
-        if (topic.action != RejoinTopic::Action::kLeave && !fenced.contains(topic.at_old.id))
-            co_return fail(
-                ErrorCode::kInvalidRequest,
-                topic.name +
-                    " is not fenced at the old primary, so nothing is changed there; see: sealane "
-                    "link status"
-            );
+    SEALANE_CO_CHECK(check_no_later_failover(fence, order_.failover));
+    if (const RejoinTopic* topic = unfenced_topic(fence, plan))
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            topic->name +
+                " is not fenced at the old primary, so nothing is changed there; see: sealane "
+                "link status"
+        );
     co_return Status{};
 }
 
@@ -365,9 +384,18 @@ Task<Status> Rejoin::truncate(const RejoinComparison& plan) {
         request.topics.push_back({topic.name, topic.at_new.id, topic.name});
         truncated[topic.name] = topic.at_new;
     }
-    SEALANE_CO_TRY(
-        request.source_epoch, co_await new_.newest_epoch(std::move(truncated), deadline())
-    );
+    Result<kafka::MirrorLinksResponse::Fence> fence;
+    runtime::TaskGroup beside(old_.world());
+    if (!order_.standby_epoch && !order_.is_unattended)
+        beside.spawn([&]() -> Task<void> { fence = co_await read_fence(); });
+    const auto newest = co_await new_.newest_epoch(std::move(truncated), deadline());
+    co_await beside.join();
+    SEALANE_CO_TRY(request.source_epoch, newest);
+    SEALANE_CO_CHECK(fence);
+    SEALANE_CO_CHECK(check_no_later_failover(*fence, order_.failover));
+    // The old primary then refuses the request if it was fenced again since this reading.
+    if (!order_.has_kafka && unfenced_topic(*fence, plan) == nullptr)
+        request.authority_epoch = fence->authority_epoch;
     SEALANE_CO_CHECK(co_await alter_reverse_link(std::move(request)));
     // A group may have committed meanwhile.
     co_return co_await lower_groups(plan);

@@ -3,10 +3,10 @@
 
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
+#include "topology/cli/confirmed_plan.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/option_check.hpp"
 #include "topology/cli/output.hpp"
-#include "topology/cli/question.hpp"
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/deployment.hpp"
@@ -61,12 +61,16 @@ Task<ExitCode> plan(CommandContext context) {
     co_return ExitCode::kWouldChange;
 }
 
+bool is_same_deployment(const DeploymentPlan& confirmed, const DeploymentPlan& now) {
+    return planned_text(confirmed) == planned_text(now);
+}
+
 Task<ExitCode> apply(CommandContext context) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
     const Duration patience =
         context.invocation.has("timeout") ? *deadline - context.world.now() : kUsualPatience;
-    const auto planned = co_await look(context);
+    auto planned = co_await look(context);
     if (!planned) co_return refused(planned.error());
     print(planned_text(*planned));
     if (is_blocked(*planned)) {
@@ -81,8 +85,12 @@ Task<ExitCode> apply(CommandContext context) {
     if (const Status valid = check_none_expired(planned->processes, context.world.wall()); !valid)
         co_return refused(valid.error());
     const ExitCode success = any_unknown(*planned) ? ExitCode::kUnreachable : ExitCode::kOk;
-    if (any_work(*planned))
-        if (const auto ends = co_await confirm(context, "Do it?")) co_return *ends;
+    if (any_work(*planned)) {
+        const auto ends = co_await confirm_plan<DeploymentPlan>(
+            context, "Do it?", *planned, [&context] { return look(context); }, is_same_deployment
+        );
+        if (ends) co_return *ends;
+    }
     for (const std::string& warning : mark_viewers(planned->topology)) note(warning);
     if (!any_work(*planned)) co_return success;
     PrintedSteps steps;

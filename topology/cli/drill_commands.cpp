@@ -320,12 +320,19 @@ Task<Status> check_link_works(const Order& order) {
     );
 }
 
+Task<Status> check_can_move(const Order& order) {
+    SEALANE_CO_CHECK(co_await check_link_works(order));
+    co_return co_await check_pair_works(order);
+}
+
 Task<ExitCode> move_clusters(Order order) {
     if (!co_await has_open_drill(order)) {
-        Status works = co_await check_link_works(order);
-        if (works) works = co_await check_pair_works(order);
+        Status works = co_await check_can_move(order);
         if (!works) co_return co_await refuse_drill(order, works.error());
         if (const auto end = co_await confirm_move(order)) co_return *end;
+        // The primary may have changed while the question waited.
+        if (!order.context.invocation.enabled("yes")) works = co_await check_can_move(order);
+        if (!works) co_return co_await refuse_drill(order, works.error());
     }
     co_return co_await run_order(std::move(order));
 }

@@ -1,9 +1,9 @@
 #include "topology/cli/link_recovery.hpp"
 
 #include "topology/cli/cluster_session.hpp"
+#include "topology/cli/confirmed_plan.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
-#include "topology/cli/question.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/drill/application_reader.hpp"
 #include "topology/drill/drill_history.hpp"
@@ -16,6 +16,7 @@
 #include "topology/recovery/promotion.hpp"
 #include "topology/recovery/rejoin.hpp"
 #include "topology/recovery/renewal.hpp"
+#include "topology/recovery/same_decision.hpp"
 #include "topology/recovery/switchover.hpp"
 #include "topology/recovery/wave.hpp"
 #include "topology/recovery/working_primary.hpp"
@@ -136,15 +137,24 @@ void print_failover(
 
 Task<Result<ExitCode>> fail_over(const LinkSession& session) {
     const FailoverOptions options = session.options();
-    SEALANE_CO_TRY(
-        const FailoverPlan plan,
-        co_await plan_named_failover(session.pool, session.name, options, session.deadline())
-    );
+    const auto make_plan = [&] {
+        return plan_named_failover(session.pool, session.name, options, session.deadline());
+    };
+    SEALANE_CO_TRY(FailoverPlan plan, co_await make_plan());
     if (plan.loses_records()) {
         const std::string text = failover_plan_text(plan);
         note(std::string_view(text).substr(0, text.size() - 1));
-        const auto end =
-            co_await confirm(session.context, "Fail over to " + plan.link.to.value + "?");
+        const auto plan_again = [&]() -> Task<Result<FailoverPlan>> {
+            co_await session.pool.call({plan.link.from.value}, session.deadline());
+            co_return co_await make_plan();
+        };
+        const auto end = co_await confirm_plan<FailoverPlan>(
+            session.context,
+            "Fail over to " + plan.link.to.value + "?",
+            plan,
+            plan_again,
+            is_same_failover
+        );
         if (end) co_return *end;
     }
     const auto outcome = co_await run_failover(session.pool, plan, session.deadline());
@@ -169,6 +179,11 @@ Task<Result<ExitCode>> abort_switch(const LinkSession& session) {
     }
     const ExitCode code = refuse_operation(aborted.error());
     const auto state = co_await link_state(session.pool, link, session.context.world.now() + 2s);
+    if (state && state->writes_at_target())
+        note(
+            link.to.value + " has become the primary. To make " + link.from.value +
+            " its standby, run: " + session.command("rejoin")
+        );
     if (state && state->is_taking_over() && !session.options().force && !link.has_kafka())
         note(
             "To abort the takeover too, unless " + link.to.value +
@@ -216,8 +231,8 @@ void note_unfinished_switchover(const LinkSession& session, const Error& why) {
     note(
         "The switchover continues" +
         (refuses ? ", and producers at " + from + " are refused until it ends" : "") +
-        ". The link's mirrors must run.\nTo wait for it: " + asked.command_line() +
-        "\nTo abort it: " + asked.command_line("--abort")
+        ". The link's mirrors must run.\nTo finish it, which also makes " + from +
+        " the standby: " + asked.command_line() + "\nTo abort it: " + asked.command_line("--abort")
     );
 }
 
@@ -233,13 +248,15 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
 
     const bool deletes = session.context.invocation.enabled("delete-stale-copies");
     const StaleCopies stale = deletes ? StaleCopies::kDelete : StaleCopies::kRefuse;
-    SEALANE_CO_TRY(
-        const SwitchoverPlan plan,
-        co_await plan_switchover(session.pool, session.link, session.deadline(), stale)
-    );
+    const auto make_plan = [&] {
+        return plan_switchover(session.pool, session.link, session.deadline(), stale);
+    };
+    SEALANE_CO_TRY(SwitchoverPlan plan, co_await make_plan());
     if (!plan.has_begun) {
         SEALANE_CO_CHECK(co_await show_switchover(session, plan));
-        const auto end = co_await confirm(session.context, "Switch over to " + to + "?");
+        const auto end = co_await confirm_plan<SwitchoverPlan>(
+            session.context, "Switch over to " + to + "?", plan, make_plan, is_same_switchover
+        );
         if (end) co_return *end;
     }
     const bool json = session.context.invocation.json();
@@ -288,14 +305,17 @@ Task<Result<ExitCode>> switch_over(const LinkSession& session) {
 }
 
 Task<Result<ExitCode>> rejoin(const LinkSession& session) {
-    SEALANE_CO_TRY(
-        RejoinPlan plan, co_await plan_rejoin(session.pool, session.link, session.deadline())
-    );
-    const std::string& old = plan.link.from.value;
+    const auto make_plan = [&session] {
+        return plan_rejoin(session.pool, session.link, session.deadline());
+    };
+    SEALANE_CO_TRY(RejoinPlan plan, co_await make_plan());
+    const std::string old = plan.link.from.value;
     if (plan.stage == RejoinPlan::Stage::kNotBegun) {
         co_await add_differences(session.pool, plan, session.deadline());
         note(rejoin_plan_text(plan));
-        const auto end = co_await confirm(session.context, "Let " + old + " follow?");
+        const auto end = co_await confirm_plan<RejoinPlan>(
+            session.context, "Let " + old + " follow?", plan, make_plan, is_same_rejoin
+        );
         if (end) co_return *end;
     }
     SEALANE_CO_TRY(
@@ -367,6 +387,13 @@ Task<Result<ExitCode>> promote(const LinkSession& session) {
     co_return missing.topics.empty() ? ExitCode::kOk : ExitCode::kObjectiveMissed;
 }
 
+Task<Status> check_may_waive(const LinkSession& session) {
+    SEALANE_CO_CHECK(
+        co_await check_may_continue_alone(session.pool, session.link, session.deadline())
+    );
+    co_return co_await check_is_not_replaced(session.pool, session.link, session.deadline());
+}
+
 Task<Result<ExitCode>> waive(const LinkSession& session) {
     const std::string& from = session.link.from.value;
     const std::string& to = session.link.to.value;
@@ -376,11 +403,7 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
             ErrorCode::kInvalidRequest,
             "link " + session.name + " has no lease: its on_isolation is write"
         );
-    SEALANE_CO_CHECK(
-        co_await check_may_continue_alone(session.pool, session.link, session.deadline())
-    );
-    SEALANE_CO_CHECK(co_await check_is_not_replaced(session.pool, session.link, session.deadline())
-    );
+    SEALANE_CO_CHECK(co_await check_may_waive(session));
     if (is_pair)
         note(
             from + " will stop waiting for " + to + " until that has caught up again.\nIf " + from +
@@ -399,6 +422,9 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
         );
     const auto end = co_await confirm(session.context, "Is " + to + " off?");
     if (end) co_return *end;
+    // The target may have taken over while the question waited.
+    if (!session.context.invocation.enabled("yes"))
+        SEALANE_CO_CHECK(co_await check_may_waive(session));
     SEALANE_CO_CHECK(co_await waive_lease(session.pool, session.link, session.deadline()));
     if (session.context.invocation.json()) {
         print_json(boost::json::object{{"link", session.name}, {"lease", "waived"}});

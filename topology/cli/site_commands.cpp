@@ -2,10 +2,11 @@
 
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
+#include "topology/cli/confirmed_plan.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
-#include "topology/cli/question.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/recovery/same_decision.hpp"
 #include "topology/recovery/site_report.hpp"
 
 #include <algorithm>
@@ -43,8 +44,13 @@ Task<ExitCode> move_site(CommandContext context, ClusterPool& pool, SiteOrder or
         const std::string text = site_plan_text(*plan);
         note(std::string_view(text).substr(0, text.size() - 1));
         const std::string verb = order.kind == SiteOrder::Kind::kFailover ? "Fail" : "Switch";
-        const auto end =
-            co_await confirm(context, verb + " over, away from " + order.datacenter + "?");
+        const auto end = co_await confirm_plan<SitePlan>(
+            context,
+            verb + " over, away from " + order.datacenter + "?",
+            *plan,
+            [&] { return plan_site(pool, order); },
+            is_same_site_move
+        );
         if (end) co_return *end;
     }
     SiteHooks hooks;

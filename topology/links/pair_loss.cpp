@@ -3,6 +3,7 @@
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
 #include "topology/links/pair_histories.hpp"
+#include "topology/links/pair_hold.hpp"
 
 namespace sealane::topology {
 
@@ -39,6 +40,26 @@ Task<std::optional<kafka::StandbyReport>> standby_report(
     co_return response ? std::optional(std::move(response->standby)) : std::nullopt;
 }
 
+Task<void> add_witness_facts(
+    ClusterPool& pool, const Link& link, PairFacts& facts, Instant deadline
+) {
+    const Pair* const pair = pool.topology().find_pair(link.pair);
+    if (pair == nullptr || !pair->witness) co_return;
+    auto request = client::lease_order(link.name.value, kafka::kWitnessDescribe);
+    if (facts.at_standby) {
+        request.claim = facts.at_standby->claim;
+        request.memory = facts.at_standby->memory;
+    }
+    auto answer = co_await ask_pair_witness(
+        pool, *pair, std::move(request), std::min(deadline, pool.world().now() + kLossFactTimeout)
+    );
+    if (answer) facts.at_witness = *std::move(answer);
+    // The standby repeats the witness's last answer for some seconds, in which the primary may have
+    // left sync.
+    if (!answer && facts.reports.empty() && facts.at_standby)
+        facts.at_standby->coverage.weakness = "neither the primary nor the witness responds";
+}
+
 Task<failover::LossFacts> read_loss_facts(ClusterPool& pool, const Link& link, Instant deadline) {
     PairFacts facts;
     const auto state = co_await link_state(pool, link, deadline);
@@ -47,13 +68,16 @@ Task<failover::LossFacts> read_loss_facts(ClusterPool& pool, const Link& link, I
     facts.at_standby = co_await standby_report(pool, link, deadline);
     if (const auto standby = co_await describe_sync_at(pool, link, link.to.value, deadline))
         facts.noted_at_standby = standby->primary_sync;
-    if (pool.silent(link.from.value) != nullptr) co_return facts.for_loss(link);
-    const auto primary = co_await describe_sync_at(pool, link, link.from.value, deadline);
-    // A cluster that has lost its disks knows no more than a silent one.
-    if (primary && !primary->is_rebuilt && !primary->awaits_takeover)
-        facts.reports.push_back(primary->sync);
+    const bool is_silent = pool.silent(link.from.value) != nullptr;
+    if (!is_silent) {
+        const auto primary = co_await describe_sync_at(pool, link, link.from.value, deadline);
+        // A cluster that has lost its disks knows no more than a silent one.
+        if (primary && !primary->is_rebuilt && !primary->awaits_takeover)
+            facts.reports.push_back(primary->sync);
+    }
+    co_await add_witness_facts(pool, link, facts, deadline);
     failover::LossFacts loss = facts.for_loss(link);
-    if (!(co_await two_histories_advice(pool, link, deadline)).empty())
+    if (!is_silent && !(co_await two_histories_advice(pool, link, deadline)).empty())
         loss.primary = failover::SyncStatement{false, two_histories_reason(link)};
     co_return loss;
 }

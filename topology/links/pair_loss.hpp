@@ -12,6 +12,12 @@ namespace sealane::topology {
     ClusterPool& pool, const Link& link, Instant deadline
 );
 
+// Adds the witness's own answer, if the link is a pair's and has one. `facts` has the reports of
+// the standby and the primary.
+[[nodiscard]] runtime::Task<void> add_witness_facts(
+    ClusterPool& pool, const Link& link, PairFacts& facts, Instant deadline
+);
+
 // Before a failover over the link. Call its source first, so that `pool` knows whether it is
 // silent.
 [[nodiscard]] runtime::Task<failover::LossFacts> read_loss_facts(

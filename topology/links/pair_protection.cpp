@@ -158,7 +158,9 @@ class ProtectionJudge {
         if (failover.outage)
             text +=
                 "; it opened " + duration_text(*failover.outage) + " after it last heard " + from;
-        if (taken.opened_ms < 0 && taken.coverage.synchronous_topics < 0 && verdict.in_sync) {
+        const bool awaits_consent = report->awaited.authority_epoch != 0;
+        if (taken.opened_ms < 0 &&
+            (awaits_consent || (taken.coverage.synchronous_topics < 0 && verdict.in_sync))) {
             text += "; what is lost is known once it has opened its topics";
             return;
         }

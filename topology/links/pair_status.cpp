@@ -341,20 +341,8 @@ Task<void> read_failover_facts(
         auto report = co_await standby_report(pool, link, deadline);
         (from == facts.primary ? facts.at_standby : facts.at_primary) = std::move(report);
     }
-    if (!pair.witness) co_return;
-    auto request = client::lease_order(pair.links.at(facts.primary).value, kafka::kWitnessDescribe);
-    if (facts.at_standby) {
-        request.claim = facts.at_standby->claim;
-        request.memory = facts.at_standby->memory;
-    }
-    auto answer = co_await ask_pair_witness(
-        pool, pair, std::move(request), std::min(deadline, pool.world().now() + kPairBrokerTimeout)
-    );
-    if (answer) facts.at_witness = *std::move(answer);
-    // The standby repeats the witness's last answer for some seconds, in which the primary may have
-    // left sync.
-    if (!answer && facts.reports.empty() && facts.at_standby)
-        facts.at_standby->coverage.weakness = "neither the primary nor the witness responds";
+    const Link& outward = *pool.topology().find_link(pair.links.at(facts.primary).value);
+    co_await add_witness_facts(pool, outward, facts, deadline);
 }
 
 // The mirrors of a domain are the members of a group of the link that leads there. A cluster that

@@ -4,8 +4,10 @@
 #include "common/kafka/messages/pair.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
 #include "topology/links/pair_hold.hpp"
+#include "topology/links/pair_loss.hpp"
 #include "topology/recovery/lease.hpp"
 #include "topology/recovery/promotion.hpp"
+#include "topology/recovery/same_decision.hpp"
 #include "topology/recovery/working_primary.hpp"
 
 namespace sealane::topology::testing {
@@ -584,6 +586,67 @@ TEST(LastFailover, IsNotLosslessOnceTheOldPrimaryShowsThatItWasAlone) {
         co_await sites.becomes([](const PairStatus& now) {
             return now.rejoin && now.last_failover && !now.last_failover->lossless;
         });
+    });
+}
+
+TEST(OutdatedPlan, OfARejoinKeepsTheRecordsOfALaterFailover) {
+    for (const bool has_tail : {false, true}) {
+        SCOPED_TRACE(has_tail);
+        ThreeSites().play([has_tail](ThreeSites& sites) -> Task<void> {
+            const Link& back = *sites.topology.find_link("tokyo->korea");
+            const auto lose_korea = [&sites](const char* tail) -> Task<RejoinPlan> {
+                if (tail != nullptr) {
+                    sites.cut("korea", "tokyo");
+                    EXPECT_TRUE(co_await is_acknowledged(sites, "korea", tail, kOrders, 30s));
+                }
+                co_await sites.apply("korea", &SiteProcess::crash);
+                sites.heal();
+                co_await fail_over_to_tokyo(sites);
+                co_await sites.apply("korea", &SiteProcess::start);
+                co_await sites.sleep(10s);
+                co_await reconnect(sites);
+                co_return must(co_await plan_rejoin(*sites.pool, outward(sites), sites.soon()));
+            };
+            must(co_await hold_pair(*sites.pool, sites.pair(), "", "", sites.soon()));
+            const RejoinPlan first = co_await lose_korea(has_tail ? "first" : nullptr);
+            must(co_await run_rejoin(*sites.pool, first, sites.soon()));
+            co_await await_sync_from(sites, "tokyo");
+            const auto failback = must(co_await plan_switchover(*sites.pool, back, sites.soon()));
+            must(co_await run_switchover(*sites.pool, failback, 60s));
+            co_await await_sync_from(sites, "korea");
+            const RejoinPlan second = co_await lose_korea("second");
+
+            EXPECT_FALSE(is_same_rejoin(first, second));
+            EXPECT_THAT(
+                refusal_of(co_await run_rejoin(*sites.pool, first, sites.soon())),
+                HasSubstr("has changed again")
+            );
+            const auto again =
+                must(co_await plan_rejoin(*sites.pool, outward(sites), sites.soon()));
+            EXPECT_TRUE(is_same_rejoin(second, again));
+            must(co_await run_rejoin(*sites.pool, again, sites.soon()));
+            EXPECT_THAT(co_await values_at(sites, "korea", kSalvagedOrders), Contains("second"));
+        });
+    }
+}
+
+TEST(OutdatedPlan, OfASwitchoverDeletesOnlyTheCopiesThatWereShown) {
+    const SwitchoverPlan shown{{}, false, 1, {{"orders", true, 10}}};
+    EXPECT_TRUE(is_same_switchover(shown, shown));
+    EXPECT_TRUE(is_same_switchover(shown, {{}, false, 1, {}}));
+    EXPECT_FALSE(is_same_switchover(shown, {{}, false, 1, {{"orders", true, 11}}}));
+    EXPECT_FALSE(is_same_switchover(shown, {{}, false, 1, {{"clicks", true, 1}}}));
+    EXPECT_FALSE(is_same_switchover(shown, {{}, false, 3, shown.stale_copies}));
+}
+
+TEST(FailoverPreview, KnowsThatThePrimaryHasJustLeftSync) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await hold_pair(*sites.pool, sites.pair(), "", "", sites.soon()));
+        sites.cut("korea", "tokyo");
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "alone", kOrders, 30s));
+        sites.pool->set_silent("korea", Error(ErrorCode::kDeadlineExceeded));
+        const auto facts = co_await read_loss_facts(*sites.pool, outward(sites), sites.soon());
+        EXPECT_EQ(failover::judge_loss(facts).kind, failover::LossVerdict::Kind::kUnreplicated);
     });
 }
 
