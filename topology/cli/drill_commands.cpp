@@ -209,6 +209,8 @@ Task<ExitCode> run_order(Order order) {
         co_return co_await refuse_drill(
             order, {ErrorCode::kInvalidRequest, result.error().detail()}
         );
+    if (!result && result.error().code() == kDrillWasAborted)
+        co_return refused({ErrorCode::kInvalidRequest, result.error().detail()});
     if (!result) {
         const bool interrupted = result.error().is_stopped();
         const bool can_resume = result.error().code() != kPrimaryHasMoved;

@@ -120,9 +120,9 @@ class DrillSession {
             const bool hurries = result_.phase == DrillPhase::kGoOn ||
                                  (result_.phase == DrillPhase::kMove && !orders_failover());
             if (hurries) {
-                background_.spawn([this]() -> Task<void> { (void)co_await notes_.note(); });
+                background_.spawn([this]() -> Task<void> { (void)co_await note_unless_aborted(); });
             } else {
-                SEALANE_CO_CHECK(co_await notes_.note());
+                SEALANE_CO_CHECK(co_await note_unless_aborted());
             }
             if (hooks_.interrupted()) co_return fail(Error::stopped());
             SEALANE_CO_CHECK(co_await check_primary_unchanged());
@@ -131,6 +131,18 @@ class DrillSession {
             result_.phase = static_cast<DrillPhase>(static_cast<int>(result_.phase) + 1);
         }
         co_return Status{};
+    }
+
+    // An operator cannot tell a hung run from a dead one, so an abort must also end a live one.
+    Task<Status> note_unless_aborted() {
+        const std::string& name = result_.plan.probes.topic;
+        SEALANE_CO_TRY(
+            const auto open,
+            co_await find_open_drill(standby_, result_.plan.link, world_.now() + kSetupLimit)
+        );
+        if (!open || open->plan.probes.topic != name)
+            co_return fail(kDrillWasAborted, name + " was aborted by another command");
+        co_return co_await notes_.note();
     }
 
     [[nodiscard]] bool loses_primary() const {

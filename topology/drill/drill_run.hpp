@@ -31,6 +31,9 @@ inline constexpr ErrorCode kPrimaryHasMoved = ErrorCode::kFencedStateEpoch;
 
 // The error of a run that has done nothing, because another one began at the same time.
 inline constexpr ErrorCode kOtherDrillRuns = ErrorCode::kLocked;
+
+// The error of a run that has ended because `sealane drill abort` has closed its drill.
+inline constexpr ErrorCode kDrillWasAborted = ErrorCode::kFencedInstanceId;
 // Call it after noting `state`. Of simultaneous runs, only the first in the standby's journal
 // passes.
 [[nodiscard]] runtime::Task<Status> check_first_run(

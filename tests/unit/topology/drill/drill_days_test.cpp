@@ -226,6 +226,33 @@ Task<std::string> give_up(LinkBench& b) {
     co_return said && *said && (*said)->contains("clients write to target") ? "target" : "source";
 }
 
+TEST(Drill, AbortedWhileItRunsDoesNotSwitchOver) {
+    LinkBench bench(mirror::LinkKind::kReplica);
+    bench.run([](LinkBench& b) -> Task<void> {
+        co_await begin(b);
+        runtime::World& world = b.cluster("target").world();
+        ClusterPool pool(world, bench_topology());
+        runtime::TaskGroup operators(world);
+        DrillHooks hooks;
+        hooks.interrupted = [] { return false; };
+        hooks.tell = [&](const std::string& what) {
+            if (!what.starts_with("baseline")) return;
+            operators.spawn([&b]() -> Task<void> { EXPECT_EQ(co_await give_up(b), "source"); });
+        };
+        DrillResult state{plan_for(DrillMove::kSwitchover, DrillScope::kEverything), {}, {}, {}};
+        state.plan.baseline = 5s;
+        const auto result = co_await run_drill(
+            pool, bench_topology().links.front(), std::move(state), std::move(hooks)
+        );
+        co_await operators.join();
+        co_await pool.stop();
+        EXPECT_EQ(result ? ErrorCode::kNone : result.error().code(), kDrillWasAborted);
+        EXPECT_TRUE(co_await b.produce("source", kLog, "still the primary", 1));
+        const auto open = co_await find_open_drill(b.cluster("target"), "link", b.soon());
+        EXPECT_TRUE(open && !*open);
+    });
+}
+
 TEST(Drill, GivenUpAnywhereLeavesOneWriter) {
     for (const DrillMove move : {DrillMove::kSwitchover, DrillMove::kFailover}) {
         std::set<std::string> writers;
