@@ -25,7 +25,10 @@ Task<Result<Offset>> when_all_ended(
         if (stable.offset >= end) co_return stable.offset;
         if (cluster.world().now() + kLookAtSalvage >= deadline)
             co_return fail(
-                ErrorCode::kDeadlineExceeded, "a transaction is open in " + partition.to_string()
+                ErrorCode::kDeadlineExceeded,
+                "a transaction is open in " + partition.to_string() +
+                    " at the new primary; it ends when its producer restarts, or a minute after "
+                    "its timeout"
             );
         if (!co_await cluster.pause(kLookAtSalvage)) co_return fail(Error::stopped());
     }

@@ -565,6 +565,12 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
         static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
         co_return status;
     }
+    // The standby still reports its own earlier takeover.
+    if (direction.has_moved && status.link->writes_at_target() && status.link->fence &&
+        !status.link->fence->holds)
+        status.link->cause = standby + " has not heard that " + status.primary +
+                             " has taken over, and is fenced when the mirrors connect" +
+                             (outward.lease ? "" : "; its clients may still be writing");
     // A rejoin fails until the standby has taken over.
     if (facts.has_lost_data &&
         status.link->remedy == SuggestedCommand{"pair rejoin", {status.pair}})

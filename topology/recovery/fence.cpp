@@ -43,7 +43,9 @@ Task<FenceOutcome> fence_source(
     const std::string& from = link.from.value;
     const auto target = pool.get(link.to.value);
     const auto source = pool.get(from);
-    if (!target || !source) co_return FenceOutcome{false, from + " is not fenced yet"};
+    if (!target || !source ||
+        ((*target)->metadata().cluster_id().empty() && !co_await (*target)->refresh({}, deadline)))
+        co_return FenceOutcome{false, from + " is not fenced yet"};
     kafka::AlterMirrorLinkRequest request;
     request.link_name = link.name.value;
     request.operation = kafka::kLinkFence;

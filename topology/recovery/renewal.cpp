@@ -1,6 +1,7 @@
 #include "topology/recovery/renewal.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/config/log_start.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/link_order.hpp"
@@ -39,6 +40,14 @@ Task<Result<OldCopy>> find_copy(
         copy.records += end->offset - start->offset;
     }
     co_return copy;
+}
+
+Status check_is_not_promoted(const Link& link, const LinkStatus& state) {
+    if (state.state != LinkState::kPromoted && state.state != LinkState::kPromoting) return {};
+    return fail(
+        ErrorCode::kInvalidRequest,
+        "link " + link.name.value + " is " + std::string(name_of(state.state))
+    );
 }
 
 // Nothing is given up for a topic that is the same one still.
@@ -100,11 +109,7 @@ Task<Result<OldCopy>> plan_renewal(
         co_return fail(
             ErrorCode::kNotFound, "link " + link.name.value + " does not replicate topic " + topic
         );
-    if (state.state == LinkState::kPromoted || state.state == LinkState::kPromoting)
-        co_return fail(
-            ErrorCode::kInvalidRequest,
-            "link " + link.name.value + " is " + std::string(name_of(state.state))
-        );
+    SEALANE_CO_CHECK(check_is_not_promoted(link, state));
     SEALANE_CO_CHECK(co_await check_made_again(pool, link, *bound, deadline));
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
     co_return co_await find_copy(*target, link, topic, deadline);
@@ -142,15 +147,27 @@ Task<Status> run_renewal(
     ClusterPool& pool, const Link& link, std::string topic, OldCopy copy, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
-    // Unbound first: a mirror that finds the copy gone binds the new topic by itself.
+    // The copy may have become the primary's topic since the plan. The link's epoch ties the
+    // request to what is checked here.
+    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
+    SEALANE_CO_CHECK(check_is_not_promoted(link, state));
+    const auto bound = std::ranges::find(state.bound, topic, &kafka::MirrorLinkTopic::source_topic);
+    if (bound == state.bound.end()) co_return Status{};
+    const Status is_stale = co_await check_made_again(pool, link, *bound, deadline);
+    if (!is_stale && is_stale.error().code() != ErrorCode::kUnknownTopicOrPartition)
+        co_return is_stale;
     kafka::AlterMirrorLinkRequest request;
     request.link_name = link.name.value;
+    request.expected_epoch = link.into_kafka ? -1 : state.epoch;
+    request.topics.push_back(*bound);
+    // A pair's standby does both steps at once, unless it runs an earlier version.
+    request.operation = kafka::kLinkSetAsideDeleted;
+    if (copy.exists && config::follows_log_start(link.pair, link.topic_policy) &&
+        co_await alter_link(pool, link, request, deadline))
+        co_return Status{};
+    // Unbound first: a mirror that finds the copy gone binds the new topic by itself.
     request.operation = kafka::kLinkUnpinTopics;
-    request.topics.emplace_back().source_topic = topic;
-    SEALANE_CO_TRY(
-        const auto answer, co_await alter_link(pool, link, std::move(request), deadline)
-    );
-    (void)answer;
+    SEALANE_CO_CHECK(co_await alter_link(pool, link, std::move(request), deadline));
     client::Admin admin(*target);
     if (copy.exists && link.kind == LinkKind::kReplica)
         SEALANE_CO_CHECK(co_await admin.delete_topic(copy.topic, deadline));

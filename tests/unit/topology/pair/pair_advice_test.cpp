@@ -64,17 +64,14 @@ TEST(PairAdvice, NamesTheRejoinOfAnAbandonedPrimary) {
     });
 }
 
-TEST(PairAdvice, AStandbyWithoutCopiesIsNoStandby) {
+TEST(PairAdvice, NamesNoPrimaryAfterALinkWasRenamed) {
     ListeningPair().play([](ListeningPair& pair) -> Task<void> {
-        // The standby knows no link of this name, as if it had been rebuilt.
         pair.topology.links.front().name.value = "new";
         pair.topology.pairs.front().links.front().value = "new";
         co_await pair.set_running(pair.bench.broker("source"), false);
         const PairStatus status = co_await pair.status();
-        EXPECT_EQ(status.if_lost.recovery, Recovery::kNone);
-        EXPECT_EQ(
-            status.if_lost.text, "the pair is down, because target does not replicate any topic yet"
-        );
+        EXPECT_EQ(status.primary, "");
+        EXPECT_THAT(status.risks, ::testing::Contains("the primary is unknown"));
     });
 }
 

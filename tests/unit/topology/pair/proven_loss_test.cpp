@@ -639,6 +639,33 @@ TEST(OutdatedPlan, OfASwitchoverDeletesOnlyTheCopiesThatWereShown) {
     EXPECT_FALSE(is_same_switchover(shown, {{}, false, 3, shown.stale_copies}));
 }
 
+TEST(OutdatedPlan, OfASwitchoverDeletesNoTopicAtTheNewPrimary) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const auto first =
+            must(co_await plan_switchover(*sites.pool, outward(sites), sites.soon()));
+        SwitchoverPlan suspended = first;
+        suspended.stale_copies.push_back({"orders", true, 0});
+        must(co_await run_switchover(*sites.pool, first, 60s));
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "live"));
+        EXPECT_FALSE(co_await run_switchover(*sites.pool, suspended, 10s));
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"live"});
+    });
+}
+
+TEST(Forecast, AStandbyWithoutCopiesIsNoStandby) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        must(co_await hold_pair(*sites.pool, sites.pair(), "", "", sites.soon()));
+        co_await sites.apply("korea", &SiteProcess::crash);
+        co_await rebuild_brokers(sites, "tokyo");
+        co_await sites.sleep(10s);
+        co_await reconnect(sites);
+        const PairStatus status = co_await sites.status();
+        EXPECT_NE(status.if_lost.loss, Loss::kNothing);
+        EXPECT_THAT(status.if_lost.text, Not(HasSubstr("over to tokyo"))) << status.if_lost.text;
+        EXPECT_FALSE(status.is_protected());
+    });
+}
+
 TEST(FailoverPreview, KnowsThatThePrimaryHasJustLeftSync) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         must(co_await hold_pair(*sites.pool, sites.pair(), "", "", sites.soon()));

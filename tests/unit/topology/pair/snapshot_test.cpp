@@ -610,7 +610,7 @@ TEST(RestoredStandby, FromARecentSnapshotDoesNotClaimThatNothingWasLost) {
         EXPECT_LT(co_await time_to_takeover(sites), 40s);
         const PairFailover last = (co_await sites.status()).last_failover.value_or(PairFailover{});
         EXPECT_FALSE(last.lossless);
-        EXPECT_THAT(last.text, HasSubstr("if it started from a snapshot"));
+        EXPECT_THAT(last.text, HasSubstr("if a broker started from a snapshot"));
         co_await sites.apply("korea", &SiteProcess::start);
         co_await await_sync_from(sites, "tokyo");
         EXPECT_EQ(co_await values_at(sites, "korea", kSalvagedOrders), Texts{"later"});
