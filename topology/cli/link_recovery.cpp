@@ -116,11 +116,9 @@ void print_failover(
             outcome.left_behind ? boost::json::value(*outcome.left_behind) : boost::json::value();
         return print_json(out);
     }
-    if (plan.was_primary && !plan.abandon) {
+    if (plan.was_primary && !plan.abandon)
         print(link.to.value + " is the primary already; this is the outcome of its takeover:\n");
-    } else if (outcome.promoted) {
-        print(altered_text(link, *outcome.promoted));
-    }
+    if (outcome.promoted) print(altered_text(link, *outcome.promoted));
     const bool was_done = !outcome.promoted && plan.abandon->is_done;
     print(
         was_done ? "clients write to " + link.to.value + " already\n"

@@ -26,6 +26,7 @@ constexpr Duration kMoveLimit = 60s;
 constexpr Duration kResumeLimit = 60s;
 constexpr Duration kCleanUpLimit = 10s;
 constexpr Duration kWatchStandbyEvery = 50ms;
+constexpr Duration kLookForAbortEvery = 1s;
 
 Error moved_meanwhile(const std::string& what) {
     return {kPrimaryHasMoved, what + ", so the drill has nothing to measure and cannot continue"};
@@ -96,7 +97,7 @@ class DrillSession {
                 co_await answers(primary_))
                 result_.phase = DrillPhase::kBaseline;
         }
-        Status status = co_await phases();
+        Status status = co_await phases_until_aborted();
         co_await clients_.stop();
         co_await switching_.join();
         co_await losing_.join();
@@ -134,15 +135,42 @@ class DrillSession {
     }
 
     // An operator cannot tell a hung run from a dead one, so an abort must also end a live one.
+    Task<Status> look_for_abort(Duration patience) {
+        DrillJournal journal(standby_);
+        Offset place = journal_read_to_;
+        const auto entries = co_await journal.read_on(place, world_.now() + patience);
+        co_await journal.stop();
+        SEALANE_CO_CHECK(entries);
+        journal_read_to_ = place;
+        for (const auto& [key, text] : *entries) {
+            if (key != result_.plan.probes.topic) continue;
+            const auto state = read_state(text.value_or(""), world_.now(), world_.wall());
+            is_aborted_ = is_aborted_ || (state && state->phase == DrillPhase::kAborted);
+        }
+        co_return Status{};
+    }
+
     Task<Status> note_unless_aborted() {
-        const std::string& name = result_.plan.probes.topic;
-        SEALANE_CO_TRY(
-            const auto open,
-            co_await find_open_drill(standby_, result_.plan.link, world_.now() + kSetupLimit)
-        );
-        if (!open || open->plan.probes.topic != name)
-            co_return fail(kDrillWasAborted, name + " was aborted by another command");
+        SEALANE_CO_CHECK(co_await look_for_abort(kSetupLimit));
+        if (is_aborted_) co_return fail(Error::stopped());
         co_return co_await notes_.note();
+    }
+
+    Task<Status> phases_until_aborted() {
+        hooks_.interrupted = [this, by_signal = std::move(hooks_.interrupted)] {
+            return is_aborted_ || by_signal();
+        };
+        runtime::TaskGroup watch(world_);
+        watch.spawn([this, &watch]() -> Task<void> {
+            while (co_await watch.sleep(kLookForAbortEvery))
+                (void)co_await look_for_abort(kLookForAbortEvery);
+        });
+        const Status ended = co_await phases();
+        co_await watch.stop_and_join();
+        if (!is_aborted_) co_return ended;
+        co_return fail(
+            kDrillWasAborted, result_.plan.probes.topic + " was aborted by another command"
+        );
     }
 
     [[nodiscard]] bool loses_primary() const {
@@ -540,6 +568,7 @@ class DrillSession {
                 times.first_read = clients_.reader().first_new();
                 mark("consumers resume at " + result_.plan.standby);
             }
+            if (is_aborted_) co_return fail(Error::stopped());
             if (world_.now() >= limit) {
                 co_return fail(
                     ErrorCode::kDeadlineExceeded,
@@ -633,6 +662,8 @@ class DrillSession {
     std::int32_t epoch_before_fault_ = 0;
     Instant run_began_ = world_.now();
     DrillClients clients_;
+    Offset journal_read_to_ = kNoOffset;
+    bool is_aborted_ = false;
     bool is_begun_ = false;  // the phase, by an earlier run of the tool
 };
 

@@ -127,7 +127,9 @@ runtime::Task<Result<std::string>> settle_link(
     if (state.switching_over) SEALANE_CO_CHECK(co_await abort_switchover(pool, link, {}, deadline));
     const bool may_be_down =
         drill.plan.move == DrillMove::kFailover && drill.phase >= DrillPhase::kFault;
-    co_return stays + (may_be_down ? "; start it again if the drill has stopped it" : "");
+    co_return stays + (may_be_down ? "; start it again if the drill has stopped it. The abort does "
+                                     "not end a --lose command that still runs"
+                                   : "");
 }
 
 }  // namespace

@@ -56,7 +56,7 @@ Task<void> add_witness_facts(
     if (answer) facts.at_witness = *std::move(answer);
     // The standby repeats the witness's last answer for some seconds, in which the primary may have
     // left sync.
-    if (!answer && facts.reports.empty() && facts.at_standby)
+    if (!facts.at_witness && facts.reports.empty() && facts.at_standby)
         facts.at_standby->coverage.weakness = "neither the primary nor the witness responds";
 }
 

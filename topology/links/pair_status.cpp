@@ -2,6 +2,7 @@
 
 #include "common/client/admin.hpp"
 #include "common/client/admin_cluster.hpp"
+#include "common/config/drill_topic.hpp"
 #include "common/config/name_scope.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/pair.hpp"
@@ -295,7 +296,8 @@ Task<void> compare_pair_topics(
         );
     std::vector<std::string> different;
     for (const auto& [topic, id] : *first)
-        if (second->contains(topic) && second->at(topic) != id) different.push_back(topic);
+        if (second->contains(topic) && second->at(topic) != id && !config::is_drill_topic(topic))
+            different.push_back(topic);
     if (different.empty()) co_return;
     const std::string others =
         different.size() == 1 ? "" : " (and " + std::to_string(different.size() - 1) + " more)";
@@ -361,12 +363,11 @@ Task<void> check_second_mirrors(
         if (pool.topology().mirrors_of(domain).size() < 2 || !cluster ||
             facts.is_impaired.at(side) || pool.silent(name) != nullptr)
             continue;
-        const auto mirrors = co_await link_mirrors(
-            **cluster,
-            pair.links.at(1 - side).value,
-            std::min(deadline, pool.world().now() + kPairBrokerTimeout)
-        );
-        if (mirrors.size() < 2)
+        const Instant limit = std::min(deadline, pool.world().now() + kPairBrokerTimeout);
+        const auto mirrors = co_await link_mirrors(**cluster, pair.links.at(1 - side).value, limit);
+        if (mirrors.empty() && pool.world().now() >= limit)
+            status.risks.push_back(name + " has not reported its mirrors within the timeout");
+        else if (mirrors.size() < 2)
             status.risks.push_back(
                 "domain " + domain + " lacks a mirror: " + mirrors_text(mirrors)
             );

@@ -167,7 +167,9 @@ Task<Status> run_renewal(
         co_return Status{};
     // Unbound first: a mirror that finds the copy gone binds the new topic by itself.
     request.operation = kafka::kLinkUnpinTopics;
-    SEALANE_CO_CHECK(co_await alter_link(pool, link, std::move(request), deadline));
+    if (const auto unbound = co_await alter_link(pool, link, std::move(request), deadline);
+        !unbound)
+        co_return fail(unbound.error().in(copy.topic + " was not deleted"));
     client::Admin admin(*target);
     if (copy.exists && link.kind == LinkKind::kReplica)
         SEALANE_CO_CHECK(co_await admin.delete_topic(copy.topic, deadline));

@@ -226,24 +226,28 @@ Task<std::string> give_up(LinkBench& b) {
     co_return said && *said && (*said)->contains("clients write to target") ? "target" : "source";
 }
 
-TEST(Drill, AbortedWhileItRunsDoesNotSwitchOver) {
+// Aborts the drill when it says `said`. Its fault leaves the primary running.
+void expect_stop_after_abort(DrillMove move, const std::string& said) {
     LinkBench bench(mirror::LinkKind::kReplica);
-    bench.run([](LinkBench& b) -> Task<void> {
+    bench.run([&](LinkBench& b) -> Task<void> {
         co_await begin(b);
         runtime::World& world = b.cluster("target").world();
         ClusterPool pool(world, bench_topology());
         runtime::TaskGroup operators(world);
         DrillHooks hooks;
         hooks.interrupted = [] { return false; };
+        hooks.lose_primary = []() -> Task<Result<std::string>> { co_return "ran the fault"; };
         hooks.tell = [&](const std::string& what) {
-            if (!what.starts_with("baseline")) return;
+            if (!what.starts_with(said)) return;
             operators.spawn([&b]() -> Task<void> { EXPECT_EQ(co_await give_up(b), "source"); });
         };
-        DrillResult state{plan_for(DrillMove::kSwitchover, DrillScope::kEverything), {}, {}, {}};
+        DrillResult state{plan_for(move, DrillScope::kEverything), {}, {}, {}};
         state.plan.baseline = 5s;
+        const Instant began = world.now();
         const auto result = co_await run_drill(
             pool, bench_topology().links.front(), std::move(state), std::move(hooks)
         );
+        EXPECT_LT(world.now() - began, 45s);
         co_await operators.join();
         co_await pool.stop();
         EXPECT_EQ(result ? ErrorCode::kNone : result.error().code(), kDrillWasAborted);
@@ -251,6 +255,11 @@ TEST(Drill, AbortedWhileItRunsDoesNotSwitchOver) {
         const auto open = co_await find_open_drill(b.cluster("target"), "link", b.soon());
         EXPECT_TRUE(open && !*open);
     });
+}
+
+TEST(Drill, AbortedWhileItRunsStopsAndMovesNothing) {
+    expect_stop_after_abort(DrillMove::kSwitchover, "baseline");
+    expect_stop_after_abort(DrillMove::kFailover, "ran the fault");
 }
 
 TEST(Drill, GivenUpAnywhereLeavesOneWriter) {
