@@ -298,6 +298,14 @@ def check_false_verdicts(reader, topology):
 
 
 @pytest.mark.usefixtures("topology")
+def test_a_drill_is_not_aborted_while_its_process_runs(reader):
+    abort = "sealane drill abort main >aborted 2>&1; exit 1"
+    refused(reader, f"sealane drill run --failover --pair=main --yes --baseline=1s --report=report --lose='{abort}'", "exit code 1")
+    assert "still runs" in (reader.work / "aborted").read_text()
+    assert "clients write to east as before" in reader.do("sealane drill abort main")
+
+
+@pytest.mark.usefixtures("topology")
 def test_a_drill_takes_no_credit_for_a_switchover(reader):
     drill = "sealane drill run --failover --pair=main --yes --baseline=1s --report=report"
     refused(reader, f"{drill} --lose='PASSWORD=private false'", "exit code 1")

@@ -27,7 +27,6 @@
 #include "topology/recovery/switchover.hpp"
 
 #include <algorithm>
-#include <filesystem>
 #include <unistd.h>
 
 namespace sealane::topology {
@@ -57,14 +56,11 @@ std::string abort_command(const Order& order) {
 // Nothing: go on with the state.
 Task<std::optional<ExitCode>> check_alone(const Order& order, const DrillResult& state) {
     const std::string& drill = state.plan.probes.topic;
-    const auto process = static_cast<pid_t>(state.process);
-    std::error_code unreadable;
-    const std::string self = std::filesystem::read_symlink("/proc/self/exe", unreadable).string();
     if (state.host == this_host()) {
-        if (process == getpid() || !is_running(process, self)) co_return std::nullopt;
+        if (!runs_on_this_host(state)) co_return std::nullopt;
         co_return refused(
             {ErrorCode::kInvalidRequest,
-             drill + " is already running, in process " + std::to_string(process)}
+             drill + " is already running, in process " + std::to_string(state.process)}
         );
     }
     note(drill + " was run on " + state.host + " by " + state.plan.by + ".");
@@ -210,7 +206,11 @@ Task<ExitCode> run_order(Order order) {
             order, {ErrorCode::kInvalidRequest, result.error().detail()}
         );
     if (!result && result.error().code() == kDrillWasAborted)
-        co_return refused({ErrorCode::kInvalidRequest, result.error().detail()});
+        co_return refused(
+            {ErrorCode::kInvalidRequest,
+             result.error().detail() +
+                 ". To see which cluster is the primary, run: " + SuggestedCommand{"status"}.text()}
+        );
     if (!result) {
         const bool interrupted = result.error().is_stopped();
         const bool can_resume = result.error().code() != kPrimaryHasMoved;

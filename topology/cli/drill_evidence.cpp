@@ -2,6 +2,7 @@
 
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/link_order.hpp"
+#include "topology/base/child_process.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/drill_plan.hpp"
 #include "topology/cli/link_choice.hpp"
@@ -14,9 +15,13 @@
 #include "topology/drill/drill_verdict.hpp"
 #include "topology/drill/report.hpp"
 #include "topology/links/link_status.hpp"
+#include "topology/links/who_asks.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/parse.hpp>
+
+#include <filesystem>
+#include <unistd.h>
 
 namespace sealane::topology {
 namespace {
@@ -47,6 +52,27 @@ Task<std::string> failed_abort_advice(ClusterPool& pool, const Link& link) {
         SuggestedCommand{"status"}.text();
 }
 
+// A live run may order its switchover, or cause its fault, in the moment of the abort.
+Task<Result<std::optional<std::string>>> abort_stopped_drill(
+    ClusterPool& pool, const Link& link, Instant deadline
+) {
+    SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
+    SEALANE_CO_TRY(const auto open, co_await find_open_drill(*standby, link.name.value, deadline));
+    if (open && runs_on_this_host(*open))
+        co_return fail(
+            ErrorCode::kInvalidRequest,
+            "nothing was aborted, because " + open->plan.probes.topic +
+                " still runs. End process " + std::to_string(open->process) +
+                ", and rerun this command"
+        );
+    if (open && open->host != this_host())
+        note(
+            "warning: make sure that the drill has ended on " + open->host +
+            ". A run that is still alive stops within a second, but may change the primary first."
+        );
+    co_return co_await abort_drill(pool, link, deadline);
+}
+
 Task<ExitCode> abort(CommandContext context) {
     const auto topology = command_topology(context);
     const auto deadline = command_deadline(context);
@@ -55,7 +81,7 @@ Task<ExitCode> abort(CommandContext context) {
     const auto link =
         co_await drilled_link(pool, context.invocation, !context.invocation.has("topology"));
     if (!link) co_return refused(link.error());
-    const auto ended = co_await abort_drill(pool, **link, *deadline);
+    const auto ended = co_await abort_stopped_drill(pool, **link, *deadline);
     std::string advice;
     if (!ended) advice = co_await failed_abort_advice(pool, **link);
     co_await pool.stop();
@@ -208,6 +234,13 @@ Task<ExitCode> show(CommandContext context) {
 }
 
 }  // namespace
+
+bool runs_on_this_host(const DrillResult& drill) {
+    const auto process = static_cast<pid_t>(drill.process);
+    std::error_code unreadable;
+    const std::string self = std::filesystem::read_symlink("/proc/self/exe", unreadable).string();
+    return drill.host == this_host() && process != getpid() && is_running(process, self);
+}
 
 std::vector<CommandSpec> evidence_commands() {
     return {

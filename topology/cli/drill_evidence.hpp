@@ -6,6 +6,9 @@
 
 namespace sealane::topology {
 
+// Whether another process of this host still runs the drill.
+[[nodiscard]] bool runs_on_this_host(const DrillResult& drill);
+
 [[nodiscard]] std::vector<CommandSpec> evidence_commands();  // drill abort, list, show
 
 }  // namespace sealane::topology

@@ -1,5 +1,6 @@
 // Drills that the clusters know: one that goes on, and how it is given up.
 
+#include "common/client/admin.hpp"
 #include "topology/drill/drill_notes.hpp"
 #include "topology/drill/drill_run.hpp"
 #include "topology/drill/stored_probes.hpp"
@@ -105,17 +106,19 @@ namespace {
 runtime::Task<Result<std::string>> settle_link(
     ClusterPool& pool, const Link& link, const DrillResult& drill, Instant deadline
 ) {
-    const std::string stays = "clients write to " + link.from.value + " as before";
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    const bool source_answers = co_await answers(*source);
+    const std::string stays = source_answers
+                                  ? "clients write to " + link.from.value + " as before"
+                                  : link.from.value + " is still the primary, but does not answer";
     SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
     const bool is_open =
         state.state == LinkState::kPromoted || state.state == LinkState::kPromoting;
     if (is_open && state.is_taken()) {
         const std::string moved = "clients write to " + link.to.value + ", which had taken over; ";
-        SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
         SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
         Result<bool> follows = false;
-        if (co_await answers(*source))
-            follows = co_await follows_target(pool, link, state, deadline);
+        if (source_answers) follows = co_await follows_target(pool, link, state, deadline);
         if (!follows.value_or(false))
             co_return moved + "to let " + link.from.value +
                 " follow: " + link_command("rejoin", link.name.value);
@@ -143,7 +146,17 @@ runtime::Task<Result<std::optional<std::string>>> abort_drill(
     if (!open) co_return std::nullopt;
     SEALANE_CO_TRY(const std::string end, co_await settle_link(pool, link, *open, deadline));
     SEALANE_CO_CHECK(co_await close_drill(*primary, *standby, *open, end, deadline));
-    co_return open->plan.probes.topic + " is aborted: " + end;
+    const std::string& topic = open->plan.probes.topic;
+    client::Admin admin(*standby);
+    if (!co_await admin.describe_topic(topic, deadline)) co_return topic + " is aborted: " + end;
+    co_return topic + " is aborted: " + end +
+        "\nIts probe topic remains. When both clusters work, run: " +
+        SuggestedCommand{
+            "topic delete",
+            {topic},
+            {link.pair.empty() ? CommandFlags::value_type{"cluster", link.to.value}
+                               : CommandFlags::value_type{"pair", link.pair}}
+        }.text();
 }
 
 }  // namespace sealane::topology
