@@ -17,7 +17,8 @@ class Browser:
     """One tab. What its pages complain of is kept in `complaints`."""
 
     def __init__(self, width=1280, height=900):
-        self.folder = tempfile.TemporaryDirectory(prefix="sealane-browser-")
+        # Chromium's helper processes can write to the profile after the main one has ended.
+        self.folder = tempfile.TemporaryDirectory(prefix="sealane-browser-", ignore_cleanup_errors=True)
         read, self.to_browser = os.pipe()
         self.from_browser, write = os.pipe()
 
