@@ -28,9 +28,11 @@ namespace {
 
 using runtime::Task;
 
+constexpr Duration kAbortAdviceTimeout = 3s;
+constexpr Duration kRunNoticesAbort = 2s;
+
 // Force helps only a primary that a switchover has fenced, while its standby does not respond.
 Task<std::string> failed_abort_advice(ClusterPool& pool, const Link& link) {
-    constexpr Duration kAbortAdviceTimeout = 3s;
     const std::string& standby = link.to.value;
     co_await pool.call({standby}, pool.world().now() + kAbortAdviceTimeout);
     const auto primary = pool.get(link.from.value);
@@ -65,12 +67,25 @@ Task<Result<std::optional<std::string>>> abort_stopped_drill(
                 " still runs. End process " + std::to_string(open->process) +
                 ", and rerun this command"
         );
-    if (open && open->host != this_host())
-        note(
-            "warning: make sure that the drill has ended on " + open->host +
-            ". A run that is still alive stops within a second, but may change the primary first."
-        );
-    co_return co_await abort_drill(pool, link, deadline);
+    if (!open || open->host == this_host()) co_return co_await abort_drill(pool, link, deadline);
+    note(
+        "warning: make sure that the drill has ended on " + open->host +
+        ". A run that is suspended there may still change the primary when it continues."
+    );
+    SEALANE_CO_TRY(const LinkStatus before, co_await link_state(pool, link, deadline));
+    SEALANE_CO_TRY(auto ended, co_await abort_drill(pool, link, deadline));
+    if (before.is_taken() || open->plan.scope == DrillScope::kProbes) co_return ended;
+    co_await pool.world().sleep(kRunNoticesAbort);
+    SEALANE_CO_TRY(
+        const LinkStatus after,
+        co_await link_state(pool, link, pool.world().now() + kAbortAdviceTimeout)
+    );
+    if (!after.is_taken() && !after.switching_over) co_return ended;
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        open->plan.probes.topic + " is aborted, but too late: " + link.to.value +
+            " is becoming the primary. See: " + SuggestedCommand{"status"}.text()
+    );
 }
 
 Task<ExitCode> abort(CommandContext context) {

@@ -157,9 +157,8 @@ class DrillSession {
     }
 
     Task<Status> phases_until_aborted() {
-        hooks_.interrupted = [this, by_signal = std::move(hooks_.interrupted)] {
-            return is_aborted_ || by_signal();
-        };
+        is_signalled_ =
+            std::exchange(hooks_.interrupted, [this] { return is_aborted_ || is_signalled_(); });
         runtime::TaskGroup watch(world_);
         watch.spawn([this, &watch]() -> Task<void> {
             while (co_await watch.sleep(kLookForAbortEvery))
@@ -517,7 +516,8 @@ class DrillSession {
 
     Task<void> finish_switchover() {
         SwitchoverHooks hooks;
-        hooks.interrupted = hooks_.interrupted;
+        // After an abort, an ordered switchover still needs its rejoin.
+        hooks.interrupted = is_signalled_;
         hooks.opened = [this](const SwitchoverOutcome& outcome) {
             opened_ = opened_at(outcome.state);
             has_opened_.notify_all();
@@ -664,7 +664,8 @@ class DrillSession {
     DrillClients clients_;
     Offset journal_read_to_ = kNoOffset;
     bool is_aborted_ = false;
-    bool is_begun_ = false;  // the phase, by an earlier run of the tool
+    std::function<bool()> is_signalled_;  // hooks_.interrupted also reports an abort
+    bool is_begun_ = false;               // the phase, by an earlier run of the tool
 };
 
 }  // namespace
