@@ -81,10 +81,13 @@ Task<Result<std::optional<std::string>>> abort_stopped_drill(
         co_await link_state(pool, link, pool.world().now() + kAbortAdviceTimeout)
     );
     if (!after.is_taken() && !after.switching_over) co_return ended;
+    const std::string late = "too late: " + link.to.value + " is becoming the primary";
+    SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
+    SEALANE_CO_CHECK(co_await close_drill(*primary, *standby, *open, late, deadline));
     co_return fail(
         ErrorCode::kInvalidRequest,
-        open->plan.probes.topic + " is aborted, but too late: " + link.to.value +
-            " is becoming the primary. See: " + SuggestedCommand{"status"}.text()
+        open->plan.probes.topic + " is aborted, but " + late +
+            ". See: " + SuggestedCommand{"status"}.text()
     );
 }
 

@@ -165,6 +165,11 @@ class DrillSession {
                 (void)co_await look_for_abort(kLookForAbortEvery);
         });
         const Status ended = co_await phases();
+        // An abort cancels the drill's switchover first, and then records itself.
+        const bool may_be_cancelled = !ended && opened_ && !*opened_ && !ended.error().is_stopped();
+        const Instant limit = world_.now() + kCleanUpLimit;
+        while (may_be_cancelled && !hooks_.interrupted() && world_.now() < limit)
+            co_await world_.sleep(kWatchStandbyEvery);
         co_await watch.stop_and_join();
         if (!is_aborted_) co_return ended;
         co_return fail(
@@ -585,6 +590,7 @@ class DrillSession {
         const Instant end = world_.now() + result_.plan.after;
         while (world_.now() < end && !hooks_.interrupted()) co_await world_.sleep(50ms);
         co_await losing_.join();
+        if (is_aborted_) co_return fail(Error::stopped());
         hooks_.tell("waiting for the last acknowledgements");
         co_await clients_.writer().finish(world_.now() + kResumeLimit);
         add_outages_between(result_.log.times.first_write.value_or(run_began_), world_.now());
