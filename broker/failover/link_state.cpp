@@ -255,6 +255,12 @@ void keep_divergence(const LinkState& link, std::vector<kafka::MirrorLinkEnd>& e
     }
 }
 
+LinkDecision void_orders(const LinkState& link) {
+    LinkState changed = link;
+    if (kafka::follows_source(link.state)) ++changed.epoch;
+    return accept(&link, changed);
+}
+
 LinkDecision remove_link(const LinkState& link) {
     if (link.state != kafka::kLinkPaused && !kafka::has_opened(link.state))
         return refuse(ErrorCode::kInvalidRequest, "pause or promote the link first", &link);
@@ -381,6 +387,8 @@ LinkDecision decide_link(const Image& image, const Request& request) {
             return or_refusal(abort_failover(image, *link));
         case kafka::kLinkCallOff:
             return or_refusal(call_off(image, *link, request));
+        case kafka::kLinkVoidOrders:
+            return void_orders(*link);
         case kafka::kLinkSetAside:
         case kafka::kLinkSetAsideDeleted:
             return or_refusal(set_copy_aside(image, *link, request));

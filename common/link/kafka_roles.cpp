@@ -133,6 +133,16 @@ class RoleOrder {
         return fail(ErrorCode::kInvalidRequest, "the link is switching over, or is promoted");
     }
 
+    // A link that no longer follows its source accepts the repetition of an order.
+    Status check_expected_epoch() {
+        if (request_.expected_epoch < 0 || request_.expected_epoch == link().epoch ||
+            !kafka::follows_source(link().state))
+            return {};
+        return fail(
+            ErrorCode::kFencedStateEpoch, "the link's epoch is " + std::to_string(link().epoch)
+        );
+    }
+
     Status change_link() {
         switch (request_.operation) {
             case kafka::kLinkUpsert:
@@ -151,7 +161,11 @@ class RoleOrder {
             case kafka::kLinkStandBy:
                 stand_by();
                 return {};
+            case kafka::kLinkVoidOrders:
+                if (kafka::follows_source(link().state)) ++link().epoch;
+                return {};
             case kafka::kLinkSwitchOver:
+                SEALANE_CHECK(check_expected_epoch());
                 if (link().state == kafka::kLinkPaused || link().topics.empty())
                     return fail(
                         ErrorCode::kInvalidRequest, "the link is paused, or has replicated no topic"
@@ -257,6 +271,7 @@ class RoleOrder {
     }
 
     Status promote() {
+        if (request_.takes_authority) SEALANE_CHECK(check_expected_epoch());
         const bool is_forced = request_.takes_authority || link().switching_over;
         failover::Event event{is_forced ? RoleEvent::kFailOver : RoleEvent::kDetach};
         if (request_.authority_epoch != 0)

@@ -205,11 +205,12 @@ Task<ExitCode> run_order(Order order) {
         co_return co_await refuse_drill(
             order, {ErrorCode::kInvalidRequest, result.error().detail()}
         );
-    if (!result && result.error().code() == kDrillWasAborted)
+    if (!result && result.error().code() == kDrillWasDismissed)
         co_return refused(
             {ErrorCode::kInvalidRequest,
-             result.error().detail() +
-                 ". To see which cluster is the primary, run: " + SuggestedCommand{"status"}.text()}
+             result.error().detail() + ". To see which cluster is the primary, run: " +
+                 SuggestedCommand{"status"}.text() +
+                 "\nIf that command has not finished the drill, run: " + abort_command(order)}
         );
     if (!result) {
         const bool interrupted = result.error().is_stopped();

@@ -29,7 +29,6 @@ namespace {
 using runtime::Task;
 
 constexpr Duration kAbortAdviceTimeout = 3s;
-constexpr Duration kRunNoticesAbort = 2s;
 
 // Force helps only a primary that a switchover has fenced, while its standby does not respond.
 Task<std::string> failed_abort_advice(ClusterPool& pool, const Link& link) {
@@ -54,41 +53,21 @@ Task<std::string> failed_abort_advice(ClusterPool& pool, const Link& link) {
         SuggestedCommand{"status"}.text();
 }
 
-// A live run may order its switchover, or cause its fault, in the moment of the abort.
-Task<Result<std::optional<std::string>>> abort_stopped_drill(
+// An abort cannot stop the fault that a live run causes, so the operator ends a local run first.
+Task<Result<std::string>> abort_stopped_drill(
     ClusterPool& pool, const Link& link, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
     SEALANE_CO_TRY(const auto open, co_await find_open_drill(*standby, link.name.value, deadline));
-    if (open && runs_on_this_host(*open))
+    if (!open) co_return "no drill of link " + link.name.value + " is in progress";
+    if (runs_on_this_host(*open))
         co_return fail(
             ErrorCode::kInvalidRequest,
             "nothing was aborted, because " + open->plan.probes.topic +
                 " still runs. End process " + std::to_string(open->process) +
                 ", and rerun this command"
         );
-    if (!open || open->host == this_host()) co_return co_await abort_drill(pool, link, deadline);
-    note(
-        "warning: make sure that the drill has ended on " + open->host +
-        ". A run that is suspended there may still change the primary when it continues."
-    );
-    SEALANE_CO_TRY(const LinkStatus before, co_await link_state(pool, link, deadline));
-    SEALANE_CO_TRY(auto ended, co_await abort_drill(pool, link, deadline));
-    if (before.is_taken() || open->plan.scope == DrillScope::kProbes) co_return ended;
-    co_await pool.world().sleep(kRunNoticesAbort);
-    SEALANE_CO_TRY(
-        const LinkStatus after,
-        co_await link_state(pool, link, pool.world().now() + kAbortAdviceTimeout)
-    );
-    if (!after.is_taken() && !after.switching_over) co_return ended;
-    const std::string late = "too late: " + link.to.value + " is becoming the primary";
-    SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
-    SEALANE_CO_CHECK(co_await close_drill(*primary, *standby, *open, late, deadline));
-    co_return fail(
-        ErrorCode::kInvalidRequest,
-        open->plan.probes.topic + " is aborted, but " + late +
-            ". See: " + SuggestedCommand{"status"}.text()
-    );
+    co_return co_await abort_drill(pool, link, open->plan.probes.topic, deadline);
 }
 
 Task<ExitCode> abort(CommandContext context) {
@@ -104,9 +83,7 @@ Task<ExitCode> abort(CommandContext context) {
     if (!ended) advice = co_await failed_abort_advice(pool, **link);
     co_await pool.stop();
     if (ended) {
-        print(
-            ended->value_or("no drill of link " + (*link)->name.value + " is in progress") + "\n"
-        );
+        print(*ended + "\n");
         co_return ExitCode::kOk;
     }
     const ExitCode failed = refused(ended.error());

@@ -27,6 +27,10 @@ std::string report_key(const std::string& drill) {
     return drill + "/report";
 }
 
+std::string abort_key(const std::string& drill) {
+    return drill + "/abort";
+}
+
 DrillNotes::DrillNotes(client::ClusterClient& standby, DrillResult& state)
     : world_(standby.world()), state_(state), journal_(standby), noted_(state.log.probes) {}
 
@@ -47,14 +51,45 @@ std::vector<DrillJournal::Entry> DrillNotes::changed_probes() {
 
 Task<Status> DrillNotes::note_probes() {
     auto entries = changed_probes();
-    if (entries.empty()) co_return Status{};
+    if (entries.empty() || !dismissal_.empty()) co_return Status{};
     co_return co_await journal_.write(std::move(entries), world_.now() + kNotesPatience);
 }
 
 Task<Status> DrillNotes::note() {
+    SEALANE_CO_CHECK(co_await check_not_dismissed(kNotesPatience));
     auto entries = changed_probes();
     entries.emplace_back(state_.plan.probes.topic, state_json(state_));
     co_return co_await journal_.write(std::move(entries), world_.now() + kNotesPatience);
+}
+
+void DrillNotes::observe(const DrillJournal::Entry& entry) {
+    const auto& [key, text] = entry;
+    const std::string& drill = state_.plan.probes.topic;
+    if (key == abort_key(drill)) dismissal_ = "is being aborted";
+    if (key != drill) return;
+    last_state_ = text;
+    const auto stored = read_state(text.value_or(""), world_.now(), world_.wall());
+    const bool is_aborted = stored && stored->phase == DrillPhase::kAborted;
+    if (!is_aborted && (!stored || stored->runs <= state_.runs)) return;
+    dismissal_ = is_aborted ? "was aborted" : "was resumed on " + stored->host;
+    others_state_ = text;
+}
+
+Task<Status> DrillNotes::check_not_dismissed(Duration timeout) {
+    Offset place = read_to_;
+    SEALANE_CO_TRY(const auto entries, co_await journal_.read_on(place, world_.now() + timeout));
+    // A concurrent call may have read further.
+    if (place > read_to_) {
+        read_to_ = place;
+        for (const DrillJournal::Entry& entry : entries) observe(entry);
+    }
+    co_return dismissal_.empty() ? Status{} : fail(Error::stopped());
+}
+
+Task<Status> DrillNotes::withdraw() {
+    if (!others_state_ || last_state_ == others_state_) co_return Status{};
+    std::vector<DrillJournal::Entry> restored{{state_.plan.probes.topic, others_state_}};
+    co_return co_await journal_.write(std::move(restored), world_.now() + kNotesPatience);
 }
 
 Task<Status> DrillNotes::close(client::ClusterClient& primary, std::string report) {

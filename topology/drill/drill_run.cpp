@@ -27,6 +27,7 @@ constexpr Duration kResumeLimit = 60s;
 constexpr Duration kCleanUpLimit = 10s;
 constexpr Duration kWatchStandbyEvery = 50ms;
 constexpr Duration kLookForAbortEvery = 1s;
+constexpr Duration kLastLookForAbort = 5s;
 
 Error moved_meanwhile(const std::string& what) {
     return {kPrimaryHasMoved, what + ", so the drill has nothing to measure and cannot continue"};
@@ -97,15 +98,17 @@ class DrillSession {
                 co_await answers(primary_))
                 result_.phase = DrillPhase::kBaseline;
         }
-        Status status = co_await phases_until_aborted();
+        Status status = co_await phases_until_dismissed();
         co_await clients_.stop();
         co_await switching_.join();
         co_await losing_.join();
+        co_await background_.join();
+        (void)co_await notes_.check_not_dismissed(kLastLookForAbort);
+        if (is_dismissed()) status = co_await withdraw();
         if (status) {
             result_.findings = analyze(result_.log);
             status = co_await notes_.close(primary_, report_json(result_));
         }
-        co_await background_.join();
         co_await notes_.stop();
         if (!status) co_return fail(status.error());
         co_return std::move(result_);
@@ -113,7 +116,7 @@ class DrillSession {
 
  private:
     Task<Status> phases() {
-        SEALANE_CO_CHECK(co_await notes_.note());
+        SEALANE_CO_CHECK(co_await begin_phase());
         SEALANE_CO_CHECK(co_await check_first_run(standby_, result_, world_.now() + kSetupLimit));
         while (result_.phase != DrillPhase::kEnded) {
             // While nobody can write, nothing waits for notes, except for the one that tells a
@@ -121,9 +124,9 @@ class DrillSession {
             const bool hurries = result_.phase == DrillPhase::kGoOn ||
                                  (result_.phase == DrillPhase::kMove && !orders_failover());
             if (hurries) {
-                background_.spawn([this]() -> Task<void> { (void)co_await note_unless_aborted(); });
+                background_.spawn([this]() -> Task<void> { (void)co_await notes_.note(); });
             } else {
-                SEALANE_CO_CHECK(co_await note_unless_aborted());
+                SEALANE_CO_CHECK(co_await begin_phase());
             }
             if (hooks_.interrupted()) co_return fail(Error::stopped());
             SEALANE_CO_CHECK(co_await check_primary_unchanged());
@@ -134,46 +137,40 @@ class DrillSession {
         co_return Status{};
     }
 
-    // An operator cannot tell a hung run from a dead one, so an abort must also end a live one.
-    Task<Status> look_for_abort(Duration patience) {
-        DrillJournal journal(standby_);
-        Offset place = journal_read_to_;
-        const auto entries = co_await journal.read_on(place, world_.now() + patience);
-        co_await journal.stop();
-        SEALANE_CO_CHECK(entries);
-        journal_read_to_ = place;
-        for (const auto& [key, text] : *entries) {
-            if (key != result_.plan.probes.topic) continue;
-            const auto state = read_state(text.value_or(""), world_.now(), world_.wall());
-            is_aborted_ = is_aborted_ || (state && state->phase == DrillPhase::kAborted);
+    // An abort stores its request, reads the phase, and raises the link's epoch. This takes the
+    // opposite order, so the run sees the request, or the standby refuses the run's late order.
+    Task<Status> begin_phase() {
+        SEALANE_CO_CHECK(co_await notes_.note());
+        if (result_.may_order_move()) {
+            SEALANE_CO_TRY(
+                const LinkStatus state,
+                co_await link_state(pool_, link_, world_.now() + kSetupLimit)
+            );
+            link_epoch_ = state.epoch;
         }
-        co_return Status{};
+        co_return co_await notes_.check_not_dismissed(kSetupLimit);
     }
 
-    Task<Status> note_unless_aborted() {
-        SEALANE_CO_CHECK(co_await look_for_abort(kSetupLimit));
-        if (is_aborted_) co_return fail(Error::stopped());
-        co_return co_await notes_.note();
-    }
+    [[nodiscard]] bool is_dismissed() const { return !notes_.dismissal().empty(); }
 
-    Task<Status> phases_until_aborted() {
+    Task<Status> phases_until_dismissed() {
         is_signalled_ =
-            std::exchange(hooks_.interrupted, [this] { return is_aborted_ || is_signalled_(); });
+            std::exchange(hooks_.interrupted, [this] { return is_dismissed() || is_signalled_(); });
         runtime::TaskGroup watch(world_);
         watch.spawn([this, &watch]() -> Task<void> {
             while (co_await watch.sleep(kLookForAbortEvery))
-                (void)co_await look_for_abort(kLookForAbortEvery);
+                (void)co_await notes_.check_not_dismissed(kLastLookForAbort);
         });
         const Status ended = co_await phases();
-        // An abort cancels the drill's switchover first, and then records itself.
-        const bool may_be_cancelled = !ended && opened_ && !*opened_ && !ended.error().is_stopped();
-        const Instant limit = world_.now() + kCleanUpLimit;
-        while (may_be_cancelled && !hooks_.interrupted() && world_.now() < limit)
-            co_await world_.sleep(kWatchStandbyEvery);
         co_await watch.stop_and_join();
-        if (!is_aborted_) co_return ended;
+        co_return ended;
+    }
+
+    Task<Status> withdraw() {
+        (void)co_await notes_.withdraw();
         co_return fail(
-            kDrillWasAborted, result_.plan.probes.topic + " was aborted by another command"
+            kDrillWasDismissed,
+            result_.plan.probes.topic + " " + notes_.dismissal() + " by another command"
         );
     }
 
@@ -500,6 +497,7 @@ class DrillSession {
     Task<Result<Opened>> fail_over() {
         if (!failover_) SEALANE_CO_CHECK(co_await plan_the_failover());
         SEALANE_CO_CHECK(check_own_order(failover_->has_begun));
+        failover_->expected_epoch = link_epoch_;
         SEALANE_CO_TRY(
             const FailoverOutcome outcome,
             co_await run_failover(pool_, *failover_, world_.now() + kMoveLimit)
@@ -514,6 +512,7 @@ class DrillSession {
         );
         if (result_.phase == DrillPhase::kMove)
             SEALANE_CO_CHECK(check_own_order(switchover_->has_begun));
+        switchover_->expected_epoch = link_epoch_;
         switching_.spawn([this] { return finish_switchover(); });
         while (!opened_) co_await has_opened_.wait_until(Instant::never());
         co_return *opened_;
@@ -573,7 +572,7 @@ class DrillSession {
                 times.first_read = clients_.reader().first_new();
                 mark("consumers resume at " + result_.plan.standby);
             }
-            if (is_aborted_) co_return fail(Error::stopped());
+            if (is_dismissed()) co_return fail(Error::stopped());
             if (world_.now() >= limit) {
                 co_return fail(
                     ErrorCode::kDeadlineExceeded,
@@ -590,7 +589,7 @@ class DrillSession {
         const Instant end = world_.now() + result_.plan.after;
         while (world_.now() < end && !hooks_.interrupted()) co_await world_.sleep(50ms);
         co_await losing_.join();
-        if (is_aborted_) co_return fail(Error::stopped());
+        if (is_dismissed()) co_return fail(Error::stopped());
         hooks_.tell("waiting for the last acknowledgements");
         co_await clients_.writer().finish(world_.now() + kResumeLimit);
         add_outages_between(result_.log.times.first_write.value_or(run_began_), world_.now());
@@ -668,9 +667,8 @@ class DrillSession {
     std::int32_t epoch_before_fault_ = 0;
     Instant run_began_ = world_.now();
     DrillClients clients_;
-    Offset journal_read_to_ = kNoOffset;
-    bool is_aborted_ = false;
-    std::function<bool()> is_signalled_;  // hooks_.interrupted also reports an abort
+    std::int32_t link_epoch_ = -1;
+    std::function<bool()> is_signalled_;  // hooks_.interrupted also reports a dismissal
     bool is_begun_ = false;               // the phase, by an earlier run of the tool
 };
 

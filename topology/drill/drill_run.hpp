@@ -32,8 +32,8 @@ inline constexpr ErrorCode kPrimaryHasMoved = ErrorCode::kFencedStateEpoch;
 // The error of a run that has done nothing, because another one began at the same time.
 inline constexpr ErrorCode kOtherDrillRuns = ErrorCode::kLocked;
 
-// The error of a run that has ended because `sealane drill abort` has closed its drill.
-inline constexpr ErrorCode kDrillWasAborted = ErrorCode::kFencedInstanceId;
+// The error of a run that has ended because another command has aborted or resumed its drill.
+inline constexpr ErrorCode kDrillWasDismissed = ErrorCode::kFencedInstanceId;
 // Call it after noting `state`. Of simultaneous runs, only the first in the standby's journal
 // passes.
 [[nodiscard]] runtime::Task<Status> check_first_run(
@@ -45,20 +45,11 @@ inline constexpr ErrorCode kDrillWasAborted = ErrorCode::kFencedInstanceId;
     client::ClusterClient& standby, std::string link, Instant deadline
 );
 
-// Gives an open drill up: what it made is removed, as far as the clusters answer, and noted. Who
-// may write is not changed here (drill_moves.hpp); `end` says how that was left.
-[[nodiscard]] runtime::Task<Status> close_drill(
-    client::ClusterClient& primary,
-    client::ClusterClient& standby,
-    DrillResult state,
-    std::string end,
-    Instant deadline
-);
-
 // Gives up the link's open drill: aborts a switchover whose target has not opened, and closes the
-// drill. Returns a sentence that names the primary. Nothing: no drill is open.
-[[nodiscard]] runtime::Task<Result<std::optional<std::string>>> abort_drill(
-    ClusterPool& pool, const Link& link, Instant deadline
+// drill. A run that is still alive can order nothing afterwards. Returns a sentence that names the
+// primary.
+[[nodiscard]] runtime::Task<Result<std::string>> abort_drill(
+    ClusterPool& pool, const Link& link, std::string drill, Instant deadline
 );
 
 // Objectives that the findings missed, in words; empty: all met, nothing lost or out of order.

@@ -103,6 +103,12 @@ struct DrillResult {
     bool primary_follows = false;  // the old primary has rejoined after a switchover
     // A resumed run found the switchover or failover ordered, by an earlier run or by an operator.
     bool has_missed_order = false;
+
+    // Whether a run in this phase may be about to change the primary of the link's real topics.
+    [[nodiscard]] bool may_order_move() const {
+        return plan.scope == DrillScope::kEverything && !plan.awaits_takeover() &&
+               phase >= DrillPhase::kFault;
+    }
 };
 
 // The state without the probes, as JSON; and back. Times are kept from the start on, so that

@@ -1,6 +1,7 @@
 // Drills that the clusters know: one that goes on, and how it is given up.
 
 #include "common/client/admin.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "topology/drill/drill_notes.hpp"
 #include "topology/drill/drill_run.hpp"
 #include "topology/drill/stored_probes.hpp"
@@ -84,23 +85,49 @@ Task<Result<std::optional<DrillResult>>> find_open_drill(
     co_return drill_from(*entries, newest, world.now(), world.wall());
 }
 
-Task<Status> close_drill(
-    client::ClusterClient& primary,
-    client::ClusterClient& standby,
-    DrillResult state,
-    std::string end,
-    Instant deadline
+namespace {
+
+// Returns the drill's state from after the request, which every later phase of a live run sees.
+Task<Result<DrillResult>> request_abort(
+    DrillJournal& journal, runtime::World& world, std::string drill, Instant deadline
 ) {
-    co_await remove_probes(primary, standby, state.plan.probes.topic, deadline);
-    state.phase = DrillPhase::kAborted;
-    state.events.push_back({standby.world().now(), std::move(end)});
-    DrillNotes notes(standby, state);
-    const Status closed = co_await notes.close(primary, "");
-    co_await notes.stop();
-    co_return closed;
+    std::vector<DrillJournal::Entry> request{{abort_key(drill), "{}"}};
+    SEALANE_CO_CHECK(co_await journal.write(std::move(request), deadline));
+    SEALANE_CO_TRY(const auto entries, co_await journal.read(deadline));
+    SEALANE_CO_TRY(auto state, drill_from(entries, drill, world.now(), world.wall()));
+    if (state && state->phase < DrillPhase::kEnded) co_return *std::move(state);
+    co_return fail(
+        ErrorCode::kInvalidRequest,
+        drill + " has ended meanwhile; see: " + SuggestedCommand{"drill list"}.text()
+    );
 }
 
-namespace {
+// Returns what the abort cannot prevent, or an empty text.
+Task<Result<std::string>> void_drill_orders(
+    ClusterPool& pool, const Link& link, const DrillResult& drill, Instant deadline
+) {
+    if (!drill.may_order_move()) co_return "";
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = link.name.value;
+    request.operation = kafka::kLinkVoidOrders;
+    const auto voided = co_await alter_link(pool, link, std::move(request), deadline);
+    if (voided) co_return "";
+    if (voided.error().code() != ErrorCode::kInvalidRequest) co_return fail(voided.error());
+    co_return "; " + link.to.value + " runs an earlier version, so a suspended run on " +
+        drill.host + " can still change the primary";
+}
+
+// Returns the link's state without a switchover in progress. The standby may open first.
+Task<Result<LinkStatus>> end_drill_switchover(
+    ClusterPool& pool, const Link& link, const DrillResult& drill, Instant deadline
+) {
+    SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, link, deadline));
+    if (!state.switching_over || drill.plan.scope == DrillScope::kProbes) co_return state;
+    const Status aborted = co_await abort_switchover(pool, link, {}, deadline);
+    SEALANE_CO_TRY(state, co_await link_state(pool, link, deadline));
+    if (!aborted && state.switching_over) co_return fail(aborted.error());
+    co_return state;
+}
 
 // Aborts what can be aborted, and says which cluster is the primary.
 runtime::Task<Result<std::string>> settle_link(
@@ -111,7 +138,9 @@ runtime::Task<Result<std::string>> settle_link(
     const std::string stays = source_answers
                                   ? "clients write to " + link.from.value + " as before"
                                   : link.from.value + " is still the primary, but does not answer";
-    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
+    SEALANE_CO_TRY(
+        const LinkStatus state, co_await end_drill_switchover(pool, link, drill, deadline)
+    );
     const bool is_open =
         state.state == LinkState::kPromoted || state.state == LinkState::kPromoting;
     if (is_open && state.is_taken()) {
@@ -127,7 +156,6 @@ runtime::Task<Result<std::string>> settle_link(
         co_return moved + link.from.value + " follows it";
     }
     if (drill.plan.scope == DrillScope::kProbes) co_return stays;
-    if (state.switching_over) SEALANE_CO_CHECK(co_await abort_switchover(pool, link, {}, deadline));
     const bool may_be_down =
         drill.plan.move == DrillMove::kFailover && drill.phase >= DrillPhase::kFault;
     co_return stays + (may_be_down ? "; start it again if the drill has stopped it. The abort does "
@@ -137,23 +165,33 @@ runtime::Task<Result<std::string>> settle_link(
 
 }  // namespace
 
-runtime::Task<Result<std::optional<std::string>>> abort_drill(
-    ClusterPool& pool, const Link& link, Instant deadline
+Task<Result<std::string>> abort_drill(
+    ClusterPool& pool, const Link& link, std::string drill, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
     SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
-    SEALANE_CO_TRY(const auto open, co_await find_open_drill(*standby, link.name.value, deadline));
-    if (!open) co_return std::nullopt;
-    SEALANE_CO_TRY(const std::string end, co_await settle_link(pool, link, *open, deadline));
-    SEALANE_CO_CHECK(co_await close_drill(*primary, *standby, *open, end, deadline));
-    const std::string& topic = open->plan.probes.topic;
+    DrillJournal journal(*standby);
+    auto state = co_await request_abort(journal, pool.world(), drill, deadline);
+    co_await journal.stop();
+    SEALANE_CO_CHECK(state);
+    SEALANE_CO_TRY(const auto risk, co_await void_drill_orders(pool, link, *state, deadline));
+    SEALANE_CO_TRY(const auto end, co_await settle_link(pool, link, *state, deadline));
+    co_await remove_probes(*primary, *standby, drill, deadline);
+    state->phase = DrillPhase::kAborted;
+    state->events.push_back({pool.world().now(), end + risk});
+    DrillNotes notes(*standby, *state);
+    const Status closed = co_await notes.close(*primary, "");
+    co_await notes.stop();
+    SEALANE_CO_CHECK(closed);
+    const std::string text = drill + " is aborted: " + end + risk;
     client::Admin admin(*standby);
-    if (!co_await admin.describe_topic(topic, deadline)) co_return topic + " is aborted: " + end;
-    co_return topic + " is aborted: " + end +
-        "\nIts probe topic remains. When both clusters work, run: " +
+    const auto topic = co_await admin.describe_topic(drill, deadline);
+    if (!topic && topic.error().code() == ErrorCode::kUnknownTopicOrPartition) co_return text;
+    co_return text + "\nIts probe topic " + (topic ? "remains" : "may remain") +
+        ". When both clusters work, run: " +
         SuggestedCommand{
             "topic delete",
-            {topic},
+            {drill},
             {link.pair.empty() ? CommandFlags::value_type{"cluster", link.to.value}
                                : CommandFlags::value_type{"pair", link.pair}}
         }.text();

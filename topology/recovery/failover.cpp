@@ -274,7 +274,11 @@ Task<void> add_consequences(
 ) {
     const Link& link = plan.link;
     plan.obstacle = co_await failover_obstacle(pool, link, state, deadline);
-    plan.dropped_copy = (co_await dropped_copy_advice(pool, link, state, deadline)).value_or("");
+    const auto dropped = co_await dropped_copy_advice(pool, link, state, deadline);
+    plan.dropped_copy =
+        dropped ? *dropped
+                : "it is unknown whether " + link.to.value +
+                      " has outdated copies of removed topics: " + dropped.error().to_string();
     plan.loss.emplace();
     plan.following = names_of_following_links(pool.topology(), link);
     // If the source has continued without the target, their offsets cannot be compared.
@@ -387,6 +391,7 @@ Task<Result<FailoverOutcome>> run_failover(
     request.link_name = link.name.value;
     request.operation = kafka::kLinkPromote;
     request.takes_authority = true;
+    if (!plan.has_begun) request.expected_epoch = plan.expected_epoch;
     request.source_is_off = plan.options.other_side_is_off;
     // The operator may have taken a while to confirm. A witness decides when it consents.
     const failover::LossFacts before = co_await facts_before(pool, plan, deadline);

@@ -26,6 +26,7 @@ struct FailoverPlan {
     std::string source_text;             // "korea does not answer"
     std::string dropped_copy;            // as dropped_copy_advice() words it
     std::string obstacle;                // why it would not finish now; empty if it would
+    std::int32_t expected_epoch = -1;    // the link's epoch for which the order holds; -1: any
 
     // Whether running it gives up records, so that an operator should confirm it.
     [[nodiscard]] bool loses_records() const { return loss || (abandon && !abandon->is_done); }

@@ -49,11 +49,16 @@ bool is_called_off(const LinkStatus& state, std::int32_t epoch) {
 }
 
 Task<Result<kafka::AlterMirrorLinkResponse>> order(
-    ClusterPool& pool, const Link& link, std::int8_t operation, Instant deadline
+    ClusterPool& pool,
+    const Link& link,
+    std::int8_t operation,
+    Instant deadline,
+    std::int32_t expected_epoch = -1
 ) {
     kafka::AlterMirrorLinkRequest request;
     request.link_name = link.name.value;
     request.operation = operation;
+    request.expected_epoch = expected_epoch;
     return alter_link(pool, link, std::move(request), deadline);
 }
 
@@ -399,7 +404,9 @@ Task<Result<SwitchoverOutcome>> run_switchover(
     if (!plan.has_begun)
         SEALANE_CO_CHECK(co_await declare_if_kafka(pool, link.from.value, world.now() + timeout));
     if (!plan.has_begun && link.wave_of.empty())
-        SEALANE_CO_CHECK(co_await order(pool, link, kafka::kLinkSwitchOver, world.now() + timeout));
+        SEALANE_CO_CHECK(co_await order(
+            pool, link, kafka::kLinkSwitchOver, world.now() + timeout, plan.expected_epoch
+        ));
     const Instant began = world.now();
     SwitchoverOutcome outcome;
     if (link.wave_of.empty()) {

@@ -17,6 +17,7 @@ struct SwitchoverPlan {
     std::vector<OldCopy> stale_copies = {};  // deleted first
     // Why synchronous writes will wait after the switchover, and the cure. Empty if they will not.
     std::string blocked_writes = {};
+    std::int32_t expected_epoch = -1;  // the link's epoch for which the order holds; -1: any
 };
 
 // What a switchover does about copies of topics that the source has deleted or recreated. Opening

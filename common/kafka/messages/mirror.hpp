@@ -220,6 +220,8 @@ inline constexpr std::int8_t kLinkSetAsideDeleted = 23;
 inline constexpr std::int8_t kLinkTruncateCopies = 53;
 // A target whose failover has not opened its topics yet becomes the standby again.
 inline constexpr std::int8_t kLinkAbortFailover = 54;
+// A standby raises its link epoch, so that it refuses orders that expect an earlier one.
+inline constexpr std::int8_t kLinkVoidOrders = 55;
 
 // The client ID of a mirror begins with this.
 inline constexpr std::string_view kMirrorClientIdPrefix = "sealane-mirror-";

@@ -22,6 +22,8 @@ struct Story {
     DrillPlan plan;
     int kill_after = 0;  // words; 0: never
     bool stays_dead = false;
+    // If set, the tool is suspended instead of killed, and continues when this has returned.
+    std::function<Task<void>()> while_suspended;
     std::vector<std::string> told;
     std::optional<DrillResult> result;
     std::string trouble;
@@ -65,8 +67,12 @@ class Tool final : public mirror::testing::Program {
     void hear(std::string what) {
         story_.told.push_back(std::move(what));
         if (static_cast<int>(story_.told.size()) != story_.kill_after) return;
-        if (!story_.stays_dead) return story_.bench->crash_soon(*story_.tool, 0s, 1s);
         simulation::Simulator& simulator = story_.bench->simulator();
+        if (story_.while_suspended) {
+            simulator.schedule(simulator.now(), [tool = story_.tool] { tool->pause(); });
+            return;
+        }
+        if (!story_.stays_dead) return story_.bench->crash_soon(*story_.tool, 0s, 1s);
         simulator.schedule(simulator.now(), [tool = story_.tool] { tool->crash(); });
     }
 
@@ -109,13 +115,19 @@ Task<void> drill(LinkBench& b, Story& story) {
         const bool dead = story.stays_dead && tool.starts() > 0 && !tool.running();
         return story.result || !story.trouble.empty() || dead;
     };
-    for (int i = 0; i < 3000 && !is_over(); ++i) co_await b.sleep(100ms);
+    for (int i = 0; i < 3000 && !is_over(); ++i) {
+        co_await b.sleep(100ms);
+        if (!tool.paused()) continue;
+        co_await story.while_suspended();
+        b.simulator().schedule(b.simulator().now(), [&tool] { tool.resume(); });
+    }
     bool ended = false;
     b.simulator().schedule(b.simulator().now(), [&tool, &ended] {
         if (tool.running()) tool.crash();
         ended = true;
     });
     while (!ended) co_await b.sleep(10ms);
+    if (story.while_suspended) co_return;
     EXPECT_EQ(story.trouble, "") << "killed after word " << story.kill_after;
     EXPECT_TRUE(story.result || story.stays_dead)
         << "killed after word " << story.kill_after << ": "
@@ -218,12 +230,14 @@ TEST(Drill, ResumedWithoutAWitnessTakesNoCreditForAnOperatorsSwitchover) {
 Task<std::string> give_up(LinkBench& b) {
     client::ClusterClient& standby = b.cluster("target");
     ClusterPool pool(standby.world(), bench_topology());
-    const auto said = co_await abort_drill(pool, bench_topology().links.front(), b.soon());
+    const auto open = co_await find_open_drill(standby, "link", b.soon());
+    const std::string name = open.value().value().plan.probes.topic;
+    const auto said = co_await abort_drill(pool, bench_topology().links.front(), name, b.soon());
     co_await pool.stop();
     EXPECT_TRUE(said);
     const auto after = co_await find_open_drill(standby, "link", b.soon());
     EXPECT_TRUE(after && !*after) << "still open";
-    co_return said && *said && (*said)->contains("clients write to target") ? "target" : "source";
+    co_return said && said->contains("clients write to target") ? "target" : "source";
 }
 
 // Aborts the drill when it says `said`. Its fault leaves the primary running.
@@ -250,7 +264,7 @@ void expect_stop_after_abort(DrillMove move, const std::string& said) {
         EXPECT_LT(world.now() - began, 45s);
         co_await operators.join();
         co_await pool.stop();
-        EXPECT_EQ(result ? ErrorCode::kNone : result.error().code(), kDrillWasAborted);
+        EXPECT_EQ(result ? ErrorCode::kNone : result.error().code(), kDrillWasDismissed);
         EXPECT_TRUE(co_await b.produce("source", kLog, "still the primary", 1));
         const auto open = co_await find_open_drill(b.cluster("target"), "link", b.soon());
         EXPECT_TRUE(open && !*open);
@@ -260,6 +274,29 @@ void expect_stop_after_abort(DrillMove move, const std::string& said) {
 TEST(Drill, AbortedWhileItRunsStopsAndMovesNothing) {
     expect_stop_after_abort(DrillMove::kSwitchover, "baseline");
     expect_stop_after_abort(DrillMove::kFailover, "ran the fault");
+}
+
+TEST(Drill, SuspendedAndAbortedChangesNothingWhenItContinues) {
+    for (const DrillMove move : {DrillMove::kSwitchover, DrillMove::kFailover}) {
+        for (int words = 1; words <= 7; ++words) {
+            LinkBench bench(mirror::LinkKind::kReplica);
+            bench.run([&](LinkBench& b) -> Task<void> {
+                co_await begin(b);
+                Story story;
+                story.plan = plan_for(move, DrillScope::kEverything);
+                story.kill_after = words;
+                std::string primary;
+                story.while_suspended = [&]() -> Task<void> { primary = co_await give_up(b); };
+                co_await drill(b, story);
+                EXPECT_TRUE(story.trouble.contains("was aborted")) << words << story.trouble;
+                const auto open = co_await find_open_drill(b.cluster("target"), "link", b.soon());
+                EXPECT_TRUE(open && !*open) << words;
+                if (move == DrillMove::kFailover) co_await b.sleep(150s);
+                EXPECT_TRUE(co_await b.produce(primary, kLog, "after", 1)) << words;
+                if (primary == "source") EXPECT_TRUE(co_await b.target_equals_source(kLog, kLog));
+            });
+        }
+    }
 }
 
 TEST(Drill, GivenUpAnywhereLeavesOneWriter) {
