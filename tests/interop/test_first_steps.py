@@ -167,7 +167,9 @@ def test_help_describes_its_own_command(reader):
 
 
 def test_init_asks_and_writes_no_wrong_file(reader):
-    for sites, words in (("pair east=a", "name the primary"), ("pair east=a west=A", "named twice"), ("kafka a=k:1 b=c", "--mirror=a=HOST"),
+    for sites, words in (("pair east=a", "name the primary"), ("pair east=a west=A", "named twice"),
+                         ("pair east=a west=a.", "named twice"), ("pair east=10.0.0.256 west=b", "neither an IP address"),
+                         ("kafka a=k:1 b=c", "--mirror=a=HOST"),
                          ("pair east=root@a west=b", "not a host name"), ("</dev/null", "name the hosts"), ("cluster a=", "hosts")):
         code, output = reader.terminal.type(f"sealane topology init {sites}")
         assert code != 0

@@ -136,7 +136,9 @@ Task<Drift> compare_pairs(CommandContext context, const Topology& topology, Inst
     const PairChanges changes = co_await look_at_pairs(pool, sealane_clusters(topology));
     Drift drift;
     for (const Pair& pair : topology.pairs)
-        co_await find_strange_mirrors(pool, pair, drift.found, deadline);
+        if (const Status asked = co_await find_strange_mirrors(pool, pair, drift.found, deadline);
+            !asked)
+            drift.unknown.push_back(asked.error().to_string());
     co_await pool.stop();
     for (const auto& [name, pair] : changes.removed)
         drift.found.push_back({removed_pair_text(name), SuggestedCommand{"topology plan"}.text()});

@@ -118,6 +118,12 @@ Task<Status> write_starter(CommandContext context) {
     const Findings findings = judge(topology);
     for (const Finding& finding : findings) note(to_string(finding, file));
     if (has_errors(findings)) co_return fail(ErrorCode::kBadConfig, file + " was not written");
+    for (const StarterSite& site : starter.sites)
+        if (!site.is_kafka() && site.hosts.size() == 2)
+            note(
+                "warning: " + site.name +
+                " has two brokers; a cluster needs three to survive the loss of any one host"
+            );
     std::ofstream out(file);
     out << text;
     out.close();

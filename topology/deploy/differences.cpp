@@ -85,7 +85,7 @@ void find_strange_links(
     }
 }
 
-Task<void> find_strange_mirrors(
+Task<Status> find_strange_mirrors(
     ClusterPool& pool, const Pair& pair, Differences& found, Instant deadline
 ) {
     std::vector<Text> clusters(pair.clusters.begin(), pair.clusters.end());
@@ -93,11 +93,15 @@ Task<void> find_strange_mirrors(
     kafka::MirrorLeaseRequest request;
     request.link_name = pair.links[0].value;
     request.wants_risks = true;
+    Status asked;
     for (const Text& name : clusters) {
         const auto cluster = pool.get(name.value);
         if (!cluster || pool.silent(name.value) != nullptr) continue;
         const auto heard = co_await (*cluster)->send_any(request, deadline);
-        if (!heard) continue;
+        if (!heard) {
+            asked = fail(heard.error().in("the mirrors of " + name.value));
+            continue;
+        }
         std::set<std::string> hosts;
         for (const kafka::MirrorHeartbeat& mirror : heard->mirrors) hosts.insert(mirror.host);
         const std::string domain(pool.topology().domain_of(name.value));
@@ -111,6 +115,7 @@ Task<void> find_strange_mirrors(
                  domain}
         );
     }
+    co_return asked;
 }
 
 Task<Status> find_changed_settings(

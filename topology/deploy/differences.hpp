@@ -43,7 +43,7 @@ void find_strange_links(
 [[nodiscard]] Difference difference_of(const PlannedProcess& process);
 
 // Mirrors that report to the pair's clusters from more hosts than the file lists.
-[[nodiscard]] runtime::Task<void> find_strange_mirrors(
+[[nodiscard]] runtime::Task<Status> find_strange_mirrors(
     ClusterPool& pool, const Pair& pair, Differences& found, Instant deadline
 );
 

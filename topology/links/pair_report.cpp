@@ -30,7 +30,8 @@ std::vector<std::string> notes_on_pair_link(const LinkStatus& link, bool is_rejo
 std::string notes_on(const PairStatus& pair) {
     std::string notes;
     const auto add = [&](const std::string& note) { notes += pair.pair + ": " + note + "\n"; };
-    if (pair.link) add("if " + pair.primary + " is lost now, " + pair.if_lost.text);
+    const char* const event = pair.primary_is_silent ? " stays down, " : " is lost now, ";
+    if (pair.link) add("if " + pair.primary + event + pair.if_lost.text);
     if (pair.link)
         std::ranges::for_each(notes_on_pair_link(*pair.link, pair.rejoin.has_value()), add);
     std::ranges::for_each(pair.problems, add);

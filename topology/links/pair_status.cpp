@@ -547,6 +547,8 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
         co_return co_await status_without_primary(pool, pair, direction, deadline);
     status.primary = pair.clusters.at(direction.primary).value;
     status.standby = standby;
+    status.primary_is_silent =
+        pool.silent(status.primary) != nullptr && pool.refusal(status.primary) == nullptr;
     if (direction.is_known_to_witness_only)
         status.problems.push_back(unheard_takeover_text(
             *pool.topology().find_link(pair.links.at(1 - direction.primary).value)

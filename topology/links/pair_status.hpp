@@ -19,6 +19,7 @@ struct PairStatus : PairProtection {
     // Why clients are not served now, or might not follow. Each is a sentence with its remedy.
     std::vector<std::string> problems;
     std::optional<failover::RejoinPhase> rejoin;  // empty unless the standby is known to need one
+    bool primary_is_silent = false;
 
     [[nodiscard]] bool is_ready() const {
         return problems.empty() && link && link->verdict == LinkHealth::kOk;

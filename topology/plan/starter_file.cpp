@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/config/yaml.hpp"
+#include "common/identity/ip_address.hpp"
 #include "topology/base/ascii_case.hpp"
 
 #include <algorithm>
@@ -43,12 +44,19 @@ Status check_site_names(const Starter& starter) {
                 ErrorCode::kBadConfig,
                 "apps is the domain of the pair's clients; give the site another name"
             );
-        for (const std::string& host : site.hosts)
-            if (!hosts.insert(ascii_lowercase(host)).second)
+        for (const std::string& host : site.hosts) {
+            if (host.find_first_not_of("0123456789.") == std::string::npos &&
+                !identity::canonical_address(host))
+                return fail(
+                    ErrorCode::kBadConfig, host + " is neither an IP address nor a host name"
+                );
+            const std::string name = host.substr(0, host.find_last_not_of('.') + 1);
+            if (!hosts.insert(ascii_lowercase(name)).second)
                 return fail(
                     ErrorCode::kBadConfig,
                     host + " is named twice; each broker needs a host of its own, also the witness"
                 );
+        }
     }
     return {};
 }

@@ -5,6 +5,7 @@
 #include "topology/recovery/site.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace sealane::topology {
 
@@ -29,13 +30,16 @@ namespace sealane::topology {
 }
 
 [[nodiscard]] inline bool is_same_rejoin(const RejoinPlan& confirmed, const RejoinPlan& now) {
-    const auto deletions = [](const RejoinPlan& plan) {
-        return std::ranges::count_if(plan.topics, &failover::RejoinTopic::deletes_at_old);
+    std::set<std::string_view> deleted;
+    for (const failover::RejoinTopic& topic : confirmed.topics)
+        if (topic.deletes_at_old()) deleted.insert(topic.name);
+    const auto was_shown = [&deleted](const failover::RejoinTopic& topic) {
+        return !topic.deletes_at_old() || deleted.contains(topic.name);
     };
     return now.link.from.value == confirmed.link.from.value &&
            (now.stage != RejoinPlan::Stage::kNotBegun ||
             (now.moved.authority_epoch == confirmed.moved.authority_epoch &&
-             deletions(now) <= deletions(confirmed)));
+             std::ranges::all_of(now.topics, was_shown)));
 }
 
 [[nodiscard]] inline bool is_same_site_move(const SitePlan& confirmed, const SitePlan& now) {

@@ -298,10 +298,10 @@ TEST(PairTopics, TheCopyOfARemovedTopicIsNamedInAFailoverAndIfItIsTheLastOne) {
 TEST(PairTopics, AMirrorOnAHostThatHasLeftTheFileIsDrift) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         Differences found;
-        co_await find_strange_mirrors(*sites.pool, sites.pair(), found, sites.soon());
+        must(co_await find_strange_mirrors(*sites.pool, sites.pair(), found, sites.soon()));
         EXPECT_TRUE(found.empty());
         sites.topology.mirrors.erase(sites.topology.mirrors.begin());
-        co_await find_strange_mirrors(*sites.pool, sites.pair(), found, sites.soon());
+        must(co_await find_strange_mirrors(*sites.pool, sites.pair(), found, sites.soon()));
         EXPECT_THAT(found.empty() ? "" : found[0].what, HasSubstr("korea-m1, korea-m2, but"));
     });
 }
