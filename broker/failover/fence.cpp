@@ -1,6 +1,7 @@
 #include "broker/failover/fence.hpp"
 
 #include "broker/failover/hold.hpp"
+#include "broker/failover/link_moves.hpp"
 #include "broker/failover/promotion_plan.hpp"
 #include "broker/failover/restore_link.hpp"
 #include "broker/failover/roles.hpp"
@@ -160,6 +161,18 @@ bool is_of_same_pair(const Fence& one, const Fence& other) {
            std::ranges::any_of(
                one.topics, config::is_pair_log, &kafka::MirrorLinkTopic::source_topic
            );
+}
+
+// A failover lifts this cluster's fences when it finishes. One that began before the other cluster
+// took over must give way instead, unless the witness has already granted it as automatic.
+Records abort_crossing_failover(const Image& image, const Fence& fence) {
+    const LinkTable links = LinkTable::of(image);
+    const LinkState* const own =
+        links.find(stored_sync_state(image, kSyncFamily, fence.link).reverse_link);
+    if (own == nullptr || !own->awaits_lease || own->takeover.grant.automatic ||
+        role_of(fence).kind != failover::Role::Kind::kFenced)
+        return {};
+    return abort_failover(image, *own).value_or(LinkDecision{}).records;
 }
 
 std::vector<kafka::MirrorLinkTopic> existing_topics(const Image& image, const Fence& fence) {
@@ -326,6 +339,7 @@ LinkDecision decide_fence(
         if (tells_ends) fence.ends = request.ends;
     } else {
         remember_sync_state(image, fence);
+        decision.records = abort_crossing_failover(image, fence);
         takes_scope = takes_scope && !is_from_before_failback(image, request);
         if (known != table.fences().end()) {
             keep_cuts(image, known->second, fence);
@@ -336,7 +350,9 @@ LinkDecision decide_fence(
     }
     if (takes_scope) {
         fence_scope(image, request.scope, fence);
-        decision.records = end_restores_in(image, request.scope);
+        std::ranges::move(
+            end_restores_in(image, request.scope), std::back_inserter(decision.records)
+        );
     }
     decision.answer.fenced = existing_topics(image, fence);
     if (comes_back && known != table.fences().end()) {

@@ -84,6 +84,11 @@ bool has_forgotten_takeover(
             link.note.authority_epoch < granted.authority_epoch);
 }
 
+bool has_unheard_grant(const WitnessRecord::Link& reverse, const kafka::StandbyMemory& standby) {
+    return reverse.grant.claim.authority_epoch >
+           std::max(reverse.note.authority_epoch, standby.reverse_epoch);
+}
+
 kafka::PairHold bounded_hold(kafka::PairHold hold) {
     hold.by = bounded_text(std::move(hold.by));
     hold.reason = bounded_text(std::move(hold.reason));
@@ -271,6 +276,14 @@ Result<WitnessDecision> PairWitness::claim_by_force(
     kafka::FailoverGrant granted = known.grant;
     const bool in_sync =
         is_in_sync_for(known, claim, standby_) && !is_from_snapshot(known, standby_);
+    for (WitnessRecord::Link& reverse : record.links) {
+        if (reverse.name == link || standby_.reverse_epoch < 0) continue;
+        if (!in_sync && !(granted.claim == claim && granted.in_sync) &&
+            has_unheard_grant(reverse, standby_))
+            return fail(ErrorCode::kFencedStateEpoch, "the other cluster is taking over");
+        if (granted.claim != claim)
+            mark_out_of_sync(reverse, "an operator has failed over to the other cluster", now_);
+    }
     if (granted.claim != claim)
         granted = {claim, false, in_sync || SEALANE_MUTANT("forced-no-loss")};
     return grant(std::move(record), link, granted);

@@ -11,7 +11,11 @@
 // E  A witness gives a link's source no lease before it has heard the target. It may have been
 //    rebuilt, and the target may have taken over.
 // F  A note with a lower mark than an earlier one is from a primary's snapshot, and replaces
-// nothing. G  If the standby knows a later note than the record, the witness is from a snapshot.
+//    nothing.
+// G  If the standby knows a later note than the record, the witness is from a snapshot.
+// H  A rebuilt primary is refilled from its standby, and then either cluster can claim. An
+//    operator's claim voids the note of the other link, and is refused after a grant on that link
+//    of which the claimant has not heard.
 
 #include "broker/failover/link_state.hpp"
 #include "common/base/time.hpp"
@@ -49,8 +53,8 @@ class PairWitness {
     [[nodiscard]] Result<WitnessDecision> claim_if_in_sync(
         const std::string& link, const kafka::StandbyClaim& claim, bool is_due
     ) const;
-    // An operator's failover. It is recorded in every state, and its grant tells whether the
-    // standby was in sync.
+    // An operator's failover. Only rule H refuses it, and its grant tells whether the standby was
+    // in sync.
     [[nodiscard]] Result<WitnessDecision> claim_by_force(
         const std::string& link, const kafka::StandbyClaim& claim
     ) const;

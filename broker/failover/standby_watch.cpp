@@ -1,6 +1,7 @@
 #include "broker/failover/standby_watch.hpp"
 
 #include "broker/failover/roles.hpp"
+#include "broker/failover/sync_table.hpp"
 #include "broker/failover/takeover.hpp"
 
 #include <algorithm>
@@ -18,6 +19,14 @@ bool has_mostly_full_disks(const Image& image, const NodeFaults& faults) {
                image.brokers().contains(entry.first);
     });
     return 2 * full > std::ssize(image.brokers());
+}
+
+std::int32_t known_reverse_epoch(const Image& image, const LinkState& link) {
+    const std::string reverse = outgoing_link(image, link.name);
+    if (reverse.empty()) return -1;
+    const FenceTable fences = FenceTable::of(image);
+    const auto fence = fences.fences().find(reverse);
+    return fence == fences.fences().end() ? 0 : fence->second.authority_epoch;
 }
 
 }  // namespace
@@ -43,6 +52,7 @@ kafka::StandbyReport StandbyWatch::report(const Image& image, const LinkState& l
     report.takeover = link.takeover;
     report.memory = standby_memory_of(image, link);
     report.memory.interrupted_epoch = link.interrupted_epoch;
+    if (link.awaits_witness) report.memory.reverse_epoch = known_reverse_epoch(image, link);
     const failover::Role role = role_of(image, link);
     if (role.kind == failover::Role::Kind::kPrimary)
         report.held = {role.epoch.value, link.created_at_ms};

@@ -64,13 +64,17 @@ Result<Records> record_sync_state(
     return Records{ExtensionRecord{std::string(family), link, std::move(value)}};
 }
 
+std::string outgoing_link(const Image& image, const std::string& incoming) {
+    for (const auto& [link, value] : image.extensions(kSyncFamily))
+        if (stored_sync_state(image, kSyncFamily, link).reverse_link == incoming) return link;
+    return {};
+}
+
 Result<Records> continue_alone(const Image& image, const std::string& taken, WallTime now) {
-    for (const auto& [link, value] : image.extensions(kSyncFamily)) {
-        const kafka::SyncState state = stored_sync_state(image, kSyncFamily, link);
-        if (state.reverse_link == taken)
-            return record_sync_state(image, kSyncFamily, link, sync_after_failover(state, now));
-    }
-    return Records{};
+    const std::string link = outgoing_link(image, taken);
+    if (link.empty()) return Records{};
+    const kafka::SyncState state = stored_sync_state(image, kSyncFamily, link);
+    return record_sync_state(image, kSyncFamily, link, sync_after_failover(state, now));
 }
 
 bool is_synchronous_under(const kafka::SyncState& state, std::string_view topic) {

@@ -61,4 +61,7 @@ class SyncTable {
     std::set<std::string, std::less<>> split_off_;
 };
 
+// The pair's link that leads away from this cluster. Empty until its mirror has reported it.
+[[nodiscard]] std::string outgoing_link(const Image& image, const std::string& incoming);
+
 }  // namespace sealane::broker

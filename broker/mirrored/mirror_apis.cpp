@@ -66,7 +66,10 @@ std::vector<kafka::AlterMirrorLinkResponse::PromotedPartition> opened_before(
 
 // Waits for the promotion that `response` began; it goes on when nobody waits any more.
 Task<Result<kafka::AlterMirrorLinkResponse>> when_promoted(
-    MirrorServices& mirror, std::string link, kafka::AlterMirrorLinkResponse response
+    MirrorServices& mirror,
+    std::string link,
+    bool takes_over,
+    kafka::AlterMirrorLinkResponse response
 ) {
     const Instant deadline = mirror.broker.world.now() + kPromotionPatience;
     const std::shared_ptr<Promotion> promotion = begin_promotion(mirror, link);
@@ -88,6 +91,16 @@ Task<Result<kafka::AlterMirrorLinkResponse>> when_promoted(
     if (const LinkState* now = mirror.table().find(link)) {
         response.link_state = now->state;
         response.link_epoch = now->epoch;
+        // A transient error would make the caller order the failover again.
+        if (takes_over && kafka::follows_source(now->state))
+            refuse_request(
+                response,
+                Error(
+                    ErrorCode::kPolicyViolation,
+                    "the failover was aborted, by an operator or because the other cluster has "
+                    "taken over; see sealane status"
+                )
+            );
         // Another controller opened them.
         if (response.promoted.empty() && kafka::has_opened(now->state))
             response.promoted = opened_before(*mirror.broker.metadata.image(), *now);
@@ -367,7 +380,7 @@ Task<Reply<kafka::AlterMirrorLinkResponse>> alter_mirror_link(
                        request.operation == kafka::kLinkTruncateCopies;
     if (response.error_code != ErrorCode::kNone || !waits) co_return response;
     co_return Reply<kafka::AlterMirrorLinkResponse>::later([&mirror, request, response] {
-        return when_promoted(mirror, request.link_name, response);
+        return when_promoted(mirror, request.link_name, request.takes_authority, response);
     });
 }
 

@@ -88,6 +88,9 @@ struct StandbyMemory {
     std::int32_t interrupted_epoch = -1;
     bool would_claim = false;   // if the primary fell silent now; it is never stored
     SyncNote out_of_sync = {};  // the last such note that the standby has heard of
+    // While a failover waits for the witness: the reverse link's authority epoch as this cluster
+    // knows it. Otherwise, and in earlier versions, it is -1. It is never stored.
+    std::int32_t reverse_epoch = -1;
     static void fields(auto& io, auto& m) {
         io.field("StandbyId", m.standby_id, Since{0});
         io.field("LeasesGiven", m.leases_given, Since{0});
@@ -95,6 +98,7 @@ struct StandbyMemory {
         io.field("InterruptedEpoch", m.interrupted_epoch, Since{0}, Tagged{0});
         io.field("WouldClaim", m.would_claim, Since{0}, Tagged{54});
         io.field("OutOfSync", m.out_of_sync, Since{0}, Tagged{530});
+        io.field("ReverseEpoch", m.reverse_epoch, Since{0}, Tagged{531});
     }
     friend bool operator==(const StandbyMemory&, const StandbyMemory&) = default;
 };

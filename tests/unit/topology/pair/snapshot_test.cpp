@@ -446,6 +446,53 @@ TEST(RestoredFormerPrimary, HasNoRecordSalvagedThatItsSuccessorHas) {
     }
 }
 
+// Orders a failover that has to wait, because the witness is down.
+Task<void> begin_failover(ThreeSites& sites, std::string name) {
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = name;
+    request.operation = kafka::kLinkPromote;
+    request.takes_authority = true;
+    const Link& link = *sites.topology.find_link(name);
+    EXPECT_FALSE(co_await alter_link(*sites.pool, link, request, sites.world().now() + 3s));
+}
+
+Task<void> expect_one_successor(ThreeSites& sites, Texts ordered, std::string cut_off) {
+    EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "before"));
+    co_await sites.apply("region", &SiteProcess::crash);
+    co_await rebuild_brokers(sites, "korea");
+    co_await sites.sleep(20s);
+    co_await reconnect(sites);
+    if (!cut_off.empty()) sites.cut("korea", "tokyo");
+    for (const std::string& link : ordered) co_await begin_failover(sites, link);
+    if (!cut_off.empty()) sites.cut(cut_off, "region");
+    co_await sites.apply("region", &SiteProcess::start);
+    co_await sites.sleep(25s);
+    sites.heal();
+    if (!cut_off.empty()) sites.cut("korea", "tokyo");
+    co_await sites.sleep(25s);
+    const bool is_korea = co_await has_taken_over(sites, "korea");
+    EXPECT_NE(is_korea, co_await has_taken_over(sites, "tokyo"));
+    const std::string primary = is_korea ? "korea" : "tokyo";
+    EXPECT_TRUE(co_await is_acknowledged(sites, primary, "after"));
+    sites.heal();
+    co_await await_sync_from(sites, primary);
+    co_await reconnect(sites);
+    for (const char* site : {"korea", "tokyo"})
+        EXPECT_EQ(co_await values_at(sites, site, kOrders), (Texts{"before", "after"}));
+}
+
+TEST(RefilledPrimary, AndItsStandbyNeverBothTakeOver) {
+    const std::vector<Texts> orders{{"tokyo->korea"}, {"tokyo->korea", "korea->tokyo"}};
+    for (const Texts& ordered : orders) {
+        for (const std::string cut_off : {"", "korea", "tokyo"}) {
+            SCOPED_TRACE(ordered.back() + ", cut off: " + cut_off);
+            ThreeSites().play([&](ThreeSites& sites) {
+                return expect_one_successor(sites, ordered, cut_off);
+            });
+        }
+    }
+}
+
 TEST(RestoredPair, IsProtectedAgainAlthoughTheWitnessKnowsLaterEpochs) {
     for (const int failbacks : {1, 2}) {
         ThreeSites().play([failbacks](ThreeSites& sites) -> Task<void> {
