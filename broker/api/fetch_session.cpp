@@ -8,6 +8,8 @@ namespace sealane::broker {
 namespace {
 constexpr std::int32_t kNewSession = 0;
 constexpr std::int32_t kNoSession = -1;
+// A large session takes longer over its round. Records are read only after a check of their own.
+constexpr Duration kConsumerVisitEvery = std::chrono::milliseconds(2);
 }  // namespace
 
 FetchSessions::Key FetchSessions::key_of(const FetchTarget& target) {
@@ -102,7 +104,10 @@ void FetchSessions::add_to(FetchPlan& plan, const Entry& entry) {
 void FetchSessions::visit(Session& session, Duration passed, FetchPlan& plan) const {
     const std::size_t all = session.entries.size();
     if (session.line.size() == all) return;
-    const Duration round = session.by_replica ? replica_round_ : consumer_round_;
+    const Duration round =
+        session.by_replica
+            ? replica_round_
+            : std::max(consumer_round_, kConsumerVisitEvery * std::ssize(session.entries));
     const std::size_t due =
         passed >= round
             ? all

@@ -70,6 +70,7 @@ class FetchSessions {
     static constexpr unsigned kQuietAnswers = 3;  // until a partition rests
 
     // While fetches come, all resting partitions of a session are visited within its round.
+    // A consumer's round takes at least 2 ms for each partition.
     FetchSessions(
         std::size_t slots,
         std::uint64_t seed,

@@ -18,6 +18,11 @@ std::int32_t reported_ms(Duration span) {
     return static_cast<std::int32_t>(std::min<std::int64_t>(to_ms(span), INT32_MAX));
 }
 
+bool is_confirmed_to_its_end(const Partition& partition, Instant now) {
+    const StandbyReplica& standby = partition.standby();
+    return standby.confirmed() == partition.log_end() && !standby.lag(now) && !standby.has_shrunk();
+}
+
 }  // namespace
 
 void PairSync::read_image() {
@@ -30,8 +35,8 @@ void PairSync::read_image() {
     state_ = stored_sync_state(*image_, kSyncFamily, link_);
     if (state_.number != number) caught_up_since_ = services_.world.now();
     topics_.clear();
-    for (Image::TopicPtr& topic : SyncTable::of(*image_).topics_of(*image_, link_))
-        topics_.emplace(Uuid(topic->id), std::move(topic));
+    for (const Image::TopicPtr& topic : SyncTable::of(*image_).topics_of(*image_, link_))
+        topics_.emplace(topic->id, Topic{topic, std::vector<Settled>(topic->partitions.size())});
 }
 
 void PairSync::confirm(const kafka::Confirmations& confirmations) {
@@ -43,11 +48,13 @@ void PairSync::confirm(const kafka::Confirmations& confirmations) {
         const auto topic = topics_.find(one.of.topic_id);
         if (topic == topics_.end()) continue;
         const PartitionPtr partition =
-            services_.partitions.find(topic->second->name, one.of.partition);
+            services_.partitions.find(topic->second.state->name, one.of.partition);
         // Partitions follow an image before it is published.
         if (partition == nullptr || partition->topic_id() != one.of.topic_id ||
             partition->standby().policy().first_number != state_.first_number)
             continue;
+        const auto index = static_cast<std::size_t>(one.of.partition.value);
+        if (index < topic->second.settled.size()) topic->second.settled[index].unlink();
         const auto took = partition->confirm(one.end, one.last_epoch, confirmations.is_repeat);
         if (!took || partition->standby().policy().mode != StandbyPolicy::Mode::kWaits) continue;
         if (latencies_.size() == kKeptLatencies) latencies_.pop_front();
@@ -82,9 +89,15 @@ kafka::SyncReport PairSync::report(bool is_primary, bool lists_partitions) {
     kafka::SyncReport report;
     report.state = state_;
     bool keeps_up = is_primary;  // the time before a takeover says nothing about the new standby
-    for (const auto& [id, topic] : topics_) {
+    const Instant now = services_.world.now();
+    for (auto& [id, known] : topics_) {
+        auto& [topic, settled] = known;
         for (std::size_t i = 0; is_primary && i < topic->partitions.size(); ++i) {
             ++report.partitions;
+            if (settled[i].is_linked()) {
+                ++report.led;
+                continue;
+            }
             // Only the leader of this image is sure to have all that its predecessors committed.
             const PartitionState& state = topic->partitions[i];
             if (state.leader != services_.config.node_id) continue;
@@ -94,9 +107,10 @@ kafka::SyncReport PairSync::report(bool is_primary, bool lists_partitions) {
                 partition->leader_epoch() != state.leader_epoch)
                 continue;
             keeps_up = add_partition(report, *partition, lists_partitions) && keeps_up;
+            if (state_.is_in_sync() && is_confirmed_to_its_end(*partition, now))
+                partition->next_change().add(settled[i]);
         }
     }
-    const Instant now = services_.world.now();
     if (!keeps_up || now - reported_ > kLongestReportGap) caught_up_since_ = now;
     reported_ = now;
     report.caught_up_ms = reported_ms(now - caught_up_since_);

@@ -4,6 +4,7 @@
 
 #include "broker/api/services.hpp"
 #include "broker/failover/sync_table.hpp"
+#include "broker/replication/change_watchers.hpp"
 #include "common/kafka/messages/pair.hpp"
 
 #include <deque>
@@ -34,6 +35,15 @@ class PairSync {
         Instant at;
         Duration took;
     };
+    // While it is linked to its partition, this broker leads that partition and the standby has
+    // confirmed all of it, so a report need not look at it.
+    struct Settled final : ChangeWatcher {
+        void on_change() override {}
+    };
+    struct Topic {
+        Image::TopicPtr state;
+        std::vector<Settled> settled;  // by partition
+    };
     void read_image();
     [[nodiscard]] kafka::SyncReport report(bool is_primary, bool lists_partitions);
     void add_role(kafka::SyncReport& report, bool is_primary, const std::string& link) const;
@@ -45,8 +55,8 @@ class PairSync {
     const PairConfig& config_;
     MetadataStore::ImagePtr image_;  // that the next three were read from
     kafka::SyncState state_;
-    std::string link_;                        // the outgoing one, once it has a state
-    std::map<Uuid, Image::TopicPtr> topics_;  // that the standby confirms
+    std::string link_;              // the outgoing one, once it has a state
+    std::map<Uuid, Topic> topics_;  // that the standby confirms
     Instant caught_up_since_;
     Instant reported_;
     std::deque<Latency> latencies_;

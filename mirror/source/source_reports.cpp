@@ -24,6 +24,8 @@ constexpr int kConfigsEvery = 5;  // rounds of topics
 // The end of a partition that is read was told so long ago at most: a quiet leader answers each
 // second.
 constexpr Duration kEndsHold = 2s;
+// It bounds the cost of many idle partitions. The records of busy ones bring their ends along.
+constexpr Duration kReportEndEvery = 1ms;
 
 std::optional<config::PairKey> pair_group(
     const client::MetadataCache& source, const std::string& listed_name
@@ -103,9 +105,15 @@ Task<void> SourceSession::topic_loop() {
 
 Task<void> SourceSession::ends_loop() {
     // Often enough that the other half never takes a lag for unknown only because nobody asked.
-    const Duration pace =
-        std::min(context_.config.topic_interval, context_.config.stalled_after / 3);
-    while (co_await tasks_.sleep(pace)) tell_ends();
+    const Duration longest = context_.config.stalled_after / 3;
+    Duration pace = context_.config.topic_interval;
+    while (co_await tasks_.sleep(std::min(pace, longest))) {
+        tell_ends();
+        Duration for_all{0};
+        for (const auto& [topic, partitions] : told_topics_)
+            for_all += kReportEndEvery * partitions;
+        pace = std::max(context_.config.topic_interval, for_all);
+    }
 }
 
 // Of new topics, or of all. What cannot be read now stays as it was known.

@@ -49,7 +49,7 @@ folders:
   broker/failover: {allow: [broker/errors, common/base, common/config, common/kafka, common/failover, common/link, common/runtime, broker/log, broker/metadata, broker/replication, broker/api, broker/peers, broker/coordinator, broker/transactions], external: [boost]}
   broker/mirrored: {allow: [broker/errors, broker/failover, common/base, common/config, common/kafka, common/failover, common/link, common/runtime, broker/log, broker/metadata, broker/replication, broker/api, broker/peers, broker/coordinator, broker/transactions], external: [boost]}
   # A pair listener stands in front of the ordinary handlers, and takes its cluster's role from the links.
-  broker/pair: {allow: [common/base, common/config, common/identity, common/kafka, common/failover, common/link, common/runtime, broker/api, broker/config, broker/coordinator, broker/metadata, broker/failover, broker/mirrored, broker/peers, broker/transactions], external: [boost]}
+  broker/pair: {allow: [common/base, common/config, common/identity, common/kafka, common/failover, common/link, common/runtime, broker/api, broker/config, broker/coordinator, broker/metadata, broker/replication, broker/failover, broker/mirrored, broker/peers, broker/transactions], external: [boost]}
   broker/metadata: {allow: [broker/errors, broker/config, common/base, common/config, common/identity, common/kafka, common/placement, broker/quotas, common/runtime, broker/log, broker/quorum], external: [boost]}
   broker/errors: {core: true, allow: [common/base, common/kafka]}
   # Meters of what clients use up.
@@ -78,7 +78,7 @@ folders:
   mirror/app: {allow: [common, mirror], external: [boost, gflags, posix]}
   topology/model: {allow: [common/base, common/config, common/identity]}
   topology/rules: {core: true, allow: [common/base, topology/model]}
-  topology/plan: {allow: [common/base, common/config, topology/base, topology/model, topology/rules]}
+  topology/plan: {allow: [common/base, common/config, common/identity, topology/base, topology/model, topology/rules]}
   topology/base: {allow: [common/base, common/runtime], external: [spdlog, posix, codecs]}
   # Operations. They return typed results, so that commands, drills, the console and the simulation share them.
   topology/cluster: {allow: [common, topology/base], external: [boost]}

@@ -28,6 +28,9 @@ constexpr Duration kStatePatience = 4s;
 constexpr Duration kLinkPatience = 10s;
 // Thousands of links are looked at in turn: so much time for each.
 constexpr Duration kLinkShare = 5ms;
+constexpr Duration kPartitionShare = 1ms;
+constexpr Duration kSlowestScan = 10s;
+constexpr Duration kEventfulFor = 30s;
 // A page that hears nothing for longer knows that nobody is there.
 constexpr Duration kBeat = 2s;
 constexpr Duration kGather = 100ms;
@@ -196,8 +199,34 @@ Task<void> ConsoleState::rest(Instant begun, Duration least) {
     }
 }
 
+void ConsoleState::note_event() {
+    eventful_until_ = context_.world.now() + kEventfulFor;
+    woken_.notify_all();
+}
+
+Instant ConsoleState::next_scan(Instant begun) const {
+    if (context_.world.now() < eventful_until_) return begun;
+    return begun +
+           std::min(kSlowestScan, kPartitionShare * static_cast<std::int64_t>(most_partitions_));
+}
+
+Task<void> ConsoleState::rest_after_scan(Instant begun, Duration least) {
+    co_await rest(begun, least);
+    while (!tasks_.stopping() && context_.world.now() < next_scan(begun))
+        (void)co_await woken_.wait_until(next_scan(begun));
+}
+
+Task<bool> ConsoleState::has_same_brokers(std::string name, std::vector<BrokerId>& known) {
+    co_await pool_.call({name}, context_.world.now() + kClusterPatience);
+    const auto client = pool_.get(name);
+    if (!client || pool_.silent(name) != nullptr) co_return false;
+    const auto before = std::exchange(known, (*client)->metadata().broker_ids());
+    co_return before.empty() || before == known;
+}
+
 Task<void> ConsoleState::watch_cluster(const Cluster& cluster) {
     const std::string& name = cluster.name.value;
+    std::vector<BrokerId> brokers;
     while (!tasks_.stopping()) {
         const Instant begun = context_.world.now();
         SeenCluster seen;
@@ -207,6 +236,14 @@ Task<void> ConsoleState::watch_cluster(const Cluster& cluster) {
         const SeenCluster& kept = clusters_[name] = std::move(seen);
         put("clusters", cluster_row(cluster, &kept, commands_));
         co_await rest(begun);
+        while (!tasks_.stopping() && context_.world.now() < next_scan(begun)) {
+            const Instant asked = context_.world.now();
+            if (co_await has_same_brokers(name, brokers)) {
+                co_await rest(asked);
+            } else {
+                note_event();
+            }
+        }
     }
 }
 
@@ -217,6 +254,7 @@ Task<void> ConsoleState::look_at(std::string name, SeenCluster& seen) {
     const Error* silent = pool_.silent(name);
     if (!client || silent != nullptr) {
         seen.trouble = (silent != nullptr ? *silent : client.error()).to_string();
+        note_event();
         co_return;
     }
     seen.answers = true;
@@ -228,6 +266,7 @@ Task<void> ConsoleState::look_at(std::string name, SeenCluster& seen) {
         co_return;
     }
     state->declared = declared_brokers(topology_, name);
+    most_partitions_ = std::max(most_partitions_, state->partitions.size());
     seen.health = judge_health(*state);
     seen.state = *std::move(state);
 }
@@ -238,6 +277,7 @@ Task<void> ConsoleState::watch_mirror(std::string domain) {
         auto page = co_await ask_mirror(context_.world, mirrors_[domain], begun + kClusterPatience);
         // One of the demo that was started again may be elsewhere.
         if (!page) {
+            note_event();
             const MirrorAddresses now = mirror_addresses(topology_, context_.home);
             if (const auto found = now.find(domain); found != now.end())
                 mirrors_[domain] = found->second;
@@ -283,7 +323,7 @@ Task<void> ConsoleState::watch_link(const Link& link) {
         history.add(context_.world.wall(), records, status.lag_ms);
         const LinkStatus& kept = links_[name] = std::move(status);
         put("links", link_row(link, &kept, silent_ends(kept), history.lag_ms(), commands_));
-        co_await rest(begun, share);
+        co_await rest_after_scan(begun, share);
     }
 }
 

@@ -55,8 +55,18 @@ class ConsoleState {
     [[nodiscard]] runtime::TaskGroup& tasks() { return tasks_; }
     // Until it is time to look again; `least` where looking costs more.
     [[nodiscard]] runtime::Task<void> rest(Instant begun, Duration least = {});
+    // The same after a look at every partition. With thousands of them it waits longer, unless
+    // note_event() was called recently.
+    [[nodiscard]] runtime::Task<void> rest_after_scan(Instant begun, Duration least);
+    // A cluster, broker or mirror has come or gone, or the primary has changed.
+    void note_event();
 
  private:
+    [[nodiscard]] Instant next_scan(Instant begun) const;
+    // Whether the cluster responds, with the brokers that it had.
+    [[nodiscard]] runtime::Task<bool> has_same_brokers(
+        std::string name, std::vector<BrokerId>& known
+    );
     [[nodiscard]] runtime::Task<void> watch_cluster(const Cluster& cluster);
     [[nodiscard]] runtime::Task<void> look_at(std::string name, SeenCluster& seen);
     [[nodiscard]] runtime::Task<void> watch_mirror(std::string domain);
@@ -79,8 +89,10 @@ class ConsoleState {
     std::map<std::string, LagHistory> histories_;
     ConsoleBoard board_;
     Instant watched_at_;
-    runtime::Event changed_;  // the board, or what can_judge() looks at
-    runtime::Event woken_;    // somebody begins to watch
+    Instant eventful_until_;
+    std::size_t most_partitions_ = 0;  // that one cluster has had
+    runtime::Event changed_;           // the board, or what can_judge() looks at
+    runtime::Event woken_;             // somebody begins to watch
     runtime::TaskGroup tasks_;
 };
 

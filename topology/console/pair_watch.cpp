@@ -41,7 +41,7 @@ Task<void> PairWatch::watch_listeners(const Pair& pair) {
         const Instant begun = world.now();
         PairStatus status = co_await pair_status(state_.pool(), pair, begun + kListenersTimeout);
         statuses_[pair.name.value] = std::move(status);
-        co_await state_.rest(begun, kListenersEvery);
+        co_await state_.rest_after_scan(begun, kListenersEvery);
     }
 }
 
@@ -56,6 +56,7 @@ Task<void> PairWatch::find_primary(const ShownPair& pair, SeenPair& seen) {
     const auto before = std::exchange(seen.primary, std::nullopt);
     if (primary) seen.primary = *primary == pair.clusters[0] ? 0 : 1;
     if (seen.primary != before) seen.has_rejoined = false;
+    if (before && seen.primary != before) state_.note_event();
 }
 
 Task<void> PairWatch::watch(const ShownPair& pair) {
