@@ -144,6 +144,16 @@ failover::Event fence_event(const kafka::AlterMirrorLinkRequest& request, std::s
     return {request.planned ? kHandOver : kReplaced, epoch};
 }
 
+Fence requested_fence(const kafka::AlterMirrorLinkRequest& request) {
+    Fence fence;
+    fence.link = request.link_name;
+    fence.authority_epoch = request.authority_epoch;
+    fence.writer_cluster_id = request.writer_cluster_id;
+    fence.planned = request.planned;
+    fence.ends = request.ends;
+    return fence;
+}
+
 // The rejoin needs to know which of the records that only this cluster has were acknowledged.
 void remember_sync_state(const Image& image, Fence& fence) {
     const kafka::SyncState state = stored_sync_state(image, kSyncFamily, fence.link);
@@ -155,12 +165,13 @@ void remember_sync_state(const Image& image, Fence& fence) {
                                         state.phase() == kafka::SyncPhase::kAlone);
 }
 
+bool has_pair_log(const std::vector<kafka::MirrorLinkTopic>& topics) {
+    return std::ranges::any_of(topics, config::is_pair_log, &kafka::MirrorLinkTopic::source_topic);
+}
+
 // Both links of a pair fence an abandoned primary, and its rejoin may use either fence.
 bool is_of_same_pair(const Fence& one, const Fence& other) {
-    return one.writer_cluster_id == other.writer_cluster_id &&
-           std::ranges::any_of(
-               one.topics, config::is_pair_log, &kafka::MirrorLinkTopic::source_topic
-           );
+    return one.writer_cluster_id == other.writer_cluster_id && has_pair_log(one.topics);
 }
 
 // A failover lifts this cluster's fences when it finishes. One that began before the other cluster
@@ -181,6 +192,20 @@ std::vector<kafka::MirrorLinkTopic> existing_topics(const Image& image, const Fe
         return image.topic(topic.source_topic_id) == nullptr;
     });
     return topics;
+}
+
+// A rebuilt cluster has none of its pair's logs, or only copies of them. Whatever its ordinary
+// listeners have acknowledged in topics of its own, no standby has confirmed.
+void remember_own_topics(const Image& image, Fence& fence) {
+    if (fence.planned || !has_pair_log(fence.topics)) return;
+    const LinkTable links = LinkTable::of(image);
+    std::vector<kafka::MirrorLinkTopic> own = existing_topics(image, fence);
+    std::erase_if(own, [&links](const kafka::MirrorLinkTopic& topic) {
+        return links.owner_of(topic.source_topic) != nullptr;
+    });
+    if (own.empty() || has_pair_log(own)) return;
+    fence.was_alone = true;
+    if (fence.synchronous.include.empty()) fence.synchronous.include = {"*"};
 }
 
 }  // namespace
@@ -316,12 +341,7 @@ LinkDecision decide_fence(
     LinkDecision decision;
     decision.answer.link_state = kafka::kLinkFenced;
     decision.answer.link_epoch = request.authority_epoch;
-    Fence fence;
-    fence.link = request.link_name;
-    fence.authority_epoch = request.authority_epoch;
-    fence.writer_cluster_id = request.writer_cluster_id;
-    fence.planned = request.planned;
-    fence.ends = request.ends;
+    Fence fence = requested_fence(request);
     if (!comes_back) fence.topics = request.topics;
     if (comes_back && known != table.fences().end()) fence.ends = known->second.ends;
     bool takes_scope = !comes_back && !request.scope.empty();
@@ -350,6 +370,7 @@ LinkDecision decide_fence(
     }
     if (takes_scope) {
         fence_scope(image, request.scope, fence);
+        if (known == table.fences().end()) remember_own_topics(image, fence);
         std::ranges::move(
             end_restores_in(image, request.scope), std::back_inserter(decision.records)
         );

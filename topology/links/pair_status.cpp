@@ -434,10 +434,15 @@ Task<void> check_rejoin(
     ClusterPool& pool, const Pair& pair, PairFacts& facts, PairStatus& status, Instant deadline
 ) {
     status.rejoin = rejoin_phase(*status.link, facts);
-    if (!facts.awaits_rejoin) co_return;
     const Link& inward = *pool.topology().find_link(pair.links.at(1 - facts.primary).value);
-    if (facts.at_primary)
-        co_await add_old_primarys_state(pool, inward, facts.at_primary->takeover, deadline);
+    if (facts.at_primary) {
+        kafka::Takeover& taken = facts.at_primary->takeover;
+        // A rebuilt cluster follows without a rejoin.
+        const bool is_uncompared = taken.began_ms >= 0 && taken.compared_ms < 0;
+        if (facts.awaits_rejoin || (is_uncompared && facts.standby_responds))
+            co_await add_old_primarys_state(pool, inward, taken, deadline);
+    }
+    if (!facts.awaits_rejoin) co_return;
     const bool is_automatic = co_await took_over_by_itself(pool, pair, facts, deadline);
     status.problems.push_back(rejoin_problem(status, facts, inward, is_automatic));
 }

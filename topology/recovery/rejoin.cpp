@@ -451,7 +451,7 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
             old + " has committed is saved whole, so it may add more.\n";
     if (plan.missing_records > 0)
         text += "WARNING: the failover lost " + count_text(*plan.missing_records) +
-                " committed records of the synchronous pair, whatever it reported. They are among "
+                " committed records of the pair, whatever it reported. They are among "
                 "those that are saved.\n";
     if (plan.was_alone)
         text += old +
