@@ -306,6 +306,27 @@ def test_a_drill_is_not_aborted_while_its_process_runs(reader):
 
 
 @pytest.mark.usefixtures("topology")
+def test_an_abort_says_that_writes_wait_for_a_dead_mirror(reader):
+    refused(reader, "sealane drill run --failover --pair=main --yes --baseline=1s --report=report --lose=false", "exit code 1")
+    for name, pid in reader.hosts.processes().items():
+        if name.endswith("mirror"):
+            os.kill(pid, signal.SIGKILL)
+    code, output = reader.terminal.type("sealane drill abort main")
+    assert code == 3, output
+    assert "they may wait" in output
+
+
+@pytest.mark.usefixtures("topology")
+def test_an_abort_finishes_the_switchover_of_a_killed_drill(reader):
+    drill = "sealane drill run main --switchover --yes --baseline=1s --report=report"
+    reader.write("kill-drill", f"exec 3< <(exec {drill} 2>&1); grep -q promoted <&3 && kill -9 $!; wait $! || true\n")
+    reader.do("bash kill-drill")
+    assert "east follows it" in reader.do("sealane drill abort main")
+    reader.expect("sealane events drill", "... drill.switchover aborted ... east follows it ...")
+    reader.until("sealane pair status", r"main +west +east .* in sync")
+
+
+@pytest.mark.usefixtures("topology")
 def test_a_drill_takes_no_credit_for_a_switchover(reader):
     drill = "sealane drill run --failover --pair=main --yes --baseline=1s --report=report"
     refused(reader, f"{drill} --lose='PASSWORD=private false'", "exit code 1")

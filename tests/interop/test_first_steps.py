@@ -51,6 +51,11 @@ def expect_refusal(reader, command, words):
     assert words in output
 
 
+def test_init_refuses_an_empty_list_of_topics(reader):
+    expect_refusal(reader, "sealane topology init pair east=a west=b --topics=", "--topics is empty")
+    assert not (reader.work / "topology.yaml").exists()
+
+
 def test_no_certificate_check_passes_without_looking(reader):
     reader.do("sealane topology init cluster one=a && export SEALANE_TOPOLOGY=topology.yaml")
     expiry, init = "sealane domain expiry --within=14d --exit-code", make_root(reader, "-days 3")

@@ -78,7 +78,9 @@ Task<Result<DrillResult>> begin_or_go_on(const Order& order) {
     co_return fail(
         ErrorCode::kInvalidRequest,
         "a " + std::string(name_of(open->plan.move)) + " drill of link " + order.plan.link +
-            " has not ended: rerun it, or abort it: " + abort_command(order)
+            " has not ended: rerun it " +
+            (open->plan.scope == DrillScope::kProbes ? "with" : "without") +
+            " --probes-only, or abort it: " + abort_command(order)
     );
 }
 

@@ -54,12 +54,12 @@ Task<std::string> failed_abort_advice(ClusterPool& pool, const Link& link) {
 }
 
 // An abort cannot stop the fault that a live run causes, so the operator ends a local run first.
-Task<Result<std::string>> abort_stopped_drill(
+Task<Result<AbortedDrill>> abort_stopped_drill(
     ClusterPool& pool, const Link& link, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(link.to.value));
     SEALANE_CO_TRY(const auto open, co_await find_open_drill(*standby, link.name.value, deadline));
-    if (!open) co_return "no drill of link " + link.name.value + " is in progress";
+    if (!open) co_return AbortedDrill{"no drill of link " + link.name.value + " is in progress"};
     if (runs_on_this_host(*open))
         co_return fail(
             ErrorCode::kInvalidRequest,
@@ -83,8 +83,8 @@ Task<ExitCode> abort(CommandContext context) {
     if (!ended) advice = co_await failed_abort_advice(pool, **link);
     co_await pool.stop();
     if (ended) {
-        print(*ended + "\n");
-        co_return ExitCode::kOk;
+        print(ended->text + "\n");
+        co_return ended->writes_wait ? ExitCode::kObjectiveMissed : ExitCode::kOk;
     }
     const ExitCode failed = refused(ended.error());
     if (!advice.empty()) note(advice);

@@ -100,7 +100,13 @@ Task<Result<Starter>> read_starter(CommandContext context) {
         site->mirror_host = mirror.second;
     }
     if (invocation.has("pair")) starter.pair = invocation.text("pair");
-    if (invocation.has("topics")) starter.topics = invocation.list("topics");
+    if (invocation.has("topics")) {
+        starter.topics = invocation.list("topics");
+        if (std::ranges::all_of(starter.topics, [](const auto& name) { return name.empty(); }))
+            co_return fail(
+                ErrorCode::kBadConfig, "--topics is empty: name topics or patterns, or leave it out"
+            );
+    }
     starter.kafka_has_tls = !invocation.enabled("plaintext-kafka");
     co_return starter;
 }

@@ -88,6 +88,7 @@ Task<Status> DrillNotes::check_not_dismissed(Duration timeout) {
 
 Task<Status> DrillNotes::withdraw() {
     if (!others_state_ || last_state_ == others_state_) co_return Status{};
+    last_state_ = others_state_;
     std::vector<DrillJournal::Entry> restored{{state_.plan.probes.topic, others_state_}};
     co_return co_await journal_.write(std::move(restored), world_.now() + kNotesPatience);
 }

@@ -158,12 +158,23 @@ class DrillSession {
             std::exchange(hooks_.interrupted, [this] { return is_dismissed() || is_signalled_(); });
         runtime::TaskGroup watch(world_);
         watch.spawn([this, &watch]() -> Task<void> {
-            while (co_await watch.sleep(kLookForAbortEvery))
+            while (!is_dismissed() && co_await watch.sleep(kLookForAbortEvery))
                 (void)co_await notes_.check_not_dismissed(kLastLookForAbort);
+            if (is_dismissed()) co_await cut_waits_short();
         });
         const Status ended = co_await phases();
         co_await watch.stop_and_join();
         co_return ended;
+    }
+
+    // The run may be waiting for a probe topic that no longer exists. An order that it has given
+    // runs to its end.
+    Task<void> cut_waits_short() {
+        hooks_.tell("the drill " + notes_.dismissal() + " by another command; stopping");
+        co_await background_.join();
+        (void)co_await notes_.check_not_dismissed(kLastLookForAbort);
+        (void)co_await notes_.withdraw();
+        if (!switchover_ && !failover_) co_await pool_.stop();
     }
 
     Task<Status> withdraw() {
@@ -210,7 +221,8 @@ class DrillSession {
     }
 
     Task<Status> check_primary_unchanged() {
-        const bool is_due = result_.phase == DrillPhase::kFault || is_begun_;
+        const bool is_due =
+            result_.phase == DrillPhase::kFault || result_.phase > DrillPhase::kGoOn || is_begun_;
         if (result_.plan.scope == DrillScope::kProbes || !is_due) co_return Status{};
         SEALANE_CO_TRY(
             const LinkStatus state, co_await link_state(pool_, link_, world_.now() + kSetupLimit)

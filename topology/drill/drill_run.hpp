@@ -21,7 +21,8 @@ struct DrillHooks {
     PairLogin login;  // of the probes
 };
 
-// `state`: a new one has a plan only. Both clusters are reached as their operator.
+// `state`: a new one has a plan only. Both clusters are reached as their operator. A run that
+// another command dismisses may stop `pool`.
 [[nodiscard]] runtime::Task<Result<DrillResult>> run_drill(
     ClusterPool& pool, const Link& link, DrillResult state, DrillHooks hooks
 );
@@ -45,12 +46,18 @@ inline constexpr ErrorCode kDrillWasDismissed = ErrorCode::kFencedInstanceId;
     client::ClusterClient& standby, std::string link, Instant deadline
 );
 
-// Gives up the link's open drill: aborts a switchover whose target has not opened, and closes the
-// drill. A run that is still alive can order nothing afterwards. Returns a sentence that names the
-// primary.
-[[nodiscard]] runtime::Task<Result<std::string>> abort_drill(
+struct AbortedDrill {
+    std::string text;          // it names the primary
+    bool writes_wait = false;  // at the standby that has taken over
+};
+// Gives up the link's open drill: aborts a switchover whose target has not opened, finishes any
+// other, and closes the drill. A run that is still alive can order nothing afterwards.
+[[nodiscard]] runtime::Task<Result<AbortedDrill>> abort_drill(
     ClusterPool& pool, const Link& link, std::string drill, Instant deadline
 );
+
+// A drill that resumes after the primary was lost had no records in flight that it could count.
+[[nodiscard]] bool has_missed_the_fault(const DrillResult& result);
 
 // Objectives that the findings missed, in words; empty: all met, nothing lost or out of order.
 [[nodiscard]] std::vector<std::string> missed_objectives(const DrillResult& result);

@@ -3,9 +3,7 @@
 #include <algorithm>
 
 namespace sealane::topology {
-namespace {
 
-// A drill that resumes after the primary was lost had no records in flight that it could count.
 bool has_missed_the_fault(const DrillResult& result) {
     const std::optional<Instant>& detected = result.log.times.detected;
     if (result.runs == 1 || result.plan.scope == DrillScope::kProbes || !detected) return false;
@@ -13,8 +11,6 @@ bool has_missed_the_fault(const DrillResult& result) {
         return probe.sent < *detected && *detected - probe.sent < result.plan.detection.silence;
     });
 }
-
-}  // namespace
 
 std::vector<std::string> missed_objectives(const DrillResult& result) {
     std::vector<std::string> missed;

@@ -2,10 +2,12 @@
 
 #include "common/client/admin.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/pair.hpp"
 #include "topology/drill/drill_notes.hpp"
 #include "topology/drill/drill_run.hpp"
 #include "topology/drill/stored_probes.hpp"
 #include "topology/links/link_fence.hpp"
+#include "topology/links/pair_status.hpp"
 #include "topology/recovery/switchover.hpp"
 
 namespace sealane::topology {
@@ -13,6 +15,10 @@ namespace sealane::topology {
 using runtime::Task;
 
 namespace {
+
+constexpr Duration kLongestWaitForWrites = 10s;
+constexpr Duration kStatusTimeout = 3s;
+constexpr Duration kReadStatusEvery = 500ms;
 
 bool is_open_drill_of(const std::string& link, const DrillResult& state) {
     return state.plan.link == link && state.phase != DrillPhase::kEnded &&
@@ -129,8 +135,81 @@ Task<Result<LinkStatus>> end_drill_switchover(
     co_return state;
 }
 
+// Synchronous writes at the new primary wait for the switchover's rejoin.
+Task<void> finish_drill_switchover(ClusterPool& pool, const Link& link, Instant deadline) {
+    const auto plan = co_await plan_switchover(pool, link, deadline);
+    if (plan && plan->has_begun)
+        (void)co_await run_switchover(pool, *plan, (deadline - pool.world().now()) / 3);
+}
+
+Task<bool> continues_alone(client::ClusterClient& primary, const Link& link, Instant deadline) {
+    const auto pair = co_await primary.send_any(kafka::DescribePairRequest{link.pair}, deadline);
+    co_return pair && pair->error_code == ErrorCode::kNone &&
+        pair->sync.state.phase() == kafka::SyncPhase::kAlone;
+}
+
+// A synchronous pair acknowledges writes only if its link works, or if its primary is alone.
+Task<AbortedDrill> with_write_check(
+    ClusterPool& pool, const Link& link, std::string text, Instant deadline
+) {
+    const Pair* const pair = pool.topology().find_pair(link.pair);
+    if (pair == nullptr || link.synchronous.include.empty()) co_return AbortedDrill{text};
+    runtime::World& world = pool.world();
+    const Instant limit =
+        world.now() + std::min<Duration>(kLongestWaitForWrites, (deadline - world.now()) / 3);
+    for (;;) {
+        const PairStatus now = co_await pair_status(pool, *pair, world.now() + kStatusTimeout);
+        const bool replicates = now.link && (now.link->verdict == LinkHealth::kOk ||
+                                             now.link->verdict == LinkHealth::kLagging);
+        if (now.sync.state == SyncHealth::kAlone ||
+            (now.sync.state == SyncHealth::kInSync && replicates))
+            co_return AbortedDrill{text};
+        if (world.now() >= limit) break;
+        co_await world.sleep(kReadStatusEvery);
+    }
+    co_return AbortedDrill{
+        text + ", but the standby is not seen to confirm writes, so they may wait; see: " +
+            SuggestedCommand{"pair status"}.text(),
+        true
+    };
+}
+
+Task<Result<AbortedDrill>> settle_takeover(
+    ClusterPool& pool,
+    const Link& link,
+    const DrillResult& drill,
+    bool source_answers,
+    Instant deadline
+) {
+    const std::string& from = link.from.value;
+    const std::string& to = link.to.value;
+    const bool is_switchover = drill.may_order_move() && drill.plan.move == DrillMove::kSwitchover;
+    if (is_switchover && source_answers) co_await finish_drill_switchover(pool, link, deadline);
+    SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
+    if (!state.writes_at_target())
+        co_return AbortedDrill{
+            to + " has not finished taking over; see: " + SuggestedCommand{"status"}.text(), true
+        };
+    const std::string moved = "clients write to " + to + ", which had taken over; ";
+    if (source_answers && (co_await follows_target(pool, link, state, deadline)).value_or(false)) {
+        // The new primary goes first, or the reverse link would replicate the topic again.
+        co_await remove_probes(**pool.get(to), **pool.get(from), drill.plan.probes.topic, deadline);
+        co_return co_await with_write_check(pool, link, moved + from + " follows it", deadline);
+    }
+    const std::string rejoin =
+        "to let " + from + " follow: " + link_command("rejoin", link.name.value);
+    if (link.synchronous.include.empty() ||
+        co_await continues_alone(**pool.get(to), link, deadline))
+        co_return AbortedDrill{moved + rejoin};
+    co_return AbortedDrill{
+        to + " has taken over, but its synchronous writes wait for " + from + " (see " +
+            SuggestedCommand{"pair status"}.text() + "); " + rejoin,
+        true
+    };
+}
+
 // Aborts what can be aborted, and says which cluster is the primary.
-runtime::Task<Result<std::string>> settle_link(
+Task<Result<AbortedDrill>> settle_link(
     ClusterPool& pool, const Link& link, const DrillResult& drill, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
@@ -143,29 +222,23 @@ runtime::Task<Result<std::string>> settle_link(
     );
     const bool is_open =
         state.state == LinkState::kPromoted || state.state == LinkState::kPromoting;
-    if (is_open && state.is_taken()) {
-        const std::string moved = "clients write to " + link.to.value + ", which had taken over; ";
-        SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
-        Result<bool> follows = false;
-        if (source_answers) follows = co_await follows_target(pool, link, state, deadline);
-        if (!follows.value_or(false))
-            co_return moved + "to let " + link.from.value +
-                " follow: " + link_command("rejoin", link.name.value);
-        // The new primary goes first, or the reverse link would replicate the topic again.
-        co_await remove_probes(*target, *source, drill.plan.probes.topic, deadline);
-        co_return moved + link.from.value + " follows it";
-    }
-    if (drill.plan.scope == DrillScope::kProbes) co_return stays;
-    const bool may_be_down =
-        drill.plan.move == DrillMove::kFailover && drill.phase >= DrillPhase::kFault;
-    co_return stays + (may_be_down ? "; start it again if the drill has stopped it. The abort does "
-                                     "not end a --lose command that still runs"
-                                   : "");
+    if (is_open && state.is_taken() && state.taken_back_by.empty())
+        co_return co_await settle_takeover(pool, link, drill, source_answers, deadline);
+    const bool may_be_down = drill.plan.scope == DrillScope::kEverything &&
+                             drill.plan.move == DrillMove::kFailover &&
+                             drill.phase >= DrillPhase::kFault;
+    AbortedDrill end{stays};
+    if (source_answers) end = co_await with_write_check(pool, link, stays, deadline);
+    if (may_be_down)
+        end.text +=
+            "; start it again if the drill has stopped it. The abort does not end a --lose "
+            "command that still runs";
+    co_return end;
 }
 
 }  // namespace
 
-Task<Result<std::string>> abort_drill(
+Task<Result<AbortedDrill>> abort_drill(
     ClusterPool& pool, const Link& link, std::string drill, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const primary, pool.get(link.from.value));
@@ -175,26 +248,27 @@ Task<Result<std::string>> abort_drill(
     co_await journal.stop();
     SEALANE_CO_CHECK(state);
     SEALANE_CO_TRY(const auto risk, co_await void_drill_orders(pool, link, *state, deadline));
-    SEALANE_CO_TRY(const auto end, co_await settle_link(pool, link, *state, deadline));
+    SEALANE_CO_TRY(AbortedDrill end, co_await settle_link(pool, link, *state, deadline));
     co_await remove_probes(*primary, *standby, drill, deadline);
     state->phase = DrillPhase::kAborted;
-    state->events.push_back({pool.world().now(), end + risk});
+    state->events.push_back({pool.world().now(), end.text + risk});
     DrillNotes notes(*standby, *state);
     const Status closed = co_await notes.close(*primary, "");
     co_await notes.stop();
     SEALANE_CO_CHECK(closed);
-    const std::string text = drill + " is aborted: " + end + risk;
+    end.text = drill + " is aborted: " + end.text + risk;
     client::Admin admin(*standby);
     const auto topic = co_await admin.describe_topic(drill, deadline);
-    if (!topic && topic.error().code() == ErrorCode::kUnknownTopicOrPartition) co_return text;
-    co_return text + "\nIts probe topic " + (topic ? "remains" : "may remain") +
-        ". When both clusters work, run: " +
-        SuggestedCommand{
-            "topic delete",
-            {drill},
-            {link.pair.empty() ? CommandFlags::value_type{"cluster", link.to.value}
-                               : CommandFlags::value_type{"pair", link.pair}}
-        }.text();
+    if (!topic && topic.error().code() == ErrorCode::kUnknownTopicOrPartition) co_return end;
+    end.text += std::string("\nIts probe topic ") + (topic ? "remains" : "may remain") +
+                ". When both clusters work, run: " +
+                SuggestedCommand{
+                    "topic delete",
+                    {drill},
+                    {link.pair.empty() ? CommandFlags::value_type{"cluster", link.to.value}
+                                       : CommandFlags::value_type{"pair", link.pair}}
+                }.text();
+    co_return end;
 }
 
 }  // namespace sealane::topology

@@ -329,7 +329,7 @@ std::string report_text(const DrillResult& result) {
         f.lost.size(),
         f.duplicates,
         f.reordered,
-        ms(f.rpo),
+        has_missed_the_fault(result) ? "unknown" : ms(f.rpo),
         ms(f.rto_write),
         ms(f.rto_read),
         ms(f.detect),
@@ -340,6 +340,8 @@ std::string report_text(const DrillResult& result) {
         ms(f.mirror_latency(0.99))
     );
     if (!result.plan.pair.empty()) text += "clients  " + clients_text(result.plan) + "\n";
+    if (result.runs > 1)
+        text += "resumed  the RTO can include time in which the drill was not running\n";
     for (const std::string& what : missed) text += "MISSED   " + what + "\n";
     if (missed.empty()) text += "verdict  objectives met\n";
     return text;

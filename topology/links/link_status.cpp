@@ -340,7 +340,7 @@ Task<std::string> failback_text(
     ClusterPool& pool, const Link& link, std::string back, Instant deadline
 ) {
     const std::string text =
-        "clients write to " + link.from.value + " again, since link " + back + " has failed back";
+        "clients write to " + link.from.value + " again, since link " + back + " has taken over";
     const Link* const reverse = pool.topology().find_link(back);
     if (reverse == nullptr || pool.silent(link.from.value) != nullptr) co_return text;
     const auto state = co_await link_state(pool, *reverse, deadline);

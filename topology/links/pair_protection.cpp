@@ -84,7 +84,10 @@ class ProtectionJudge {
             return;
         }
         sync.state = health_of(state.phase());
-        if (state.since_ms >= 0) sync.since = WallTime{state.since_ms};
+        // A standby enters its first phase in advance, long before it becomes the primary.
+        const bool is_prepared =
+            sync.state == SyncHealth::kJoining && state.number == state.first_number;
+        if (state.since_ms >= 0 && !is_prepared) sync.since = WallTime{state.since_ms};
         read_delays();
         if (sync.state == SyncHealth::kInSync && !state.confirms_changes)
             out_.warnings.emplace_back(

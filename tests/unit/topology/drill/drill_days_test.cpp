@@ -237,7 +237,7 @@ Task<std::string> give_up(LinkBench& b) {
     EXPECT_TRUE(said);
     const auto after = co_await find_open_drill(standby, "link", b.soon());
     EXPECT_TRUE(after && !*after) << "still open";
-    co_return said && said->contains("clients write to target") ? "target" : "source";
+    co_return said && said->text.contains("clients write to target") ? "target" : "source";
 }
 
 // Aborts the drill when it says `said`. Its fault leaves the primary running.
@@ -286,8 +286,13 @@ TEST(Drill, SuspendedAndAbortedChangesNothingWhenItContinues) {
                 story.plan = plan_for(move, DrillScope::kEverything);
                 story.kill_after = words;
                 std::string primary;
-                story.while_suspended = [&]() -> Task<void> { primary = co_await give_up(b); };
+                Instant aborted;
+                story.while_suspended = [&]() -> Task<void> {
+                    primary = co_await give_up(b);
+                    aborted = b.simulator().now();
+                };
                 co_await drill(b, story);
+                EXPECT_LT(b.simulator().now() - aborted, 35s) << words;
                 EXPECT_TRUE(story.trouble.contains("was aborted")) << words << story.trouble;
                 const auto open = co_await find_open_drill(b.cluster("target"), "link", b.soon());
                 EXPECT_TRUE(open && !*open) << words;
