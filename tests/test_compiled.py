@@ -113,6 +113,14 @@ def test_obedient_operator_with_new_seeds(seed, monkeypatch):
     run_script(".build/release/bin/topology_pair_loss_test", "--gtest_filter=ObedientOperator.*")
 
 
+@long
+@compute
+def test_mirror_hosts_with_new_seeds(seed, monkeypatch):
+    build("release", "simulation_scale_test")
+    monkeypatch.setenv("SEALANE_MIRROR_SEEDS", f"{seed}-{seed + 199}")
+    run_script(".build/release/bin/simulation_scale_test", "--gtest_filter=MirrorHosts.*")
+
+
 @smoke
 @serial
 def test_unit():

@@ -25,7 +25,8 @@ sealane_library(sealane_simulation_scenario
 sealane_test(simulation_plan_test
     SOURCES pair_face_test.cpp plan_test.cpp reference_model_test.cpp replica_watch_test.cpp transaction_ledger_test.cpp
     DEPS sealane_simulation_scenario)
-sealane_test(simulation_scale_test SOURCES scale_test.cpp DEPS sealane_simulation_scenario sealane_topology_verify TIMEOUT 300)
+sealane_test(simulation_scale_test SOURCES scale_test.cpp mirror_hosts_test.cpp
+    DEPS sealane_simulation_scenario sealane_topology_verify TIMEOUT 300)
 sealane_library(sealane_simulation_accidents
     SOURCES accidents/accident_clients.cpp accidents/accident_cluster.cpp accidents/accident_plan.cpp
             accidents/accident_steps.cpp accidents/accidents.cpp accidents/data_directory.cpp

@@ -57,7 +57,8 @@ class ScaleSites {
     using Step = std::function<runtime::Task<Status>(Pool&)>;
     using Partitions = std::vector<TopicPartition>;
 
-    explicit ScaleSites(const ScalePlan& plan) : sites(1, plan.file(), options()) {
+    explicit ScaleSites(const ScalePlan& plan, std::uint64_t seed = 1)
+        : sites(seed, plan.file(), options()) {
         sites.network().latency_max = 200us;
         sites.network().extra_delay = [this](const Pipe& pipe, std::size_t bytes) {
             const bool crosses = pipe.from_host.contains("beta") != pipe.to_host.contains("beta");

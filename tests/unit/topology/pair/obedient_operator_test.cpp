@@ -9,6 +9,7 @@
 //
 // SEALANE_OPERATOR_SEEDS=FIRST-LAST runs other seeds.
 
+#include "tests/simulation/seed_range.hpp"
 #include "tests/unit/topology/pair/site_steps.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_status.hpp"
@@ -17,7 +18,6 @@
 #include "topology/recovery/working_primary.hpp"
 
 #include <set>
-#include <sstream>
 
 namespace sealane::topology::testing {
 namespace {
@@ -110,7 +110,8 @@ class ObedientOperator {
             }
             if (!is_written) continue;
             acknowledged_.insert(text);
-            if (down_.contains(other(site))) replaced_.insert(other(site));
+            last_writer_ = site;
+            if (down_.contains(other(site)) && !has_waived_primary_) replaced_.insert(other(site));
             note("acknowledged: " + text);
             co_await change(site);
         }
@@ -278,6 +279,7 @@ class ObedientOperator {
         SEALANE_CO_CHECK(co_await check_may_continue_alone(pool_, link_to(site), soon()));
         SEALANE_CO_CHECK(co_await waive_lease(pool_, link_to(site), soon()));
         has_waived_ = true;
+        if (site == last_writer_) has_waived_primary_ = true;
         co_return Status{};
     }
 
@@ -332,23 +334,19 @@ class ObedientOperator {
     int writes_ = 0;
     bool was_warned_ = false;
     bool has_waived_ = false;
+    // An isolated old primary cannot know of the failover, and its waiver does not undo that.
+    bool has_waived_primary_ = false;
+    std::string last_writer_;
     std::string story_;
 };
 
 TEST(ObedientOperator, LosesNoRecordUnannouncedAndEndsWithAProtectedPair) {
-    const char* const chosen = std::getenv("SEALANE_OPERATOR_SEEDS");
-    std::istringstream seeds(chosen == nullptr ? "1-4" : chosen);
-    std::uint64_t first = 0;
-    std::uint64_t last = 0;
-    char dash = 0;
-    ASSERT_TRUE(seeds >> first >> dash >> last);
-    for (std::uint64_t seed = first; seed <= last; ++seed) {
-        SCOPED_TRACE("seed " + std::to_string(seed));
+    simulation::for_each_seed("SEALANE_OPERATOR_SEEDS", [](std::uint64_t seed) {
         ThreeSites(1, seed).play([](ThreeSites& sites) -> Task<void> {
             ObedientOperator person(sites);
             co_await person.run();
         });
-    }
+    });
 }
 
 // A worker reports on the wiped standby after the leading mirror has confirmed the new one.
