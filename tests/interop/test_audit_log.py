@@ -309,7 +309,7 @@ def test_a_drill_is_not_aborted_while_its_process_runs(reader):
 def test_an_abort_says_that_writes_wait_for_a_dead_mirror(reader):
     refused(reader, "sealane drill run --failover --pair=main --yes --baseline=1s --report=report --lose=false", "exit code 1")
     for name, pid in reader.hosts.processes().items():
-        if name.endswith("mirror"):
+        if "mirror" in name:
             os.kill(pid, signal.SIGKILL)
     code, output = reader.terminal.type("sealane drill abort main")
     assert code == 3, output

@@ -148,6 +148,17 @@ Task<bool> continues_alone(client::ClusterClient& primary, const Link& link, Ins
         pair->sync.state.phase() == kafka::SyncPhase::kAlone;
 }
 
+// Reports outlive a mirror by seconds, so this waits for the standby as an offset commit does.
+Task<bool> standby_confirms(ClusterPool& pool, const PairStatus& status) {
+    const auto primary = pool.get(status.primary);
+    if (!primary) co_return false;
+    kafka::DescribePairRequest request{status.pair};
+    request.awaited.push_back({kafka::kOffsetsCommitted});
+    const auto response =
+        co_await (*primary)->send_any(std::move(request), pool.world().now() + kStatusTimeout);
+    co_return response && response->error_code == ErrorCode::kNone;
+}
+
 // A synchronous pair acknowledges writes only if its link works, or if its primary is alone.
 Task<AbortedDrill> with_write_check(
     ClusterPool& pool, const Link& link, std::string text, Instant deadline
@@ -159,10 +170,8 @@ Task<AbortedDrill> with_write_check(
         world.now() + std::min<Duration>(kLongestWaitForWrites, (deadline - world.now()) / 3);
     for (;;) {
         const PairStatus now = co_await pair_status(pool, *pair, world.now() + kStatusTimeout);
-        const bool replicates = now.link && (now.link->verdict == LinkHealth::kOk ||
-                                             now.link->verdict == LinkHealth::kLagging);
-        if (now.sync.state == SyncHealth::kAlone ||
-            (now.sync.state == SyncHealth::kInSync && replicates))
+        if (now.sync.state == SyncHealth::kAlone) co_return AbortedDrill{text};
+        if (now.sync.state == SyncHealth::kInSync && co_await standby_confirms(pool, now))
             co_return AbortedDrill{text};
         if (world.now() >= limit) break;
         co_await world.sleep(kReadStatusEvery);
@@ -227,7 +236,7 @@ Task<Result<AbortedDrill>> settle_link(
     const bool may_be_down = drill.plan.scope == DrillScope::kEverything &&
                              drill.plan.move == DrillMove::kFailover &&
                              drill.phase >= DrillPhase::kFault;
-    AbortedDrill end{stays};
+    AbortedDrill end{stays, !link.synchronous.include.empty()};
     if (source_answers) end = co_await with_write_check(pool, link, stays, deadline);
     if (may_be_down)
         end.text +=
@@ -259,13 +268,15 @@ Task<Result<AbortedDrill>> abort_drill(
     end.text = drill + " is aborted: " + end.text + risk;
     client::Admin admin(*standby);
     const auto topic = co_await admin.describe_topic(drill, deadline);
-    if (!topic && topic.error().code() == ErrorCode::kUnknownTopicOrPartition) co_return end;
+    const bool is_gone = !topic && topic.error().code() == ErrorCode::kUnknownTopicOrPartition;
+    if (is_gone && co_await answers(*primary)) co_return end;
+    const std::string& holder = is_gone ? link.from.value : link.to.value;
     end.text += std::string("\nIts probe topic ") + (topic ? "remains" : "may remain") +
                 ". When both clusters work, run: " +
                 SuggestedCommand{
                     "topic delete",
                     {drill},
-                    {link.pair.empty() ? CommandFlags::value_type{"cluster", link.to.value}
+                    {link.pair.empty() ? CommandFlags::value_type{"cluster", holder}
                                        : CommandFlags::value_type{"pair", link.pair}}
                 }.text();
     co_return end;

@@ -447,6 +447,16 @@ Task<void> check_rejoin(
     status.problems.push_back(rejoin_problem(status, facts, inward, is_automatic));
 }
 
+void add_salvage_advice(const PairFacts& facts, PairStatus& status) {
+    if (!facts.at_primary || facts.awaits_rejoin) return;
+    const kafka::Takeover& taken = facts.at_primary->takeover;
+    if (!taken.was_alone || taken.compared_ms >= 0) return;
+    status.warnings.push_back(
+        status.standby + " had topics of its own after it was rebuilt; to count their records, " +
+        "run: " + SuggestedCommand{"salvage list", {status.pair}}.text()
+    );
+}
+
 // All other advice would take one of the two histories for the right one.
 Task<bool> report_two_histories(
     ClusterPool& pool, const Link& outward, PairFacts& facts, PairStatus& status, Instant deadline
@@ -593,6 +603,7 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
                              status.link->bound.empty();
     co_await check_rejoin(pool, pair, facts, status, deadline);
     static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
+    add_salvage_advice(facts, status);
     if (pool.silent(status.primary) == nullptr && pool.silent(standby) == nullptr)
         co_await compare_pair_topics(pool, pair, status, deadline);
     co_await check_dropped_copies(pool, pair, direction, status, deadline);

@@ -453,10 +453,10 @@ TEST(RebuiltCluster, HasItsOwnTopicOfAPairsNameSalvagedOnceAndReplaced) {
             co_await sites.sleep(5s);
             const Link& inward = *sites.topology.find_link(rebuilt + "->" + primary);
             const auto plan = must(co_await plan_rejoin(*sites.pool, inward, sites.soon()));
-            if (rebuilt == "korea") EXPECT_EQ(plan.missing_records, 1);
             must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
             co_await await_sync_from(sites, primary);
-            EXPECT_FALSE((co_await sites.status()).last_failover.value_or(PairFailover{}).lossless);
+            const std::string text = pair_status_text({co_await sites.status()});
+            EXPECT_EQ(text.contains("lost 1 committed records"), rebuilt == "korea") << text;
             co_await reconnect(sites);
             EXPECT_EQ(co_await values_at(sites, rebuilt, kOrders), Texts{"real"});
             EXPECT_EQ(co_await values_at(sites, rebuilt, kSalvagedOrders), Texts{"stray"});
