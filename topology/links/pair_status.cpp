@@ -290,8 +290,8 @@ Task<void> compare_pair_topics(
     if (stray != at_standby.end() && link.verdict == LinkHealth::kOk && !link.bound.empty())
         status.problems.push_back(
             "topic " + stray->first + " exists only at the standby " + status.standby +
-            ", so the pair does not serve it; exclude it from the pair's topics, delete it, or "
-            "switch over to " +
+            ", so the pair does not serve it; exclude it from the pair's topics, delete it with "
+            "the only copy of its records, or switch over to " +
             status.standby
         );
     std::vector<std::string> different;
@@ -414,6 +414,9 @@ Task<void> add_old_primarys_state(
         if (fence.link == inward.name.value && fence.was_alone &&
             fence.authority_epoch == takeover.grant.claim.authority_epoch)
             takeover.was_alone = true;
+    if (!reports.source->fences.empty()) co_return;
+    const auto own = co_await topics_of_rebuilt_source(pool, inward, deadline);
+    if (own && !own->empty()) takeover.was_alone = true;
 }
 
 // `inward` is the link to the primary.

@@ -446,6 +446,7 @@ TEST(RebuiltCluster, HasItsOwnTopicOfAPairsNameSalvagedOnceAndReplaced) {
             client::Admin admin(sites.cluster(rebuilt));
             must(co_await admin.create_topic({"orders", 1, -1, {}}, sites.soon()));
             EXPECT_TRUE(co_await is_acknowledged(sites, rebuilt, "stray"));
+            EXPECT_FALSE((co_await sites.status()).last_failover.value_or(PairFailover{}).lossless);
             co_await sites.apply(rebuilt + "-m", &SiteProcess::start);
             co_await sites.becomes([](const PairStatus& now) {
                 return pair_status_text({now}).contains("run: sealane pair rejoin shop");
