@@ -36,6 +36,7 @@ class Work:
     consumer: dict = dataclasses.field(default_factory=lambda: CONSUMER)  # settings of MirrorMaker's clients
     producer: dict = dataclasses.field(default_factory=lambda: PRODUCER)
     linger_ms: int = None  # of sealane-mirror
+    tasks: int = PARTITIONS  # of MirrorMaker 2
 
 
 class Tool:
@@ -80,7 +81,7 @@ def _sealane_mirror(bench, work, directory):
 def _mirror_maker(_bench, work, directory):
     """One process with a flow from each source, a task a partition, no heartbeats or checkpoints."""
     names = [f"source{number}" for number in range(len(work.sources))]
-    settings = {"clusters": ", ".join([*names, "target"]), "tasks.max": PARTITIONS,
+    settings = {"clusters": ", ".join([*names, "target"]), "tasks.max": work.tasks,
                 "replication.policy.class": "org.apache.kafka.connect.mirror.IdentityReplicationPolicy",
                 "emit.heartbeats.enabled": "false", "emit.checkpoints.enabled": "false",
                 "sync.topic.configs.enabled": "false", "sync.topic.acls.enabled": "false", **ONE_REPLICA}
