@@ -145,7 +145,7 @@ class MetadataAnswer {
         }
         // A link creates the topics that it has pinned itself, with the right partitions.
         if (!request_.allow_auto_topic_creation || !services_.config.auto_create_topics ||
-            services_.is_replica(*asked.name)) {
+            services_.is_replica(*asked.name) || !services_.may_auto_create(*asked.name)) {
             co_return failure(asked, ErrorCode::kUnknownTopicOrPartition);
         }
         NewTopic created;

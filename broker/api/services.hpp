@@ -62,6 +62,10 @@ struct Services {
     // primary. The image may be one that is not published yet.
     std::function<Status(const Image& image, std::string_view topic)> may_create =
         [](const Image&, std::string_view) { return Status{}; };
+    // Whether this broker may ask the controller for a topic that a client's Metadata names.
+    std::function<bool(std::string_view topic)> may_auto_create = [](std::string_view) {
+        return true;
+    };
     // The id that a new topic must take because it becomes a replica link's copy; none: any id.
     std::function<std::optional<Uuid>(const Image& image, std::string_view topic)> id_of_copy =
         [](const Image&, std::string_view) { return std::nullopt; };

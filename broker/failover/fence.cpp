@@ -194,20 +194,6 @@ std::vector<kafka::MirrorLinkTopic> existing_topics(const Image& image, const Fe
     return topics;
 }
 
-// A rebuilt cluster has none of its pair's logs, or only copies of them. Whatever its ordinary
-// listeners have acknowledged in topics of its own, no standby has confirmed.
-void remember_own_topics(const Image& image, Fence& fence) {
-    if (fence.planned || !has_pair_log(fence.topics)) return;
-    const LinkTable links = LinkTable::of(image);
-    std::vector<kafka::MirrorLinkTopic> own = existing_topics(image, fence);
-    std::erase_if(own, [&links](const kafka::MirrorLinkTopic& topic) {
-        return links.owner_of(topic.source_topic) != nullptr;
-    });
-    if (own.empty() || has_pair_log(own)) return;
-    fence.was_alone = true;
-    if (fence.synchronous.include.empty()) fence.synchronous.include = {"*"};
-}
-
 }  // namespace
 
 void fence_scope(const Image& image, const kafka::TopicScope& scope, Fence& fence) {
@@ -256,7 +242,8 @@ kafka::MirrorLinksResponse::Fence report_of(const Fence& fence) {
         fence.since,
         fence.cuts,
         fence.synchronous,
-        fence.was_alone
+        fence.was_alone,
+        fence.planned
     };
 }
 
@@ -370,7 +357,6 @@ LinkDecision decide_fence(
     }
     if (takes_scope) {
         fence_scope(image, request.scope, fence);
-        if (known == table.fences().end()) remember_own_topics(image, fence);
         std::ranges::move(
             end_restores_in(image, request.scope), std::back_inserter(decision.records)
         );

@@ -4,6 +4,6 @@ sealane_core_library(sealane_broker_pair_core
 sealane_seldom(sealane_broker_pair_core)
 sealane_handler_library(sealane_broker_pair
     SOURCES pair_data_apis.cpp pair_sync.cpp
-    SELDOM confirmed_apis.cpp pair_changes.cpp
+    SELDOM confirmed_apis.cpp creation_gate.cpp pair_changes.cpp
            pair.cpp pair_admin_apis.cpp pair_coordinator_apis.cpp pair_discovery_apis.cpp pair_listeners.cpp listener_certificate.cpp pair_gate.cpp pair_identities.cpp
     DEPS sealane_broker_pair_core sealane_broker_api sealane_broker_api_security sealane_broker_mirrored sealane_link_client)

@@ -107,8 +107,7 @@ void Pair::read_role() {
 bool Pair::is_rebuilt() const {
     // A snapshot may be from a time when this cluster was the standby.
     if (is_restored_) return role_.is_primary || (other_ && !other_->is_primary);
-    return role_.is_primary && is_blank_ && other_ &&
-           (other_->has_coordinator_logs || other_->is_primary);
+    return role_.is_primary && is_blank_ && other_has_history();
 }
 
 PairFacts Pair::facts() {
@@ -290,9 +289,11 @@ kafka::DescribePairResponse Pair::describe(const kafka::DescribePairRequest& req
     if (now.other) response.other_view_age_ms = to_ms(now.other_age);
     response.is_rebuilt = is_rebuilt();
     if (route_of(now) == PairRoute::kRedirect) response.deleted_at_primary = other_->deleted_topics;
-    response.awaits_takeover =
-        (is_restored_ && is_rebuilt()) ||
-        (!has_changed_roles_ && !now.own.is_primary && route_of(now) == PairRoute::kWait);
+    // A new pair has no primary either if only its second cluster has topics.
+    const bool is_new_pair = is_blank_ && !other_has_history();
+    response.awaits_takeover = (is_restored_ && is_rebuilt()) ||
+                               (!has_changed_roles_ && !is_new_pair && !now.own.is_primary &&
+                                route_of(now) == PairRoute::kWait);
     response.identities_digest = identities_.digest();
     response.other_has_identities = identities_.other_has_them();
     response.certificate_is_invalid = certificate_.is_invalid();
@@ -371,6 +372,30 @@ Status Pair::may_produce(std::string_view topic) {
     return fail(
         ErrorCode::kNotLeaderOrFollower,
         "this cluster has lost data of pair " + config().name + "; see sealane pair status"
+    );
+}
+
+Status Pair::may_create(std::string_view topic) {
+    if (!config().has_topic(topic)) return {};
+    if (services_.metadata.image() == nullptr)
+        return fail(ErrorCode::kNotController, "this broker is starting");
+    read_image();
+    if (!is_blank_ || (other_ && !other_has_history())) return {};
+    // A cluster with topics of its own has kept its disks, and is being made part of a pair.
+    const auto is_own = [this](const auto& entry) {
+        return config().has_topic(entry.first) && !services_.is_replica(entry.first);
+    };
+    if (std::ranges::any_of(image_->topics(), is_own)) return {};
+    const LinkTable links = LinkTable::of(*image_);
+    const LinkState* const link = links.owner_of(topic);
+    if (link != nullptr && std::ranges::count(config().links, link->name) > 0) return {};
+    return fail(
+        ErrorCode::kPolicyViolation,
+        "this cluster has no data of pair " + config().name +
+            (other_ ? ", and the other cluster has. Create the pair's topics at its primary"
+                    : ", and has not heard whether the other cluster has. Start that cluster and "
+                      "the mirrors") +
+            "; see sealane pair status"
     );
 }
 

@@ -26,6 +26,7 @@ class Pair {
     [[nodiscard]] ListenerCertificate& certificate() { return certificate_; }
     [[nodiscard]] PairSync& sync() { return sync_; }
     [[nodiscard]] PairChanges& changes() { return changes_; }
+    [[nodiscard]] runtime::Event& changed() { return changed_; }
 
     [[nodiscard]] PairFacts facts();
     [[nodiscard]] kafka::PairHealth health();
@@ -47,6 +48,9 @@ class Pair {
     );
     // Also keeps the producers of ordinary listeners from a primary that has lost data.
     [[nodiscard]] Status may_produce(std::string_view topic);
+    // Refuses the pair's first topic at this cluster unless the other cluster is known to be new
+    // too.
+    [[nodiscard]] Status may_create(std::string_view topic);
     // Why the topic must not be deleted at this cluster; empty if the pair does not need it.
     [[nodiscard]] std::string deletion_refusal(const std::string& topic);
 
@@ -56,6 +60,9 @@ class Pair {
     // A blank cluster is either the first primary of a new pair, or has lost its disks. Only the
     // other cluster's view tells which.
     [[nodiscard]] bool may_be_rebuilt() const { return is_blank_ && !other_; }
+    [[nodiscard]] bool other_has_history() const {
+        return other_ && (other_->has_coordinator_logs || other_->is_primary);
+    }
     // Whether this cluster should be the primary, but has empty disks or those of a snapshot.
     [[nodiscard]] bool is_rebuilt() const;
     void encode_view(PairRole role);

@@ -3,6 +3,7 @@
 #include "broker/api/handlers.hpp"
 #include "broker/api/security/request_quotas.hpp"
 #include "broker/pair/confirmed_apis.hpp"
+#include "broker/pair/creation_gate.hpp"
 #include "broker/pair/pair_apis.hpp"
 #include "broker/pair/pair_gate.hpp"
 
@@ -136,6 +137,11 @@ void PairListeners::register_apis(ApiRegistry& ordinary) {
             SEALANE_CHECK(inner(image, topic));
             return pair.may_produce(topic);
         };
+        services_.may_auto_create =
+            [&pair = *listener.pair,
+             inner = std::move(services_.may_auto_create)](std::string_view topic) {
+                return inner(topic) && pair.may_create(topic).has_value();
+            };
         add_client_apis(*listener.pair, listener.registry);
         services_.on_ready.emplace_back([&listener] { listener.pair->start(); });
     }
@@ -151,7 +157,10 @@ void PairListeners::set_detour(ApiRegistry& ordinary, ApiRegistry::Detour detour
         detour = with_confirmation(listener.pair->changes(), std::move(detour));
     if (listeners_.empty() && !services_.config.cluster.has(NodeRole::kBroker))
         detour = with_confirmation_by_brokers(services_, std::move(detour));
-    ordinary.set_detour(detour);
+    ApiRegistry::Detour gated = detour;
+    for (auto& [name, listener] : listeners_)
+        gated = with_creation_gate(*listener.pair, std::move(gated));
+    ordinary.set_detour(std::move(gated));
     for (auto& [name, listener] : listeners_) {
         listener.registry.set_detour(
             [detour, &pair = *listener.pair](

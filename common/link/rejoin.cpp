@@ -124,32 +124,6 @@ const RejoinTopic* unfenced_topic(
     return nullptr;
 }
 
-// A rebuilt primary follows at once, so only a later rejoin can correct its failover's report.
-Task<Status> report_own_topics(
-    ClusterClient& rebuilt,
-    NewPrimary& primary,
-    const RejoinComparison& plan,
-    std::int64_t salvaged,
-    Instant deadline
-) {
-    std::set<Uuid> replaced;
-    for (const RejoinTopic& topic : plan.topics)
-        if (topic.deletes_at_old()) replaced.insert(topic.at_old.id);
-    if (replaced.empty()) co_return Status{};
-    SEALANE_CO_TRY(
-        const auto links, co_await send_link_request(rebuilt, kafka::MirrorLinksRequest{}, deadline)
-    );
-    const auto is_replaced = [&replaced](const kafka::MirrorLinkTopic& topic) {
-        return replaced.contains(topic.source_topic_id);
-    };
-    for (const auto& fence : links.fences) {
-        if (!fence.was_alone || std::ranges::none_of(fence.topics, is_replaced)) continue;
-        NewPrimary::Finding finding{fence.link, fence.authority_epoch, salvaged, true};
-        SEALANE_CO_CHECK(co_await primary.report(std::move(finding), deadline));
-    }
-    co_return Status{};
-}
-
 Offset takeover_offset(const failover::SharedTopics& shared, const SalvagePart& part) {
     const auto topic = shared.find(part.partition.topic);
     if (topic == shared.end() || topic->second.old_id != part.topic_id) return Offset(0);
@@ -306,8 +280,6 @@ Task<Result<std::int64_t>> Rejoin::save(
         };
         SEALANE_CO_CHECK(co_await new_.report(std::move(finding), deadline()));
     }
-    if (order_.standby_epoch && salvaged > 0)
-        SEALANE_CO_CHECK(co_await report_own_topics(old_, new_, plan, salvaged, deadline()));
     for (const RejoinTopic& topic : plan.topics) {
         if (!topic.deletes_at_old()) continue;
         const Status removed = co_await (

@@ -2,7 +2,6 @@
 
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
-#include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/pair.hpp"
@@ -91,31 +90,6 @@ Task<std::vector<std::string>> two_histories_advice(
 
 std::string two_histories_reason(const Link& link) {
     return link.from.value + " and " + link.to.value + " hold different histories of the pair";
-}
-
-runtime::Task<Result<std::map<std::string, Uuid>>> topics_of_rebuilt_source(
-    ClusterPool& pool, const Link& link, Instant deadline
-) {
-    std::map<std::string, Uuid> own;
-    const Pair* const pair = pool.topology().find_pair(link.pair);
-    if (pair == nullptr) co_return own;
-    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
-    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
-    client::Admin at_source(*source);
-    const auto log =
-        co_await at_source.describe_topic(config::pair_groups_log(link.pair), deadline);
-    if (log) co_return own;
-    if (log.error().code() != ErrorCode::kUnknownTopicOrPartition) co_return fail(log.error());
-    SEALANE_CO_TRY(const auto topics, co_await at_source.list_topics(deadline));
-    for (const client::TopicInfo& topic : topics)
-        if (!config::is_cluster_local(topic.name) && pair->topics.selects(topic.name))
-            own[topic.name] = topic.id;
-    // The mirror may have begun to create its copies.
-    client::Admin at_target(*target);
-    SEALANE_CO_TRY(const auto originals, co_await at_target.list_topics(deadline));
-    for (const client::TopicInfo& topic : originals)
-        if (own.contains(topic.name) && own.at(topic.name) == topic.id) own.erase(topic.name);
-    co_return own;
 }
 
 }  // namespace sealane::topology

@@ -17,10 +17,4 @@ namespace sealane::topology {
 // The reason for the loss verdict in that case.
 [[nodiscard]] std::string two_histories_reason(const Link& link);
 
-// The IDs of the topics that clients have created at the link's source, if that cluster was rebuilt
-// and has not heard its pair yet. Once it has, its fence names them.
-[[nodiscard]] runtime::Task<Result<std::map<std::string, Uuid>>> topics_of_rebuilt_source(
-    ClusterPool& pool, const Link& link, Instant deadline
-);
-
 }  // namespace sealane::topology

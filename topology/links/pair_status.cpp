@@ -121,7 +121,8 @@ std::string problem_of_broker(
     const bool has_heard = response->other_view_age_ms >= 0;
     if (at_primary && response->route == kafka::kPairWaits && !has_heard)
         return "clients wait until " + other +
-               " has been heard, because it may be the primary; check it and the mirrors";
+               " has been heard, because it may be the primary; check it and the mirrors. If its "
+               "data is gone for good, start it with empty disks";
     if (at_primary && response->route == kafka::kPairCloses)
         return std::string("clients are turned away, because the lease has expired") +
                (pair.automatic_failover
@@ -243,6 +244,12 @@ Task<PairStatus> status_without_primary(
     facts.primary = direction.primary;
     if (direction.is_switching_over)
         co_await check_pair_brokers(pool, pair, direction.primary, status, facts, deadline);
+    if (!pair.witness) co_return status;
+    co_await pool.call({pair.witness->value}, deadline);
+    if (const Error* silent = pool.silent(pair.witness->value))
+        status.problems.push_back(
+            "witness " + pair.witness->value + " does not answer: " + silent->to_string()
+        );
     co_return status;
 }
 
@@ -414,9 +421,6 @@ Task<void> add_old_primarys_state(
         if (fence.link == inward.name.value && fence.was_alone &&
             fence.authority_epoch == takeover.grant.claim.authority_epoch)
             takeover.was_alone = true;
-    if (!reports.source->fences.empty()) co_return;
-    const auto own = co_await topics_of_rebuilt_source(pool, inward, deadline);
-    if (own && !own->empty()) takeover.was_alone = true;
 }
 
 // `inward` is the link to the primary.
@@ -437,27 +441,12 @@ Task<void> check_rejoin(
     ClusterPool& pool, const Pair& pair, PairFacts& facts, PairStatus& status, Instant deadline
 ) {
     status.rejoin = rejoin_phase(*status.link, facts);
-    const Link& inward = *pool.topology().find_link(pair.links.at(1 - facts.primary).value);
-    if (facts.at_primary) {
-        kafka::Takeover& taken = facts.at_primary->takeover;
-        // A rebuilt cluster follows without a rejoin.
-        const bool is_uncompared = taken.began_ms >= 0 && taken.compared_ms < 0;
-        if (facts.awaits_rejoin || (is_uncompared && facts.standby_responds))
-            co_await add_old_primarys_state(pool, inward, taken, deadline);
-    }
     if (!facts.awaits_rejoin) co_return;
+    const Link& inward = *pool.topology().find_link(pair.links.at(1 - facts.primary).value);
+    if (facts.at_primary)
+        co_await add_old_primarys_state(pool, inward, facts.at_primary->takeover, deadline);
     const bool is_automatic = co_await took_over_by_itself(pool, pair, facts, deadline);
     status.problems.push_back(rejoin_problem(status, facts, inward, is_automatic));
-}
-
-void add_salvage_advice(const PairFacts& facts, PairStatus& status) {
-    if (!facts.at_primary || facts.awaits_rejoin) return;
-    const kafka::Takeover& taken = facts.at_primary->takeover;
-    if (!taken.was_alone || taken.compared_ms >= 0) return;
-    status.warnings.push_back(
-        status.standby + " had topics of its own after it was rebuilt; to count their records, " +
-        "run: " + SuggestedCommand{"salvage list", {status.pair}}.text()
-    );
 }
 
 // All other advice would take one of the two histories for the right one.
@@ -606,7 +595,6 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
                              status.link->bound.empty();
     co_await check_rejoin(pool, pair, facts, status, deadline);
     static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
-    add_salvage_advice(facts, status);
     if (pool.silent(status.primary) == nullptr && pool.silent(standby) == nullptr)
         co_await compare_pair_topics(pool, pair, status, deadline);
     co_await check_dropped_copies(pool, pair, direction, status, deadline);

@@ -1,5 +1,7 @@
 #include "topology/recovery/lease.hpp"
 
+#include "common/client/admin.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/link/leases.hpp"
 #include "topology/links/link_lease.hpp"
 #include "topology/links/pair_hold.hpp"
@@ -46,6 +48,24 @@ Task<Status> check_may_continue_alone(ClusterPool& pool, const Link& link, Insta
     if (co_await has_unheard_takeover(pool, link, deadline))
         co_return fail(ErrorCode::kPolicyViolation, unheard_takeover_text(link));
     co_return Status{};
+}
+
+Task<Status> check_has_pairs_data(ClusterPool& pool, const Link& link, Instant deadline) {
+    const Pair* const pair = pool.topology().find_pair(link.pair);
+    if (pair == nullptr) co_return Status{};
+    SEALANE_CO_TRY(client::ClusterClient* const source, pool.get(link.from.value));
+    client::Admin admin(*source);
+    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(deadline));
+    for (const client::TopicInfo& topic : topics)
+        if (config::is_log_of_pair(topic.name, link.pair) ||
+            (!config::is_cluster_local(topic.name) && pair->topics.selects(topic.name)))
+            co_return Status{};
+    co_return fail(
+        ErrorCode::kPolicyViolation,
+        link.from.value + " has no data of the pair, so " + link.to.value +
+            " may have the only copy. Nothing was changed. Start " + link.to.value +
+            " and the mirrors, with empty disks if its data is gone for good"
+    );
 }
 
 Task<Status> check_is_not_replaced(ClusterPool& pool, const Link& link, Instant deadline) {

@@ -20,6 +20,10 @@ namespace sealane::topology {
 );
 // No lease stops the target, so the source may continue only if the operator says that it is off.
 [[nodiscard]] Status check_target_is_off(const Link& link, bool operator_says_so);
+// Refuses a pair's cluster with empty disks, which serves no clients until it has heard the other.
+[[nodiscard]] runtime::Task<Status> check_has_pairs_data(
+    ClusterPool& pool, const Link& link, Instant deadline
+);
 // Refuses a pair's cluster that is fenced, which a waiver would not make the primary.
 [[nodiscard]] runtime::Task<Status> check_is_not_replaced(
     ClusterPool& pool, const Link& link, Instant deadline

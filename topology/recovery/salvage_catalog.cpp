@@ -4,7 +4,6 @@
 #include "common/config/scalar.hpp"
 #include "common/failover/authority_epoch.hpp"
 #include "common/link/many_partitions.hpp"
-#include "topology/links/pair_histories.hpp"
 #include "topology/recovery/stranded_topics.hpp"
 
 #include <algorithm>
@@ -44,8 +43,7 @@ class CatalogReader {
                 "the failover to " + link.to.value +
                     " has not finished, so what it lacks is not known yet"
             );
-        if (stranded)
-            SEALANE_CO_CHECK(co_await add_stranded(*stranded, !reports.source->fences.empty()));
+        if (stranded) SEALANE_CO_CHECK(co_await add_stranded(*stranded));
         catalog_.has_moved = !catalog_.journals.empty() ||
                              std::ranges::any_of(target.links, [&link](const auto& one) {
                                  return one.name == link.name.value && one.authority_epoch > 0;
@@ -86,19 +84,7 @@ class CatalogReader {
         co_return Status{};
     }
 
-    Task<Status> add_topics_of_rebuilt_source(StrandedTopics& stranded) {
-        SEALANE_CO_TRY(
-            const auto own, co_await topics_of_rebuilt_source(pool_, catalog_.link, limit())
-        );
-        std::erase_if(stranded.topics, [&own](const auto& topic) {
-            return own.contains(topic.source_topic);
-        });
-        std::erase_if(stranded.ends, [&own](const auto& end) { return own.contains(end.topic); });
-        for (const auto& [name, id] : own) stranded.topics.push_back({name, id, name});
-        co_return Status{};
-    }
-
-    Task<Status> add_stranded(StrandedTopics stranded, bool is_fenced) {
+    Task<Status> add_stranded(StrandedTopics stranded) {
         const Link& link = catalog_.link;
         const std::string& holder = stranded.at_target ? link.to.value : link.from.value;
         const std::string& other = stranded.at_target ? link.from.value : link.to.value;
@@ -111,8 +97,6 @@ class CatalogReader {
                     link.to.value + " begin"
             );
         catalog_.journals.try_emplace(stranded.authority_epoch);
-        if (!is_fenced && !stranded.at_target)
-            SEALANE_CO_CHECK(co_await add_topics_of_rebuilt_source(stranded));
         SEALANE_CO_TRY(const auto topics, co_await topics_of(holder));
         auto ends = ends_of_partitions(stranded, holder, topics);
         SEALANE_CO_TRY(client::ClusterClient* const old_primary, pool_.get(holder));

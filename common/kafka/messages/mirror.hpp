@@ -150,6 +150,7 @@ struct MirrorLinksResponse {
         // acknowledged records in them without its standby.
         TopicPatterns synchronous = {};
         bool was_alone = false;
+        bool is_switchover = false;  // it was set by a switchover, which may have ended since
         static void fields(auto& io, auto& m) {
             io.field("Link", m.link, Since{0});
             io.field("AuthorityEpoch", m.authority_epoch, Since{0});
@@ -161,6 +162,7 @@ struct MirrorLinksResponse {
             io.field("Cuts", m.cuts, Since{0}, Tagged{2});
             io.field("Synchronous", m.synchronous, Since{0}, Tagged{3});
             io.field("WasAlone", m.was_alone, Since{0}, Tagged{4});
+            io.field("IsSwitchover", m.is_switchover, Since{0}, Tagged{5});
         }
         friend bool operator==(const Fence&, const Fence&) = default;
     };
