@@ -39,12 +39,12 @@ def bundle(folder, name, *parts):
     return path
 
 
-def make_certificates(folder, domain="interop"):
+def make_certificates(folder, domain="interop", names=LOOPBACK):
     """Writes ca.pem, a .pem and a .key file each for `server` and `client`, and the bundle client.both.pem."""
     folder.mkdir(parents=True)
     certify(folder, "ca", f"/CN={domain} CA", CA_EXTENSIONS)
     for name in ("server", "client"):
-        certify(folder, name, f"/CN={name}", leaf_extensions(), "ca")
+        certify(folder, name, f"/CN={name}", leaf_extensions(names), "ca")
     bundle(folder, "client.both.pem", "client.key", "client.pem")
 
 

@@ -5,7 +5,7 @@ import pathlib
 import shutil
 
 from harness import services
-from harness.certificates import make_certificates
+from harness.certificates import LOOPBACK, make_certificates
 
 PARTITIONS = 6
 TRUSTED = '"User:ANONYMOUS", "User:CN=client"'
@@ -60,10 +60,10 @@ class Broker(Measured, services.Broker):
 class Domain:
     """A certificate authority with one server and one client, created for this run."""
 
-    def __init__(self, name, directory):
+    def __init__(self, name, directory, names=LOOPBACK):
         self.name = name
         self.directory = pathlib.Path(directory)
-        make_certificates(self.directory, name)
+        make_certificates(self.directory, name, names)
 
     def _yaml(self, who):
         at = self.directory
