@@ -155,7 +155,11 @@ struct HalfConfig {
     std::optional<Duration> degrade_after = std::nullopt;
     [[nodiscard]] bool is_synchronous() const { return !synchronous_include.empty(); }
     bool automatic_failover = false;  // both halves of a pair's link with a witness
-    std::string reverse_link = {};    // with `automatic_failover`: the pair's other link
+    std::string reverse_link = {};    // the pair's other link
+    // An unattended rejoin hands no ACLs over.
+    [[nodiscard]] bool may_rejoin() const {
+        return !pair.empty() && !reverse_link.empty() && !acls;
+    }
     // Producer half: the most TCP connections over which the records of one channel are spread.
     std::int32_t connections = 8;
     // Both halves of a replica link whose target is Apache Kafka.

@@ -28,10 +28,11 @@ Task<void> SourceRejoin::serve(RejoinRequest request) {
 }
 
 Task<Result<RejoinResponse>> SourceRejoin::respond(RejoinRequest request) {
-    if (!context_.half.automatic_failover)
-        co_return fail(ErrorCode::kBadConfig, "its mirror lacks automatic.failover");
+    if (!context_.half.may_rejoin())
+        co_return fail(ErrorCode::kBadConfig, "its mirror lacks reverse.link");
     const Instant deadline = context_.world.now() + kPatience;
-    if (request.step == kRejoinDescribe) co_return co_await describe(deadline);
+    if (request.step == kRejoinDescribe || request.step == kRejoinDescribeSwitchover)
+        co_return co_await describe(request.step, deadline);
     RejoinResponse response;
     if (request.step == kRejoinBindLease) {
         auto order = client::lease_order(context_.half.link, kafka::kLeaseResume);
@@ -112,6 +113,7 @@ Task<Result<SourceRejoin::Promotion>> SourceRejoin::read_promotion(Instant deadl
     if (told.links.empty() || !kafka::has_opened(told.links.front().state))
         co_return fail(ErrorCode::kBusy, "it has not finished taking over");
     const auto& link = told.links.front();
+    if (!context_.half.automatic_failover) co_return Promotion{link};
     SEALANE_CO_TRY(
         const auto report,
         co_await client::alter_lease(
@@ -124,10 +126,10 @@ Task<Result<SourceRejoin::Promotion>> SourceRejoin::read_promotion(Instant deadl
     co_return Promotion{link, is_automatic, takeover.compared_ms >= 0};
 }
 
-Task<Result<RejoinResponse>> SourceRejoin::describe(Instant deadline) {
+Task<Result<RejoinResponse>> SourceRejoin::describe(std::int8_t step, Instant deadline) {
     SEALANE_CO_TRY(const Promotion taken, co_await read_promotion(deadline));
     RejoinResponse response;
-    if (!taken.is_automatic) co_return response;
+    if (!taken.is_automatic && step == kRejoinDescribe) co_return response;
     response.authority_epoch = taken.link.authority_epoch;
     response.serves_all_steps = true;
     client::ConnectedPrimary primary(context_.cluster);

@@ -33,7 +33,9 @@ class SourceRejoin {
     [[nodiscard]] runtime::Task<void> serve(RejoinRequest request);
     [[nodiscard]] runtime::Task<Result<RejoinResponse>> respond(RejoinRequest request);
     [[nodiscard]] runtime::Task<Result<RejoinResponse>> inspect(RejoinRequest request);
-    [[nodiscard]] runtime::Task<Result<RejoinResponse>> describe(Instant deadline);
+    [[nodiscard]] runtime::Task<Result<RejoinResponse>> describe(
+        std::int8_t step, Instant deadline
+    );
     [[nodiscard]] runtime::Task<Status> change(RejoinRequest request, Instant deadline);
     [[nodiscard]] runtime::Task<Result<Promotion>> read_promotion(Instant deadline);
 

@@ -162,7 +162,7 @@ Task<Status> ProducerHalf::run_session() {
         if (board_.context.half.acls)
             session.spawn([this, groups, &session] { return rights_.loop(groups, session); });
         if (sources_.is_pair()) session.spawn([this, &session] { return pair_loop(session); });
-        if (board_.context.half.automatic_failover)
+        if (board_.context.half.may_rejoin())
             session.spawn([this, &session] { return rejoin_.loop(session); });
         status = co_await read_loop();
     }

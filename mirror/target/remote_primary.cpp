@@ -5,7 +5,7 @@ namespace sealane::mirror {
 using runtime::Task;
 
 Task<Result<failover::TopicShapes>> RemotePrimary::topics(Instant deadline) {
-    SEALANE_CO_TRY(const auto response, co_await ask_({}, deadline));
+    SEALANE_CO_TRY(const auto response, co_await ask_({.step = describe_}, deadline));
     if (!response.serves_all_steps)
         co_return fail(ErrorCode::kFencedStateEpoch, "the link has moved again");
     failover::TopicShapes shapes;
@@ -67,7 +67,7 @@ Task<Result<LeaderEpoch>> RemotePrimary::newest_epoch(
     failover::TopicShapes topics, Instant deadline
 ) {
     if (topics.empty()) co_return kNoLeaderEpoch;
-    SEALANE_CO_TRY(const auto response, co_await ask_({}, deadline));
+    SEALANE_CO_TRY(const auto response, co_await ask_({.step = describe_}, deadline));
     co_return response.newest_epoch;
 }
 

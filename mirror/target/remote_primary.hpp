@@ -12,7 +12,9 @@ class RemotePrimary final : public client::NewPrimary {
     using Ask =
         std::function<runtime::Task<Result<RejoinResponse>>(RejoinRequest, Instant deadline)>;
 
-    RemotePrimary(runtime::World& world, Ask ask) : world_(world), ask_(std::move(ask)) {}
+    // `describe` is the step that describes this kind of takeover.
+    RemotePrimary(runtime::World& world, std::int8_t describe, Ask ask)
+        : world_(world), describe_(describe), ask_(std::move(ask)) {}
 
     [[nodiscard]] runtime::Task<Result<failover::TopicShapes>> topics(Instant deadline) override;
     [[nodiscard]] runtime::Task<Result<client::Digests>> digests(
@@ -34,6 +36,7 @@ class RemotePrimary final : public client::NewPrimary {
     );
 
     runtime::World& world_;
+    std::int8_t describe_;
     Ask ask_;
 };
 

@@ -16,12 +16,24 @@ namespace {
 
 constexpr Duration kLookForFenceEvery = 1s;
 constexpr Duration kRetryRejoinAfter = 5s;
+constexpr Duration kCommandRejoinsWithin = 10s;
 constexpr Duration kRejoinStepTimeout = 30s;
 
 failover::SharedTopics topics_at_takeover(RejoinResponse taken) {
     std::ranges::move(taken.deleted_topics, std::back_inserter(taken.topics));
     std::ranges::move(taken.deleted_ends, std::back_inserter(taken.ends));
     return failover::shared_topics(taken.topics, taken.ends, false);
+}
+
+std::int8_t describe_step(const kafka::MirrorLinksResponse::Fence& fence) {
+    return fence.is_switchover ? kRejoinDescribeSwitchover : kRejoinDescribe;
+}
+
+bool only_changes_role(const client::RejoinComparison& plan) {
+    const auto differs = [](const failover::RejoinTopic& topic) {
+        return topic.deletes_at_old() || topic.grows_at_new();
+    };
+    return plan.parts.empty() && plan.cuts_nothing && std::ranges::none_of(plan.topics, differs);
 }
 
 }  // namespace
@@ -32,10 +44,12 @@ Instant UnattendedRejoin::step_deadline() const {
 
 Task<void> UnattendedRejoin::loop(runtime::TaskGroup& session) {
     std::string problem;
-    while (co_await session.sleep(problem.empty() ? kLookForFenceEvery : kRetryRejoinAfter)) {
+    const Duration pause =
+        board_.context.half.automatic_failover ? kLookForFenceEvery : kRetryRejoinAfter;
+    while (co_await session.sleep(problem.empty() ? pause : kRetryRejoinAfter)) {
         const std::optional<Fence> fence = co_await find_fence();
         Status done;
-        if (fence) done = co_await rejoin(*fence, session);
+        if (fence && !awaits_command(*fence)) done = co_await rejoin(*fence, session);
         watch_.set_rejoin_phase(failover::RejoinPhase::kFenced);
         if (session.stopping()) break;
         const std::string now = done ? "" : done.error().to_string();
@@ -59,6 +73,7 @@ Task<std::optional<UnattendedRejoin::Fence>> UnattendedRejoin::find_fence() {
     if (!told || told->fences.empty()) co_return std::nullopt;
     Fence& fence = told->fences.front();
     if (fence.planned || fence.topics.empty() || fence.ends.empty() ||
+        !(half.automatic_failover || fence.is_switchover) ||
         fence.authority_epoch == left_to_operator_ ||
         fence.writer_cluster_id != board_.source_cluster_id)
         co_return std::nullopt;
@@ -79,11 +94,22 @@ Task<std::optional<UnattendedRejoin::Fence>> UnattendedRejoin::find_fence() {
     co_return std::move(fence);
 }
 
-Task<Status> UnattendedRejoin::rejoin(Fence fence, runtime::TaskGroup& session) {
-    const HalfConfig& half = board_.context.half;
-    SEALANE_CO_TRY(RejoinResponse taken, co_await ask({}, step_deadline(), session));
+bool UnattendedRejoin::awaits_command(const Fence& fence) {
+    if (!fence.is_switchover) return false;
+    const Instant now = board_.world().now();
+    if (std::exchange(seen_switchover_, fence.authority_epoch) != fence.authority_epoch)
+        saw_switchover_ = now;
+    return now - saw_switchover_ < kCommandRejoinsWithin;
+}
+
+Task<Result<std::optional<RejoinResponse>>> UnattendedRejoin::read_takeover(
+    const Fence& fence, runtime::TaskGroup& session
+) {
+    SEALANE_CO_TRY(
+        RejoinResponse taken, co_await ask({.step = describe_step(fence)}, step_deadline(), session)
+    );
     if (taken.authority_epoch == 0) left_to_operator_ = fence.authority_epoch;
-    if (taken.authority_epoch != fence.authority_epoch) co_return Status{};
+    if (taken.authority_epoch != fence.authority_epoch) co_return std::nullopt;
     if (!taken.serves_all_steps)
         co_return fail(
             ErrorCode::kUnsupportedVersion,
@@ -97,8 +123,16 @@ Task<Status> UnattendedRejoin::rejoin(Fence fence, runtime::TaskGroup& session) 
             "it may have continued without its standby, and acknowledged records and changes of "
             "topics that the new primary lacks"
         );
+    co_return taken;
+}
+
+Task<Status> UnattendedRejoin::rejoin(Fence fence, runtime::TaskGroup& session) {
+    const HalfConfig& half = board_.context.half;
+    SEALANE_CO_TRY(auto taken, co_await read_takeover(fence, session));
+    if (!taken) co_return Status{};
     RemotePrimary new_primary(
         board_.world(),
+        describe_step(fence),
         [this, &session](RejoinRequest request, Instant deadline) {
             return ask(std::move(request), deadline, session);
         }
@@ -107,7 +141,7 @@ Task<Status> UnattendedRejoin::rejoin(Fence fence, runtime::TaskGroup& session) 
     client::RejoinOrder order{
         .failover = {fence.link, fence.authority_epoch, fence.topics},
         .reverse_link = half.link,
-        .shared = topics_at_takeover(std::move(taken)),
+        .shared = topics_at_takeover(*std::move(taken)),
         .replicates = [&topics](const std::string& name) { return topics.takes(name); },
         .follows_log_start = board_.follows_log_start(),
         .is_unattended = true
@@ -115,7 +149,15 @@ Task<Status> UnattendedRejoin::rejoin(Fence fence, runtime::TaskGroup& session) 
     client::Rejoin steps(board_.context.cluster, new_primary, std::move(order), kRejoinStepTimeout);
     SEALANE_CO_TRY(const auto plan, co_await steps.compare(fence.topics));
     watch_.set_rejoin_phase(failover::RejoinPhase::kCompared);
-    SEALANE_CO_TRY(const std::int64_t salvaged, co_await steps.save(plan));
+    std::int64_t salvaged = 0;
+    if (!fence.is_switchover) {
+        SEALANE_CO_TRY(salvaged, co_await steps.save(plan));
+    } else if (!only_changes_role(plan)) {
+        left_to_operator_ = fence.authority_epoch;
+        co_return fail(
+            ErrorCode::kPolicyViolation, "it has records or topics that the new primary lacks"
+        );
+    }
     watch_.set_rejoin_phase(failover::RejoinPhase::kSaved);
     runtime::Log log = board_.world().log("mirror.pair");
     if (plan.missing_records > 0)
@@ -124,7 +166,8 @@ Task<Status> UnattendedRejoin::rejoin(Fence fence, runtime::TaskGroup& session) 
             "status",
             {{"pair", half.pair}, {"records", *plan.missing_records}}
         );
-    SEALANE_CO_CHECK(co_await ask({.step = kRejoinBindLease}, step_deadline(), session));
+    if (half.lease > Duration(0))
+        SEALANE_CO_CHECK(co_await ask({.step = kRejoinBindLease}, step_deadline(), session));
     const Status follows = co_await steps.truncate(plan);
     board_.link_state_stale = true;
     board_.tell();

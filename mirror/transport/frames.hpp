@@ -38,6 +38,7 @@
 #include "common/schemas/schema.hpp"
 #include "mirror/transport/authority_words.hpp"
 #include "mirror/transport/cause.hpp"
+#include "mirror/transport/rejoin_step.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -619,16 +620,6 @@ struct Ping {
     friend bool operator==(const Ping&, const Ping&) = default;
 };
 
-// Values of Step.
-inline constexpr std::int8_t kRejoinDescribe = 0;   // how the source took over from the target
-inline constexpr std::int8_t kRejoinDigest = 1;     // of `end`'s partition, from `from` up to `end`
-inline constexpr std::int8_t kRejoinBindLease = 2;  // the source needs its lease again
-inline constexpr std::int8_t kRejoinAborted = 3;    // the transactions open at the ends of `ranges`
-inline constexpr std::int8_t kRejoinEnsureTopic = 4;  // creates `topic`, or adds partitions
-inline constexpr std::int8_t kRejoinReport = 5;       // stores `missing_records`
-inline constexpr std::int8_t kRejoinDigests = 20;     // as kRejoinDigest, for each of `ranges`
-inline constexpr std::size_t kMostRejoinRanges = 1000;
-
 // From the mirror of an old primary that rejoins by itself. One is in flight at a time.
 struct RejoinRequest {
     static constexpr auto kSchema = frame_schema("RejoinRequest", 50);
@@ -686,7 +677,7 @@ struct RejoinResponse {
     };
     std::int64_t round = 0;
     std::optional<std::string> error;
-    std::int32_t authority_epoch = 0;  // of the automatic failover; 0: an operator has failed over
+    std::int32_t authority_epoch = 0;  // of the takeover; 0: an operator has failed over
     // The topics that the source took over and still has, with their ids at the old primary, and
     // where the logs diverge, with their ids at the source.
     std::vector<kafka::MirrorLinkTopic> topics;

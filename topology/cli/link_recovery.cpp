@@ -10,6 +10,7 @@
 #include "topology/links/link_report.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/kafka_fencing.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/failover_report.hpp"
 #include "topology/recovery/final_offsets.hpp"
 #include "topology/recovery/lease.hpp"
@@ -167,14 +168,28 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
     co_return outcome->is_worse_than_planned ? ExitCode::kObjectiveMissed : ExitCode::kOk;
 }
 
+Task<Result<ExitCode>> report_abort(const LinkSession& session, AbortOutcome outcome) {
+    const Link& link = session.link;
+    const std::string done = outcome == AbortOutcome::kNothingToAbort
+                                 ? "no switchover to " + link.to.value + " is in progress"
+                                 : "the switchover is aborted";
+    const Link* const inward = reverse_link(session.pool.topology(), link);
+    if (!link.pair.empty() && inward != nullptr)
+        if (const Status works = co_await check_working_primary(session.pool, *inward); !works) {
+            note(done + ", but " + works.error().detail());
+            co_return ExitCode::kObjectiveMissed;
+        }
+    print(done + ": clients write to " + link.from.value + " as before\n");
+    if (outcome == AbortOutcome::kWithoutTarget)
+        note(link.from.value + " continues without " + link.to.value + " until that is back.");
+    co_return ExitCode::kOk;
+}
+
 Task<Result<ExitCode>> abort_switch(const LinkSession& session) {
     const Link& link = session.link;
-    const Status aborted =
+    const auto aborted =
         co_await abort_switchover(session.pool, link, session.options(), session.deadline());
-    if (aborted) {
-        print("the switchover is aborted: clients write to " + link.from.value + " as before\n");
-        co_return ExitCode::kOk;
-    }
+    if (aborted) co_return co_await report_abort(session, *aborted);
     const ExitCode code = refuse_operation(aborted.error());
     const auto state = co_await link_state(session.pool, link, session.context.world.now() + 2s);
     if (state && state->writes_at_target())
@@ -389,6 +404,7 @@ Task<Status> check_may_waive(const LinkSession& session) {
     SEALANE_CO_CHECK(
         co_await check_may_continue_alone(session.pool, session.link, session.deadline())
     );
+    SEALANE_CO_CHECK(co_await check_has_pairs_data(session.pool, session.link, session.deadline()));
     co_return co_await check_is_not_replaced(session.pool, session.link, session.deadline());
 }
 
@@ -416,7 +432,9 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
         note(
             from + " will accept writes without a lease until it hears from " + to +
             " again.\nIf " + to +
-            " is only isolated and an operator fails over to it, both clusters will accept writes."
+            " is only isolated and an operator fails over to it, both clusters will accept "
+            "writes.\nIf it had taken over before it went off, the writes under the waiver end in "
+            "the salvage."
         );
     const auto end = co_await confirm(session.context, "Is " + to + " off?");
     if (end) co_return *end;

@@ -129,7 +129,7 @@ Task<Result<LinkStatus>> end_drill_switchover(
 ) {
     SEALANE_CO_TRY(LinkStatus state, co_await link_state(pool, link, deadline));
     if (!state.switching_over || drill.plan.scope == DrillScope::kProbes) co_return state;
-    const Status aborted = co_await abort_switchover(pool, link, {}, deadline);
+    const auto aborted = co_await abort_switchover(pool, link, {}, deadline);
     SEALANE_CO_TRY(state, co_await link_state(pool, link, deadline));
     if (!aborted && state.switching_over) co_return fail(aborted.error());
     co_return state;

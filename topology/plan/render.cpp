@@ -418,8 +418,8 @@ std::string half_block(
         out += meeting_block(
             topology, link.call_of_witness(producer ? link.to : link.from), "witness.", options
         );
-    if (link.automatic_failover) {
-        out += "    automatic.failover: true\n";
+    if (link.automatic_failover) out += "    automatic.failover: true\n";
+    if (link.automatic_failover || (!link.pair.empty() && !link.synchronous.include.empty())) {
         const auto& both = topology.find_pair(link.pair)->links;
         out += "    reverse.link: " + yaml_quote(both[both[0] == link.name.value ? 1 : 0].value) +
                "\n";

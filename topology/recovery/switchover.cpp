@@ -429,21 +429,32 @@ Task<Result<SwitchoverOutcome>> run_switchover(
     outcome.reverse_link = reverse->name.value;
     const Status follows = co_await rejoin_without_loss(pool, link, outcome.state, timeout);
     outcome.source_follows = follows.has_value();
-    if (!follows) outcome.rejoin_error = follows.error();
+    // The source's mirror finishes the rejoin of a command that is slow.
+    if (!follows && !link.pair.empty()) {
+        const auto now =
+            co_await follows_target(pool, link, outcome.state, world.now() + kMirrorNoticesRejoin);
+        outcome.source_follows = now.value_or(false);
+    }
+    if (!outcome.source_follows) outcome.rejoin_error = follows.error();
     co_return outcome;
 }
 
-Task<Status> abort_switchover(
+Task<Result<AbortOutcome>> abort_switchover(
     ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
 ) {
-    if (!link.wave_of.empty()) co_return co_await abort_wave(pool, link, deadline);
+    if (!link.wave_of.empty()) {
+        SEALANE_CO_CHECK(co_await abort_wave(pool, link, deadline));
+        co_return AbortOutcome::kAborted;
+    }
     co_await pool.call({link.to.value}, deadline);
     if (const Error* silent = pool.silent(link.to.value)) {
         if (!options.force) co_return fail(silent->in(link.to.value));
         SEALANE_CO_CHECK(check_target_is_off(link, options.other_side_is_off));
         SEALANE_CO_CHECK(co_await check_may_continue_alone(pool, link, deadline));
+        SEALANE_CO_CHECK(co_await check_has_pairs_data(pool, link, deadline));
         SEALANE_CO_CHECK(co_await take_back(pool, link, false, deadline));
-        co_return co_await waive_lease(pool, link, deadline);
+        SEALANE_CO_CHECK(co_await waive_lease(pool, link, deadline));
+        co_return AbortOutcome::kWithoutTarget;
     }
     SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
     const bool is_failover = options.force && !link.has_kafka() && state.is_taking_over();
@@ -459,7 +470,8 @@ Task<Status> abort_switchover(
     ));
     // If this fails, the link's mirrors lift the fence a second later.
     (void)co_await take_back(pool, link, is_failover, deadline);
-    co_return Status{};
+    co_return is_failover || state.switching_over ? AbortOutcome::kAborted
+                                                  : AbortOutcome::kNothingToAbort;
 }
 
 }  // namespace sealane::topology

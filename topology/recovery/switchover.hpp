@@ -54,9 +54,11 @@ struct SwitchoverHooks {
     ClusterPool& pool, const SwitchoverPlan& plan, Duration timeout, SwitchoverHooks hooks = {}
 );
 
+enum class AbortOutcome : std::uint8_t { kAborted, kWithoutTarget, kNothingToAbort };
+
 // Aborts a switchover whose target has not opened yet. With `force` the source continues although
 // the target does not answer.
-[[nodiscard]] runtime::Task<Status> abort_switchover(
+[[nodiscard]] runtime::Task<Result<AbortOutcome>> abort_switchover(
     ClusterPool& pool, const Link& link, FailoverOptions options, Instant deadline
 );
 

@@ -431,23 +431,110 @@ TEST(OnlyReplica, ThatStallsAFailoverLetsTheOperatorKeepTheOldPrimary) {
     });
 }
 
-TEST(RebuiltCluster, HasItsOwnTopicOfAPairsNameSalvagedOnceAndReplaced) {
+// Starts the site's broker with an empty disk, and without its mirrors.
+Task<void> rebuild_in_isolation(ThreeSites& sites, std::string site) {
+    co_await write_at_korea(sites, {"real"});
+    co_await sites.apply(site, &SiteProcess::crash);
+    co_await sites.sleep(30s);
+    sites.disk(site + "-1").wipe();
+    co_await sites.apply(site + "-1", &SiteProcess::start);
+    co_await sites.sleep(2s);
+    co_await reconnect(sites);
+}
+
+TEST(RebuiltCluster, CreatesNoTopicOfThePairAndIsNotWaived) {
     for (const std::string rebuilt : {"korea", "tokyo"}) {
         SCOPED_TRACE(rebuilt);
         ThreeSites().play([rebuilt](ThreeSites& sites) -> Task<void> {
             const std::string primary = rebuilt == "korea" ? "tokyo" : "korea";
-            co_await write_at_korea(sites, {"real"});
-            co_await sites.apply(rebuilt, &SiteProcess::crash);
-            co_await sites.sleep(30s);
-            sites.disk(rebuilt + "-1").wipe();
-            co_await sites.apply(rebuilt + "-1", &SiteProcess::start);
-            co_await sites.sleep(2s);
-            co_await reconnect(sites);
+            sites.change_broker = [](auto& config) { config.auto_create_topics = true; };
+            co_await rebuild_in_isolation(sites, rebuilt);
             client::Admin admin(sites.cluster(rebuilt));
-            must(co_await admin.create_topic({"orders", 1, -1, {}}, sites.soon()));
-            EXPECT_TRUE(co_await is_acknowledged(sites, rebuilt, "stray"));
-            EXPECT_FALSE((co_await sites.status()).last_failover.value_or(PairFailover{}).lossless);
+            const auto created = co_await admin.create_topic({"orders", 1, -1, {}}, sites.soon());
+            EXPECT_THAT(created ? "" : created.error().detail(), HasSubstr("no data of pair shop"));
+            for (const std::string name : {"clicks", "local"}) {
+                kafka::MetadataRequest request;
+                request.topics.emplace().emplace_back().name = name;
+                request.allow_auto_topic_creation = true;
+                must(co_await sites.cluster(rebuilt).send_any(request, sites.soon()));
+                EXPECT_EQ(
+                    (co_await admin.describe_topic(name, sites.soon())).has_value(), name == "local"
+                );
+            }
+            const Link& outward = *sites.topology.find_link(rebuilt + "->" + primary);
+            EXPECT_FALSE(co_await check_has_pairs_data(*sites.pool, outward, sites.soon()));
             co_await sites.apply(rebuilt + "-m", &SiteProcess::start);
+            co_await await_sync_from(sites, primary);
+            EXPECT_EQ(co_await values_at(sites, rebuilt, kOrders), Texts{"real"});
+            EXPECT_TRUE(co_await check_has_pairs_data(*sites.pool, outward, sites.soon()));
+        });
+    }
+}
+
+void remove_pair_listener(broker::BrokerConfig& config) {
+    std::erase_if(config.listeners, [](const auto& one) { return one.pair.has_value(); });
+}
+
+TEST(NewPair, WhoseSecondClusterHasTheTopicsKeepsItsLeaseAndSaysWhatToChange) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("", &SiteProcess::crash);
+        for (const std::string host : {"korea-1", "tokyo-1", "region-1"}) sites.disk(host).wipe();
+        sites.change_broker = remove_pair_listener;
+        co_await sites.apply("tokyo-1", &SiteProcess::start);
+        co_await sites.sleep(2s);
+        co_await reconnect(sites);
+        co_await add_topic(sites, "tokyo", "orders");
+        co_await sites.apply("tokyo-1", &SiteProcess::crash);
+        sites.change_broker = nullptr;
+        co_await sites.apply("", &SiteProcess::start);
+        co_await sites.sleep(40s);
+        co_await reconnect(sites);
+        EXPECT_TRUE(co_await is_acknowledged(sites, "tokyo", "still served"));
+        EXPECT_THAT(pair_status_text({co_await sites.status()}), HasSubstr("list it first"));
+    });
+}
+
+TEST(InterruptedSwitchover, IsFinishedByTheMirror) {
+    for (const bool is_automatic : {true, false}) {
+        SCOPED_TRACE(is_automatic);
+        ThreeSites().play([is_automatic](ThreeSites& sites) -> Task<void> {
+            sites.change_mirror = [is_automatic](mirror::MirrorConfig& config) {
+                for (auto& half : config.halves) half.automatic_failover &= is_automatic;
+            };
+            for (const auto action : {&SiteProcess::crash, &SiteProcess::start})
+                for (const std::string hosts : {"korea-m", "tokyo-m"})
+                    co_await sites.apply(hosts, action);
+            co_await write_at_korea(sites, {"first"});
+            for (const std::string name : {"korea->tokyo", "tokyo->korea"}) {
+                co_await sites.sleep(20s);
+                const Link& link = *sites.topology.find_link(name);
+                const auto plan = must(co_await plan_switchover(*sites.pool, link, sites.soon()));
+                EXPECT_FALSE(co_await run_switchover(*sites.pool, plan, 30s, {.interrupted = [] {
+                    return true;
+                }}));
+                co_await await_sync_from(sites, link.to.value);
+                EXPECT_TRUE(co_await is_acknowledged(sites, link.to.value, name));
+            }
+            EXPECT_EQ(
+                co_await values_at(sites, "tokyo", kOrders),
+                (Texts{"first", "korea->tokyo", "tokyo->korea"})
+            );
+        });
+    }
+}
+
+TEST(RebuiltCluster, HasATopicFromATimeWithoutThePairSalvagedOnceAndReplaced) {
+    for (const std::string rebuilt : {"korea", "tokyo"}) {
+        SCOPED_TRACE(rebuilt);
+        ThreeSites().play([rebuilt](ThreeSites& sites) -> Task<void> {
+            const std::string primary = rebuilt == "korea" ? "tokyo" : "korea";
+            sites.change_broker = remove_pair_listener;
+            co_await rebuild_in_isolation(sites, rebuilt);
+            co_await add_topic(sites, rebuilt, "orders");
+            EXPECT_TRUE(co_await is_acknowledged(sites, rebuilt, "stray"));
+            sites.change_broker = nullptr;
+            co_await sites.apply(rebuilt + "-1", &SiteProcess::crash);
+            co_await sites.apply(rebuilt, &SiteProcess::start);
             co_await sites.becomes([](const PairStatus& now) {
                 return pair_status_text({now}).contains("run: sealane pair rejoin shop");
             });
@@ -456,8 +543,6 @@ TEST(RebuiltCluster, HasItsOwnTopicOfAPairsNameSalvagedOnceAndReplaced) {
             const auto plan = must(co_await plan_rejoin(*sites.pool, inward, sites.soon()));
             must(co_await run_rejoin(*sites.pool, plan, sites.soon()));
             co_await await_sync_from(sites, primary);
-            const std::string text = pair_status_text({co_await sites.status()});
-            EXPECT_EQ(text.contains("lost 1 committed records"), rebuilt == "korea") << text;
             co_await reconnect(sites);
             EXPECT_EQ(co_await values_at(sites, rebuilt, kOrders), Texts{"real"});
             EXPECT_EQ(co_await values_at(sites, rebuilt, kSalvagedOrders), Texts{"stray"});
