@@ -108,6 +108,16 @@ def test_render_ships_neither_a_ca_key_nor_a_mirror_of_another_name(reader):
     expect_refusal(reader, "sealane topology render --to=out", "remove its private key")
 
 
+def test_render_refuses_a_certificate_without_the_host_of_a_new_mirror(reader):
+    reader.do("sealane topology init pair east=a west=b && export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
+    file = yaml.safe_load((reader.work / "topology.yaml").read_text())
+    hosts = {"a": "east", "d": "east", "b": "west"}
+    file["mirrors"] = [{"domain": domain, "host": host, "address": f"{host}:9790"} for host, domain in hosts.items()]
+    reader.write("topology.yaml", yaml.safe_dump(file))
+    expect_refusal(reader, "sealane topology render --to=out", "links.crt does not name d")
+    reader.do("sealane domain issue east && sealane topology render --to=out")
+
+
 def test_options_that_a_broker_refuses_are_not_deployed(reader):
     reader.do("sealane topology init cluster one=a,b,c && export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
     file = yaml.safe_load((reader.work / "topology.yaml").read_text())

@@ -58,6 +58,19 @@ Status check_names_of_broker(const Domain& domain, const Cluster& cluster, const
     return {};
 }
 
+// The target's mirrors call those of the source.
+Status check_names_of_mirrors(const Topology& topology, const Link& link) {
+    const Domain* const domain = topology.find_domain(topology.domain_of(link.from.value));
+    if (domain == nullptr || domain->name.value == topology.domain_of(link.to.value)) return {};
+    const auto mirrors = topology.mirrors_of(domain->name.value);
+    for (const MirrorProcess* mirror : mirrors)
+        if (const auto reached = mirror->reach(); reached && mirrors.size() > 1)
+            SEALANE_CHECK(check_certificate_name(
+                links_identity(*domain).certificate, *domain, reached->host, "the host of a mirror"
+            ));
+    return {};
+}
+
 }  // namespace
 
 Status check_certificate_names(const Topology& topology) {
@@ -67,6 +80,7 @@ Status check_certificate_names(const Topology& topology) {
         for (const Broker& broker : cluster.brokers)
             SEALANE_CHECK(check_names_of_broker(*domain, cluster, broker));
     }
+    for (const Link& link : topology.links) SEALANE_CHECK(check_names_of_mirrors(topology, link));
     for (const PairSide& side : all_pair_sides(topology)) {
         const Domain* const clients = client_domain_of(topology, side.pair);
         if (clients == nullptr) continue;
