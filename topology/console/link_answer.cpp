@@ -2,8 +2,7 @@
 
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/links/mirror_page.hpp"
-
-#include <boost/json/parse.hpp>
+#include "topology/links/mirror_word.hpp"
 
 #include <algorithm>
 #include <set>
@@ -15,7 +14,6 @@ namespace json = boost::json;
 using runtime::Task;
 
 constexpr Duration kPatience = 3s;
-constexpr std::size_t kLargestPage = 64U << 20U;
 constexpr std::size_t kPartitionsShown = 200;
 
 json::array samples_of(const LagHistory& history) {
@@ -68,19 +66,15 @@ Task<Rows> partition_rows(ConsoleState& state, const Link& link) {
     if (status != nullptr)
         for (const LinkPartitionStatus& partition : status->partitions)
             rows.emplace(partition.source, partition_row(partition));
-    const auto address = state.mirrors().find(std::string(state.topology().domain_of(target)));
-    if (address == state.mirrors().end()) co_return rows;
-    const auto to = runtime::Endpoint::parse(address->second);
-    if (!to) co_return rows;
     runtime::World& world = state.context().world;
-    const Instant limit = world.now() + kPatience;
-    const auto page = co_await telemetry::http_get(world, *to, "/links", limit, kLargestPage);
-    if (!page || page->status != 200) co_return rows;
-    boost::system::error_code broken;
-    const json::value document = json::parse(page->body, broken);
-    const json::object* entry =
-        broken ? nullptr : entry_of(document, link.name.value, "producer", target);
-    if (entry != nullptr) add_word(*entry, rows);
+    const auto entry = co_await ask_leading_mirror(
+        world,
+        addresses_in(state.mirrors(), state.topology().domain_of(target)),
+        link.name.value,
+        target,
+        world.now() + kPatience
+    );
+    if (entry) add_word(*entry, rows);
     co_return rows;
 }
 

@@ -226,7 +226,8 @@ void merge_second_page(std::optional<json::value>& page, std::optional<json::val
         if (other == nullptr) continue;
         const std::string verdict = text_of(*own, "verdict");
         const std::string others = text_of(*other, "verdict");
-        if (verdict == "STANDBY") {
+        const bool other_leads = number_of(*other, "last_lag_records").has_value();
+        if (verdict == "STANDBY" || (verdict == others && other_leads)) {
             value = *other;
         } else if (verdict.ends_with("_LOST") && (others == "OK" || others == "LAGGING")) {
             const std::string warning = "one of the mirrors reports: " + text_of(*own, "cause");
@@ -278,6 +279,48 @@ Task<std::optional<json::value>> ask_mirror(
     boost::system::error_code broken;
     json::value document = json::parse(page->body, broken);
     co_return broken ? json::value() : std::move(document);
+}
+
+std::vector<std::string> addresses_in(const MirrorAddresses& known, std::string_view domain) {
+    std::vector<std::string> addresses;
+    for (int number = 1; known.contains(mirror_key(std::string(domain), number)); ++number)
+        addresses.push_back(known.at(mirror_key(std::string(domain), number)));
+    return addresses;
+}
+
+Task<std::optional<json::object>> ask_leading_mirror(
+    runtime::World& world,
+    std::vector<std::string> addresses,
+    std::string link,
+    std::string target,
+    Instant deadline
+) {
+    constexpr std::size_t kLargestLinksPage = 64U << 20U;
+    const auto knowledge = [](const json::object& entry) {
+        const json::value* const partitions = entry.if_contains("partitions");
+        const bool has_list = partitions != nullptr && partitions->is_array();
+        return std::pair(
+            has_list ? partitions->get_array().size() : 0,
+            number_of(entry, "source_heard_ms_ago").has_value()
+        );
+    };
+    std::optional<json::object> leading;
+    runtime::TaskGroup requests(world);
+    for (const std::string& address : addresses)
+        requests.spawn([&]() -> Task<void> {
+            const auto to = runtime::Endpoint::parse(address);
+            if (!to) co_return;
+            const auto page =
+                co_await telemetry::http_get(world, *to, "/links", deadline, kLargestLinksPage);
+            if (!page || page->status != 200) co_return;
+            boost::system::error_code broken;
+            const json::value document = json::parse(page->body, broken);
+            const json::object* const entry = entry_of(document, link, "producer", target);
+            if (entry != nullptr && (!leading || knowledge(*entry) > knowledge(*leading)))
+                leading = *entry;
+        });
+    co_await requests.join();
+    co_return leading;
 }
 
 Task<MirrorPages> ask_mirrors(ClusterPool& pool, std::vector<const Link*> links, Instant deadline) {

@@ -20,6 +20,17 @@ using MirrorPages = std::map<std::string, std::optional<boost::json::value>>;
 [[nodiscard]] runtime::Task<std::optional<boost::json::value>> ask_mirror(
     runtime::World& world, std::string address, Instant deadline
 );
+// The link's entry on the /links page of the mirror that leads it at `target`, with its partitions.
+[[nodiscard]] runtime::Task<std::optional<boost::json::object>> ask_leading_mirror(
+    runtime::World& world,
+    std::vector<std::string> addresses,
+    std::string link,
+    std::string target,
+    Instant deadline
+);
+[[nodiscard]] std::vector<std::string> addresses_in(
+    const MirrorAddresses& known, std::string_view domain
+);
 // Of the mirrors that run the links, all at once.
 [[nodiscard]] runtime::Task<MirrorPages> ask_mirrors(
     ClusterPool& pool, std::vector<const Link*> links, Instant deadline

@@ -2,12 +2,11 @@
 
 #include "common/client/list_offsets.hpp"
 #include "common/config/pair_logs.hpp"
-#include "common/telemetry/http.hpp"
 #include "topology/links/mirror_page.hpp"
+#include "topology/links/mirror_word.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
 
 #include <algorithm>
 
@@ -18,7 +17,6 @@ namespace json = boost::json;
 using runtime::Task;
 
 constexpr Duration kPatience = 5s;
-constexpr std::size_t kLargestPage = 64U << 20U;
 
 // The objects of a list; none when it is anything else.
 std::vector<const json::object*> objects_of(const json::object& object, std::string_view key) {
@@ -49,18 +47,16 @@ PartitionLoss loss_of(const json::object& partition) {
 
 }  // namespace
 
-std::optional<LastWord> last_word_on(const json::value& page, const std::string& link) {
-    const json::object* entry = entry_of(page, link, "producer");
-    if (entry == nullptr) return std::nullopt;
+LastWord last_word_in(const json::object& entry) {
     LastWord word;
-    if (const auto heard = number_of(*entry, "source_heard_ms_ago"))
+    if (const auto heard = number_of(entry, "source_heard_ms_ago"))
         word.heard_ago = std::chrono::milliseconds(*heard);
     std::vector<std::string> carried;
-    for (const json::object* partition : objects_of(*entry, "partitions")) {
+    for (const json::object* partition : objects_of(entry, "partitions")) {
         carried.push_back(text_of(*partition, "topic"));
         if (!config::is_pair_log(carried.back())) word.partitions.push_back(loss_of(*partition));
     }
-    for (const json::object* topic : objects_of(*entry, "topics")) {
+    for (const json::object* topic : objects_of(entry, "topics")) {
         const std::string name = text_of(*topic, "topic");
         if (std::ranges::find(carried, name) == carried.end()) word.not_carried.push_back(name);
     }
@@ -68,19 +64,14 @@ std::optional<LastWord> last_word_on(const json::value& page, const std::string&
 }
 
 Task<std::optional<LastWord>> ask_last_word(ClusterPool& pool, const Link& link, Instant deadline) {
-    const MirrorAddresses& addresses = pool.mirrors();
-    const auto address = addresses.find(std::string(pool.topology().domain_of(link.to.value)));
-    if (address == addresses.end()) co_return std::nullopt;
-    const auto to = runtime::Endpoint::parse(address->second);
-    if (!to) co_return std::nullopt;
-    runtime::World& world = pool.world();
-    const Instant limit = std::min(deadline, world.now() + kPatience);
-    const auto page = co_await telemetry::http_get(world, *to, "/links", limit, kLargestPage);
-    if (!page || page->status != 200) co_return std::nullopt;
-    boost::system::error_code broken;
-    const json::value document = json::parse(page->body, broken);
-    if (broken) co_return std::nullopt;
-    co_return last_word_on(document, link.name.value);
+    const auto entry = co_await ask_leading_mirror(
+        pool.world(),
+        addresses_in(pool.mirrors(), pool.topology().domain_of(link.to.value)),
+        link.name.value,
+        "",
+        std::min(deadline, pool.world().now() + kPatience)
+    );
+    co_return entry.transform(last_word_in);
 }
 
 Task<void> add_unended(ClusterPool& pool, const Link& link, LastWord& word, Instant deadline) {

@@ -9,10 +9,8 @@
 
 namespace sealane::topology {
 
-// Of the mirror's page of links; nothing when the link's producer half is not on it.
-[[nodiscard]] std::optional<LastWord> last_word_on(
-    const boost::json::value& page, const std::string& link
-);
+// `entry` is the target side's on a mirror's page of links.
+[[nodiscard]] LastWord last_word_in(const boost::json::object& entry);
 
 // Nothing: the mirror's address is not known, or it does not answer.
 [[nodiscard]] runtime::Task<std::optional<LastWord>> ask_last_word(

@@ -1,5 +1,7 @@
 #include "topology/recovery/last_word.hpp"
 
+#include "topology/links/mirror_page.hpp"
+
 #include <boost/json/parse.hpp>
 #include <gtest/gtest.h>
 
@@ -19,6 +21,11 @@ constexpr std::string_view kPage = R"({"links": [
       "last_lag_records": 0, "last_lag_ms": 0, "last_lag_age_ms": 12000},
      {"topic": "orders", "partition": 2, "position": 0,
       "last_lag_records": null, "last_lag_ms": null, "last_lag_age_ms": 50000}]}]})";
+
+std::optional<LastWord> last_word_on(const boost::json::value& page, const std::string& link) {
+    const boost::json::object* const entry = entry_of(page, link, "producer");
+    return entry == nullptr ? std::nullopt : std::optional(last_word_in(*entry));
+}
 
 TEST(LastWord, SaysWhatTheTargetLacksInEachPartition) {
     const auto word = last_word_on(boost::json::parse(kPage), "korea->tokyo");
