@@ -6,6 +6,9 @@
 namespace sealane::mirror {
 
 void LagGauge::on_source(Instant now, Offset offset) {
+    const bool was_unobserved = !told_at_ || now - *told_at_ > kUnobservedAfter;
+    if (was_unobserved && position_ >= backlog_.end) backlog_ = {told_at_};
+    backlog_.end = was_unobserved ? offset : std::min(backlog_.end, offset);
     told_at_ = now;
     if (!rate_from_ || offset < source_end_) {
         rate_from_ = rate_next_ = {now, offset};
@@ -23,6 +26,11 @@ void LagGauge::on_source(Instant now, Offset offset) {
     for (std::size_t i = 0; i < marks_.size(); i += 2)
         kept.push_back({marks_[i].at, marks_[std::min(i + 1, marks_.size() - 1)].end});
     marks_ = std::move(kept);
+}
+
+void LagGauge::on_read(Offset offset, Instant written) {
+    if (offset >= backlog_.end || (backlog_.oldest && position_ < backlog_.oldest->end)) return;
+    backlog_.oldest = {std::max(written, backlog_.since.value_or(written)), offset + 1};
 }
 
 void LagGauge::on_copied(Offset offset, Carried carried) {
@@ -56,7 +64,9 @@ std::optional<double> LagGauge::source_rate() const {
 }
 
 Duration LagGauge::age(Instant now) const {
-    return marks_.empty() ? Duration(0) : std::max(Duration(0), now - marks_.front().at);
+    Instant oldest = marks_.empty() ? now : std::min(now, marks_.front().at);
+    if (backlog_.oldest && position_ < backlog_.end) oldest = std::min(oldest, backlog_.oldest->at);
+    return now - oldest;
 }
 
 }  // namespace sealane::mirror

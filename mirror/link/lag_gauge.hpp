@@ -16,6 +16,9 @@ class LagGauge {
  public:
     // The source's high watermark is `offset` now.
     void on_source(Instant now, Offset offset);
+    // The batch at `offset` has this timestamp. Producers choose timestamps, so they count only for
+    // records that appeared while the source was not observed.
+    void on_read(Offset offset, Instant written);
     struct Carried {
         std::int64_t records = 0;
         std::int64_t bytes = 0;
@@ -47,11 +50,19 @@ class LagGauge {
  private:
     static constexpr std::size_t kMaxMarks = 128;
     static constexpr Duration kRateWindow = std::chrono::seconds(15);
+    static constexpr Duration kUnobservedAfter = std::chrono::seconds(5);
     // At `at` the source ended at `end`.
     struct Mark {
         Instant at;
         Offset end;
     };
+    // The records below `end` appeared at unknown times after `since`.
+    struct Backlog {
+        std::optional<Instant> since;
+        Offset end{0};
+        std::optional<Mark> oldest = std::nullopt;  // by its timestamp
+    };
+    Backlog backlog_;
     std::optional<Instant> told_at_;
     Offset source_end_{0};
     Offset position_{0};

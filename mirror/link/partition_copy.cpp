@@ -198,6 +198,13 @@ void PartitionCopy::on_data(Instant now, const Data& data, const Translate& tran
     if (cause_ && queue_.empty() && in_flight_.empty()) state_ = State::kStopped;
 }
 
+void PartitionCopy::date_backlog(Instant now, WallTime wall, const Data& data) {
+    const auto first = kafka::RecordBatchView::parse(data.records.view());
+    if (!first || first->max_timestamp().ms <= 0 || first->max_timestamp() > wall) return;
+    const Duration age = std::chrono::milliseconds(wall.ms - first->max_timestamp().ms);
+    lag_.on_read(first->base_offset(), now + -age);
+}
+
 void PartitionCopy::on_stopped(const Stopped& stopped) {
     if (state_ != State::kReading || cause_) return;
     cause_ = StopCause{
@@ -375,11 +382,16 @@ void PartitionCopy::try_again(Instant now) {
 
 bool PartitionCopy::gap_to_ledger() const {
     return state_ == State::kStopped && on_gap_ == OnGap::kLedger && cause_ &&
-           cause_->resume != kNoOffset && cause_->from < cause_->resume;
+           cause_->resume != kNoOffset && cause_->from < cause_->resume && cause_ != ledgered_;
 }
 
 void PartitionCopy::resume_after_gap() {
     SEALANE_ASSERT(gap_to_ledger());
+    // A hole in a standby's log would look like a loss of records that the primary keeps.
+    if (cause_->cause == Cause::kExpired && rules_.follows_log_start) {
+        ledgered_ = cause_;
+        return;
+    }
     if (cause_->cause == Cause::kPurged) {
         accepted_purges_ = cause_->resume;  // the records that are left in the range are still read
     } else {

@@ -59,6 +59,8 @@ class PartitionCopy {
     // `translate` replaces the batches of each run. Its error stops the copy before that run.
     using Translate = std::function<Result<BufferSlice>(const BufferSlice&)>;
     void on_data(Instant now, const Data& data, const Translate& translate = nullptr);
+    // Lets the timestamps of the frame's records date a backlog; see LagGauge::on_read().
+    void date_backlog(Instant now, WallTime wall, const Data& data);
     void on_stopped(const Stopped& stopped);
 
     // The next runs to append, at least one when there is any, else up to `max_bytes`; they count
@@ -121,6 +123,7 @@ class PartitionCopy {
     // With OnGap::kLedger, a stop that has a resume offset is to be written into the ledger; once
     // it is durable, resume_after_gap() goes on behind it.
     [[nodiscard]] bool gap_to_ledger() const;
+    // A copy that follows the source's log start stays stopped until its own has been moved.
     void resume_after_gap();
     [[nodiscard]] Offset accepted_purges() const { return accepted_purges_; }  // as in Assign
     [[nodiscard]] const std::optional<StopCause>& cause() const { return cause_ ? cause_ : doubt_; }
@@ -179,9 +182,10 @@ class PartitionCopy {
     std::int64_t assignment_ = 0;
     TargetPosition position_;
     Offset read_from_ = kNoOffset;
-    std::optional<Offset> began_;    // where, if not at the log start
-    bool can_begin_ = true;          // the target knows runs without records
-    std::optional<Offset> gap_end_;  // ledgered: read from here although the position is before
+    std::optional<Offset> began_;        // where, if not at the log start
+    bool can_begin_ = true;              // the target knows runs without records
+    std::optional<Offset> gap_end_;      // ledgered: read from here although the position is before
+    std::optional<StopCause> ledgered_;  // a gap that moving the log start closes
     Offset accepted_purges_{0};
     std::optional<RunSplitter> splitter_;
     std::deque<SourceRun> queue_;

@@ -10,6 +10,7 @@
 #include "mirror/target/change_confirmer.hpp"
 #include "mirror/target/confirmer.hpp"
 #include "mirror/target/failover_watch.hpp"
+#include "mirror/target/gap_exchange.hpp"
 #include "mirror/target/group_keeper.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
 #include "mirror/target/link_board.hpp"
@@ -125,6 +126,7 @@ class ProducerHalf {
     ViewRelay views_{board_.context, tasks_};
     FailoverWatch failover_{board_.context};
     Confirmer confirmer_{board_};
+    GapExchange gaps_{board_, ledger_};
     UnattendedRejoin rejoin_{board_, failover_};
     ChangeConfirmer changes_{board_, topics_, groups_, confirmer_};
     SourceChoice sources_;

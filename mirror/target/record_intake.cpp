@@ -218,6 +218,7 @@ void RecordIntake::take_data(const Data& data) {
     }
     if (auto* carried = board_.by_id(data.assignment)) {
         carried->copy.on_data(board_.world().now(), data, translate);
+        carried->copy.date_backlog(board_.world().now(), board_.world().wall(), data);
         board_.stir(*carried);
         if (carried->copy.assignment() != data.assignment)  // it stopped itself over this data
             board_.stream->send(Unassign{data.assignment});

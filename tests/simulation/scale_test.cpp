@@ -3,6 +3,7 @@
 
 #include "common/client/access_rights.hpp"
 #include "tests/simulation/scale_sites.hpp"
+#include "topology/recovery/last_word.hpp"
 #include "topology/recovery/salvage_replay.hpp"
 
 namespace sealane::simulation {
@@ -293,10 +294,7 @@ TEST(Scale, APairStaysInSyncWhileMirrorsComeAndGo) {
     s.run("beta", s.write("beta", all));
 }
 
-TEST(Scale, TheLeaderRecordsTheGapsOfAllMirrors) {
-    ScaleSites s({ScalePlan::link("kind: aggregate, on_gap: ledger"), 1, 2});
-    const auto all = s.stock("shop.orders", 1, 4);
-    const int leader = await_shares(s, 2);
+void trim_unread_records(ScaleSites& s, const ScaleSites::Partitions& all) {
     // The fetches that wait at the broker get the first write, and the others are deleted unread.
     s.sites.cut({"m-alpha1", "m-alpha2"}, {"alpha1"}, 1s);
     for (int i = 0; i < 3; ++i) s.run("alpha", s.write("alpha", all));
@@ -308,10 +306,52 @@ TEST(Scale, TheLeaderRecordsTheGapsOfAllMirrors) {
     });
     s.run("alpha", s.write("alpha", all));
     s.wait(8s);
+}
+
+TEST(Scale, APairIsHealthyAfterAGapInItsLedger) {
+    ScaleSites s({ScalePlan::pair("on_gap: ledger")});
+    trim_unread_records(s, s.stock("shop.orders", 1, 4));
+    EXPECT_EQ(number_of(s.status_at(1), "gaps"), 4);
+    s.run("beta", [&](Pool& pool) -> Task<Status> {
+        const auto status = co_await link_status(pool, s.link(), s.now() + 5s);
+        EXPECT_EQ(status.verdict, LinkHealth::kOk) << status.cause;
+        co_return Status{};
+    });
+    s.verify(4);
+}
+
+TEST(Scale, ALaterLeaderReportsTheAgeOfABacklogAndItsLoss) {
+    ScaleSites s({ScalePlan::link("kind: replica, bandwidth: 20KiB/s"), 1, 2});
+    s.run("alpha", s.write("alpha", s.stock("shop.bulk", 1, 1), 40, kBulkRecord));
+    s.wait(40s);
+    s.sites.kill({"m-beta2"}, 1s);
+    s.wait(10s);
+    s.sites.kill({"m-beta1"}, 5s);
+    s.wait(30s);
+    EXPECT_GE(number_of(s.status_at(2), "lag_ms"), 80'000);
+    s.run("beta", [&](Pool& pool) -> Task<Status> {
+        const auto word = co_await ask_last_word(pool, s.link(), s.now() + 5s);
+        EXPECT_TRUE(word && word->partitions.size() == 1 && word->partitions[0].records > 0);
+        co_return Status{};
+    });
+}
+
+TEST(Scale, TheLeaderRecordsTheGapsOfAllMirrorsAndEachHasThem) {
+    ScaleSites s({ScalePlan::link("kind: aggregate, on_gap: ledger"), 1, 2});
+    const auto all = s.stock("shop.orders", 1, 4);
+    const int leader = await_shares(s, 2);
+    trim_unread_records(s, all);
     EXPECT_EQ(number_of(s.status_at(leader), "gaps"), 4);
     EXPECT_EQ(number_of(s.status_at(leader), "lag_records"), 0);
     s.wait(25s);
     await_shares(s, 2);
+    s.run("beta", [&](Pool& pool) -> Task<Status> {
+        for (const std::string& address : topology::addresses_in(pool.mirrors(), "beta")) {
+            const auto page = co_await topology::ask_mirror(pool.world(), address, s.now() + 1s);
+            EXPECT_TRUE(page && number_of(page->as_object(), "gaps") == 4) << address;
+        }
+        co_return Status{};
+    });
 }
 
 TEST(Scale, ABandwidthLimitHoldsForTheWholeLink) {

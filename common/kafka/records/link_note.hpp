@@ -51,7 +51,8 @@ struct LinkNoteKey {
         // These three are in common/link/copy_notes.hpp.
         kUnaskedCompaction = 7,
         kKeyTranslation = 8,
-        kTranslatedId = 9
+        kTranslatedId = 9,
+        kGap = 10  // its value is a line of the gap ledger, without a version
     };
     std::int8_t kind = kOrder;
     // Of kRight. Released versions also expect the topic of kSettings as its resource name.

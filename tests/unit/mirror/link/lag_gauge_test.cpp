@@ -25,6 +25,22 @@ TEST(LagGauge, AgeIsThatOfTheOldestRecordNotCopied) {
     EXPECT_EQ(lag.records(), 0);
 }
 
+TEST(LagGauge, TimestampsDateOnlyWhatAppearedUnobserved) {
+    LagGauge lag;
+    lag.on_source(at(100), Offset(10));
+    lag.on_read(Offset(0), at(40));
+    lag.on_read(Offset(5), at(70));
+    EXPECT_EQ(lag.age(at(101)), 61s);
+    lag.on_source(at(101), Offset(20));
+    lag.on_copied(Offset(10), {});
+    lag.on_read(Offset(10), at(1));
+    EXPECT_EQ(lag.age(at(102)), 1s);
+    lag.on_copied(Offset(20), {});
+    lag.on_source(at(200), Offset(30));
+    lag.on_read(Offset(20), at(1));
+    EXPECT_EQ(lag.age(at(200)), 99s) << "the source did not have them before the outage";
+}
+
 TEST(LagGauge, SourceRateIsThatOfTheLastHalfMinute) {
     LagGauge lag;
     lag.on_source(at(0), Offset(1'000'000));

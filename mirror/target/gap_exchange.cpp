@@ -1,0 +1,103 @@
+#include "mirror/target/gap_exchange.hpp"
+
+#include "common/base/text.hpp"
+#include "common/kafka/records/versioned_record.hpp"
+#include "common/link/link_topic.hpp"
+
+#include <utility>
+
+namespace sealane::mirror {
+
+using runtime::Task;
+
+namespace {
+
+constexpr Duration kExchangeGapsEvery = 2s;
+
+std::string subject_of_gap(const GapEntry& gap) {
+    return concat(
+        gap.source_topic_id.to_string(),
+        "/",
+        gap.partition.value,
+        "/",
+        gap.from.value,
+        "-",
+        gap.to.value
+    );
+}
+
+}  // namespace
+
+GapExchange::GapExchange(LinkBoard& board, GapLedger& ledger)
+    : board_(board),
+      ledger_(ledger),
+      notes_{kafka::positions_topic_of(board.context.half.link), kafka::kLinkNotes} {}
+
+Task<void> GapExchange::loop(runtime::TaskGroup& tasks) {
+    bool has_failed = false;
+    while (co_await tasks.sleep(kExchangeGapsEvery)) {
+        Status done = co_await read_notes();
+        if (done) done = co_await write_notes();
+        if (std::exchange(has_failed, !done) || done || tasks.stopping()) continue;
+        board_.world()
+            .log("mirror.ledger")
+            .warning(
+                "the link's mirrors cannot exchange their gaps, so each ledger may lack some; "
+                "retrying",
+                {{"link", board_.context.half.link}, {"error", done.error()}}
+            );
+    }
+}
+
+Task<Status> GapExchange::read_notes() {
+    client::ClusterClient& target = board_.context.cluster;
+    const Instant deadline = board_.world().now() + kPatience;
+    SEALANE_CO_CHECK(co_await target.refresh({notes_.topic}, deadline));
+    const client::TopicInfo* const topic = target.metadata().topic(notes_.topic);
+    if (topic == nullptr || std::ssize(topic->partitions) <= notes_.partition.value)
+        co_return Status{};
+    if (std::exchange(notes_id_, topic->id) != topic->id) {
+        next_ = Offset(0);
+        noted_.clear();
+        written_ = 0;
+    }
+    std::vector<GapEntry> gaps;
+    const auto take = [&gaps](const kafka::Record& note) -> Status {
+        SEALANE_TRY(const auto key, kafka::read_versioned<kafka::LinkNoteKey>(note.key));
+        if (key.kind != kafka::LinkNoteKey::kGap || !note.value) return {};
+        SEALANE_TRY(GapEntry gap, parse_line(note.value->text()));
+        gaps.push_back(std::move(gap));
+        return {};
+    };
+    Offset next = next_;
+    SEALANE_CO_CHECK(co_await client::read_on(target, notes_, next, take, deadline));
+    for (GapEntry& gap : gaps) {
+        noted_.insert(subject_of_gap(gap));
+        SEALANE_CO_CHECK(co_await ledger_.add(std::move(gap)));
+    }
+    next_ = next;
+    co_return Status{};
+}
+
+Task<Status> GapExchange::write_notes() {
+    const std::size_t entries = ledger_.entries().size();
+    std::vector<kafka::Record> notes;
+    for (std::size_t i = written_; i < entries; ++i) {
+        const GapEntry& gap = ledger_.entries()[i];
+        const kafka::LinkNoteKey key{kafka::LinkNoteKey::kGap, {}, subject_of_gap(gap)};
+        if (gap.link != board_.context.half.link || noted_.contains(key.subject)) continue;
+        kafka::Record& note = notes.emplace_back();
+        note.timestamp = board_.world().wall();
+        SEALANE_CO_TRY(note.key, kafka::versioned(key));
+        note.value = BufferSlice::copy_of(to_line(gap));
+    }
+    if (!notes.empty()) {
+        client::LinkNotebook notebook(board_.context.cluster, board_.context.half.link);
+        SEALANE_CO_CHECK(co_await notebook.write(std::move(notes), board_.world().now() + kPatience)
+        );
+    }
+    written_ = entries;
+    co_return Status{};
+}
+
+}  // namespace sealane::mirror

@@ -1,0 +1,31 @@
+#pragma once
+// GapExchange: gives every mirror of a link the gaps that any of them has recorded as the leader.
+// They pass through the link's notes at the target, each as its line of the ledger.
+
+#include "mirror/ledger/gap_ledger.hpp"
+#include "mirror/target/link_board.hpp"
+
+#include <set>
+
+namespace sealane::mirror {
+
+class GapExchange {
+ public:
+    GapExchange(LinkBoard& board, GapLedger& ledger);
+
+    [[nodiscard]] runtime::Task<void> loop(runtime::TaskGroup& tasks);
+
+ private:
+    [[nodiscard]] runtime::Task<Status> read_notes();
+    [[nodiscard]] runtime::Task<Status> write_notes();
+
+    LinkBoard& board_;
+    GapLedger& ledger_;
+    TopicPartition notes_;
+    Uuid notes_id_;
+    Offset next_{0};
+    std::set<std::string> noted_;  // the subjects of the notes before `next_`
+    std::size_t written_ = 0;      // so many of the ledger's first entries need no note
+};
+
+}  // namespace sealane::mirror
