@@ -37,6 +37,8 @@ Task<void> GapExchange::loop(runtime::TaskGroup& tasks) {
     bool has_failed = false;
     while (co_await tasks.sleep(kExchangeGapsEvery)) {
         Status done = co_await read_notes();
+        // A single mirror needs only the gaps of mirrors that have been removed.
+        if (done && !board_.context.half.standby) co_return;
         if (done) done = co_await write_notes();
         if (std::exchange(has_failed, !done) || done || tasks.stopping()) continue;
         board_.world()

@@ -55,8 +55,7 @@ void ProducerHalf::start(const AddWarnings& add_warnings) {
     if (half.standby)
         seat_ = std::make_unique<LinkSeat>(board_.context.cluster, half, board_.changed);
     if (half.standby) tasks_.spawn([this] { return seat_->loop(tasks_); });
-    if (half.standby && half.on_gap == OnGap::kLedger)
-        tasks_.spawn([this] { return gaps_.loop(tasks_); });
+    if (half.on_gap == OnGap::kLedger) tasks_.spawn([this] { return gaps_.loop(tasks_); });
     // A link from or to a pair changes its clusters at a failover, which only the leader follows.
     if (half.standby_is_quick && !sources_.is_pair() && !targets_) {
         const auto source_turn = [this]() -> std::optional<std::size_t> {
@@ -227,6 +226,7 @@ Status ProducerHalf::become_active() {
     board_.target_cluster_id.clear();
     log_.info("this mirror is now the active one", {{"link", board_.context.half.link}});
     takes_over_ = true;
+    began_ = board_.world().now();
     return fail(ErrorCode::kBusy, "reconnecting to the source side");
 }
 

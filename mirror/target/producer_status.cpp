@@ -12,6 +12,7 @@ namespace {
 
 // What the consumer half told of the source holds on for no longer than until it tells again.
 constexpr Duration kToldAgain = 2s;
+constexpr Duration kLagHoldsFor = 5s;  // after the source's last response
 
 LagStatus lag_of(const LagGauge& gauge, Instant began, Instant now, Duration known_for) {
     LagStatus lag;
@@ -263,9 +264,10 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
 // that nobody can tell makes the sum unknown.
 LagStatus ProducerHalf::lag_of(const LinkStatus& status, const LinkFacts& facts, Instant now)
     const {
-    const Duration limit = board_.context.config.stalled_after;
-    const bool apart = facts.apart_since && now - *facts.apart_since >= limit;
-    const bool silent = facts.source && facts.source->silence >= limit;
+    const Duration limit = std::min(board_.context.config.stalled_after, kLagHoldsFor);
+    const bool apart = facts.apart_since.has_value();
+    const std::int64_t unheard_ms = status.source_heard_ms_ago.value_or(0);
+    const bool silent = unheard_ms >= to_ms(limit);
     const bool uncarried = std::ranges::any_of(board_.topics, [](const auto& entry) {
         const CarriedTopic& topic = entry.second;
         return !topic.blocker.empty() || (!topic.ready && !topic.cause && topic.may_lose_records) ||
@@ -276,8 +278,8 @@ LagStatus ProducerHalf::lag_of(const LinkStatus& status, const LinkFacts& facts,
     LagStatus sum;
     if (!topics_.are_told()) sum.age_ms = to_ms(now - began_);
     if (apart) sum.age_ms = to_ms(now - *facts.apart_since);
-    if (silent) sum.age_ms = std::max(sum.age_ms, to_ms(facts.source->silence));
-    if (topics_.are_told()) sum.last.emplace();
+    if (apart || silent) sum.age_ms = std::max(sum.age_ms, unheard_ms);
+    if (topics_.are_told() && !apart && !silent) sum.last.emplace();
     for (const PartitionStatus& one : status.partitions) {
         if (one.lag.last) add(sum.last, *one.lag.last);
         if (one.lag.now || one.cause.cause != Cause::kNone) continue;

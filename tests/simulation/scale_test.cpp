@@ -3,6 +3,7 @@
 
 #include "common/client/access_rights.hpp"
 #include "tests/simulation/scale_sites.hpp"
+#include "topology/recovery/failover.hpp"
 #include "topology/recovery/last_word.hpp"
 #include "topology/recovery/salvage_replay.hpp"
 
@@ -332,6 +333,22 @@ TEST(Scale, ALaterLeaderReportsTheAgeOfABacklogAndItsLoss) {
     s.run("beta", [&](Pool& pool) -> Task<Status> {
         const auto word = co_await ask_last_word(pool, s.link(), s.now() + 5s);
         EXPECT_TRUE(word && word->partitions.size() == 1 && word->partitions[0].records > 0);
+        co_return Status{};
+    });
+    s.sites.cut({"m-alpha1", "m-alpha2"}, {"m-beta1", "m-beta2"}, 20s);
+    s.wait(7s);
+    EXPECT_EQ(number_of(s.status_at(2), "lag_records"), std::nullopt);
+    EXPECT_GE(number_of(s.status_at(2), "last_lag_age_ms"), 7'000);
+}
+
+TEST(Scale, AHungMirrorDoesNotMakeALostSourceLookAlive) {
+    ScaleSites s({ScalePlan::link(), 1, 2});
+    s.stock("shop.orders", 1, 2);
+    s.sites.pause({fmt::format("m-beta{}", 3 - await_shares(s, 2))}, 60s);
+    s.sites.kill({"alpha1", "m-alpha1", "m-alpha2"}, 60s);
+    s.run("beta", [&](Pool& pool) -> Task<Status> {
+        SEALANE_CO_TRY(const auto plan, co_await plan_failover(pool, s.link(), {}, s.now() + 30s));
+        EXPECT_EQ(plan.source_text, "alpha does not answer");
         co_return Status{};
     });
 }

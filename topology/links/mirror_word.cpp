@@ -484,6 +484,14 @@ Task<std::vector<LinkStatus>> gather_links_once(
     }
     co_await questions.join();
     for (LinkStatus& one : all) add_mirror_word(pool.topology(), pool.mirrors(), pages, one);
+    // No mirror knows the age of the lag while the link changes its leader.
+    for (std::size_t i = 0; i < links.size(); ++i) {
+        const bool has_page = pages.contains(std::string(pool.topology().domain_of(all[i].to)));
+        if (!has_page || all[i].lag_ms || all[i].verdict != LinkHealth::kOk || all[i].lag() == 0)
+            continue;
+        co_await measure_rpo(pool, *links[i], all[i], deadline);
+        judge_rpo(*links[i], all[i]);
+    }
     co_return all;
 }
 

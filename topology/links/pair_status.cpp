@@ -428,6 +428,11 @@ std::string rejoin_problem(
     const PairStatus& status, const PairFacts& facts, const Link& inward, bool is_automatic
 ) {
     const std::string rejoin = SuggestedCommand{"pair rejoin", {status.pair}}.text();
+    if (status.primary_is_silent)
+        return status.standby + " has not rejoined as the standby, and cannot until " +
+               status.primary + " is back. To give up the records that only " + status.primary +
+               " has instead, see: " +
+               SuggestedCommand{"pair failover", {status.pair, status.standby}}.text();
     if (!is_automatic) return status.standby + " has not rejoined as the standby; run: " + rejoin;
     if (!facts.at_standby || facts.at_standby->rejoin_problem.empty())
         return status.standby + " has not rejoined as the standby; it does so by itself";

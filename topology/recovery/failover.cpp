@@ -44,9 +44,10 @@ Task<Source> look_at_source(ClusterPool& pool, const Link& link, Instant deadlin
     Source source;
     source.sign = name + " answers" + (silent == nullptr ? "" : ": " + silent->to_string());
     while (true) {
+        // The leading mirror may respond long before the request to a hung one times out.
+        signs.watched = pool.world().now() - began;
         source.word = co_await ask_last_word(pool, link, deadline);
         signs.heard_ago = source.word ? source.word->heard_ago : std::nullopt;
-        signs.watched = pool.world().now() - began;
         source.life = judge_source(signs, link.detection);
         const bool clear = source.life != SourceLife::kSilent;
         if (clear || pool.world().now() + kLookAtSource >= deadline) break;

@@ -34,7 +34,7 @@ using runtime::Task;
 constexpr Duration kLookAtLink = 20ms;
 constexpr Duration kLookAtKafkaLink = 100ms;
 constexpr Duration kLookForCopies = 500ms;
-constexpr Duration kLastLookForCopies = 2s;
+constexpr Duration kLastLookAtLink = 2s;
 constexpr Duration kLogRespondsWithin = 5s;
 constexpr Duration kMirrorNoticesRejoin = 5s;
 
@@ -243,7 +243,7 @@ Error has_stale_copies(const SwitchoverPlan& plan) {
 Task<Status> delete_stale_copies(ClusterPool& pool, const SwitchoverPlan& plan, Instant deadline) {
     for (const OldCopy& copy : plan.stale_copies)
         SEALANE_CO_CHECK(co_await run_renewal(pool, plan.link, copy.topic, copy, deadline));
-    const Instant last_look = deadline + -kLastLookForCopies;
+    const Instant last_look = deadline + -kLastLookAtLink;
     while (true) {
         const Status close = co_await check_close(pool, plan.link, deadline);
         if (close || pool.world().now() >= last_look) co_return close;
@@ -313,6 +313,9 @@ Task<Result<LinkStatus>> await_opening(
             );
         co_await pool.world().sleep(plan.link.into_kafka ? kLookAtKafkaLink : kLookAtLink);
     }
+    // This process may have been suspended until after the deadline.
+    const auto last = co_await link_state(pool, plan.link, pool.world().now() + kLastLookAtLink);
+    if (last && has_moved(*last, plan.authority_epoch)) co_return last;
     if (plan.link.from_kafka)
         if (const Status still = co_await check_kafka_is_still(pool, plan.link); !still)
             co_return fail(
