@@ -117,7 +117,8 @@ Task<Result<std::optional<RejoinResponse>>> UnattendedRejoin::read_takeover(
             "transactions"
         );
     // Only records can be salvaged. A rejoin undoes all else, such as a longer retention.
-    if (fence.was_alone)
+    // A switchover has replicated those changes too.
+    if (fence.was_alone && !fence.is_switchover)
         co_return fail(
             ErrorCode::kPolicyViolation,
             "it may have continued without its standby, and acknowledged records and changes of "

@@ -170,18 +170,28 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
 
 Task<Result<ExitCode>> report_abort(const LinkSession& session, AbortOutcome outcome) {
     const Link& link = session.link;
-    const std::string done = outcome == AbortOutcome::kNothingToAbort
-                                 ? "no switchover to " + link.to.value + " is in progress"
-                                 : "the switchover is aborted";
+    const std::string& from = link.from.value;
+    const std::string& to = link.to.value;
+    std::string done = "the switchover is aborted";
+    if (outcome == AbortOutcome::kNothingToAbort)
+        done = "no switchover to " + to + " is in progress";
+    if (outcome == AbortOutcome::kOrderUnknown) done = from + " knows of no switchover in progress";
     const Link* const inward = reverse_link(session.pool.topology(), link);
     if (!link.pair.empty() && inward != nullptr)
         if (const Status works = co_await check_working_primary(session.pool, *inward); !works) {
             note(done + ", but " + works.error().detail());
             co_return ExitCode::kObjectiveMissed;
         }
-    print(done + ": clients write to " + link.from.value + " as before\n");
-    if (outcome == AbortOutcome::kWithoutTarget)
-        note(link.from.value + " continues without " + link.to.value + " until that is back.");
+    print(done + ": clients write to " + from + " as before\n");
+    if (outcome == AbortOutcome::kWithoutTarget || outcome == AbortOutcome::kOrderUnknown)
+        note(from + " continues without " + to + " until that is back.");
+    if (outcome == AbortOutcome::kOrderUnknown)
+        note(
+            "warning: if only " + to +
+            " has got the order, it completes the switchover when it is back, without losing a "
+            "record. To prevent that, start its brokers before its mirrors, and run: " +
+            link_command("switchover", session.name, " --abort")
+        );
     co_return ExitCode::kOk;
 }
 

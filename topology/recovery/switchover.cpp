@@ -11,6 +11,7 @@
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/current_primary.hpp"
 #include "topology/links/dropped_copies.hpp"
 #include "topology/links/kafka_standby.hpp"
 #include "topology/links/link_fence.hpp"
@@ -455,9 +456,15 @@ Task<Result<AbortOutcome>> abort_switchover(
         SEALANE_CO_CHECK(check_target_is_off(link, options.other_side_is_off));
         SEALANE_CO_CHECK(co_await check_may_continue_alone(pool, link, deadline));
         SEALANE_CO_CHECK(co_await check_has_pairs_data(pool, link, deadline));
+        const PairReports reports = co_await read_pair_reports(pool, link, deadline);
+        SEALANE_CO_CHECK(reports.source);
+        const bool is_fenced =
+            std::ranges::any_of(reports.source->fences, [&link](const auto& fence) {
+                return fence.link == link.name.value && !fence.topics.empty();
+            });
         SEALANE_CO_CHECK(co_await take_back(pool, link, false, deadline));
         SEALANE_CO_CHECK(co_await waive_lease(pool, link, deadline));
-        co_return AbortOutcome::kWithoutTarget;
+        co_return is_fenced ? AbortOutcome::kWithoutTarget : AbortOutcome::kOrderUnknown;
     }
     SEALANE_CO_TRY(const LinkStatus state, co_await link_state(pool, link, deadline));
     const bool is_failover = options.force && !link.has_kafka() && state.is_taking_over();

@@ -54,7 +54,12 @@ struct SwitchoverHooks {
     ClusterPool& pool, const SwitchoverPlan& plan, Duration timeout, SwitchoverHooks hooks = {}
 );
 
-enum class AbortOutcome : std::uint8_t { kAborted, kWithoutTarget, kNothingToAbort };
+enum class AbortOutcome : std::uint8_t {
+    kAborted,
+    kNothingToAbort,
+    kWithoutTarget,
+    kOrderUnknown,  // likewise, but the source has heard of no switchover that it could abort
+};
 
 // Aborts a switchover whose target has not opened yet. With `force` the source continues although
 // the target does not answer.

@@ -3,6 +3,7 @@
 #include "common/kafka/messages/pair.hpp"
 #include "topology/links/link_lease.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/recovery/lease.hpp"
 
 namespace sealane::topology {
 
@@ -19,6 +20,7 @@ constexpr Duration kLookAtPrimaryEvery = 250ms;
 // Returns an empty text if the link's target serves clients.
 Task<std::string> why_not_serving(ClusterPool& pool, const Link& link, Instant deadline) {
     std::string why;
+    const Link* const outward = reverse_link(pool.topology(), link);
     if (!link.pair.empty()) {
         const auto cluster = pool.get(link.to.value);
         if (!cluster) co_return cluster.error().to_string();
@@ -31,10 +33,12 @@ Task<std::string> why_not_serving(ClusterPool& pool, const Link& link, Instant d
         // A broker that has just started waits for the other cluster for a limited time.
         const bool is_starting = pair->route == kafka::kPairWaits && pair->other_view_age_ms < 0;
         if (pair->route == kafka::kPairServes) co_return "";
+        if (is_starting && outward != nullptr)
+            if (const Status has = co_await check_has_pairs_data(pool, *outward, deadline); !has)
+                co_return has.error().detail();
         if (is_starting) co_return std::string(kAwaitsOtherCluster);
         why = "it turns the pair's clients away; see: " + SuggestedCommand{"pair status"}.text();
     }
-    const Link* const outward = reverse_link(pool.topology(), link);
     if (outward == nullptr || !outward->lease) co_return why;
     const LeaseStatus lease = co_await lease_status(pool, *outward, deadline);
     co_return lease.state == "expired" ? lease.words : why;

@@ -523,6 +523,26 @@ TEST(InterruptedSwitchover, IsFinishedByTheMirror) {
     }
 }
 
+TEST(InterruptedSwitchover, ThatOnlyTheLostStandbyKnowsIsNotCalledAborted) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const Link& link = link_to_tokyo(sites);
+        const auto plan = must(co_await plan_switchover(*sites.pool, link, sites.soon()));
+        co_await sites.apply("tokyo-m", &SiteProcess::crash);
+        EXPECT_FALSE(co_await run_switchover(*sites.pool, plan, 1s));
+        co_await sites.apply("tokyo", &SiteProcess::crash);
+        co_await reconnect(sites);
+        const FailoverOptions forced{.force = true, .other_side_is_off = true};
+        EXPECT_EQ(
+            must(co_await abort_switchover(*sites.pool, link, forced, sites.soon())),
+            AbortOutcome::kOrderUnknown
+        );
+        co_await write_at_korea(sites, {"alone"});
+        co_await sites.apply("tokyo", &SiteProcess::start);
+        co_await await_sync_from(sites, "tokyo");
+        EXPECT_EQ(co_await values_at(sites, "tokyo", kOrders), Texts{"alone"});
+    });
+}
+
 TEST(RebuiltCluster, HasATopicFromATimeWithoutThePairSalvagedOnceAndReplaced) {
     for (const std::string rebuilt : {"korea", "tokyo"}) {
         SCOPED_TRACE(rebuilt);
