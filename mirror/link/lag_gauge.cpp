@@ -28,6 +28,10 @@ void LagGauge::on_source(Instant now, Offset offset) {
     marks_ = std::move(kept);
 }
 
+void LagGauge::on_source_at_least(Instant now, Offset offset) {
+    on_source(now, std::max(offset, source_end_));
+}
+
 void LagGauge::on_read(Offset offset, Instant written) {
     if (offset >= backlog_.end || (backlog_.oldest && position_ < backlog_.oldest->end)) return;
     backlog_.oldest = {std::max(written, backlog_.since.value_or(written)), offset + 1};

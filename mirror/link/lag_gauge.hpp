@@ -19,6 +19,8 @@ class LagGauge {
     // The batch at `offset` has this timestamp. Producers choose timestamps, so they count only for
     // records that appeared while the source was not observed.
     void on_read(Offset offset, Instant written);
+    // The same from a frame of records, which newer reports may have overtaken on a slow line.
+    void on_source_at_least(Instant now, Offset offset);
     struct Carried {
         std::int64_t records = 0;
         std::int64_t bytes = 0;
@@ -41,6 +43,8 @@ class LagGauge {
     // From the mean size of what was copied; 0 while nothing was.
     [[nodiscard]] std::int64_t bytes() const;
     [[nodiscard]] Duration age(Instant now) const;
+    // False while age() may be too low, because no record of such a backlog has been read.
+    [[nodiscard]] bool is_dated() const { return backlog_.oldest || position_ >= backlog_.end; }
     // Records a second by which the source grew in the 15 to 30 s before it last reported its end.
     // Empty until it has been observed for a second.
     [[nodiscard]] std::optional<double> source_rate() const;

@@ -15,7 +15,8 @@ namespace sealane::mirror {
 struct Lag {
     std::int64_t records = 0;
     std::int64_t bytes = 0;
-    std::int64_t ms = 0;  // age of the oldest record that is not at the target
+    std::int64_t ms = 0;   // age of the oldest record that is not at the target
+    bool is_dated = true;  // as in LagGauge
     friend bool operator==(const Lag&, const Lag&) = default;
 };
 

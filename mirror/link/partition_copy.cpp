@@ -129,7 +129,8 @@ void PartitionCopy::on_started(Instant now, const Started& started) {
         if (notes && can_begin_) queue_.push_back(splitter_->pass());
     }
     moved_ = now;
-    lag_.on_source(now, started.high_watermark);
+    if (started.forked) lag_.on_source(now, started.high_watermark);
+    lag_.on_source_at_least(now, started.high_watermark);
 }
 
 void PartitionCopy::go_back(const Started& started) {
@@ -168,7 +169,7 @@ void PartitionCopy::on_data(Instant now, const Data& data, const Translate& tran
         released_ += size;
         return;
     }
-    lag_.on_source(now, data.high_watermark);
+    lag_.on_source_at_least(now, data.high_watermark);
     RunSplitter::Outcome outcome = splitter_->split(data.records, {data.decided, data.aborted});
     if (outcome.earlier_are_whole && !queue_.empty()) queue_.back().torn = false;
     if (!outcome.runs.empty()) outcome.runs.back().mark = data.mark;
@@ -200,8 +201,10 @@ void PartitionCopy::on_data(Instant now, const Data& data, const Translate& tran
 
 void PartitionCopy::date_backlog(Instant now, WallTime wall, const Data& data) {
     const auto first = kafka::RecordBatchView::parse(data.records.view());
-    if (!first || first->max_timestamp().ms <= 0 || first->max_timestamp() > wall) return;
-    const Duration age = std::chrono::milliseconds(wall.ms - first->max_timestamp().ms);
+    if (!first) return;
+    const WallTime written = first->max_timestamp();
+    const Duration age =
+        std::chrono::milliseconds(written.ms > 0 && written < wall ? wall.ms - written.ms : 0);
     lag_.on_read(first->base_offset(), now + -age);
 }
 
@@ -334,6 +337,7 @@ bool PartitionCopy::is_shareable() const {
     // The purge baselines of an aggregate are known only to the leading mirror's session.
     if (cause() || (rules_.kind == LinkKind::kAggregate && rules_.source_compacts)) return false;
     if (is_remote_) return true;
+    if (!lag_.is_dated()) return false;
     const bool is_past_gap = !gap_end_ || carried_end_ > *gap_end_;
     return is_placed() && moved_ != Instant{} && carried_end_ != kNoOffset && is_past_gap;
 }

@@ -139,7 +139,9 @@ Task<void> ConsumerHalf::serve_session(FrameStream& stream, const Hello& hello) 
     sent_before_ += last.sent_bytes;
     const std::string why = ended ? "" : ended.error().to_string();
     log_.info("producer half gone", {{"link", context_.half.link}, {"why", why}});
-    if (!is_worker) trouble_ = why;
+    if (!is_worker)
+        trouble_ =
+            !ended && ended.error().is_stopped() ? "the target's mirror has disconnected" : why;
     if (session_ != session) co_return;
     session_.reset();
     apart_since_ = context_.world.now();

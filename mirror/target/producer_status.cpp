@@ -18,7 +18,7 @@ LagStatus lag_of(const LagGauge& gauge, Instant began, Instant now, Duration kno
     LagStatus lag;
     lag.age_ms = to_ms(now - gauge.told_at().value_or(began));
     if (!gauge.told_at()) return lag;
-    lag.last = Lag{gauge.records(), gauge.bytes(), to_ms(gauge.age(now))};
+    lag.last = Lag{gauge.records(), gauge.bytes(), to_ms(gauge.age(now)), gauge.is_dated()};
     if (now - *gauge.told_at() < known_for) lag.now = lag.last;
     return lag;
 }
@@ -28,10 +28,20 @@ void add(std::optional<Lag>& sum, const Lag& one) {
     sum->records += one.records;
     sum->bytes += one.bytes;
     sum->ms = std::max(sum->ms, one.ms);
+    sum->is_dated = sum->is_dated && one.is_dated;
 }
 
 std::string name_of(const PartitionStatus& partition) {
     return partition.source_topic + "-" + std::to_string(partition.partition.value);
+}
+
+std::string cause_of_slowness(const LinkStatus& status) {
+    if (status.throttled)
+        return "throttled to " + config::format_bytes(status.bandwidth_limit) + "/s";
+    const auto stalled =
+        std::ranges::find(status.partitions, Verdict::kStalled, &PartitionStatus::verdict);
+    if (status.verdict != Verdict::kStalled || stalled == status.partitions.end()) return {};
+    return name_of(*stalled) + ": no progress; check the network between the mirrors";
 }
 
 }  // namespace
@@ -125,8 +135,7 @@ LinkStatus ProducerHalf::status() const {
         if (status.cause.empty()) status.cause = board_.direction.notice;
     }
     if (status.cause.empty()) status.cause = notice_;
-    if (status.cause.empty() && status.throttled)
-        status.cause = "throttled to " + config::format_bytes(status.bandwidth_limit) + "/s";
+    if (status.cause.empty()) status.cause = cause_of_slowness(status);
     status.lag = lag_of(status, known, now);
     return status;
 }
@@ -273,13 +282,14 @@ LagStatus ProducerHalf::lag_of(const LinkStatus& status, const LinkFacts& facts,
         return !topic.blocker.empty() || (!topic.ready && !topic.cause && topic.may_lose_records) ||
                (topic.cause && !topic.ready && topic.partition_count == 0);
     });
-    bool known =
-        topics_.are_told() && topics_.nothing_fits().empty() && !apart && !silent && !uncarried;
+    const bool is_current =
+        topics_.are_told() && !topics_.has_unstarted_topics() && !apart && !silent;
+    bool known = is_current && topics_.nothing_fits().empty() && !uncarried;
     LagStatus sum;
     if (!topics_.are_told()) sum.age_ms = to_ms(now - began_);
     if (apart) sum.age_ms = to_ms(now - *facts.apart_since);
     if (apart || silent) sum.age_ms = std::max(sum.age_ms, unheard_ms);
-    if (topics_.are_told() && !apart && !silent) sum.last.emplace();
+    if (is_current) sum.last.emplace();
     for (const PartitionStatus& one : status.partitions) {
         if (one.lag.last) add(sum.last, *one.lag.last);
         if (one.lag.now || one.cause.cause != Cause::kNone) continue;

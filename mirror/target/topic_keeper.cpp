@@ -62,6 +62,16 @@ bool TopicKeeper::has_work() const {
            (told_ && board_.world().now() >= next_look_);
 }
 
+bool TopicKeeper::has_unstarted_topics() const {
+    if (!told_ || is_settled() || !board_.running()) return false;
+    return std::ranges::any_of(told_->topics, [this](const Topics::Topic& topic) {
+        if (board_.direction.held_back.contains(topic.name) || board_.moved.contains(topic.name))
+            return false;
+        const auto known = board_.topics.find(topic.name);
+        return known == board_.topics.end() || (!known->second.ready && !known->second.cause);
+    });
+}
+
 bool TopicKeeper::has_recreated() const {
     return std::ranges::any_of(board_.topics, [](const auto& entry) {
         const auto& cause = entry.second.cause;

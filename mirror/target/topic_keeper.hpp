@@ -40,6 +40,8 @@ class TopicKeeper {
     // Whether the last report of the consumer half has been applied, as far as it can be.
     [[nodiscard]] bool is_settled() const { return !fresh_ && !following_; }
     [[nodiscard]] bool are_told() const { return told_.has_value(); }
+    // Whether the round in progress has yet to reach a topic of that report.
+    [[nodiscard]] bool has_unstarted_topics() const;
     // Whether a topic was stopped because its id is not the one that the target knows.
     [[nodiscard]] bool has_recreated() const;
     // Why there is nothing to carry although the source has topics; empty: there is.

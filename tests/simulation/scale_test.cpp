@@ -341,6 +341,25 @@ TEST(Scale, ALaterLeaderReportsTheAgeOfABacklogAndItsLoss) {
     EXPECT_GE(number_of(s.status_at(2), "last_lag_age_ms"), 7'000);
 }
 
+TEST(Scale, TheLagOnASlowLineStaysTrueWhileRecordsArriveAndTheLeaderChanges) {
+    ScaleSites s({ScalePlan::link("kind: replica, objectives: {rpo: 20s}"), 1, 2});
+    const auto all = s.stock("shop.bulk", 1, 2);
+    const int leader = await_shares(s, 2);
+    for (const std::string host : {"m-beta1", "m-beta2"})
+        s.sites.network().bytes_per_second[host] = 5'000;
+    for (int i = 0; i < 300; ++i) s.run("alpha", s.write("alpha", all, 1, 10'000));
+    s.wait(22s);
+    for (int round = 0; round < 40; ++round, s.wait(300ms)) {
+        if (round < 20) EXPECT_GT(number_of(s.status_at(leader), "lag_records"), 400) << round;
+        if (round == 20) s.sites.kill({fmt::format("m-beta{}", leader)}, 1s);
+        s.run("beta", [&](Pool& pool) -> Task<Status> {
+            const auto links = co_await ask_links(pool, std::vector(1, &s.link()), s.now() + 30s);
+            EXPECT_NE(links.front().verdict, LinkHealth::kOk) << round;
+            co_return Status{};
+        });
+    }
+}
+
 TEST(Scale, AHungMirrorDoesNotMakeALostSourceLookAlive) {
     ScaleSites s({ScalePlan::link(), 1, 2});
     s.stock("shop.orders", 1, 2);

@@ -462,6 +462,17 @@ Task<void> warn_of_unseen_denials(
         );
 }
 
+// A link's new leader knows that age only when it has read the first records.
+bool lacks_age_of_lag(
+    const Topology& topology, const MirrorPages& pages, const LinkStatus& status
+) {
+    const auto page = pages.find(std::string(topology.domain_of(status.to)));
+    if (page == pages.end()) return false;  // link_status() has measured it
+    const json::object* const entry =
+        page->second ? entry_of(*page->second, status.link, "producer", status.to) : nullptr;
+    return entry == nullptr || !number_of(*entry, "lag_ms") || entry->contains("lag_may_be_older");
+}
+
 Task<std::vector<LinkStatus>> gather_links_once(
     ClusterPool& pool, std::vector<const Link*> links, MissingReport missing, Instant deadline
 ) {
@@ -484,10 +495,9 @@ Task<std::vector<LinkStatus>> gather_links_once(
     }
     co_await questions.join();
     for (LinkStatus& one : all) add_mirror_word(pool.topology(), pool.mirrors(), pages, one);
-    // No mirror knows the age of the lag while the link changes its leader.
     for (std::size_t i = 0; i < links.size(); ++i) {
-        const bool has_page = pages.contains(std::string(pool.topology().domain_of(all[i].to)));
-        if (!has_page || all[i].lag_ms || all[i].verdict != LinkHealth::kOk || all[i].lag() == 0)
+        if (all[i].verdict != LinkHealth::kOk || all[i].lag() == 0 ||
+            !lacks_age_of_lag(pool.topology(), pages, all[i]))
             continue;
         co_await measure_rpo(pool, *links[i], all[i], deadline);
         judge_rpo(*links[i], all[i]);

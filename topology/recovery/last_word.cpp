@@ -79,7 +79,7 @@ Task<void> add_unended(ClusterPool& pool, const Link& link, LastWord& word, Inst
     if (!target) co_return;
     std::map<TopicPartition, client::StartAt> places;
     for (const PartitionLoss& one : word.partitions)
-        if (one.end > Offset(0) && !word.lacks(one.partition.topic))
+        if ((one.end > Offset(0) || one.records > 0) && !word.lacks(one.partition.topic))
             places.emplace(one.partition, client::StartAt::latest());
     const Instant limit = std::min(deadline, pool.world().now() + kPatience);
     const auto ends = co_await client::list_offsets(**target, places, false, limit);
@@ -89,8 +89,9 @@ Task<void> add_unended(ClusterPool& pool, const Link& link, LastWord& word, Inst
         const auto& end = ends.at(one.partition);
         const auto& until = stable.at(one.partition);
         one.unended = end && until && until->offset < end->offset;
-        if (link.pair.empty() || !end || end->offset >= one.end) continue;
-        if (one.records) *one.records += one.end - end->offset;
+        if (link.pair.empty() || !end) continue;
+        if (one.records)
+            one.records = std::max<std::int64_t>(0, *one.records + (one.end - end->offset));
         one.end = end->offset;
     }
 }
