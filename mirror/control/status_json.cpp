@@ -22,7 +22,7 @@ void put_lag(json::object& out, const LagStatus& lag) {
     };
     put("lag", lag.now);
     put("last_lag", lag.last);
-    if (lag.now && !lag.now->is_dated) out["lag_may_be_older"] = true;
+    if (lag.last && !lag.last->is_dated) out["lag_may_be_older"] = true;
     out["last_lag_age_ms"] = lag.now ? 0 : lag.age_ms;
 }
 

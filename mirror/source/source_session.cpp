@@ -123,8 +123,11 @@ void SourceSession::open_channels(const Hello& hello, Welcome& welcome) {
     if (hello.knows_channels) welcome.session = id_ = context_.world.random_uuid();
     if (hello.knows_channels && half.is_synchronous() && has_asynchronous_topics(half)) {
         welcome.synchronous = {half.synchronous_include, half.synchronous_exclude};
-        feeds_.emplace_back(context_, shared, &main);
+    } else if (hello.knows_channels && !half.is_synchronous() && sends_views_) {
+        // A group that the standby does not know would skip even records that were replicated.
+        welcome.synchronous.include = {config::pair_groups_log(half.pair)};
     }
+    if (!welcome.synchronous.include.empty()) feeds_.emplace_back(context_, shared, &main);
     if (hello.opens_data_connections) return;
     // This fails only if the session has ended already.
     for (RecordFeed& feed : feeds_) (void)feed.add_connection(*stream_);

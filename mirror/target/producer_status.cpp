@@ -35,6 +35,19 @@ std::string name_of(const PartitionStatus& partition) {
     return partition.source_topic + "-" + std::to_string(partition.partition.value);
 }
 
+void warn_of_deleted_records(LinkStatus& status) {
+    if (kafka::has_opened(status.link_state)) return;
+    std::map<std::string, std::int64_t> missing;
+    for (const PartitionStatus& one : status.partitions)
+        if (one.cause.cause == Cause::kTopicDeleted && one.source_end > one.position)
+            missing[one.source_topic] += one.source_end - one.position;
+    for (const auto& [topic, offsets] : missing)
+        status.warnings.push_back(
+            std::to_string(offsets) + " offsets of " + topic +
+            " had not been replicated when it disappeared from the source"
+        );
+}
+
 std::string cause_of_slowness(const LinkStatus& status) {
     if (status.throttled)
         return "throttled to " + config::format_bytes(status.bandwidth_limit) + "/s";
@@ -128,6 +141,7 @@ LinkStatus ProducerHalf::status() const {
     add_bandwidth(status);
     add_topics(status);
     add_partitions(status, now);
+    warn_of_deleted_records(status);
     if (board_.link_state == kafka::kLinkRunning) {
         add_omissions(status, now);
         if (board_.direction.awaits_rejoin)

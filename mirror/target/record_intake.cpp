@@ -39,8 +39,11 @@ void RecordIntake::start() {
     for (auto& [key, carried] : board_.copies) board_.collect_credit(carried);
     board_.freed_bytes.clear();
     const std::int8_t count = board_.synchronous.include.empty() ? 1 : 2;
-    const auto credit = static_cast<std::int64_t>(board_.context.half.queue_bytes) / count;
+    const auto whole = static_cast<std::int64_t>(board_.context.half.queue_bytes);
+    // The second channel of an asynchronous pair has only the coordinator logs.
+    const std::int64_t second = count == 1 ? 0 : whole / (board_.confirms ? 2 : 8);
     for (std::int8_t number = 0; number < count; ++number) {
+        const std::int64_t credit = number == kMainChannel ? whole - second : second;
         board_.stream->send(Credit{credit, {number}});
         if (data_hello_)
             open_connections(channels_.emplace_back(number, StripeReceiver(credit)), 1);

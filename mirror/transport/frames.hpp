@@ -61,8 +61,8 @@ inline constexpr std::uint32_t kMaxFrameBytes = 128U << 20U;
     return {name, kafka::MessageKind::kData, type, {0, 0}, 0};
 }
 
-// A channel has its own fetches, credit, data connections and appends. A link that has both
-// synchronous and asynchronous topics uses two.
+// A channel has its own fetches, credit, data connections and appends. A pair that has
+// asynchronous topics uses a second one for all others, and for its coordinator logs.
 inline constexpr std::int8_t kMainChannel = 0;
 inline constexpr std::int8_t kSynchronousChannel = 1;
 

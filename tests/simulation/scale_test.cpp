@@ -2,6 +2,7 @@
 // takes a round trip for each partition misses these limits many times over.
 
 #include "common/client/access_rights.hpp"
+#include "common/client/committed_offsets.hpp"
 #include "tests/simulation/scale_sites.hpp"
 #include "topology/recovery/failover.hpp"
 #include "topology/recovery/last_word.hpp"
@@ -131,6 +132,37 @@ TEST(Scale, SynchronousWritesPassABacklog) {
     EXPECT_LT(shown("slowest write, round trips", slowest / 0.04), 3);
     EXPECT_GT(s.catch_up(bulk), 1) << "the backlog must outlast the writes";
     EXPECT_EQ(s.await_sync("alpha"), state);
+}
+
+// Leaves minutes of records between the sites.
+void fill_slow_line(ScaleSites& s) {
+    const auto bulk = s.stock("shop.bulk", 1, 1);
+    s.wait(10s);
+    s.sites.network().bytes_per_second["m-beta1"] = 15'000;
+    s.run("alpha", s.write("alpha", bulk, 60, kBulkRecord));
+    s.wait(2s);
+}
+
+TEST(Scale, TheGroupsOfAnAsynchronousPairPassABacklog) {
+    ScaleSites s({ScalePlan::pair("queue_bytes: 8MiB")});
+    const auto payments = s.stock("shop.payments", 1, 1);
+    fill_slow_line(s);
+    ScaleSites::Partitions logs;
+    s.run("alpha", [&](Pool& pool) -> Task<Status> {
+        client::Admin admin(**pool.get("alpha"));
+        SEALANE_CO_TRY(
+            const auto log, co_await admin.describe_topic("__pair.shop.groups", s.now() + 5s)
+        );
+        for (const auto& partition : log.partitions) logs.push_back({log.name, partition.id});
+        std::map<TopicPartition, client::CommittedOffset> offsets;
+        offsets[payments.front()].offset = Offset(1);
+        SEALANE_CO_CHECK(co_await client::commit_offsets(
+            **pool.get("alpha"), "pair:shop:billing", offsets, {}, s.now() + 5s
+        ));
+        EXPECT_GT(co_await s.records(pool, "alpha", logs), 0);
+        co_return Status{};
+    });
+    EXPECT_LT(s.catch_up(logs), 2);
 }
 
 TEST(Scale, OnePartitionUsesAllConnections) {

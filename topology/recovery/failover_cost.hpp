@@ -21,6 +21,7 @@ struct PartitionLoss {
     std::optional<double> rate;  // records a second that the source got until then
     Duration age{0};             // of `records`
     bool unended = false;        // a transaction was open there, which will be aborted
+    bool may_be_older = false;   // `span` counts only from when the mirror first saw them
 };
 
 // The source as the mirror knew it last.

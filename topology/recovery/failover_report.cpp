@@ -37,7 +37,9 @@ std::string loss_sentence(const Link& link, const FailoverLoss& loss) {
     if (known.records() == 0) return text;
     text += "Also lost: " + count_text(known.records()) +
             " records that were waiting to be replicated before that";
-    if (known.span() != Duration(0)) text += ", written within " + duration_text(known.span());
+    if (known.span() != Duration(0) &&
+        std::ranges::none_of(known.partitions, &PartitionLoss::may_be_older))
+        text += ", written within " + duration_text(known.span());
     return text + ".\n";
 }
 

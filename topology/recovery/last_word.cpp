@@ -39,6 +39,7 @@ PartitionLoss loss_of(const json::object& partition) {
     const std::int64_t since_then = number_of(partition, "last_lag_age_ms").value_or(0);
     const std::int64_t since_first = number_of(partition, "last_lag_ms").value_or(0);
     loss.span = std::chrono::milliseconds(std::max<std::int64_t>(0, since_first - since_then));
+    loss.may_be_older = partition.contains("lag_may_be_older");
     loss.age = std::chrono::milliseconds(since_then);
     const json::value* rate = partition.if_contains("source_records_per_second");
     if (rate != nullptr && rate->is_number()) loss.rate = rate->to_number<double>();
