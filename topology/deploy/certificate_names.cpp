@@ -80,7 +80,6 @@ Status check_certificate_names(const Topology& topology) {
         for (const Broker& broker : cluster.brokers)
             SEALANE_CHECK(check_names_of_broker(*domain, cluster, broker));
     }
-    for (const Link& link : topology.links) SEALANE_CHECK(check_names_of_mirrors(topology, link));
     for (const PairSide& side : all_pair_sides(topology)) {
         const Domain* const clients = client_domain_of(topology, side.pair);
         if (clients == nullptr) continue;
@@ -89,6 +88,7 @@ Status check_certificate_names(const Topology& topology) {
         for (const std::string& host : certificate_names_of(topology, side))
             SEALANE_CHECK(check_certificate_name(file, *clients, host, role));
     }
+    for (const Link& link : topology.links) SEALANE_CHECK(check_names_of_mirrors(topology, link));
     return {};
 }
 
