@@ -8,9 +8,11 @@ import shutil
 import signal
 import subprocess
 import time
+import urllib.request
 
 from harness.certificates import certify, leaf_extensions
 from harness.failures import check, line_with
+from harness.waiting import wait_for
 
 from .active_passive import BACK, THERE, TOPOLOGY, Turns
 
@@ -23,9 +25,16 @@ class Night(Turns):
         self.topology = bench.write("turns.yaml", TOPOLOGY)
         self.up()
 
-    def pid(self, kind, name):
+    def process(self, kind, name):
         told = json.loads(self.bench.must("demo", "status", "--output=json"))["processes"]
-        return next(one["pid"] for one in told if (one["kind"], one["name"]) == (kind, name))
+        return next(one for one in told if (one["kind"], one["name"]) == (kind, name))
+
+    def pid(self, kind, name):
+        return self.process(kind, name)["pid"]
+
+    def knows_its_link(self, cluster):
+        with urllib.request.urlopen(f"http://{self.process('broker', cluster)['admin']}/metrics", timeout=5) as page:
+            return b"sealane_mirror_hold_partitions{" in page.read()
 
     def link(self, verb, link, *flags):
         return self.bench.sealane("link", verb, link, "--yes", *flags)
@@ -51,6 +60,9 @@ def nothing_carried(night, report):
 def both_type(night, report):
     with report.case("nights", "the network is cut, both sides type failover", "link failover, twice") as saw:
         korea, tokyo = night.pid("broker", "korea"), night.pid("broker", "tokyo")
+        wait_for("korea holds records for its link", lambda: night.knows_its_link("korea"), 60)
+        mirror = night.pid("mirror", "korea")  # it would fence korea as soon as that runs again
+        os.kill(mirror, signal.SIGSTOP)
         os.kill(korea, signal.SIGSTOP)
         saw(line_with(night.must("failover", THERE), "clients may write to tokyo now"))
         os.kill(tokyo, signal.SIGSTOP)
@@ -58,6 +70,7 @@ def both_type(night, report):
         check(night.write("korea", "apart", DIVERGED), "korea refuses writers before it has heard")
         saw(line_with(night.must("failover", BACK), "clients write to korea already"))
         os.kill(tokyo, signal.SIGCONT)
+        os.kill(mirror, signal.SIGCONT)
         night.wait(THERE, f"korea is fenced; {DIVERGED} records that tokyo never got")
         night.only_writer("tokyo", "korea", "one")
 
