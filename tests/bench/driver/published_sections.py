@@ -34,7 +34,7 @@ def _compare(brokers, *workloads):
 SECTIONS = {
     "pairs": Section(
         "Synchronous replication between two sites", ["pair", "--round-trips", *map(str, ROUND_TRIPS_MS)],
-        {"mb": (300, 60), "seconds": (1, 0.5)}, 900),
+        {"mb": (300, 60), "seconds": (1, 0.5)}, 1500),
     "mirror": Section(
         "Replication between clusters, beside MirrorMaker 2", _compare(1, CATCH_UP, CATCH_UP_TLS),
         {"mirror_mb": (1000, 150), "mb": (100, 20)}, 500),
