@@ -87,8 +87,9 @@ Task<LinkStatus> settled_status(ClusterPool& pool, const Link& link, Instant dea
         const auto is_new = [&status](const LinkPartitionStatus& partition) {
             return !status.binds(partition.source.topic);
         };
-        const bool is_behind =
-            status.verdict == LinkHealth::kStalled || status.verdict == LinkHealth::kLagging;
+        const bool is_behind = status.verdict == LinkHealth::kStalled ||
+                               status.verdict == LinkHealth::kLagging ||
+                               status.verdict == LinkHealth::kTargetLost;
         const bool may_settle = (status.rejoined && is_behind) || !status.deleted.empty() ||
                                 std::ranges::any_of(status.partitions, is_new);
         if (!may_settle || pool.world().now() + kLookForCopies >= last_look)
