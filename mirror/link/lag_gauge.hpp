@@ -19,7 +19,7 @@ class LagGauge {
     // The batch at `offset` has this timestamp. Producers choose timestamps, so they count only for
     // records that appeared while the source was not observed.
     void on_read(Offset offset, Instant written);
-    // The same from a frame of records, which newer reports may have overtaken on a slow line.
+    // As on_source(), from a frame of records that newer reports may have overtaken on a slow line.
     void on_source_at_least(Instant now, Offset offset);
     struct Carried {
         std::int64_t records = 0;
