@@ -10,7 +10,6 @@ namespace {
 constexpr Duration kFirstPause = 100ms;
 constexpr Duration kLongestPause = 10s;
 constexpr Duration kNothingRefused = 5s;
-constexpr Duration kDatedWithin = 2s;  // or the backlog may be of any age
 constexpr Duration kRestMayCome = 1s;  // of a transaction
 constexpr Duration kQuiet = 10s;       // before it is noted what was passed over
 
@@ -424,7 +423,6 @@ Verdict PartitionCopy::verdict(Instant now, const Limits& limits) const {
         return Verdict::kStalled;
     if (lag_.records() >= limits.lagging_records || lag_.age(now) >= limits.lagging_age)
         return Verdict::kLagging;
-    if (!lag_.is_dated() && lag_.age(now) >= kDatedWithin) return Verdict::kLagging;
     return Verdict::kOk;
 }
 

@@ -254,6 +254,8 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         one.target_topic = carried.target_topic;
         one.partition = key.second;
         one.verdict = copy.verdict(now, limits);
+        // Such a backlog may be of any age.
+        if (one.verdict == Verdict::kOk && !copy.lag().is_dated()) one.verdict = Verdict::kLagging;
         one.cause = copy.cause().value_or(StopCause{});
         one.trouble = copy.trouble();
         one.position = copy.lag().position();

@@ -383,6 +383,8 @@ TEST(Scale, TheLagOnASlowLineStaysTrueWhileRecordsArriveAndTheLeaderChanges) {
     s.wait(22s);
     for (int round = 0; round < 40; ++round, s.wait(300ms)) {
         if (round < 20) EXPECT_GT(number_of(s.status_at(leader), "lag_records"), 400) << round;
+        if (const auto next = s.status_at(3 - leader); number_of(next, "lag_records") > 0)
+            EXPECT_NE(text_of(next, "verdict"), "OK") << round;
         if (round == 20) s.sites.kill({fmt::format("m-beta{}", leader)}, 1s);
         s.run("beta", [&](Pool& pool) -> Task<Status> {
             const auto links = co_await ask_links(pool, std::vector(1, &s.link()), s.now() + 30s);
