@@ -57,7 +57,7 @@ void collect_lag(const LinkStatus& link, runtime::MetricSink& sink) {
     // Whatever the source has written since it was heard last may be missing.
     const std::int64_t since = lag.now ? 0 : lag.age_ms;
     add("sealane_mirror_lag_seconds",
-        "How long the oldest record not copied has been there, at most.",
+        "Age of the oldest unreplicated record, as far as the mirror knows it.",
         number(std::max(since, lag.last ? lag.last->ms : 0)) / 1000);
     add("sealane_mirror_last_lag_records",
         "The lag in source offsets when it was known last.",
