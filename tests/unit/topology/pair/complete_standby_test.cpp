@@ -523,6 +523,49 @@ TEST(InterruptedSwitchover, IsFinishedByTheMirror) {
     }
 }
 
+TEST(InterruptedSwitchover, ThatEndsInAForcedFailoverLeavesTheRejoinToTheOperator) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await write_at_korea(sites, {"first"});
+        const Link& link = link_to_tokyo(sites);
+        co_await sites.apply("tokyo-m", &SiteProcess::crash);
+        co_await sites.sleep(40s);
+        kafka::AlterMirrorLinkRequest order;
+        order.link_name = link.name.value;
+        order.operation = kafka::kLinkSwitchOver;
+        EXPECT_EQ(
+            must(co_await sites.cluster("tokyo").send_any(order, sites.soon())).error_code,
+            ErrorCode::kNone
+        );
+        // The mirrors fence korea, and fail before they have replicated its last changes.
+        const kafka::MirrorLinksRequest describe{link.name.value, ""};
+        const auto at_tokyo =
+            must(co_await sites.cluster("tokyo").send_any(describe, sites.soon()));
+        kafka::AlterMirrorLinkRequest fence;
+        fence.link_name = link.name.value;
+        fence.operation = kafka::kLinkFence;
+        fence.authority_epoch = at_tokyo.links.at(0).authority_epoch;
+        fence.writer_cluster_id =
+            *must(co_await sites.cluster("tokyo").send_any(kafka::MetadataRequest{}, sites.soon()))
+                 .cluster_id;
+        fence.topics = at_tokyo.links.at(0).topics;
+        fence.planned = true;
+        must(co_await sites.cluster("korea").send_any(fence, sites.soon()));
+        const auto at_korea =
+            must(co_await sites.cluster("korea").send_any(describe, sites.soon()));
+        EXPECT_TRUE(at_korea.fences.at(0).is_switchover);
+        const auto forced = must(co_await plan_failover(
+            *sites.pool, link, {.force = true, .other_side_is_off = true}, sites.soon()
+        ));
+        must(co_await run_failover(*sites.pool, forced, sites.soon()));
+        co_await sites.apply("tokyo-m", &SiteProcess::start);
+        co_await sites.sleep(60s);
+        EXPECT_THAT(
+            pair_status_text({co_await sites.status()}), HasSubstr("sealane pair rejoin shop")
+        );
+        co_await rejoin_pair(sites, "tokyo");
+    });
+}
+
 TEST(InterruptedSwitchover, ThatOnlyTheLostStandbyKnowsIsNotCalledAborted) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         const Link& link = link_to_tokyo(sites);
