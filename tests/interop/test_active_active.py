@@ -44,7 +44,7 @@ def moves(checks, pair):
 def resets(checks, pair, mirror):
     for site in OTHER:
         mirror.kill()
-        reset = ["--group", "billing", "--reset-offsets", "--to-offset", "1", "--all-topics", "--execute"]
+        reset = ["--group", "billing", "--reset-offsets", "--to-offset", "1", "--all-topics", "--execute", "--timeout", "60000"]
         run_tool(GROUPS, "--bootstrap-server", pair.address(site), *reset)
         wanted = {"bills": 1, f"{OTHER[site]}.bills": 1}
         checks.equal(f"the group is reset at {site}", offsets(pair, site), wanted)

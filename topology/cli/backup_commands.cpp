@@ -567,7 +567,8 @@ CommandSpec backup_restore_row() {
         "Restore topics to a point in time, with their groups, settings and ACLs",
         "Shows a plan and asks for confirmation. Records keep their offsets. An exact point "
         "splits no\n"
-        "transaction. It replaces only topics that never had a record, and turns retention off. "
+        "transaction. A restore replaces only topics that never had a record, and turns retention "
+        "off. "
         "For "
         "Apache Kafka, add\n"
         "--new-offsets. The exit code is 3 if records are missing, a group had members or a "

@@ -14,7 +14,7 @@ struct LagSample {
     // Nothing: unknown.
     std::optional<std::int64_t> records;
     std::optional<std::int64_t>
-        ms;  // how long the oldest record not copied has been there, at most
+        ms;  // the age of the oldest record that is not replicated, as the mirror knows it
 };
 
 class LagHistory {

@@ -140,7 +140,9 @@ ReadinessCheck judge_lag(
     if (records > 0 && !behind) check.verdict = Verdict::kUnknown;
     if (behind && *behind > *objectives.rpo) check.verdict = Verdict::kFailed;
     if (check.verdict == Verdict::kUnknown)
-        check.mend = "name the mirrors' admin addresses in the topology: they know how old it is";
+        check.mend =
+            "name the mirrors' admin addresses in the topology: they know how old it is. If a "
+            "mirror has just started, wait for its first records";
     if (check.verdict == Verdict::kFailed)
         check.mend = SuggestedCommand{"link status"}.text() + " says what holds it up";
     return check;

@@ -265,7 +265,7 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
     std::optional<Duration> behind;
     if (status.lag() == 0) behind = Duration(0);
     const auto word = co_await ask_last_word(pool, link, deadline);
-    if (word && !behind) behind = word->span();
+    if (word && !behind && !word->may_be_older()) behind = word->span();
     checks.push_back(judge_lag(status.lag(), behind, link.objectives));
 }
 

@@ -59,7 +59,7 @@ struct LinkStatus {
     // As the mirror knew it last, while it is not known.
     std::optional<std::int64_t> last_lag;
     std::int64_t last_lag_age_ms = 0;
-    // How long the oldest record not copied has been there, at most, as the mirror knows it.
+    // The age of the oldest record that is not replicated, as the mirror knows it.
     std::optional<std::int64_t> lag_ms;
     std::vector<LinkPartitionStatus> partitions;
     std::int64_t backup_partitions = 0;  // a backup link reports only their number

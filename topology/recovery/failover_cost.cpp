@@ -27,6 +27,10 @@ Duration LastWord::span() const {
     return longest;
 }
 
+bool LastWord::may_be_older() const {
+    return std::ranges::any_of(partitions, &PartitionLoss::may_be_older);
+}
+
 std::optional<Duration> LastWord::blind_for() const {
     if (!heard_ago || partitions.empty()) return std::nullopt;
     Duration longest = *heard_ago;

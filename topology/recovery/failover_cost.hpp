@@ -34,6 +34,7 @@ struct LastWord {
     // Of the partitions of which it is known.
     [[nodiscard]] std::int64_t records() const;
     [[nodiscard]] Duration span() const;  // the longest
+    [[nodiscard]] bool may_be_older() const;
     // For how long the source may have acknowledged records that `partitions` do not count. It can
     // be longer than `heard_ago`, because a mirror may hear a source that it does not replicate.
     [[nodiscard]] std::optional<Duration> blind_for() const;

@@ -37,8 +37,7 @@ std::string loss_sentence(const Link& link, const FailoverLoss& loss) {
     if (known.records() == 0) return text;
     text += "Also lost: " + count_text(known.records()) +
             " records that were waiting to be replicated before that";
-    if (known.span() != Duration(0) &&
-        std::ranges::none_of(known.partitions, &PartitionLoss::may_be_older))
+    if (known.span() != Duration(0) && !known.may_be_older())
         text += ", written within " + duration_text(known.span());
     return text + ".\n";
 }
@@ -180,6 +179,7 @@ boost::json::object failover_loss_json(const FailoverLoss& loss) {
         {"records", nullptr},
         {"exact", loss.counted},
         {"ms", to_ms(known.span())},
+        {"may_be_older", known.may_be_older()},
         {"unknown_ms", nullptr},
         {"estimated_records", nullptr}
     };

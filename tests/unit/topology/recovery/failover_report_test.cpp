@@ -48,5 +48,16 @@ TEST(FailoverReport, AddsTheLagThatTheMirrorKnew) {
     EXPECT_EQ(failover_loss_json(*plan.loss).at("estimated_records"), 1032);
 }
 
+TEST(FailoverReport, DoesNotDateRecordsThatMayBeOlder) {
+    FailoverPlan plan = after_a_network_partition(12);
+    PartitionLoss& first = plan.loss->known.partitions.front();
+    first.span = 2s;
+    for (const bool may_be_older : {false, true}) {
+        first.may_be_older = may_be_older;
+        EXPECT_NE(failover_plan_text(plan).contains("written within"), may_be_older);
+        EXPECT_EQ(failover_loss_json(*plan.loss).at("may_be_older"), may_be_older);
+    }
+}
+
 }  // namespace
 }  // namespace sealane::topology
