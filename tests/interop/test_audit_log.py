@@ -370,7 +370,7 @@ def spoil_tls_file(reader, fault):
         reader.do("cp -a pki/apps by-hand")
         certify(issued, "pair-main-west", "/O=apps/CN=pair", leaf_extensions("DNS:other"), "ca", suffix=".crt", keep_key=True)
         (issued / "pair-main-west.crt").rename(deployed.parent / "apps/pair-main-west.crt")
-        return "cannot connect to the pair listener of west"
+        return "is not valid yet or names another host"
     if fault == "mode":
         (deployed / "broker.key").chmod(0o644)
         return "can be read by others"
@@ -386,9 +386,11 @@ def spoil_tls_file(reader, fault):
     return "mirror.crt expired" if fault == "expiry" else "the process started as User:CN=mirror,O=west"
 
 
-@pytest.mark.long
+LONG_TLS_FAULTS = ("peers.crt", "broker.key", "subject", "expiry", "mirror", "links", "mode")
+
+
 @pytest.mark.usefixtures("topology")
-@pytest.mark.parametrize("fault", ["peers.crt", "broker.key", "subject", "expiry", "mirror", "links", "mode", "host"])
+@pytest.mark.parametrize("fault", ["host", *(pytest.param(fault, marks=pytest.mark.long) for fault in LONG_TLS_FAULTS)])
 def test_bad_tls_files_of_a_running_standby_fail_status_and_rehearsal(reader, fault):
     words = spoil_tls_file(reader, fault)
     reader.until("sealane pair status", words)

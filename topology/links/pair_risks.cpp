@@ -160,6 +160,12 @@ bool lacks_witness_lease(const SiteRisks& primary) {
 
 }  // namespace
 
+std::string invalid_listener_certificate_text() {
+    return "the pair listener's certificate has expired, is not valid yet or names another "
+           "host; renew it with sealane domain issue, and run: " +
+           SuggestedCommand{"topology apply"}.text();
+}
+
 Task<std::string> pair_listener_problem(
     ClusterPool& pool, const Pair& pair, std::size_t side, Instant deadline
 ) {

@@ -23,4 +23,7 @@ namespace sealane::topology {
     Instant deadline
 );
 
+// What a broker means by DescribePairResponse::certificate_is_invalid, with the remedy.
+[[nodiscard]] std::string invalid_listener_certificate_text();
+
 }  // namespace sealane::topology

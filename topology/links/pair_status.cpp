@@ -136,10 +136,7 @@ std::string problem_of_broker(
                     ? ", and it lacks the pair's latest users, ACLs and quotas"
                     : "") +
                "; check the mirrors";
-    if (response->certificate_is_invalid)
-        return "the pair listener's certificate has expired, is not valid yet or names another "
-               "host; renew it with sealane domain issue, and run: " +
-               SuggestedCommand{"topology apply"}.text();
+    if (response->certificate_is_invalid) return invalid_listener_certificate_text();
     if (at_primary && !response->other_has_identities)
         return other +
                " does not have the pair's latest users, ACLs and quotas; see its brokers' log";

@@ -10,6 +10,7 @@
 #include "common/link/fenced_ends.hpp"
 #include "common/link/kafka_fence.hpp"
 #include "common/link/link_order.hpp"
+#include "common/runtime/at_once.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/dropped_copies.hpp"
@@ -183,15 +184,38 @@ Task<Status> check_logs_are_online(ClusterPool& pool, const Link& link, const Li
     co_return Status{};
 }
 
+// A standby that knows its certificate to be invalid closes connections before the handshake, so
+// its brokers are asked as well.
+Task<std::string> why_clients_cannot_connect(
+    ClusterPool& pool, const Pair& pair, std::size_t side, Instant deadline
+) {
+    std::string problem = co_await pair_listener_problem(pool, pair, side, deadline);
+    const std::string& name = pair.clusters.at(side).value;
+    const auto cluster = pool.get(name);
+    if (!problem.empty() || !cluster) co_return problem;
+    deadline = std::min(deadline, pool.world().now() + 2s);
+    const auto ask = [&](BrokerId broker) -> Task<void> {
+        const auto state = co_await (*cluster)->send_to(
+            broker, client::Lane::kControl, kafka::DescribePairRequest{pair.name.value}, deadline
+        );
+        if (state && state->certificate_is_invalid)
+            problem = "at " + name + ", " + invalid_listener_certificate_text();
+    };
+    co_await runtime::for_each_at_once<BrokerId>(
+        pool.world(), (*cluster)->metadata().broker_ids(), ask
+    );
+    co_return problem;
+}
+
 // If both sides fail, the fault may lie in this machine's files, and a switchover does no harm.
 Task<Status> check_clients_can_follow(ClusterPool& pool, const Link& link, Instant deadline) {
     const Pair* pair = pool.topology().find_pair(link.pair);
     if (pair == nullptr) co_return Status{};
     const std::size_t standby = pair->clusters.at(0).value == link.to.value ? 0 : 1;
-    const std::string problem = co_await pair_listener_problem(pool, *pair, standby, deadline);
+    const std::string problem = co_await why_clients_cannot_connect(pool, *pair, standby, deadline);
     if (problem.empty()) co_return Status{};
     const std::string at_primary =
-        co_await pair_listener_problem(pool, *pair, 1 - standby, deadline);
+        co_await why_clients_cannot_connect(pool, *pair, 1 - standby, deadline);
     if (!at_primary.empty()) co_return Status{};
     co_return fail(ErrorCode::kInvalidRequest, "nothing was changed, because " + problem);
 }
