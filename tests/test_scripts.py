@@ -97,7 +97,7 @@ def test_every_script_has_a_row():
 
 
 def story_marks(name, story):
-    if name in ("schema-registry", "kafka-recovery"):
+    if name in ("schema-registry", "kafka-recovery", "demo-failover"):
         return [pytest.mark.long]
     if story.needs_root:
         return [root, pytest.mark.long]

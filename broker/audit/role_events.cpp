@@ -35,7 +35,7 @@ audit::Event promotion_event(const kafka::AlterMirrorLinkRequest& request, bool 
     return role_event(
         "link.failover",
         concat(
-            "this cluster becomes the primary",
+            "this cluster becomes the primary unless it already is",
             request.source_is_off ? ", without waiting for a lease" : ""
         )
     );

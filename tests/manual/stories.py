@@ -122,6 +122,17 @@ def demo_drill(reader):
     reader.expect("sealane link verify", "verified korea->tokyo: 3,000 records equal, 0 different")
 
 
+@story(by_name=True)
+def demo_failover(reader):
+    """After an operator's failover of the demo's automatic pair, the command that `demo up` prints fails back."""
+    reader.do("sealane demo up --automatic-failover")
+    reader.do("sealane pair hold shop && sealane demo kill tokyo")
+    reader.do("sealane pair failover shop korea --yes")
+    output = reader.do("sealane demo up")
+    reader.do(output.split("To fail back:")[1].strip().splitlines()[0])
+    reader.until("sealane pair status", r"^shop +tokyo +korea +OK")
+
+
 @story(BACKUP, by_name=True)
 def backup(reader):
     reader.follow(BACKUP, "Try it in the demo")

@@ -103,10 +103,7 @@ std::string failback_steps(const Topology& topology, const std::vector<LinkStatu
         if (!link->pair.empty()) {
             text +=
                 "\n" + status.to + " is the primary of pair " + link->pair + ". To fail back:\n";
-            if (status.followed_over.empty() && !link->automatic_failover)
-                text += "  " + SuggestedCommand{"pair rejoin", {link->pair}}.text() + "\n";
-            text +=
-                "  " + SuggestedCommand{"pair switchover", {link->pair, status.from}}.text() + "\n";
+            text += "  " + SuggestedCommand{"pair failback", {link->pair}}.text() + "\n";
             continue;
         }
         text += "\n" + status.to + " is the primary. To fail back to " + status.from + ":\n";
@@ -135,7 +132,7 @@ Task<Status> show_that_it_works(DemoRun& run, FeedReport fed, Instant deadline) 
     const auto links = co_await wait_until_equal(run, pool, deadline);
     Result<std::vector<LinkVerdict>> verdicts = std::vector<LinkVerdict>();
     if (links) {
-        run.progress.done("every link is up to date");
+        run.progress.done("every link that replicates is up to date");
         std::vector<const Link*> all;
         for (std::size_t i = 0; i < links->size(); ++i)
             if (carries((*links)[i])) all.push_back(&run.topology.links[i]);
@@ -216,6 +213,10 @@ Task<void> await_protected_pairs(DemoRun& run, Instant deadline) {
         if (pair.synchronous.include.empty()) continue;
         run.progress.update("waiting until pair " + pair.name.value + " is in sync");
         const auto is_settled = [](const PairStatus& status) {
+            // After a failover that an operator has ordered, the rejoin waits for an operator too.
+            if (status.rejoin == failover::RejoinPhase::kFenced && status.last_failover &&
+                !status.last_failover->automatic)
+                return true;
             return status.sync.state == SyncHealth::kInSync &&
                    (status.is_protected() || status.last_failover || status.hold);
         };

@@ -163,8 +163,8 @@ std::string markdown_command(const CommandSpec& command) {
 }  // namespace
 
 std::string_view exit_code_summary() {
-    return "0 ok, 1 failed, 3 objective missed, 4 unreachable, 5 not trusted,\n"
-           "10 unhealthy, 64 usage, 65 bad data, 78 bad topology, 130 interrupted";
+    return "0 ok, 1 failed, 2 differences, 3 objective missed, 4 unreachable, 5 not trusted,\n"
+           "10 unhealthy, 64 usage, 65 bad data, 78 bad configuration, 130 interrupted";
 }
 
 std::string command_list(const std::string& words) {

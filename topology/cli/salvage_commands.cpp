@@ -163,6 +163,14 @@ boost::json::object tail_json(const SalvageTail& tail, const TailSummary& summar
     };
 }
 
+void warn_of_resent_records(const Link& link) {
+    std::string text =
+        "Producers send unacknowledged records again, so the primary may already have some of "
+        "these.";
+    if (!link.synchronous.include.empty()) text += " That is likely if the pair was in sync.";
+    note(text + " Producing such records duplicates them.");
+}
+
 Task<Result<ExitCode>> list_salvage(SalvageCall& call) {
     const SalvageCatalog& catalog = call.catalog;
     const Link& link = catalog.link;
@@ -211,6 +219,7 @@ Task<Result<ExitCode>> list_salvage(SalvageCall& call) {
     };
     if (at_source > 0 || at_target == 0) total(at_source, link.from, link.to);
     if (at_target > 0) total(at_target, link.to, link.from);
+    if (at_source + at_target > 0) warn_of_resent_records(link);
     co_return ExitCode::kOk;
 }
 
@@ -305,6 +314,7 @@ Task<Result<ExitCode>> produce_salvage(SalvageCall& call) {
                 ", after the records written since the failover." +
                 (options.overwrite ? " In compacted topics they replace newer values." : "")
             );
+            warn_of_resent_records(call.catalog.link);
             const auto end = co_await confirm(context, "Write them to " + plan.primary + "?");
             if (end) co_return *end;
         }
@@ -354,10 +364,10 @@ std::vector<CommandSpec> salvage_commands() {
     commands.push_back(salvage_command(
         "list",
         "List the records that a link's failovers left behind",
-        "The old primary acknowledged these records and the new one never got them. They are "
-        "listed\n"
-        "before and after `link rejoin`, with the offsets that they had at the old primary. "
-        "--offset\n"
+        "The old primary stored these records, acknowledged or not, and the new one never got "
+        "them.\nThey are "
+        "listed before and after `link rejoin`, with the offsets that they had at the old "
+        "primary.\n--offset "
         "and --until take such an offset, or a time that is compared with each record's timestamp.",
         list_salvage
     ));

@@ -188,7 +188,7 @@ std::vector<CommandSpec> group_changes() {
          .summary = "Reset a consumer group's offsets",
          .details = "Shows the group's current and new offsets, and asks for confirmation. The "
                     "group must have no\n"
-                    "members.\n"
+                    "members. --offset is required.\n"
                     "sealane group reset billing --offset=2026-12-01T08:00Z --topic=orders",
          .flags = with_access({"offset", "topic", "partition", "yes"}),
          .arguments_min = 1,

@@ -93,7 +93,8 @@ std::vector<CommandSpec> topic_changes() {
          .summary = "Delete a topic's records before an offset or a time",
          .details =
              "Shows each partition's first offset now and afterwards, and asks for confirmation.\n"
-             "--offset=end empties the topic. --partition may be repeated.",
+             "--offset is required, and --offset=end empties the topic. --partition may be "
+             "repeated.",
          .flags = with_access({"offset", "partition", "yes"}),
          .arguments_min = 1,
          .arguments_max = 1,
