@@ -22,6 +22,18 @@ bool holds_other_records(
             first->leader_epoch() != leaders.leader_epoch());
 }
 
+// A leader writes each offset once. If two logs conflict within one leader epoch, a disk has
+// changed one of them, and it may have been the leader's.
+ReplicaHistory::Outdated check_conflict(
+    const BufferSlice& own, const kafka::RecordBatchView& leaders
+) {
+    const auto first = kafka::RecordBatchView::parse(own.view());
+    if (!first || first->leader_epoch() != leaders.leader_epoch()) return std::nullopt;
+    return "it differs from the leader's log at offset " +
+           std::to_string(first->base_offset().value) +
+           " within one leader epoch, so either may be damaged";
+}
+
 }  // namespace
 
 Status Partition::on_replica_fetch(const FollowerFetch& fetch) {
@@ -142,6 +154,9 @@ Task<Result<BufferSlice>> Partition::compare_fetched(BufferSlice batches, Leader
                 own && holds_other_records(own->records.joined(), *fetched, log_->rewritten_end());
             if (is_conflict || tail() != ReplicaTail::kUncommitted)
                 SEALANE_CO_CHECK(check_may_drop(at));
+            // A contested tail has been set aside already.
+            if (is_conflict && released_ != LogTailRange{leader_epoch_, at, log_end()})
+                SEALANE_CO_CHECK(retire_if(check_conflict(own->records.joined(), *fetched)));
             context_.world.log("broker.replication")
                 .warning(
                     "what a crash left differs from the leader's log and is cut",

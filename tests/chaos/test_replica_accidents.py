@@ -189,6 +189,41 @@ def test_the_scrub_finds_a_missing_segment_that_no_client_reads(start_cluster):
     wait_for_output(cluster, "cluster health", "no segment holds offset")
 
 
+def drop_batch(_):
+    return b""
+
+
+def forge_batch(frame):
+    """Keeps the offsets, the leader epoch and a valid checksum."""
+    checked = frame[21:].replace(TOPIC.encode(), TOPIC.upper().encode())
+    return frame[:17] + batches.crc32c(checked).to_bytes(4, "big") + checked
+
+
+@pytest.mark.parametrize("damage", [drop_batch, forge_batch])
+def test_a_leader_with_undetected_damage_destroys_no_intact_copy(cluster, damage):
+    """Above its recovery point, a log has no digest to show such damage. The topics vary which replica is elected."""
+    orders = {f"{TOPIC}{number}": order for number, order in enumerate(([1, 2], [2, 1], [1, 3], [3, 1]))}
+    for topic, order in orders.items():
+        cluster.create_assigned(topic, order, [])
+        cluster.wait_whole()
+        Ledger(cluster, topic).write(4)
+    cluster.kill()
+    for node in cluster.all:
+        for name in ("recovery-point-offset-checkpoint", "replication-offset-checkpoint"):
+            (node.data / name).write_text("0\n0\n")
+    originals = {}
+    for topic in orders:
+        (log,) = cluster.nodes[1].data.glob(f"{topic}-0/*.log")
+        data = log.read_bytes()
+        position, _, size = list(batches.frames(data))[1]
+        originals[topic] = data[position : position + size]
+        log.write_bytes(data[:position] + damage(originals[topic]) + data[position + size :])
+    cluster.start().wait_whole()
+    cluster.end()
+    stored = b"".join(log.read_bytes() for node in cluster.all for log in node.data.glob(f"{TOPIC}*/*.log"))
+    assert [topic for topic, batch in originals.items() if batch not in stored] == []
+
+
 def test_health_names_a_partition_that_has_lost_its_only_replica(start_cluster):
     cluster = start_cluster(brokers=1)
     filled(cluster, [1])

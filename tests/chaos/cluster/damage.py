@@ -307,6 +307,7 @@ class Kind:
     body: Callable
     quorum: bool = False  # the roles are those of the metadata quorum
     may_refuse: bool = False  # the node may refuse to start with clear words (README.md)
+    needs_digest: bool = False  # every batch stays valid and in order
 
 
 KINDS = [
@@ -322,8 +323,8 @@ KINDS = [
     Kind("torn tail", torn_tail),
     Kind("truncated file", truncated),
     Kind("duplicated frame", overwrite_frame(the_one_before)),
-    Kind("lost frame", lost_frame),
-    Kind("misdirected write", overwrite_frame(of_other_partition)),
+    Kind("lost frame", lost_frame, needs_digest=True),
+    Kind("misdirected write", overwrite_frame(of_other_partition), needs_digest=True),
     Kind("misdirected read", misdirected_read),
     Kind("swapped frames", swapped_frames),
     Kind("garbage after tail", garbage),

@@ -103,7 +103,7 @@ class Case:
         elif self.state == "killed":
             self.victim.kill()
         elif self.state == "outage":
-            wait_for("durable offsets are noted", self.noted, 10)
+            wait_for("durable offsets are noted", self.noted, 30)
             for node in self.cluster.all:
                 node.kill()
         else:
@@ -121,8 +121,8 @@ class Case:
             self.victim_up()
 
     def noted(self):
-        """What was written in the last fifth of a second is a torn end to whoever restarts alone."""
-        path = self.victim.disk.data / "durable-offset-checkpoint"
+        """Whether a replica can detect the damage without a leader (ops/docs/design/durability.md, "Crash recovery")."""
+        path = self.victim.disk.data / ("recovery-point-offset-checkpoint" if self.kind.needs_digest else "durable-offset-checkpoint")
         wanted = f"{self.topic} 0 {self.ledger.end}"
         return path.exists() and wanted in path.read_text().splitlines()
 
