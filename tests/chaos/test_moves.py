@@ -12,6 +12,7 @@ def java_writer():
 
 
 @pytest.mark.long
+@pytest.mark.serial
 @pytest.mark.parametrize("count", [1, 20])
 def test_no_acknowledged_record_is_lost(count, sandboxed, reader, report, request):
     rounds = Rounds(Sites(reader, brokers=3, witness=True), report)

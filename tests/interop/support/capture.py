@@ -30,7 +30,7 @@ class Frame:
     number: int
     requests: list  # (API key, version)
     responses: list
-    unsupported: bool  # the dissector does not know a version in it
+    unsupported: bool  # the dissector does not know an API or a version in it
     complaints: tuple
 
 
@@ -73,7 +73,7 @@ class Capture:
         pairs = lambda keys, versions: list(zip(map(int, filter(None, keys.split(","))), map(int, filter(None, versions.split(",")))))
         complaints = tuple(name for name, cell in zip(COMPLAINTS, cells[6:]) if cell)
         return Frame(int(number), pairs(request_keys, request_versions), pairs(response_keys, response_versions),
-                     bool(unsupported), complaints)  # fmt: skip
+                     bool(unsupported) or "kafka.unknown_api_key" in complaints, complaints)  # fmt: skip
 
     def dropped(self):
         """How many packets the capture itself lost."""
