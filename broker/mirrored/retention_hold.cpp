@@ -12,6 +12,9 @@ using runtime::Task;
 namespace {
 
 std::int64_t lost_records(const Partition& partition, Offset carried) {
+    // Without retention, only a client moves the log start. Kafka Streams does so more often than
+    // a mirror advances its hold.
+    if (partition.config().retention_ms < 0 && partition.config().retention_bytes < 0) return 0;
     return std::max<std::int64_t>(0, partition.log_start() - carried);
 }
 

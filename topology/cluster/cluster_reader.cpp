@@ -185,6 +185,23 @@ Task<void> read_conditions(client::ClusterClient& cluster, ClusterState& state, 
     );
 }
 
+// Nothing expires in these topics. Their log start passes a hold when a client such as Kafka
+// Streams deletes records, because the mirror advances the hold long after it has replicated them.
+Task<std::set<std::string>> without_retention(
+    client::ClusterClient& source, std::set<std::string> topics, Instant deadline
+) {
+    client::ClusterAdmin admin(source);
+    for (const char* const key : {"retention.ms", "retention.bytes"}) {
+        if (topics.empty()) break;
+        const auto limits =
+            co_await admin.topic_config({topics.begin(), topics.end()}, key, deadline);
+        std::erase_if(topics, [&limits](const std::string& topic) {
+            return !limits || !limits->contains(topic) || !limits->at(topic).starts_with('-');
+        });
+    }
+    co_return topics;
+}
+
 // By link. A source that holds nothing for links (Apache Kafka, a reader without ACLs) has none.
 Task<std::vector<ExpiredForLink>> expired_for_links(
     client::ClusterClient& source, Instant deadline
@@ -199,13 +216,22 @@ Task<std::vector<ExpiredForLink>> expired_for_links(
                 TopicPartition{hold.topic, partition.partition_index}, client::StartAt::earliest()
             );
     const auto starts = co_await client::list_offsets(source, std::move(places), false, deadline);
+    const auto deleted_beyond = [&starts](const TopicPartition& id, Offset held) -> std::int64_t {
+        const auto start = starts.find(id);
+        return start == starts.end() || !start->second ? 0 : start->second->offset - held;
+    };
+    std::set<std::string> suspects;
+    for (const kafka::MirrorHold& hold : answer->holds)
+        for (const auto& partition : hold.partitions)
+            if (deleted_beyond({hold.topic, partition.partition_index}, partition.carried) > 0)
+                suspects.insert(hold.topic);
+    const auto trimmed = co_await without_retention(source, std::move(suspects), deadline);
     std::map<std::string, ExpiredForLink> found;
     for (const kafka::MirrorHold& hold : answer->holds) {
+        if (trimmed.contains(hold.topic)) continue;
         for (const auto& partition : hold.partitions) {
             const TopicPartition id{hold.topic, partition.partition_index};
-            const auto start = starts.find(id);
-            if (start == starts.end() || !start->second) continue;
-            const std::int64_t lost = start->second->offset - partition.carried;
+            const std::int64_t lost = deleted_beyond(id, partition.carried);
             if (lost <= 0) continue;
             ExpiredForLink& one = found[hold.link];
             one.link = hold.link;

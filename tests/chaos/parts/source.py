@@ -158,6 +158,18 @@ def expired(report, pair):
         pair.wait_copied("ledger", "l.old", 260)
         saw(ledger(pair, "l.old", 60, first))
         others_go_on(pair, "ledger")
+    with report.case("source", "deleted after replication", "DeleteRecords, as Kafka Streams sends it"):
+        held_before = partitions_waiting(pair, "ledger")
+        begin(pair, "ledger", "l.repartition", configs=["retention.ms=-1"])
+        wait_for("a hold for the topic", lambda: partitions_waiting(pair, "ledger") > held_before, 30)
+        fill(pair.source, "l.repartition", 40, first=60)
+        pair.wait_copied("ledger", "l.repartition", 100)
+        lost_before = hold_metric(pair, "ledger", "lost_records")
+        with pair.source.wire() as wire:
+            wire.delete_records("l.repartition", 0, 100)
+        health = pair.bench.sealane("cluster", "health", f"--bootstrap={pair.source.address()}")[1]
+        check("l.repartition" not in health, health)
+        check(hold_metric(pair, "ledger", "lost_records") <= lost_before, "the metric counts the records as lost")
     with report.case("source", "the ledger outlives the mirror", "kill -9, start"):
         before = json.loads(pair.writer.admin("/gaps"))
         check(len(before) == 2, f"{len(before)} entries")
@@ -168,7 +180,11 @@ def expired(report, pair):
 
 def partitions_waiting(pair, link):
     """Partitions that the source keeps past their retention until the link has carried them."""
-    name = f'sealane_mirror_hold_partitions{{link="{link}"}}'
+    return hold_metric(pair, link, "partitions")
+
+
+def hold_metric(pair, link, figure):
+    name = f'sealane_mirror_hold_{figure}{{link="{link}"}}'
     return sum(int(float(line.split()[-1])) for line in pair.source.admin("/metrics").splitlines()
                if line.startswith(name))
 
