@@ -91,6 +91,9 @@ void TransactionCore::tick(ShardClock clock, Effects& out) {
         const Transaction* transaction = find(id);
         if (transaction == nullptr || transaction->status != TransactionStatus::kOngoing) continue;
         fence(step, id, *transaction);
+        // After a takeover, a producer can spend its whole timeout on a leader at the lost site.
+        // Nobody has replaced it, so it may abort and ask for a new epoch.
+        if (taken_over_.ms >= 0) out.records.back().value->last_owner = transaction->owner();
     }
 }
 

@@ -41,6 +41,12 @@ bool repeats_first_abort(const Transaction& known, const EndRequest& request) {
            known.status == TransactionStatus::kCompleteAbort && known.epoch == ProducerEpoch(0);
 }
 
+// The coordinator has already aborted the transaction, and its producer has no successor.
+bool aborts_expired(const Transaction& known, const EndRequest& request) {
+    return request.takeover && !request.commit && request.producer == known.last_owner &&
+           known.status == TransactionStatus::kCompleteAbort;
+}
+
 InitReply refused(ErrorCode error) {
     InitReply reply;
     reply.error = error;
@@ -157,6 +163,7 @@ EndReply TransactionCore::end(Step step, const EndRequest& request) {
     const bool per_transaction = request.client_version >= kEpochPerTransaction;
     if (per_transaction && repeats_first_abort(*found, request))
         return {.producer = found->owner()};
+    if (!per_transaction && aborts_expired(*found, request)) return {.producer = request.producer};
     const auto [id, epoch] = request.producer;
     const bool current = request.producer == found->owner();
     // KIP-890: the request of the transaction before, whose answer got lost.

@@ -87,6 +87,7 @@ class Script {
     }
     // This cluster's producer ids begin at 100.
     [[nodiscard]] Takeover takeover_for(TransactionalProducer producer) const {
+        if (is_pair) return WallTime{};
         return producer.id.value < 100 ? takeover : std::nullopt;
     }
     [[nodiscard]] const Transaction& state() const { return core.all().at("id"); }
@@ -97,6 +98,7 @@ class Script {
     std::int16_t version = 0;
     ProducerId lowest{0};
     Takeover takeover;
+    bool is_pair = false;
     Instant now{1'000'000'000};
     WallTime wall{1'700'000'000'000};
     std::int64_t next_id_ = 100;
@@ -162,6 +164,26 @@ TEST(TransactionCore, AZombieFromTheOldPrimaryDoesNotFenceItsSuccessor) {
     EXPECT_EQ(script.init(kNewcomer).error, ErrorCode::kProducerFenced);
     EXPECT_EQ(script.add(kNewcomer), ErrorCode::kInvalidProducerIdMapping);
     EXPECT_EQ(script.add(successor), ErrorCode::kNone);
+}
+
+TEST(TransactionCore, AfterATakeoverAnExpiredTransactionIsFatalOnlyToAReplacedProducer) {
+    for (const bool is_replaced : {false, true}) {
+        Script script;
+        script.is_pair = true;
+        script.core.restart_timeouts(script.wall);
+        const auto me = script.init().producer;
+        EXPECT_EQ(script.add(me), ErrorCode::kNone);
+        script.wait(60s);
+        EXPECT_FALSE(script.complete().commit);
+        if (is_replaced) EXPECT_EQ(script.init().error, ErrorCode::kNone);
+        EXPECT_EQ(script.end(me).error, ErrorCode::kProducerFenced);
+        const ErrorCode expected = is_replaced ? ErrorCode::kProducerFenced : ErrorCode::kNone;
+        EXPECT_EQ(script.end(me, false).error, expected);
+        EXPECT_EQ(script.add(me), ErrorCode::kProducerFenced);
+        const InitReply again = script.init(me);
+        EXPECT_EQ(again.error, expected);
+        if (!is_replaced) EXPECT_EQ(script.add(again.producer), ErrorCode::kNone);
+    }
 }
 
 TEST(TransactionCore, CommitsAcrossACoordinatorChange) {
