@@ -11,6 +11,11 @@ constexpr Duration kShortestIsolation = 2750ms;
 constexpr Duration kSteadyAfter = 10s;
 constexpr Duration kFlappingWindow = 45s;
 constexpr Duration kFlappingIsolation = 8s;
+// Linux waits at least 200 ms before it retransmits a lone segment.
+constexpr Duration kPromptWithin = 150ms;
+// At 60 % loss in each direction, one attempt in 1,500 gets so many.
+constexpr int kPromptResponses = 4;
+constexpr std::size_t kRoundTripsKept = 32;
 // Much longer than an election of the controller.
 constexpr Duration kLongestWithoutController = 30s;
 // Brokers are asked at every tick.
@@ -38,9 +43,18 @@ void HandoverRule::tick() {
     std::erase_if(brokers_, [this](const auto& entry) {
         return now_ - entry.second.heard > lease_;
     });
+    if (!is_in_doubt() || now_ - witness_heard_ >= kShortestIsolation) prompt_responses_ = 0;
 }
 
-void HandoverRule::hear_witness(bool standby_would_take_over) {
+void HandoverRule::set_note_waits(bool waits) {
+    note_waits_since_ = waits ? std::optional(note_waits_since_.value_or(now_)) : std::nullopt;
+}
+
+void HandoverRule::hear_witness(bool standby_would_take_over, Duration round_trip) {
+    round_trips_.push_back(round_trip);
+    if (round_trips_.size() > kRoundTripsKept) round_trips_.pop_front();
+    const bool is_prompt = round_trip <= std::ranges::min(round_trips_) + kPromptWithin;
+    prompt_responses_ = is_prompt ? std::min(prompt_responses_ + 1, kPromptResponses) : 0;
     witness_heard_ = now_;
     has_heard_witness_ = true;
     standby_would_take_over_ = standby_would_take_over;
@@ -105,6 +119,16 @@ bool HandoverRule::is_flapping() const {
     return isolations_.size() >= 2 && total >= kFlappingIsolation;
 }
 
+bool HandoverRule::suspects_packet_loss() const {
+    return note_waits_since_ && now_ - *note_waits_since_ < kSteadyAfter &&
+           prompt_responses_ < kPromptResponses;
+}
+
+bool HandoverRule::needs_more_responses() const {
+    return standby_would_take_over_ && is_in_doubt() && prompt_responses_ > 0 &&
+           prompt_responses_ < kPromptResponses;
+}
+
 std::string HandoverRule::own_fault_of(const Broker& broker) {
     if (broker.health.cannot_serve)
         return broker.health.impairment.empty() ? "the pair listener's certificate is not valid"
@@ -135,7 +159,7 @@ bool HandoverRule::may_continue_alone() const {
     if (now_ - witness_heard_ >= kShortestIsolation) return false;
     // An older response may date from a join that has ended since.
     if (!has_successor()) return now_ - witness_heard_ <= kStandbyLate;
-    if (unreachable_leaders(kBrokerLate) > 0) return false;
+    if (unreachable_leaders(kBrokerLate) > 0 || suspects_packet_loss()) return false;
     const bool is_steady = isolations_.empty() || now_ - isolations_.back().to > kSteadyAfter;
     return is_steady && std::ranges::any_of(brokers_, [this](const auto& entry) {
                return fault_of(entry.second).empty();
@@ -147,7 +171,8 @@ bool HandoverRule::may_ask_witness_for_lease() const {
 }
 
 bool HandoverRule::is_in_doubt() const {
-    return is_leaving_ || (watches_contact() && now_ - standby_heard_ > kStandbyLate) ||
+    return is_leaving_ || note_waits_since_ ||
+           (watches_contact() && now_ - standby_heard_ > kStandbyLate) ||
            std::ranges::any_of(brokers_, [this](const auto& entry) {
                return !fault_of(entry.second).empty();
            });

@@ -11,12 +11,16 @@
 //    which would rule out the failover.
 // C  A leader that no mirror reaches gets no lease, and its cluster sees no reason to replace it.
 //    That counts as a fault of the other brokers too.
+// D  Under heavy packet loss, some calls still reach the witness, but few without a retransmission.
+//    So the primary continues alone only after several prompt responses in a row, or after a wait
+//    that is long enough for rule B to find the loss.
 
 #include "common/base/time.hpp"
 #include "common/kafka/messages/pair.hpp"
 
 #include <deque>
 #include <map>
+#include <optional>
 
 namespace sealane::mirror {
 
@@ -29,7 +33,7 @@ class HandoverRule {
     // Time passes only here, so a pause of this process does not look like a silence of the others.
     void tick();
     void hear_standby() { standby_heard_ = now_; }
-    void hear_witness(bool standby_would_take_over);
+    void hear_witness(bool standby_would_take_over, Duration round_trip);
     // A broker has passed on witness_vouches() of a mirror.
     void hear_of_successor() { successor_until_ = now_ + 2 * kTick; }
     // The brokers that the cluster counts as live.
@@ -40,6 +44,8 @@ class HandoverRule {
     );
     // Whether writes have waited for the standby for so long that the pair wants to continue alone.
     void set_leaving(bool is_leaving) { is_leaving_ = is_leaving; }
+    // Whether a note for the witness depends on may_continue_alone().
+    void set_note_waits(bool waits);
 
     // Why the broker gets no more leases. Empty if it does.
     [[nodiscard]] std::string why_withheld(BrokerId broker) const;
@@ -51,6 +57,8 @@ class HandoverRule {
     [[nodiscard]] bool may_ask_witness_for_lease() const;
     // Whether a decision may soon depend on the witness.
     [[nodiscard]] bool is_in_doubt() const;
+    // Whether the next call to the witness should follow the last response without a pause.
+    [[nodiscard]] bool needs_more_responses() const;
 
  private:
     struct Broker {
@@ -69,6 +77,7 @@ class HandoverRule {
     [[nodiscard]] bool has_successor() const;
     [[nodiscard]] bool doubts_standby() const;
     [[nodiscard]] bool is_flapping() const;
+    [[nodiscard]] bool suspects_packet_loss() const;
     // Counts the live brokers that have been silent for so long. 0 if the others lead everything.
     [[nodiscard]] std::size_t unreachable_leaders(Duration silence) const;
     // What the broker reports about its cluster, and then also what this mirror finds.
@@ -84,6 +93,9 @@ class HandoverRule {
     bool standby_would_take_over_ = false;
     bool has_heard_witness_ = false;
     bool is_leaving_ = false;
+    std::optional<Instant> note_waits_since_;
+    std::deque<Duration> round_trips_;  // of the latest calls to the witness
+    int prompt_responses_ = 0;          // in a row, during the current doubt
     std::map<BrokerId, Broker> brokers_;
     std::map<BrokerId, Instant>
         reached_;                       // each live broker: when it responded or was first listed

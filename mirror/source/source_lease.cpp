@@ -116,9 +116,12 @@ Task<void> SourceLease::probe_loop() {
         if (context_.world.now() - asked <
             (handover_.is_in_doubt() ? kProbeInDoubtEvery : kProbeEvery))
             continue;
-        asked = context_.world.now();
-        if (const auto answer = co_await witness.ask(probe))
-            handover_.hear_witness(answer->consents);
+        do {
+            asked = context_.world.now();
+            const auto answer = co_await witness.ask(probe);
+            if (!answer) break;
+            handover_.hear_witness(answer->consents, context_.world.now() - asked);
+        } while (handover_.needs_more_responses() && !tasks_.stopping());
     }
 }
 

@@ -240,6 +240,7 @@ Task<void> SourceSync::note_loop() {
         // In both states the standby has every acknowledged record, and a note would rule out the
         // failover.
         const bool may_wait = is_leaving || has_only_stalled_;
+        handover_.set_note_waits(may_wait);
         bool is_answered = !may_wait || handover_.may_continue_alone();
         if (noted.since_ms >= 0 && is_answered) {
             const auto answer = co_await witness.note(

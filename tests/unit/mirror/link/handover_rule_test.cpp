@@ -16,7 +16,7 @@ class HandoverRuleTest : public ::testing::Test {
             rule.reach_broker(BrokerId(1));
             rule.hear_broker(BrokerId(1), report, lacks_controller);
             if (contact == Contact::kWitness || contact == Contact::kBoth)
-                rule.hear_witness(standby_is_ready);
+                rule.hear_witness(standby_is_ready, round_trip);
             if (contact == Contact::kStandby || contact == Contact::kBoth) rule.hear_standby();
         }
     }
@@ -27,6 +27,7 @@ class HandoverRuleTest : public ::testing::Test {
     kafka::DescribePairResponse report;
     bool lacks_controller = false;
     bool standby_is_ready = true;
+    Duration round_trip = 300ms;
 };
 
 TEST_F(HandoverRuleTest, OnlyAReadyAndHealthyStandbyIsASuccessor) {
@@ -120,6 +121,38 @@ TEST_F(HandoverRuleTest, OnlyLosingAndRegainingTheWitnessTooIsFlapping) {
 TEST_F(HandoverRuleTest, APrimaryThatReachesTheWitnessSteadilyContinuesAlone) {
     pass(3s, Contact::kWitness);
     rule.set_leaving(true);
+    EXPECT_TRUE(rule.may_continue_alone());
+}
+
+TEST_F(HandoverRuleTest, OnlyPromptResponsesSinceTheStallRuleOutPacketLoss) {
+    pass(5s);
+    EXPECT_FALSE(rule.needs_more_responses());
+    rule.set_note_waits(true);
+    for (const Duration took : {500ms, 300ms, 320ms, 300ms, 900ms, 300ms, 400ms, 300ms, 310ms}) {
+        EXPECT_FALSE(rule.may_continue_alone());
+        rule.hear_witness(true, took);
+        EXPECT_EQ(rule.needs_more_responses(), took < 500ms && took != 310ms);
+    }
+    EXPECT_TRUE(rule.may_continue_alone());
+}
+
+TEST_F(HandoverRuleTest, AWitnessWithUnevenResponseTimesDelaysThePrimaryByTenSecondsAtMost) {
+    pass(5s);
+    for (int second = 0; second < 10; ++second) {
+        rule.set_note_waits(true);
+        EXPECT_FALSE(rule.may_continue_alone()) << second;
+        for (const Duration took : {300ms, 700ms}) {
+            round_trip = took;
+            pass(500ms, Contact::kWitness);
+        }
+    }
+    EXPECT_TRUE(rule.may_continue_alone());
+}
+
+TEST_F(HandoverRuleTest, SlowResponsesDelayNothingWithoutASuccessor) {
+    pass(5s);
+    rule.set_note_waits(true);
+    rule.hear_witness(false, 900ms);
     EXPECT_TRUE(rule.may_continue_alone());
 }
 
