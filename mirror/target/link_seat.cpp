@@ -25,6 +25,7 @@ constexpr auto error_of = [](const auto& answer) { return answer.error_code; };
 
 LinkSeat::LinkSeat(client::ClusterClient& cluster, const HalfConfig& half, runtime::Event& changed)
     : cluster_(cluster),
+      lane_(cluster.own_lane(client::Lane::kGroup)),
       group_(kafka::positions_topic_of(half.link)),
       changed_(changed),
       session_timeout_(half.standby_is_quick ? kQuickSession : kSession) {}
@@ -43,16 +44,16 @@ Task<void> LinkSeat::loop(runtime::TaskGroup& tasks) {
         if (std::exchange(wants_rebalance_, false)) membership_.must_rejoin();
         const bool joined = membership_.state() == client::GroupMembership::State::kJoined;
         const Status done = joined ? co_await beat() : co_await join();
-        if (!done && done.error().is_stopped()) co_return;
+        if (!done && done.error().is_stopped()) break;
         const bool passes = done || done.error().code() == ErrorCode::kRebalanceInProgress;
         trouble_ = passes ? std::nullopt : std::optional(done.error());
         // The coordinator keeps a new member id for one session only, so a long pause before the
         // second step of a join would make every join fail.
         if (passes) backoff.reset();
         const Duration beat_every = session_timeout_ / kBeatsPerSession;
-        if (!co_await tasks.sleep(done ? beat_every : backoff.next(cluster_.world().rng())))
-            co_return;
+        if (!co_await tasks.sleep(done ? beat_every : backoff.next(cluster_.world().rng()))) break;
     }
+    cluster_.close_lane(lane_);
 }
 
 Task<Status> LinkSeat::join() {
@@ -67,6 +68,7 @@ Task<Status> LinkSeat::join() {
     const GroupCall call{
         .group = group_,
         .deadline = cluster_.world().now() + kSession + kSeatPatience,
+        .lane = lane_,
         .patience = kSession
     };
     SEALANE_CO_TRY(
@@ -107,7 +109,10 @@ Task<Status> LinkSeat::sync(kafka::JoinGroupResponse joined) {
         }
     }
     const GroupCall call{
-        .group = group_, .deadline = cluster_.world().now() + kSeatPatience, .patience = kSession
+        .group = group_,
+        .deadline = cluster_.world().now() + kSeatPatience,
+        .lane = lane_,
+        .patience = kSession
     };
     SEALANE_CO_TRY(
         const auto synced,
@@ -131,7 +136,9 @@ Task<Status> LinkSeat::beat() {
     request.group_id = group_;
     request.member_id = membership_.member_id();
     request.generation_id = membership_.generation();
-    const GroupCall call{.group = group_, .deadline = cluster_.world().now() + kSeatPatience};
+    const GroupCall call{
+        .group = group_, .deadline = cluster_.world().now() + kSeatPatience, .lane = lane_
+    };
     SEALANE_CO_TRY(
         const auto answer,
         co_await send_to_coordinator(cluster_, call, std::move(request), error_of)

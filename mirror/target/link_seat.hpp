@@ -59,6 +59,8 @@ class LinkSeat {
     [[nodiscard]] Status react(ErrorCode code);
 
     client::ClusterClient& cluster_;
+    // A broker responds in order, so a waiting join would block the heartbeats of other links.
+    client::Lane lane_;
     std::string group_;
     runtime::Event& changed_;
     Duration session_timeout_;

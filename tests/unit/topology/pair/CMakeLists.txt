@@ -1,6 +1,6 @@
 # Operations on a primary and its standby, with the real brokers and mirror in a simulated world.
 sealane_test(topology_pair_test
-    SOURCES abandon_test.cpp apply_test.cpp rehearsal_test.cpp salvage_test.cpp site_test.cpp pair_advice_test.cpp
+    SOURCES abandon_test.cpp apply_test.cpp rehearsal_test.cpp salvage_test.cpp site_test.cpp pair_advice_test.cpp link_seat_test.cpp
             ${CMAKE_SOURCE_DIR}/tests/simulation/scenario/sim_process.cpp
     DEPS sealane_broker sealane_mirror sealane_simulation_world sealane_topology_deploy sealane_topology_drill
     TIMEOUT 300)
