@@ -181,9 +181,9 @@ class Connect:
 
 
 def start(stage, library, settings, name):
-    """Starts the library's applications, and returns them."""
+    """Starts the library's applications, and returns their program."""
     program = Connect(settings, stage.work, name) if library == CONNECT else Program(library, settings, stage.work, name)
-    return list(stage.start(program).applications.values())
+    return stage.start(program)
 
 
 def start_feed(stage, settings):

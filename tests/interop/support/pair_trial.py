@@ -23,15 +23,25 @@ def percentile(values, percent):
 class Trial:
     def __init__(self, stage, sites):
         self.stage, self.checks, self.sites = stage, stage.checks, sites
-        self.running = []
+        self.running, self.programs = [], []
 
     def start(self, libraries, short_timeouts, prefix=""):
         """Starts the applications of these libraries, and returns them when they all work."""
         settings = self.sites.client_settings(short_timeouts)
         if "streams" in libraries:
             self.sites.create_topic(f"{applications.TOPIC}-{prefix}streams-counts")
-        started = [one for library in libraries for one in applications.start(self.stage, library, settings, prefix + library)]
-        return self.adopt(started)
+        started = []
+        # JVMs that start side by side are too slow for the advised timeout of a connection.
+        for library in libraries:
+            self.programs.append(applications.start(self.stage, library, settings, prefix + library))
+            started += self.adopt(list(self.programs[-1].applications.values()))
+        return started
+
+    def stop(self):
+        """Ends the applications of start(). Later checks leave their records out."""
+        for program in self.programs:
+            program.kill()
+        self.running, self.programs = [], []
 
     def adopt(self, started):
         self.running += started
