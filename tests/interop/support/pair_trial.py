@@ -26,16 +26,14 @@ class Trial:
         self.running, self.programs = [], []
 
     def start(self, libraries, short_timeouts, prefix=""):
-        """Starts the applications of these libraries, and returns them when they all work."""
+        """Starts the applications of these libraries, and waits until they all work."""
         settings = self.sites.client_settings(short_timeouts)
         if "streams" in libraries:
             self.sites.create_topic(f"{applications.TOPIC}-{prefix}streams-counts")
-        started = []
         # JVMs that start side by side are too slow for the advised timeout of a connection.
         for library in libraries:
             self.programs.append(applications.start(self.stage, library, settings, prefix + library))
-            started += self.adopt(list(self.programs[-1].applications.values()))
-        return started
+            self.adopt(list(self.programs[-1].applications.values()))
 
     def stop(self):
         """Ends the applications of start(). Later checks leave their records out."""
@@ -47,7 +45,6 @@ class Trial:
         self.running += started
         wait_until(lambda: all(one.fatal or one.works_since(0) for one in started), SECONDS)
         wait_for("every application works", lambda: not self.stuck(0), 0, lambda: self.stuck(0))
-        return started
 
     def stuck(self, since):
         return {one.name: one.fatal or one.errors[-2:] for one in self.running if not one.works_since(since)}
