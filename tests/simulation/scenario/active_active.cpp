@@ -95,6 +95,12 @@ class Visitor final : public Program {
         const std::map<TopicPartition, client::CommittedOffset> offsets{{partition, offset}};
         while (!co_await client::commit_offsets(cluster_, kGroup, offsets, {}, world_.now() + 10s))
             co_await world_.sleep(200ms);
+        world_.log("group").info(
+            "committed",
+            {{"cluster", visit_.site},
+             {"partition", partition.to_string()},
+             {"offset", offset.offset}}
+        );
     }
 
     SimWorld& world_;
@@ -300,6 +306,8 @@ class Run {
     void move_quietly() {
         const std::string first = kSites[simulator_.rng().below(2)];
         const std::string second = other_than(first);
+        // A commit that a fault has delayed could otherwise overwrite that of the first visit.
+        simulator_.run_for(kOffsetsArrive);
         (void)visit(first, kEverything);
         start_writers("late");
         simulator_.run_for(2s);
