@@ -16,6 +16,19 @@ constexpr kafka::ApiKey kGated = kafka::ApiKey::kProduce;
 constexpr Duration kPatience = 5s;
 }  // namespace
 
+ErrorCode finish_verification(
+    ProducerState& producers,
+    TransactionalProducer producer,
+    std::uint64_t token,
+    ErrorCode verdict,
+    std::int32_t coordinator_epoch
+) {
+    if (producers.is_outdated(producer.id, coordinator_epoch)) return ErrorCode::kNetworkException;
+    if (verdict != ErrorCode::kNone) return verdict;
+    const bool is_confirmed = producers.confirm(producer.id, producer.epoch, token);
+    return is_confirmed ? ErrorCode::kNone : ErrorCode::kNetworkException;
+}
+
 void TransactionGate::look(const PartitionPtr& partition, const BufferSlice& records) {
     const auto batch = kafka::RecordBatchView::parse(records.view());
     if (!batch || !batch->is_transactional() || !batch->has_producer()) return;
@@ -69,18 +82,18 @@ Status TransactionGate::check(Partition& partition, const kafka::RecordBatchView
         );
     const auto found = asked_.find(partition.id());
     if (found == asked_.end()) return {};
-    const bool outdated =
-        partition.producers().is_outdated(batch.producer_id(), coordinator_epoch_);
-    const ErrorCode answer = verification_code(
-        outdated ? ErrorCode::kNetworkException : found->second.answer, kGated, version_
+    const ErrorCode error = finish_verification(
+        partition.producers(),
+        {batch.producer_id(), batch.producer_epoch()},
+        found->second.token,
+        found->second.answer,
+        coordinator_epoch_
     );
-    if (answer != ErrorCode::kNone)
-        return fail(answer, "the transaction coordinator has not let the batch in");
-    const bool holds = partition.producers().confirm(
-        batch.producer_id(), batch.producer_epoch(), found->second.token
+    if (error == ErrorCode::kNone) return {};
+    return fail(
+        verification_code(error, kGated, version_),
+        "the transaction coordinator has not let the batch in"
     );
-    if (holds) return {};
-    return fail(ErrorCode::kInvalidTxnState, "the transaction has ended meanwhile");
 }
 
 }  // namespace sealane::broker

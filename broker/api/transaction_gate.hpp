@@ -11,6 +11,18 @@
 
 namespace sealane::broker {
 
+// Applies the coordinator's `verdict` to the verification that `token` has begun. A marker, a
+// request of another epoch or a reloaded log voids the token, although the transaction may still be
+// open. The result is then kNetworkException, as for an outdated coordinator, so that the client
+// retries and the coordinator decides again.
+[[nodiscard]] ErrorCode finish_verification(
+    ProducerState& producers,
+    TransactionalProducer producer,
+    std::uint64_t token,
+    ErrorCode verdict,
+    std::int32_t coordinator_epoch
+);
+
 class TransactionGate {
  public:
     TransactionGate(Services& services, const RequestContext& context)

@@ -3,6 +3,7 @@
 
 #include "broker/api/groups/group_handlers.hpp"
 #include "broker/api/groups/pair_offsets.hpp"
+#include "broker/api/transaction_gate.hpp"
 #include "common/kafka/messages/transactions.hpp"
 
 namespace sealane::broker {
@@ -64,11 +65,10 @@ Task<ErrorCode> verify(
     question.deadline = broker.world.now() + kVerifyPatience;
     const auto answer = co_await broker.transactions.ask(std::move(question));
     if (partition->closed()) co_return ErrorCode::kNotCoordinator;
-    const bool outdated = partition->producers().is_outdated(id, answer.coordinator_epoch);
-    const ErrorCode error = outdated ? ErrorCode::kNetworkException : answer.errors.front();
-    if (error != ErrorCode::kNone) co_return verification_code(error, kTxnOffsetCommitApi, version);
-    co_return partition->producers().confirm(id, epoch, token) ? ErrorCode::kNone
-                                                               : ErrorCode::kInvalidTxnState;
+    const ErrorCode error = finish_verification(
+        partition->producers(), {id, epoch}, token, answer.errors.front(), answer.coordinator_epoch
+    );
+    co_return verification_code(error, kTxnOffsetCommitApi, version);
 }
 
 Task<Reply<TxnOffsetCommitResponse>> txn_offset_commit(

@@ -12,6 +12,7 @@
 #include "common/kafka/messages/transaction_admin.hpp"
 #include "common/kafka/messages/transactions.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
+#include "common/runtime/at_once.hpp"
 #include "tests/unit/broker/api/groups/broker_in_memory.hpp"
 
 namespace sealane::broker {
@@ -79,11 +80,8 @@ class TransactionApis : public BrokerInMemory {
         };
         return error_of(patiently(request, 3, error_of));
     }
-    ErrorCode produce(
-        Producer& producer,
-        std::int16_t version = 9,
-        bool transactional = true,
-        std::int32_t partition = 0
+    kafka::ProduceRequest produce_request(
+        const Producer& producer, bool transactional = true, std::int32_t partition = 0
     ) {
         kafka::BatchOptions options;
         options.producer_id = producer.id;
@@ -101,7 +99,15 @@ class TransactionApis : public BrokerInMemory {
         auto& data = topic.partition_data.emplace_back();
         data.index = PartitionId(partition);
         data.records = std::move(builder).build()->bytes();
-        const auto answer = ask(request, version);
+        return request;
+    }
+    ErrorCode produce(
+        Producer& producer,
+        std::int16_t version = 9,
+        bool transactional = true,
+        std::int32_t partition = 0
+    ) {
+        const auto answer = ask(produce_request(producer, transactional, partition), version);
         const ErrorCode error = answer.responses.at(0).partition_responses.at(0).error_code;
         if (error == ErrorCode::kNone) ++producer.sequence;
         return error;
@@ -237,6 +243,27 @@ TEST_F(TransactionApis, PartitionsJoinByWritingWithAnEpochForEachTransaction) {
     settle();
     EXPECT_EQ(fetch(true).last_stable, 9);
     EXPECT_EQ(fetch(true).aborted.size(), 1U);
+}
+
+TEST_F(TransactionApis, ADelayedBatchOfThePreviousTransactionDoesNotFailTheNextOne) {
+    const Producer delayed = init();
+    Producer me = delayed;
+    EXPECT_EQ(produce(me, 12), ErrorCode::kNone);
+    me = {me.id, end(me, true, 5).producer_epoch};
+    settle();
+    std::map<ProducerEpoch, ErrorCode> errors;
+    const auto send = [&](Producer producer) -> runtime::Task<void> {
+        const auto response = co_await asked(produce_request(producer), 12);
+        errors[producer.epoch] = response.responses.at(0).partition_responses.at(0).error_code;
+    };
+    run([&] { return runtime::for_each_at_once<Producer>(world_, {me, delayed}, send); });
+    EXPECT_EQ(errors.at(delayed.epoch), ErrorCode::kInvalidProducerEpoch);
+    EXPECT_EQ(errors.at(me.epoch), ErrorCode::kNotEnoughReplicas) << "which clients retry";
+    EXPECT_EQ(produce(me, 12), ErrorCode::kNone);
+    EXPECT_EQ(end(me, true, 5).error_code, ErrorCode::kNone);
+    settle();
+    EXPECT_EQ(latest(true), 4) << "two records and two markers";
+    EXPECT_TRUE(fetch(true).aborted.empty());
 }
 
 TEST_F(TransactionApis, WhatAnotherClusterHasTakenOverIsAbortedAndNotCommitted) {
