@@ -23,7 +23,7 @@ def percentile(values, percent):
 class Trial:
     def __init__(self, stage, sites):
         self.stage, self.checks, self.sites = stage, stage.checks, sites
-        self.running, self.programs = [], []
+        self.running, self.stopped, self.programs = [], [], []
 
     def start(self, libraries, short_timeouts, prefix=""):
         """Starts the applications of these libraries, and waits until they all work."""
@@ -36,9 +36,10 @@ class Trial:
             self.adopt(list(self.programs[-1].applications.values()))
 
     def stop(self):
-        """Ends the applications of start(). Later checks leave their records out."""
+        """Ends the applications of start(). Later checks still count their records."""
         for program in self.programs:
             program.kill()
+        self.stopped += self.running
         self.running, self.programs = [], []
 
     def adopt(self, started):
@@ -52,19 +53,20 @@ class Trial:
     def event(self, what, happen, excused=()):
         """Calls `happen`, checks that every application works afterwards, and returns what each one saw.
 
-        An application whose name starts with a word of `excused` may stay behind."""
+        An application whose name starts with a word of `excused` may stay behind, but must not end with a fatal error."""
         began, errors = time.monotonic(), {one: len(one.errors) for one in self.running}
         happen()
         settled = time.monotonic() + SETTLE_SECONDS
         wait_until(lambda: all(one.fatal or one.works_since(settled) for one in self.running), SECONDS)
         stuck = self.stuck(settled)
-        unexcused = {name: why for name, why in stuck.items() if not name.startswith(tuple(excused))}
+        tolerated = {one.name for one in self.running if one.name.startswith(tuple(excused)) and not one.fatal}
+        unexcused = {name: why for name, why in stuck.items() if name not in tolerated}
         self.checks.equal(f"{len(self.running) - len(stuck)} of {len(self.running)} applications continue after {what}", unexcused, {})
         return {one: Seen(*one.longest_pause(began), one.errors[errors[one]:]) for one in self.running}
 
     def check_records(self, salvaged=frozenset()):
         """Every acknowledged record is stored once, or else is among the `salvaged` ones."""
-        writers = [one for one in self.running if one.role in ("producer", "transactions", "load")]
+        writers = [one for one in self.stopped + self.running if one.role in ("producer", "transactions", "load")]
         acknowledged = set().union(*(one.acknowledged.copy() for one in writers))
         aborted = set().union(*(one.failed.copy() for one in writers if one.role == "transactions"))
         stored = collections.Counter(self.sites.values(applications.TOPIC))
