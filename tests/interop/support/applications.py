@@ -112,11 +112,11 @@ class Application:
 
     def longest_pause(self, since):
         """Returns the length of the longest pause since then, and when it ended. Both are infinite if it still lasts."""
-        times = [since, *self.progress_after(since)]
-        pauses = [(after - before, after) for before, after in itertools.pairwise(times)]
-        if not pauses or time.monotonic() - times[-1] > max(max(pauses)[0], STUCK_SECONDS):
+        now, times = time.monotonic(), [since, *self.progress_after(since)]
+        longest = max(((after - before, after) for before, after in itertools.pairwise(times)), default=None)
+        if longest is None or now - times[-1] > max(longest[0], STUCK_SECONDS):
             return math.inf, math.inf
-        return max(pauses)
+        return longest
 
 
 class Program(Daemon):
