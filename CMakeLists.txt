@@ -11,7 +11,6 @@ include(ops/cmake/Targets.cmake)
 include(ops/cmake/Dependencies.cmake)
 include(ops/cmake/Precompiled.cmake)
 include(ops/cmake/Unity.cmake)
-include(ops/cmake/Mutants.cmake)
 enable_testing()
 
 add_subdirectory(common)

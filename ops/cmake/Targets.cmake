@@ -11,6 +11,7 @@ set(SEALANE_DEBUG_INFO "-gline-tables-only" CACHE STRING "debug information; nam
 set(SEALANE_SANITIZE "" CACHE STRING "sanitizers, comma separated")
 option(SEALANE_FUZZ "build the libFuzzer harnesses" OFF)
 option(SEALANE_COVERAGE "instrument for llvm-cov" OFF)
+option(SEALANE_MUTANTS "plant historical bugs, chosen at run time (tests/simulation/mutants)" OFF)
 
 # The compiler takes memory from the system in large pieces: that is a twentieth of its time.
 set(launcher ${CMAKE_COMMAND} -E env
@@ -64,6 +65,10 @@ endif()
 if(SEALANE_FUZZ)
     target_compile_options(sealane_options INTERFACE -fsanitize=fuzzer-no-link)
     target_compile_definitions(sealane_options INTERFACE SEALANE_FUZZ=1)
+endif()
+# Every target needs this, because precompiled headers and inline functions have mutants too.
+if(SEALANE_MUTANTS)
+    target_compile_definitions(sealane_options INTERFACE SEALANE_MUTANTS=1)
 endif()
 if(SEALANE_COVERAGE)
     target_compile_options(sealane_options INTERFACE -fprofile-instr-generate -fcoverage-mapping)
@@ -122,7 +127,6 @@ function(sealane_library_of_kind kind name)
     else()
         sealane_precompile(${name} ${kind})
         sealane_unity(${name})
-        sealane_plant(${name})
     endif()
     foreach(folder IN LISTS SEALANE_SELDOM_FOLDERS)
         set(path ${CMAKE_SOURCE_DIR}/${folder})
@@ -153,7 +157,6 @@ function(sealane_program name)
     target_link_libraries(${name} PRIVATE sealane_options ${ARG_DEPS})
     sealane_precompile(${name} shell)
     sealane_unity(${name})
-    sealane_plant(${name})
 endfunction()
 
 # What tests share. It is quicker to compile than to run, so it is not optimised; what is tested is, as shipped.
