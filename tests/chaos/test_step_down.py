@@ -251,7 +251,7 @@ def test_no_broker_steps_down_while_all_disks_are_slow(start_cluster):
     assert kcat.kcat_produce(cluster.bootstrap, "orders", ["before"])[0] == 0
     before = leadership(cluster)
     for node, seconds in zip(cluster.all, (7, 2, 2), strict=True):
-        node.syncs.seconds = seconds
+        node.syncs.delay(seconds)
     for value in ("slow", "still slow"):
         assert kcat.kcat_produce(cluster.bootstrap, "orders", [value])[0] == 0
     for node in cluster.all:

@@ -1,7 +1,7 @@
 """Delays or hangs the fsync and fdatasync calls of a program, as a volume does that stops responding.
 
 Run as a script, this file installs a seccomp filter and executes the program. The kernel then holds each of those calls
-until the test lets it continue (seccomp_unotify(2), Linux 5.5). This needs no privileges."""
+until a supervisor lets it continue (seccomp_unotify(2), Linux 5.5). This needs no privileges."""
 import contextlib
 import ctypes
 import fcntl
@@ -11,10 +11,12 @@ import platform
 import select
 import socket
 import struct
+import subprocess
 import sys
 import threading
 import time
 import uuid
+import weakref
 
 SYSCALLS = {
     "x86_64": {"seccomp": 317, "syncs": (74, 75), "writes": (296,)},
@@ -27,21 +29,40 @@ NOTIF_RECV, NOTIF_SEND, NOTIF_BYTES = 0xC0502100, 0xC0182101, 80
 
 
 class SlowSyncs:
-    """Put `wrapper` before the program's command. Each of the `calls` (syncs or writes) then takes `seconds`."""
+    """Put `wrapper` before the program's command. `delay` then sets how long each of the `calls` (syncs or writes) takes."""
 
     def __init__(self, calls="syncs"):
-        name = uuid.uuid4().hex
-        self.wrapper = [sys.executable, "-I", __file__, name, calls]
+        name, script = uuid.uuid4().hex, [sys.executable, "-I", __file__]
+        self.wrapper = [*script, name, calls]
+        self._supervisor = subprocess.Popen([*script, "--supervise", name], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        weakref.finalize(self, self._supervisor.communicate)
+        self.heal()  # returns once the supervisor listens
+
+    def delay(self, seconds):
+        print(seconds, file=self._supervisor.stdin, flush=True)
+        assert self._supervisor.stdout.readline(), "the supervisor of the delayed calls has exited"
+
+    def hang(self):
+        self.delay(math.inf)
+
+    def heal(self):
+        self.delay(0)
+
+
+class Supervisor:
+    """Lets the held calls continue. It has a process of its own, because a busy test would starve a thread and stall the disk."""
+
+    def __init__(self, name):
         self.seconds = 0
         self._socket = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         self._socket.bind(f"\0{name}")
+
+    def run(self):
+        """Applies and acknowledges each delay from the standard input, until that is closed."""
         threading.Thread(target=self._serve_each_start, daemon=True).start()
-
-    def hang(self):
-        self.seconds = math.inf
-
-    def heal(self):
-        self.seconds = 0
+        for line in sys.stdin:
+            self.seconds = float(line)
+            print(flush=True)
 
     def _serve_each_start(self):
         while True:
@@ -77,8 +98,15 @@ def install_filter(calls):
     return listener
 
 
+def execute_filtered(name, calls, *command):
+    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as supervisor:
+        supervisor.connect(f"\0{name}")
+        socket.send_fds(supervisor, [b"\0"], [install_filter(calls)])
+    os.execvp(command[0], command)
+
+
 if __name__ == "__main__":
-    with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as test:
-        test.connect(f"\0{sys.argv[1]}")
-        socket.send_fds(test, [b"\0"], [install_filter(sys.argv[2])])
-    os.execvp(sys.argv[3], sys.argv[3:])
+    if sys.argv[1] == "--supervise":
+        Supervisor(sys.argv[2]).run()
+    else:
+        execute_filtered(*sys.argv[1:])
