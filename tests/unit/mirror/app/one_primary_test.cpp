@@ -180,6 +180,25 @@ TEST(OnePrimary, AGroupResetAtTheNewPrimaryReachesTheOldOne) {
     });
 }
 
+// The group has consumed records that were never replicated. After the failover, other records have
+// those offsets. The mirror learns of the failover a moment later, so each phase of its round is
+// tried.
+TEST(OnePrimary, AGroupIsNotMovedOverTheRecordsOfTheNewPrimary) {
+    for (Duration phase = 0s; phase < 1s; phase += 200ms) {
+        LinkBench bench(LinkKind::kReplica);
+        bench.run([phase](LinkBench& b) -> Task<void> {
+            co_await replicate_log(b);
+            co_await commit_as_consumer(b, "source", 8);
+            co_await b.sleep(kAllRounds + phase);
+            EXPECT_EQ(co_await committed_at(b, "target"), Offset(5));
+            co_await fail_over(b);
+            EXPECT_TRUE(co_await b.produce("target", kLog0, "b", 5));
+            co_await b.sleep(kAllRounds);
+            EXPECT_EQ(co_await committed_at(b, "target"), Offset(5));
+        });
+    }
+}
+
 TEST(OnePrimary, OffsetsOfADeletedTopicDoNotReachItsSuccessor) {
     LinkBench bench(LinkKind::kReplica);
     bench.run([](LinkBench& b) -> Task<void> {
