@@ -58,6 +58,6 @@ add_test(NAME simulation_seeds COMMAND sealane-simulation --seeds 1-6 ${twice})
 sealane_time_limit(simulation_seeds 300)
 # The checks must see loss where there is some.
 add_test(NAME simulation_sees_loss
-    COMMAND sealane-simulation --scenario mirrored --seeds 7-9 --lying_disks)
-set_tests_properties(simulation_sees_loss PROPERTIES WILL_FAIL TRUE)
+    COMMAND sealane-simulation --scenario mirrored --seeds 7-9 --lying_disks --shrink_seconds 0)
+set_tests_properties(simulation_sees_loss PROPERTIES PASS_REGULAR_EXPRESSION "(lost-write|unreadable): ")
 sealane_time_limit(simulation_sees_loss 120)
