@@ -158,6 +158,23 @@ def test_removing_a_viewer_does_not_give_it_full_access(reader):
     expect_refusal(reader, "sealane topology render topology.yaml --to=out", "bob is no longer a viewer")
 
 
+def test_removing_an_admin_warns_of_the_access_that_remains(reader):
+    reader.do("sealane topology init cluster one=a && sed '/^domains/s/one/one, admins: [alice]/' topology.yaml > admin.yaml")
+    reader.do("sealane domain init admin.yaml && sed s/admins:/viewers:/ admin.yaml > viewer.yaml")
+    for name, warns in ("admin", False), ("topology", True), ("viewer", False):
+        assert ("alice is no longer an admin" in reader.do(f"sealane topology render {name}.yaml --to=out")) == warns
+
+
+def test_an_intermediate_ca_is_rotated_as_the_manual_says(reader):
+    reader.do("sealane topology init cluster one=a && export SEALANE_TOPOLOGY=topology.yaml")
+    reader.do(make_root(reader, "-days 4000"))
+    deploy = "sealane topology render --to=out && openssl verify -CAfile pki/one/chain.pem pki/one/client.crt"
+    reader.do("mkdir old && mv pki/one/ca.* old && sealane domain ca one --root-ca=root.crt --root-key=root.key && cp -r pki/one new")
+    reader.do(f"tee -a pki/one/ca.crt pki/one/chain.pem < old/ca.crt && {deploy}")
+    reader.do(f"sealane domain issue one && {deploy}")
+    reader.do(f"cp new/ca.crt new/chain.pem pki/one && {deploy}")
+
+
 def test_domain_commands_overlook_no_file(reader):
     reader.do("sealane topology init pair east=a west=b && export SEALANE_TOPOLOGY=topology.yaml")
     reader.do("sed -i '/^domains/s/apps/apps, viewers: [bob]/' topology.yaml")

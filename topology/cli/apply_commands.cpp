@@ -11,6 +11,7 @@
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/deployment.hpp"
 #include "topology/deploy/domain_keys.hpp"
+#include "topology/deploy/former_users.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -30,6 +31,7 @@ Task<Result<DeploymentPlan>> look(CommandContext context) {
     SEALANE_CO_TRY(Topology topology, sound_topology(context, "no host was contacted"));
     SEALANE_CO_CHECK(co_await check_broker_options(context.operation(), topology));
     for (const std::string& warning : shared_authority_warnings(topology)) note(warning);
+    for (const std::string& warning : former_admin_warnings(topology)) note(warning);
     for (const std::string& warning : expired_role_warnings(topology, context.world.wall()))
         note(warning);
     Progress progress(context.invocation.enabled("quiet"));

@@ -8,6 +8,7 @@
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/domain_keys.hpp"
+#include "topology/deploy/former_users.hpp"
 #include "topology/deploy/host_plan.hpp"
 #include "topology/plan/chart_values.hpp"
 #include "topology/plan/host_folders.hpp"
@@ -118,6 +119,7 @@ Task<ExitCode> render(CommandContext context) {
     );
     if (!folders) co_return refused(folders.error());
     for (const std::string& warning : shared_authority_warnings(*topology)) note(warning);
+    for (const std::string& warning : former_admin_warnings(*topology)) note(warning);
     for (const std::string& warning : expired_role_warnings(*topology, context.world.wall()))
         note(warning);
     // Missing keys are listed below.

@@ -5,7 +5,6 @@
 #include "common/identity/certificate_facts.hpp"
 #include "common/identity/identity_files.hpp"
 #include "common/identity/organization.hpp"
-#include "topology/base/ascii_case.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/deploy/domain_keys.hpp"
 #include "topology/model/identity_files.hpp"
@@ -183,56 +182,6 @@ std::vector<std::string> shared_authority_warnings(const Topology& topology) {
         }
     }
     return {warnings.begin(), warnings.end()};
-}
-
-Status check_former_viewers(const Topology& topology) {
-    const auto is_authorizer = [](const BrokerOption& option) {
-        return option.key == "authorizer.class.name" && !option.value.empty();
-    };
-    const auto allows_everyone = [](const BrokerOption& option) {
-        return option.key == "allow.everyone.if.no.acl.found" &&
-               ascii_lowercase(option.value) != "false";
-    };
-    std::vector<std::pair<const Domain*, std::string>> unrestricted;  // with the cluster's name
-    for (const Cluster& cluster : topology.clusters) {
-        if (cluster.brokers.empty() || (std::ranges::any_of(cluster.options, is_authorizer) &&
-                                        std::ranges::none_of(cluster.options, allows_everyone)))
-            continue;
-        unrestricted.emplace_back(topology.find_domain(cluster.domain.value), cluster.name.value);
-        for (const PairSide& side : pair_sides_of(topology, cluster))
-            if (!side.pair.acls)
-                unrestricted.emplace_back(
-                    client_domain_of(topology, side.pair), cluster.name.value
-                );
-    }
-    for (const auto& [domain, cluster] : unrestricted) {
-        if (domain == nullptr) continue;
-        std::error_code absent;
-        for (const auto& entry :
-             std::filesystem::directory_iterator(domain->secrets.value, absent)) {
-            const std::string name = entry.path().stem();
-            if (entry.path().extension() != kViewerMark) continue;
-            std::set<std::string> unlisted = marked_viewers(entry.path());
-            if (unlisted.empty()) unlisted.insert(role_identity(*domain, name).principal);
-            for (const auto* people : {&domain->admins, &domain->viewers})
-                for (const std::string& principal : *people) unlisted.erase(principal);
-            if (unlisted.empty()) continue;
-            return fail(
-                ErrorCode::kBadConfig,
-                concat(
-                    name,
-                    " is no longer a viewer, and ",
-                    cluster,
-                    " allows access without an ACL, so that certificate could read and change "
-                    "topics. Keep \"",
-                    *unlisted.begin(),
-                    "\" under `viewers` until the certificate has expired, and then delete ",
-                    entry.path().string()
-                )
-            );
-        }
-    }
-    return {};
 }
 
 bool has_anonymous_authority(const Topology& topology) {

@@ -16,8 +16,6 @@ namespace sealane::topology {
 [[nodiscard]] Status check_authority_chain(const Domain& domain);
 // One warning for any two domains that trust the same CA. Released versions deploy such domains.
 [[nodiscard]] std::vector<std::string> shared_authority_warnings(const Topology& topology);
-// kBadConfig if a viewer has left the file, and its certificate would gain a client's full access.
-[[nodiscard]] Status check_former_viewers(const Topology& topology);
 // Whether a CA of some domain has another organization than the domain's name, or none. Mirrors
 // cannot tell whose CA that is unless their configuration says so.
 [[nodiscard]] bool has_anonymous_authority(const Topology& topology);

@@ -6,6 +6,7 @@
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/deploy/certificate_names.hpp"
+#include "topology/deploy/former_users.hpp"
 #include "topology/deploy/host_access.hpp"
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/principal_names.hpp"

@@ -1,0 +1,87 @@
+#include "topology/deploy/former_users.hpp"
+
+#include "common/base/text.hpp"
+#include "topology/base/ascii_case.hpp"
+#include "topology/deploy/domain_keys.hpp"
+#include "topology/model/pair.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+namespace sealane::topology {
+namespace {
+
+// The domains whose certificates need no ACL, each with the name of a cluster that admits them.
+std::vector<std::pair<const Domain*, std::string>> unrestricted_domains(const Topology& topology) {
+    const auto is_authorizer = [](const BrokerOption& option) {
+        return option.key == "authorizer.class.name" && !option.value.empty();
+    };
+    const auto allows_everyone = [](const BrokerOption& option) {
+        return option.key == "allow.everyone.if.no.acl.found" &&
+               ascii_lowercase(option.value) != "false";
+    };
+    std::vector<std::pair<const Domain*, std::string>> unrestricted;
+    for (const Cluster& cluster : topology.clusters) {
+        if (cluster.brokers.empty() || (std::ranges::any_of(cluster.options, is_authorizer) &&
+                                        std::ranges::none_of(cluster.options, allows_everyone)))
+            continue;
+        unrestricted.emplace_back(topology.find_domain(cluster.domain.value), cluster.name.value);
+        for (const PairSide& side : pair_sides_of(topology, cluster))
+            if (!side.pair.acls)
+                unrestricted.emplace_back(
+                    client_domain_of(topology, side.pair), cluster.name.value
+                );
+    }
+    return unrestricted;
+}
+
+// One message for each certificate that has this mark and whose owner is no longer listed.
+std::vector<std::string> unlisted_owners(
+    const Topology& topology, std::string_view mark, std::string_view role
+) {
+    std::vector<std::string> messages;
+    for (const auto& [domain, cluster] : unrestricted_domains(topology)) {
+        if (domain == nullptr) continue;
+        std::error_code absent;
+        for (const auto& entry :
+             std::filesystem::directory_iterator(domain->secrets.value, absent)) {
+            const std::string name = entry.path().stem();
+            if (entry.path().extension() != mark) continue;
+            std::set<std::string> unlisted = marked_viewers(entry.path());
+            if (unlisted.empty()) unlisted.insert(role_identity(*domain, name).principal);
+            for (const auto* people : {&domain->admins, &domain->viewers})
+                for (const std::string& principal : *people) unlisted.erase(principal);
+            if (unlisted.empty()) continue;
+            messages.push_back(concat(
+                name,
+                " is no longer ",
+                role,
+                ", and ",
+                cluster,
+                " allows access without an ACL, so that certificate could read and change "
+                "topics. List \"",
+                *unlisted.begin(),
+                "\" under `viewers` until the certificate has expired, and then delete ",
+                entry.path().string()
+            ));
+        }
+    }
+    return messages;
+}
+
+}  // namespace
+
+Status check_former_viewers(const Topology& topology) {
+    const auto messages = unlisted_owners(topology, kViewerMark, "a viewer");
+    if (messages.empty()) return {};
+    return fail(ErrorCode::kBadConfig, messages.front());
+}
+
+std::vector<std::string> former_admin_warnings(const Topology& topology) {
+    auto warnings = unlisted_owners(topology, kAdminMark, "an admin");
+    for (std::string& warning : warnings) warning.insert(0, "warning: ");
+    return warnings;
+}
+
+}  // namespace sealane::topology
