@@ -493,6 +493,7 @@ def pairs(reader):
     reader.until("sealane topic consume orders --cluster=tokyo --exit --quiet", "^first")
     with korea_is_lost(reader):
         reader.follow(RUNBOOK, "1. Find the primary", "2. Fail over", "3. Check the applications")
+        reader.do("echo second | kcat -F orders.conf -P -t orders")
     reader.follow(RUNBOOK, "4. When the site is back", "5. Fail back")
     reader.expect("sealane pair status", "orders korea tokyo OK 0 ready")
     reader.follow(RECOVERY, "Switch over")
@@ -508,6 +509,7 @@ def pairs(reader):
     reader.write("topology.yaml", yaml.safe_dump(topology | {"pairs": []}))
     status, output = reader.terminal.type("sealane status --exit-code")
     check(status == 10 and "pair orders is not in the topology file" in output, f"the status hides the pair: {output}")
+    reader.do("STANDBY=korea")
     reader.follow(PAIRS, "Remove a pair")
     status, output = reader.terminal.type("ssh root@mirror1.korea.example systemctl is-active sealane-mirror@korea")
     check("inactive" in output, "a mirror without links still runs")
@@ -542,9 +544,10 @@ def automatic_failover(reader):
     with korea_is_lost(reader):
         reader.until("sealane pair status", "last failover: tokyo took over by itself .* nothing was lost")
         reader.follow(RUNBOOK, "1. Find the primary", "3. Check the applications")
+        reader.do("echo second | kcat -F orders.conf -P -t orders")
     reader.expect("sealane pair status", "orders tokyo korea OK 0 in sync ...")
     reader.follow(RUNBOOK, "4. When the site is back", "5. Fail back")
-    reader.do("sealane pair resume orders")
+    reader.do("sealane pair resume orders && sealane topic delete drill.orders.check --pair=orders --yes")
     reader.follow(PAIRS, "2. Check the protection")
     check_pair_records(reader)
     reader.do("sealane topic create orders2 --cluster=korea && sealane topic create orders3 --cluster=korea")

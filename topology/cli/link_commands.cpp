@@ -239,8 +239,7 @@ std::vector<CommandSpec> moves() {
         {.words = "link switchover",
          .arguments = "LINK",
          .summary = "Switch over to the standby without losing records",
-         .details = "The source refuses writes until the target has every record, usually for 1 to "
-                    "2 s. Then the target\n"
+         .details = "The source refuses writes until the target has every record. Then the target\n"
                     "is the primary. If the topology has a reverse link, the old primary becomes "
                     "the standby. The\n"
                     "command refuses if the link is not OK. A "

@@ -1,6 +1,7 @@
 #include "topology/links/pair_report.hpp"
 
 #include "common/identity/certificate_facts.hpp"
+#include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
 #include "topology/links/link_report.hpp"
 
@@ -32,6 +33,9 @@ std::string notes_on(const PairStatus& pair) {
     const auto add = [&](const std::string& note) { notes += pair.pair + ": " + note + "\n"; };
     const char* const event = pair.primary_is_silent ? " stays down, " : " is lost now, ";
     if (pair.link) add("if " + pair.primary + event + pair.if_lost.text);
+    if (pair.primary_is_silent && pair.if_lost.recovery == Recovery::kManual)
+        add("to fail over, run: " +
+            SuggestedCommand{"pair failover", {pair.pair, pair.standby}}.text());
     if (pair.link)
         std::ranges::for_each(notes_on_pair_link(*pair.link, pair.rejoin.has_value()), add);
     std::ranges::for_each(pair.problems, add);
@@ -40,7 +44,10 @@ std::string notes_on(const PairStatus& pair) {
             " (the phases are fenced, compared, saved and following)");
     std::ranges::for_each(pair.risks, add);
     for (const std::string& warning : pair.warnings) add("warning: " + warning);
-    if (pair.last_failover) add("last failover: " + pair.last_failover->text);
+    // Each cluster reports only the failovers to itself.
+    const std::string doubt =
+        pair.primary_is_silent ? " (" + pair.primary + " may know of a later one)" : "";
+    if (pair.last_failover) add("last failover: " + pair.last_failover->text + doubt);
     return notes;
 }
 

@@ -126,6 +126,11 @@ std::string pair_client_config(const Topology& topology, const Pair& pair, Clien
     if (const Domain* const domain = client_domain_of(topology, pair))
         out += client_tls_lines(pair, *domain, library);
     if (pair.sasl) out += client_login_lines(pair, library);
+    // This is a comment because librdkafka's consumers warn of producer settings.
+    if (library == ClientLibrary::kLibrdkafka)
+        out +=
+            "# Producers need this, or a retry after a failover can store a record twice:\n"
+            "#enable.idempotence=true\n";
     return out + client_timeout_lines(topology, pair, library);
 }
 

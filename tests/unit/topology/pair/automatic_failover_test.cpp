@@ -2,6 +2,7 @@
 #include "common/link/leases.hpp"
 #include "tests/unit/topology/pair/steady_writer.hpp"
 #include "topology/links/pair_hold.hpp"
+#include "topology/links/pair_report.hpp"
 #include "topology/recovery/failover_report.hpp"
 
 #include <gmock/gmock.h>
@@ -181,9 +182,15 @@ TEST(AutomaticFailover, AStandbyThatIsOutOfSyncDoesNotTakeOver) {
             status.if_lost.text,
             "an operator must fail over to tokyo; records that are not replicated yet are lost"
         );
+        EXPECT_FALSE(pair_status_text({status}).contains("to fail over, run"));
 
         co_await sites.apply("korea", &SiteProcess::crash);
         co_await expect_no_takeover(sites);
+        const PairStatus down = co_await sites.status();
+        EXPECT_THAT(
+            pair_status_text({down}),
+            HasSubstr("to fail over, run: sealane pair failover " + down.pair + " tokyo")
+        );
         const Link& link = *sites.topology.find_link("korea->tokyo");
         const auto plan = must(co_await plan_failover(*sites.pool, link, {}, sites.soon()));
         must(co_await run_failover(*sites.pool, plan, sites.soon()));

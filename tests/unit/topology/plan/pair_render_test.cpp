@@ -108,6 +108,7 @@ TEST(PairRender, ApplicationsGetTheAddressesOfBothClusters) {
     const Topology topology = usual_pair();
     const auto text = pair_client_config(topology, topology.pairs[0], ClientLibrary::kLibrdkafka);
     EXPECT_THAT(text, HasSubstr("bootstrap.servers=e1:9095,outside:443\n"));
+    EXPECT_THAT(text, HasSubstr("\n#enable.idempotence=true\n"));
     EXPECT_THAT(text, HasSubstr("ssl.ca.location=pki/shop/ca.crt\n"));
 }
 
