@@ -8,7 +8,8 @@ from harness.programs import ROOT
 from harness.waiting import wait_for
 
 SYSROOT = ROOT / ".build/toolchain/x86_64-conda-linux-gnu/sysroot"
-GLIBC = ("ld-linux-x86-64.so.2", "libc.so.6", "libm.so.6", "libdl.so.2", "librt.so.1", "libpthread.so.0", "libnss_files.so.2")
+GLIBC = ("ld-linux-x86-64.so.2", "libc.so.6", "libm.so.6", "libdl.so.2", "librt.so.1", "libpthread.so.0", "libnss_files.so.2",
+         "libresolv.so.2")
 LOG_LINES = 1000
 USER_ID = 65534
 
