@@ -4,9 +4,10 @@ import os
 import pathlib
 import re
 import signal
+import socket
+import weakref
 
 import yaml
-from harness.processes import free_ports
 from harness.programs import ROOT
 
 PRETEND_HOST = ROOT / "tests/harness/pretend_host"
@@ -37,9 +38,13 @@ class Hosts:
             pathlib.Path(self.local(directory)).mkdir(parents=True)
 
     def address(self, written):
-        while written not in self.addresses:
-            if (free := f"127.0.0.1:{free_ports(1)[0]}") not in self.addresses.values():
-                self.addresses[written] = free
+        if written not in self.addresses:
+            # While its server is down, Linux could assign the port to another socket. This one reserves it without listening.
+            reservation = socket.socket()
+            weakref.finalize(self, reservation.close)
+            reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            reservation.bind(("127.0.0.1", 0))
+            self.addresses[written] = f"127.0.0.1:{reservation.getsockname()[1]}"
         return self.addresses[written]
 
     def local(self, text):
