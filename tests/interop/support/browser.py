@@ -45,7 +45,7 @@ class Browser:
         self.session = self.ask("Target.attachToTarget", targetId=target, flatten=True)["sessionId"]
         for domain in ("Page", "Runtime", "Log"):
             self.ask(f"{domain}.enable")
-        self.ask("Performance.enable", timeDomain="threadTicks")
+        self.ask("Performance.enable")
         self.resize(width, height)
 
     def __enter__(self):
@@ -111,9 +111,9 @@ class Browser:
             raise RuntimeError(f"{expression}: {told['exceptionDetails']}")
         return told["result"].get("value")
 
-    def worked(self):
-        """Seconds of a processor that the page has taken, however busy the machine is."""
-        return next(one["value"] for one in self.ask("Performance.getMetrics")["metrics"] if one["name"] == "TaskDuration")
+    def layouts(self):
+        """Returns how often the browser has laid out the page."""
+        return next(one["value"] for one in self.ask("Performance.getMetrics")["metrics"] if one["name"] == "LayoutCount")
 
     def text(self, selector="body"):
         return self.js(f"document.querySelector({json.dumps(selector)})?.innerText ?? ''")

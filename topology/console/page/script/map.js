@@ -193,7 +193,9 @@ export class ClusterMap {
     placeEnds(lines, room);
     const point = (along, across) => (isDown ? [across, along] : [along, across]);
     const labels = lines.length <= LABELS_UP_TO ? lines.flatMap((line) => labelOf(line, point)) : [];
-    this.lines.replaceChildren(...lines.map((line) => arrowOf(line, point)), ...labels);
+    const arrows = lines.map(({ from, to, start, finish, lane, colour, rests, waits }) => ({ from, to, start, finish, lane, colour, rests, waits }));
+    keep(this.lines, arrows, ({ from, to }) => JSON.stringify([from, to, isDown]), (arrow) => arrowOf(arrow, point));
+    this.lines.append(...labels);
   }
 }
 
