@@ -165,6 +165,16 @@ def test_removing_an_admin_warns_of_the_access_that_remains(reader):
         assert ("alice is no longer an admin" in reader.do(f"sealane topology render {name}.yaml --to=out")) == warns
 
 
+def test_the_advice_for_a_former_admin_leaves_no_certificate_to_renew(reader):
+    reader.do("sealane topology init pair east=a west=b && sed '/^domains/s/apps/apps, admins: [alice]/' topology.yaml > admin.yaml")
+    reader.do("sealane domain init admin.yaml && sed s/admins:/viewers:/ admin.yaml > viewer.yaml")
+    render = "sealane topology render topology.yaml --to=out"
+    [(day, files)] = re.findall(r"the newest at (\d{4}-\d\d-\d\d).* and delete (.*)", reader.do(render))
+    assert day in reader.do("openssl x509 -in pki/apps/alice.crt -noout -enddate -dateopt iso_8601")
+    reader.do("sealane topology render viewer.yaml --to=out && sealane domain issue apps --topology=viewer.yaml")
+    assert "alice" not in reader.do(f"rm {files} && sealane domain issue apps --topology=topology.yaml && {render} && ls pki/apps")
+
+
 def test_an_intermediate_ca_is_rotated_as_the_manual_says(reader):
     reader.do("sealane topology init cluster one=a && export SEALANE_TOPOLOGY=topology.yaml")
     reader.do(make_root(reader, "-days 4000"))

@@ -8,10 +8,8 @@
 #include "topology/cli/option_check.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/deploy/certificate_ends.hpp"
-#include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/deployment.hpp"
 #include "topology/deploy/domain_keys.hpp"
-#include "topology/deploy/former_users.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -30,9 +28,7 @@ class PrintedSteps final : public ProgressSink {
 Task<Result<DeploymentPlan>> look(CommandContext context) {
     SEALANE_CO_TRY(Topology topology, sound_topology(context, "no host was contacted"));
     SEALANE_CO_CHECK(co_await check_broker_options(context.operation(), topology));
-    for (const std::string& warning : shared_authority_warnings(topology)) note(warning);
-    for (const std::string& warning : former_admin_warnings(topology)) note(warning);
-    for (const std::string& warning : expired_role_warnings(topology, context.world.wall()))
+    for (const std::string& warning : certificate_warnings(topology, context.world.wall()))
         note(warning);
     Progress progress(context.invocation.enabled("quiet"));
     const std::string skipped = context.invocation.text("skip");

@@ -8,7 +8,6 @@
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/domain_keys.hpp"
-#include "topology/deploy/former_users.hpp"
 #include "topology/deploy/host_plan.hpp"
 #include "topology/plan/chart_values.hpp"
 #include "topology/plan/host_folders.hpp"
@@ -118,9 +117,7 @@ Task<ExitCode> render(CommandContext context) {
         *topology, {.base_dir = {}, .names_peer_authorities = has_anonymous_authority(*topology)}
     );
     if (!folders) co_return refused(folders.error());
-    for (const std::string& warning : shared_authority_warnings(*topology)) note(warning);
-    for (const std::string& warning : former_admin_warnings(*topology)) note(warning);
-    for (const std::string& warning : expired_role_warnings(*topology, context.world.wall()))
+    for (const std::string& warning : certificate_warnings(*topology, context.world.wall()))
         note(warning);
     // Missing keys are listed below.
     const Status usable = check_identities(*topology, *folders);

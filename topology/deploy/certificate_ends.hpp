@@ -30,6 +30,9 @@ struct CertificateEnd {
     const Topology& topology, WallTime now
 );
 
+// What a deployment warns of: shared CAs, former admins and expired certificates.
+[[nodiscard]] std::vector<std::string> certificate_warnings(const Topology& topology, WallTime now);
+
 // Fails if a host would get an expired certificate, as from an old copy of the secrets folder.
 [[nodiscard]] Status check_none_expired(const std::vector<PlannedProcess>& processes, WallTime now);
 

@@ -1,7 +1,9 @@
 #include "topology/deploy/former_users.hpp"
 
 #include "common/base/text.hpp"
+#include "common/identity/certificate_facts.hpp"
 #include "topology/base/ascii_case.hpp"
+#include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/domain_keys.hpp"
 #include "topology/model/pair.hpp"
 
@@ -36,13 +38,40 @@ std::vector<std::pair<const Domain*, std::string>> unrestricted_domains(const To
     return unrestricted;
 }
 
+// `domain issue` renews a listed viewer, and any client whose certificate has no mark. So the
+// advice names a fixed time, and the certificate is deleted together with its marks.
+std::string retirement_advice(const std::string& principal, const std::filesystem::path& mark) {
+    const auto sibling = [&mark](std::string_view extension) {
+        return std::filesystem::path(mark).replace_extension(extension).string();
+    };
+    std::string expiry;
+    std::set<std::string> files{mark, sibling(kViewerMark)};
+    if (const auto chain = certificates_of_file(sibling(".crt"));
+        chain && chain->front().principal() == principal) {
+        expiry = " (the newest at " + identity::to_utc_text(chain->front().not_after) + ")";
+        std::error_code absent;
+        for (const std::string& file : {sibling(".crt"), sibling(".key"), sibling(kAdminMark)})
+            if (std::filesystem::exists(file, absent)) files.insert(file);
+    }
+    std::string advice = concat(
+        "List \"",
+        principal,
+        "\" under `viewers` until its certificates expire",
+        expiry,
+        ", and hand out no renewed one. Then remove that entry and delete"
+    );
+    for (const std::string& file : files) advice += " " + file;
+    return advice;
+}
+
 // One message for each certificate that has this mark and whose owner is no longer listed.
 std::vector<std::string> unlisted_owners(
     const Topology& topology, std::string_view mark, std::string_view role
 ) {
     std::vector<std::string> messages;
+    std::set<const Domain*> scanned;
     for (const auto& [domain, cluster] : unrestricted_domains(topology)) {
-        if (domain == nullptr) continue;
+        if (domain == nullptr || !scanned.insert(domain).second) continue;
         std::error_code absent;
         for (const auto& entry :
              std::filesystem::directory_iterator(domain->secrets.value, absent)) {
@@ -60,10 +89,8 @@ std::vector<std::string> unlisted_owners(
                 ", and ",
                 cluster,
                 " allows access without an ACL, so that certificate could read and change "
-                "topics. List \"",
-                *unlisted.begin(),
-                "\" under `viewers` until the certificate has expired, and then delete ",
-                entry.path().string()
+                "topics. ",
+                retirement_advice(*unlisted.begin(), entry.path())
             ));
         }
     }
