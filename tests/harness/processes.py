@@ -9,12 +9,21 @@ import subprocess
 from .failures import Failed
 from .waiting import wait_until
 
+RESERVATIONS_MAX = 256  # more than one test needs, and well below the usual limit of open files
+_reservations = []
+
 
 def free_ports(count):
-    held = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [one.getsockname()[1] for one in held]
-    for one in held:
-        one.close()
+    """Returns ports that Linux assigns to no other socket, even while their server is down. The server needs SO_REUSEADDR."""
+    ports = []
+    for _ in range(count):
+        if len(_reservations) == RESERVATIONS_MAX:
+            _reservations.pop(0).close()
+        reservation = socket.socket()
+        reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reservation.bind(("127.0.0.1", 0))
+        _reservations.append(reservation)
+        ports.append(reservation.getsockname()[1])
     return ports
 
 

@@ -4,10 +4,9 @@ import os
 import pathlib
 import re
 import signal
-import socket
-import weakref
 
 import yaml
+from harness.processes import free_ports
 from harness.programs import ROOT
 
 PRETEND_HOST = ROOT / "tests/harness/pretend_host"
@@ -39,12 +38,7 @@ class Hosts:
 
     def address(self, written):
         if written not in self.addresses:
-            # While its server is down, Linux could assign the port to another socket. This one reserves it without listening.
-            reservation = socket.socket()
-            weakref.finalize(self, reservation.close)
-            reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-            reservation.bind(("127.0.0.1", 0))
-            self.addresses[written] = f"127.0.0.1:{reservation.getsockname()[1]}"
+            self.addresses[written] = f"127.0.0.1:{free_ports(1)[0]}"
         return self.addresses[written]
 
     def local(self, text):
