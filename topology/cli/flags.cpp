@@ -134,8 +134,8 @@ DEFINE_int64(add, 0, "COUNT: add this many partitions");
 DEFINE_int64(broker, -1, "ID: only this broker");
 DEFINE_bool(all, false, "also show the settings that have their default value");
 DEFINE_int64(partition, -1, "NUMBER: only this partition");
-DEFINE_string(offset, "beginning", "beginning|end|NUMBER|TIME: where to start");
-DEFINE_string(until, "end", "end|NUMBER|TIME: stop before this offset or time");
+DEFINE_string(offset, "", "beginning|end|NUMBER|TIME: where to start");
+DEFINE_string(until, "", "end|NUMBER|TIME: stop before this offset or time");
 DEFINE_string(
     isolation, "read_uncommitted", "LEVEL: read_committed omits aborted and open transactions"
 );

@@ -61,10 +61,16 @@ Result<SalvageFilter> salvage_filter(const Invocation& invocation) {
         filter.partitions.emplace(static_cast<std::int32_t>(*index));
     }
     SEALANE_CHECK(read_salvage_bound(
-        "offset", invocation.text("offset"), filter.from_offset, filter.from_time
+        "offset",
+        invocation.has("offset") ? invocation.text("offset") : "beginning",
+        filter.from_offset,
+        filter.from_time
     ));
     SEALANE_CHECK(read_salvage_bound(
-        "until", invocation.text("until"), filter.until_offset, filter.until_time
+        "until",
+        invocation.has("until") ? invocation.text("until") : "end",
+        filter.until_offset,
+        filter.until_time
     ));
     const bool empty =
         (filter.from_time && filter.until_time && filter.from_time >= filter.until_time) ||

@@ -228,7 +228,9 @@ CommandSpec consume_command() {
         .summary = "Print the records of topics",
         .details =
             "sealane topic consume orders --last=10\n"
-            "Without --exit, --until or --last, the command waits for new records.\n"
+            "It starts at the beginning by default. Without --exit, --until or --last, it waits "
+            "for "
+            "new records.\n"
             "--offset also takes -5 (five offsets before each partition's end), +5, "
             "@UNIX_TIME, @-1h (an hour\n"
             "ago) and FROM:UNTIL. With --group, the command joins that consumer group, "

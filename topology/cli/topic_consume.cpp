@@ -108,7 +108,8 @@ Task<Result<ReadPlan>> plan_read(ClusterSession& session) {
     if (!reads_committed_only(invocation) && invocation.text("isolation") != "read_uncommitted")
         co_return fail(ErrorCode::kBadConfig, "--isolation is read_committed or read_uncommitted");
     const WallTime now = session.context.world.wall();
-    SEALANE_CO_TRY(OffsetRange range, parse_offset_range(invocation.text("offset"), now));
+    const std::string offset = invocation.has("offset") ? invocation.text("offset") : "beginning";
+    SEALANE_CO_TRY(OffsetRange range, parse_offset_range(offset, now));
     if (invocation.has("until")) {
         SEALANE_CO_TRY(range.until, parse_offset_choice(invocation.text("until"), now));
     }
