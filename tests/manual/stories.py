@@ -493,6 +493,8 @@ def pairs(reader):
     reader.until("sealane topic consume orders --cluster=tokyo --exit --quiet", "^first")
     with korea_is_lost(reader):
         reader.follow(RUNBOOK, "1. Find the primary", "2. Fail over", "3. Check the applications")
+        status, output = reader.terminal.type("sealane pair failback orders --timeout=3s")
+        check(status != 0 and "Rerun this command when korea responds" in output, f"the refusal has no next step: {output}")
         reader.do("echo second | kcat -F orders.conf -P -t orders")
     reader.follow(RUNBOOK, "4. When the site is back", "5. Fail back")
     reader.expect("sealane pair status", "orders korea tokyo OK 0 ready")
@@ -553,6 +555,20 @@ def automatic_failover(reader):
     reader.do("sealane topic create orders2 --cluster=korea && sealane topic create orders3 --cluster=korea")
     for cluster in ("korea", "tokyo"):
         reader.do(f"sealane topic delete orders2 orders3 --cluster={cluster} --yes")
+    abandon_new_primary(reader)
+
+
+def abandon_new_primary(reader):
+    with contextlib.ExitStack() as outage_of_tokyo:
+        with korea_is_lost(reader):
+            reader.until("sealane pair status", r"^orders +tokyo +korea ")
+            reader.do("echo stranded | kcat -F orders.conf -P -t orders")
+            outage_of_tokyo.enter_context(hosts_are_lost(reader, r"\.tokyo\.example/"))
+        reader.until("sealane pair status", "tokyo has taken over")
+        reader.do("sealane pair failover orders korea --force --other-side-is-off")
+        check_pair_records(reader)
+    reader.do("sealane pair rejoin orders")
+    reader.until("sealane salvage read orders", "stranded")
 
 
 def start_standby(reader):

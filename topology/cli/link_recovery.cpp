@@ -331,7 +331,11 @@ Task<Result<ExitCode>> rejoin(const LinkSession& session) {
     const auto make_plan = [&session] {
         return plan_rejoin(session.pool, session.link, session.deadline());
     };
-    SEALANE_CO_TRY(RejoinPlan plan, co_await make_plan());
+    auto planned = co_await make_plan();
+    for (const std::string& cluster : {session.link.from.value, session.link.to.value})
+        if (!planned && session.pool.silent(cluster) != nullptr)
+            note("A rejoin needs both clusters. Rerun this command when " + cluster + " responds.");
+    SEALANE_CO_TRY(RejoinPlan plan, std::move(planned));
     const std::string old = plan.link.from.value;
     if (plan.stage == RejoinPlan::Stage::kNotBegun) {
         co_await add_differences(session.pool, plan, session.deadline());

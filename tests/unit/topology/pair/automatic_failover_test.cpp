@@ -195,6 +195,9 @@ TEST(AutomaticFailover, AStandbyThatIsOutOfSyncDoesNotTakeOver) {
         const auto plan = must(co_await plan_failover(*sites.pool, link, {}, sites.soon()));
         must(co_await run_failover(*sites.pool, plan, sites.soon()));
         const PairFailover last = (co_await sites.status()).last_failover.value_or(PairFailover{});
+        PairStatus later_outage = down;
+        later_outage.last_failover = last;
+        EXPECT_THAT(pair_status_text({later_outage}), HasSubstr("korea may know of a later one"));
         EXPECT_THAT(last.text, HasSubstr("an operator failed over to tokyo"));
         EXPECT_THAT(last.text, HasSubstr("it was not in sync"));
     });
