@@ -583,6 +583,8 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
         status.link->cause = standby + " has not heard that " + status.primary +
                              " has taken over, and is fenced when the mirrors connect" +
                              (outward.lease ? "" : "; its clients may still be writing");
+    if (direction.is_known_to_witness_only && status.primary_is_silent)
+        status.link->cause = status.primary + " does not answer";
     // A rejoin fails until the standby has taken over.
     if (facts.has_lost_data &&
         status.link->remedy == SuggestedCommand{"pair rejoin", {status.pair}})

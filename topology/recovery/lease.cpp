@@ -37,6 +37,11 @@ Task<Status> resume_lease(ClusterPool& pool, const Link& link, Instant deadline)
 }
 
 Task<Status> check_may_continue_alone(ClusterPool& pool, const Link& link, Instant deadline) {
+    // A silent source may have taken over again since the takeover that the target remembers.
+    const std::string& source = link.from.value;
+    co_await pool.call({source}, deadline);
+    if (const Error* silent = pool.silent(source))
+        co_return fail(silent->in(source + " cannot continue alone, because it does not respond"));
     const auto state =
         co_await link_state(pool, link, std::min(deadline, pool.world().now() + kHolderPatience));
     if (state && state->is_taken() && !state->switching_over && state->taken_back_by.empty())
