@@ -178,7 +178,8 @@ Task<Result<bool>> TransactionalProducer::add_partitions(
             const ErrorCode code = partition.partition_error_code;
             if (part == parts.end() || code == ErrorCode::kNone) continue;
             if (code != ErrorCode::kOperationNotAttempted)
-                written[static_cast<std::size_t>(part - parts.begin())].error = Error(code);
+                written[static_cast<std::size_t>(part - parts.begin())].error =
+                    Error(code, which.to_string() + " was not added to the transaction");
         }
     }
     co_return false;

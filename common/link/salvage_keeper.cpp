@@ -6,6 +6,7 @@
 #include "common/client/list_offsets.hpp"
 #include "common/config/scalar.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
+#include "common/link/link_order.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/record_stream.hpp"
 #include "common/link/rejoin_steps.hpp"
@@ -82,6 +83,16 @@ Task<Status> create_salvage_topic(
     co_return made ? made : fail(made.error().in(name));
 }
 
+// The topics of a cluster that a link writes or has fenced.
+std::set<std::string> topics_held_by(const kafka::MirrorLinksResponse& links) {
+    std::set<std::string> held;
+    for (const auto& link : links.links)
+        for (const kafka::MirrorLinkTopic& topic : link.topics) held.insert(topic.target_topic);
+    for (const auto& fence : links.fences)
+        for (const kafka::MirrorLinkTopic& topic : fence.topics) held.insert(topic.source_topic);
+    return held;
+}
+
 }  // namespace
 
 Task<Status> for_each_part(
@@ -118,6 +129,35 @@ std::string SalvagedFailover::salvage_topic_of(const std::string& topic) const {
     return is_fenced ? usual + "." + std::to_string(authority_epoch) : usual;
 }
 
+Task<Result<SalvageTopics>> choose_salvage_topics(
+    ClusterClient& old_primary,
+    SalvagedFailover failover,
+    std::vector<SalvagePart> parts,
+    Instant deadline
+) {
+    SalvageTopics names;
+    if (parts.empty()) co_return names;
+    ConnectedPrimary own(old_primary);
+    SEALANE_CO_TRY(const auto present, co_await own.topics(deadline));
+    SEALANE_CO_TRY(
+        const auto links,
+        co_await send_link_request(old_primary, kafka::MirrorLinksRequest{}, deadline)
+    );
+    const std::set<std::string> held = topics_held_by(links);
+    for (const SalvagePart& part : parts) {
+        const std::string& topic = part.partition.topic;
+        if (names.contains(topic)) continue;
+        const std::string usual = failover.salvage_topic_of(topic);
+        std::string name = usual;
+        for (int attempt = 0; held.contains(name) || failover::collides(name, present); ++attempt) {
+            name = numbered_salvage_topic(usual, topic);
+            if (attempt > 0) name += "-" + std::to_string(attempt);
+        }
+        names[topic] = std::move(name);
+    }
+    co_return names;
+}
+
 Task<Result<std::int64_t>> keep_salvage(
     ClusterClient& old_primary,
     SalvagedFailover failover,
@@ -128,21 +168,14 @@ Task<Result<std::int64_t>> keep_salvage(
     if (parts.empty() || SEALANE_MUTANT("cut-before-kept")) co_return 0;
     SEALANE_CO_CHECK(co_await writer.join(old_primary.world().now() + timeout));
     runtime::World& world = old_primary.world();
-    std::set<std::string> distinct;
-    for (const SalvagePart& part : parts) distinct.insert(part.partition.topic);
-    const std::vector<std::string> topics(distinct.begin(), distinct.end());
-    ConnectedPrimary own(old_primary);
-    SEALANE_CO_TRY(const auto present, co_await own.topics(world.now() + timeout));
-    std::map<std::string, std::string> names;
-    for (const std::string& topic : topics) {
-        const std::string usual = failover.salvage_topic_of(topic);
-        names[topic] =
-            failover::collides(usual, present) ? numbered_salvage_topic(usual, topic) : usual;
-    }
+    SEALANE_CO_TRY(
+        const SalvageTopics names,
+        co_await choose_salvage_topics(old_primary, failover, parts, world.now() + timeout)
+    );
+    const std::vector<std::pair<std::string, std::string>> topics(names.begin(), names.end());
     const auto create = [&](std::size_t i) {
-        return create_salvage_topic(
-            old_primary, topics[i], names.at(topics[i]), world.now() + timeout
-        );
+        const auto& [original, name] = topics[i];
+        return create_salvage_topic(old_primary, original, name, world.now() + timeout);
     };
     SEALANE_CO_CHECK(co_await for_each_index(world, topics.size(), kChangesAtOnce, create));
     std::int64_t records = 0;

@@ -55,6 +55,16 @@ struct SalvagedFailover {
     [[nodiscard]] std::string name() const { return link + "@" + std::to_string(authority_epoch); }
     [[nodiscard]] std::string salvage_topic_of(const std::string& topic) const;
 };
+
+using SalvageTopics = std::map<std::string, std::string>;  // by the name of the original topic
+// Avoids the names that the cluster would refuse. Another link may have fenced an earlier salvage
+// there, or have replicated that of another cluster.
+[[nodiscard]] runtime::Task<Result<SalvageTopics>> choose_salvage_topics(
+    ClusterClient& old_primary,
+    SalvagedFailover failover,
+    std::vector<SalvagePart> parts,
+    Instant deadline
+);
 // Copies each record once, also over several runs. Returns how many this run has copied. `timeout`
 // limits each step, not the whole copy.
 [[nodiscard]] runtime::Task<Result<std::int64_t>> keep_salvage(

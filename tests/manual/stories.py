@@ -133,6 +133,21 @@ def demo_failover(reader):
     reader.until("sealane pair status", r"^shop +tokyo +korea +OK")
 
 
+@story(by_name=True)
+def demo_losses(reader):
+    """Each side of the pair loses a record, and the link `korea->tokyo` replicates the first salvage to where the second is due."""
+    start_demo(reader)
+    reader.do("sealane pair switchover shop korea --yes")
+    for old, new in ("korea", "tokyo"), ("tokyo", "korea"):
+        reader.until("sealane pair status", rf"^shop +{old} +{new} +OK")
+        reader.do(f"sealane demo kill mirror-{new} && echo only-{old} | sealane topic produce shop.orders --pair=shop")
+        reader.do(f"sealane demo kill {old} && sealane pair failover shop {new} --yes && sealane demo up")
+        [topic] = re.findall(r"to be saved in (\S+)", reader.do("sealane pair rejoin shop --yes"))
+        reader.until(f"sealane topic consume {topic} --cluster=tokyo --exit --quiet", f"^only-{old}")
+    reader.do("sealane salvage produce shop --yes")
+    reader.until("sealane topic consume shop.orders --pair=shop --exit --quiet | grep only | sort | xargs", "^only-korea only-tokyo$")
+
+
 @story(BACKUP, by_name=True)
 def backup(reader):
     reader.follow(BACKUP, "Try it in the demo")
@@ -564,7 +579,9 @@ def abandon_new_primary(reader):
             reader.until("sealane pair status", r"^orders +tokyo +korea ")
             reader.do("echo stranded | kcat -F orders.conf -P -t orders")
             outage_of_tokyo.enter_context(hosts_are_lost(reader, r"\.tokyo\.example/"))
-        reader.until("sealane pair status", "tokyo has taken over")
+        reader.until("sealane pair status", r"(?s)\A(?!.*will be fenced).*tokyo has taken over")
+        status, output = reader.terminal.type("sealane pair waive orders --yes")
+        check(status != 0 and "tokyo cannot continue alone" in output, f"the refusal confuses the roles: {output}")
         reader.do("sealane pair failover orders korea --force --other-side-is-off")
         check_pair_records(reader)
     reader.do("sealane pair rejoin orders")

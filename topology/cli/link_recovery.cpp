@@ -61,7 +61,8 @@ struct LinkSession {
 // The refusals of operations are whole sentences, which need no error code in front.
 ExitCode refuse_operation(const Error& error) {
     const bool is_sentence =
-        error.code() == ErrorCode::kInvalidRequest || error.code() == ErrorCode::kPolicyViolation;
+        !error.detail().empty() &&
+        (error.code() == ErrorCode::kInvalidRequest || error.code() == ErrorCode::kPolicyViolation);
     print_error(is_sentence ? Error(ErrorCode::kBadConfig, error.detail()) : error);
     return exit_code_for(error);
 }

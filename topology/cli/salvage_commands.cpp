@@ -128,6 +128,7 @@ Task<Result<ExitCode>> open_named_salvage(
     );
     ExitCode code = ExitCode::kOk;
     for (SalvageCatalog& catalog : catalogs) {
+        if (catalogs.size() > 1) note("Salvage of link " + catalog.link.name.value + ":");
         for (const std::string& line : catalog.notes) note(line);
         for (const std::string& topic : filter.topics) {
             const auto is_of_topic = [&topic](const SalvageTail& tail) {

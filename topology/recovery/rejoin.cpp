@@ -58,6 +58,13 @@ client::SalvagedFailover failover_of(const RejoinPlan& plan) {
     return {plan.moved.link, plan.moved.authority_epoch, plan.moved.bound};
 }
 
+client::SalvagedFailover salvaged_as(const RejoinPlan& plan) {
+    client::SalvagedFailover failover = plan.kept_as.value_or(failover_of(plan));
+    if (plan.link.wave_of.empty()) return failover;
+    // A wave's tail is listed with the salvage of its link, under an epoch that no failover has.
+    return {plan.link.wave_of, failover.authority_epoch - 1, {}};
+}
+
 // `known` is the state of the link over which the old primary will follow, if it was just read.
 Task<Result<Stage>> find_stage(
     const RejoinClusters& at, RejoinPlan& plan, std::optional<LinkStatus> known, Instant deadline
@@ -372,6 +379,12 @@ Task<Result<RejoinPlan>> plan_rejoin(ClusterPool& pool, const Link& link, Instan
 }
 
 Task<void> add_differences(ClusterPool& pool, RejoinPlan& plan, Instant deadline) {
+    if (const auto old_primary = pool.get(plan.link.from.value)) {
+        auto chosen = co_await client::choose_salvage_topics(
+            **old_primary, salvaged_as(plan), plan.parts, deadline
+        );
+        if (chosen) plan.salvage_topics = *std::move(chosen);
+    }
     if (is_standby_rejoin(plan)) co_return;  // it has the primary's settings already
     std::set<std::string> shared;
     for (const RejoinTopic& topic : plan.topics)
@@ -401,12 +414,7 @@ Task<Result<RejoinOutcome>> run_rejoin(
     const Duration timeout = deadline - pool.world().now();
     client::Rejoin steps = rejoin_of(at, plan, timeout);
     if (plan.stage == Stage::kNotBegun) {
-        client::SalvagedFailover kept_as = plan.kept_as.value_or(failover_of(plan));
-        // A wave's tail is listed with the salvage of its link, under an epoch that no failover
-        // has.
-        if (!plan.link.wave_of.empty())
-            kept_as = {plan.link.wave_of, kept_as.authority_epoch - 1, {}};
-        SEALANE_CO_TRY(outcome.salvaged, co_await steps.save(plan, std::move(kept_as)));
+        SEALANE_CO_TRY(outcome.salvaged, co_await steps.save(plan, salvaged_as(plan)));
         // The salvage takes as long as its records need, which does not count against the timeout.
         deadline = pool.world().now() + timeout;
         SEALANE_CO_CHECK(co_await delete_rehearsal_probes(pool, plan, deadline));
@@ -438,9 +446,10 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
         const std::int64_t span = (part.to - part.from) + (part.head_to - part.head_from);
         const std::int64_t count = span - part.refetched.size();
         offsets += span;
+        const auto chosen = plan.salvage_topics.find(part.partition.topic);
         text += "  " + part.partition.to_string() + ": " + count_text(count) +
                 " records, to be saved in " +
-                failover_of(plan).salvage_topic_of(part.partition.topic) + "\n";
+                (chosen == plan.salvage_topics.end() ? "a salvage topic" : chosen->second) + "\n";
     }
     if (offsets == 0 && plan.refetched == 0)
         text = old + " has nothing that " + now + " never got.\n";
@@ -477,8 +486,8 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
     if (plan.back.acls)
         text += "The ACLs of these topics and groups become those of " + now + ".\n";
     if (plan.back.has_kafka()) return text + kafka_rejoin_text(plan);
-    return text + old + " is truncated to where " + now + " took over, and follows it over link " +
-           plan.back.name.value + ".";
+    return text + old + " will be truncated to where " + now +
+           " took over, and will follow it over link " + plan.back.name.value + ".";
 }
 
 Task<Status> rejoin_without_loss(

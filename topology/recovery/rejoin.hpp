@@ -25,6 +25,7 @@ struct RejoinPlan : client::RejoinComparison {
     std::map<kafka::MirrorOrigin, kafka::LinkPosition> positions;
     std::int64_t refetched = 0;            // offsets that are left to aggregate links instead
     std::vector<std::string> differences;  // see rejoin_differences()
+    client::SalvageTopics salvage_topics;
     std::optional<client::SalvagedFailover> kept_as;  // empty: the salvage is named after `moved`
 };
 
@@ -39,7 +40,7 @@ struct RejoinOutcome {
 [[nodiscard]] runtime::Task<Result<RejoinOutcome>> run_rejoin(
     ClusterPool& pool, const RejoinPlan& plan, Instant deadline
 );
-// Fills `plan.differences`, which only an operator's confirmation needs.
+// Fills `plan.differences` and `plan.salvage_topics`, which only an operator's confirmation needs.
 [[nodiscard]] runtime::Task<void> add_differences(
     ClusterPool& pool, RejoinPlan& plan, Instant deadline
 );
