@@ -71,7 +71,8 @@ kafka::SyncCoverage sync_coverage(
     if (coverage.weakness.empty() && standby_restart(image, link.name) != StandbyRestart::kChecked)
         coverage.weakness =
             "the primary has not checked the standby since its restart, so the standby lacks "
-            "records if a broker started from a snapshot or with an empty disk";
+            "records if a broker started from a snapshot or with an empty disk, or if the primary "
+            "continued alone under a waiver";
     return coverage;
 }
 

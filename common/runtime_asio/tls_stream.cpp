@@ -122,7 +122,8 @@ Task<Status> TlsStream::exchange_flights(TlsRole role, Instant deadline) {
                     code,
                     "TLS domain '" + identity_->domain + "': " + came.error().detail() +
                         " during the TLS handshake" +
-                        (role == TlsRole::kClient ? " (a plain listener?)" : "")
+                        (role == TlsRole::kClient ? " (a stopped process, or a plain listener?)"
+                                                  : "")
                 );
             }
             peer_has_spoken_ = true;

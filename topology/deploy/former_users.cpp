@@ -40,7 +40,9 @@ std::vector<std::pair<const Domain*, std::string>> unrestricted_domains(const To
 
 // `domain issue` renews a listed viewer, and any client whose certificate has no mark. So the
 // advice names a fixed time, and the certificate is deleted together with its marks.
-std::string retirement_advice(const std::string& principal, const std::filesystem::path& mark) {
+std::string retirement_advice(
+    const Domain& domain, const std::string& principal, const std::filesystem::path& mark
+) {
     const auto sibling = [&mark](std::string_view extension) {
         return std::filesystem::path(mark).replace_extension(extension).string();
     };
@@ -56,7 +58,9 @@ std::string retirement_advice(const std::string& principal, const std::filesyste
     std::string advice = concat(
         "List \"",
         principal,
-        "\" under `viewers` until its certificates expire",
+        "\" under the `viewers` of domain ",
+        domain.name.value,
+        " until its certificates expire",
         expiry,
         ", and hand out no renewed one. Then remove that entry and delete"
     );
@@ -90,7 +94,7 @@ std::vector<std::string> unlisted_owners(
                 cluster,
                 " allows access without an ACL, so that certificate could read and change "
                 "topics. ",
-                retirement_advice(*unlisted.begin(), entry.path())
+                retirement_advice(*domain, *unlisted.begin(), entry.path())
             ));
         }
     }
