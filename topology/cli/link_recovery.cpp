@@ -120,7 +120,10 @@ void print_failover(
     }
     if (plan.was_primary && !plan.abandon)
         print(link.to.value + " is the primary already; this is the outcome of its takeover:\n");
-    if (outcome.promoted) print(altered_text(link, *outcome.promoted));
+    // After an abandonment, a link that was promoted already has the offsets of an earlier
+    // failover.
+    if (outcome.promoted && (!plan.was_primary || !plan.abandon))
+        print(altered_text(link, *outcome.promoted));
     const bool was_done = !outcome.promoted && plan.abandon->is_done;
     print(
         was_done ? "clients write to " + link.to.value + " already\n"
@@ -166,6 +169,11 @@ Task<Result<ExitCode>> fail_over(const LinkSession& session) {
     }
     SEALANE_CO_CHECK(co_await check_working_primary(session.pool, plan.link));
     print_failover(session, plan, *outcome);
+    if (plan.was_primary && options.was_waived)
+        note(
+            "warning: --was-waived does not change a failover that has ended, so the status may "
+            "omit the loss until the old primary is back"
+        );
     co_return outcome->is_worse_than_planned ? ExitCode::kObjectiveMissed : ExitCode::kOk;
 }
 
@@ -450,6 +458,11 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
             " is only isolated and an operator fails over to it, both clusters will accept "
             "writes.\nIf it had taken over before it went off, the writes under the waiver end in "
             "the salvage."
+        );
+    if (is_pair && session.link.witness)
+        note(
+            "Start the witness and check `" + SuggestedCommand{"pair status"}.text() +
+            "` before you start " + to + ", which could otherwise take over."
         );
     const auto end = co_await confirm(session.context, "Is " + to + " off?");
     if (end) co_return *end;

@@ -50,6 +50,7 @@ class ProtectionJudge {
 
     PairProtection run() && {
         read_sync();
+        read_waiver();
         read_hold();
         read_failover(facts_.at_standby, primary_, standby_);
         read_failover(facts_.at_primary, standby_, primary_);
@@ -121,6 +122,20 @@ class ProtectionJudge {
             risk += "; if " + standby_ + " is off or cannot commit, run: " +
                     SuggestedCommand{"link waive", {link_.name.value}}.text();
         out_.risks.push_back(std::move(risk));
+    }
+
+    void read_waiver() {
+        const kafka::SyncState* const state = facts_.primary_state();
+        if (state == nullptr || !state->waived || out_.sync.state != SyncHealth::kAlone ||
+            witness() == nullptr)
+            return;
+        const kafka::WitnessRecord::Link* const known = witness()->record.find(link_.name.value);
+        if (known == nullptr || !known->note.in_sync) return;
+        out_.risks.push_back(
+            "the witness has not heard of the waiver, and would let " + standby_ +
+            " take over while " + primary_ + " accepts writes; check the mirrors of " + primary_ +
+            " and of the witness" + (facts_.standby_responds ? "" : " before you start " + standby_)
+        );
     }
 
     void read_hold() {

@@ -431,6 +431,21 @@ TEST(Standby, TakesOverFromAPrimaryThatDiesDuringASwitchover) {
     }
 }
 
+TEST(Witness, IsReportedUntilItHasHeardOfAWaiver) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        const auto is_unheard = HasSubstr("the witness has not heard of the waiver");
+        for (const char* hosts : {"tokyo", "region", "korea-m"})
+            co_await sites.apply(hosts, &SiteProcess::crash);
+        must(co_await waive_lease(*sites.pool, outward(sites), sites.soon()));
+        co_await sites.apply("region", &SiteProcess::start);
+        co_await sites.sleep(10s);
+        EXPECT_THAT(pair_status_text({co_await sites.status()}), is_unheard);
+        co_await sites.apply("korea-m", &SiteProcess::start);
+        co_await sites.sleep(20s);
+        EXPECT_THAT(pair_status_text({co_await sites.status()}), Not(is_unheard));
+    });
+}
+
 TEST(Witness, LearnsOfAForcedFailoverAndStopsTheOutdatedPrimary) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         co_await sites.apply("korea", &SiteProcess::crash);
