@@ -59,6 +59,11 @@ Task<Result<std::vector<LinkStatus>>> wait_until_equal(
     DemoRun& run, ClusterPool& pool, Instant deadline
 ) {
     Instant all_went_on = run.context.world.now();
+    // Until the mirrors have fenced an old primary, it reports its own earlier takeover.
+    const Instant fenced_by = std::min(deadline, all_went_on + 5s);
+    const auto awaits_fence = [&](const LinkStatus& status) {
+        return status.fence && !status.fence->holds && run.context.world.now() < fenced_by;
+    };
     while (true) {
         std::vector<LinkStatus> all;
         std::int64_t lag = 0;
@@ -69,7 +74,7 @@ Task<Result<std::vector<LinkStatus>>> wait_until_equal(
             lag += all.back().lag();
             all_ok = all_ok && all.back().verdict == LinkHealth::kOk;
         }
-        if (all_ok && lag == 0) co_return all;
+        if (all_ok && lag == 0 && std::ranges::none_of(all, awaits_fence)) co_return all;
         if (run.context.interrupted()) co_return fail(Error::stopped());
         const Instant now = run.context.world.now();
         if (std::ranges::find(all, LinkHealth::kBroken, &LinkStatus::verdict) == all.end())
@@ -213,9 +218,11 @@ Task<void> await_protected_pairs(DemoRun& run, Instant deadline) {
         if (pair.synchronous.include.empty()) continue;
         run.progress.update("waiting until pair " + pair.name.value + " is in sync");
         const auto is_settled = [](const PairStatus& status) {
-            // After a failover that an operator has ordered, the rejoin waits for an operator too.
-            if (status.rejoin == failover::RejoinPhase::kFenced && status.last_failover &&
-                !status.last_failover->automatic)
+            const auto needs_operator = [&status](const std::string& problem) {
+                return problem.contains(SuggestedCommand{"pair rejoin", {status.pair}}.text());
+            };
+            if (status.rejoin == failover::RejoinPhase::kFenced &&
+                std::ranges::any_of(status.problems, needs_operator))
                 return true;
             return status.sync.state == SyncHealth::kInSync &&
                    (status.is_protected() || status.last_failover || status.hold);
