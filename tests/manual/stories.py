@@ -135,17 +135,22 @@ def demo_failover(reader):
 
 @story(by_name=True)
 def demo_losses(reader):
-    """Each side of the pair loses a record, and the link `korea->tokyo` replicates the first salvage to where the second is due."""
+    """The pair's sides lose records in turn, and the link `korea->tokyo` replicates the first salvage to where the second is due."""
     start_demo(reader)
-    reader.do("sealane pair switchover shop korea --yes")
-    for old, new in ("korea", "tokyo"), ("tokyo", "korea"):
+    reader.do("sealane topic create shop.stock --pair=shop --config=cleanup.policy=compact && sealane pair switchover shop korea --yes")
+    consume = "sealane topic consume --exit --quiet --key-separator=:"
+    for old, new, lost in ("korea", "tokyo", "a:1 b:1"), ("tokyo", "korea", "a:2 b:2 c:2"), ("korea", "tokyo", "a:3 c:3"):
         reader.until("sealane pair status", rf"^shop +{old} +{new} +OK")
-        reader.do(f"sealane demo kill mirror-{new} && echo only-{old} | sealane topic produce shop.orders --pair=shop")
-        reader.do(f"sealane demo kill {old} && sealane pair failover shop {new} --yes && sealane demo up")
+        reader.do(f"sealane demo kill mirror-{new}")
+        reader.do(f"echo {lost} | xargs -n1 | sealane topic produce shop.stock --pair=shop --key-separator=:")
+        reader.do(f"sealane demo kill {old} && sealane pair failover shop {new} --yes")
+        output = reader.do("sealane demo up")
+        check(f"{old} is the primary of pair" not in output, f"the demo names the wrong primary: {output}")
         [topic] = re.findall(r"to be saved in (\S+)", reader.do("sealane pair rejoin shop --yes"))
-        reader.until(f"sealane topic consume {topic} --cluster=tokyo --exit --quiet", f"^only-{old}")
+        reader.until(f"{consume} {topic} --cluster=tokyo | xargs", lost)
+    reader.expect("sealane salvage list 'shop-korea->tokyo'", "The reverse link has salvage of its own; ...")
     reader.do("sealane salvage produce shop --yes")
-    reader.until("sealane topic consume shop.orders --pair=shop --exit --quiet | grep only | sort | xargs", "^only-korea only-tokyo$")
+    reader.until(f"{consume} shop.stock --pair=shop | tac | sort -u -t: -k1,1 | xargs", "^a:3 b:2 c:3$")
 
 
 @story(BACKUP, by_name=True)

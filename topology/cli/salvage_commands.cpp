@@ -79,6 +79,21 @@ Result<SalvageFilter> salvage_filter(const Invocation& invocation) {
     return filter;
 }
 
+// Both directions store their salvage in the same topics, which an operator deletes afterwards.
+Task<void> note_reverse_salvage(
+    ClusterPool& pool, const Link& link, SalvageFilter filter, Duration patience
+) {
+    const Link* const reverse = reverse_link(pool.topology(), link);
+    if (reverse == nullptr) co_return;
+    const auto catalog = co_await read_salvage_catalog(pool, *reverse, std::move(filter), patience);
+    if (catalog && catalog->tails.empty()) co_return;
+    note(
+        std::string("The reverse link ") + (catalog ? "has" : "may have") +
+        " salvage of its own; see: " +
+        SuggestedCommand{"salvage list", {reverse->name.value}}.text()
+    );
+}
+
 // A pair stands for those of its two links that have salvage. If neither has any, it stands for the
 // one that leads to its primary.
 Task<Result<std::vector<SalvageCatalog>>> named_catalogs(
@@ -91,6 +106,7 @@ Task<Result<std::vector<SalvageCatalog>>> named_catalogs(
     if (pair == nullptr) {
         SEALANE_CO_TRY(const Link* const link, named_link(topology, name));
         SEALANE_CO_TRY(auto catalog, co_await read_salvage_catalog(pool, *link, filter, patience));
+        co_await note_reverse_salvage(pool, *link, filter, patience);
         if (!catalog.has_moved)
             co_return fail(
                 ErrorCode::kInvalidRequest,

@@ -17,13 +17,13 @@ Status NewerValues::add_salvaged(const kafka::Record& record, bool produced) {
     return {};
 }
 
-void NewerValues::add_at_primary(const kafka::Record& record, bool replayed) {
+void NewerValues::add_at_primary(const kafka::Record& record, Origin origin) {
     if (!record.key) return;
     const auto found = keys_.find(std::string(record.key->text()));
     if (found == keys_.end()) return;
     found->second.offset = record.offset;
     found->second.timestamp = record.timestamp;
-    found->second.replayed = replayed;
+    found->second.origin = origin;
 }
 
 NewerValues::Verdict NewerValues::judge(const kafka::Record& salvaged) const {
@@ -34,7 +34,9 @@ NewerValues::Verdict NewerValues::judge(const kafka::Record& salvaged) const {
     if (key.offset == kNoOffset)
         return salvaged.timestamp < history_.forgets_before ? Verdict::kMaybeDeleted
                                                             : Verdict::kSafe;
-    if (key.replayed) return Verdict::kSafe;
+    if (key.origin == Origin::kEarlierSalvage) return Verdict::kSafe;
+    if (key.origin == Origin::kReverseSalvage && key.timestamp < salvaged.timestamp)
+        return Verdict::kSafe;
     // A transaction that was open at the failover has records below the point of divergence. The
     // timestamps decide in a recreated topic, whose offsets began again.
     const bool newer = key.offset >= history_.diverged_at ||

@@ -27,13 +27,19 @@ class NewerValues {
         kMaybeDeleted,  // the key is absent, and its tombstone may have expired
     };
 
+    // Where a record at the primary came from.
+    enum class Origin : std::uint8_t {
+        kOther,           // a client, or the salvage of a later failover
+        kEarlierSalvage,  // of this failover or an earlier one
+        kReverseSalvage,  // of a failover in the other direction, which the epochs do not order
+    };
+
     explicit NewerValues(History history) : history_(history) {}
 
     // Call this first, for every record of the tail. Fails with kOutOfBounds above kMostKeys.
     [[nodiscard]] Status add_salvaged(const kafka::Record& record, bool produced);
-    // Call this for the primary's committed records in offset order. `replayed` means that the
-    // record was produced from the salvage of this failover or of an earlier one.
-    void add_at_primary(const kafka::Record& record, bool replayed);
+    // Call this for the primary's committed records in offset order.
+    void add_at_primary(const kafka::Record& record, Origin origin);
 
     [[nodiscard]] Verdict judge(const kafka::Record& salvaged) const;
 
@@ -42,7 +48,7 @@ class NewerValues {
         Offset last_produced = kNoOffset;  // in the tail
         Offset offset = kNoOffset;         // of its last record at the primary
         WallTime timestamp;
-        bool replayed = false;
+        Origin origin = Origin::kOther;
     };
     History history_;
     std::unordered_map<std::string, Key> keys_;

@@ -1,5 +1,6 @@
 #include "topology/recovery/salvage_journal.hpp"
 
+#include "common/client/admin.hpp"
 #include "common/link/link_positions.hpp"
 #include "topology/recovery/record_stream.hpp"
 
@@ -105,6 +106,23 @@ Task<Status> read_salvage_journal(
     const Status read = co_await read_committed(cluster, partition, log, apply, patience);
     if (!read) co_return fail(read.error().in(partition.topic));
     co_return Status{};
+}
+
+Task<Result<std::set<ProducerId>>> read_salvage_producers(
+    client::ClusterClient& cluster, std::string link, Duration patience
+) {
+    client::Admin admin(cluster);
+    SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(cluster.world().now() + patience));
+    const std::string prefix = salvage_journal_topic(link + "@");
+    SalvageJournal journal;
+    for (const client::TopicInfo& topic : topics) {
+        if (!topic.name.starts_with(prefix)) continue;
+        const std::string failover = link + "@" + topic.name.substr(prefix.size());
+        SEALANE_CO_CHECK(
+            co_await read_salvage_journal(cluster, failover, JournalExtent::kAll, journal, patience)
+        );
+    }
+    co_return journal.producers;
 }
 
 }  // namespace sealane::topology

@@ -42,5 +42,9 @@ enum class JournalExtent : std::uint8_t { kCommitted, kAll };
     SalvageJournal& journal,
     Duration patience
 );
+// The producers that have written the salvage of any failover of the link to this cluster.
+[[nodiscard]] runtime::Task<Result<std::set<ProducerId>>> read_salvage_producers(
+    client::ClusterClient& cluster, std::string link, Duration patience
+);
 
 }  // namespace sealane::topology

@@ -8,6 +8,7 @@
 #include "common/link/rejoin_steps.hpp"
 #include "common/link/role_topic.hpp"
 #include "topology/links/link_status.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/newer_values.hpp"
 #include "topology/recovery/replay_writer.hpp"
 
@@ -32,6 +33,7 @@ struct ReplayRun {
     std::map<std::string, client::TopicInfo> topics = {};
     std::map<std::string, client::TopicSettings> settings = {};
     std::map<std::int32_t, ReplayWriter> writers = {};
+    std::set<ProducerId> reverse_replayers = {};  // that wrote the salvage of the reverse link
 
     // Whether newer values at the primary must be looked for.
     [[nodiscard]] bool guards_keys(const SalvageTail& tail) const {
@@ -227,7 +229,10 @@ class TailReplayer {
                 replayers.insert(journal.producers.begin(), journal.producers.end());
         const auto add = [&](client::ConsumerRecord& one) -> Result<Reading> {
             if (run_.context.interrupted()) return fail(Error::stopped());
-            newer_->add_at_primary(one.record, is_repair(one) || replayers.contains(one.producer));
+            using enum NewerValues::Origin;
+            auto origin = run_.reverse_replayers.contains(one.producer) ? kReverseSalvage : kOther;
+            if (is_repair(one) || replayers.contains(one.producer)) origin = kEarlierSalvage;
+            newer_->add_at_primary(one.record, origin);
             return Reading::kContinue;
         };
         SEALANE_CO_CHECK(
@@ -360,6 +365,22 @@ Task<Status> describe_destinations(ReplayRun& run) {
     co_return Status{};
 }
 
+Task<Status> find_reverse_replayers(ReplayRun& run) {
+    const Link* const reverse = reverse_link(run.pool.topology(), run.catalog.link);
+    const auto is_guarded = [&run](const SalvageTail& tail) { return run.guards_keys(tail); };
+    if (reverse == nullptr || std::ranges::none_of(run.catalog.tails, is_guarded))
+        co_return Status{};
+    for (const std::string& name : {reverse->from.value, reverse->to.value}) {
+        if (run.catalog.silent_target && name == run.catalog.link.to.value) continue;
+        SEALANE_CO_TRY(client::ClusterClient* const cluster, run.pool.get(name));
+        auto found =
+            co_await read_salvage_producers(*cluster, reverse->name.value, run.options.patience);
+        if (!found) co_return fail(found.error().in(name));
+        run.reverse_replayers.merge(*found);
+    }
+    co_return Status{};
+}
+
 // How many tails from `first` on may be written at once. A partition's tails keep their order, and
 // one whose keys are guarded needs transactions of its own.
 std::size_t concurrent_tails(const ReplayRun& run, std::size_t first) {
@@ -387,6 +408,7 @@ Task<Result<Replay>> replay_tails(
     };
     const Status described = co_await describe_destinations(run);
     if (!described) co_return fail(described.error().in(replay.primary));
+    SEALANE_CO_CHECK(co_await find_reverse_replayers(run));
     std::optional<Error> refused;
     SEALANE_CO_TRY(
         const auto summaries,

@@ -40,7 +40,7 @@ TEST(OffsetSet, AgreesWithAPlainSet) {
 ValueVerdict verdict_after(std::optional<kafka::Record> latest, WallTime forgets_before = {}) {
     NewerValues values({Offset(8), forgets_before});
     EXPECT_TRUE(values.add_salvaged(keyed("k", 10, 500), false));
-    if (latest) values.add_at_primary(*latest, false);
+    if (latest) values.add_at_primary(*latest, NewerValues::Origin::kOther);
     return values.judge(keyed("k", 10, 500));
 }
 
@@ -60,7 +60,7 @@ TEST(NewerValues, AnAbsentKeyMayHaveLostItsTombstone) {
 TEST(NewerValues, AnOpenTransactionIsOlderThanWhatFollowedIt) {
     NewerValues values({Offset(8), {}});
     EXPECT_TRUE(values.add_salvaged(keyed("k", 5, 500), false));
-    values.add_at_primary(keyed("k", 6, 500), false);
+    values.add_at_primary(keyed("k", 6, 500), NewerValues::Origin::kOther);
     EXPECT_EQ(values.judge(keyed("k", 5, 500)), ValueVerdict::kNewerValue);
 }
 
