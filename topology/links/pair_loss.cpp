@@ -13,6 +13,8 @@ using runtime::Task;
 
 constexpr Duration kLossFactTimeout = 3s;
 
+}  // namespace
+
 Task<Result<kafka::DescribePairResponse>> describe_sync_at(
     ClusterPool& pool, const Link& link, std::string cluster, Instant deadline
 ) {
@@ -24,8 +26,6 @@ Task<Result<kafka::DescribePairResponse>> describe_sync_at(
     if (response.error_code != ErrorCode::kNone) co_return fail(response.error_code);
     co_return response;
 }
-
-}  // namespace
 
 Task<std::optional<kafka::StandbyReport>> standby_report(
     ClusterPool& pool, const Link& link, Instant deadline

@@ -2,10 +2,16 @@
 // Collects the facts for failover::judge_loss() from a pair's clusters. What cannot be read is left
 // out, and proves nothing.
 
+#include "common/kafka/messages/pair.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/pair_protection.hpp"
 
 namespace sealane::topology {
+
+// What any broker of that cluster reports about the link's pair.
+[[nodiscard]] runtime::Task<Result<kafka::DescribePairResponse>> describe_sync_at(
+    ClusterPool& pool, const Link& link, std::string cluster, Instant deadline
+);
 
 // What the link's target reports about taking over. Empty if it does not respond.
 [[nodiscard]] runtime::Task<std::optional<kafka::StandbyReport>> standby_report(

@@ -131,7 +131,7 @@ std::string problem_of_broker(
     if (!has_heard || response->other_view_age_ms > to_ms(kRecentView))
         return "no recent view of " + other +
                (at_primary ? ", so clients may not learn its addresses"
-                           : ", so clients are turned away instead of being sent there") +
+                           : ", so it cannot send clients there") +
                (at_primary && has_heard && !response->other_has_identities
                     ? ", and it lacks the pair's latest users, ACLs and quotas"
                     : "") +
@@ -418,6 +418,11 @@ Task<void> add_old_primarys_state(
         if (fence.link == inward.name.value && fence.was_alone &&
             fence.authority_epoch == takeover.grant.claim.authority_epoch)
             takeover.was_alone = true;
+    // Until its mirrors have set the fence, only its own state shows a waiver.
+    const auto own = co_await describe_sync_at(pool, inward, inward.from.value, deadline);
+    if (own && own->sync.state.waived &&
+        own->sync.state.authority_epoch == takeover.grant.claim.authority_epoch - 1)
+        takeover.was_alone = true;
 }
 
 // `inward` is the link to the primary.
@@ -432,7 +437,10 @@ std::string rejoin_problem(
                SuggestedCommand{"pair failover", {status.pair, status.standby}}.text();
     if (!is_automatic) return status.standby + " has not rejoined as the standby; run: " + rejoin;
     if (!facts.at_standby || facts.at_standby->rejoin_problem.empty())
-        return status.standby + " has not rejoined as the standby; it does so by itself";
+        return status.standby + " has not rejoined as the standby; " +
+               (facts.at_primary && facts.at_primary->takeover.was_alone
+                    ? "it had continued alone, so run: " + rejoin
+                    : "it does so by itself");
     const std::string& cause = facts.at_standby->rejoin_problem;
     const bool is_offline = cause.contains(name_of(ErrorCode::kKafkaStorageError));
     return status.standby + " cannot rejoin by itself: " + cause +
@@ -443,10 +451,12 @@ Task<void> check_rejoin(
     ClusterPool& pool, const Pair& pair, PairFacts& facts, PairStatus& status, Instant deadline
 ) {
     status.rejoin = rejoin_phase(*status.link, facts);
-    if (!facts.awaits_rejoin) co_return;
     const Link& inward = *pool.topology().find_link(pair.links.at(1 - facts.primary).value);
-    if (facts.at_primary)
+    // After the first failover, the link shows the need for a rejoin only once its mirrors connect.
+    const bool may_be_old_primary = facts.awaits_rejoin || status.link->bound.empty();
+    if (facts.at_primary && facts.standby_responds && may_be_old_primary)
         co_await add_old_primarys_state(pool, inward, facts.at_primary->takeover, deadline);
+    if (!facts.awaits_rejoin) co_return;
     const bool is_automatic = co_await took_over_by_itself(pool, pair, facts, deadline);
     status.problems.push_back(rejoin_problem(status, facts, inward, is_automatic));
 }

@@ -446,6 +446,20 @@ TEST(Witness, IsReportedUntilItHasHeardOfAWaiver) {
     });
 }
 
+TEST(Witness, IsCorrectedByAWaivedPrimaryThatIsNotFencedYet) {
+    ThreeSites().play([](ThreeSites& sites) -> Task<void> {
+        co_await sites.apply("korea-m", &SiteProcess::crash);
+        must(co_await waive_lease(*sites.pool, outward(sites), sites.soon()));
+        EXPECT_TRUE(co_await is_acknowledged(sites, "korea", "alone"));
+        EXPECT_LT(co_await time_to_takeover(sites), 40s);
+        EXPECT_FALSE((co_await last_failover(sites)).lossless);
+        EXPECT_THAT(
+            pair_status_text({co_await sites.status()}),
+            HasSubstr("the old primary had continued alone")
+        );
+    });
+}
+
 TEST(Witness, LearnsOfAForcedFailoverAndStopsTheOutdatedPrimary) {
     ThreeSites().play([](ThreeSites& sites) -> Task<void> {
         co_await sites.apply("korea", &SiteProcess::crash);
