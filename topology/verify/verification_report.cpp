@@ -1,6 +1,8 @@
 #include "topology/verify/verification_report.hpp"
 
+#include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/config/name_scope.hpp"
 #include "common/config/retention.hpp"
 #include "topology/base/progress_meter.hpp"
 #include "topology/base/text_format.hpp"
@@ -81,6 +83,20 @@ runtime::Task<Status> check_globs_are_visible(
     co_return Status{};
 }
 
+// Each cluster may have a salvage of its own under the same name, which the link leaves alone. If
+// its state cannot be read, everything is compared.
+runtime::Task<void> exclude_own_salvage(ClusterPool& pool, Link& link, Instant deadline) {
+    const auto target = pool.get(link.to.value);
+    const auto state = co_await link_state(pool, link, deadline);
+    if (!target || !state) co_return;
+    client::Admin admin(**target);
+    const auto topics = co_await admin.list_topics(deadline);
+    if (!topics) co_return;
+    for (const client::TopicInfo& topic : *topics)
+        if (config::is_cluster_local(topic.name) && !state->binds(topic.name))
+            link.topics.exclude.push_back({topic.name, {}});
+}
+
 }  // namespace
 
 runtime::Task<bool> is_idle_link(ClusterPool& pool, const Link& link, Instant deadline) {
@@ -118,6 +134,8 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     const Duration timeout = deadline - world.now();
     for (const Link* asked : links) {
         Link read = co_await written_side(pool, *asked, world.now() + timeout);
+        if (reverse_link(pool.topology(), *asked) != nullptr)
+            co_await exclude_own_salvage(pool, read, world.now() + timeout);
         if (read.has_kafka()) {
             SEALANE_CO_TRY(
                 LinkStatus state, co_await link_state(pool, read, world.now() + timeout)
