@@ -137,7 +137,8 @@ def demo_failover(reader):
 def demo_losses(reader):
     """The pair's sides lose records in turn, and the link `korea->tokyo` replicates the first salvage to where the second is due."""
     start_demo(reader)
-    reader.do("sealane topic create shop.stock --pair=shop --config=cleanup.policy=compact && sealane pair switchover shop korea --yes")
+    reader.do("sealane topic create shop.stock --pair=shop -c cleanup.policy=compact -c message.timestamp.type=LogAppendTime")
+    reader.do("sealane pair switchover shop korea --yes")
     consume = "sealane topic consume --exit --quiet --key-separator=:"
     for old, new, lost in ("korea", "tokyo", "a:1 b:1"), ("tokyo", "korea", "a:2 b:2 c:2"), ("korea", "tokyo", "a:3 c:3"):
         reader.until("sealane pair status", rf"^shop +{old} +{new} +OK")
@@ -151,6 +152,11 @@ def demo_losses(reader):
     reader.expect("sealane salvage list 'shop-korea->tokyo'", "The reverse link has salvage of its own; ...")
     reader.do("sealane salvage produce shop --yes")
     reader.until(f"{consume} shop.stock --pair=shop | tac | sort -u -t: -k1,1 | xargs", "^a:3 b:2 c:3$")
+    # The link does not replicate a salvage whose name the target has used first, so the two are not compared.
+    for cluster in "tokyo", "korea":
+        reader.do(f"sealane topic create salvage.own --cluster={cluster}")
+        reader.do(f"echo {cluster} | sealane topic produce salvage.own --cluster={cluster}")
+    reader.do("sealane link verify 'korea->tokyo'")
 
 
 @story(BACKUP, by_name=True)

@@ -404,7 +404,7 @@ std::vector<CommandSpec> salvage_commands() {
     commands.push_back(salvage_command(
         "produce",
         "Append the salvaged records to their partitions at the current primary",
-        "Keys, headers and timestamps are preserved. Each record is written once, however often "
+        "Keys, headers and create times are preserved. Each record is written once, however often "
         "the\n"
         "command is rerun and whatever it selects. In a compacted topic, a record is left out if "
         "its\n"

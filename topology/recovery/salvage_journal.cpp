@@ -108,21 +108,23 @@ Task<Status> read_salvage_journal(
     co_return Status{};
 }
 
-Task<Result<std::set<ProducerId>>> read_salvage_producers(
+Task<Result<std::map<ProducerId, std::string>>> read_salvage_producers(
     client::ClusterClient& cluster, std::string link, Duration patience
 ) {
     client::Admin admin(cluster);
     SEALANE_CO_TRY(const auto topics, co_await admin.list_topics(cluster.world().now() + patience));
     const std::string prefix = salvage_journal_topic(link + "@");
-    SalvageJournal journal;
+    std::map<ProducerId, std::string> failovers;
     for (const client::TopicInfo& topic : topics) {
         if (!topic.name.starts_with(prefix)) continue;
         const std::string failover = link + "@" + topic.name.substr(prefix.size());
+        SalvageJournal journal;
         SEALANE_CO_CHECK(
             co_await read_salvage_journal(cluster, failover, JournalExtent::kAll, journal, patience)
         );
+        for (const ProducerId producer : journal.producers) failovers[producer] = failover;
     }
-    co_return journal.producers;
+    co_return failovers;
 }
 
 }  // namespace sealane::topology

@@ -42,8 +42,8 @@ enum class JournalExtent : std::uint8_t { kCommitted, kAll };
     SalvageJournal& journal,
     Duration patience
 );
-// The producers that have written the salvage of any failover of the link to this cluster.
-[[nodiscard]] runtime::Task<Result<std::set<ProducerId>>> read_salvage_producers(
+// The producers that have written the link's salvage to this cluster, each with its failover.
+[[nodiscard]] runtime::Task<Result<std::map<ProducerId, std::string>>> read_salvage_producers(
     client::ClusterClient& cluster, std::string link, Duration patience
 );
 

@@ -33,7 +33,9 @@ struct ReplayRun {
     std::map<std::string, client::TopicInfo> topics = {};
     std::map<std::string, client::TopicSettings> settings = {};
     std::map<std::int32_t, ReplayWriter> writers = {};
-    std::set<ProducerId> reverse_replayers = {};  // that wrote the salvage of the reverse link
+    // The producers of the reverse link's salvage with their failovers, and when its tails end.
+    std::map<ProducerId, std::string> reverse_replayers = {};
+    std::map<std::pair<std::string, TopicPartition>, WallTime> reverse_tail_ends = {};
 
     // Whether newer values at the primary must be looked for.
     [[nodiscard]] bool guards_keys(const SalvageTail& tail) const {
@@ -230,7 +232,15 @@ class TailReplayer {
         const auto add = [&](client::ConsumerRecord& one) -> Result<Reading> {
             if (run_.context.interrupted()) return fail(Error::stopped());
             using enum NewerValues::Origin;
-            auto origin = run_.reverse_replayers.contains(one.producer) ? kReverseSalvage : kOther;
+            auto origin = kOther;
+            if (const auto by = run_.reverse_replayers.find(one.producer);
+                by != run_.reverse_replayers.end()) {
+                origin = kReverseSalvage;
+                // A topic with LogAppendTime has replaced the record's original timestamp.
+                if (const auto ended = run_.reverse_tail_ends.find({by->second, partition_});
+                    ended != run_.reverse_tail_ends.end())
+                    one.record.timestamp = std::min(one.record.timestamp, ended->second);
+            }
             if (is_repair(one) || replayers.contains(one.producer)) origin = kEarlierSalvage;
             newer_->add_at_primary(one.record, origin);
             return Reading::kContinue;
@@ -365,6 +375,27 @@ Task<Status> describe_destinations(ReplayRun& run) {
     co_return Status{};
 }
 
+Task<Status> find_reverse_tail_ends(ReplayRun& run, const Link& reverse) {
+    SalvageFilter guarded;
+    for (const SalvageTail& tail : run.catalog.tails)
+        if (run.guards_keys(tail)) guarded.topics.insert(tail.part.partition.topic);
+    const Duration patience = run.options.patience;
+    SEALANE_CO_TRY(
+        const auto catalog, co_await read_salvage_catalog(run.pool, reverse, guarded, patience)
+    );
+    SEALANE_CO_TRY(
+        const auto summaries, co_await summarize_tails(run.pool, catalog, guarded, patience)
+    );
+    for (std::size_t i = 0; i < summaries.size(); ++i) {
+        const SalvageTail& tail = catalog.tails[i];
+        if (summaries[i].records == 0) continue;
+        const std::string failover = catalog.failover_name(tail.authority_epoch);
+        WallTime& end = run.reverse_tail_ends[{failover, tail.part.partition}];
+        end = std::max(end, summaries[i].newest);
+    }
+    co_return Status{};
+}
+
 Task<Status> find_reverse_replayers(ReplayRun& run) {
     const Link* const reverse = reverse_link(run.pool.topology(), run.catalog.link);
     const auto is_guarded = [&run](const SalvageTail& tail) { return run.guards_keys(tail); };
@@ -378,7 +409,8 @@ Task<Status> find_reverse_replayers(ReplayRun& run) {
         if (!found) co_return fail(found.error().in(name));
         run.reverse_replayers.merge(*found);
     }
-    co_return Status{};
+    if (run.reverse_replayers.empty() || run.catalog.silent_target) co_return Status{};
+    co_return co_await find_reverse_tail_ends(run, *reverse);
 }
 
 // How many tails from `first` on may be written at once. A partition's tails keep their order, and
