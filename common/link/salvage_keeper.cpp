@@ -5,6 +5,7 @@
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/config/scalar.hpp"
+#include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/link_order.hpp"
 #include "common/link/many_partitions.hpp"

@@ -445,9 +445,8 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
         note(
             from + " will stop waiting for " + to + " until that has caught up again.\nIf " + from +
             " is lost before " + to + " is back, " + to + " does not know what it lacks: " +
-            (session.link.witness ? "the witness may still say that it is in sync."
-                                  : "fail over with --was-waived then.") +
-            "\nIf " + from +
+            (session.link.witness ? "the witness may still say that it is in sync, so " : "") +
+            "fail over with --was-waived then." + "\nIf " + from +
             " has started from a snapshot, it continues without the later records, topics and "
             "offsets."
         );

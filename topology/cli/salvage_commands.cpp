@@ -10,6 +10,7 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/record_json.hpp"
 #include "topology/cluster/start_place.hpp"
+#include "topology/model/reverse_link.hpp"
 #include "topology/recovery/salvage_replay.hpp"
 
 #include <boost/json/array.hpp>

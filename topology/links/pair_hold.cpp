@@ -5,6 +5,7 @@
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
 #include "topology/base/suggested_command.hpp"
+#include "topology/links/pair_loss.hpp"
 
 namespace sealane::topology {
 
@@ -68,6 +69,18 @@ Task<Status> hold_pair(
 }
 
 Task<Status> resume_pair(ClusterPool& pool, const Pair& pair, Instant deadline) {
+    for (const Text& name : pair.links) {
+        const Link& link = *pool.topology().find_link(name.value);
+        // A cluster that is down must leave time for the witness.
+        const Instant limit = pool.world().now() + (deadline - pool.world().now()) / 4;
+        const auto source = co_await describe_sync_at(pool, link, link.from.value, limit);
+        if (!source || source->route != kafka::kPairServes || !source->sync.state.waived) continue;
+        PairFacts facts;
+        facts.reports.push_back(source->sync);
+        co_await add_witness_facts(pool, link, facts, deadline);
+        if (const std::string risk = facts.unheard_waiver(link); !risk.empty())
+            co_return fail(ErrorCode::kPolicyViolation, "nothing was changed, because " + risk);
+    }
     auto request = client::lease_order("", kafka::kWitnessResume);
     SEALANE_CO_CHECK(co_await ask_pair_witness(pool, pair, std::move(request), deadline));
     co_return Status{};

@@ -125,16 +125,10 @@ class ProtectionJudge {
     }
 
     void read_waiver() {
-        const kafka::SyncState* const state = facts_.primary_state();
-        if (state == nullptr || !state->waived || out_.sync.state != SyncHealth::kAlone ||
-            witness() == nullptr)
-            return;
-        const kafka::WitnessRecord::Link* const known = witness()->record.find(link_.name.value);
-        if (known == nullptr || !known->note.in_sync) return;
+        const std::string risk = facts_.unheard_waiver(link_);
+        if (risk.empty()) return;
         out_.risks.push_back(
-            "the witness has not heard of the waiver, and would let " + standby_ +
-            " take over while " + primary_ + " accepts writes; check the mirrors of " + primary_ +
-            " and of the witness" + (facts_.standby_responds ? "" : " before you start " + standby_)
+            risk + (facts_.standby_responds ? "" : " before you start " + standby_)
         );
     }
 
@@ -322,6 +316,18 @@ const kafka::SyncState* PairFacts::primary_state() const {
         return report.state.number;
     });
     return newest == reports.end() ? nullptr : &newest->state;
+}
+
+std::string PairFacts::unheard_waiver(const Link& link) const {
+    const kafka::SyncState* const state = primary_state();
+    if (state == nullptr || !state->waived || state->phase() != kafka::SyncPhase::kAlone ||
+        witness() == nullptr)
+        return {};
+    const kafka::WitnessRecord::Link* const known = witness()->record.find(link.name.value);
+    if (known == nullptr || !known->note.in_sync) return {};
+    return "the witness has not heard of the waiver, and would let " + link.to.value +
+           " take over while " + link.from.value + " accepts writes; check the mirrors of " +
+           link.from.value + " and of the witness";
 }
 
 failover::LossFacts PairFacts::for_loss(const Link& link) const {

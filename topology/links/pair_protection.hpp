@@ -103,6 +103,8 @@ struct PairFacts {
     [[nodiscard]] const kafka::WitnessAnswer* witness() const;
     // The newest state in `reports`. May be null.
     [[nodiscard]] const kafka::SyncState* primary_state() const;
+    // The risk, if the primary was waived and the witness still has the standby as in sync.
+    [[nodiscard]] std::string unheard_waiver(const Link& link) const;
     [[nodiscard]] failover::LossFacts for_loss(const Link& link) const;
 };
 

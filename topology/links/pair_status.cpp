@@ -410,7 +410,11 @@ std::optional<failover::RejoinPhase> rejoin_phase(
 
 // The new primary learns only from the rejoin that the old one had continued alone.
 Task<void> add_old_primarys_state(
-    ClusterPool& pool, const Link& inward, kafka::Takeover& takeover, Instant deadline
+    ClusterPool& pool,
+    const Link& inward,
+    kafka::Takeover& takeover,
+    PairStatus& status,
+    Instant deadline
 ) {
     const PairReports reports = co_await read_pair_reports(pool, inward, deadline);
     if (!reports.source) co_return;
@@ -420,9 +424,15 @@ Task<void> add_old_primarys_state(
             takeover.was_alone = true;
     // Until its mirrors have set the fence, only its own state shows a waiver.
     const auto own = co_await describe_sync_at(pool, inward, inward.from.value, deadline);
-    if (own && own->sync.state.waived &&
-        own->sync.state.authority_epoch == takeover.grant.claim.authority_epoch - 1)
-        takeover.was_alone = true;
+    if (!own || !own->sync.state.waived ||
+        own->sync.state.authority_epoch != takeover.grant.claim.authority_epoch - 1)
+        co_return;
+    takeover.was_alone = true;
+    if (own->route == kafka::kPairServes)
+        status.problems.push_back(
+            status.standby + " still accepts writes under its waiver, beside " + status.primary +
+            "; to fence it, run: " + SuggestedCommand{"pair rejoin", {status.pair}}.text()
+        );
 }
 
 // `inward` is the link to the primary.
@@ -455,7 +465,7 @@ Task<void> check_rejoin(
     // After the first failover, the link shows the need for a rejoin only once its mirrors connect.
     const bool may_be_old_primary = facts.awaits_rejoin || status.link->bound.empty();
     if (facts.at_primary && facts.standby_responds && may_be_old_primary)
-        co_await add_old_primarys_state(pool, inward, facts.at_primary->takeover, deadline);
+        co_await add_old_primarys_state(pool, inward, facts.at_primary->takeover, status, deadline);
     if (!facts.awaits_rejoin) co_return;
     const bool is_automatic = co_await took_over_by_itself(pool, pair, facts, deadline);
     status.problems.push_back(rejoin_problem(status, facts, inward, is_automatic));

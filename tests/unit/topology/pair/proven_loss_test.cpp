@@ -440,9 +440,12 @@ TEST(Witness, IsReportedUntilItHasHeardOfAWaiver) {
         co_await sites.apply("region", &SiteProcess::start);
         co_await sites.sleep(10s);
         EXPECT_THAT(pair_status_text({co_await sites.status()}), is_unheard);
+        const Pair& pair = sites.topology.pairs.front();
+        EXPECT_THAT(refusal_of(co_await resume_pair(*sites.pool, pair, sites.soon())), is_unheard);
         co_await sites.apply("korea-m", &SiteProcess::start);
         co_await sites.sleep(20s);
         EXPECT_THAT(pair_status_text({co_await sites.status()}), Not(is_unheard));
+        must(co_await resume_pair(*sites.pool, pair, sites.soon()));
     });
 }
 
@@ -454,8 +457,7 @@ TEST(Witness, IsCorrectedByAWaivedPrimaryThatIsNotFencedYet) {
         EXPECT_LT(co_await time_to_takeover(sites), 40s);
         EXPECT_FALSE((co_await last_failover(sites)).lossless);
         EXPECT_THAT(
-            pair_status_text({co_await sites.status()}),
-            HasSubstr("the old primary had continued alone")
+            pair_status_text({co_await sites.status()}), HasSubstr("korea still accepts writes")
         );
     });
 }
