@@ -145,10 +145,10 @@ template <class Request>
 Result<AnyMessage> find_results(
     UnconfirmedResults& results, std::int16_t version, BufferSlice request, BufferSlice response
 ) {
-    using Response = typename Request::Response;
+    using ResponseType = typename Request::Response;
     SEALANE_TRY(const auto asked, kafka::decode_prefix<Request>(request, version));
-    SEALANE_TRY(AnyMessage answered, kafka::decode<Response>(std::move(response), version));
-    results.find(asked, answered.as<Response>());
+    SEALANE_TRY(AnyMessage answered, kafka::decode<ResponseType>(std::move(response), version));
+    results.find(asked, answered.as<ResponseType>());
     return answered;
 }
 

@@ -77,6 +77,9 @@ endif()
 
 # KIND: core, shell, client, handler or test (Precompiled.cmake). What Asio's headers refer to has to be linked with them.
 function(sealane_precompile name kind)
+    if(SEALANE_UNITY AND kind MATCHES "^(client|handler)$")
+        set(kind shell)
+    endif()
     if(SEALANE_PRECOMPILE)
         target_precompile_headers(${name} REUSE_FROM sealane_precompiled_${kind})
         if(NOT kind STREQUAL core)
@@ -168,6 +171,8 @@ endfunction()
 
 # All that ctest runs, without benchmarks and other tools.
 add_custom_target(sealane_tests)
+# The programs of tests/unit that have neither LONG nor TIMEOUT. In ctest they have the label "quick".
+add_custom_target(sealane_quick_tests)
 
 # A limit ends a test that hangs, and says nothing of speed: sanitizers and a busy host together slow one down fiftyfold.
 function(sealane_time_limit name seconds)
@@ -196,6 +201,9 @@ function(sealane_test name)
     add_dependencies(sealane_tests ${name})
     if(ARG_TIMEOUT)
         set(limit ${ARG_TIMEOUT})
+    elseif(NOT ARG_LONG AND CMAKE_CURRENT_SOURCE_DIR MATCHES "/tests/unit/")
+        add_dependencies(sealane_quick_tests ${name})
+        set_tests_properties(${name} PROPERTIES LABELS quick)
     endif()
     sealane_time_limit(${name} ${limit})
 endfunction()
