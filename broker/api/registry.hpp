@@ -144,7 +144,7 @@ class ApiRegistry {
     [[nodiscard]] const ApiEntry* find(std::int16_t key) const;
     [[nodiscard]] const std::map<std::int16_t, ApiEntry>& entries() const { return entries_; }
 
-    static constexpr std::int16_t kFirstPrivateKey = 1000;
+    static constexpr std::int16_t kFirstPrivateKey = kafka::kFirstPrivateApiKey;
 
  private:
     using Make = AnyMessage (*)();

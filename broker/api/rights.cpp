@@ -1,5 +1,8 @@
 #include "broker/api/rights.hpp"
 
+#include "common/kafka/messages/node_status.hpp"
+#include "common/kafka/messages/replica_logs.hpp"
+
 namespace sealane::broker {
 
 bool accepts_as_node(
@@ -38,8 +41,8 @@ bool is_served_by_controllers(const ApiEntry& api, std::int16_t key) {
         case kDescribeConfigs:
         case kDescribeUserScramCredentials:
         case kFetch:
-        case kNodeStatus:
-        case kReportReplicaLogs:
+        case kafka::kNodeStatusApi:
+        case kafka::kReportReplicaLogsApi:
         case kSaslAuthenticate:
         case kSaslHandshake:
             return true;

@@ -8,6 +8,8 @@
 #include "common/kafka/messages/cluster.hpp"
 #include "common/kafka/messages/configs.hpp"
 #include "common/kafka/messages/group_admin.hpp"
+#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_lease.hpp"
 #include "common/kafka/messages/offsets.hpp"
 #include "common/kafka/messages/producers.hpp"
 #include "common/kafka/messages/quotas.hpp"
@@ -472,8 +474,8 @@ void set_result(audit::Event& event, ErrorCode code, const std::optional<std::st
 
 EventReader event_reader_of(kafka::ApiKey api) {
     using namespace kafka;
-    if (api == ApiKey::kAlterMirrorLink) return link_events;
-    if (api == ApiKey::kAlterMirrorLease) return lease_events;
+    if (api == kAlterMirrorLinkApi) return link_events;
+    if (api == kAlterMirrorLeaseApi) return lease_events;
     return reader_among<
         CreateTopicsRequest,
         DeleteTopicsRequest,

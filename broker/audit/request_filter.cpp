@@ -4,32 +4,33 @@
 #include "broker/audit/change_events.hpp"
 #include "common/base/own_topics.hpp"
 #include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/mirror_lease.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
 #include "common/kafka/messages/pair.hpp"
 
 namespace sealane::broker {
 namespace {
 
 bool only_reads_status(const RequestContext& context, const BufferSlice& body) {
-    using enum kafka::ApiKey;
     switch (kafka::ApiKey{context.api_key}) {
-        case kMirrorPositions:
-        case kMirrorLinks:
-        case kMirrorTranslate:
-        case kMirrorRuns:
+        case kafka::kMirrorPositionsApi:
+        case kafka::kMirrorLinksApi:
+        case kafka::kMirrorTranslateApi:
+        case kafka::kMirrorRunsApi:
             return true;
-        case kDescribePair: {
+        case kafka::kDescribePairApi: {
             const auto request =
                 audited_message<kafka::DescribePairRequest>(body, context.api_version);
             return request && request->sync_link.empty() && request->poll == kafka::ChangePoll{};
         }
-        case kMirrorLease: {
+        case kafka::kMirrorLeaseApi: {
             const auto request =
                 audited_message<kafka::MirrorLeaseRequest>(body, context.api_version);
             return request && request->promise == kafka::LeasePromise{} &&
                    request->heartbeat.id == 0;
         }
-        case kAlterMirrorLease: {
+        case kafka::kAlterMirrorLeaseApi: {
             const auto request =
                 audited_message<kafka::AlterMirrorLeaseRequest>(body, context.api_version);
             return request && (request->operation == kafka::kWitnessDescribe ||
@@ -41,7 +42,7 @@ bool only_reads_status(const RequestContext& context, const BufferSlice& body) {
 }
 
 bool binds_audit_log(const RequestContext& context, const BufferSlice& body) {
-    if (kafka::ApiKey{context.api_key} != kafka::ApiKey::kAlterMirrorLink) return false;
+    if (kafka::ApiKey{context.api_key} != kafka::kAlterMirrorLinkApi) return false;
     const auto request = audited_message<kafka::AlterMirrorLinkRequest>(body, context.api_version);
     return request && std::ranges::any_of(request->topics, [&request](const auto& topic) {
                return topic.target_topic == kAuditTopic ||
@@ -81,9 +82,9 @@ Status check_private_request(
 
 std::optional<BufferChain> private_refusal(const RequestContext& context, const Error& why) {
     const kafka::ApiKey api{context.api_key};
-    if (api == kafka::ApiKey::kAlterMirrorLink)
+    if (api == kafka::kAlterMirrorLinkApi)
         return encoded_refusal<kafka::AlterMirrorLinkResponse>(why, context.api_version);
-    if (api == kafka::ApiKey::kAlterMirrorLease)
+    if (api == kafka::kAlterMirrorLeaseApi)
         return encoded_refusal<kafka::AlterMirrorLeaseResponse>(why, context.api_version);
     return std::nullopt;
 }

@@ -18,6 +18,7 @@
 #include "common/base/mutants.hpp"
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/broker_conditions.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
 #include "common/kafka/messages/mirror_restore.hpp"
 
 #include <algorithm>
@@ -391,7 +392,7 @@ void register_mirror_apis(ApiRegistry& registry, Services& services) {
     serve(registry, mirror, &mirror_links);
     serve(registry, mirror, &mirror_translate);
     serve(registry, mirror, &partition_digest);
-    registry.let_nodes_use(kafka::ApiKey::kPartitionDigest);
+    registry.let_nodes_use(kafka::kPartitionDigestApi);
     serve(registry, mirror, &mirror_runs);
     register_leases(registry, mirror);
     registry.add_controller<kafka::AlterMirrorLinkRequest>(

@@ -1,5 +1,6 @@
 #include "broker/server/connection_answering.hpp"
 #include "common/base/endian.hpp"
+#include "common/kafka/messages/api_table.hpp"
 #include "common/kafka/messages/headers.hpp"
 #include "common/runtime/peer_checks.hpp"
 

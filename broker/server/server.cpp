@@ -1,5 +1,7 @@
 #include "broker/server/server.hpp"
 
+#include "common/kafka/messages/api_table.hpp"
+
 namespace sealane::broker {
 
 using runtime::Task;

@@ -1,6 +1,7 @@
 #include "common/client/api_ranges.hpp"
 
 #include "common/base/text.hpp"
+#include "common/kafka/messages/api_table.hpp"
 
 #include <algorithm>
 

@@ -3,6 +3,7 @@
 #include "common/base/endian.hpp"
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
+#include "common/kafka/messages/api_table.hpp"
 #include "common/kafka/messages/frame.hpp"
 #include "common/runtime/peer_checks.hpp"
 

@@ -3,6 +3,7 @@
 #include "broker/config/pair_config.hpp"
 #include "common/base/own_topics.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/kafka/messages/api_table.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,7 @@
 #pragma once
-// The APIs that our programs know: their keys, the versions whose messages we have, and the first
-// flexible version (KIP-482). Keys from 1000 are private to Sealane (messages/mirror.hpp).
+// Kafka's APIs that our programs know: their keys, the versions whose messages we have, and the
+// first flexible version (KIP-482). Most of the source includes this file, so the key of a private
+// API is declared beside its messages instead. messages/api_table.hpp has both kinds.
 
 #include <array>
 #include <cstddef>
@@ -79,22 +80,9 @@ enum class ApiKey : std::int16_t {
     kAddRaftVoter = 80,
     kRemoveRaftVoter = 81,
     kUpdateRaftVoter = 82,
-    kMirrorPositions = 1000,
-    kMirrorAppend = 1001,
-    kMirrorLinks = 1002,
-    kAlterMirrorLink = 1003,
-    kMirrorTranslate = 1004,
-    kPartitionDigest = 1005,
-    kMirrorRuns = 1006,
-    kMirrorPromote = 1007,
-    kMirrorLease = 1008,
-    kAlterMirrorLease = 1009,
-    kDescribePair = 1010,
-    kUpdatePair = 1011,
-    kReportReplicaLogs = 1012,
-    kReadStoredBatches = 1013,
-    kNodeStatus = 1014,
 };
+
+inline constexpr std::int16_t kFirstPrivateApiKey = 1000;
 
 struct ApiInfo {
     ApiKey key;
@@ -106,7 +94,7 @@ struct ApiInfo {
 
 // Ascending by key. A broker advertises what it serves of this; Produce it advertises from 0.
 // clang-format off
-inline constexpr std::array<ApiInfo, 83> kApis{{
+inline constexpr std::array<ApiInfo, 68> kKafkaApis{{
     {ApiKey::kProduce, "Produce", 3, 13, 9},
     {ApiKey::kFetch, "Fetch", 4, 18, 12},
     {ApiKey::kListOffsets, "ListOffsets", 1, 10, 6},
@@ -175,21 +163,6 @@ inline constexpr std::array<ApiInfo, 83> kApis{{
     {ApiKey::kAddRaftVoter, "AddRaftVoter", 0, 1, 0},
     {ApiKey::kRemoveRaftVoter, "RemoveRaftVoter", 0, 0, 0},
     {ApiKey::kUpdateRaftVoter, "UpdateRaftVoter", 0, 0, 0},
-    {ApiKey::kMirrorPositions, "MirrorPositions", 0, 0, 0},
-    {ApiKey::kMirrorAppend, "MirrorAppend", 0, 0, 0},
-    {ApiKey::kMirrorLinks, "MirrorLinks", 0, 0, 0},
-    {ApiKey::kAlterMirrorLink, "AlterMirrorLink", 0, 0, 0},
-    {ApiKey::kMirrorTranslate, "MirrorTranslate", 0, 0, 0},
-    {ApiKey::kPartitionDigest, "PartitionDigest", 0, 0, 0},
-    {ApiKey::kMirrorRuns, "MirrorRuns", 0, 0, 0},
-    {ApiKey::kMirrorPromote, "MirrorPromote", 0, 0, 0},
-    {ApiKey::kMirrorLease, "MirrorLease", 0, 0, 0},
-    {ApiKey::kAlterMirrorLease, "AlterMirrorLease", 0, 0, 0},
-    {ApiKey::kDescribePair, "DescribePair", 0, 0, 0},
-    {ApiKey::kUpdatePair, "UpdatePair", 0, 0, 0},
-    {ApiKey::kReportReplicaLogs, "ReportReplicaLogs", 0, 0, 0},
-    {ApiKey::kReadStoredBatches, "ReadStoredBatches", 0, 0, 0},
-    {ApiKey::kNodeStatus, "NodeStatus", 0, 0, 0},
 }};
 // clang-format on
 
@@ -197,30 +170,19 @@ inline constexpr std::array<ApiInfo, 83> kApis{{
 inline constexpr std::array<std::int8_t, 128> kApiRows = [] {
     std::array<std::int8_t, 128> rows{};
     rows.fill(-1);
-    for (std::size_t i = 0; i < kApis.size(); ++i) {
-        const auto key = static_cast<std::size_t>(kApis[i].key);
+    for (std::size_t i = 0; i < kKafkaApis.size(); ++i) {
+        const auto key = static_cast<std::size_t>(kKafkaApis[i].key);
         if (key < rows.size()) rows[key] = static_cast<std::int8_t>(i);
     }
     return rows;
 }();
 
-// The row of an API key from the wire, nothing for an unknown one.
-[[nodiscard]] constexpr std::optional<ApiInfo> find_api(std::int16_t key) {
-    if (key >= 0 && static_cast<std::size_t>(key) < kApiRows.size()) {
-        const std::int8_t row = kApiRows[static_cast<std::size_t>(key)];
-        if (row < 0) return std::nullopt;
-        return kApis[static_cast<std::size_t>(row)];
-    }
-    for (const ApiInfo& info : kApis) {
-        if (static_cast<std::int16_t>(info.key) == key) return info;
-    }
-    return std::nullopt;
-}
-
-// Kafka's name of the API, "Unknown" for a key that is not in the table.
-[[nodiscard]] constexpr std::string_view name_of(ApiKey key) {
-    const std::optional<ApiInfo> info = find_api(static_cast<std::int16_t>(key));
-    return info ? info->name : std::string_view("Unknown");
+// Returns nothing for a key that is private or unknown.
+[[nodiscard]] constexpr std::optional<ApiInfo> find_kafka_api(std::int16_t key) {
+    if (key < 0 || static_cast<std::size_t>(key) >= kApiRows.size()) return std::nullopt;
+    const std::int8_t row = kApiRows[static_cast<std::size_t>(key)];
+    if (row < 0) return std::nullopt;
+    return kKafkaApis[static_cast<std::size_t>(row)];
 }
 
 }  // namespace sealane::kafka

@@ -34,13 +34,14 @@ struct MessageSchema {
     }
 };
 
-// The schema of a request or response: versions and flexibility come from the table of APIs.
+// The schema of a request or response. The versions of Kafka's APIs come from their table.
+// A private API has only version 0, which is flexible.
 [[nodiscard]] constexpr MessageSchema request_schema(std::string_view name, ApiKey key) {
-    const ApiInfo info = *find_api(static_cast<std::int16_t>(key));
+    const auto number = static_cast<std::int16_t>(key);
+    if (number >= kFirstPrivateApiKey) return {name, MessageKind::kRequest, number, {0, 0}, 0};
+    const ApiInfo info = *find_kafka_api(number);
     const VersionRange versions{info.first_version, info.last_version};
-    return {
-        name, MessageKind::kRequest, static_cast<std::int16_t>(key), versions, info.flexible_since
-    };
+    return {name, MessageKind::kRequest, number, versions, info.flexible_since};
 }
 [[nodiscard]] constexpr MessageSchema response_schema(std::string_view name, ApiKey key) {
     MessageSchema schema = request_schema(name, key);

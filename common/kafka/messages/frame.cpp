@@ -1,6 +1,7 @@
 #include "common/kafka/messages/frame.hpp"
 
 #include "common/base/endian.hpp"
+#include "common/kafka/messages/api_table.hpp"
 
 namespace sealane::kafka {
 

@@ -16,7 +16,7 @@ namespace sealane::kafka {
 [[nodiscard]] std::int16_t response_header_version(std::int16_t api_key, std::int16_t api_version);
 
 // Decodes the header at the start of a request (without its size) and moves `frame` to the body.
-// Works for versions and keys that are not in kApis too, so that they can be answered or refused.
+// Works for versions and keys that are unknown too, so that they can be answered or refused.
 [[nodiscard]] Result<RequestHeader> take_request_header(BufferSlice& frame);
 
 // Decodes the header of the response to (key, version) and moves `frame` to the body.

@@ -25,13 +25,15 @@
 
 namespace sealane::kafka {
 
+inline constexpr ApiKey kMirrorLinksApi{1002};
+inline constexpr ApiKey kAlterMirrorLinkApi{1003};
+
 struct MirrorLinksResponse;
 struct AlterMirrorLinkResponse;
 
 struct MirrorLinksRequest {
     using Response = MirrorLinksResponse;
-    static constexpr MessageSchema kSchema =
-        request_schema("MirrorLinksRequest", ApiKey::kMirrorLinks);
+    static constexpr MessageSchema kSchema = request_schema("MirrorLinksRequest", kMirrorLinksApi);
 
     std::optional<std::string> link_name;  // null: all
     // If set, only the links from that cluster are wanted, without fences and holds. Older brokers
@@ -90,7 +92,7 @@ struct MirrorHold {
 
 struct MirrorLinksResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("MirrorLinksResponse", ApiKey::kMirrorLinks);
+        response_schema("MirrorLinksResponse", kMirrorLinksApi);
 
     struct Link {
         std::string name;
@@ -233,7 +235,7 @@ inline constexpr std::string_view kRejoinCommitMetadata = "sealane-link rejoin";
 struct AlterMirrorLinkRequest {
     using Response = AlterMirrorLinkResponse;
     static constexpr MessageSchema kSchema =
-        request_schema("AlterMirrorLinkRequest", ApiKey::kAlterMirrorLink);
+        request_schema("AlterMirrorLinkRequest", kAlterMirrorLinkApi);
 
     std::string link_name;
     std::int8_t operation = kLinkUpsert;
@@ -305,7 +307,7 @@ struct AlterMirrorLinkRequest {
 
 struct AlterMirrorLinkResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("AlterMirrorLinkResponse", ApiKey::kAlterMirrorLink);
+        response_schema("AlterMirrorLinkResponse", kAlterMirrorLinkApi);
 
     struct TopicResult {
         std::string source_topic;

@@ -17,13 +17,16 @@
 
 namespace sealane::kafka {
 
+inline constexpr ApiKey kMirrorPositionsApi{1000};
+inline constexpr ApiKey kMirrorAppendApi{1001};
+
 struct MirrorPositionsResponse;
 struct MirrorAppendResponse;
 
 struct MirrorPositionsRequest {
     using Response = MirrorPositionsResponse;
     static constexpr MessageSchema kSchema =
-        request_schema("MirrorPositionsRequest", ApiKey::kMirrorPositions);
+        request_schema("MirrorPositionsRequest", kMirrorPositionsApi);
 
     struct Topic {
         std::string name;
@@ -45,7 +48,7 @@ struct MirrorPositionsRequest {
 
 struct MirrorPositionsResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("MirrorPositionsResponse", ApiKey::kMirrorPositions);
+        response_schema("MirrorPositionsResponse", kMirrorPositionsApi);
 
     struct OriginPosition {
         MirrorOrigin origin;
@@ -123,7 +126,7 @@ struct MirrorPositionsResponse {
 struct MirrorAppendRequest {
     using Response = MirrorAppendResponse;
     static constexpr MessageSchema kSchema =
-        request_schema("MirrorAppendRequest", ApiKey::kMirrorAppend);
+        request_schema("MirrorAppendRequest", kMirrorAppendApi);
 
     // Consecutive source batches: each starts where the one before ended.
     struct Run {
@@ -184,7 +187,7 @@ struct MirrorAppendRequest {
 
 struct MirrorAppendResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("MirrorAppendResponse", ApiKey::kMirrorAppend);
+        response_schema("MirrorAppendResponse", kMirrorAppendApi);
 
     struct Partition {
         PartitionId partition_index{};

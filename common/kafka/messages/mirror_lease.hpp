@@ -19,6 +19,9 @@
 
 namespace sealane::kafka {
 
+inline constexpr ApiKey kMirrorLeaseApi{1008};
+inline constexpr ApiKey kAlterMirrorLeaseApi{1009};
+
 struct MirrorLeaseResponse;
 struct AlterMirrorLeaseResponse;
 
@@ -76,8 +79,7 @@ struct MirrorHeartbeat {
 
 struct MirrorLeaseRequest {
     using Response = MirrorLeaseResponse;
-    static constexpr MessageSchema kSchema =
-        request_schema("MirrorLeaseRequest", ApiKey::kMirrorLease);
+    static constexpr MessageSchema kSchema = request_schema("MirrorLeaseRequest", kMirrorLeaseApi);
 
     std::string link_name;
     LeasePromise promise;  // none: this is only a question
@@ -100,7 +102,7 @@ struct MirrorLeaseRequest {
 
 struct MirrorLeaseResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("MirrorLeaseResponse", ApiKey::kMirrorLease);
+        response_schema("MirrorLeaseResponse", kMirrorLeaseApi);
 
     std::int32_t throttle_time_ms = 0;
     ErrorCode error_code = ErrorCode::kNone;
@@ -158,7 +160,7 @@ inline constexpr std::int8_t kStandbyCompared = 59;
 struct AlterMirrorLeaseRequest {
     using Response = AlterMirrorLeaseResponse;
     static constexpr MessageSchema kSchema =
-        request_schema("AlterMirrorLeaseRequest", ApiKey::kAlterMirrorLease);
+        request_schema("AlterMirrorLeaseRequest", kAlterMirrorLeaseApi);
 
     std::string link_name;
     std::int8_t operation = kLeaseRequire;
@@ -198,7 +200,7 @@ struct AlterMirrorLeaseRequest {
 
 struct AlterMirrorLeaseResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("AlterMirrorLeaseResponse", ApiKey::kAlterMirrorLease);
+        response_schema("AlterMirrorLeaseResponse", kAlterMirrorLeaseApi);
 
     std::int32_t throttle_time_ms = 0;
     ErrorCode error_code = ErrorCode::kNone;

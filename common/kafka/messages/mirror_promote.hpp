@@ -13,6 +13,8 @@
 
 namespace sealane::kafka {
 
+inline constexpr ApiKey kMirrorPromoteApi{1007};
+
 struct MirrorPromoteResponse;
 
 // The leader waits until the promoting link has no append in flight and the log is replicated, and
@@ -21,7 +23,7 @@ struct MirrorPromoteResponse;
 struct MirrorPromoteRequest {
     using Response = MirrorPromoteResponse;
     static constexpr MessageSchema kSchema =
-        request_schema("MirrorPromoteRequest", ApiKey::kMirrorPromote);
+        request_schema("MirrorPromoteRequest", kMirrorPromoteApi);
 
     struct Topic {
         std::string name;
@@ -47,7 +49,7 @@ struct MirrorPromoteRequest {
 
 struct MirrorPromoteResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("MirrorPromoteResponse", ApiKey::kMirrorPromote);
+        response_schema("MirrorPromoteResponse", kMirrorPromoteApi);
 
     struct Partition {
         PartitionId partition_index{};

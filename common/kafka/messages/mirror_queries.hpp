@@ -18,6 +18,10 @@
 
 namespace sealane::kafka {
 
+inline constexpr ApiKey kMirrorTranslateApi{1004};
+inline constexpr ApiKey kPartitionDigestApi{1005};
+inline constexpr ApiKey kMirrorRunsApi{1006};
+
 struct MirrorTranslateResponse;
 struct PartitionDigestResponse;
 struct MirrorRunsResponse;
@@ -25,7 +29,7 @@ struct MirrorRunsResponse;
 struct MirrorTranslateRequest {
     using Response = MirrorTranslateResponse;
     static constexpr MessageSchema kSchema =
-        request_schema("MirrorTranslateRequest", ApiKey::kMirrorTranslate);
+        request_schema("MirrorTranslateRequest", kMirrorTranslateApi);
 
     // To the target: the offset of the first record of the origin at or after SourceOffset, or
     // the place where it will be; records written at the target itself, behind the first that came
@@ -70,7 +74,7 @@ struct MirrorTranslateRequest {
 
 struct MirrorTranslateResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("MirrorTranslateResponse", ApiKey::kMirrorTranslate);
+        response_schema("MirrorTranslateResponse", kMirrorTranslateApi);
 
     // Answers in the order of the queries. -1: not in the map (trimmed, or not arrived yet).
     struct ToTarget {
@@ -120,7 +124,7 @@ inline constexpr Offset kRetainedRecords{INT64_MAX};
 struct PartitionDigestRequest {
     using Response = PartitionDigestResponse;
     static constexpr MessageSchema kSchema =
-        request_schema("PartitionDigestRequest", ApiKey::kPartitionDigest);
+        request_schema("PartitionDigestRequest", kPartitionDigestApi);
 
     std::string topic_name;
     PartitionId partition_index{};
@@ -137,7 +141,7 @@ struct PartitionDigestRequest {
 
 struct PartitionDigestResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("PartitionDigestResponse", ApiKey::kPartitionDigest);
+        response_schema("PartitionDigestResponse", kPartitionDigestApi);
 
     std::int32_t throttle_time_ms = 0;
     ErrorCode error_code = ErrorCode::kNone;
@@ -170,8 +174,7 @@ struct PartitionDigestResponse {
 
 struct MirrorRunsRequest {
     using Response = MirrorRunsResponse;
-    static constexpr MessageSchema kSchema =
-        request_schema("MirrorRunsRequest", ApiKey::kMirrorRuns);
+    static constexpr MessageSchema kSchema = request_schema("MirrorRunsRequest", kMirrorRunsApi);
 
     std::string topic_name;
     PartitionId partition_index{};
@@ -189,8 +192,7 @@ struct MirrorRunsRequest {
 };
 
 struct MirrorRunsResponse {
-    static constexpr MessageSchema kSchema =
-        response_schema("MirrorRunsResponse", ApiKey::kMirrorRuns);
+    static constexpr MessageSchema kSchema = response_schema("MirrorRunsResponse", kMirrorRunsApi);
 
     struct Run {
         std::int32_t origin_index = 0;  // into Origins

@@ -11,6 +11,8 @@
 
 namespace sealane::kafka {
 
+inline constexpr ApiKey kNodeStatusApi{1014};
+
 struct NodeStatus {
     struct OfflineLog {
         std::string topic;
@@ -63,8 +65,7 @@ struct NodeStatus {
 };
 
 struct NodeStatusResponse {
-    static constexpr MessageSchema kSchema =
-        response_schema("NodeStatusResponse", ApiKey::kNodeStatus);
+    static constexpr MessageSchema kSchema = response_schema("NodeStatusResponse", kNodeStatusApi);
 
     NodeStatus status;
 
@@ -73,8 +74,7 @@ struct NodeStatusResponse {
 };
 
 struct NodeStatusRequest {
-    static constexpr MessageSchema kSchema =
-        request_schema("NodeStatusRequest", ApiKey::kNodeStatus);
+    static constexpr MessageSchema kSchema = request_schema("NodeStatusRequest", kNodeStatusApi);
     using Response = NodeStatusResponse;
 
     NodeStatus status;

@@ -22,6 +22,9 @@
 
 namespace sealane::kafka {
 
+inline constexpr ApiKey kDescribePairApi{1010};
+inline constexpr ApiKey kUpdatePairApi{1011};
+
 struct DescribePairResponse;
 struct UpdatePairResponse;
 
@@ -147,7 +150,7 @@ inline constexpr std::int8_t kPairCloses = 3;     // it may be out of date, so c
 struct DescribePairRequest {
     using Response = DescribePairResponse;
     static constexpr MessageSchema kSchema =
-        request_schema("DescribePairRequest", ApiKey::kDescribePair);
+        request_schema("DescribePairRequest", kDescribePairApi);
 
     std::string pair;
     bool wants_view = false;
@@ -190,7 +193,7 @@ struct PairHealth {
 
 struct DescribePairResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("DescribePairResponse", ApiKey::kDescribePair);
+        response_schema("DescribePairResponse", kDescribePairApi);
 
     std::int32_t throttle_time_ms = 0;
     // ResourceNotFound: the broker has no listener for the pair. BrokerNotAvailable, if a view is
@@ -240,8 +243,7 @@ struct DescribePairResponse {
 
 struct UpdatePairRequest {
     using Response = UpdatePairResponse;
-    static constexpr MessageSchema kSchema =
-        request_schema("UpdatePairRequest", ApiKey::kUpdatePair);
+    static constexpr MessageSchema kSchema = request_schema("UpdatePairRequest", kUpdatePairApi);
 
     std::string pair;
     std::int64_t stamp = 0;
@@ -257,8 +259,7 @@ struct UpdatePairRequest {
 };
 
 struct UpdatePairResponse {
-    static constexpr MessageSchema kSchema =
-        response_schema("UpdatePairResponse", ApiKey::kUpdatePair);
+    static constexpr MessageSchema kSchema = response_schema("UpdatePairResponse", kUpdatePairApi);
 
     std::int32_t throttle_time_ms = 0;
     ErrorCode error_code = ErrorCode::kNone;

@@ -12,6 +12,9 @@
 
 namespace sealane::kafka {
 
+inline constexpr ApiKey kReportReplicaLogsApi{1012};
+inline constexpr ApiKey kReadStoredBatchesApi{1013};
+
 struct ReportReplicaLogsResponse;
 struct ReadStoredBatchesResponse;
 
@@ -21,7 +24,7 @@ struct ReadStoredBatchesResponse;
 struct ReportReplicaLogsRequest {
     using Response = ReportReplicaLogsResponse;
     static constexpr MessageSchema kSchema =
-        request_schema("ReportReplicaLogsRequest", ApiKey::kReportReplicaLogs);
+        request_schema("ReportReplicaLogsRequest", kReportReplicaLogsApi);
 
     struct Epoch {
         LeaderEpoch epoch = kNoLeaderEpoch;
@@ -71,7 +74,7 @@ struct ReportReplicaLogsRequest {
 
 struct ReportReplicaLogsResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("ReportReplicaLogsResponse", ApiKey::kReportReplicaLogs);
+        response_schema("ReportReplicaLogsResponse", kReportReplicaLogsApi);
 
     ErrorCode error_code = ErrorCode::kNone;
     static void fields(auto& io, auto& m) { io.field("ErrorCode", m.error_code, Since{0}); }
@@ -84,7 +87,7 @@ struct ReportReplicaLogsResponse {
 struct ReadStoredBatchesRequest {
     using Response = ReadStoredBatchesResponse;
     static constexpr MessageSchema kSchema =
-        request_schema("ReadStoredBatchesRequest", ApiKey::kReadStoredBatches);
+        request_schema("ReadStoredBatchesRequest", kReadStoredBatchesApi);
 
     Uuid topic_id;
     PartitionId partition{};
@@ -104,7 +107,7 @@ struct ReadStoredBatchesRequest {
 
 struct ReadStoredBatchesResponse {
     static constexpr MessageSchema kSchema =
-        response_schema("ReadStoredBatchesResponse", ApiKey::kReadStoredBatches);
+        response_schema("ReadStoredBatchesResponse", kReadStoredBatchesApi);
 
     ErrorCode error_code = ErrorCode::kNone;
     // The first intact batches in the range, without damage between them. Empty if there are none.

@@ -7,6 +7,7 @@
 #include "common/client/group_request.hpp"
 #include "common/client/producer.hpp"
 #include "common/kafka/messages/consumer_groups.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/records/compression.hpp"
 #include "tests/interop/client/cluster_fixture.hpp"
 
@@ -573,10 +574,10 @@ TEST(Client, MutualTlsIdentifiesTheClient) {
         // The private APIs are shown to this principal and to nobody else.
         Admin trusted(secure);
         const auto all = co_await trusted.api_versions(std::nullopt, cluster.soon());
-        EXPECT_TRUE(all && all->advertised(kafka::ApiKey::kMirrorPositions));
+        EXPECT_TRUE(all && all->advertised(kafka::kMirrorPositionsApi));
         Admin stranger(cluster.client);
         const auto some = co_await stranger.api_versions(std::nullopt, cluster.soon());
-        EXPECT_TRUE(some && !some->advertised(kafka::ApiKey::kMirrorPositions));
+        EXPECT_TRUE(some && !some->advertised(kafka::kMirrorPositionsApi));
         co_await secure.stop();
     });
 }

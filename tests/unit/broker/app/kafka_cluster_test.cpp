@@ -5,10 +5,12 @@
 #include "broker/app/config_file.hpp"
 #include "common/base/endian.hpp"
 #include "common/base/text.hpp"
+#include "common/kafka/messages/api_table.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/cluster.hpp"
 #include "common/kafka/messages/frame.hpp"
 #include "common/kafka/messages/metadata.hpp"
+#include "common/kafka/messages/mirror_promote.hpp"
 #include "tests/unit/broker/app/operated_cluster.hpp"
 
 #include <algorithm>
@@ -139,7 +141,7 @@ TEST_F(KafkaCluster, TheControllerListenerServesNoRecords) {
     EXPECT_FALSE(ask_at(open, node, as_replica));
     EXPECT_TRUE(is_offered(open, node, kafka::ApiKey::kVote));
     for (const auto key :
-         {kafka::ApiKey::kProduce, kafka::ApiKey::kWriteTxnMarkers, kafka::ApiKey::kMirrorPromote})
+         {kafka::ApiKey::kProduce, kafka::ApiKey::kWriteTxnMarkers, kafka::kMirrorPromoteApi})
         EXPECT_FALSE(is_offered(open, node, key)) << kafka::name_of(key);
 
     kafka::DescribeClusterRequest controllers;

@@ -2,10 +2,14 @@
 // listener whose users are trusted; never a password or token, whatever name it proves.
 
 #include "broker/api/local_call.hpp"
+#include "common/kafka/messages/api_table.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/brokers.hpp"
 #include "common/kafka/messages/fetch.hpp"
 #include "common/kafka/messages/frame.hpp"
+#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
+#include "common/kafka/messages/mirror_promote.hpp"
 #include "common/kafka/messages/sasl.hpp"
 #include "tests/unit/broker/app/access_fixture.hpp"
 
@@ -73,9 +77,9 @@ TEST_F(NodeRightsTest, APasswordGivesNoneOfThem) {
             for (const kafka::ApiKey key :
                  {kafka::ApiKey::kBrokerHeartbeat,
                   kafka::ApiKey::kWriteTxnMarkers,
-                  kafka::ApiKey::kMirrorAppend,
-                  kafka::ApiKey::kAlterMirrorLink,
-                  kafka::ApiKey::kMirrorPromote}) {
+                  kafka::kMirrorAppendApi,
+                  kafka::kAlterMirrorLinkApi,
+                  kafka::kMirrorPromoteApi}) {
                 EXPECT_FALSE(has(keys, key)) << user << " " << kafka::name_of(key);
             }
             co_await raw.send(RawClient::frame_of(kafka::BrokerHeartbeatRequest{}, 1, 1));
@@ -95,9 +99,9 @@ TEST_F(NodeRightsTest, ASuperUserByPasswordDoesWhatToolsDo) {
         co_await make_topic(admin, "orders");
         const auto keys = co_await apis_of(admin);
         EXPECT_TRUE(has(keys, kafka::ApiKey::kWriteTxnMarkers)) << "kafka-transactions --abort";
-        EXPECT_TRUE(has(keys, kafka::ApiKey::kAlterMirrorLink)) << "sealane link promote";
+        EXPECT_TRUE(has(keys, kafka::kAlterMirrorLinkApi)) << "sealane link promote";
         EXPECT_FALSE(has(keys, kafka::ApiKey::kBrokerHeartbeat));
-        EXPECT_FALSE(has(keys, kafka::ApiKey::kMirrorPromote));
+        EXPECT_FALSE(has(keys, kafka::kMirrorPromoteApi));
     });
 }
 
@@ -109,7 +113,7 @@ TEST_F(NodeRightsTest, PlainListenersOfTrustedUsersGoOn) {
         RawClient raw = co_await client(broker);
         const auto keys = co_await apis_of(raw);
         EXPECT_TRUE(has(keys, kafka::ApiKey::kBrokerHeartbeat));
-        EXPECT_TRUE(has(keys, kafka::ApiKey::kMirrorAppend));
+        EXPECT_TRUE(has(keys, kafka::kMirrorAppendApi));
     });
 }
 

@@ -6,6 +6,7 @@
 #include "broker/log/tail_cache.hpp"
 #include "broker/quorum/quorum.hpp"
 #include "common/base/endian.hpp"
+#include "common/kafka/messages/api_table.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/frame.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
@@ -122,7 +123,7 @@ class QuorumServer {
     }
     [[nodiscard]] static BufferChain api_versions(const kafka::RequestHeader& header) {
         kafka::ApiVersionsResponse response;
-        for (const kafka::ApiInfo& api : kafka::kApis) {
+        for (const kafka::ApiInfo& api : kafka::all_apis()) {
             response.api_keys.push_back(
                 {static_cast<std::int16_t>(api.key), api.first_version, api.last_version}
             );

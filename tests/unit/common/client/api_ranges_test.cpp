@@ -1,6 +1,7 @@
 #include "common/client/api_ranges.hpp"
 
 #include "common/kafka/messages/fetch.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/produce.hpp"
 
 #include <gtest/gtest.h>
@@ -32,8 +33,8 @@ TEST(ApiRanges, SaysWhenThereIsNothingInCommon) {
 }
 
 TEST(ApiRanges, KnowsPrivateApisWhenAdvertised) {
-    EXPECT_TRUE(ranges(1000, 0, 0).advertised(kafka::ApiKey::kMirrorPositions));
-    EXPECT_FALSE(ranges(0, 0, 9).advertised(kafka::ApiKey::kMirrorPositions));
+    EXPECT_TRUE(ranges(1000, 0, 0).advertised(kafka::kMirrorPositionsApi));
+    EXPECT_FALSE(ranges(0, 0, 9).advertised(kafka::kMirrorPositionsApi));
 }
 
 }  // namespace

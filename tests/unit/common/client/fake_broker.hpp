@@ -4,6 +4,7 @@
 
 #include "common/base/endian.hpp"
 #include "common/kafka/codec/schema.hpp"
+#include "common/kafka/messages/api_table.hpp"
 #include "common/kafka/messages/api_versions.hpp"
 #include "common/kafka/messages/frame.hpp"
 #include "common/kafka/messages/metadata.hpp"
@@ -108,7 +109,7 @@ class FakeBroker {
             kafka::ApiVersionsResponse response;
             const bool known = asked <= max_api_versions;
             if (!known) response.error_code = ErrorCode::kUnsupportedVersion;
-            for (const kafka::ApiInfo& api : kafka::kApis)
+            for (const kafka::ApiInfo& api : kafka::all_apis())
                 response.api_keys.push_back(
                     {static_cast<std::int16_t>(api.key), api.first_version, api.last_version}
                 );

@@ -2,6 +2,7 @@
 // its input; what an encoder writes, a decoder reads back. Method: random messages of every
 // version of every message, whole, cut short at every byte, and with bytes changed.
 
+#include "common/kafka/messages/api_table.hpp"
 #include "tests/golden/messages_under_test.hpp"
 
 #include <gtest/gtest.h>
@@ -98,8 +99,16 @@ TEST(AllMessages, RefuseVersionsThatTheyDoNotHave) {
     }
 }
 
+TEST(AllMessages, HaveTheirRequestsInTheTableOfApis) {
+    for (const MessageUnderTest& message : messages_under_test()) {
+        if (message.schema.kind != MessageKind::kRequest) continue;
+        const std::string api(name_of(ApiKey{message.schema.number}));
+        EXPECT_EQ(api + "Request", message.schema.name);
+    }
+}
+
 TEST(AllMessages, PairRequestsWithResponsesOfTheSameVersions) {
-    for (const ApiInfo& api : kApis) {
+    for (const ApiInfo& api : all_apis()) {
         const MessageUnderTest* request = find_message(std::string(api.name) + "Request");
         const MessageUnderTest* response = find_message(std::string(api.name) + "Response");
         ASSERT_NE(request, nullptr) << api.name;
