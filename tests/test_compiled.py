@@ -4,7 +4,8 @@ import os
 import pytest
 from harness.scripts import run_script
 
-smoke, long, compute, serial = pytest.mark.smoke, pytest.mark.long, pytest.mark.compute, pytest.mark.serial
+smoke, long = pytest.mark.smoke, pytest.mark.long
+gate, compute, serial = pytest.mark.gate, pytest.mark.compute, pytest.mark.serial
 # A build with an empty cache and a low priority can take most of an hour.
 pytestmark = [pytest.mark.timeout(2 * 3600), pytest.mark.online]
 PROCESSORS = len(os.sched_getaffinity(0))
@@ -17,7 +18,9 @@ ASAN_TESTS = [
 ]  # fmt: skip
 # The only threads are those of the World: its shards, and its pool for blocking calls.
 TSAN_TEST = "runtime_asio_test"
-# scenario -> the number of seeds in (ops/test, CI, ops/soak)
+# CI runs a scenario's fixed seeds up to this one, and ops/soak runs the others.
+LAST_SEED_IN_CI = 10
+# scenario -> the number of (fixed seeds in ops/test, all fixed seeds, new seeds in ops/soak)
 SEEDS = {
     "replicated": (5, 20, 300),
     "outages": (5, 20, 300),
@@ -49,19 +52,33 @@ def simulate(scenario, first, last):
 
 
 @smoke
-@compute
+@gate
 def test_lint():
     run_script("tests/lint/run")
 
 
-@compute
+@gate
 def test_lint_python():
     run_script("tests/lint/python")
 
 
+@smoke
+@gate
+def test_unit_quick():
+    """These report their failures before the slow tests and the simulation are compiled."""
+    build("release", "sealane_quick_tests")
+    ctest("release", "--label-regex", "quick")
+
+
+@smoke
+@gate
+def test_unit_slow():
+    build("release", *UNIT_TARGETS)
+    ctest("release", "--label-exclude", "quick")
+
+
 @compute
 @pytest.mark.parametrize("arguments", [
-    pytest.param(["release", *UNIT_TARGETS], id="unit", marks=smoke),
     pytest.param(["release"], id="benchmarks"),
     pytest.param(["fuzz", "sealane_fuzzers", *ASAN_TESTS], id="asan"),
     pytest.param(["tsan", TSAN_TEST], id="tsan"),
@@ -77,10 +94,12 @@ def test_tidy(arguments):
 
 
 def fixed_seeds():
-    for scenario, (in_smoke, in_ci, _) in SEEDS.items():
+    for scenario, (in_smoke, fixed, _) in SEEDS.items():
         if in_smoke:
             yield pytest.param(scenario, 1, in_smoke, marks=smoke)
-        yield pytest.param(scenario, in_smoke + 1, in_ci)
+        yield pytest.param(scenario, in_smoke + 1, min(fixed, LAST_SEED_IN_CI))
+        if fixed > LAST_SEED_IN_CI:
+            yield pytest.param(scenario, LAST_SEED_IN_CI + 1, fixed, marks=long)
 
 
 @compute
@@ -119,13 +138,6 @@ def test_mirror_hosts_with_new_seeds(seed, monkeypatch):
     build("release", "simulation_scale_test")
     monkeypatch.setenv("SEALANE_MIRROR_SEEDS", f"{seed}-{seed + 199}")
     run_script(".build/release/bin/simulation_scale_test", "--gtest_filter=MirrorHosts.*")
-
-
-@smoke
-@serial
-def test_unit():
-    build("release", *UNIT_TARGETS)
-    ctest("release")
 
 
 @serial
