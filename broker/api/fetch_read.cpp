@@ -52,10 +52,14 @@ void add_bounds(const Partition& partition, const FetchAsker& asker, PartitionDa
 }
 
 // Which of the transactions in the records of [from, end) a reader of committed ones leaves out.
-void add_aborted(const Partition& partition, Offset from, Offset end, PartitionData& data) {
+Task<Status> add_aborted(PartitionPtr partition, Offset from, Offset end, PartitionData& data) {
+    const auto found = co_await partition->log().aborted_in(from, end);
+    if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+    if (!found) co_return fail(partition->note_failed_read(found.error()));
     data.aborted_transactions.emplace();
-    for (const AbortedTransaction& aborted : partition.producers().aborted(from, end))
+    for (const AbortedRange& aborted : *found)
         data.aborted_transactions->push_back({aborted.producer, aborted.first});
+    co_return Status{};
 }
 
 // Called after the read, so that the purge offset covers whatever the records lack.
@@ -250,6 +254,12 @@ Task<PartitionData> FetchReader::read(
     if (read && !by_replica() && may_hold_no_record(*partition, from, read->records))
         read = co_await read_past_empty_batches(partition, from, limit, at_least_one, up_to);
     if (!read) co_return failure(target, read.error());
+    if (up_to == Partition::UpTo::kLastStable && !SEALANE_MUTANT("aborted-not-listed")) {
+        const Offset first = std::max(target.offset, read->log_start);
+        const Status listed =
+            co_await add_aborted(partition, first, std::max(first, read->next_offset), data);
+        if (!listed) co_return failure(target, listed.error());
+    }
     next_offset_ = read->next_offset;
     data.high_watermark = read->high_watermark;
     data.last_stable_offset = read->last_stable;
@@ -257,8 +267,6 @@ Task<PartitionData> FetchReader::read(
     data.records = std::move(read->records);
     if (asker_.copies_log) add_compaction(*partition, from, data);
     if (throttled) throttle_.spend(services_.world.now(), data.records->size(), rate);
-    if (up_to == Partition::UpTo::kLastStable && !SEALANE_MUTANT("aborted-not-listed"))
-        add_aborted(*partition, target.offset, std::max(target.offset, next_offset_), data);
     co_return data;
 }
 

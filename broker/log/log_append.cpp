@@ -287,6 +287,7 @@ void PartitionLog::Inner::note_appended(std::span<const BufferSlice> slices, App
     batches.clear();
     if (snapshot_need(opening.limits, snapshot_facts()) == SnapshotNeed::kNow) snapshot_end();
     kick_sync();
+    kick_storing();
 }
 
 }  // namespace sealane::broker

@@ -51,13 +51,10 @@ Task<Result<DirtyRange>> PartitionLog::Inner::find_dirty_range(
     co_return plan_cleaning(opening.config, facts, state);
 }
 
-std::vector<AbortedRange> PartitionLog::Inner::aborted_in(Offset from, Offset to) const {
-    std::vector<AbortedRange> all;
-    for (const LogState* state : opening.states) {
-        const auto some = state->aborted_in(from, to);
-        all.insert(all.end(), some.begin(), some.end());
-    }
-    return all;
+// A new replica learns from the batches where each leader epoch begins.
+bool PartitionLog::Inner::begins_epoch(const kafka::RecordBatchView& batch) const {
+    const Offset base = batch.base_offset();
+    return base > log_start && epochs.epoch_at(base - 1) != epochs.epoch_at(base);
 }
 
 Task<Result<CleaningResult>> PartitionLog::Inner::clean(CleaningOrder order) {
@@ -117,6 +114,7 @@ Status PartitionLog::Inner::goes_on(const Cleaning& work) const {
 
 Task<Status> PartitionLog::Inner::clean_groups(Cleaning& work) {
     SEALANE_CO_CHECK(co_await shared.world.files().remove_tree(path(kCleaningDirectory)));
+    SEALANE_CO_CHECK(co_await prepare_histories(work));
     SEALANE_CO_CHECK(co_await map_keys(work));
     {
         const auto turn = co_await turns.take();
@@ -132,15 +130,14 @@ Task<Status> PartitionLog::Inner::clean_groups(Cleaning& work) {
     rules.first_dirty = work.range.from;
     if (const auto hold = copy_in_progress.hold(shared.world.now())) rules.holds.push_back(*hold);
     rules.keeps_header = [this](const kafka::RecordBatchView& batch) {
-        // A new replica learns from the batches where each leader epoch begins.
-        const Offset base = batch.base_offset();
-        if (base > log_start && epochs.epoch_at(base - 1) != epochs.epoch_at(base)) return true;
+        if (begins_epoch(batch)) return true;
         return std::ranges::any_of(opening.states, [&batch](const LogState* state) {
             return state->keeps_header(batch);
         });
     };
     const Offset first = work.facts.front().base;
-    work.cleaner.emplace(std::move(rules), aborted_in(first, work.mapped_to));
+    SEALANE_CO_TRY(auto aborted, co_await aborted_in(first, work.mapped_to));
+    work.cleaner.emplace(std::move(rules), std::move(aborted));
     for (std::size_t at = 0; at < work.facts.size() && work.facts[at].base < work.mapped_to;) {
         const std::size_t count = group_size(opening.config, std::span(work.facts).subspan(at));
         SEALANE_CO_CHECK(co_await write_group(work, at, count));
@@ -159,7 +156,9 @@ Task<Status> PartitionLog::Inner::clean_groups(Cleaning& work) {
 }
 
 Task<Status> PartitionLog::Inner::map_keys(Cleaning& work) {
-    TransactionRemains transactions(aborted_in(work.range.from, work.range.to));
+    SEALANE_CO_TRY(auto aborted, co_await aborted_in(work.range.from, work.range.to));
+    SEALANE_CO_CHECK(goes_on(work));
+    TransactionRemains transactions(std::move(aborted));
     for (std::size_t i = 0; i < work.facts.size(); ++i) {
         const CleaningSegment& fact = work.facts[i];
         if (fact.next_base <= work.range.from) continue;
@@ -217,9 +216,8 @@ Task<Status> PartitionLog::Inner::write_group(Cleaning& work, std::size_t at, st
     );
     work.changed = false;
     work.last_dropped.reset();
-    const Offset wanted = work.facts[at + count - 1].next_base;
-    const std::vector<Offset> aborts = abort_markers_in(base, wanted);
-    work.unwritten_aborts = {aborts.begin(), aborts.end()};
+    work.read_to = base;
+    begin_histories(work, base, work.facts[at + count - 1].next_base);
     SEALANE_CO_CHECK(co_await work.out->begin());
     WallTime written;
     for (std::size_t i = at; i < at + count; ++i) {
@@ -227,21 +225,22 @@ Task<Status> PartitionLog::Inner::write_group(Cleaning& work, std::size_t at, st
         written = std::max(written, time);
         SEALANE_CO_CHECK(co_await write_segment(work, work.sources[i]));
         // In a merged segment, the gap that a lost file leaves would look like compacted records.
-        const Offset read_to =
-            work.last_dropped ? work.last_dropped->view().next_offset() : work.out->end();
-        if (read_to == work.facts[i].next_base) continue;
+        if (work.read_to == work.facts[i].next_base) continue;
         co_return fail(
             ErrorCode::kCorrupt,
             files.path(work.facts[i].base, kLogSuffix) + " ends at offset " +
-                std::to_string(read_to.value) + ", the next segment begins at " +
+                std::to_string(work.read_to.value) + ", the next segment begins at " +
                 std::to_string(work.facts[i].next_base.value)
         );
     }
+    SEALANE_CO_CHECK(co_await write_held(work));
     // The last batch stays at least as a header: a segment ends where the next one begins.
     if (work.last_dropped) {
         work.changed = work.changed || work.last_dropped->view().record_count() > 0;
         SEALANE_CO_CHECK(co_await work.out->add(emptied_batch(work.last_dropped->view())));
     }
+    for (const Cleaning::OfHistory& history : work.histories)
+        if (history.out) SEALANE_CO_CHECK(co_await history.out->finish(work.out->size()));
     co_return co_await work.out->finish(written);
 }
 
@@ -253,35 +252,52 @@ Task<Status> PartitionLog::Inner::write_segment(Cleaning& work, SegmentPtr segme
         SEALANE_CO_CHECK(co_await pace_cleaning(work, stream.position() - before));
         SEALANE_CO_CHECK(batch);
         if (!*batch) co_return Status{};
-        SEALANE_CO_TRY(CleanedBatch cleaned, clean_batch(work, **batch));
-        const std::byte* const batch_bytes = (*batch)->bytes().data();
         work.result.read_bytes += (*batch)->size();
-        work.result.dropped_records += cleaned.dropped;
-        work.changed = work.changed || work.last_dropped ||
-                       (!cleaned.bytes.empty() && cleaned.bytes.data() != batch_bytes);
-        if (cleaned.bytes.empty()) {
-            work.last_dropped = **batch;
-            continue;
-        }
-        work.last_dropped.reset();
-        const std::uint64_t size = cleaned.bytes.size();
-        if (size > kafka::batch_layout::kHeaderSize)
-            work.unwritten_aborts.erase((*batch)->view().base_offset());
-        SEALANE_CO_CHECK(co_await work.out->add(std::move(cleaned.bytes)));
-        work.result.written_bytes += size;
-        SEALANE_CO_CHECK(co_await pace_cleaning(work, size));
+        work.read_to = (*batch)->view().next_offset();
+        SEALANE_CO_CHECK(co_await clean_batch(work, **batch));
     }
 }
 
-Result<CleanedBatch> PartitionLog::Inner::clean_batch(
-    Cleaning& work, const kafka::RecordBatch& batch
-) const {
-    if (batch->is_control() && batch->base_offset() < work.mapped_to) {
-        for (const LogState* state : opening.states) {
-            if (auto other = state->when_cleaned(batch.view())) return CleanedBatch{*other, 0};
+Task<Status> PartitionLog::Inner::clean_batch(Cleaning& work, kafka::RecordBatch batch) {
+    const bool drops_held = work.held && batch->base_offset() >= work.held->end;
+    if (drops_held) work.held.reset();
+    work.changed = work.changed || drops_held || work.last_dropped;
+    work.last_dropped.reset();
+    if (batch->is_control() && !batch->has_producer() && batch->base_offset() < work.mapped_to) {
+        SEALANE_CO_CHECK(co_await write_held(work));
+        SEALANE_CO_TRY(work.held, co_await clean_announcement(work, batch));
+        if (work.held) {
+            work.changed = work.changed || work.held->bytes.data() != batch.bytes().data();
+            if (work.held->must_stay) SEALANE_CO_CHECK(co_await write_held(work));
+            co_return Status{};
         }
     }
-    return work.cleaner->clean(batch);
+    SEALANE_CO_TRY(CleanedBatch cleaned, work.cleaner->clean(batch));
+    work.result.dropped_records += cleaned.dropped;
+    if (cleaned.bytes.empty()) {
+        work.last_dropped = std::move(batch);
+        co_return Status{};
+    }
+    work.changed = work.changed || cleaned.bytes.data() != batch.bytes().data();
+    if (work.held) SEALANE_CO_CHECK(co_await write_held(work));
+    co_return co_await write_cleaned(work, std::move(cleaned.bytes));
+}
+
+Task<Status> PartitionLog::Inner::write_held(Cleaning& work) {
+    if (!work.held) co_return Status{};
+    co_return co_await write_cleaned(work, std::exchange(work.held, std::nullopt)->bytes);
+}
+
+Task<Status> PartitionLog::Inner::write_cleaned(Cleaning& work, BufferSlice batch) {
+    SEALANE_CO_TRY(const auto view, kafka::RecordBatchView::parse(batch.view()));
+    for (const Cleaning::OfHistory& history : work.histories) {
+        if (!history.out || view.record_count() == 0) continue;
+        SEALANE_CO_CHECK(co_await history.out->keep(view.base_offset(), view.next_offset()));
+    }
+    const std::uint64_t size = batch.size();
+    SEALANE_CO_CHECK(co_await work.out->add(std::move(batch)));
+    work.result.written_bytes += size;
+    co_return co_await pace_cleaning(work, size);
 }
 
 Task<Result<CleaningDue>> PartitionLog::cleaning_due(WallTime now, Offset bound) {

@@ -50,6 +50,7 @@ Task<Status> PartitionLog::Inner::put_in_place(Cleaning& work, std::size_t at, s
     auto& fs = shared.world.files();
     const auto turn = co_await turns.take();
     co_await wait_sync_idle();
+    std::optional history_turn(co_await history_turns.take());
     SEALANE_CO_CHECK(goes_on(work));
     SEALANE_CO_CHECK(co_await save_purges(work));
     const Offset base = work.facts[at].base;
@@ -66,9 +67,7 @@ Task<Status> PartitionLog::Inner::put_in_place(Cleaning& work, std::size_t at, s
         shared.file_cache.forget(segment->log_file);
     }
     const Status swapped = co_await swap_files(name, old);
-    // No record of these transactions is in the old segments either.
-    const std::vector<Offset> purged(work.unwritten_aborts.begin(), work.unwritten_aborts.end());
-    for (LogState* state : opening.states) state->forget_aborted(purged);
+    forget_history_files(base, group_end);
     if (swapped) {
         const auto from = segments.begin() + static_cast<std::ptrdiff_t>(segment_index(base));
         *from = work.out->sealed();
@@ -82,6 +81,7 @@ Task<Status> PartitionLog::Inner::put_in_place(Cleaning& work, std::size_t at, s
     swapping = false;
     changed.notify_all();
     if (!swapped) co_return fail(ErrorCode::kKafkaStorageError, offline->to_string());
+    history_turn.reset();
     co_await rewrite_segment_files(base, group_end);
     co_return Status{};
 }

@@ -1,8 +1,8 @@
 #pragma once
-// One cleaning of a log while it is under way. Only log_clean.cpp and log_clean_swap.cpp include
-// this.
+// One cleaning of a log while it is under way. Only the files of the cleaner include this.
 
 #include "broker/log/batch_cleaner.hpp"
+#include "broker/log/cleaned_history.hpp"
 #include "broker/log/cleaned_segment.hpp"
 #include "broker/log/log_inner.hpp"
 
@@ -31,10 +31,20 @@ struct PartitionLog::Inner::Cleaning {
     CleaningResult result;
     std::uint64_t unpaced = 0;
 
+    struct OfHistory {
+        const StoredHistory* stored;
+        HistorySummary committed;  // of the segments in `facts`
+        // These two belong to the group that is being written.
+        std::unique_ptr<CleanedHistory> out = {};
+        std::set<std::uint64_t> announced_keys = {};
+    };
+    std::vector<OfHistory> histories;
+
     // Of the group that is being written.
     std::unique_ptr<CleanedSegment> out;
     std::optional<kafka::RecordBatch> last_dropped;
-    std::set<Offset> unwritten_aborts;  // abort markers; in the end, those that were purged
+    std::optional<Announcement> held;  // it is written only if one of its batches is
+    Offset read_to;
     bool changed = false;
 };
 

@@ -37,6 +37,7 @@ void PartitionLog::Inner::begin_cut() {
     swapping = true;
     ++cuts;
     tail.clear();
+    forget_history_files(Offset(0), Offset(INT64_MAX));
     hints.fill({});
 }
 
@@ -71,6 +72,7 @@ Task<Status> PartitionLog::Inner::truncate_to(Offset to) {
     next.first_dirty = std::min(bounds.first_dirty, limit);
     if (!SEALANE_MUTANT("recovery-point-not-cut")) SEALANE_CO_CHECK(co_await save_bounds(next));
     written_point = std::min(written_point, limit);
+    const auto history_turn = co_await history_turns.take();
     begin_cut();
     auto cut = co_await truncate_active(to);
     end_cut();
@@ -155,7 +157,7 @@ Task<Status> PartitionLog::Inner::leave_lent_file() {
 Task<Status> PartitionLog::Inner::drop_last_segments(std::size_t keep) {
     while (segments.size() > keep) {
         const SegmentPtr last = segments.back();
-        SEALANE_CO_TRY(auto renamed, co_await files.mark_deleted(*last, {}));
+        SEALANE_CO_TRY(auto renamed, co_await files.mark_deleted(*last, history_suffixes()));
         SEALANE_CO_CHECK(co_await shared.world.files().sync_directory(files.directory()));
         const Instant at =
             shared.world.now() + std::chrono::milliseconds(opening.config.file_delete_delay_ms);
@@ -179,6 +181,7 @@ Task<Status> PartitionLog::Inner::restart_in_turn(Offset start) {
     LogBounds next = bounds;
     next.recovery_point_limit = next.first_dirty = next.rewritten_to = Offset(0);
     SEALANE_CO_CHECK(co_await save_bounds(next));
+    const auto history_turn = co_await history_turns.take();
     begin_cut();
     auto done = co_await drop_last_segments(0);
     end = durable = log_start = start;
@@ -277,6 +280,9 @@ Task<Status> PartitionLog::Inner::delete_without_space(Offset start) {
 }
 
 Task<Status> PartitionLog::Inner::drop_first_segments(std::size_t count) {
+    if (count == 0) co_return Status{};
+    const auto history_turn = co_await history_turns.take();
+    forget_history_files(Offset(0), segments[count]->base);
     const std::vector<std::string> suffixes = state_suffixes();
     for (std::size_t i = 0; i < count; ++i) {
         const SegmentPtr first = segments.front();

@@ -7,6 +7,8 @@
 // B  log_start <= end, durable <= end; durable never moves back but by truncation.
 // C  only the holder of the turn changes segments, end, log_start or epochs.
 // D  after an await, readers compare `cuts`: when it changed, what they read may be gone.
+// E  whatever removes or replaces segments also holds the history turn. It takes that after the
+//    turn, and does not call wait_sync_idle() while it holds it.
 
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/cleaning_plan.hpp"
@@ -23,12 +25,12 @@ namespace sealane::broker {
 
 class DigestReader;
 class TransactionRemains;
-struct CleanedBatch;
 
 using SegmentPtr = std::shared_ptr<Segment>;
 
 struct PartitionLog::Inner {
     Inner(LogShared with, LogOpening how);
+    ~Inner();
 
     // log_open.cpp
     runtime::Task<Status> open();
@@ -80,7 +82,17 @@ struct PartitionLog::Inner {
     [[nodiscard]] Status note_replayed_damage(const Segment& segment, const std::string& what);
     // Such states must not outlast a repair, so they are neither saved nor used for compaction.
     [[nodiscard]] bool may_have_wrong_states() const;
-    runtime::Task<Offset> load_newest_snapshot(LogState& state, std::vector<Offset> candidates);
+    // Returns the offset from which the log must be replayed into the state.
+    runtime::Task<Result<Offset>> restore_snapshot(LogState& state, std::vector<Offset> candidates);
+    [[nodiscard]] static std::vector<Offset> snapshots_in(
+        std::span<const runtime::DirectoryEntry> entries, const LogState& state, Offset last
+    );
+    // Takes history entries out of the memory while a snapshot is converted.
+    using DrainHistory = std::function<runtime::Task<void>()>;
+    runtime::Task<Offset> load_newest_snapshot(
+        LogState& state, std::vector<Offset> candidates, DrainHistory drain
+    );
+    runtime::Task<Status> load_snapshot(LogState& state, std::string name, DrainHistory drain);
     // At a roll or the end: the states, and the files that they keep beside the segment.
     void take_snapshots(Offset at);
     void queue_states(Offset at);
@@ -90,11 +102,25 @@ struct PartitionLog::Inner {
     runtime::Task<void> replace_interim_snapshots(Offset at, std::string_view suffix);
     // Of the files that states keep beside a segment: they go when it goes.
     [[nodiscard]] std::vector<std::string> state_suffixes() const;
+    [[nodiscard]] std::vector<std::string> history_suffixes() const;
     [[nodiscard]] bool has_snapshot_to_write() const;
+    runtime::Task<bool> save_snapshot(const LogState& state, Offset at, BufferSlice bytes);
     runtime::Task<void> write_snapshot();
     runtime::Task<Status> remove_snapshots_above(Offset end);
     runtime::Task<Status> remove_segment_files(Offset base);
     runtime::Task<void> rewrite_segment_files(Offset base, Offset segment_end);
+    runtime::Task<void> write_segment_file(const LogState& state, Offset base, Offset segment_end);
+
+    // log_history.cpp
+    class StoredHistory;
+    [[nodiscard]] StoredHistory* history_of(const LogState& state) const;
+    [[nodiscard]] bool has_history_to_store() const;
+    void kick_storing();
+    runtime::Task<void> run_storing();
+    runtime::Task<void> store_histories();
+    void forget_history_files(Offset from, Offset to);
+    runtime::Task<Status> scan_history(const LogState& state, HistoryScan scan);
+    runtime::Task<Result<std::vector<AbortedRange>>> aborted_in(Offset from, Offset to);
 
     // log_append.cpp
     runtime::Task<Result<AppendOutcome>> append(
@@ -227,18 +253,24 @@ struct PartitionLog::Inner {
     );
     runtime::Task<Status> write_group(Cleaning& work, std::size_t at, std::size_t count);
     runtime::Task<Status> write_segment(Cleaning& work, SegmentPtr segment);
-    [[nodiscard]] Result<CleanedBatch> clean_batch(Cleaning& work, const kafka::RecordBatch& batch)
-        const;
-    [[nodiscard]] std::vector<AbortedRange> aborted_in(Offset from, Offset to) const;
+    runtime::Task<Status> clean_batch(Cleaning& work, kafka::RecordBatch batch);
+    runtime::Task<Status> write_cleaned(Cleaning& work, BufferSlice batch);
+    runtime::Task<Status> write_held(Cleaning& work);
+    [[nodiscard]] bool begins_epoch(const kafka::RecordBatchView& batch) const;
+
+    // log_clean_history.cpp
+    runtime::Task<Status> prepare_histories(Cleaning& work);
+    void begin_histories(Cleaning& work, Offset base, Offset group_end);
+    runtime::Task<Result<std::optional<Announcement>>> clean_announcement(
+        Cleaning& work, kafka::RecordBatch control
+    );
 
     // log_purge.cpp
     runtime::Task<Status> follow_purges(Offset source_purged_to);
     // Raises the purge offset for the group that was just written. kStopped: a copy has begun to
     // read meanwhile, and needs what the group lacks.
     runtime::Task<Status> save_purges(Cleaning& work);
-    // The offsets in [from, to) at which the states expect an abort marker, ascending.
-    [[nodiscard]] std::vector<Offset> abort_markers_in(Offset from, Offset to) const;
-    runtime::Task<Status> forget_purged_aborts();
+    runtime::Task<Status> forget_purged_aborts(LogState& state);
     runtime::Task<Result<std::vector<Offset>>> find_purged(
         SegmentPtr segment, std::vector<Offset> markers
     );
@@ -309,11 +341,13 @@ struct PartitionLog::Inner {
     runtime::Log log;
     runtime::TaskGroup tasks;
     runtime::TurnLock turns;
+    runtime::TurnLock history_turns;
     runtime::Event changed;  // durable, offline, syncing, saving, checkpointing, checking_ahead
     LogTail tail;
 
     std::optional<std::vector<runtime::DirectoryEntry>> found_files;  // while it opens
     std::vector<SegmentPtr> segments;
+    std::vector<std::unique_ptr<StoredHistory>> histories;
     EpochCache epochs;
     bool epochs_dirty = false;
     // The file differs only in epochs without records, which an opening drops anyway: it has to be
@@ -328,6 +362,7 @@ struct PartitionLog::Inner {
     Offset sync_requested{0};      // by wait_synced and sync, whatever the flush mode
     bool syncing = false;
     bool saving = false;             // indexes of sealed segments, and snapshots
+    bool storing = false;            // history entries, into their files
     bool checkpointing = false;      // indexes of the active one are being synced
     bool directory_dirty = false;    // a name was made that is not durable yet
     Offset scanned_from{INT64_MAX};  // recovery found the batches from here on
@@ -355,10 +390,10 @@ struct PartitionLog::Inner {
     std::vector<kafka::RecordBatchView> batches;
 
     struct Snapshot {
-        Offset at;    // what it says is true of what lies below
-        Offset name;  // of the file: `at`, or the base of the segment that it belongs to
-        std::string_view suffix;
-        BufferSlice bytes;
+        Offset at;  // what it says is true of what lies below
+        const LogState* state;
+        // Empty for the file that Kafka's tools expect beside the segment that ends there.
+        std::optional<BufferSlice> bytes;
     };
     std::vector<Snapshot> snapshots_to_write;
     // Files that are at no segment's base: each goes when a later one is there.

@@ -5,6 +5,7 @@
 #include "broker/log/log_inner.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/stored_batches.hpp"
+#include "broker/log/stored_history.hpp"
 #include "common/base/mutants.hpp"
 #include "common/base/text.hpp"
 
@@ -36,9 +37,16 @@ PartitionLog::Inner::Inner(LogShared with, LogOpening how)
       log(shared.world.log("log")),
       tasks(shared.world),
       turns(shared.world.waits()),
+      history_turns(shared.world.waits()),
       changed(shared.world.waits()),
       tail(shared.tail_cache),
-      last_snapshot{shared.world.now()} {}
+      last_snapshot{shared.world.now()} {
+    for (LogState* state : opening.states)
+        if (state->history() != nullptr)
+            histories.push_back(std::make_unique<StoredHistory>(*this, *state));
+}
+
+PartitionLog::Inner::~Inner() = default;
 
 Task<Status> PartitionLog::Inner::open() {
     auto& fs = shared.world.files();

@@ -52,23 +52,20 @@ Task<Status> PartitionLog::Inner::follow_purges(Offset source_purged_to) {
     co_return co_await save_bounds(next);
 }
 
-std::vector<Offset> PartitionLog::Inner::abort_markers_in(Offset from, Offset to) const {
-    std::vector<Offset> markers;
-    for (const AbortedRange& aborted : aborted_in(from, to)) {
-        if (aborted.last < to) markers.push_back(aborted.last);
-    }
-    return markers;
-}
-
 // A consumer skips a producer's records from the start of a listed transaction to its abort marker.
 // Without the marker it would skip the committed ones too. A snapshot may be older than the last
 // cleaning, so the log decides which of its aborted transactions still exist.
-Task<Status> PartitionLog::Inner::forget_purged_aborts() {
+Task<Status> PartitionLog::Inner::forget_purged_aborts(LogState& state) {
     for (std::size_t i = 0; i < segments.size() && segments[i]->base < rewritten_to; ++i) {
-        auto markers = abort_markers_in(segments[i]->base, end_of(i));
+        std::vector<AbortedRange> aborted;
+        if (const auto scan = state.find_aborted(segments[i]->base, end_of(i), aborted))
+            state.history()->scan_recent(*scan);
+        std::vector<Offset> markers;
+        for (const AbortedRange& one : aborted)
+            if (one.last < end_of(i)) markers.push_back(one.last);
         if (markers.empty()) continue;
         SEALANE_CO_TRY(const auto purged, co_await find_purged(segments[i], std::move(markers)));
-        for (LogState* state : opening.states) state->forget_aborted(purged);
+        state.history()->forget(purged);
     }
     co_return Status{};
 }

@@ -347,10 +347,8 @@ Task<Status> PartitionLog::Inner::write_again() {
 Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
     durable = end;
     if (offline) {
-        const Error cause = *std::move(offline);
-        offline.reset();
         SEALANE_CO_CHECK(co_await restore_states());
-        go_offline(cause);
+        go_offline(*std::exchange(offline, std::nullopt));
         co_return Status{};
     }
     epochs_deferred = epochs.truncate_from_end(end);

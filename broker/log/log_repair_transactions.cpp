@@ -1,5 +1,6 @@
 // The part of a repair that keeps the outcomes of transactions when offsets are given up.
 
+#include "broker/log/history_file.hpp"
 #include "broker/log/log_repair.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/base/text.hpp"
@@ -12,7 +13,43 @@ namespace sealane::broker {
 using runtime::Task;
 
 namespace {
+
 constexpr std::string_view kProducersSuffix = "snapshot";
+
+// Brings the stored entries back into memory, also those of segments that are lost. Returns the
+// offset from which the history is then complete.
+Task<Offset> load_stored_entries(
+    runtime::FileSystem& files,
+    const ClosedLog& log,
+    std::span<const runtime::DirectoryEntry> names,
+    History& history
+) {
+    const History::Stored stored = history.stored();
+    if (stored.empty()) co_return Offset(0);
+    History whole(history.suffix());
+    Offset complete_from{0};
+    Offset read_to = stored.from;
+    for (const auto& listed : names) {
+        const auto name = parse_segment_file_name(listed.name);
+        if (!name || name->suffix != history.suffix() || name->base >= stored.to) continue;
+        const HistoryFile file(
+            log.directory, name->base, history.suffix(), log.topic_id, log.partition.partition
+        );
+        auto reader = co_await HistoryReader::open(files, file);
+        if (name->base > read_to) complete_from = read_to = name->base;
+        while (reader) {
+            const auto block = co_await reader->find([](const HistorySummary&) { return true; });
+            if (!block || !*block) break;
+            for (const HistoryEntry& entry : (*block)->entries)
+                if (entry.end <= stored.to) whole.add(entry);
+            read_to = std::max(read_to, (*block)->summary.to);
+        }
+    }
+    for (const HistoryEntry& entry : history.recent()) whole.add(entry);
+    history = std::move(whole);
+    co_return read_to < stored.to ? stored.to : complete_from;
+}
+
 }  // namespace
 
 Task<Status> LogRepair::visit_log(Visitor visitor) {
@@ -57,8 +94,11 @@ Task<Result<LostMarkers::Snapshot>> LogRepair::load_snapshot(std::vector<LogStat
         const auto bytes = co_await runtime::read_file(
             files_, concat(log_.directory, "/", entry.name), kMaxSnapshot
         );
-        if (bytes && (*producers)->load(*bytes))
-            co_return LostMarkers::Snapshot{*producers, snapshots_trusted_from(), name->base};
+        if (!bytes || !(*producers)->load(*bytes)) continue;
+        Offset start = snapshots_trusted_from();
+        if (History* const history = (*producers)->history())
+            start = std::max(start, co_await load_stored_entries(files_, log_, entries, *history));
+        co_return LostMarkers::Snapshot{*producers, start, name->base};
     }
     co_return LostMarkers::Snapshot{};
 }

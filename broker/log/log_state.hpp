@@ -4,19 +4,22 @@
 // snapshot file at every roll and clean stop and after much growth, and at recovery load() of the
 // newest snapshot followed by apply() of every batch after it.
 
+#include "broker/log/history.hpp"
 #include "common/base/buffer.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
 
+#include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
 
 namespace sealane::kafka {
+class RecordBatch;
 class RecordBatchView;
-}
+}  // namespace sealane::kafka
 
 namespace sealane::broker {
 
@@ -41,6 +44,29 @@ struct AbortedRange {
 };
 
 inline constexpr std::uint64_t kMaxSnapshot = 256U << 20U;  // bytes of a file
+
+// A control batch that speaks of the batches behind it, as compaction writes it. It is dropped with
+// the last of those batches unless it must stay.
+struct Announcement {
+    BufferSlice bytes;
+    std::uint64_t key = 0;  // of its history entry
+    Offset end;             // of the announced batches
+    bool must_stay = false;
+};
+
+// Loads a snapshot of version 0.3.0 or earlier, which holds a whole history, piece by piece. The
+// log stores the history's entries between the steps.
+class SnapshotConversion {
+ public:
+    struct Piece {
+        std::uint64_t position = 0;
+        std::size_t size = 0;
+    };
+    virtual ~SnapshotConversion() = default;
+    // Takes the piece that the last step asked for, and no bytes at first. The result is empty when
+    // the state is complete. Fails as LogState::load does.
+    [[nodiscard]] virtual Result<std::optional<Piece>> step(BufferSlice bytes) = 0;
+};
 
 class LogState {
  public:
@@ -72,31 +98,32 @@ class LogState {
         (void)batch;
         return false;
     }
-    // What replaces a control batch of a type of its own once the batches behind it may be thinned
-    // out; the same offsets. Nothing: it stays as it is.
-    [[nodiscard]] virtual std::optional<BufferSlice> when_cleaned(
-        const kafka::RecordBatchView& control
+    // `known_end` is the end of the history entry that the batch announces, or -1. An empty result
+    // leaves the batch to the cleaner.
+    [[nodiscard]] virtual std::optional<Announcement> when_cleaned(
+        const kafka::RecordBatch& /*control*/, Offset /*known_end*/
     ) const {
-        (void)control;
         return std::nullopt;
     }
-    // Aborted transactions with an offset in [from, to), in the order of their markers.
-    [[nodiscard]] virtual std::vector<AbortedRange> aborted_in(Offset from, Offset to) const {
-        (void)from;
-        (void)to;
-        return {};
-    }
-    // Compaction has purged the abort markers at these offsets, which ascend.
-    virtual void forget_aborted(std::span<const Offset> markers) { (void)markers; }
     [[nodiscard]] virtual bool has_open_transaction() const { return false; }
-    // What Kafka keeps in a file for each segment, for its tools to read: never read back, the
-    // snapshot says everything. Nothing: no such file, or not for this segment [base, end).
-    [[nodiscard]] virtual std::string_view segment_suffix() const { return {}; }
-    [[nodiscard]] virtual BufferSlice segment_file(Offset base, Offset end) const {
-        (void)base;
-        (void)end;
-        return {};
+
+    // Null if the state has no history. Otherwise the address never changes.
+    [[nodiscard]] virtual History* history() { return nullptr; }
+    // A state with a history returns a new one of its kind, with which a file can be rebuilt.
+    [[nodiscard]] virtual std::unique_ptr<LogState> make_empty() const { return nullptr; }
+    // The scan of the history that collects the aborted transactions with an offset in [from, to),
+    // in the order of their markers. It is empty if the state knows no transactions.
+    [[nodiscard]] virtual std::optional<HistoryScan> find_aborted(
+        Offset /*from*/, Offset /*to*/, std::vector<AbortedRange>& /*found*/
+    ) const {
+        return std::nullopt;
     }
+    // From this offset on, the history lists the offsets of all records and of no control batch.
+    [[nodiscard]] virtual Offset lists_records_from() const { return Offset(INT64_MAX); }
+    // The suffix of a file in which Kafka's tools expect a segment's history, and one entry of that
+    // file. The broker never reads it.
+    [[nodiscard]] virtual std::string_view segment_suffix() const { return {}; }
+    virtual void write_for_tools(ByteWriter& /*out*/, const HistoryEntry& /*entry*/) const {}
 
     // Back to the state of an empty log. Truncation is clear(), load() and apply() again.
     virtual void clear() = 0;
@@ -104,6 +131,12 @@ class LogState {
     [[nodiscard]] virtual BufferSlice snapshot(Offset end) const = 0;
     // kMalformed or kCorrupt: the file is ignored and an older one, or the whole log, replayed.
     [[nodiscard]] virtual Status load(BufferSlice bytes) = 0;
+    // For a file of `size` bytes that begins with `head`. Null means that load() takes it whole.
+    [[nodiscard]] virtual std::unique_ptr<SnapshotConversion> convert(
+        const BufferSlice& /*head*/, std::uint64_t /*size*/
+    ) {
+        return nullptr;
+    }
 
     // The first offset of the producer's open transaction, or -1.
     [[nodiscard]] virtual Offset open_transaction_start(ProducerId /*producer*/) const {

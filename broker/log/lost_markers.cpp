@@ -10,7 +10,9 @@ LostMarkers::Outcome LostMarkers::outcome_at(ProducerId producer, Offset offset)
     if (offset < snapshot_.start || offset >= snapshot_.end) return Outcome::kUnknown;
     const Offset open = snapshot_.producers->open_transaction_start(producer);
     if (open != kNoOffset && open <= offset) return Outcome::kOpen;
-    const auto aborted = snapshot_.producers->aborted_in(offset, offset + 1);
+    std::vector<AbortedRange> aborted;
+    if (const auto scan = snapshot_.producers->find_aborted(offset, offset + 1, aborted))
+        snapshot_.producers->history()->scan_recent(*scan);
     return std::ranges::count(aborted, producer, &AbortedRange::producer) > 0 ? Outcome::kAborted
                                                                               : Outcome::kCommitted;
 }

@@ -13,9 +13,10 @@ namespace sealane::broker {
 
 class LostMarkers {
  public:
-    // The producer state at the offset `end`. It knows nothing about records below `start`.
+    // The producer state at the offset `end`, with its history in memory. It knows nothing about
+    // records below `start`.
     struct Snapshot {
-        const LogState* producers = nullptr;
+        LogState* producers = nullptr;
         Offset start{0};
         Offset end{0};
     };

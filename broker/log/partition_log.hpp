@@ -189,6 +189,17 @@ class PartitionLog {
     // Reads digest entries, not records.
     [[nodiscard]] runtime::Task<Result<RangeDigest>> digest_of_range(Offset from, Offset to);
 
+    // Runs the scan over the history of one of the log's states. kCorrupt means that a history file
+    // and its segment are both damaged.
+    [[nodiscard]] runtime::Task<Status> scan_history(const LogState& state, HistoryScan scan);
+    // The aborted transactions with an offset in [from, to), in the order of their markers. Also
+    // fails with kOffsetOutOfRange if the log start has passed `from`.
+    [[nodiscard]] runtime::Task<Result<std::vector<AbortedRange>>> aborted_in(
+        Offset from, Offset to
+    );
+    // The offsets in [from, to), without those that a history knows to hold no record.
+    [[nodiscard]] runtime::Task<Result<std::int64_t>> count_records(Offset from, Offset to);
+
     // Re-reads every segment: checksums, order, and the digest chain where it is there. How
     // many bytes that were. kCorrupt names file and position; the disk's errors. `pace` is awaited
     // now and then with the bytes read since; false ends early.

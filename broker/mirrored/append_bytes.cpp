@@ -96,7 +96,6 @@ Result<BufferChain> aggregate_bytes(const AggregateAppend& append) {
         if (next && run.expected_source_offset != *next)
             return fail(ErrorCode::kInvalidRequest, "the runs do not follow each other");
         kafka::MirrorRunRecord announced;
-        announced.link_name = append.link_name;
         announced.origin = append.partition.origin;
         announced.origin_chain = run.origin_chain;
         announced.expected_source_offset = run.expected_source_offset;

@@ -9,7 +9,6 @@
 namespace sealane::broker {
 
 struct AggregateAppend {
-    std::string link_name;
     const kafka::MirrorAppendRequest::Partition& partition;
     WallTime now;
     std::size_t max_batch_bytes = 0;  // max.message.bytes of the topic

@@ -97,9 +97,7 @@ Status check_primary(const Target& target) {
 }
 
 Task<Status> append_aggregate(const Target& target, const Request::Partition& asked) {
-    AggregateAppend append{
-        target.link.name, asked, target.mirror.broker.world.wall(), target.max_batch()
-    };
+    AggregateAppend append{asked, target.mirror.broker.world.wall(), target.max_batch()};
     SEALANE_CO_TRY(BufferChain bytes, aggregate_bytes(append));
     SEALANE_CO_CHECK(target.check());
     SEALANE_CO_CHECK(check_primary(target));

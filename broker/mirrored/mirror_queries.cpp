@@ -1,4 +1,4 @@
-// The private APIs that only read: positions, links, translation, runs, digests.
+// The private APIs that only read: positions, links and digests.
 
 #include "broker/failover/pair_takeover.hpp"
 #include "broker/mirrored/mirror_services.hpp"
@@ -10,13 +10,6 @@ namespace sealane::broker {
 namespace {
 
 using runtime::Task;
-
-constexpr std::size_t kMostRuns = 10'000;
-
-const OriginMap* map_of(Partition& partition) {
-    const auto* index = partition.state<OriginIndex>();
-    return index == nullptr ? nullptr : &index->map();
-}
 
 // A transaction of this cluster's own coordinator still gets its marker here.
 bool rests_in_switchover(const Partition& partition) {
@@ -57,9 +50,9 @@ kafka::MirrorPositionsResponse::Partition position_of(
     // Of the last record; this broker's own newer epochs mean nothing to the source.
     if (partition->log_end() > Offset(0))
         answer.last_leader_epoch = partition->log().epochs().epoch_at(partition->log_end() - 1);
-    const OriginMap* map = map_of(*partition);
-    if (map == nullptr) return answer;
-    for (const auto& [origin, position] : map->positions()) {
+    const auto* const origins = partition->state<OriginIndex>();
+    if (origins == nullptr) return answer;
+    for (const auto& [origin, position] : origins->map().positions()) {
         kafka::MirrorPositionsResponse::OriginPosition one;
         one.origin = origin;
         one.next_source_offset = position.next;
@@ -184,82 +177,6 @@ Task<Reply<kafka::MirrorLinksResponse>> mirror_links(
         for (const kafka::MirrorHold& hold : holds)
             if (!request.link_name || *request.link_name == hold.link)
                 response.holds.push_back(hold);
-    co_return response;
-}
-
-Task<Reply<kafka::MirrorTranslateResponse>> mirror_translate(
-    MirrorServices& mirror, kafka::MirrorTranslateRequest request
-) {
-    kafka::MirrorTranslateResponse response;
-    const auto led = mirror.led(request.topic_name, request.partition_index);
-    const OriginMap* map = led ? map_of(**led) : nullptr;
-    if (map == nullptr) {
-        response.error_code = led ? ErrorCode::kUnknownTopicOrPartition : led.error().code();
-        co_return response;
-    }
-    response.high_watermark = (*led)->high_watermark();
-    for (const auto& query : request.to_target) {
-        kafka::MirrorTranslateResponse::ToTarget answer;
-        for (const Offset source : query.source_offsets) {
-            const auto target = map->resume_at(query.origin, source);
-            answer.target_offsets.push_back(
-                target ? std::max(*target, (*led)->log_start()) : kNoOffset
-            );
-        }
-        const std::size_t both = std::min(query.source_offsets.size(), query.read_here.size());
-        for (std::size_t i = 0; i < both; ++i) {
-            const Offset end = response.high_watermark;
-            const Offset here = std::max(query.read_here[i], (*led)->log_start());
-            const auto unread = map->first_unread(query.origin, query.source_offsets[i], here);
-            answer.first_unread.push_back(
-                std::min(std::max(unread.value_or(end), (*led)->log_start()), end)
-            );
-        }
-        response.to_target.push_back(std::move(answer));
-    }
-    for (const Offset target : request.to_origin.target_offsets) {
-        // Records that expired here before the reader got to them may still be at the origin.
-        const bool in_log = target >= (*led)->log_start() && target <= (*led)->log_end();
-        const auto source =
-            in_log ? map->resume_at_origin(request.to_origin.origin, target) : std::nullopt;
-        response.to_origin.push_back(source.value_or(Offset(0)));
-    }
-    for (const Offset target : request.to_source) {
-        kafka::MirrorTranslateResponse::ToSource answer;
-        if (const auto source = map->to_source(target)) {
-            answer.origin = source->origin;
-            answer.source_offset = source->offset;
-        }
-        response.to_source.push_back(std::move(answer));
-    }
-    co_return response;
-}
-
-Task<Reply<kafka::MirrorRunsResponse>> mirror_runs(
-    MirrorServices& mirror, kafka::MirrorRunsRequest request
-) {
-    kafka::MirrorRunsResponse response;
-    const auto led = mirror.led(request.topic_name, request.partition_index);
-    const OriginMap* map = led ? map_of(**led) : nullptr;
-    if (map == nullptr) {
-        response.error_code = led ? ErrorCode::kUnknownTopicOrPartition : led.error().code();
-        co_return response;
-    }
-    const auto asked = static_cast<std::size_t>(std::max(0, request.max_runs));
-    const auto* origin = request.origin ? &*request.origin : nullptr;
-    for (const auto& found :
-         map->runs_from(origin, request.from_offset, std::min(asked, kMostRuns))) {
-        auto known = std::ranges::find(response.origins, found.origin);
-        if (known == response.origins.end()) known = response.origins.insert(known, found.origin);
-        kafka::MirrorRunsResponse::Run run;
-        run.origin_index = static_cast<std::int32_t>(known - response.origins.begin());
-        run.source_base_offset = found.run.source_base;
-        run.source_end_offset = found.run.source_end();
-        run.target_base_offset = found.run.target_base;
-        run.hole_reason = found.run.hole_reason;
-        run.hole_base_offset = found.run.hole_base;
-        response.runs.push_back(run);
-    }
     co_return response;
 }
 

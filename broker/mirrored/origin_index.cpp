@@ -1,8 +1,9 @@
-// OriginIndex. Snapshot: int16 version 0, uint32 CRC-32C of the rest, int64 next target offset of
+// OriginIndex. Snapshot: int16 version 1, uint32 CRC-32C of the rest, int64 next target offset of
 // the awaited batch (-1: none), int32 count and int32s of the awaited checksums (count -2: none, an
 // int64 end of the run instead), the map.
 #include "broker/mirrored/origin_index.hpp"
 
+#include "broker/mirrored/origin_conversion.hpp"
 #include "common/base/crc32c.hpp"
 #include "common/base/endian.hpp"
 #include "common/kafka/records/batch_patch.hpp"
@@ -12,7 +13,10 @@
 namespace sealane::broker {
 namespace {
 
-constexpr std::int16_t kSnapshotVersion = 0;
+constexpr std::int16_t kWholeMapVersion = 0;
+constexpr std::int16_t kSnapshotVersion = 1;
+// A log without origins keeps version 0, so that a downgraded broker need not replay it.
+constexpr std::string_view kEmptyWholeMap("\0\4\0", 3);
 constexpr std::size_t kCrcEnd = 6;
 constexpr std::size_t kAwaitedAt = 6;
 constexpr std::size_t kCountAt = 14;
@@ -43,7 +47,6 @@ Result<std::optional<DuplicateAppend>> OriginIndex::admit(
     std::map<kafka::MirrorOrigin, Offset> next;  // after the runs of this append looked at so far
     std::size_t runs = 0;
     std::size_t known = 0;
-    std::optional<DuplicateAppend> duplicate;
     for (const kafka::RecordBatchView& batch : batches) {
         SEALANE_TRY(const auto run, kafka::run_announced_by(batch));
         if (!run) continue;
@@ -54,10 +57,6 @@ Result<std::optional<DuplicateAppend>> OriginIndex::admit(
                               position->next == run->source_base_offset;
         if (position && !goes_back && !restates && run->source_last_offset < position->next) {
             ++known;
-            const auto base = map_.to_target(run->origin, run->source_base_offset);
-            const auto last = map_.to_target(run->origin, run->source_last_offset);
-            if (!duplicate) duplicate = DuplicateAppend{base.value_or(kNoOffset), kNoOffset, {}};
-            duplicate->last_offset = last.value_or(kNoOffset);
             continue;
         }
         const auto earlier = next.find(run->origin);
@@ -73,7 +72,7 @@ Result<std::optional<DuplicateAppend>> OriginIndex::admit(
         next[run->origin] = run->source_last_offset + 1;
     }
     if (known == 0) return std::nullopt;
-    if (known == runs) return duplicate;
+    if (known == runs) return DuplicateAppend{kNoOffset, kNoOffset, {}};
     return fail(
         ErrorCode::kOutOfOrderSequenceNumber, "some runs of the append are there already, some not"
     );
@@ -141,26 +140,42 @@ void OriginIndex::begin(const kafka::MirrorRunRecord& run, Offset target_base) {
     }
 }
 
-std::optional<BufferSlice> OriginIndex::when_cleaned(const kafka::RecordBatchView& control) const {
-    const auto announced = kafka::run_announced_by(control);
-    if (!announced || !*announced || (*announced)->batch_crcs.empty()) return std::nullopt;
-    const Offset target = control.next_offset();
-    const auto known = map_.runs_from(nullptr, target, 1);
+std::optional<Announcement> OriginIndex::when_cleaned(
+    const kafka::RecordBatch& control, Offset known_end
+) const {
+    auto announced = kafka::run_announced_by(control.view());
+    if (!announced || !*announced) return std::nullopt;
+    kafka::MirrorRunRecord& run = **announced;
+    const Offset target = control->next_offset();
+    const std::int64_t count = run.source_last_offset - run.source_base_offset + 1;
+    const std::uint64_t key = runs_key_of(run.origin);
+    Announcement cleaned{
+        .bytes = control.bytes(),
+        .key = count > 0 ? key : passes_key(key),
+        .end = target + count,
+        .must_stay = run.hole_reason == kafka::kForked || run.hole_reason == kafka::kHoleInLedger,
+    };
+    if (run.batch_crcs.empty()) return cleaned;
     // One that nothing followed (a crash), or that the log start has passed, stays as it is.
-    if (known.empty() || known.front().run.target_base != target) return std::nullopt;
-    kafka::MirrorRunRecord complete = **announced;
-    complete.source_last_offset = known.front().run.source_end() - 1;
-    complete.batch_crcs.clear();
-    const auto built = kafka::build_run_batch(complete, control.max_timestamp());
+    if (known_end == kNoOffset) return std::nullopt;
+    cleaned.end = known_end;
+    run.source_last_offset = run.source_base_offset + (known_end - target) - 1;
+    run.batch_crcs.clear();
+    const auto built = kafka::build_run_batch(run, control->max_timestamp());
     if (!built) return std::nullopt;
     MutableBuffer bytes = kafka::mutable_copy(built->bytes().view());
-    kafka::assign_offsets(bytes.view(), control.base_offset(), control.leader_epoch());
+    kafka::assign_offsets(bytes.view(), control->base_offset(), control->leader_epoch());
     // Says, as on every batch that compaction has rewritten, that it was there.
     kafka::BatchPatch marked;
     marked.attributes =
         built->view().attributes().with(kafka::BatchAttributes::kDeleteHorizonBit, true);
     kafka::patch(bytes.view(), marked);
-    return std::move(bytes).freeze();
+    cleaned.bytes = std::move(bytes).freeze();
+    return cleaned;
+}
+
+std::unique_ptr<LogState> OriginIndex::make_empty() const {
+    return std::make_unique<OriginIndex>();
 }
 
 bool OriginIndex::fits(const kafka::MirrorRunRecord& run) const {
@@ -186,21 +201,18 @@ BufferSlice OriginIndex::snapshot(Offset) const {
     append_be(rest, complete ? kCompleteRun : static_cast<std::int32_t>(left));
     if (complete) append_be(rest, awaited_->complete_to.value);
     for (std::size_t i = 0; i < left; ++i) append_be(rest, awaited_->crcs[awaited_->at + i]);
-    rest.append(map_.save().view());
+    const bool is_empty = map_.origins().empty();
+    rest.append(is_empty ? as_bytes(kEmptyWholeMap) : map_.save().view());
     const BufferSlice body = std::move(rest).freeze();
     ByteWriter all(kCrcEnd + body.size());
-    append_be(all, kSnapshotVersion);
+    append_be(all, is_empty ? kWholeMapVersion : kSnapshotVersion);
     append_be(all, crc32c(body.view()));
     all.append(body.view());
     return std::move(all).freeze();
 }
 
-Status OriginIndex::load(BufferSlice bytes) {
+Result<std::size_t> OriginIndex::load_awaited(const BufferSlice& bytes) {
     if (bytes.size() < kCrcsAt) return fail(ErrorCode::kMalformed, "origins snapshot: too short");
-    if (load_be<std::int16_t>(bytes.data()) != kSnapshotVersion)
-        return fail(ErrorCode::kMalformed, "origins snapshot: unknown version");
-    if (load_be<std::uint32_t>(bytes.data() + 2) != crc32c(bytes.view().subspan(kCrcEnd)))
-        return fail(ErrorCode::kCorrupt, "origins snapshot: checksum does not match");
     const Offset next_target(load_be<std::int64_t>(bytes.data() + kAwaitedAt));
     auto count = load_be<std::int32_t>(bytes.data() + kCountAt);
     std::optional<Awaited> awaited;
@@ -216,12 +228,37 @@ Status OriginIndex::load(BufferSlice bytes) {
         for (std::size_t i = 0; i < static_cast<std::size_t>(count); ++i)
             awaited->crcs.push_back(load_be<std::int32_t>(bytes.data() + kCrcsAt + 4 * i));
     }
-    SEALANE_TRY(
-        OriginMap map, OriginMap::restore(bytes.from(kCrcsAt + 4 * static_cast<std::size_t>(count)))
-    );
-    map_ = std::move(map);
     awaited_ = std::move(awaited);
-    return {};
+    return kCrcsAt + 4 * static_cast<std::size_t>(count);
+}
+
+std::unique_ptr<SnapshotConversion> OriginIndex::convert(
+    const BufferSlice& head, std::uint64_t size
+) {
+    clear();
+    const auto map_from = load_awaited(head);
+    if (!map_from || load_be<std::int16_t>(head.data()) != kWholeMapVersion) return nullptr;
+    const WholeMapConversion::Layout layout{
+        size, kCrcEnd, load_be<std::uint32_t>(head.data() + 2), *map_from, awaited_.has_value()
+    };
+    return std::make_unique<WholeMapConversion>(map_, layout);
+}
+
+Status OriginIndex::load(BufferSlice bytes) {
+    if (const auto conversion = convert(bytes, bytes.size())) {
+        for (SnapshotConversion::Piece piece;;) {
+            SEALANE_TRY(const auto next, conversion->step(bytes.slice(piece.position, piece.size)));
+            if (!next) return {};
+            piece = *next;
+        }
+    }
+    SEALANE_TRY(const std::size_t map_from, load_awaited(bytes));
+    if (load_be<std::int16_t>(bytes.data()) != kSnapshotVersion)
+        return fail(ErrorCode::kMalformed, "origins snapshot: unknown version");
+    if (load_be<std::uint32_t>(bytes.data() + 2) != crc32c(bytes.view().subspan(kCrcEnd)))
+        return fail(ErrorCode::kCorrupt, "origins snapshot: checksum does not match");
+    SEALANE_TRY(map_, OriginMap::restore(bytes.from(map_from)));
+    return awaited_ && !map_.has_open_run() ? OriginMapReader::malformed() : Status{};
 }
 
 }  // namespace sealane::broker

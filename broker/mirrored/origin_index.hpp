@@ -18,19 +18,27 @@ class OriginIndex final : public LogState {
 
     [[nodiscard]] std::string_view suffix() const override { return "origins"; }
     // Looks at coordinator appends (mirrored runs come as such): kOutOfOrderSequenceNumber when a
-    // run does not start where its origin continues, kDuplicate when all runs are there already.
+    // run does not start where its origin continues, kDuplicate (without offsets) when all runs are
+    // there already.
     [[nodiscard]] Result<std::optional<DuplicateAppend>> admit(
         std::span<const kafka::RecordBatchView> batches, AppendOrigin origin
     ) override;
     void apply(const kafka::RecordBatchView& batch, AppendOrigin origin) override;
     void log_starts_at(Offset start) override { map_.trim_to(start); }
     // Compaction changes the checksums that an announcement lists: one whose run is complete says
-    // so instead, and lists none.
-    [[nodiscard]] std::optional<BufferSlice> when_cleaned(const kafka::RecordBatchView& control
+    // so instead, and lists none. The announcement of a fork or of a loss must stay.
+    [[nodiscard]] std::optional<Announcement> when_cleaned(
+        const kafka::RecordBatch& control, Offset known_end
     ) const override;
+    [[nodiscard]] History* history() override { return &map_.history(); }
+    [[nodiscard]] std::unique_ptr<LogState> make_empty() const override;
+    [[nodiscard]] Offset lists_records_from() const override { return map_.mapped_from(); }
     void clear() override;
     [[nodiscard]] BufferSlice snapshot(Offset end) const override;
     [[nodiscard]] Status load(BufferSlice bytes) override;
+    [[nodiscard]] std::unique_ptr<SnapshotConversion> convert(
+        const BufferSlice& head, std::uint64_t size
+    ) override;
 
  private:
     // Data batches that the newest announcement still expects. One that was cleaned lists no
@@ -41,6 +49,8 @@ class OriginIndex final : public LogState {
         std::size_t at = 0;
         Offset complete_to = kNoOffset;
     };
+    // Returns the position of the map in the snapshot.
+    [[nodiscard]] Result<std::size_t> load_awaited(const BufferSlice& bytes);
     void extend_complete(const kafka::RecordBatchView& batch);
     void begin(const kafka::MirrorRunRecord& run, Offset target_base);
     [[nodiscard]] bool fits(const kafka::MirrorRunRecord& run) const;

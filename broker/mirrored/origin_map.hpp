@@ -3,22 +3,35 @@
 // continues. A run is a stretch of consecutive source offsets that lies at consecutive target
 // offsets, so that both ways of translation are one subtraction.
 //
-// Invariants: (A) runs of all origins are disjoint and ordered at the target; (B) runs of one
-// origin are disjoint and ordered at the source, in the same order as at the target; (C) an
-// origin's next offset is never below the end of its last run, and survives the run's trimming.
-// What an origin's writer lost when another one took over is an origin of its own from then on.
+// The positions are in memory. The runs are entries of a history, which the log keeps in files, and
+// origin_lookup.hpp searches them.
+//
+// Invariants: (A) runs of all origins are disjoint and ordered at the target; (B) between two
+// forks, the runs of one origin are disjoint and ordered at the source, as they are at the target;
+// (C) an origin's position survives the deletion of its runs.
 
+#include "broker/log/history.hpp"
 #include "common/base/buffer.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/result.hpp"
 #include "common/kafka/messages/mirror_types.hpp"
 
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <vector>
 
 namespace sealane::broker {
+
+// The keys of the history. An origin's runs have an even key that is a hash of the origin, so a
+// file means the same to every map. Its announcements without records have the next key.
+inline constexpr std::uint64_t kLocalRecordsKey = 0;
+[[nodiscard]] std::uint64_t runs_key_of(const kafka::MirrorOrigin& origin);
+[[nodiscard]] constexpr std::uint64_t passes_key(std::uint64_t runs_key) {
+    return runs_key + 1;
+}
+[[nodiscard]] constexpr bool has_records(const HistoryEntry& entry) {
+    return entry.key % 2 == 0;
+}
 
 struct OriginRun {
     Offset source_base;
@@ -28,14 +41,9 @@ struct OriginRun {
     std::int8_t hole_reason = kafka::kNoHole;
     [[nodiscard]] Offset source_end() const { return source_base + count; }
     [[nodiscard]] Offset target_end() const { return target_base + count; }
+    [[nodiscard]] HistoryEntry entry(std::uint64_t key) const;
+    [[nodiscard]] static OriginRun of(const HistoryEntry& entry);
     friend bool operator==(const OriginRun&, const OriginRun&) = default;
-};
-
-// Between two runs, records that something else wrote, perhaps with control batches among them.
-struct OriginStretch {
-    Offset base;
-    Offset end;
-    friend bool operator==(const OriginStretch&, const OriginStretch&) = default;
 };
 
 struct OriginPosition {
@@ -43,6 +51,31 @@ struct OriginPosition {
     LeaderEpoch last_epoch = kNoLeaderEpoch;  // of the source, in the newest run
     Offset target_end = kNoOffset;            // one past the newest record at the target
     friend bool operator==(const OriginPosition&, const OriginPosition&) = default;
+};
+
+// The source lost the offsets from `source_from` on, and wrote other records there. The copies of
+// the lost ones, which are below `target_end`, count as an origin of their own.
+struct OriginFork {
+    static constexpr std::string_view kInfix = "/until-";  // in that origin's cluster ID
+    Offset target_end;
+    Offset source_from;
+    Offset source_end;
+    [[nodiscard]] kafka::MirrorOrigin lost_origin(kafka::MirrorOrigin origin) const;
+    friend bool operator==(const OriginFork&, const OriginFork&) = default;
+};
+
+struct KnownOrigin {
+    kafka::MirrorOrigin origin;
+    std::uint64_t key = 0;
+    OriginPosition position = {};
+    Offset began = kNoOffset;  // one past its first announcement, even if that is deleted
+    // No run that the source still has ends after the first, and no run at all after the second.
+    Offset runs_source_end = kNoOffset;
+    Offset runs_target_end = kNoOffset;
+    std::vector<OriginFork> forks = {};  // oldest first
+
+    void add_fork(OriginFork fork);
+    friend bool operator==(const KnownOrigin&, const KnownOrigin&) = default;
 };
 
 class OriginMap {
@@ -53,7 +86,7 @@ class OriginMap {
     // `count` > 0 more offsets belong to the run begun last. Some run must have been begun.
     void extend(std::int64_t count);
     // The origin goes on there although no record led to it: nothing before it is to come.
-    // `target_end` is where the log ends, for an origin that has no records yet.
+    // `target_end` is one past the announcement.
     void pass_to(const kafka::MirrorOrigin& origin, OriginPosition position);
     // The origin goes on before where it was, with other records than those that came from there.
     void fork(const kafka::MirrorOrigin& origin, OriginPosition position);
@@ -65,41 +98,16 @@ class OriginMap {
 
     [[nodiscard]] std::optional<OriginPosition> position(const kafka::MirrorOrigin& origin) const;
     [[nodiscard]] std::vector<std::pair<kafka::MirrorOrigin, OriginPosition>> positions() const;
-    // Where a reader that has read everything of the origin below `source` goes on at the target:
-    // the first record at or after it, or one past the newest. Nothing: not arrived yet, or the
-    // origin is unknown.
-    [[nodiscard]] std::optional<Offset> to_target(const kafka::MirrorOrigin& origin, Offset source)
-        const;
-    // Where such a reader goes on without missing what was written here itself: as to_target(), but
-    // not beyond the first record of others behind the origin's first one.
-    [[nodiscard]] std::optional<Offset> resume_at(const kafka::MirrorOrigin& origin, Offset source)
-        const;
-    // The first record that a reader has not read, if it has read the origin's records below
-    // `source` and all other records of this partition below `here`. Nothing: it has read them all.
-    [[nodiscard]] std::optional<Offset> first_unread(
-        const kafka::MirrorOrigin& origin, Offset source, Offset here
-    ) const;
-    // Where a reader that has read this partition below `target` resumes at the origin. `target`
-    // must not be below the log start. Nothing: no record of the origin is known to be read.
-    [[nodiscard]] std::optional<Offset> resume_at_origin(
-        const kafka::MirrorOrigin& origin, Offset target
-    ) const;
-    struct Source {
-        kafka::MirrorOrigin origin;
-        Offset offset;
-    };
-    // Nothing: not a mirrored record.
-    [[nodiscard]] std::optional<Source> to_source(Offset target) const;
-    // Runs that hold anything at or after `from` (a source offset with an origin, else a target
-    // offset), at most `limit`, in order.
-    struct FoundRun {
-        kafka::MirrorOrigin origin;
-        OriginRun run;
-    };
-    [[nodiscard]] std::vector<FoundRun> runs_from(
-        const kafka::MirrorOrigin* origin, Offset from, std::size_t limit
-    ) const;
-    [[nodiscard]] std::size_t run_count() const { return by_target_.size(); }
+    // Null if the origin has no position.
+    [[nodiscard]] const KnownOrigin* find(const kafka::MirrorOrigin& origin) const;
+    [[nodiscard]] const std::vector<KnownOrigin>& origins() const { return origins_; }
+    // The offset of the first announcement. The history lists no record before it.
+    [[nodiscard]] Offset mapped_from() const { return mapped_from_; }
+    // One past the last record in the history that belongs to no run, or -1.
+    [[nodiscard]] Offset local_end() const { return local_end_; }
+    [[nodiscard]] bool has_open_run() const { return open_.has_value(); }
+    [[nodiscard]] History& history() { return history_; }
+    [[nodiscard]] const History& history() const { return history_; }
 
     // The same map through bytes (layout: origin_map_bytes.cpp). restore: kMalformed.
     [[nodiscard]] BufferSlice save() const;
@@ -107,18 +115,7 @@ class OriginMap {
     friend bool operator==(const OriginMap&, const OriginMap&) = default;
 
  private:
-    struct PerOrigin {
-        kafka::MirrorOrigin origin;
-        OriginPosition position;
-        std::deque<OriginRun> runs;
-        Offset began = kNoOffset;  // of its first run at the target, trimmed or not
-        friend bool operator==(const PerOrigin&, const PerOrigin&) = default;
-    };
-    struct RunStart {
-        Offset target_base;
-        std::size_t origin = 0;
-        friend bool operator==(const RunStart&, const RunStart&) = default;
-    };
+    friend class WholeMapConversion;
     // The run that extend() fills; stored once it is not empty.
     struct OpenRun {
         std::size_t origin = 0;
@@ -126,19 +123,13 @@ class OriginMap {
         LeaderEpoch epoch;
         friend bool operator==(const OpenRun&, const OpenRun&) = default;
     };
-    [[nodiscard]] const PerOrigin* find(const kafka::MirrorOrigin& origin) const;
     [[nodiscard]] std::size_t index_of(const kafka::MirrorOrigin& origin);
-    // The runs of an origin from a source offset on, which it then has no more.
-    [[nodiscard]] std::deque<OriginRun> split_off(PerOrigin& of, Offset from);
-    [[nodiscard]] static const OriginRun* run_holding(const PerOrigin& of, Offset target);
-    // One past the newest mirrored record.
-    [[nodiscard]] Offset newest_end() const;
-    // Of a map that was saved before others' records were noted: they are where runs leave room.
-    void guess_others();
+    KnownOrigin& note_pass(const kafka::MirrorOrigin& origin, Offset target_end);
 
-    std::vector<PerOrigin> origins_;    // few; in order of first arrival
-    std::deque<RunStart> by_target_;    // of every run, ascending
-    std::deque<OriginStretch> others_;  // ascending; fewer than runs, but for one
+    std::vector<KnownOrigin> origins_;  // few; in order of first arrival
+    History history_{"runs"};
+    Offset mapped_from_{INT64_MAX};
+    Offset local_end_ = kNoOffset;
     std::optional<OpenRun> open_;
 };
 

@@ -1,7 +1,7 @@
 # Deciders: producer state of a partition.
 sealane_core_library(sealane_broker_transactions_core
     SOURCES aborted_transactions.cpp producer_snapshot.cpp producer_state.cpp sequence_gaps.cpp
-    DEPS sealane_base sealane_kafka_records)
+    DEPS sealane_base sealane_broker_log_core sealane_kafka_records)
 # Deciders: the coordinator.
 sealane_core_library(sealane_broker_transactions_coordinator_core
     SOURCES transaction_core.cpp transaction_machine.cpp transaction_record.cpp

@@ -11,6 +11,7 @@ constexpr std::int16_t kVersion = 1;
 constexpr std::size_t kCrcAt = 2;
 constexpr std::size_t kBodyAt = 6;
 constexpr std::int32_t kTrailerMagic = 0x534c5031;  // "SLP1"
+constexpr std::int32_t kHasStoredAborts = -1;
 constexpr std::size_t kAbortedEntry = 4 * 8;
 constexpr std::size_t kKafkaEntry = 8 + 2 + 4 + 8 + 4 + 8 + 4 + 8;
 
@@ -106,8 +107,15 @@ Status take_older(Reader& in, ProducerEntry& entry) {
     return {};
 }
 
-Status take_aborted(Reader& in, std::vector<AbortedTransaction>& aborted) {
-    const auto count = in.take<std::int32_t>();
+Status take_aborted(Reader& in, ProducerSnapshot& state) {
+    std::vector<AbortedTransaction>& aborted = state.aborted;
+    auto count = in.take<std::int32_t>();
+    if (count == kHasStoredAborts) {
+        state.stored = {Offset(in.take<std::int64_t>()), Offset(in.take<std::int64_t>())};
+        if (state.stored.from < Offset(0) || state.stored.empty())
+            return fail(ErrorCode::kMalformed, "producer snapshot: bad range of history files");
+        count = in.take<std::int32_t>();
+    }
     if (count < 0 || static_cast<std::size_t>(count) > in.left() / kAbortedEntry)
         return fail(ErrorCode::kMalformed, "producer snapshot: bad count of transactions");
     for (std::int32_t i = 0; i < count; ++i) {
@@ -116,7 +124,7 @@ Status take_aborted(Reader& in, std::vector<AbortedTransaction>& aborted) {
         one.first = Offset(in.take<std::int64_t>());
         one.last = Offset(in.take<std::int64_t>());
         one.last_stable = Offset(in.take<std::int64_t>());
-        if (!aborted.empty() && aborted.back().last >= one.last)
+        if ((!aborted.empty() && aborted.back().last >= one.last) || one.last == Offset(INT64_MAX))
             return fail(ErrorCode::kMalformed, "producer snapshot: transactions out of order");
         aborted.push_back(one);
     }
@@ -137,13 +145,13 @@ BufferSlice write_producer_snapshot(const ProducerSnapshot& state) {
     append_be(out, kTrailerMagic);
     append_be(out, state.next_unused_id);
     for (const auto& [id, entry] : state.entries) put_older(out, entry);
-    append_be(out, static_cast<std::int32_t>(state.aborted.size()));
-    for (const AbortedTransaction& aborted : state.aborted) {
-        append_be(out, aborted.producer.value);
-        append_be(out, aborted.first.value);
-        append_be(out, aborted.last.value);
-        append_be(out, aborted.last_stable.value);
+    if (!state.stored.empty()) {
+        append_be(out, kHasStoredAborts);
+        append_be(out, state.stored.from.value);
+        append_be(out, state.stored.to.value);
     }
+    append_be(out, static_cast<std::int32_t>(state.aborted.size()));
+    for (const AbortedTransaction& aborted : state.aborted) aborted.write(out);
     const MutableByteView all = out.view();
     store_be<std::uint32_t>(all.data() + kCrcAt, crc32c(all.subspan(kBodyAt)));
     return std::move(out).freeze();
@@ -172,7 +180,7 @@ Result<ProducerSnapshot> read_producer_snapshot(const BufferSlice& bytes) {
     if (in.left() >= 12 && in.take<std::int32_t>() == kTrailerMagic) {
         state.next_unused_id = std::max(state.next_unused_id, in.take<std::int64_t>());
         for (auto& [id, entry] : state.entries) SEALANE_CHECK(take_older(in, entry));
-        if (in.left() > 0) SEALANE_CHECK(take_aborted(in, state.aborted));
+        if (in.left() > 0) SEALANE_CHECK(take_aborted(in, state));
     }
     if (in.ran_short()) return fail(ErrorCode::kMalformed, "producer snapshot: cut short");
     return state;

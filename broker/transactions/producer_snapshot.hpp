@@ -6,8 +6,12 @@
 // Kafka keeps one batch per producer there. What it ignores behind that is ours, under the same
 // checksum: int32 magic "SLP1", int64 next unused id, and per producer in the same order int8 count
 // and its older batches (int32 first, int32 last sequence, int64 last offset, int32 delta,
-// int64 timestamp); then int32 count and the aborted transactions (int64 producer id, first, last
-// and last stable offset). Deciders only.
+// int64 timestamp); then int32 count and the recent aborted transactions (int64 producer id, first,
+// last and last stable offset).
+//
+// If history files hold earlier ones, int32 -1 and the int64 bounds of their range precede that
+// count. Version 0.3.0 refuses such a file and replays the log, so a downgrade forgets no abort.
+// Deciders only.
 
 #include "broker/transactions/producer_state.hpp"
 
@@ -17,6 +21,7 @@ struct ProducerSnapshot {
     std::map<ProducerId, ProducerEntry> entries;
     std::int64_t next_unused_id = 0;
     std::vector<AbortedTransaction> aborted;  // in the order of their markers
+    History::Stored stored = {};
 };
 
 [[nodiscard]] BufferSlice write_producer_snapshot(const ProducerSnapshot& state);

@@ -2,6 +2,7 @@
 
 #include "broker/transactions/drawn_producer_id.hpp"
 #include "broker/transactions/producer_snapshot.hpp"
+#include "common/base/endian.hpp"
 #include "common/base/mutants.hpp"
 #include "common/kafka/records/control_record.hpp"
 #include "common/kafka/records/record_batch.hpp"
@@ -192,7 +193,7 @@ void ProducerState::apply_marker(const kafka::RecordBatchView& batch, AppendOrig
     unreplicated_.insert_or_assign(first, last);
     if ((*marker)->commit) return;
     const Offset stable = open_.empty() ? last + 1 : open_.begin()->first;
-    aborted_.add({batch.producer_id(), first, last, stable});
+    aborted_.add(AbortedTransaction{batch.producer_id(), first, last, stable}.entry());
 }
 
 // What the coordinator said of a transaction is no longer true when its marker is here. A strict
@@ -300,11 +301,20 @@ bool ProducerState::keeps_header(const kafka::RecordBatchView& batch) const {
     return batch.is_control() && batch.producer_epoch() == found->second.epoch;
 }
 
-std::vector<AbortedRange> ProducerState::aborted_in(Offset from, Offset to) const {
-    std::vector<AbortedRange> ranges;
-    for (const AbortedTransaction& each : aborted_.overlapping(from, to))
-        ranges.push_back({each.producer, each.first, each.last});
-    return ranges;
+std::unique_ptr<LogState> ProducerState::make_empty() const {
+    return std::make_unique<ProducerState>();
+}
+
+std::optional<HistoryScan> ProducerState::find_aborted(
+    Offset from, Offset to, std::vector<AbortedRange>& found
+) const {
+    return scan_for_aborted(from, to, found);
+}
+
+void ProducerState::write_for_tools(ByteWriter& out, const HistoryEntry& entry) const {
+    constexpr std::int16_t kIndexVersion = 0;
+    append_be(out, kIndexVersion);
+    AbortedTransaction::of(entry).write(out);
 }
 
 Offset ProducerState::open_transaction_start(ProducerId producer) const {
@@ -323,7 +333,10 @@ void ProducerState::clear() {
 }
 
 BufferSlice ProducerState::snapshot(Offset /*end*/) const {
-    return write_producer_snapshot({entries_, next_unused_id_, aborted_.all()});
+    ProducerSnapshot snapshot{entries_, next_unused_id_, {}, aborted_.stored()};
+    for (const HistoryEntry& entry : aborted_.recent())
+        snapshot.aborted.push_back(AbortedTransaction::of(entry));
+    return write_producer_snapshot(snapshot);
 }
 
 Status ProducerState::load(BufferSlice bytes) {
@@ -332,7 +345,8 @@ Status ProducerState::load(BufferSlice bytes) {
     entries_ = std::move(snapshot.entries);
     for (const auto& [id, entry] : entries_)
         if (entry.in_transaction()) open_.emplace(entry.open_transaction_start, id);
-    for (const AbortedTransaction& aborted : snapshot.aborted) aborted_.add(aborted);
+    aborted_.note_stored(snapshot.stored);
+    for (const AbortedTransaction& aborted : snapshot.aborted) aborted_.add(aborted.entry());
     next_unused_id_ = snapshot.next_unused_id;
     return {};
 }

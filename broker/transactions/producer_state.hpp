@@ -62,28 +62,25 @@ class ProducerState final : public LogState {
     void apply(const kafka::RecordBatchView& batch, AppendOrigin origin) override;
     // The last batch of a producer that is known: its sequence goes on from there.
     [[nodiscard]] bool keeps_header(const kafka::RecordBatchView& batch) const override;
-    [[nodiscard]] std::vector<AbortedRange> aborted_in(Offset from, Offset to) const override;
+    [[nodiscard]] History* history() override { return &aborted_; }
+    [[nodiscard]] std::unique_ptr<LogState> make_empty() const override;
+    [[nodiscard]] std::optional<HistoryScan> find_aborted(
+        Offset from, Offset to, std::vector<AbortedRange>& found
+    ) const override;
     void log_starts_at(Offset start) override { aborted_.log_starts_at(start); }
-    void forget_aborted(std::span<const Offset> markers) override { aborted_.forget(markers); }
     [[nodiscard]] bool has_open_transaction() const override { return !open_.empty(); }
     [[nodiscard]] Offset open_transaction_start(ProducerId producer) const override;
     void clear() override;
     [[nodiscard]] BufferSlice snapshot(Offset end) const override;
     [[nodiscard]] Status load(BufferSlice bytes) override;
     [[nodiscard]] std::string_view segment_suffix() const override { return "txnindex"; }
-    [[nodiscard]] BufferSlice segment_file(Offset base, Offset end) const override {
-        return aborted_.index_file(base, end);
-    }
+    void write_for_tools(ByteWriter& out, const HistoryEntry& entry) const override;
 
     // Every transaction with a record below it has ended, with its marker below `high_watermark`;
     // the high watermark itself when none is in the way.
     [[nodiscard]] Offset last_stable(Offset high_watermark) const;
     // Ended transactions whose marker lies below count as ended from now on, and need no keeping.
     void on_high_watermark(Offset high_watermark);
-    // Aborted transactions that overlap [from, to).
-    [[nodiscard]] std::vector<AbortedTransaction> aborted(Offset from, Offset to) const {
-        return aborted_.overlapping(from, to);
-    }
 
     // KIP-890: the first batch of a transaction is let in only after its coordinator has said that
     // the transaction goes on here, and no marker has come meanwhile.
@@ -134,7 +131,7 @@ class ProducerState final : public LogState {
     std::map<ProducerId, ProducerEntry> entries_;
     std::map<Offset, ProducerId> open_;      // transactions by their first offset
     std::map<Offset, Offset> unreplicated_;  // ended, marker not below the high watermark
-    AbortedTransactions aborted_;
+    History aborted_{"aborts"};
     SequenceGaps gaps_;
     std::map<ProducerId, Verification> verifications_;
     std::uint64_t next_token_ = 1;

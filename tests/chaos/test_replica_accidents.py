@@ -337,12 +337,14 @@ def test_transactions_keep_their_outcomes_or_are_set_aside_when_their_markers_ar
     cluster.create_assigned(TOPIC, [1])
     producer = confluent_kafka.Producer({"bootstrap.servers": cluster.bootstrap, "transactional.id": "till", "log_level": 0})
     producer.init_transactions(30)
-    for value in ("paid", "cancelled", "shipped"):
+    # So many later aborts move the first one from the snapshot into a history file.
+    values = ["paid", "cancelled", "shipped"] + ["cancelled"] * (70 if has_snapshot else 0)
+    for value in values:
         producer.begin_transaction()
         producer.produce(TOPIC, value)
         assert producer.flush(30) == 0
         (producer.abort_transaction if value == "cancelled" else producer.commit_transaction)(30)
-    wait_for("the last marker", lambda: cluster.end_offsets(TOPIC)[0] == 6)
+    wait_for("the last marker", lambda: cluster.end_offsets(TOPIC)[0] == 2 * len(values))
     [segment] = segments(cluster.nodes[1])
 
     def restart(keeps_snapshots):

@@ -3,15 +3,31 @@
 
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/digest_chain.hpp"
+#include "broker/log/history_block.hpp"
 #include "broker/log/offset_index.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/time_index.hpp"
+#include "common/base/crc32c.hpp"
 #include "tests/unit/broker/log/log_bench.hpp"
 
 namespace sealane::broker {
 namespace {
 
+// The bytes get their checksum, which a fuzzer would never find.
+void decode_history_block(ByteView body) {
+    std::string bytes(as_text(body));
+    const std::uint64_t checksum = std::uint64_t{crc32c(body)} * 2;
+    for (unsigned shift = 0; shift <= 28; shift += 7)
+        bytes += static_cast<char>(((checksum >> shift) & 0x7fU) | (shift < 28 ? 0x80U : 0x40U));
+    const auto block = read_history_block(as_bytes(bytes + '\0'), 0);
+    if (!block) return;
+    ByteWriter again;
+    write_history_block(again, *block, 0);
+    SEALANE_ASSERT(read_history_block(again.view(), 0).value() == *block);
+}
+
 void decode_all(ByteView bytes) {
+    decode_history_block(bytes);
     if (const auto index = OffsetIndex::decode(bytes)) {
         SEALANE_ASSERT(std::ranges::equal(index->encode(0).view(), bytes));
         (void)index->floor(17);

@@ -5,6 +5,8 @@
 #include "broker/mirrored/origin_index.hpp"
 #include "broker/pair/identity_set.hpp"
 #include "common/base/assert.hpp"
+#include "common/base/crc32c.hpp"
+#include "common/base/endian.hpp"
 #include "mirror/ledger/gap_ledger.hpp"
 #include "mirror/link/link_shares.hpp"
 #include "mirror/link/run_splitter.hpp"
@@ -44,6 +46,18 @@ void batches(std::string_view bytes, mirror::LinkKind kind) {
     chain(Offset(1), rest.split(BufferSlice::copy_of(bytes), committed));
 }
 
+// As the map in a snapshot of version 0 that has a good checksum.
+void whole_map(ByteView map) {
+    ByteWriter file;
+    file.append_zeros(18);
+    file.append(map);
+    store_be(file.view().data() + 2, crc32c(file.view().subspan(6)));
+    broker::OriginIndex index;
+    if (!index.load(std::move(file).freeze())) return;
+    const auto again = broker::OriginMap::restore(index.map().save());
+    SEALANE_ASSERT(again.has_value() && *again == index.map());
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t size) {
@@ -67,6 +81,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
     }
     broker::OriginIndex index;
     (void)index.load(all);
+    whole_map(all.view());
     if (const auto entry = mirror::parse_line(text)) {
         const auto again = mirror::parse_line(mirror::to_line(*entry));
         SEALANE_ASSERT(again.has_value() && *again == *entry);

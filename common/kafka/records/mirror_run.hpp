@@ -27,7 +27,7 @@ struct MirrorRunRecord {
         "MirrorRunRecord", MessageKind::kData, kRunControlType, {0, 0}, 0
     };
 
-    std::string link_name;
+    std::string link_name;  // no version reads it, so it is left empty
     MirrorOrigin origin;
     std::vector<std::string> origin_chain;  // cluster ids behind the source, nearest first
     // Below source_base_offset only with a reason, or -1 in the first run of an origin.

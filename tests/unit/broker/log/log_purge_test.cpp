@@ -2,7 +2,7 @@
 
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/segment_name.hpp"
-#include "broker/transactions/producer_state.hpp"
+#include "broker/transactions/producer_snapshot.hpp"
 #include "common/kafka/records/control_record.hpp"
 #include "tests/unit/broker/log/clean_bench.hpp"
 
@@ -50,9 +50,10 @@ class LogPurge : public ::testing::Test {
             ASSERT_TRUE(bench.clean_all().value().finished);
         }
     }
-    std::size_t aborted_count() const {
-        return producers.aborted(Offset(0), bench.log->end_offset()).size();
+    std::vector<AbortedRange> aborted(Offset from = Offset(0), Offset to = Offset(INT64_MAX)) {
+        return bench.world.run(bench.log->aborted_in(from, to)).value();
     }
+    std::size_t aborted_count() { return aborted().size(); }
     bool has_key(const std::string& key) {
         const auto records = bench.everything().value();
         return std::ranges::find(records, key, &KeyedRecord::key) != records.end();
@@ -104,6 +105,72 @@ TEST_F(LogWithoutSegment, TakesNoSnapshotThatWouldHideItsAbortedTransactions) {
     expect_abort_after_restore();
 }
 
+// Ten segments of 400 offsets, in which every second transaction is aborted.
+class ManyAborts : public LogPurge {
+ protected:
+    void SetUp() override {
+        LogPurge::SetUp();
+        for (int i = 1; i <= 1000; ++i) {
+            transaction("aborted", kafka::ControlType::kAbort);
+            transaction("committed", kafka::ControlType::kCommit);
+            if (i % 100 == 0) ASSERT_TRUE(bench.world.run(bench.log->roll()));
+        }
+        bench.world.settle();
+        ASSERT_TRUE(bench.checkpoint());
+    }
+    std::string& file(int base, std::string_view suffix) {
+        return bench.world.files().content(bench.path(segment_file_name(Offset(base), suffix)));
+    }
+    void expect_all_listed() {
+        EXPECT_EQ(aborted_count(), 1000U);
+        for (Offset at(0); at < Offset(4000); at = at + 36)
+            ASSERT_EQ(aborted(at, at + 4), (std::vector{AbortedRange{ProducerId(7), at, at + 1}}));
+        EXPECT_LE(producers.history()->recent().size(), 64U);
+        EXPECT_LT(file(4000, "snapshot").size(), 2500U);
+    }
+};
+
+TEST_F(ManyAborts, AreListedFromFilesThatNoSnapshotRepeats) {
+    expect_all_listed();
+    EXPECT_EQ(file(400, "txnindex").size(), 100U * 34);
+    ASSERT_TRUE(bench.open(bench.point));
+    expect_all_listed();
+    EXPECT_TRUE(bench.world.log_sink().warnings.empty());
+}
+
+TEST_F(ManyAborts, ADamagedFileIsRebuiltOrFailsTheRead) {
+    ++file(400, "aborts").at(50);
+    file(800, "aborts").clear();
+    expect_all_listed();
+    file(1200, "aborts").clear();
+    ++file(1200, "log").back();
+    const auto listed = bench.world.run(bench.log->aborted_in(Offset(1300), Offset(1310)));
+    ASSERT_FALSE(listed);
+    EXPECT_EQ(listed.error().code(), ErrorCode::kCorrupt);
+}
+
+TEST_F(ManyAborts, ASnapshotThatListsThemAllIsConverted) {
+    ProducerSnapshot whole{producers.entries(), 8, {}};
+    for (const AbortedRange& one : aborted())
+        whole.aborted.push_back({one.producer, one.first, one.last, one.last + 1});
+    replace_snapshot(Offset(4000), write_producer_snapshot(whole));
+    for (int base = 0; base < 4000; base += 400) file(base, "aborts").clear();
+    ASSERT_TRUE(bench.open(bench.point));
+    expect_all_listed();
+    EXPECT_TRUE(bench.world.log_sink().warnings.empty());
+}
+
+TEST_F(ManyAborts, AFileFromBeforeACleaningDoesNotListPurgedMarkers) {
+    clean_after(2s, 2);
+    const std::string stale = file(0, "aborts");
+    EXPECT_EQ(aborted_count(), 1000U);
+    clean_after(2s);
+    EXPECT_EQ(aborted_count(), 0U);
+    file(0, "aborts") = stale;
+    ASSERT_TRUE(bench.open(bench.point));
+    EXPECT_EQ(aborted_count(), 0U);
+}
+
 TEST_F(LogPurge, AnAbortedTransactionIsListedAsLongAsItsMarkerExists) {
     transaction("aborted", kafka::ControlType::kAbort);
     transaction("committed", kafka::ControlType::kCommit);
@@ -130,7 +197,7 @@ TEST_F(LogPurge, OpeningCorrectsASnapshotThatListsPurgedMarkers) {
     replace_snapshot(bench.log->end_offset(), stale);
     ASSERT_TRUE(bench.open(bench.point));
     ASSERT_EQ(aborted_count(), 1U);
-    EXPECT_EQ(producers.aborted(Offset(0), bench.log->end_offset()).front().last, Offset(905));
+    EXPECT_EQ(aborted().front().last, Offset(905));
 }
 
 TEST_F(LogPurge, AnOldSnapshotDoesNotReopenATransactionWhoseMarkerIsPurged) {

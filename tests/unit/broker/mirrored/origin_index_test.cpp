@@ -4,6 +4,7 @@
 #include "common/base/endian.hpp"
 #include "common/base/rng.hpp"
 #include "common/kafka/records/record_reader.hpp"
+#include "tests/unit/broker/mirrored/origin_lookups.hpp"
 #include "tests/unit/broker/mirrored/run_batches.hpp"
 
 #include <gtest/gtest.h>
@@ -15,6 +16,7 @@ namespace {
 
 using testing::append_bytes_of;
 using testing::assigned;
+using testing::Lookups;
 using testing::origin_of;
 using testing::run_of;
 
@@ -81,7 +83,9 @@ TEST(OriginIndex, ContinuesAnOriginExactly) {
     const auto seoul = origin_of("seoul");
     ASSERT_TRUE(log.append(append_bytes_of(seoul, {run_of(Offset(0), {3, 2})})));
     EXPECT_EQ(log.index.map().position(seoul)->next, Offset(5));
-    EXPECT_EQ(log.index.map().to_target(seoul, Offset(4)), Offset(5));  // one announcement before
+    EXPECT_EQ(
+        Lookups(log.index.map()).to_target(seoul, Offset(4)), Offset(5)
+    );  // one announcement before
     ASSERT_TRUE(log.append(append_bytes_of(seoul, {run_of(Offset(5), {4})})));
     EXPECT_EQ(log.index.map().position(seoul)->next, Offset(9));
 }
@@ -101,14 +105,14 @@ TEST(OriginIndex, AnOriginGoesOnWhereARunWithoutRecordsSays) {
     ASSERT_TRUE(log.append(append_bytes_of(seoul, {pass(-1, 7)})));
     EXPECT_EQ(log.index.map().position(seoul)->next, Offset(7));
     EXPECT_EQ(log.index.map().position(seoul)->last_epoch, LeaderEpoch(4));
-    EXPECT_EQ(log.index.map().to_target(seoul, Offset(7)), log.end());
+    EXPECT_EQ(Lookups(log.index.map()).to_target(seoul, Offset(7)), log.end());
     ASSERT_TRUE(log.append(append_bytes_of(seoul, {run_of(Offset(7), {3})})));
     const Offset end = log.end();
     ASSERT_TRUE(log.append(append_bytes_of(seoul, {pass(10, 12)})));
     EXPECT_FALSE(log.append(append_bytes_of(seoul, {pass(10, 13)})));
-    EXPECT_EQ(log.index.map().to_target(seoul, Offset(12)), end);
+    EXPECT_EQ(Lookups(log.index.map()).to_target(seoul, Offset(12)), end);
     ASSERT_TRUE(log.append(append_bytes_of(seoul, {run_of(Offset(12), {1})})));
-    const auto runs = log.index.map().runs_from(&seoul, Offset(12), 1);
+    const auto runs = Lookups(log.index.map()).runs_from(seoul, Offset(12), 1);
     ASSERT_EQ(runs.size(), 1U);
     EXPECT_EQ(runs[0].run.hole_base, Offset(10));
     EXPECT_EQ(runs[0].run.hole_reason, kafka::kHoleControlBatches);
@@ -134,7 +138,6 @@ TEST(OriginIndex, AnswersARetryAsADuplicate) {
     const auto again = log.append(bytes);
     ASSERT_TRUE(again);
     ASSERT_TRUE(*again);
-    EXPECT_EQ((*again)->base_offset, Offset(1));
     EXPECT_EQ(log.end(), end);
 }
 
@@ -156,7 +159,7 @@ TEST(OriginIndex, AHoleWithAReasonIsKept) {
     run.expected_source_offset = Offset(3);
     run.hole_reason = kafka::kHoleInLedger;
     ASSERT_TRUE(log.append(append_bytes_of(seoul, {run})));
-    const auto runs = log.index.map().runs_from(&seoul, Offset(3), 10);
+    const auto runs = Lookups(log.index.map()).runs_from(seoul, Offset(3), 10);
     ASSERT_EQ(runs.size(), 1U);
     EXPECT_EQ(runs[0].run.hole_base, Offset(3));
     EXPECT_EQ(runs[0].run.hole_reason, kafka::kHoleInLedger);
@@ -195,7 +198,7 @@ TEST(OriginIndex, ClientBatchesBehindATornRunAreNotTakenForIt) {
     const auto own = testing::source_batch(log.end(), 2);
     log.index.apply(own.view(), AppendOrigin::kClient);
     EXPECT_EQ(log.index.map().position(seoul)->next, Offset(3));
-    EXPECT_FALSE(log.index.map().to_source(own->base_offset()));
+    EXPECT_FALSE(Lookups(log.index.map()).to_source(own->base_offset()));
 }
 
 TEST(OriginIndex, ASnapshotAnywherePlusTheTailEqualsAReplay) {
@@ -245,7 +248,7 @@ TEST(OriginIndex, LeavesOtherAppendsAlone) {
          {AppendOrigin::kClient, AppendOrigin::kCoordinator, AppendOrigin::kAsIs})
         EXPECT_FALSE(*index.admit(one, origin));
     index.apply(batch.view(), AppendOrigin::kClient);
-    EXPECT_EQ(index.map().run_count(), 0U);
+    EXPECT_EQ(Lookups(index.map()).run_count(), 0U);
 }
 
 TEST(RunAnnouncement, KeepsTheKeyRuleThatLetsConsumersSkipIt) {
@@ -305,10 +308,12 @@ TEST(OriginIndex, OutlivesCompactionOfItsLog) {
         std::vector<kafka::RecordBatch> cleaned;
         for (std::size_t i = 0; i < log.batches.size(); ++i) {
             const kafka::RecordBatch& batch = log.batches[i];
+            const auto runs = Lookups(log.index.map()).runs_from({}, batch->next_offset(), 1);
+            const bool is_known = !runs.empty() && runs[0].run.target_base == batch->next_offset();
             const auto other =
-                i < cleaned_below ? log.index.when_cleaned(batch.view()) : std::nullopt;
-            if (other) {
-                cleaned.push_back(*kafka::RecordBatch::parse(*other));
+                log.index.when_cleaned(batch, is_known ? runs[0].run.target_end() : kNoOffset);
+            if (other && i < cleaned_below) {
+                cleaned.push_back(*kafka::RecordBatch::parse(other->bytes));
                 EXPECT_TRUE(cleaned.back()->check_crc());
                 EXPECT_EQ(cleaned.back()->base_offset(), batch->base_offset());
                 EXPECT_EQ(cleaned.back()->last_offset(), batch->last_offset());
@@ -331,12 +336,12 @@ TEST(OriginIndex, OutlivesCompactionOfItsLog) {
         }
         EXPECT_EQ(copy.map().positions(), log.index.map().positions()) << seed;
         EXPECT_EQ(
-            copy.map().runs_from(nullptr, Offset(0), 1000).size(),
-            log.index.map().runs_from(nullptr, Offset(0), 1000).size()
+            Lookups(copy.map()).runs_from(std::nullopt, Offset(0), 1000).size(),
+            Lookups(log.index.map()).runs_from(std::nullopt, Offset(0), 1000).size()
         ) << seed;
         for (Offset at(0); at < log.end(); ++at) {
-            const auto one = copy.map().to_source(at);
-            const auto other = log.index.map().to_source(at);
+            const auto one = Lookups(copy.map()).to_source(at);
+            const auto other = Lookups(log.index.map()).to_source(at);
             ASSERT_EQ(one.has_value(), other.has_value()) << seed << " " << at.value;
             if (one) EXPECT_EQ(one->offset, other->offset) << seed;
         }
@@ -360,7 +365,7 @@ TEST(AggregateBytes, RefusesWhatIsNotARun) {
     kafka::MirrorAppendRequest::Partition partition;
     const auto refused = [&partition](kafka::MirrorAppendRequest::Run run) {
         partition.runs = {std::move(run)};
-        const auto bytes = aggregate_bytes({"l", partition, WallTime{5}, 200});
+        const auto bytes = aggregate_bytes({partition, WallTime{5}, 200});
         return bytes ? ErrorCode::kNone : bytes.error().code();
     };
     EXPECT_EQ(refused(run_of(Offset(0), {1})), ErrorCode::kNone);

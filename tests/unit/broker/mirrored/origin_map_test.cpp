@@ -2,6 +2,7 @@
 #include "broker/mirrored/origin_map.hpp"
 
 #include "common/base/rng.hpp"
+#include "tests/unit/broker/mirrored/origin_lookups.hpp"
 #include "tests/unit/broker/mirrored/run_batches.hpp"
 
 #include <gtest/gtest.h>
@@ -11,6 +12,7 @@
 namespace sealane::broker {
 namespace {
 
+using testing::Lookups;
 using testing::origin_of;
 
 OriginRun at(std::int64_t source, std::int64_t target) {
@@ -25,9 +27,9 @@ TEST(OriginMap, TranslatesBothWaysInsideARun) {
     const auto seoul = origin_of("seoul");
     map.begin_run(seoul, at(100, 1), LeaderEpoch(4));
     map.extend(10);
-    EXPECT_EQ(map.to_target(seoul, Offset(100)), Offset(1));
-    EXPECT_EQ(map.to_target(seoul, Offset(109)), Offset(10));
-    const auto source = map.to_source(Offset(10));
+    EXPECT_EQ(Lookups(map).to_target(seoul, Offset(100)), Offset(1));
+    EXPECT_EQ(Lookups(map).to_target(seoul, Offset(109)), Offset(10));
+    const auto source = Lookups(map).to_source(Offset(10));
     ASSERT_TRUE(source);
     EXPECT_EQ(source->offset, Offset(109));
     EXPECT_EQ(source->origin, seoul);
@@ -52,7 +54,7 @@ OriginMap mixed_partition() {
 TEST(OriginMap, FindsTheFirstRecordThatAReaderAtTheOriginHasNotRead) {
     const OriginMap map = mixed_partition();
     const auto unread = [&map](std::int64_t source, std::int64_t here) {
-        return map.first_unread(origin_of("seoul"), Offset(source), Offset(here));
+        return Lookups(map).first_unread(origin_of("seoul"), Offset(source), Offset(here));
     };
     EXPECT_EQ(unread(125, 3), Offset(3));
     EXPECT_EQ(unread(104, 5), Offset(10));
@@ -61,17 +63,17 @@ TEST(OriginMap, FindsTheFirstRecordThatAReaderAtTheOriginHasNotRead) {
     EXPECT_EQ(unread(125, 18), Offset(19));
     EXPECT_EQ(unread(112, 21), Offset(22));
     EXPECT_FALSE(unread(125, 21));
-    EXPECT_EQ(map.first_unread(origin_of("tokyo"), Offset(9), Offset(2)), Offset(2));
+    EXPECT_EQ(Lookups(map).first_unread(origin_of("tokyo"), Offset(9), Offset(2)), Offset(2));
 }
 
 TEST(OriginMap, TranslatesAReadersOffsetBackToTheOrigin) {
     const OriginMap map = mixed_partition();
     const auto seoul = origin_of("seoul");
-    EXPECT_FALSE(map.resume_at_origin(seoul, Offset(3)));
-    EXPECT_EQ(map.resume_at_origin(seoul, Offset(10)), Offset(104));
-    EXPECT_EQ(map.resume_at_origin(seoul, Offset(17)), Offset(120));
-    EXPECT_EQ(map.resume_at_origin(seoul, Offset(27)), Offset(125));
-    EXPECT_FALSE(map.resume_at_origin(origin_of("tokyo"), Offset(27)));
+    EXPECT_FALSE(Lookups(map).resume_at_origin(seoul, Offset(3)));
+    EXPECT_EQ(Lookups(map).resume_at_origin(seoul, Offset(10)), Offset(104));
+    EXPECT_EQ(Lookups(map).resume_at_origin(seoul, Offset(17)), Offset(120));
+    EXPECT_EQ(Lookups(map).resume_at_origin(seoul, Offset(27)), Offset(125));
+    EXPECT_FALSE(Lookups(map).resume_at_origin(origin_of("tokyo"), Offset(27)));
 }
 
 TEST(OriginMap, TheEndTranslatesToOnePastTheNewestRecord) {
@@ -79,8 +81,8 @@ TEST(OriginMap, TheEndTranslatesToOnePastTheNewestRecord) {
     const auto seoul = origin_of("seoul");
     map.begin_run(seoul, at(0, 1), LeaderEpoch(0));
     map.extend(5);
-    EXPECT_EQ(map.to_target(seoul, Offset(5)), Offset(6));
-    EXPECT_FALSE(map.to_target(seoul, Offset(6)));
+    EXPECT_EQ(Lookups(map).to_target(seoul, Offset(5)), Offset(6));
+    EXPECT_FALSE(Lookups(map).to_target(seoul, Offset(6)));
 }
 
 TEST(OriginMap, OffsetsInAHoleTranslateToWhatComesBehindIt) {
@@ -90,8 +92,8 @@ TEST(OriginMap, OffsetsInAHoleTranslateToWhatComesBehindIt) {
     map.extend(5);
     map.begin_run(seoul, at(20, 7), LeaderEpoch(0));
     map.extend(5);
-    EXPECT_EQ(map.to_target(seoul, Offset(12)), Offset(7));
-    EXPECT_EQ(map.to_target(seoul, Offset(21)), Offset(8));
+    EXPECT_EQ(Lookups(map).to_target(seoul, Offset(12)), Offset(7));
+    EXPECT_EQ(Lookups(map).to_target(seoul, Offset(21)), Offset(8));
 }
 
 TEST(OriginMap, ARunWithoutRecordsLeavesNoTrace) {
@@ -100,7 +102,7 @@ TEST(OriginMap, ARunWithoutRecordsLeavesNoTrace) {
     map.begin_run(seoul, at(0, 1), LeaderEpoch(0));
     EXPECT_FALSE(map.position(seoul));
     EXPECT_TRUE(map.positions().empty());
-    EXPECT_EQ(map.run_count(), 0U);
+    EXPECT_EQ(Lookups(map).run_count(), 0U);
 }
 
 TEST(OriginMap, PositionsOutliveTrimming) {
@@ -111,10 +113,10 @@ TEST(OriginMap, PositionsOutliveTrimming) {
     map.begin_run(origin_of("busan"), at(0, 7), LeaderEpoch(0));
     map.extend(5);
     map.trim_to(Offset(7));
-    EXPECT_EQ(map.run_count(), 1U);
+    EXPECT_EQ(Lookups(map).run_count(), 1U);
     EXPECT_EQ(map.position(seoul)->next, Offset(5));
-    EXPECT_EQ(map.to_target(seoul, Offset(5)), Offset(6));
-    EXPECT_FALSE(map.to_source(Offset(3)));
+    EXPECT_EQ(Lookups(map).to_target(seoul, Offset(5)), Offset(6));
+    EXPECT_FALSE(Lookups(map).to_source(Offset(3)));
 }
 
 TEST(OriginMap, WhatAnotherWriterNeverHadIsNotOfTheOriginAnyMore) {
@@ -126,21 +128,22 @@ TEST(OriginMap, WhatAnotherWriterNeverHadIsNotOfTheOriginAnyMore) {
     map.extend(5);
     map.fork(seoul, {Offset(3), LeaderEpoch(0), Offset(13)});
     EXPECT_EQ(map.position(seoul)->next, Offset(3));
-    EXPECT_EQ(map.to_target(seoul, Offset(2)), Offset(3));
-    EXPECT_FALSE(map.to_target(seoul, Offset(4))) << "its new writer has not got there yet";
-    EXPECT_EQ(map.to_source(Offset(3))->origin, seoul);
-    ASSERT_TRUE(map.to_source(Offset(4)));
-    EXPECT_NE(map.to_source(Offset(4))->origin, seoul);
+    EXPECT_EQ(Lookups(map).to_target(seoul, Offset(2)), Offset(3));
+    EXPECT_FALSE(Lookups(map).to_target(seoul, Offset(4)))
+        << "its new writer has not got there yet";
+    EXPECT_EQ(Lookups(map).to_source(Offset(3))->origin, seoul);
+    ASSERT_TRUE(Lookups(map).to_source(Offset(4)));
+    EXPECT_NE(Lookups(map).to_source(Offset(4))->origin, seoul);
     map.begin_run(seoul, at(3, 14), LeaderEpoch(65'536));
     map.extend(9);
-    EXPECT_EQ(map.to_target(seoul, Offset(4)), Offset(15));
-    EXPECT_EQ(map.to_source(Offset(15))->offset, Offset(4));
+    EXPECT_EQ(Lookups(map).to_target(seoul, Offset(4)), Offset(15));
+    EXPECT_EQ(Lookups(map).to_source(Offset(15))->offset, Offset(4));
     const auto again = OriginMap::restore(map.save());
     ASSERT_TRUE(again);
-    EXPECT_EQ(again->to_target(seoul, Offset(4)), Offset(15));
+    EXPECT_EQ(Lookups(*again).to_target(seoul, Offset(4)), Offset(15));
     EXPECT_EQ(again->position(seoul), map.position(seoul));
     map.trim_to(Offset(30));
-    EXPECT_EQ(map.run_count(), 1U) << "the one that may grow";
+    EXPECT_EQ(Lookups(map).run_count(), 0U);
     EXPECT_EQ(map.position(seoul)->next, Offset(12));
 }
 
@@ -179,11 +182,11 @@ void expect_same(const OriginMap& map, Naive& naive, Offset target_end) {
         const auto origin = origin_of(cluster);
         const Offset last = naive.next.contains(cluster) ? naive.next[cluster] + 3 : Offset(3);
         for (Offset s(0); s < last; ++s)
-            ASSERT_EQ(map.to_target(origin, s), naive.to_target(cluster, s))
+            ASSERT_EQ(Lookups(map).to_target(origin, s), naive.to_target(cluster, s))
                 << cluster << " source " << s.value;
     }
     for (Offset t(0); t < target_end + 2; ++t) {
-        const auto source = map.to_source(t);
+        const auto source = Lookups(map).to_source(t);
         const auto expected = naive.by_target.find(t);
         ASSERT_EQ(source.has_value(), expected != naive.by_target.end()) << "target " << t.value;
         if (!source) continue;
@@ -233,20 +236,32 @@ TEST(OriginMap, AReaderGoesOnBeforeTheFirstRecordOfOthers) {
     map.note_others(Offset(0), Offset(4));  // before any link: nobody's concern
     map.begin_run(seoul, at(0, 5), LeaderEpoch(0));
     map.extend(10);
-    EXPECT_EQ(map.resume_at(seoul, Offset(4)), Offset(9));
-    EXPECT_EQ(map.resume_at(seoul, Offset(10)), Offset(15));
+    EXPECT_EQ(Lookups(map).resume_at(seoul, Offset(4)), Offset(9));
+    EXPECT_EQ(Lookups(map).resume_at(seoul, Offset(10)), Offset(15));
     map.note_others(Offset(15), Offset(18));
     map.note_others(Offset(18), Offset(20));
     map.begin_run(seoul, at(10, 21), LeaderEpoch(0));
     map.extend(5);
-    EXPECT_EQ(map.resume_at(seoul, Offset(4)), Offset(9));
-    EXPECT_EQ(map.resume_at(seoul, Offset(12)), Offset(15));
-    EXPECT_FALSE(map.resume_at(seoul, Offset(16)));
+    EXPECT_EQ(Lookups(map).resume_at(seoul, Offset(4)), Offset(9));
+    EXPECT_EQ(Lookups(map).resume_at(seoul, Offset(12)), Offset(15));
+    EXPECT_FALSE(Lookups(map).resume_at(seoul, Offset(16)));
     const auto again = OriginMap::restore(map.save());
     ASSERT_TRUE(again);
     EXPECT_EQ(*again, map);
     map.trim_to(Offset(20));  // retention took them
-    EXPECT_EQ(map.resume_at(seoul, Offset(12)), Offset(23));
+    EXPECT_EQ(Lookups(map).resume_at(seoul, Offset(12)), Offset(23));
+}
+
+TEST(OriginMap, AReaderNeverPassesTheRecordsOfAnotherOrigin) {
+    OriginMap map;
+    map.begin_run(origin_of("seoul"), at(0, 1), LeaderEpoch(0));
+    map.extend(10);
+    map.begin_run(origin_of("busan"), at(0, 12), LeaderEpoch(0));
+    map.extend(100);
+    map.begin_run(origin_of("seoul"), at(10, 113), LeaderEpoch(0));
+    map.extend(10);
+    EXPECT_EQ(Lookups(map).resume_at(origin_of("seoul"), Offset(20)), Offset(12));
+    EXPECT_EQ(Lookups(map).resume_at(origin_of("busan"), Offset(100)), Offset(1));
 }
 
 TEST(OriginMap, ListsRunsFromAnyOffset) {
@@ -259,11 +274,11 @@ TEST(OriginMap, ListsRunsFromAnyOffset) {
     map.extend(5);
     map.begin_run(seoul, at(5, 13), LeaderEpoch(0));
     map.extend(5);
-    EXPECT_EQ(map.runs_from(nullptr, Offset(0), 100).size(), 3U);
-    EXPECT_EQ(map.runs_from(nullptr, Offset(6), 100).size(), 2U);
-    EXPECT_EQ(map.runs_from(&seoul, Offset(5), 100).size(), 1U);
-    EXPECT_EQ(map.runs_from(&seoul, Offset(0), 1).size(), 1U);
-    EXPECT_TRUE(map.runs_from(&busan, Offset(5), 100).empty());
+    EXPECT_EQ(Lookups(map).runs_from(std::nullopt, Offset(0), 100).size(), 3U);
+    EXPECT_EQ(Lookups(map).runs_from(std::nullopt, Offset(6), 100).size(), 2U);
+    EXPECT_EQ(Lookups(map).runs_from(seoul, Offset(5), 100).size(), 1U);
+    EXPECT_EQ(Lookups(map).runs_from(seoul, Offset(0), 1).size(), 1U);
+    EXPECT_TRUE(Lookups(map).runs_from(busan, Offset(5), 100).empty());
 }
 
 }  // namespace

@@ -65,7 +65,7 @@ inline BufferSlice append_bytes_of(
     kafka::MirrorAppendRequest::Partition partition;
     partition.origin = origin;
     partition.runs = std::move(runs);
-    const auto bytes = aggregate_bytes({"seoul->korea", partition, WallTime{5}, 1U << 20U});
+    const auto bytes = aggregate_bytes({partition, WallTime{5}, 1U << 20U});
     EXPECT_TRUE(bytes.has_value()) << bytes.error().to_string();
     return bytes->joined();
 }

@@ -63,6 +63,12 @@ class Log {
     Offset end{100};
 };
 
+std::vector<AbortedRange> aborted_in(ProducerState& state, Offset from, Offset to) {
+    std::vector<AbortedRange> found;
+    state.history()->scan_recent(*state.find_aborted(from, to, found));
+    return found;
+}
+
 TEST(TransactionState, OpenTransactionsHoldTheLastStableOffset) {
     Log log;
     EXPECT_EQ(log.data(1, 0, 0), ErrorCode::kNone);
@@ -89,22 +95,24 @@ TEST(TransactionState, ReadersAreToldOfAbortedTransactionsWithDataInTheirRange) 
     EXPECT_EQ(log.mark({.producer = 3, .commit = false}), ErrorCode::kNone);  // without data
     EXPECT_EQ(log.data(2, 0, 1), ErrorCode::kNone);                           // 105
     EXPECT_EQ(log.mark({.producer = 2}), ErrorCode::kNone);
-    const AbortedTransaction second{ProducerId(2), Offset(101), Offset(102), Offset(100)};
-    const AbortedTransaction first{ProducerId(1), Offset(100), Offset(103), Offset(104)};
-    EXPECT_EQ(log.state.aborted(Offset(100), Offset(107)), (std::vector{second, first}));
-    EXPECT_EQ(log.state.aborted(Offset(103), Offset(107)), std::vector{first});
-    EXPECT_EQ(log.state.aborted(Offset(100), Offset(101)), std::vector{first});
-    EXPECT_TRUE(log.state.aborted(Offset(104), Offset(107)).empty());
+    const AbortedRange second{ProducerId(2), Offset(101), Offset(102)};
+    const AbortedRange first{ProducerId(1), Offset(100), Offset(103)};
+    EXPECT_EQ(AbortedTransaction::of(log.state.history()->recent().at(0)).last_stable, Offset(100));
+    EXPECT_EQ(AbortedTransaction::of(log.state.history()->recent().at(1)).last_stable, Offset(104));
+    EXPECT_EQ(aborted_in(log.state, Offset(100), Offset(107)), (std::vector{second, first}));
+    EXPECT_EQ(aborted_in(log.state, Offset(103), Offset(107)), std::vector{first});
+    EXPECT_EQ(aborted_in(log.state, Offset(100), Offset(101)), std::vector{first});
+    EXPECT_TRUE(aborted_in(log.state, Offset(104), Offset(107)).empty());
     log.state.log_starts_at(Offset(103));
-    EXPECT_EQ(log.state.aborted(Offset(0), Offset(107)), std::vector{first});
+    EXPECT_EQ(aborted_in(log.state, Offset(0), Offset(107)), std::vector{first});
 }
 
 TEST(TransactionState, TheIndexOfASegmentHasKafkasEntries) {
     Log log;
     EXPECT_EQ(log.data(1, 0, 0), ErrorCode::kNone);
     EXPECT_EQ(log.mark({.producer = 1, .commit = false}), ErrorCode::kNone);
-    EXPECT_TRUE(log.state.segment_file(Offset(0), Offset(101)).empty());
-    const BufferSlice file = log.state.segment_file(Offset(0), Offset(102));
+    ByteWriter file;
+    log.state.write_for_tools(file, log.state.history()->recent().at(0));
     const std::string expected(
         "\0\0"
         "\0\0\0\0\0\0\0\1"
@@ -208,7 +216,7 @@ TEST(TransactionState, SnapshotsKeepOpenAndAbortedTransactions) {
     ASSERT_TRUE(restored.load(log.state.snapshot(log.end)).has_value());
     EXPECT_EQ(restored.entries(), log.state.entries());
     EXPECT_EQ(restored.last_stable(log.end), Offset(102));
-    EXPECT_EQ(restored.aborted(Offset(0), log.end), log.state.aborted(Offset(0), log.end));
+    EXPECT_EQ(aborted_in(restored, Offset(0), log.end), aborted_in(log.state, Offset(0), log.end));
 }
 
 TEST(TransactionState, ProducersWithAnOpenTransactionAreNeverForgotten) {
