@@ -105,6 +105,22 @@ Task<Status> look_up_old_style(
     co_return Status{};
 }
 
+// Each count may read a file, so a request gets a bounded number for one partition.
+Task<Status> count_records(
+    PartitionPtr partition, std::vector<Offset> starts, OffsetAnswer* answer
+) {
+    constexpr std::size_t kMostCounts = 1000;
+    starts.resize(std::min(starts.size(), kMostCounts));
+    for (const Offset from : starts) {
+        if (partition->closed()) co_return fail(ErrorCode::kNotLeaderOrFollower);
+        const auto count =
+            co_await partition->log().count_records(std::max(from, kNoOffset), answer->offset);
+        if (!count) co_return fail(partition->note_failed_read(count.error()));
+        answer->counts.push_back(*count);
+    }
+    co_return Status{};
+}
+
 struct OffsetQuery {
     TopicName topic;
     ListOffsetsRequest::ListOffsetsPartition partition;
@@ -156,7 +172,8 @@ Task<Status> list_one(Services& services, OffsetQuery query, OffsetAnswer* answe
         at_offset(*answer, *partition, Offset(0));
         co_return Status{};
     }
-    co_return co_await look_up_offset(partition, query.partition.timestamp, end, answer);
+    SEALANE_CO_CHECK(co_await look_up_offset(partition, query.partition.timestamp, end, answer));
+    co_return co_await count_records(partition, std::move(query.partition.count_from), answer);
 }
 
 bool is_isolation(std::int8_t level) {

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -35,47 +34,51 @@ Task<void> ExporterFigures::refresh() {
     const auto image = services_.partitions.image();
     if (!image || !services_.groups.standings) co_return;
     auto groups = services_.groups.standings();
-    Ends ends;
-    std::map<BrokerId, std::set<TopicPartition>> elsewhere;
+    Lags lags;
+    std::map<BrokerId, Committed> elsewhere;
     for (const GroupStanding& group : groups) {
         for (const auto& [partition, offset] : group.committed) {
-            if (ends.contains(partition)) continue;
             const PartitionPtr here = services_.partitions.find(partition);
-            if (here && here->leads()) {
-                ends[partition] = here->high_watermark();
+            if (here && !here->closed() && here->leads()) {
+                const Offset from = std::max(offset, kNoOffset);
+                const auto lag = co_await here->log().count_records(from, here->high_watermark());
+                if (lag) lags[{partition, offset}] = *lag;
                 continue;
             }
             const PartitionState* state = image->partition(partition);
             if (state != nullptr && state->leader != kNoBroker)
-                elsewhere[state->leader].insert(partition);
+                elsewhere[state->leader][partition].push_back(offset);
         }
     }
     const Instant deadline = services_.world.now() + kFiguresPatience;
     for (const auto& [leader, partitions] : elsewhere)
-        co_await ask(leader, partitions, deadline, ends);
+        co_await ask(leader, partitions, deadline, lags);
     groups_ = std::move(groups);
-    ends_ = std::move(ends);
+    lags_ = std::move(lags);
 }
 
 Task<void> ExporterFigures::ask(
-    BrokerId leader, const std::set<TopicPartition>& partitions, Instant deadline, Ends& ends
+    BrokerId leader, const Committed& partitions, Instant deadline, Lags& lags
 ) const {
     kafka::ListOffsetsRequest request;
     request.replica_id = kConsumer;
-    for (const TopicPartition& partition : partitions) {
+    for (const auto& [partition, offsets] : partitions) {
         if (request.topics.empty() || request.topics.back().name != partition.topic)
             request.topics.emplace_back().name = partition.topic;
         auto& asked = request.topics.back().partitions.emplace_back();
         asked.partition_index = partition.partition;
         asked.timestamp = kLatest;
+        asked.count_from = offsets;
     }
     const auto answer =
         co_await services_.peers.send(leader, PeerLane::kBroker, std::move(request), deadline);
     if (!answer) co_return;
     for (const auto& topic : answer->topics) {
         for (const auto& found : topic.partitions) {
-            if (found.error_code == ErrorCode::kNone)
-                ends[TopicPartition{topic.name, found.partition_index}] = found.offset;
+            const auto asked = partitions.find({topic.name, found.partition_index});
+            if (found.error_code != ErrorCode::kNone || asked == partitions.end()) continue;
+            for (std::size_t i = 0; i < asked->second.size(); ++i)
+                lags[{asked->first, asked->second[i]}] = found.count_for(asked->second, i);
         }
     }
 }
@@ -303,10 +306,10 @@ void ExporterFigures::collect_group(const GroupStanding& group, runtime::MetricS
             );
         };
         gauge("kafka_consumergroup_current_offset", "Committed", offset.value);
-        const auto end = ends_.find(id);
-        sum.known = sum.known && end != ends_.end();
-        if (end == ends_.end()) continue;
-        const std::int64_t lag = std::max<std::int64_t>(end->second - offset, 0);
+        const auto counted = lags_.find({id, offset});
+        sum.known = sum.known && counted != lags_.end();
+        if (counted == lags_.end()) continue;
+        const std::int64_t lag = std::max<std::int64_t>(counted->second, 0);
         sum.lag += lag;
         gauge("kafka_consumergroup_lag", "Records behind the end", lag);
     }

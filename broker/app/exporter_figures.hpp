@@ -7,7 +7,6 @@
 #include "broker/api/services.hpp"
 
 #include <map>
-#include <set>
 #include <vector>
 
 namespace sealane::broker {
@@ -28,9 +27,10 @@ class ExporterFigures final : public runtime::MetricSource {
     void collect(runtime::MetricSink& sink) const override;
 
  private:
-    using Ends = std::map<TopicPartition, Offset>;
+    using Committed = std::map<TopicPartition, std::vector<Offset>>;
+    using Lags = std::map<std::pair<TopicPartition, Offset>, std::int64_t>;  // in records
     [[nodiscard]] runtime::Task<void> ask(
-        BrokerId leader, const std::set<TopicPartition>& partitions, Instant deadline, Ends& ends
+        BrokerId leader, const Committed& partitions, Instant deadline, Lags& lags
     ) const;
     void collect_cluster(const Image& image, runtime::MetricSink& sink) const;
     void collect_topics(const Image& image, bool controller, runtime::MetricSink& sink) const;
@@ -44,7 +44,7 @@ class ExporterFigures final : public runtime::MetricSource {
     ConnectionCounts connections_;
     std::uint64_t unclean_elections_ = 0;
     std::vector<GroupStanding> groups_;
-    Ends ends_;
+    Lags lags_;
 };
 
 }  // namespace sealane::broker

@@ -1,6 +1,7 @@
 #include "common/client/list_offsets.hpp"
 
 #include "common/base/text.hpp"
+#include "common/client/consumer_lag.hpp"
 #include "common/kafka/messages/list_offsets.hpp"
 
 #include <algorithm>
@@ -27,7 +28,9 @@ std::int64_t timestamp_of(const StartAt& place) {
 }
 
 kafka::ListOffsetsRequest request_for(
-    const std::vector<std::pair<TopicPartition, StartAt>>& places, bool committed_only
+    const std::vector<std::pair<TopicPartition, StartAt>>& places,
+    bool committed_only,
+    const CommittedOffsets& count_from
 ) {
     kafka::ListOffsetsRequest request;
     request.replica_id = kNoBroker;
@@ -38,6 +41,7 @@ kafka::ListOffsetsRequest request_for(
         auto& asked = request.topics.back().partitions.emplace_back();
         asked.partition_index = partition.partition;
         asked.timestamp = timestamp_of(place);
+        if (count_from.contains(partition)) asked.count_from = count_from.at(partition);
     }
     return request;
 }
@@ -46,6 +50,8 @@ kafka::ListOffsetsRequest request_for(
 struct Round {
     Places open;
     Answers answers;
+    CommittedOffsets count_from;
+    std::map<TopicPartition, std::map<Offset, std::int64_t>> counts;
     bool committed_only = false;
     Instant began;
     Error last{ErrorCode::kLeaderNotAvailable, "no leader known"};
@@ -69,7 +75,10 @@ Task<void> ask_leader(
     const Instant limit =
         std::min(deadline, cluster.world().now() + cluster.options().request_timeout);
     const auto answer = co_await cluster.send_to(
-        leader, Lane::kControl, request_for(questions, round.committed_only), limit
+        leader,
+        Lane::kControl,
+        request_for(questions, round.committed_only, round.count_from),
+        limit
     );
     if (!answer) {
         for (const auto& [partition, place] : questions)
@@ -83,6 +92,11 @@ Task<void> ask_leader(
                 const std::string what = concat("offsets of ", partition.to_string());
                 round.trouble(cluster, partition, Error(found.error_code, what));
                 continue;
+            }
+            if (const auto asked = round.count_from.find(partition);
+                asked != round.count_from.end()) {
+                for (std::size_t i = 0; i < asked->second.size(); ++i)
+                    round.counts[partition][asked->second[i]] = found.count_for(asked->second, i);
             }
             round.settle(
                 partition, ListedOffset{found.offset, found.leader_epoch, WallTime{found.timestamp}}
@@ -132,17 +146,7 @@ Task<void> ask_leaders(ClusterClient& cluster, Round& round, Instant deadline) {
     co_await questions.join();
 }
 
-}  // namespace
-
-Task<std::map<TopicPartition, Result<ListedOffset>>> list_offsets(
-    ClusterClient& cluster,
-    std::map<TopicPartition, StartAt> places,
-    bool committed_only,
-    Instant deadline
-) {
-    Round round;
-    round.open = std::move(places);
-    round.committed_only = committed_only;
+Task<void> ask_until_settled(ClusterClient& cluster, Round& round, Instant deadline) {
     round.began = cluster.world().now();
     Backoff backoff = cluster.retry_backoff();
     while (!round.open.empty()) {
@@ -155,7 +159,40 @@ Task<std::map<TopicPartition, Result<ListedOffset>>> list_offsets(
         while (!round.open.empty())
             round.settle(TopicPartition(round.open.begin()->first), fail(last));
     }
+}
+
+}  // namespace
+
+Task<std::map<TopicPartition, Result<ListedOffset>>> list_offsets(
+    ClusterClient& cluster,
+    std::map<TopicPartition, StartAt> places,
+    bool committed_only,
+    Instant deadline
+) {
+    Round round;
+    round.open = std::move(places);
+    round.committed_only = committed_only;
+    co_await ask_until_settled(cluster, round, deadline);
     co_return std::move(round.answers);
+}
+
+Task<std::map<TopicPartition, Result<PartitionLag>>> list_lags(
+    ClusterClient& cluster, CommittedOffsets committed, Instant deadline
+) {
+    Round round;
+    for (const auto& [partition, offsets] : committed)
+        round.open.emplace(partition, StartAt::latest());
+    round.count_from = std::move(committed);
+    co_await ask_until_settled(cluster, round, deadline);
+    std::map<TopicPartition, Result<PartitionLag>> lags;
+    for (const auto& [partition, end] : round.answers) {
+        if (end) {
+            lags.emplace(partition, PartitionLag{end->offset, std::move(round.counts[partition])});
+        } else {
+            lags.emplace(partition, fail(end.error()));
+        }
+    }
+    co_return lags;
 }
 
 Task<Result<ListedOffset>> list_offset(

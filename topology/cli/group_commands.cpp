@@ -2,6 +2,7 @@
 
 #include "common/base/printable.hpp"
 #include "common/client/admin.hpp"
+#include "common/client/consumer_lag.hpp"
 #include "common/config/pair_logs.hpp"
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
@@ -52,27 +53,26 @@ Task<Result<ExitCode>> describe(ClusterSession& session) {
         const auto committed,
         co_await client::fetch_committed(session.cluster, name, std::nullopt, session.deadline)
     );
-    std::map<TopicPartition, client::StartAt> latest;
-    for (const auto& [partition, offset] : committed)
-        latest.emplace(partition, client::StartAt::latest());
-    auto ends = co_await client::list_offsets(session.cluster, latest, false, session.deadline);
+    client::CommittedOffsets asked;
+    for (const auto& [partition, offset] : committed) asked[partition] = {offset.offset};
+    const auto ends = co_await client::list_lags(session.cluster, asked, session.deadline);
     Table table({"TOPIC", "PARTITION", "COMMITTED", "END", "LAG"});
     boost::json::array rows;
     for (const auto& [partition, offset] : committed) {
         const auto& end = ends.at(partition);
-        const std::int64_t lag = end ? end->offset - offset.offset : -1;
+        const std::int64_t lag = end ? end->records.at(offset.offset) : -1;
         table.row(
             {partition.topic,
              std::to_string(partition.partition.value),
              count_text(offset.offset.value),
-             end ? count_text(end->offset.value) : end.error().to_string(),
+             end ? count_text(end->end.value) : end.error().to_string(),
              end ? count_text(lag) : "-"}
         );
         rows.push_back(boost::json::object{
             {"topic", partition.topic},
             {"partition", partition.partition.value},
             {"committed", offset.offset.value},
-            {"end", end ? end->offset.value : -1},
+            {"end", end ? end->end.value : -1},
             {"lag", lag},
         });
     }

@@ -1,6 +1,7 @@
 #include "topology/console/groups_answer.hpp"
 
 #include "common/client/admin.hpp"
+#include "common/client/consumer_lag.hpp"
 #include "common/client/group_membership.hpp"
 #include "common/client/groups_committed.hpp"
 #include "common/config/pair_logs.hpp"
@@ -19,17 +20,16 @@ constexpr Duration kGroupsPatience = 8s;
 constexpr std::size_t kGroupsShown = 500;
 constexpr std::size_t kPartitionsShown = 500;
 
-using Ends = std::map<TopicPartition, Result<client::ListedOffset>>;
+using Ends = std::map<TopicPartition, Result<client::PartitionLag>>;
 using Committed = std::map<std::string, Result<GroupOffsets>>;
 
 Task<Ends> ends_of(client::ClusterClient& cluster, const Committed& groups, Instant deadline) {
-    std::map<TopicPartition, client::StartAt> latest;
+    client::CommittedOffsets asked;
     for (const auto& [group, offsets] : groups) {
         if (!offsets) continue;
-        for (const auto& [partition, offset] : *offsets)
-            latest.emplace(partition, client::StartAt::latest());
+        for (const auto& [partition, offset] : *offsets) asked[partition].push_back(offset.offset);
     }
-    co_return co_await client::list_offsets(cluster, std::move(latest), false, deadline);
+    co_return co_await client::list_lags(cluster, std::move(asked), deadline);
 }
 
 std::optional<std::int64_t> lag_of(
@@ -37,7 +37,7 @@ std::optional<std::int64_t> lag_of(
 ) {
     const auto end = ends.find(partition);
     if (end == ends.end() || !end->second) return std::nullopt;
-    return std::max<std::int64_t>(0, end->second->offset - committed);
+    return std::max<std::int64_t>(0, end->second->records.at(committed));
 }
 
 // The sum is unknown if the end of one partition is.
@@ -152,7 +152,7 @@ Task<Result<json::object>> answer_group(ConsoleState& state, telemetry::HttpRequ
             {"topic", partition.topic},
             {"partition", partition.partition.value},
             {"committed", offset.offset.value},
-            {"end", has_end ? json::value(end->second->offset.value) : json::value()},
+            {"end", has_end ? json::value(end->second->end.value) : json::value()},
             {"lag", number_or_null(lag_of(ends, partition, offset.offset))},
             {"client", owner != owners.end() ? json::value(owner->second) : json::value()}
         });

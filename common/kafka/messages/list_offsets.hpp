@@ -37,12 +37,15 @@ struct ListOffsetsRequest {
         LeaderEpoch current_leader_epoch = kNoLeaderEpoch;
         std::int64_t timestamp = 0;
         std::int32_t max_num_offsets = 1;
+        // Sealane only: asks how many records are between each of these and the offset found.
+        std::vector<Offset> count_from = {};
 
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
             io.field("CurrentLeaderEpoch", m.current_leader_epoch, Since{4}, kIgnorable);
             io.field("Timestamp", m.timestamp, Since{0});
             io.field("MaxNumOffsets", m.max_num_offsets, Between{0, 0}, kIgnorable);
+            io.field("CountFrom", m.count_from, Since{6}, Tagged{kPrivateTag}, kIgnorable);
         }
         friend bool operator==(const ListOffsetsPartition&, const ListOffsetsPartition&) = default;
     };
@@ -83,6 +86,13 @@ struct ListOffsetsResponse {
         std::int64_t timestamp = -1;
         Offset offset = kNoOffset;
         LeaderEpoch leader_epoch = kNoLeaderEpoch;
+        std::vector<std::int64_t> counts = {};  // for CountFrom
+
+        // Without counts, each offset is taken for a record.
+        [[nodiscard]] std::int64_t count_for(const std::vector<Offset>& asked, std::size_t i)
+            const {
+            return i < counts.size() ? counts[i] : offset - asked[i];
+        }
 
         static void fields(auto& io, auto& m) {
             io.field("PartitionIndex", m.partition_index, Since{0});
@@ -91,6 +101,7 @@ struct ListOffsetsResponse {
             io.field("Timestamp", m.timestamp, Since{1});
             io.field("Offset", m.offset, Since{1});
             io.field("LeaderEpoch", m.leader_epoch, Since{4});
+            io.field("Counts", m.counts, Since{6}, Tagged{kPrivateTag}, kIgnorable);
         }
         friend bool
         operator==(const ListOffsetsPartitionResponse&, const ListOffsetsPartitionResponse&) =

@@ -3,6 +3,7 @@
 
 #include "broker/failover/link_state.hpp"
 #include "broker/metadata/topic_decisions.hpp"
+#include "common/kafka/messages/list_offsets.hpp"
 #include "common/kafka/messages/mirror_promote.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
 #include "common/kafka/messages/topics.hpp"
@@ -179,6 +180,14 @@ TEST_F(MirrorApis, AnAggregateOfAPairDoesNotAcknowledgeOffsetsThatItHasAsDuplica
     const auto refused = append_to_all(testing::run_of(Offset(3), {2}, LeaderEpoch(65'536)));
     EXPECT_EQ(refused.error_code, ErrorCode::kOutOfOrderSequenceNumber);
     EXPECT_EQ(refused.next_source_offset, Offset(5));
+    // The five records take seven offsets, and a consumer's lag counts the records.
+    ListOffsetsRequest lag;
+    lag.replica_id = kNoBroker;
+    const std::vector committed{Offset(0), Offset(2), Offset(4), Offset(7)};
+    lag.topics = {{"all", {{.timestamp = kLatestTimestamp, .count_from = committed}}}};
+    const auto counted = ask(lag, 7).topics.at(0).partitions.at(0);
+    EXPECT_EQ(counted.offset, Offset(7));
+    EXPECT_EQ(counted.counts, (std::vector<std::int64_t>{5, 4, 2, 0}));
 }
 
 TEST_F(MirrorApis, AMirrorThatIsAheadOfThisBrokersMetadataIsWaitedFor) {
@@ -240,7 +249,7 @@ TEST_F(MirrorApis, ATransactionThatTheSourceHadNotEndedIsAborted) {
     const auto partition = broker_->services().partitions.find("log", PartitionId(0));
     EXPECT_EQ(partition->log_end(), Offset(5)) << "its marker";
     EXPECT_EQ(partition->last_stable(), Offset(5));
-    EXPECT_EQ(partition->producers().aborted(Offset(0), Offset(5)).size(), 1U);
+    EXPECT_EQ(partition->producers().history()->recent().size(), 1U);
 }
 
 TEST_F(MirrorApis, ALeaderOpensNothingForALinkThatIsNotPromoting) {
