@@ -1,5 +1,6 @@
 // DeleteTopics, by name, or by id from version 6 on.
 
+#include "broker/api/drill_access.hpp"
 #include "broker/api/handlers.hpp"
 #include "broker/api/local_call.hpp"
 #include "broker/api/mentions.hpp"
@@ -92,7 +93,7 @@ Task<Status> delete_one(
         co_return fail(
             ErrorCode::kPolicyViolation, "the audit log stays while sealane.audit.enable is true"
         );
-    if (topic->name == kDrillTopic && services.config.audit_enable && !context.cluster_action)
+    if (topic->name == kDrillTopic && !may_record_drills(services.config, context))
         co_return fail(
             ErrorCode::kTopicAuthorizationFailed, "only super users delete the record of drills"
         );

@@ -5,6 +5,7 @@
 
 #include "common/kafka/messages/produce.hpp"
 
+#include "broker/api/drill_access.hpp"
 #include "broker/api/handlers.hpp"
 #include "broker/api/partition_lookup.hpp"
 #include "broker/api/record_inspector.hpp"
@@ -196,7 +197,7 @@ class ProduceCall {
         if (is_internal_topic(topic) && !may_write_internal(topic)) {
             return fail(ErrorCode::kInvalidTopicException, topic + " is internal");
         }
-        if (topic == kDrillTopic && services_.config.audit_enable && !context_.cluster_action)
+        if (topic == kDrillTopic && !may_record_drills(services_.config, context_))
             return fail(ErrorCode::kTopicAuthorizationFailed, "only super users record drills");
         SEALANE_CHECK(may_produce(*partition));
         if (request_.acks == kAcksAll) SEALANE_CHECK(partition->check_min_isr());

@@ -1,5 +1,6 @@
 #include "broker/audit/audit_log.hpp"
 
+#include "broker/api/drill_access.hpp"
 #include "broker/api/rights.hpp"
 #include "broker/audit/file_settings.hpp"
 #include "broker/audit/request_filter.hpp"
@@ -60,11 +61,12 @@ std::optional<kafka::OffsetCommitRequest> audited_commit(
     return commit;
 }
 
-audit::Event drill_event(const audit::DrillVerdict& verdict) {
+audit::Event drill_event(const RequestContext& context, const audit::DrillVerdict& verdict) {
     audit::Event event;
     event.action = "drill." + verdict.kind;
     event.resource = verdict.subject;
     event.details = concat(verdict.drill, ", version ", verdict.version);
+    if (is_unauthenticated(context)) event.details += ", unauthenticated";
     event.result = verdict.verdict == audit::kDrillPassed ? audit::kResultOk
                                                           : std::string_view(verdict.verdict);
     event.error = verdict.reason;
@@ -109,7 +111,7 @@ AuditLog::AuditLog(Services& services) : services_(services), writer_(services),
         };
     services.on_drill_records = [this](const RequestContext& context, const BufferSlice& batch) {
         for (const auto& [verdict, is_copy] : verdicts_in(batch))
-            if (!is_copy) record(context, drill_event(verdict));
+            if (!is_copy) record(context, drill_event(context, verdict));
     };
 }
 

@@ -242,7 +242,9 @@ Task<Status> check_pair_works(const Order& order) {
     const Instant limit = order.context.world.now() + kLookLimit;
     for (const ReadinessCheck& check :
          co_await check_pair_readiness(order.pool, pair, order.login, limit))
-        if (check.verdict != ReadinessCheck::Verdict::kOk && check.name != kRtoCheck)
+        if (check.verdict == ReadinessCheck::Verdict::kWarning)
+            note("warning: " + check.what);
+        else if (check.verdict != ReadinessCheck::Verdict::kOk && check.name != kRtoCheck)
             co_return fail(
                 ErrorCode::kInvalidRequest,
                 "pair " + order.plan.pair + " is not ready, so the drill was not started: " +
