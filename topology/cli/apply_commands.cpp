@@ -10,6 +10,7 @@
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/deployment.hpp"
 #include "topology/deploy/domain_keys.hpp"
+#include "topology/deploy/protection_wait.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -18,6 +19,7 @@ using runtime::Task;
 
 // A broker that restarts reads its logs first.
 constexpr Duration kUsualPatience = 5min;
+constexpr Duration kProtectionTimeout = 2min;
 
 // The finished steps of an apply are its result, so they go to stdout.
 class PrintedSteps final : public ProgressSink {
@@ -63,6 +65,25 @@ bool is_same_deployment(const DeploymentPlan& confirmed, const DeploymentPlan& n
     return planned_text(confirmed) == planned_text(now);
 }
 
+Task<ExitCode> report_protection(
+    CommandContext context, const Topology& topology, ProtectionGoals goals, Duration patience
+) {
+    const Instant deadline =
+        context.world.now() + (context.invocation.has("timeout") ? patience : kProtectionTimeout);
+    ExitCode code = ExitCode::kOk;
+    for (const auto& [pair, goal] : goals) {
+        if (goal != ProtectionGoal::kReport && !context.invocation.enabled("quiet"))
+            note("waiting for the standby of pair " + pair);
+        const ProtectionOutcome outcome = co_await wait_until_protected(
+            context.operation(), topology, *topology.find_pair(pair), goal, deadline
+        );
+        if (context.interrupted()) co_return ExitCode::kInterrupted;
+        print(outcome.text);
+        if (outcome.has_failed) code = ExitCode::kUnhealthy;
+    }
+    co_return code;
+}
+
 Task<ExitCode> apply(CommandContext context) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
@@ -90,10 +111,14 @@ Task<ExitCode> apply(CommandContext context) {
         if (ends) co_return *ends;
     }
     for (const std::string& warning : mark_viewers(planned->topology)) note(warning);
-    if (!any_work(*planned)) co_return success;
+    const ProtectionGoals goals = co_await protection_goals(context.world, *planned);
     PrintedSteps steps;
-    const Status done = co_await run_deployment(context.operation(), *planned, patience, steps);
-    if (done && success != ExitCode::kOk)
+    Status done;
+    if (any_work(*planned))
+        done = co_await run_deployment(context.operation(), *planned, patience, steps);
+    if (done && success == ExitCode::kOk)
+        co_return co_await report_protection(context, planned->topology, goals, patience);
+    if (done && any_work(*planned))
         note("everything else is applied; rerun when the skipped hosts are back");
     if (done) co_return success;
     print_error(done.error());
@@ -131,6 +156,11 @@ std::vector<CommandSpec> apply_commands() {
                     "(default 5m) for a healthy cluster. Topics and quotas come last. The command "
                     "stops at the first\n"
                     "error; rerun it to resume.\n"
+                    "The broker that the package has started is replaced if it has no topics.\n"
+                    "At the end, the command waits up to --timeout (default 2m) until each pair is "
+                    "protected, or says\n"
+                    "why it is not. The exit code is 10 if a pair of new clusters cannot fail over "
+                    "by then.\n"
                     "Replicated topics are created and changed at the current primary of their "
                     "link. An old primary\n"
                     "that is down is skipped and named, with exit code 4.\n"

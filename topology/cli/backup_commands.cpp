@@ -11,6 +11,7 @@
 #include "topology/cli/cluster_session.hpp"
 #include "topology/cli/commands.hpp"
 #include "topology/cli/question.hpp"
+#include "topology/deploy/git_ignore.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
@@ -46,6 +47,8 @@ Task<Status> create_backup_key(runtime::World& world, config::StoreAccess access
         );
     SEALANE_CO_TRY(const std::string key, backup::new_backup_key());
     std::filesystem::create_directories(file.parent_path(), unknown);
+    if (const Status ignored = keep_out_of_git(file.parent_path(), file.filename()); !ignored)
+        note("warning: " + ignored.error().detail());
     SEALANE_CO_CHECK(identity::write_secret_file(file.string(), key));
     print(
         "created the key " + file.string() +

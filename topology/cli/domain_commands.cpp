@@ -11,6 +11,7 @@
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/domain_keys.hpp"
+#include "topology/deploy/git_ignore.hpp"
 #include "topology/deploy/isolation_check.hpp"
 #include "topology/deploy/trial_chains.hpp"
 #include "topology/links/who_asks.hpp"
@@ -88,6 +89,14 @@ Result<std::optional<identity::Credential>> root_authority(const Invocation& inv
     return root;
 }
 
+// The folder may be read-only or on another machine, so a failure is only a warning.
+void keep_keys_out_of_git(const Domain& domain) {
+    std::error_code absent;
+    if (!std::filesystem::is_directory(domain.secrets.value, absent)) return;
+    if (const Status ignored = keep_out_of_git(domain.secrets.value, "*.key"); !ignored)
+        note("warning: " + ignored.error().detail());
+}
+
 Status create_authority(
     const CommandContext& context, const Domain& domain, const identity::Validity& period
 ) {
@@ -103,6 +112,7 @@ Status create_authority(
     std::error_code why;
     std::filesystem::create_directories(domain.secrets.value, why);
     if (why) return fail(ErrorCode::kIo, domain.secrets.value + ": " + why.message());
+    keep_keys_out_of_git(domain);
     SEALANE_CHECK(make_domain_authority(domain, period, root));
     note(
         "certificate authority of " + domain.name.value +
@@ -230,6 +240,7 @@ Result<ExitCode> init_domains(const CommandContext& context) {
     SEALANE_TRY(const Topology topology, sound_topology(context, "no certificate was created"));
     ExitCode code = ExitCode::kOk;
     for (const Domain& domain : topology.domains) {
+        keep_keys_out_of_git(domain);
         SEALANE_TRY(const bool is_complete, complete_domain(context, topology, domain));
         if (!is_complete) code = ExitCode::kUnhealthy;
     }
@@ -297,6 +308,7 @@ Result<ExitCode> issue(const CommandContext& context) {
                 SuggestedCommand{"domain ca", {domain->name.value}}.text()
         );
     SEALANE_TRY(const auto authority, identity::read_credential(client_identity(*domain).ca, key));
+    keep_keys_out_of_git(*domain);
     std::vector<RoleKeys> roles = roles_of(topology, *domain);
     const std::vector<std::string> wanted(words.begin() + 1, words.end());
     if (wanted.empty())
@@ -434,6 +446,7 @@ std::vector<CommandSpec> domain_commands() {
          .details =
              "Existing files stay, unless a certificate lacks a host name. `sealane domain "
              "issue` renews them.\n"
+             "A .gitignore in each domain's folder keeps the private keys out of git.\n"
              "The exit code is 10 if certificates must come from a CA whose key is not on "
              "this machine,\nif a key or chain.pem is missing, or if two domains share a CA.",
          .flags = {"topology", "days", "root-ca", "root-key"},

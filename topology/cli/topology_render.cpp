@@ -8,6 +8,7 @@
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/domain_keys.hpp"
+#include "topology/deploy/git_ignore.hpp"
 #include "topology/deploy/host_plan.hpp"
 #include "topology/plan/chart_values.hpp"
 #include "topology/plan/host_folders.hpp"
@@ -41,6 +42,10 @@ Result<bool> write_changed(
     if (before && *before == text && !is_exposed) return false;
     fs::create_directories(path.parent_path(), why);
     if (why) return fail(io_error(path.parent_path(), why));
+    if (mode == kSecret) {
+        if (const Status ignored = keep_out_of_git(path.parent_path(), path.filename()); !ignored)
+            note("warning: " + ignored.error().detail());
+    }
     const fs::path next = path.string() + ".new";
     std::ofstream file(next);
     if (mode) fs::permissions(next, *mode, why);

@@ -69,16 +69,6 @@ std::set<std::string> running_clusters(const DeploymentPlan& planned) {
     return clusters;
 }
 
-bool starts_empty(const DeploymentPlan& planned, const std::string& cluster) {
-    bool has_broker = false;
-    for (const PlannedProcess& one : planned.processes) {
-        if (one.process.cluster != cluster) continue;
-        if (one.trouble || one.there.active || one.has_data()) return false;
-        has_broker = true;
-    }
-    return has_broker;
-}
-
 // Whether `cluster` keeps getting views of the pair's other cluster. One that has just stopped
 // sends none between the two questions.
 Task<bool> hears_other_cluster(ClusterPool& pool, std::string cluster, std::string pair) {
@@ -332,6 +322,16 @@ Task<Status> run_deployment(
 ) {
     Application application(context, planned, patience, progress);
     co_return co_await application.run();
+}
+
+bool starts_empty(const DeploymentPlan& planned, const std::string& cluster) {
+    bool has_broker = false;
+    for (const PlannedProcess& one : planned.processes) {
+        if (one.process.cluster != cluster) continue;
+        if (one.trouble || one.there.active || one.has_data()) return false;
+        has_broker = true;
+    }
+    return has_broker;
 }
 
 bool any_unknown(const DeploymentPlan& planned) {

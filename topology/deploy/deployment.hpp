@@ -31,6 +31,8 @@ struct DeploymentPlan {
     ProgressSink& progress
 );
 
+// Whether no broker of the cluster runs or has data.
+[[nodiscard]] bool starts_empty(const DeploymentPlan& planned, const std::string& cluster);
 // Whether a host or cluster did not say what it has.
 [[nodiscard]] bool any_unknown(const DeploymentPlan& planned);
 // The same, except for what belongs to a lost primary.

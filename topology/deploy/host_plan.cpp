@@ -58,19 +58,23 @@ std::string process_text(const PlannedProcess& one) {
     std::string text = one.name + " on " + one.process.host + "\n";
     if (one.trouble) return text + "  ? " + one.trouble->to_string() + "\n";
     if (one.is_idle) text += "  - " + one.wanted.front().path + ", because it has no link left\n";
+    if (const auto& unused = one.there.unused_broker)
+        text += "  - the package's broker, which has no topics; its files " +
+                (unused->is_in_the_way ? "move to " + unused->directory + ".unused-*\n"
+                                       : "stay in " + unused->directory + "\n");
     for (const WantedFile* file : one.changed()) {
         const FileThere* before = one.file_there(*file);
         text += (before != nullptr ? "  ~ " : "  + ") + file->path + "\n";
-        if (before == nullptr || file->is_key) continue;
+        if (before == nullptr || file->is_key || one.there.unused_broker) continue;
         for (const std::string& line : line_changes(before->text, file->content))
             text += "      " + line + "\n";
     }
     if (one.there.unread)
         text += "  ! " + one.wanted.front().path + " has changed since the process started\n";
     if (one.action() == ServiceAction::kNone) return text;
-    const bool starts_empty = !one.process.cluster.empty() && !one.has_data();
+    const bool is_empty = !one.process.cluster.empty() && !one.has_data();
     return text + "  then " + std::string(name_of(one.action())) + " " + one.process.unit +
-           (starts_empty ? ", with an empty data directory\n" : "\n");
+           (is_empty ? ", with an empty data directory\n" : "\n");
 }
 
 // The lines of a broker's configuration with the pair's cluster ID and node ID offset.
@@ -348,7 +352,7 @@ Task<void> look_at_hosts(
                     context,
                     topology.reach,
                     host,
-                    look_script(one.process.unit, one.wanted, others),
+                    look_script(one.process.unit, one.wanted, others, packaged_directory(one)),
                     context.world.now() + kLookPatience
                 )
             );
@@ -358,7 +362,7 @@ Task<void> look_at_hosts(
         auto state = co_await look(evidence);
         // The host's configuration may name further files.
         if (state) one.there = *state;
-        if (auto more = files_to_compare(one); more != evidence)
+        if (auto more = files_to_compare(one); more != evidence || !packaged_directory(one).empty())
             state = co_await look(std::move(more));
         if (!state) {
             one.trouble = silent.emplace(host, state.error()).first->second;
@@ -366,6 +370,7 @@ Task<void> look_at_hosts(
             one.trouble = Error(ErrorCode::kNotFound, "sealane is not installed there");
         } else {
             one.there = *std::move(state);
+            plan_takeover(one);
         }
     }
     const std::string origin = ". Rendered from topology " + topology.name.value + ".\n";
@@ -392,6 +397,12 @@ std::set<std::string> dropped_links(
         }
     }
     return links;
+}
+
+bool is_deployed(const Pair& pair, const std::vector<PlannedProcess>& all) {
+    return std::ranges::any_of(all, [&pair](const PlannedProcess& one) {
+        return !pair_identity_in(one.configuration_there(), pair).empty();
+    });
 }
 
 std::set<std::string> renumbered_pairs(

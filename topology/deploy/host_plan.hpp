@@ -54,6 +54,8 @@ struct PlannedProcess {
 [[nodiscard]] std::set<std::string> dropped_links(
     const Topology& topology, const std::vector<PlannedProcess>& all
 );
+// Whether some broker has the pair's listener already.
+[[nodiscard]] bool is_deployed(const Pair& pair, const std::vector<PlannedProcess>& all);
 // The pairs whose cluster ID or node IDs would change on some broker.
 [[nodiscard]] std::set<std::string> renumbered_pairs(
     const Topology& topology, const std::vector<PlannedProcess>& all

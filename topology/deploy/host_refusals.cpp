@@ -5,6 +5,7 @@
 #include "common/identity/certificate_facts.hpp"
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 #include <map>
 
@@ -44,6 +45,7 @@ std::string other_broker(const PlannedProcess& one, const std::vector<PlannedPro
 struct Placement {
     std::string directory;
     std::string cluster_id;
+    std::string node_id;
     std::map<std::string, std::string> authority_files;  // by listener
 
     [[nodiscard]] std::string identity_file() const { return directory + "/meta.properties"; }
@@ -59,7 +61,10 @@ Placement placement_in(std::string_view configuration) {
     config::Problems ignored("");
     const config::Node root = config::parse_yaml(configuration, ignored);
     Placement placement{
-        .directory = {}, .cluster_id = scalar_at(root, "cluster.id"), .authority_files = {}
+        .directory = {},
+        .cluster_id = scalar_at(root, "cluster.id"),
+        .node_id = scalar_at(root, "node.id"),
+        .authority_files = {}
     };
     for (const char* const key : {"data.dir", "log.dir", "log.dirs"}) {
         const std::string value = scalar_at(root, key);
@@ -73,12 +78,20 @@ Placement placement_in(std::string_view configuration) {
     return placement;
 }
 
+// The value of a key in meta.properties. Empty if the file lacks the key.
+std::string_view stored_property(std::string_view text, const std::string& key) {
+    const std::size_t begin = text.find(key + "=");
+    if (begin == std::string_view::npos) return {};
+    text.remove_prefix(begin + key.size() + 1);
+    return text.substr(0, text.find_first_of("\r\n"));
+}
+
 class ProcessChange {
  public:
     explicit ProcessChange(const PlannedProcess& one)
         : one_(one),
           name_(one.name + " on " + one.process.host),
-          before_(placement_in(one.configuration_there())),
+          before_(one.there.unused_broker ? Placement{} : placement_in(one.configuration_there())),
           after_(placement_in(one.wanted.front().content)) {}
 
     [[nodiscard]] std::vector<std::string> files() const {
@@ -92,7 +105,7 @@ class ProcessChange {
 
     [[nodiscard]] std::string refusal() const {
         for (std::string text : {other_cluster_id(), moved_data(), other_authority()})
-            if (!text.empty()) return text;
+            if (!text.empty()) return text + advice_after_a_trial();
         return {};
     }
 
@@ -109,15 +122,23 @@ class ProcessChange {
         return found == one_.wanted.end() ? nullptr : &*found;
     }
 
+    // The topics of the package's broker are often only those of a first trial.
+    [[nodiscard]] std::string advice_after_a_trial() const {
+        if (packaged_directory(one_).empty() || text_there(before_.identity_file()).empty())
+            return {};
+        return concat(
+            ". The package's broker has topics. If you do not need them, stop it, ",
+            moves() ? "" : "empty " + before_.directory + ", ",
+            "delete /etc/sealane/broker.yaml there, and apply again"
+        );
+    }
+
     // The broker would refuse to start.
     [[nodiscard]] std::string other_cluster_id() const {
-        constexpr std::string_view kKey = "cluster.id=";
         std::string_view stored = text_there(after_.identity_file());
         if (stored.empty()) stored = text_there(before_.identity_file());
-        if (after_.cluster_id.empty() || !stored.contains(kKey)) return {};
-        stored.remove_prefix(stored.find(kKey) + kKey.size());
-        stored = stored.substr(0, stored.find_first_of("\r\n"));
-        if (stored == after_.cluster_id) return {};
+        stored = stored_property(stored, "cluster.id");
+        if (after_.cluster_id.empty() || stored.empty() || stored == after_.cluster_id) return {};
         return concat(
             name_,
             " has the data of cluster ID ",
@@ -199,6 +220,38 @@ class ProcessChange {
 
 std::vector<std::string> files_to_compare(const PlannedProcess& one) {
     return ProcessChange(one).files();
+}
+
+std::string packaged_directory(const PlannedProcess& one) {
+    if (one.process.cluster.empty()) return {};
+    constexpr std::array kPackagedKeys{"node.id", "log.dir", "listeners", "admin.address"};
+    config::Problems ignored("");
+    const config::Node root = config::parse_yaml(one.configuration_there(), ignored);
+    const auto is_set = [&root](const char* key) { return root.find(key) != nullptr; };
+    if (std::ranges::count_if(kPackagedKeys, is_set) != std::ssize(root.entries)) return {};
+    return placement_in(one.configuration_there()).directory;
+}
+
+void plan_takeover(PlannedProcess& one) {
+    ServiceState& there = one.there;
+    if (!there.unused_broker) return;
+    const Placement before = placement_in(one.configuration_there());
+    const Placement after = placement_in(one.wanted.front().content);
+    const auto identity = there.files.find(before.identity_file());
+    if (identity != there.files.end()) {
+        const std::string& stored = identity->second.text;
+        const bool fits =
+            stored_property(stored, "node.id") == after.node_id &&
+            (after.cluster_id.empty() || stored_property(stored, "cluster.id") == after.cluster_id);
+        there.unused_broker->is_in_the_way = before.directory == after.directory && !fits;
+        there.files.erase(identity);
+    } else if (before.directory != "/var/lib/sealane/broker") {
+        // The package creates only that directory. Another empty one may be an unmounted disk.
+        there.unused_broker.reset();
+        return;
+    }
+    there.active = false;
+    there.unread = false;
 }
 
 std::vector<std::string> host_refusals(const std::vector<PlannedProcess>& all) {

@@ -64,6 +64,49 @@ folder() {
 }
 )sh";
 
+// Every partition has a folder, also an internal one and one that was set aside.
+constexpr std::string_view kUnusedFunction = R"sh(unused() (
+    cd "$d" && cd "$1" 2>/dev/null && [ -r . ] || exit 1
+    for entry in * .[!.]* ..?*; do
+        case $entry in
+            __cluster_metadata-0 | lost+found) ;;
+            *) [ ! -d "$entry" ] && [ ! -L "$entry" ] || exit 1 ;;
+        esac
+    done
+)
+)sh";
+
+// A client can create a topic until the broker has stopped. The directory may be a mount point, so
+// only its contents move, and meta.properties moves last so that a rerun finishes the move.
+constexpr std::string_view kTakeoverFunctions = R"sh(retire() {
+    if unused "$2"; then
+        systemctl stop "$1"
+        ! unused "$2" || return 0
+        systemctl start "$1"
+    fi
+    echo "the package's broker has got a topic in $2 meanwhile, so it was kept" >&2
+    exit 3
+}
+vacate() (
+    cd "$d"
+    cd "$1"
+    aside=$(mktemp -d "$PWD.unused-XXXXXX")
+    for entry in * .[!.]*; do
+        case $entry in
+            meta.properties | lost+found) ;;
+            *) [ ! -e "$entry" ] || mv -- "$entry" "$aside" ;;
+        esac
+    done
+    mv meta.properties "$aside"
+)
+)sh";
+
+std::string takeover_script(std::string_view unit, const UnusedBroker& broker) {
+    const std::string directory = shell_word(broker.directory) + "\n";
+    return std::string(kUnusedFunction) + std::string(kTakeoverFunctions) + "retire " +
+           shell_word(unit) + " " + directory + (broker.is_in_the_way ? "vacate " + directory : "");
+}
+
 // The next line, without its end.
 std::string_view take_line(std::string_view& text) {
     const std::size_t end = std::min(text.find('\n'), text.size());
@@ -88,7 +131,8 @@ bool is_authority_file(const WantedFile& file) {
 std::string look_script(
     std::string_view unit,
     const std::vector<WantedFile>& files,
-    const std::vector<std::string>& others
+    const std::vector<std::string>& others,
+    std::string_view packaged_directory
 ) {
     const std::string program(unit.substr(0, unit.find('@')));
     std::string script(kLookScript);
@@ -106,6 +150,9 @@ std::string look_script(
                   shell_word(file.path) + "\n";
     for (const std::string& path : others)
         script += (path.starts_with('/') ? "(d=; text " : "(text ") + shell_word(path) + ")\n";
+    if (!packaged_directory.empty())
+        script += std::string(kUnusedFunction) + "! unused " + shell_word(packaged_directory) +
+                  " || printf 'unused %s\\n' " + shell_word(packaged_directory) + "\n";
     return whole(script + "echo end\n");
 }
 
@@ -127,6 +174,10 @@ Result<ServiceState> parse_look(std::string_view answer) {
         if (what == "end") return state;
         if (what == "unread") {
             state.unread = state.active;
+            continue;
+        }
+        if (what == "unused") {
+            state.unused_broker = UnusedBroker{std::string(line)};
             continue;
         }
         if (what == "exposed") {
@@ -166,6 +217,7 @@ std::string change_script(
         if (file->is_key) script += " " + shell_word(file->content);
         script += "\n";
     }
+    if (seen.unused_broker) script += takeover_script(unit, *seen.unused_broker);
     for (const WantedFile* file : changed) {
         script += "put " + shell_word(file->path) + (file->is_secret ? " 600 " : " 644 ") +
                   (file->is_key ? "sealane: " : "root: ") + shell_word(file->content) + "\n";

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,11 +27,18 @@ struct FileThere {
     bool is_exposed = false;  // a secret that others can read
 };
 
+// A broker that the package has installed, and that has no topics.
+struct UnusedBroker {
+    std::string directory;
+    bool is_in_the_way = false;  // its successor needs the directory, and has another identity
+};
+
 struct ServiceState {
     bool installed = false;
     bool active = false;
     bool unread = false;  // a broker's configuration was written after it had started
     std::map<std::string, FileThere> files;  // those that are there
+    std::optional<UnusedBroker> unused_broker = {};
 };
 
 // kReload: a running mirror takes other links by itself; a version that can't is restarted.
@@ -41,10 +49,12 @@ enum class ServiceAction : std::uint8_t { kNone, kStart, kReload, kRestart, kRem
 [[nodiscard]] bool is_authority_file(const WantedFile& file);
 
 // `others`: further files whose text is read. Their paths may be absolute.
+// If `packaged_directory` holds no partition, the answer reports an unused broker.
 [[nodiscard]] std::string look_script(
     std::string_view unit,
     const std::vector<WantedFile>& files,
-    const std::vector<std::string>& others
+    const std::vector<std::string>& others,
+    std::string_view packaged_directory = {}
 );
 // What the host greets with before the answer is skipped. kMalformed: that was no answer.
 [[nodiscard]] Result<ServiceState> parse_look(std::string_view answer);
@@ -52,6 +62,7 @@ enum class ServiceAction : std::uint8_t { kNone, kStart, kReload, kRestart, kRem
 // Writes `changed`, then does `action`. Ends without a change when a file is not as `seen` any
 // more: somebody else is at it. A broker that starts is not waited for, because a cluster needs
 // several. A missing `data_dir` is created for the service's user, who may not write to its parent.
+// An unused broker is stopped first, unless it has got a topic since it was seen.
 [[nodiscard]] std::string change_script(
     std::string_view unit,
     std::string_view data_dir,
