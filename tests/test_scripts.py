@@ -70,6 +70,8 @@ LONG_FORMS = [
     ("tshark", "tests/interop/tshark"),
     ("kubernetes", "tests/kubernetes/run", root, online),
     ("package", "tests/package/run", root, online),
+    ("packaged_first_pair", "tests/package/first_pair", root, online),
+    ("released_manual", "tests/released/manual dd2a0e8", online),
 ]
 
 

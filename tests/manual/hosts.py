@@ -4,6 +4,7 @@ import os
 import pathlib
 import re
 import signal
+import typing
 
 import yaml
 from harness.processes import free_ports
@@ -21,6 +22,11 @@ echo "$*" | {pretend_host} {hosts} "$host" sh -s
 """
 # The package restarts the broker when it is upgraded; tests/package checks that with the real package.
 PROGRAMS = {"scp": "#!/bin/sh\n", "apt": "#!/bin/sh\nexec systemctl restart sealane-broker\n"}
+
+
+class PackagedBroker(typing.NamedTuple):
+    address: str
+    directory: pathlib.Path
 
 
 class Hosts:
@@ -77,6 +83,13 @@ class Hosts:
 
     def add(self, host):
         (self.root / host).mkdir(parents=True, exist_ok=True)
+
+    def configure_packaged_broker(self, host):
+        broker = PackagedBroker(self.address(f"{host} 127.0.0.1:9092"), self.root / host / "broker")
+        text = (ROOT / "ops/packaging/broker.yaml").read_text().replace("/var/lib/sealane/broker", str(broker.directory))
+        (self.root / host / "etc").mkdir(parents=True)
+        (self.root / host / "etc/broker.yaml").write_text(re.sub(r"127\.0\.0\.1:\d+", lambda at: self.address(f"{host} {at[0]}"), text))
+        return broker
 
     def processes(self):
         """Returns the ID of the latest process of each service, by the name of its file."""

@@ -1,4 +1,5 @@
 """A reader of the manual, who saves its files, types its commands and compares their output with the page."""
+import contextlib
 import os
 import re
 import subprocess
@@ -19,37 +20,28 @@ SETTLE_SECONDS = 60
 LOSSY_DRILL, OBJECTIVE_MISSED = re.compile(r"sealane drill run(?! --rehearse| --switchover)"), 3
 
 
-class Reader:
-    def __init__(self, stage, work):
-        self.stage, self.work = stage, work
+class PageReader:
+    """Types the commands of pages into a terminal, unchanged."""
+
+    def __init__(self, terminal, is_verbose):
+        self.terminal, self.is_verbose = terminal, is_verbose
         self.pages = {}
-        work.mkdir(exist_ok=True)
-        for directory in (stage.work, work):
-            directory.chmod(0o755)  # the demo's processes run as users of their own
-        self.hosts = Hosts(work)
-        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("SEALANE_")} | {
-            "PATH": f"{self.hosts.programs}:{stage.binaries}:{os.environ['PATH']}",
-            "HOME": str(work), "SEALANE_DEMO_HOME": str(work / "demo"), "NO_COLOR": "1", "TERM": "dumb",
-        }  # fmt: skip
-        self.terminal = Terminal(work, self.environment)
+        self.settle_seconds = SETTLE_SECONDS
+
+    def local(self, command):
+        return command
+
+    @contextlib.contextmanager
+    def without_repeating(self):
+        """Requires status commands to show the page's output at the first attempt."""
+        self.settle_seconds = 0
+        yield
+        self.settle_seconds = SETTLE_SECONDS
 
     def page(self, path):
         if path not in self.pages:
             self.pages[path] = Page(path)
         return self.pages[path]
-
-    def write(self, name, text):
-        (self.work / name).write_text(text)
-
-    def save(self, path, name):
-        """Saves the file that the page gives this name."""
-        self.write(name, self.hosts.local(self.page(path).files[name]))
-
-    def save_topology(self, path):
-        """Saves a topology whose hosts `sealane topology apply` is to reach, and returns it as data."""
-        topology = self.hosts.topology(self.page(path).files["topology.yaml"])
-        self.write("topology.yaml", yaml.safe_dump(topology))
-        return topology
 
     def do(self, command):
         """Runs a command that is not on a page, to set a situation up or to check a result. Returns its output."""
@@ -78,7 +70,7 @@ class Reader:
 
     def type(self, path, command):
         began = time.monotonic()
-        text = self.hosts.local(command.text)
+        text = self.local(command.text)
         allowed = (0, OBJECTIVE_MISSED) if LOSSY_DRILL.match(text) else (0,)
 
         def fault(result):
@@ -90,12 +82,12 @@ class Reader:
         if text.endswith("&"):
             result = self.start_job(text, fault)
         else:
-            patience = SETTLE_SECONDS if QUERIES.match(text) else 0
+            patience = self.settle_seconds if QUERIES.match(text) else 0
             result = poll(lambda: self.terminal.type(text), lambda result: not fault(result), patience, 0.2)
         if why := fault(result):
             raise Failed(f"{path}, {command.section}: `{command.text}`: {why}, and it printed:\n{result[1][-3000:]}")
         command.covered = True
-        if self.stage.options.verbose:
+        if self.is_verbose:
             print(f"$ {command.text}   [{time.monotonic() - began:.1f} s]\n{result[1]}", flush=True)
         return result[1]
 
@@ -106,6 +98,44 @@ class Reader:
         while fault((code, output)) and time.monotonic() < deadline:
             output += self.terminal.read(1)
         return code, output
+
+
+class Reader(PageReader):
+    """Follows pages on this machine, with folders in the place of hosts."""
+
+    def __init__(self, stage, work):
+        self.stage, self.work = stage, work
+        work.mkdir(exist_ok=True)
+        for directory in (stage.work, work):
+            directory.chmod(0o755)  # the demo's processes run as users of their own
+        self.hosts = Hosts(work)
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("SEALANE_")} | {
+            "PATH": f"{self.hosts.programs}:{stage.binaries}:{os.environ['PATH']}",
+            "HOME": str(work), "SEALANE_DEMO_HOME": str(work / "demo"), "NO_COLOR": "1", "TERM": "dumb",
+        }  # fmt: skip
+        super().__init__(Terminal(work, self.environment), stage.options.verbose)
+
+    def local(self, command):
+        return self.hosts.local(command)
+
+    def install_package(self, host):
+        """Starts the broker that a host runs after `apt install`, and returns its address and data directory."""
+        broker = self.hosts.configure_packaged_broker(host)
+        self.do(f"ssh root@{host} systemctl start sealane-broker")
+        return broker
+
+    def write(self, name, text):
+        (self.work / name).write_text(text)
+
+    def save(self, path, name):
+        """Saves the file that the page gives this name."""
+        self.write(name, self.hosts.local(self.page(path).files[name]))
+
+    def save_topology(self, path):
+        """Saves a topology whose hosts `sealane topology apply` is to reach, and returns it as data."""
+        topology = self.hosts.topology(self.page(path).files["topology.yaml"])
+        self.write("topology.yaml", yaml.safe_dump(topology))
+        return topology
 
     def close(self):
         self.terminal.close()

@@ -162,9 +162,6 @@ def demo_losses(reader):
 @story(BACKUP, by_name=True)
 def backup(reader):
     reader.follow(BACKUP, "Try it in the demo")
-    # A person types more slowly than the mirror takes points.
-    plan = "sealane backup restore vault --cluster=korea --topics=orders --as=copy </dev/null"
-    reader.until(plan, r"orders +copy +1 +100 [\s\S]*group billing")
     reader.follow(BACKUP, "Delete a topic")
     reader.do("TIME=$(sealane backup list vault --topics=orders | awk '/deleted/ {print $1}')")
     reader.follow(BACKUP, "Restore it", "Test the backup")
@@ -232,7 +229,6 @@ def aggregates(reader):
 @story(CLIENTS)
 def clients(reader):
     start_demo(reader)
-    reader.do("sealane topic create logs.app --cluster=seoul")
     check("hello" in reader.follow(CLIENTS), "kcat did not read its record")
     for number, program in enumerate(reader.page(CLIENTS).blocks_in("python")):
         reader.write(f"example{number}.py", program)
@@ -262,6 +258,12 @@ def start_broker(reader, name):
     return reader.stage.start(Daemon(name, command, reader.work, cwd=reader.work))
 
 
+def install_packages(reader, topology):
+    for one in topology["clusters"]:
+        for broker in one.get("brokers", []):
+            reader.install_package(broker["host"])
+
+
 def create_certificates(reader):
     reader.save_topology(DEPLOY)
     reader.do("sealane domain ca korea --topology=topology.yaml && sealane domain issue korea --topology=topology.yaml")
@@ -274,7 +276,7 @@ def deploy_by_hand(reader):
     reader.save(DEPLOY, "broker.yaml")
     for node in (1, 2, 3):
         text = first.replace("node.id: 1", f"node.id: {node}").replace("advertised: broker1", f"advertised: broker{node}")
-        text = text.replace("sealane/broker", f"sealane/by-hand-{node}").replace(":9644", f":964{node}")
+        text = text.replace("sealane/korea", f"sealane/by-hand-{node}").replace(":9644", f":964{node}")
         reader.write(f"by-hand-{node}.yaml", reader.hosts.local(text))
         start_broker(reader, f"by-hand-{node}")
     reader.do("unset SEALANE_TOPOLOGY SEALANE_CLUSTER")
@@ -302,6 +304,7 @@ def scale(reader, topology):
     fourth = {"id": 4, "rack": "room-a", "admin": "127.0.0.1:9644"}
     fourth["listeners"] = [{"name": "tls", "advertised": "broker4.korea.example:9093"}]
     reader.hosts.place(fourth)
+    reader.install_package(fourth["host"])
     brokers.append(fourth)
     reader.write("topology.yaml", yaml.safe_dump(topology))
     reader.follow(SCALE, "Add a broker", "Reassign partitions", "Remove a broker")
@@ -317,14 +320,17 @@ def scale(reader, topology):
 @story(DEPLOY, ADMINISTRATION, MONITORING, TROUBLESHOOTING, UPGRADES, SCALE, DISK_FULL, parts={SECURITY: ["Certificate rotation"]})
 def cluster(reader):
     topology = reader.save_topology(DEPLOY)
-    topology["clusters"][0]["options"] = {"authorizer.class.name": "StandardAuthorizer", "group.initial.rebalance.delay.ms": 0}
-    reader.write("topology.yaml", yaml.safe_dump(topology))
+    install_packages(reader, topology)
     reader.follow(DEPLOY, "1. Describe the cluster", "2. Create the certificates", "3. Apply the topology")
     reader.do("seq 1000 | sealane topic produce orders")
     for page in (MONITORING, TROUBLESHOOTING, DISK_FULL):
         reader.follow(page)
     reader.follow(SECURITY, "Certificate rotation")
     administer(reader)
+    # The security page enables ACLs in this way, and the remaining pages must work with them.
+    topology["clusters"][0]["options"] = {"authorizer.class.name": "StandardAuthorizer"}
+    reader.write("topology.yaml", yaml.safe_dump(topology))
+    reader.do("sealane topology apply")
     restart_all(reader, "Rolling restart")
     restart_all(reader, "Rolling upgrade", "Finalize the upgrade")
     scale(reader, topology)
@@ -367,14 +373,18 @@ def target_topics(reader):
 @story(TWO_DATACENTERS, VERIFY, LINKS, LINK_TROUBLESHOOTING)
 def two_datacenters(reader):
     topology = reader.save_topology(TWO_DATACENTERS)
-    topology["mirrors"][1]["admin"] = admin = reader.hosts.address("the mirror of korea")
+    install_packages(reader, topology)
     # `sealane` asks a mirror at a loopback address only on that mirror's own host.
     topology["mirrors"][1]["host"] = socket.gethostname()
     reader.hosts.add(socket.gethostname())
     reader.write("topology.yaml", yaml.safe_dump(topology))
-    reader.do(f"ADMIN={admin}")
-    for page in (TWO_DATACENTERS, VERIFY, LINKS):
+    for page in (TWO_DATACENTERS, VERIFY):
         reader.follow(page)
+    # Only the page about links asks for this address.
+    topology["mirrors"][1]["admin"] = admin = reader.hosts.address("the mirror of korea")
+    reader.write("topology.yaml", yaml.safe_dump(topology))
+    reader.do(f"ADMIN={admin} && sealane topology apply")
+    reader.follow(LINKS)
     seoul = topology["clusters"][0]["brokers"][0]["admin"]
     reader.until(f"curl -s {seoul}/metrics", r"^sealane_mirror_hold_partitions\S+ 1$")
     reader.follow(LINK_TROUBLESHOOTING)
@@ -486,13 +496,14 @@ def korea_is_lost(reader):
 
 @story(FIRST_PAIR, by_name=True, needs_root=True)
 def first_pair(reader):
-    """Each host has a network namespace, so the file keeps its default ports."""
+    """Each host has a network namespace, so the file keeps its default ports. tests/package/first_pair uses real hosts."""
     hosts = dict(enumerate((f"{name}.example" for name in ("e1", "e2", "e3", "w1", "w2", "w3", "t1")), 1))
     network.Network(hosts)
     sandbox.resolve_names([(network.address(node), host) for node, host in hosts.items()])
     for node, host in hosts.items():
         reader.hosts.add(host)
         (reader.hosts.root / host / "inside").write_text(f"ip netns exec {network.namespace(node)}")
+        reader.install_package(host)
     reader.follow(FIRST_PAIR, "1. Describe the sites")
     reader.expect("wc -l < topology.yaml", "19")
     reader.do(reader.hosts.local("echo 'paths: {data: /var/lib/sealane, run: /run/sealane}' >> topology.yaml"))
@@ -565,7 +576,7 @@ def pair_security(reader):
 
 @story(PAIRS, by_name=True)
 def automatic_failover(reader):
-    reader.save_topology(PAIRS)
+    install_packages(reader, reader.save_topology(PAIRS))
     reader.follow(PAIRS, "1. Declare the pair", "2. Check the protection", "Hold the failover during maintenance")
     reader.follow(APPLICATIONS)
     reader.follow(PAIRS, "2. Check the protection")
@@ -675,8 +686,6 @@ def runbooks(reader):
 def drills(reader):
     start_demo(reader)
     reader.follow(DRILLS, "Rehearse a failover", "Drill a switchover")
-    # A drill does not start until the mirror has noticed that both copies of the last probe topic are gone.
-    reader.until("sealane pair status", r"(?s)\A(?!.*warning).* ready")
     reader.follow(DRILLS, "Drill a failover", "Read the result")
     reader.expect("sealane pair status", "shop tokyo korea ...")
 

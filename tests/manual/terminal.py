@@ -19,12 +19,14 @@ ESCAPES = re.compile(r"\x1b\[[0-9;?]*[A-Za-z]")
 
 
 class Terminal:
-    def __init__(self, directory, environment):
+    def __init__(self, directory, environment, enter=(), root="/"):
+        """`enter` is a command that runs the shell on a machine whose files are in `root`."""
         self.script = directory / ".command"
+        self.script_inside = f"/{self.script.absolute().relative_to(root)}"
         self.screen, tty = pty.openpty()
         scripts, self.keyboard = os.pipe()
         self.shell = subprocess.Popen(
-            ["bash", "-c", LOOP, "bash", str(scripts)], cwd=directory, env=environment, stdin=tty, stdout=tty, stderr=tty,
+            [*enter, "bash", "-c", LOOP, "bash", str(scripts)], cwd=directory, env=environment, stdin=tty, stdout=tty, stderr=tty,
             pass_fds=[scripts], start_new_session=True,
         )  # fmt: skip
         os.close(tty)
@@ -39,7 +41,7 @@ class Terminal:
     def type(self, command):
         """Runs the command and answers its questions with yes. Returns the exit code and the output."""
         self.script.write_text(command + "\n")
-        os.write(self.keyboard, f"{self.script}\n".encode())
+        os.write(self.keyboard, f"{self.script_inside}\n".encode())
         output, answered, deadline = "", 0, time.monotonic() + COMMAND_SECONDS
         while not (ended := ENDED.search(output)):
             if time.monotonic() > deadline:

@@ -39,7 +39,7 @@ def try_container(package, folder, cache):
     steps = steps_of((SOURCE / "Containerfile").read_text())
     said = dict(steps)
     release = re.match(r"debian:(\d+)-slim", said["FROM"]).group(1)
-    machine = Machine(folder / "container", bare_system(release, cache))
+    machine = Machine.unpack(folder / "container", bare_system(release, cache))
     try:
         build(machine, steps, package)
         if not list(machine.folder.glob(said["VOLUME"].lstrip("/"))):

@@ -181,11 +181,6 @@ YAML""")
     expect_text(machine.run("sealane topology plan /srv/t.yaml 2>&1"), "0 of 1 processes to change")
     machine.run(f"systemctl stop {UNIT}; sed -i 's| data_dir: [^,]*,||' /srv/t.yaml")
     expect_text(machine.run("sealane topology apply --yes /srv/t.yaml 2>&1", check=False), f"has its data in {DATA}/broker")
-    # The default data directory lies where only root can create it.
-    machine.run(f"rm {CONFIG}")
-    expect_text(machine.run("sealane topology apply --yes /srv/t.yaml 2>&1"), "one-1 on localhost: done")
-    expect_text(machine.run(f"stat -c '%U:%a' {DATA}/one-1"), "sealane:750")
-    machine.run(f"systemctl stop {UNIT}; rm -r {DATA}/one-1")
     machine.run(f"cp /srv/before.yaml {CONFIG}; systemctl restart {UNIT}")
 
 
@@ -247,10 +242,18 @@ def leaves_nothing_when_purged(machine, _):
     expect(left == "", "nothing", left)
 
 
+def is_taken_over_while_unused(machine, packages):
+    install(machine, packages[1])
+    expect_text(machine.run("sealane topology apply --yes /srv/t.yaml 2>&1"), "which has no topics", "one-1 on localhost: done")
+    # Only root can create the default data directory.
+    expect_text(machine.run(f"stat -c '%U:%a' {DATA}/one-1"), "sealane:750")
+    machine.run(f"echo one | kcat -b 127.0.0.1:9092 -P -t deployed && test -d {DATA}/one-1/deployed-0")
+
+
 LIFE = [
     installs, is_confined, has_pages_and_completion, serves, sends_from_the_page_cache,
     comes_back_after_a_crash, upgrades,
     refuses_a_wrong_configuration_before_an_upgrade, says_that_its_port_is_taken, says_whose_a_directory_is,
     runs_a_mirror, follows_a_topology_file, takes_a_key_that_only_root_can_read, rehearses_on_a_timer,
-    keeps_data_when_removed, leaves_nothing_when_purged,
+    keeps_data_when_removed, leaves_nothing_when_purged, is_taken_over_while_unused,
 ]

@@ -9,14 +9,17 @@ import signal
 import subprocess
 import zlib
 
+from harness import setting_up
 from harness.failures import Failed
+from harness.programs import ROOT
 from harness.waiting import wait_for
 
 PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 CODENAMES = {"12": "bookworm", "13": "trixie"}
 PATIENCE = 60
+CACHE = setting_up.CACHE / "debian"
 
-# Runs as the first process of the new namespaces; $1 is the folder with the system.
+# Runs as the first process of the new namespaces; $1 is the folder with the system, and $2 its host name.
 BOOT = r"""
 set -e
 root=$1
@@ -39,7 +42,8 @@ ln -s /proc/self/fd "$root/dev/fd"
 mount -t tmpfs tmpfs "$root/dev/shm"
 mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 ip link set lo up
-hostname bare
+hostname "$2"
+echo "$2" >"$root/etc/hostname"
 cd "$root"
 mkdir -p old
 pivot_root . old
@@ -47,6 +51,21 @@ umount -l old
 mount --make-rshared /  # systemd mounts a service's credentials from another namespace
 exec env -i container=test PATH=/usr/sbin:/usr/bin:/sbin:/bin /sbin/init
 """
+
+
+def why_not_bootable():
+    """Returns an empty text if this host can boot a Machine."""
+    if os.geteuid() != 0:
+        return "it boots systems in namespaces, which only root may"
+    return "" if shutil.which("debootstrap") else "debootstrap is missing: run ops/setup"
+
+
+def place_package(chosen, folder):
+    """Copies the chosen package into the folder, or builds one there."""
+    if chosen:
+        return pathlib.Path(shutil.copy(chosen, folder))
+    subprocess.run([ROOT / "ops/package", folder], check=True, stdout=subprocess.DEVNULL)
+    return next(folder.glob("sealane_*.deb"))
 
 
 def apt_source():
@@ -77,14 +96,26 @@ def bare_system(release, cache):
 
 
 class Machine:
-    def __init__(self, folder, packed):
+    def __init__(self, folder):
         self.folder = pathlib.Path(folder)
         self.folder.mkdir()
-        subprocess.run(["tar", "-C", self.folder, "-xf", packed], check=True)
-        shutil.copy("/etc/resolv.conf", self.folder / "etc/resolv.conf")
         self.unshared = None
         self.first = None
         self.group = None
+
+    @classmethod
+    def unpack(cls, folder, packed):
+        machine = cls(folder)
+        subprocess.run(["tar", "-C", folder, "-xf", packed], check=True)
+        shutil.copy("/etc/resolv.conf", machine.folder / "etc/resolv.conf")
+        return machine
+
+    def clone(self, folder):
+        """Copies a machine that is off. The files of /usr are hard links, because dpkg never writes into an existing file."""
+        machine = Machine(folder)
+        for entry in self.folder.iterdir():
+            subprocess.run(["cp", "-al" if entry.name == "usr" else "-a", entry, folder], check=True)
+        return machine
 
     def prepare(self, *command):
         """Runs a command in the folder before the boot, with the host's network: for apt."""
@@ -94,7 +125,7 @@ class Machine:
             raise Failed(f"{' '.join(command)}:\n{done.stdout}{done.stderr}")
         return done.stdout + done.stderr
 
-    def boot(self):
+    def power_on(self, name):
         mounts = [line.split() for line in pathlib.Path("/proc/mounts").read_text().splitlines()]
         hierarchy = next(pathlib.Path(mount[1]) for mount in mounts if mount[2] == "cgroup2")
         self.group = hierarchy / f"{self.folder.parent.name}-{self.folder.name}"
@@ -102,27 +133,42 @@ class Machine:
         enter = f'echo $$ >"{self.group}/cgroup.procs"; exec "$@"'
         self.unshared = subprocess.Popen(
             ["sh", "-c", enter, "sh", "unshare", "--mount", "--pid", "--fork", "--kill-child", "--uts", "--ipc",
-             "--net", "--cgroup", "bash", "-c", BOOT, "bash", self.folder],
+             "--net", "--cgroup", "bash", "-c", BOOT, "bash", self.folder, name],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         children = pathlib.Path(f"/proc/{self.unshared.pid}/task/{self.unshared.pid}/children")
         wait_for("the first process", lambda: children.read_text().strip(), PATIENCE)
         self.first = int(children.read_text())
+        wait_for("systemd", lambda: pathlib.Path(f"/proc/{self.first}/comm").read_text() == "systemd\n", PATIENCE)
+
+    def boot(self, name="bare"):
+        self.power_on(name)
         # Degraded: what needs the kernel's modules fails in here.
         booted = ("running", "degraded")
         wait_for("the boot", lambda: self.run("systemctl is-system-running", check=False).strip() in booted, PATIENCE)
 
+    def wait_for_unit(self, unit):
+        wait_for(unit, lambda: self.run(f"systemctl is-active {unit}", check=False).strip() == "active", PATIENCE)
+
+    def ip(self, *commands):
+        """Runs the outer host's `ip` in the machine's network."""
+        lines = "".join(f"{command}\n" for command in commands)
+        subprocess.run(["nsenter", "-t", str(self.first), "-n", "ip", "-batch", "-"], input=lines, text=True, check=True)
+
+    def enter(self):
+        """Returns the words that run a command inside, in root's home. Further variables may follow them."""
+        return ["nsenter", "-t", str(self.first), "-m", "-p", "-u", "-i", "-n", "-C", "-r", "-w", "/usr/bin/env", "-i", "--chdir=/root",
+                f"PATH={PATH}", "LC_ALL=C.UTF-8", "HOME=/root", "DEBIAN_FRONTEND=noninteractive"]
+
     def run(self, script, check=True, timeout=300):
         """Output of a shell script inside, as root; what went wrong as Failed."""
-        enter = ["nsenter", "-t", str(self.first), "-m", "-p", "-u", "-i", "-n", "-C", "-r", "-w"]
         done = subprocess.run(
-            [*enter, "/usr/bin/env", "-i", f"PATH={PATH}", "LC_ALL=C.UTF-8", "HOME=/root",
-             "DEBIAN_FRONTEND=noninteractive", "bash", "-c", script],
+            [*self.enter(), "bash", "-c", f"cd /\n{script}"],
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=timeout)
         if check and done.returncode != 0:
             raise Failed(f"{script.strip()}: exit code {done.returncode}\n{done.stdout}")
         return done.stdout
 
-    def close(self):
+    def power_off(self):
         if self.unshared:
             if self.first:
                 os.kill(self.first, signal.SIGKILL)
@@ -132,4 +178,8 @@ class Machine:
             wait_for("the end of all processes", lambda: "populated 0" in (self.group / "cgroup.events").read_text(), PATIENCE)
             for path, _, _ in os.walk(self.group, topdown=False):
                 os.rmdir(path)
+        self.unshared = self.first = self.group = None
+
+    def close(self):
+        self.power_off()
         shutil.rmtree(self.folder)

@@ -1,0 +1,106 @@
+"""The first `topology apply` on hosts with the package's broker, the keys in git, and a drill without TLS."""
+import json
+
+import pytest
+import yaml
+
+
+def cluster_on(name, *hosts, **listener):
+    brokers = [{"id": number, "admin": "127.0.0.1:9644", "listeners": [{"name": "main", "advertised": f"{host}:9093"} | listener]}
+               for number, host in enumerate(hosts, 1)]  # fmt: skip
+    return {"name": name, "domain": "one", "brokers": brokers}
+
+
+def save_topology(reader, *clusters, **keys):
+    file = reader.hosts.topology(json.dumps({"version": 1, "name": "first", "domains": [{"name": "one"}], "clusters": clusters} | keys))
+    reader.write("topology.yaml", yaml.safe_dump(file))
+    reader.do("export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
+
+
+def expect_exit(reader, command, code, *parts):
+    result, output = reader.terminal.type(command)
+    assert result == code, output
+    for part in parts:
+        assert part in output
+
+
+def test_only_a_packaged_broker_without_topics_is_replaced(reader):
+    _, in_place, used = (reader.install_package(host) for host in "abc")
+    cluster = cluster_on("east", *"abc")
+    cluster["brokers"][1]["data_dir"] = str(in_place.directory)
+    save_topology(reader, cluster)
+    reader.do(f"sealane topic create trial -b {used.address}")
+    before = reader.hosts.processes()
+    expect_exit(reader, "sealane topology apply --yes", 78, "nothing was changed: east-3 on c", "The package's broker has topics")
+    assert reader.hosts.processes() == before
+    reader.do("ssh root@c systemctl stop sealane-broker")
+    expect_exit(reader, "sealane topology apply --yes", 78, "delete /etc/sealane/broker.yaml")
+    reader.do("ssh root@c rm /etc/sealane/broker.yaml")
+    assert reader.do("sealane topology apply --yes").count("the package's broker, which has no topics") == 2
+    reader.do("sealane topology plan")
+    assert (used.directory / "trial-0").is_dir()
+    assert len(list(in_place.directory.parent.glob("broker.unused-*/meta.properties"))) == 1
+
+
+def test_a_topic_that_arrives_during_the_apply_keeps_its_broker(reader):
+    broker = reader.install_package("a")
+    save_topology(reader, cluster_on("east", "a"))
+    systemctl = reader.hosts.root / "a/bin/systemctl"
+    systemctl.parent.mkdir()
+    create = f"sealane topic create late -b {broker.address}"
+    systemctl.write_text(f'#!/bin/sh\n[ "$1" != stop ] || {create}\nexec {reader.hosts.root}/.programs/systemctl "$@"\n')
+    systemctl.chmod(0o755)
+    expect_exit(reader, "sealane topology apply --yes", 1, "has got a topic")
+    assert "late" in reader.do(f"sealane topic list -b {broker.address}")
+
+
+def test_an_unmounted_disk_is_not_taken_for_an_unused_broker(reader):
+    directory = reader.install_package("a").directory
+    save_topology(reader, cluster_on("east", "a"))
+    reader.do(f"ssh root@a systemctl stop sealane-broker && mv {directory} unmounted && mkdir {directory}")
+    expect_exit(reader, "sealane topology apply --yes", 78, "would start empty")
+
+
+def save_pair(reader):
+    pair = {"name": "main", "clusters": ["east", "west"], "topics": ["*"], "clients": {"ports": [9095, 9096]},
+            "synchronous": ["drill.*", "planned.*"]}
+    save_topology(reader, cluster_on("east", "e"), cluster_on("west", "w"), pairs=[pair], mirrors=[{"domain": "one", "host": "m"}])
+
+
+def test_apply_returns_when_the_pair_is_protected_and_a_warning_stops_no_drill(reader):
+    save_pair(reader)
+    assert "pair main is protected" in reader.do("sealane topology apply --yes && sealane pair status --exit-code")
+    reader.expect("sealane drill run --switchover --pair=main --baseline=1s --yes", "... 'planned.*' matches no topic")
+
+
+@pytest.mark.long
+def test_apply_fails_if_a_new_pair_stays_unprotected(reader):
+    save_pair(reader)
+    mirror = reader.hosts.root / "m/bin/sealane-mirror"
+    mirror.parent.mkdir()
+    mirror.write_text("#!/bin/sh\necho ready to do nothing\nexec sleep 300\n")
+    mirror.chmod(0o755)
+    expect_exit(reader, "sealane topology apply --yes --timeout=15s", 10, "pair main is deployed, but not protected")
+    expect_exit(reader, "sealane topology apply --yes", 0, "pair main is deployed, but not protected")
+
+
+def test_git_gets_no_private_key(reader):
+    reader.do("mkdir repository && cd repository && git init -q && mkdir -p pki/east && printf notes > pki/east/.gitignore")
+    reader.do("sealane topology init pair east=a west=b && export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
+    # The folders of an earlier version have no such file.
+    reader.do("rm pki/west/.gitignore && sealane domain init && sealane topology render --to=out && git add .")
+    assert reader.terminal.type("git --no-pager grep --cached -l 'PRIVATE KEY'") == (1, "")
+    assert "pki/west/ca.crt" in reader.do("git ls-files")
+    assert (reader.work / "repository/pki/east/.gitignore").read_text() == "notes\n*.key\n"
+
+
+def test_a_drill_without_tls_is_recorded_as_unauthenticated(reader):
+    link = {"from": "east", "to": "west", "kind": "replica", "topics": ["*"], "groups": ["*"]}
+    clusters = cluster_on("east", "e", tls="none"), cluster_on("west", "w", tls="none")
+    save_topology(reader, *clusters, links=[link, link | {"from": "west", "to": "east"}], mirrors=[{"domain": "one", "host": "m"}])
+    reader.do("sealane topology apply --yes && sealane topic create orders --cluster=east")
+    reader.until("sealane link status", "^east->west +replica +OK")
+    reader.do("sealane drill run --switchover --link=east:west --baseline=1s --yes")
+    reader.expect("sealane events drill.switchover", "... drill.switchover OK User:ANONYMOUS ... unauthenticated")
+    reader.expect("sealane drill list --link=east:west", "... User:ANONYMOUS ... objectives met")
+    reader.do("sealane topic delete __sealane_drills --cluster=west --yes")
