@@ -9,6 +9,7 @@
 #include "broker/failover/standby.hpp"
 #include "common/failover/authority_epoch.hpp"
 #include "common/kafka/codec/instantiate.hpp"
+#include "common/kafka/messages/mirror_renewal.hpp"
 
 #include <algorithm>
 
@@ -239,6 +240,29 @@ LinkDecision unpin(const Image& image, const LinkState& link, const Request& req
     return accept(&link, changed);
 }
 
+LinkDecision replace_source(const LinkState& link, const Request& request) {
+    if (link.kind != kafka::kAggregateLink || request.source_cluster_id.empty())
+        return refuse(
+            ErrorCode::kInvalidRequest,
+            "replacing a source needs an aggregate link and a cluster ID",
+            &link
+        );
+    LinkState changed = link;
+    changed.source_cluster_id = request.source_cluster_id;
+    changed.source_reign = 0;  // a rebuilt pair counts its failovers from the start
+    changed.topics.clear();
+    for (const kafka::MirrorLinkTopic& bound : link.topics) {
+        const auto now = std::ranges::find(
+            request.topics, bound.source_topic, &kafka::MirrorLinkTopic::source_topic
+        );
+        if (now != request.topics.end())
+            changed.topics.push_back({bound.source_topic, now->source_topic_id, bound.target_topic}
+            );
+    }
+    ++changed.epoch;
+    return accept(&link, changed);
+}
+
 // A target that is promoted again without a rejoin still diverges from the source where it first
 // took over.
 void keep_divergence(const LinkState& link, std::vector<kafka::MirrorLinkEnd>& ends) {
@@ -399,6 +423,8 @@ LinkDecision decide_link(const Image& image, const Request& request) {
             return or_refusal(replace_topics(image, *link, request));
         case kafka::kLinkUnpinTopics:
             return unpin(image, *link, request);
+        case kafka::kLinkReplaceSource:
+            return replace_source(*link, request);
         case kafka::kLinkDelete:
             return remove_link(*link);
         case kafka::kLinkSplit:

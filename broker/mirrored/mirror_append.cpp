@@ -43,6 +43,22 @@ Status check_pinned(
     return {};
 }
 
+// A renewal precedes the pins of its origins, so it may append no records.
+Status check_allowed(
+    const LinkState& link,
+    const Request& request,
+    const std::string& topic,
+    const Request::Partition& asked
+) {
+    if (!request.is_renewal) return check_pinned(link, topic, asked.origin);
+    const auto is_empty = [](const Request::Run& run) { return run.records.empty(); };
+    if (link.kind != kafka::kAggregateLink || !std::ranges::all_of(asked.runs, is_empty))
+        return fail(
+            ErrorCode::kInvalidRequest, "a renewal only moves positions of an aggregate link"
+        );
+    return {};
+}
+
 // Where the origin continues at this target partition.
 Offset next_source_offset(
     Partition& partition, const LinkState& link, const kafka::MirrorOrigin& origin
@@ -253,7 +269,7 @@ Task<Appended> append_partition(
     Appended result;
     result.answer.partition_index = asked.partition_index;
     const auto led = mirror.led(topic, asked.partition_index);
-    Status done = led ? check_pinned(link, topic, asked.origin) : Status(fail(led.error()));
+    Status done = led ? check_allowed(link, request, topic, asked) : Status(fail(led.error()));
     if (!done) {
         refuse(result.answer, done.error().code(), done.error().detail());
         co_return result;
@@ -294,7 +310,7 @@ Task<Appended> append_partition(
 // Whether the link is as the mirror knows it: not older, and with the topics it writes bound.
 bool is_known(const LinkState* link, const Request& request) {
     if (link == nullptr || link->epoch < request.link_epoch) return false;
-    if (link->epoch > request.link_epoch) return true;
+    if (link->epoch > request.link_epoch || request.is_renewal) return true;
     for (const Request::Topic& topic : request.topics)
         for (const Request::Partition& partition : topic.partitions)
             if (!check_pinned(*link, topic.name, partition.origin)) return false;
@@ -363,7 +379,8 @@ Task<Reply<Response>> mirror_append(MirrorServices& mirror, Request request) {
     const std::shared_ptr<const LinkState> found = co_await known_link(mirror, request);
     if (found == nullptr)
         co_return refused(nullptr, ErrorCode::kResourceNotFound, "no link of this name");
-    if (found->state != kafka::kLinkRunning)
+    const bool renews_paused = request.is_renewal && found->state == kafka::kLinkPaused;
+    if (found->state != kafka::kLinkRunning && !renews_paused)
         co_return refused(&*found, ErrorCode::kPolicyViolation, "the link does not run");
     if (found->epoch != request.link_epoch)
         co_return refused(&*found, ErrorCode::kFencedStateEpoch, "the link's epoch moved on");

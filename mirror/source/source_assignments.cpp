@@ -3,6 +3,7 @@
 
 #include "common/client/list_offsets.hpp"
 #include "common/client/log_extents.hpp"
+#include "common/link/source_mark.hpp"
 #include "mirror/source/record_feed.hpp"
 
 #include <algorithm>
@@ -20,12 +21,9 @@ namespace {
 // Whether the record before the position is still the one that was copied, as far as leader epochs
 // can tell (KIP-101).
 std::optional<Stopped> history_differs(const Assign& what, const LogExtent& log) {
-    if (!log.epoch || what.last_epoch == kNoLeaderEpoch) return std::nullopt;
+    if (!client::epochs_contradict(what.offset, what.last_epoch, log)) return std::nullopt;
     const Offset end = log.epoch->end;
     const bool unknown = end == kNoOffset;
-    // A log whose records were all deleted has no epochs.
-    const bool has_moved_on = what.offset == log.end || what.offset < log.start;
-    if (unknown ? has_moved_on : end >= what.offset) return std::nullopt;
     const std::string epoch = std::to_string(what.last_epoch.value);
     return stopped(
         Cause::kTruncated,
@@ -51,19 +49,24 @@ std::optional<Stopped> is_outside(Offset from, const LogExtent& log) {
     );
 }
 
-Stopped stopped_by_mark(const Assign& what, const std::string& pair) {
+Stopped stopped_by_mark(const Assign& what, const HalfConfig& half) {
     const std::string detail = "the source has a different record at offset " +
                                std::to_string(what.mark.offset.value) +
                                " than the one that was replicated";
     if (what.topic_id.is_zero()) return stopped(Cause::kTopicRecreated, detail, what.offset);
+    // The target side adds the advice for an aggregate link.
+    std::string advice;
+    if (!half.pair.empty()) {
+        advice = ". To salvage the standby's records and continue, run: sealane pair rejoin " +
+                 half.pair;
+    } else if (half.kind == LinkKind::kReplica) {
+        advice =
+            ". Save the records that only the target has, and delete the topic there to copy it "
+            "again";
+    }
     return stopped(
         Cause::kTruncated,
-        detail + ", as after a restore from a snapshot. " +
-            (pair.empty()
-                 ? "Save the records that only the target has, and delete the topic there to copy "
-                   "it again"
-                 : "To salvage the standby's records and continue, run: sealane pair rejoin " + pair
-            ),
+        detail + ", as after a restore from a snapshot" + advice,
         what.mark.offset
     );
 }
@@ -242,7 +245,7 @@ void RecordFeed::begin_reading(
     if (!trouble) trouble = is_outside(from, log);
     if (mark.is_contradicted && what.mark.offset != kNoOffset &&
         (!trouble || what.topic_id.is_zero()))
-        trouble = stopped_by_mark(what, context_.half.pair);
+        trouble = stopped_by_mark(what, context_.half);
     if (trouble) return stop_assignment(what.assignment, *std::move(trouble));
     Started started;
     started.assignment = what.assignment;

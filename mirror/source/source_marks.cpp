@@ -4,7 +4,7 @@
 
 #include "common/link/many_partitions.hpp"
 #include "common/link/range_reader.hpp"
-#include "mirror/link/source_mark.hpp"
+#include "common/link/source_mark.hpp"
 #include "mirror/source/record_feed.hpp"
 
 namespace sealane::mirror {
@@ -34,7 +34,7 @@ Task<Result<RecordFeed::MarkCheck>> RecordFeed::check_mark(Assign what) {
     if (!fetched && fetched.error().code() != ErrorCode::kBusy &&
         !client::is_unreadable_batch(fetched.error().code()))
         co_return fail(fetched.error());
-    check.is_contradicted = fetched && contradicts(what.mark, fetched->batches.front());
+    check.is_contradicted = fetched && client::contradicts(what.mark, fetched->batches.front());
     co_return check;
 }
 

@@ -2,7 +2,7 @@
 // target side's credit and a connection with room let them go.
 
 #include "common/kafka/records/purge_offset.hpp"
-#include "mirror/link/source_mark.hpp"
+#include "common/link/source_mark.hpp"
 #include "mirror/source/record_feed.hpp"
 
 #include <algorithm>
@@ -46,7 +46,7 @@ kafka::SourceMark last_committed_mark(
 ) {
     for (const kafka::RecordBatch& batch : std::views::reverse(batches))
         if (!batch->is_control() && !std::ranges::binary_search(aborted, batch->base_offset()))
-            return source_mark_of(batch.view()).value_or(kafka::SourceMark{});
+            return client::source_mark_of(batch.view()).value_or(kafka::SourceMark{});
     return {};
 }
 
@@ -289,8 +289,10 @@ Task<bool> RecordFeed::accept_purges(const Fetched& fetched) {
     const std::string detail =
         "compaction at the source may have removed tombstones between offsets " +
         std::to_string(data.from.value) + " and " + std::to_string(data.purged_to.value) +
-        " before they were replicated, so the target may keep deleted keys. Delete the target "
-        "topic to copy it again, or set on_gap: ledger to continue";
+        " before they were replicated, so the target may keep deleted keys. Set on_gap: ledger to "
+        "continue" +
+        (context_.half.kind == LinkKind::kReplica ? ", or delete the target topic to copy it again"
+                                                  : "");
     stop_assignment(fetched.assignment, stopped(Cause::kPurged, detail, data.from, data.purged_to));
     co_return false;
 }
@@ -360,7 +362,7 @@ Task<std::int64_t> RecordFeed::send_frame(Fetched& fetched) {
     data.purged_to = source.purged_to;
     const kafka::RecordBatch& last = source.batches[next - 1];
     data.mark = last_committed_mark(batches, data.aborted);
-    if (const auto mark = source_mark_of(last.view())) assigned->what.mark = *mark;
+    if (const auto mark = client::source_mark_of(last.view())) assigned->what.mark = *mark;
     out_.send(std::move(data));
     assigned->what.offset = next == source.batches.size() ? source.next : last->last_offset() + 1;
     assigned->what.last_epoch = last->leader_epoch();

@@ -2,7 +2,7 @@
 
 #include "common/kafka/messages/mirror_queries.hpp"
 #include "common/link/range_reader.hpp"
-#include "mirror/link/source_mark.hpp"
+#include "common/link/source_mark.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
 
 namespace sealane::mirror {
@@ -75,9 +75,11 @@ Task<Result<kafka::SourceMark>> read_copied_mark(
         co_return fail(fetched.error());
     if (!fetched || fetched->batches.front()->last_offset() != last) co_return none;
     const kafka::RecordBatchView batch = fetched->batches.front().view();
-    if (!is_aggregate) co_return source_mark_of(batch).value_or(none);
+    if (!is_aggregate) co_return client::source_mark_of(batch).value_or(none);
     const Offset source = run.source + (batch.base_offset() - run.target);
-    co_return source_mark_of_aggregated(batch, source, half.schemas.framing_of(key.first).has_ids())
+    co_return client::source_mark_of_aggregated(
+        batch, source, half.schemas.framing_of(key.first).has_ids()
+    )
         .value_or(none);
 }
 

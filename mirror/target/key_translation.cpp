@@ -3,6 +3,7 @@
 #include "common/base/text.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/link/copy_notes.hpp"
+#include "common/link/link_advice.hpp"
 #include "mirror/target/target_leaders.hpp"
 
 namespace sealane::mirror {
@@ -43,13 +44,12 @@ Task<Result<bool>> may_compact(client::ClusterClient& cluster, std::string topic
     co_return settings[topic][key].value != "delete";
 }
 
-std::string changed_keys_text(const std::string& topic, const std::string& cluster) {
+std::string changed_keys_text(const std::string& topic) {
     return concat(
         ", so values and tombstones would not replace the right records in the compacted topic ",
         topic,
-        ". Undo that change, or save the records that only ",
-        cluster,
-        " has and delete the topic there to copy it again"
+        ". Undo that change, or ",
+        client::kSecondCopyAdvice
     );
 }
 
@@ -71,7 +71,8 @@ Task<Result<std::string>> check_key_translation(
                            });
     const std::string obstacle =
         has_ended ? "its schema IDs were translated so far, but this mirror's `schemas` does not "
-                    "list it; restore that setting, or delete the target topic to copy it again"
+                    "list it; restore that setting, or " +
+                        std::string(client::kSecondCopyAdvice)
                   : "";
     if (notes[target.name].translates_keys == translates) co_return obstacle;
     SEALANE_CO_TRY(const bool has_begun, co_await has_replicated(board, source, target));
@@ -94,7 +95,7 @@ Task<Result<std::string>> check_key_translation(
         "it was ",
         translates ? "added to" : "removed from",
         " the link's schemas.keys after records were replicated",
-        changed_keys_text(target.name, half.cluster)
+        changed_keys_text(target.name)
     );
 }
 

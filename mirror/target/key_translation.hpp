@@ -16,6 +16,6 @@ namespace sealane::mirror {
     client::ClusterClient& cluster, std::string topic
 );
 
-[[nodiscard]] std::string changed_keys_text(const std::string& topic, const std::string& cluster);
+[[nodiscard]] std::string changed_keys_text(const std::string& topic);
 
 }  // namespace sealane::mirror

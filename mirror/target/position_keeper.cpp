@@ -46,12 +46,20 @@ bool is_gone(const Error& why) {
     return why.code() == ErrorCode::kUnknownTopicOrPartition || why.code() == ErrorCode::kNotFound;
 }
 
+// MirrorMaker stores its offsets by topic name, so they would skip records of such a topic.
+bool is_recreated_since_beginning(const LinkBoard& board, const kafka::MirrorOrigin& origin) {
+    if (!board.beginning) return false;
+    const auto first = board.beginning->find(origin.topic_name);
+    return first != board.beginning->end() && !first->second.id.is_zero() &&
+           first->second.id != origin.topic_id;
+}
+
 std::string choices_for_existing_records(const BeginAt& begin, const TopicPartition& target) {
     const std::string problem = target.to_string() + " has records at the target, but ";
     const std::string risk = ", so they could be replicated a second time. Nothing was written. ";
     if (!begin.mirrormaker)
         return problem + "the link has no position for it" + risk +
-               "Delete the target topic, set begin to latest or to a time, or set "
+               "Set begin to latest or to a time, or set "
                "on.existing.records to append";
     const std::string& connector = begin.mirrormaker->connector;
     return problem + "neither the link nor MirrorMaker (" +
@@ -60,7 +68,7 @@ std::string choices_for_existing_records(const BeginAt& begin, const TopicPartit
            ") has a position for it" + risk +
            "Choose one: name the topic that holds MirrorMaker's offsets (offsets.storage.topic; in "
            "YAML, mirrormaker.offsets); skip the source's present records "
-           "(consumer.auto.offset.reset=latest); delete the target topic; or replicate everything "
+           "(consumer.auto.offset.reset=latest); or replicate everything "
            "after the existing records (sealane.on.existing.records=append; in YAML, "
            "on.existing.records)";
 }
@@ -278,10 +286,12 @@ Result<std::int64_t> PositionKeeper::choose_begin(
 ) const {
     const BeginAt& begin = board_.context.half.begin;
     const kafka::LinkBeginning::Topic* first = first_topic(origin);
-    SEALANE_TRY(
-        position.begin,
-        mirrormaker_end({origin.topic_name, origin.partition_index}, first != nullptr)
-    );
+    if (!is_recreated_since_beginning(board_, origin)) {
+        SEALANE_TRY(
+            position.begin,
+            mirrormaker_end({origin.topic_name, origin.partition_index}, first != nullptr)
+        );
+    }
     // Nobody has seen the records of topics and partitions that came later.
     const auto index = static_cast<std::size_t>(origin.partition_index.value);
     const bool at_end =
@@ -369,13 +379,16 @@ void PositionKeeper::begin(
     if (answer.is_split_off)
         return copy.stop({Cause::kTargetRefused, "another link has the topic now"});
     auto position = position_in(board_.context.half.copy_kind(), carried.origin, answer);
-    position.is_empty = board_.follows_log_start() && position.last_epoch == kNoLeaderEpoch;
+    // A renewal can leave an aggregate's position inside a batch, and then stores no epoch.
+    const bool is_aggregate = board_.context.half.kind == LinkKind::kAggregate;
+    position.is_empty =
+        (board_.follows_log_start() || is_aggregate) && position.last_epoch == kNoLeaderEpoch;
     if (board_.is_worker && !position.next)
         return copy.stop({Cause::kDiverged, "only the leading mirror begins a copy"});
     Result<std::int64_t> place = kBeginEarliest;
     if (!position.next) place = choose_begin(carried.origin, position);
     if (!place) return copy.stop({Cause::kTargetRefused, place.error().detail()});
-    if (mirrormaker_) {
+    if (mirrormaker_ && !is_recreated_since_beginning(board_, carried.origin)) {
         const auto stopped = mirrormaker_->find({key.first, key.second});
         if (stopped != mirrormaker_->end()) carried.others_end = stopped->second;
     }

@@ -4,6 +4,7 @@
 #include "common/base/mutants.hpp"
 #include "common/client/backoff.hpp"
 #include "common/client/bootstrap_recheck.hpp"
+#include "common/link/link_advice.hpp"
 #include "common/link/link_order.hpp"
 #include "mirror/target/kafka/foreign_appender.hpp"
 #include "mirror/target/log_start_keeper.hpp"
@@ -135,7 +136,8 @@ Task<Status> ProducerHalf::run_session() {
     Status status = co_await greet(stream);
     if (status && stands_by()) status = co_await stand_by(stream, session);
     if (status) session.spawn([this, &session] { return ping_loop(session); });
-    if (status) status = co_await register_link();
+    const bool is_aggregate = board_.context.half.kind == LinkKind::kAggregate;
+    if (status) status = co_await (is_aggregate ? register_aggregate() : register_link());
     // The first refusal ends the session at once, so that it is logged and shown.
     if (is_of_other_source(status) && was_refused_ && !board_.context.half.pair.empty())
         co_await relay_only_views(stream);
@@ -340,6 +342,29 @@ Task<Status> ProducerHalf::register_link() {
     link_was_older_ = false;
     // Another cluster may have other topics, and none of what stopped this one.
     if (sources_.is_pair()) board_.forgive_all();
+    co_return Status{};
+}
+
+Task<Status> ProducerHalf::register_aggregate() {
+    const std::int32_t epoch = board_.link_epoch;
+    const Status registered = co_await register_link();
+    if (is_of_other_source(registered))
+        co_return fail(
+            registered.error().code(),
+            registered.error().detail() +
+                "; correct the address, or, if the source was replaced, " +
+                client::renewal_advice(board_.context.half.link)
+        );
+    SEALANE_CO_CHECK(registered);
+    if (std::exchange(registered_source_id_, board_.source_cluster_id) !=
+        board_.source_cluster_id) {
+        board_.topics.clear();
+        board_.copies.clear();
+    } else if (epoch == board_.link_epoch) {
+        co_return Status{};
+    }
+    topics_.forget_report();
+    board_.forgive_all();
     co_return Status{};
 }
 

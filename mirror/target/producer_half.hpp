@@ -48,6 +48,8 @@ class ProducerHalf {
     [[nodiscard]] runtime::Task<void> run();
     [[nodiscard]] runtime::Task<Status> run_session();
     void on_joined();
+    // Registers an aggregate link, which may have been renewed since the last session.
+    [[nodiscard]] runtime::Task<Status> register_aggregate();
     [[nodiscard]] bool stands_by() const { return seat_ != nullptr && !seat_->taken(); }
     // Until this mirror is to carry; then the halves meet anew.
     [[nodiscard]] runtime::Task<Status> stand_by(FrameStream& stream, runtime::TaskGroup& session);
@@ -134,6 +136,7 @@ class ProducerHalf {
     std::int32_t period_ = 0;       // the pair's reign in which this half appends; 0: it does not
     bool began_elsewhere_ = false;  // the link has run at the other cluster of that pair
     std::vector<kafka::MirrorLinkTopic> lost_topics_;  // as in the last Welcome
+    std::string registered_source_id_;                 // of an aggregate link, in the last session
     std::int32_t reign_ = 0;                // of the cluster of a pair that is read; 0: it is none
     std::int32_t authority_at_source_ = 0;  // as the source knew it when the halves met
     kafka::TopicScope scope_;               // as the consumer half reported it

@@ -3,6 +3,7 @@
 #include "common/config/drill_topic.hpp"
 #include "common/config/scalar.hpp"
 #include "common/link/kafka_fence.hpp"
+#include "common/link/link_advice.hpp"
 #include "mirror/target/producer_half.hpp"
 
 #include <algorithm>
@@ -33,6 +34,16 @@ void add(std::optional<Lag>& sum, const Lag& one) {
 
 std::string name_of(const PartitionStatus& partition) {
     return partition.source_topic + "-" + std::to_string(partition.partition.value);
+}
+
+StopCause with_renewal_advice(StopCause stop, const HalfConfig& half) {
+    const bool is_renewable = stop.cause == Cause::kTopicDeleted ||
+                              stop.cause == Cause::kTopicRecreated ||
+                              stop.cause == Cause::kTruncated || stop.cause == Cause::kDiverged ||
+                              stop.cause == Cause::kPartitionGone;
+    if (is_renewable && half.kind == LinkKind::kAggregate)
+        stop.detail += "; " + client::renewal_advice(half.link);
+    return stop;
 }
 
 void warn_of_deleted_records(LinkStatus& status) {
@@ -221,16 +232,15 @@ void ProducerHalf::add_topics(LinkStatus& status) const {
             status.warnings.push_back(topic.source + ": " + *warning);
             trouble += (trouble.empty() ? "" : "; ") + *warning;
         }
-        status.topics.push_back(
-            {topic.source, topic.target, topic.cause.value_or(StopCause{}), std::move(trouble)}
-        );
+        const StopCause stop =
+            with_renewal_advice(topic.cause.value_or(StopCause{}), board_.context.half);
+        status.topics.push_back({topic.source, topic.target, stop, std::move(trouble)});
         if (topic.cause && topic.cause->cause == Cause::kTopicDeleted && others_flow && !settled) {
-            status.warnings.push_back(topic.source + ": " + topic.cause->detail);
+            status.warnings.push_back(topic.source + ": " + stop.detail);
             continue;
         }
         if (topic.cause && !settled) status.verdict = worse(status.verdict, Verdict::kBroken);
-        if (topic.cause && status.cause.empty())
-            status.cause = topic.source + ": " + topic.cause->detail;
+        if (topic.cause && status.cause.empty()) status.cause = topic.source + ": " + stop.detail;
     }
     for (const auto& [name, topic] : board_.topics) {
         if (topic.blocker.empty() || settled) continue;
@@ -256,7 +266,7 @@ void ProducerHalf::add_partitions(LinkStatus& status, Instant now) const {
         one.verdict = copy.verdict(now, limits);
         // Such a backlog may be of any age.
         if (one.verdict == Verdict::kOk && !copy.lag().is_dated()) one.verdict = Verdict::kLagging;
-        one.cause = copy.cause().value_or(StopCause{});
+        one.cause = with_renewal_advice(copy.cause().value_or(StopCause{}), board_.context.half);
         one.trouble = copy.trouble();
         one.position = copy.lag().position();
         one.source_end = copy.lag().source_end();

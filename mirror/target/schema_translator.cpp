@@ -3,6 +3,7 @@
 #include "common/base/crc32c.hpp"
 #include "common/base/text.hpp"
 #include "common/kafka/records/batch_cursor.hpp"
+#include "common/link/link_advice.hpp"
 #include "common/link/link_topic.hpp"
 #include "mirror/link/link_types.hpp"
 #include "mirror/target/key_translation.hpp"
@@ -60,7 +61,9 @@ Task<Status> SchemaTranslator::check_used(const std::string& topic) {
                 used.id,
                 ", which records in ",
                 topic,
-                " use. Restore the registry, or delete that topic to copy it again. To give up "
+                " use. Restore the registry, or ",
+                client::kSecondCopyAdvice,
+                ". To give up "
                 "these records and continue, change the link's subject_prefix"
             )
         );
@@ -163,7 +166,7 @@ Status SchemaTranslator::check_keys(const std::string& topic, const kafka::Recor
                     "after a change of a registry, key schema ",
                     id,
                     " translates to another ID than before, or to that of another schema",
-                    changed_keys_text(topic, context_.half.cluster)
+                    changed_keys_text(topic)
                 )
             );
     return {};

@@ -92,8 +92,10 @@ std::optional<Stopped> TombstoneWatch::check(const CarriedPartition& carried, co
         "the link was behind for longer than delete.retention.ms, and the source has compacted the "
         "log from offset ",
         gap->value,
-        " on, so the target may keep deleted keys. Delete the target topic to copy it again, or "
-        "set on_gap: ledger to continue"
+        " on, so the target may keep deleted keys. Set on_gap: ledger to continue",
+        board_.context.half.kind == LinkKind::kReplica
+            ? ", or delete the target topic to copy it again"
+            : ""
     );
     return stop;
 }

@@ -17,6 +17,7 @@ namespace {
 constexpr Duration kMappedPatience = 30s;
 
 std::string made_again(const std::string& what_differs, const HalfConfig& half) {
+    if (half.kind == LinkKind::kAggregate) return what_differs;  // the status adds its advice
     const std::string rest = "; it is replicated once the old copy is deleted at " + half.cluster +
                              ", or by: sealane link renew";
     return what_differs + rest;
@@ -76,6 +77,7 @@ Task<Status> TopicKeeper::bind(const Topics& told) {
     std::vector<Topics::Topic> wanted = told.topics;
     if (board_.is_registered()) co_return co_await pin(std::move(wanted));
     if (!board_.foreign->has_carried()) SEALANE_CO_CHECK(co_await refuse_mapped(wanted));
+    SEALANE_CO_CHECK(co_await find_former_links(wanted));
     pin_here(wanted);
     co_return Status{};
 }
@@ -191,6 +193,7 @@ void TopicKeeper::pin_here(const std::vector<Topics::Topic>& wanted) {
             continue;
         }
         const auto before = board_.foreign->carried_id(one.name, topic.target);
+        if (!before && stop_if_renamed(topic)) continue;
         // Without ids nothing here tells that the old copy is still in the way.
         const bool made_again = topic.cause && topic.cause->cause == Cause::kTopicRecreated;
         if (before && before->is_zero() && made_again) continue;
@@ -202,9 +205,7 @@ void TopicKeeper::pin_here(const std::vector<Topics::Topic>& wanted) {
             topic,
             Cause::kTopicRecreated,
             "the source's topic id is " + one.id.to_string() + ", this link replicated " +
-                before->to_string() +
-                "; to replicate the new topic too, delete the old copy at the target, or exclude "
-                "the topic here and give it a link of its own"
+                before->to_string()
         );
     }
 }

@@ -5,6 +5,7 @@
 
 #include "common/config/name_scope.hpp"
 #include "mirror/link/changed_names.hpp"
+#include "mirror/target/kafka/foreign_target.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -97,6 +98,7 @@ Task<void> TopicKeeper::follow() {
     const bool report_is_new = std::exchange(report_is_new_, false);
     is_awaited_ = false;
     if (!told_ || !board_.running()) co_return;
+    if (board_.foreign != nullptr && board_.foreign->may_be_renewed()) co_return;
     is_round_outdated_ = false;
     following_ = true;
     co_await follow_once(report_is_new);
@@ -122,6 +124,7 @@ Task<void> TopicKeeper::follow_once(bool report_is_new) {
     co_await forget_gone(told);
     hold_back(told);
     forget_misnamed(told);
+    forget_released(told);
     note_gone(told);
     note_remade();
     refuse_names(told);
@@ -166,9 +169,11 @@ void TopicKeeper::note_gone(const Topics& told) {
             stop_topic(
                 carried,
                 Cause::kTopicDeleted,
-                "the source has no topic of this name now, or its ACLs hide it from the mirror; if "
-                "it was deleted, to delete the copy too: sealane topic delete " +
-                    carried.target + " --cluster=" + board_.context.half.cluster
+                "the source has no topic of this name now, or its ACLs hide it from the mirror" +
+                    (board_.context.half.kind == LinkKind::kAggregate
+                         ? ""
+                         : "; if it was deleted, to delete the copy too: sealane topic delete " +
+                               carried.target + " --cluster=" + board_.context.half.cluster)
             );
         } else if (now->second != carried.id) {
             stop_topic(
@@ -272,6 +277,10 @@ bool TopicKeeper::is_still_wanted(CarriedTopic& topic) const {
 void TopicKeeper::add_copies(const Topics::Topic& topic) {
     CarriedTopic& carried = board_.topics[topic.name];
     if (carried.cause) return;
+    if (!carried.ready && !forget_lost_partitions(topic)) {
+        unfinished_ = true;
+        return;
+    }
     // A recreated topic may have fewer partitions than its predecessor.
     for (std::int32_t i = carried.partition_count - 1; i >= topic.partition_count; --i) {
         const auto old = board_.copies.find({topic.name, PartitionId(i)});
@@ -345,7 +354,9 @@ void TopicKeeper::on_made_again(const std::string& source, std::string detail) {
         topic->second,
         Cause::kTopicRecreated,
         std::move(detail) +
-            "; the new topic is replicated once the old copy is deleted at the target"
+            (board_.context.half.kind == LinkKind::kAggregate
+                 ? ""
+                 : "; the new topic is replicated once the old copy is deleted at the target")
     );
 }
 

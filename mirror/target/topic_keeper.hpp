@@ -5,6 +5,7 @@
 // with one topic stops that topic only.
 
 #include "common/client/admin.hpp"
+#include "common/link/former_links.hpp"
 #include "mirror/link/link_graph.hpp"
 #include "mirror/link/name_filter.hpp"
 #include "mirror/link/topic_settings.hpp"
@@ -69,6 +70,14 @@ class TopicKeeper {
     // Topics that neither side has any more are no trouble: the link lets go of them.
     [[nodiscard]] runtime::Task<void> forget_gone(const Topics& told);
     void forget_topic(const std::string& source);
+    // These four are in topic_renewal.cpp, and concern aggregate links.
+    // Forgets the deleted topics that an operator has unpinned.
+    void forget_released(const Topics& told);
+    // Forgets the partitions that a restored topic lacks. False while they have appends in flight.
+    [[nodiscard]] bool forget_lost_partitions(const Topics::Topic& topic);
+    [[nodiscard]] runtime::Task<Status> find_former_links(const std::vector<Topics::Topic>& wanted);
+    // Stops a topic that was replicated into Apache Kafka under another link name.
+    [[nodiscard]] bool stop_if_renamed(CarriedTopic& topic);
     // Target topics that were deleted, or deleted and made again, since the last look.
     void note_remade();
     // Whoever deletes a topic on both sides does not want its copy back: a missing one is made
@@ -192,6 +201,7 @@ class TopicKeeper {
     LinkGraph links_;
     // The partition counts in the source's first report, if the link discovers no topics.
     std::optional<std::map<std::string, std::int32_t>> first_topics_;
+    std::optional<std::vector<client::FormerPosition>> former_;  // empty until they are needed
     std::optional<Topics> told_;
     Instant told_at_;
     std::map<Uuid, Instant> unlisted_since_;        // bound topics that the source no longer lists

@@ -83,7 +83,7 @@ folders:
   # Operations. They return typed results, so that commands, drills, the console and the simulation share them.
   topology/cluster: {allow: [common, topology/base], external: [boost]}
   topology/links: {allow: [common, topology/base, topology/model], external: [boost, posix]}
-  topology/recovery: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
+  topology/recovery: {allow: [common, topology/base, topology/model, topology/links, topology/verify], external: [boost]}
   topology/verify: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
   topology/audit: {allow: [common, topology/base, topology/recovery, topology/verify], external: [boost]}
   topology/backup: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}

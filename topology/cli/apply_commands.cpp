@@ -7,10 +7,12 @@
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/option_check.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/cli/topology_source.hpp"
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/deployment.hpp"
 #include "topology/deploy/domain_keys.hpp"
 #include "topology/deploy/protection_wait.hpp"
+#include "topology/links/link_status.hpp"
 
 namespace sealane::topology {
 namespace {
@@ -84,6 +86,26 @@ Task<ExitCode> report_protection(
     co_return code;
 }
 
+// A source whose brokers were all down may have come back empty, or from a snapshot.
+Task<void> note_needed_renewals(CommandContext context, const DeploymentPlan& planned) {
+    std::set<std::string> started;
+    for (const PlannedProcess& one : planned.processes) started.insert(one.process.cluster);
+    for (const PlannedProcess& one : planned.processes)
+        if (one.there.active || one.trouble) started.erase(one.process.cluster);
+    ClusterPool pool = open_pool(context, planned.topology);
+    const Instant deadline = context.world.now() + 10s;
+    for (const Link& link : planned.topology.links) {
+        // A target that has just started too is usually new.
+        if (link.kind != LinkKind::kAggregate || !started.contains(link.from.value) ||
+            started.contains(link.to.value))
+            continue;
+        const LinkStatus status = co_await link_status(pool, link, deadline);
+        if (status.verdict == LinkHealth::kBroken)
+            note("link " + status.link + " is " + status.verdict_and_cause());
+    }
+    co_await pool.stop();
+}
+
 Task<ExitCode> apply(CommandContext context) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
@@ -116,6 +138,7 @@ Task<ExitCode> apply(CommandContext context) {
     Status done;
     if (any_work(*planned))
         done = co_await run_deployment(context.operation(), *planned, patience, steps);
+    if (done && any_work(*planned)) co_await note_needed_renewals(context, *planned);
     if (done && success == ExitCode::kOk)
         co_return co_await report_protection(context, planned->topology, goals, patience);
     if (done && any_work(*planned))

@@ -351,15 +351,18 @@ std::vector<CommandSpec> link_commands() {
          .arguments_max = 1,
          .body = waive_command},
         {.words = "link renew",
-         .arguments = "LINK TOPIC",
-         .summary = "Replicate a topic that was deleted and recreated at the source",
-         .details = "A link never mixes two topics that had the same name. A replica link deletes "
-                    "the old copy at the\n"
-                    "target, with its group offsets. An aggregate link keeps its records and "
-                    "appends those of the new\n"
-                    "topic. Without --yes, the command only shows what would be deleted.",
+         .arguments = "LINK [TOPIC]",
+         .summary = "Continue a link after its source or a topic was replaced",
+         .details = "An aggregate link accepts a rebuilt, restored or renamed source, and deleted "
+                    "or recreated topics.\n"
+                    "The target keeps its records, and each partition resumes after the last "
+                    "record that both clusters have.\n"
+                    "A replica link needs the name of a recreated TOPIC. It deletes the old copy "
+                    "at the target, with its\n"
+                    "group offsets, and without --yes only shows what would be deleted.\n"
+                    "The command fails unless the link replicates within --timeout, or is paused.",
          .flags = {"topology", "yes"},
-         .arguments_min = 2,
+         .arguments_min = 1,
          .arguments_max = 2,
          .body = renew_command},
     };

@@ -18,6 +18,7 @@
 #include "topology/recovery/rejoin.hpp"
 #include "topology/recovery/renewal.hpp"
 #include "topology/recovery/same_decision.hpp"
+#include "topology/recovery/source_renewal.hpp"
 #include "topology/recovery/switchover.hpp"
 #include "topology/recovery/wave.hpp"
 #include "topology/recovery/working_primary.hpp"
@@ -480,7 +481,57 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
     co_return ExitCode::kOk;
 }
 
+Task<Result<ExitCode>> report_renewal(const LinkSession& session, std::string success) {
+    SEALANE_CO_TRY(
+        const LinkStatus status,
+        co_await await_renewed_link(
+            session.context.operation(), session.pool, session.link, session.deadline()
+        )
+    );
+    if (status.verdict == LinkHealth::kPaused)
+        success = "is paused; to continue, run: " + session.command("resume");
+    session.tell("link " + session.name + " " + success);
+    if (session.context.invocation.json()) print_json(link_status_json({status}));
+    co_return ExitCode::kOk;
+}
+
+bool is_same_renewal(const SourceRenewal& confirmed, const SourceRenewal& now) {
+    return renewal_text(confirmed) == renewal_text(now);
+}
+
+Task<Result<ExitCode>> renew_aggregate(const LinkSession& session) {
+    const auto& arguments = session.context.invocation.arguments;
+    const auto topic = arguments.size() > 1 ? std::optional(arguments[1]) : std::nullopt;
+    const auto make_plan = [&] {
+        return plan_source_renewal(session.pool, session.link, topic, session.timeout);
+    };
+    SEALANE_CO_TRY(SourceRenewal plan, co_await make_plan());
+    session.tell(
+        renewal_text(plan) + (plan.changes_primary()
+                                  ? plan.link.to.value + " keeps all its records."
+                                  : "No position changes: " + plan.link.from.value +
+                                        " shows no sign of a replacement or restore.")
+    );
+    const auto end = co_await confirm_plan<SourceRenewal>(
+        session.context, "Renew link " + session.name + "?", plan, make_plan, is_same_renewal
+    );
+    if (end) co_return *end;
+    SEALANE_CO_CHECK(co_await run_source_renewal(session.pool, plan, session.timeout));
+    if (plan.standby_is_outdated)
+        SEALANE_CO_CHECK(co_await renew_standby(session.pool, plan, session.deadline()));
+    co_return co_await report_renewal(session, "is replicating");
+}
+
 Task<Result<ExitCode>> renew(const LinkSession& session) {
+    if (session.link.kind == LinkKind::kAggregate) co_return co_await renew_aggregate(session);
+    if (session.context.invocation.arguments.size() < 2) {
+        print_error(
+            {ErrorCode::kBadConfig,
+             "renewing a replica link deletes a copy, so name its topic: " +
+                 session.command("renew") + " TOPIC"}
+        );
+        co_return ExitCode::kUsage;
+    }
     const std::string& topic = session.context.invocation.arguments.at(1);
     const Link link = co_await written_side(session.pool, session.link, session.deadline());
     SEALANE_CO_TRY(
@@ -497,8 +548,7 @@ Task<Result<ExitCode>> renew(const LinkSession& session) {
     SEALANE_CO_CHECK(
         co_await run_renewal(session.pool, link, topic, std::move(copy), session.deadline())
     );
-    print("link " + session.name + " replicates the recreated topic " + topic + " now\n");
-    co_return ExitCode::kOk;
+    co_return co_await report_renewal(session, "replicates the recreated topic " + topic + " now");
 }
 
 }  // namespace

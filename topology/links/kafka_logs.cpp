@@ -58,7 +58,12 @@ class KafkaLogs {
             }
             failover::truncate_to_target(copy.position, end.offset);
             copy.status->next = copy.position.next;
-            cause = partition.to_string() + ": " + client::lost_tail_text(status_.to);
+            cause =
+                partition.to_string() + ": " +
+                (status_.kind == LinkKind::kReplica
+                     ? client::lost_tail_text(status_.to)
+                     : status_.to + " has lost replicated records; to replicate them again, run: " +
+                           link_command("renew", status_.link));
         }
         co_return cause;
     }

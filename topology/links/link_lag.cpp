@@ -86,30 +86,6 @@ Task<Status> ask_leaders(
     co_return positions.trouble;
 }
 
-Task<Result<std::map<TopicPartition, Answer>>> positions_at_target(
-    client::ClusterClient& target, const Link& link, std::set<std::string> topics, Instant deadline
-) {
-    SEALANE_CO_CHECK(co_await target.refresh(topics, deadline));
-    Positions positions;
-    for (const std::string& name : topics)
-        if (const client::TopicInfo* there = target.metadata().topic(name))
-            for (const auto& partition : there->partitions)
-                positions.left.insert({name, partition.id});
-    client::Backoff backoff = target.retry_backoff();
-    while (!positions.left.empty()) {
-        SEALANE_CO_CHECK(co_await ask_leaders(target, positions, link, deadline));
-        if (positions.left.empty()) break;
-        const Duration delay = backoff.next(target.world().rng());
-        if (target.world().now() + delay >= deadline)
-            co_return fail(
-                ErrorCode::kDeadlineExceeded,
-                "no leader answers for " + positions.left.begin()->to_string()
-            );
-        if (!co_await target.pause(delay)) co_return fail(Error::stopped());
-    }
-    co_return std::move(positions.found);
-}
-
 // The source offset that the target continues from; kNoOffset: it has nothing.
 Offset next_of(
     const Link& link,
@@ -148,6 +124,30 @@ Offset next_of(
 }
 
 }  // namespace
+
+Task<Result<std::map<TopicPartition, Answer>>> read_target_positions(
+    client::ClusterClient& target, const Link& link, std::set<std::string> topics, Instant deadline
+) {
+    SEALANE_CO_CHECK(co_await target.refresh(topics, deadline));
+    Positions positions;
+    for (const std::string& name : topics)
+        if (const client::TopicInfo* there = target.metadata().topic(name))
+            for (const auto& partition : there->partitions)
+                positions.left.insert({name, partition.id});
+    client::Backoff backoff = target.retry_backoff();
+    while (!positions.left.empty()) {
+        SEALANE_CO_CHECK(co_await ask_leaders(target, positions, link, deadline));
+        if (positions.left.empty()) break;
+        const Duration delay = backoff.next(target.world().rng());
+        if (target.world().now() + delay >= deadline)
+            co_return fail(
+                ErrorCode::kDeadlineExceeded,
+                "no leader answers for " + positions.left.begin()->to_string()
+            );
+        if (!co_await target.pause(delay)) co_return fail(Error::stopped());
+    }
+    co_return std::move(positions.found);
+}
 
 Task<Result<std::vector<client::TopicInfo>>> carried_topics(
     client::ClusterClient& source, const Link& link, Instant deadline, LinkStatus running
@@ -192,7 +192,7 @@ Task<Result<std::vector<LinkPartitionStatus>>> read_partitions(
     std::map<TopicPartition, Answer> positions;
     if (!state.kept) {
         SEALANE_CO_TRY(
-            positions, co_await positions_at_target(target, link, std::move(copies), deadline)
+            positions, co_await read_target_positions(target, link, std::move(copies), deadline)
         );
     }
     const auto ends = co_await client::list_offsets(source, std::move(last), false, deadline);
@@ -247,7 +247,7 @@ Task<Result<StandbyLogs>> read_standby_logs(
     if (copies.empty()) co_return logs;
     SEALANE_CO_TRY(
         const auto positions,
-        co_await positions_at_target(target, link, std::move(copies), deadline)
+        co_await read_target_positions(target, link, std::move(copies), deadline)
     );
     const auto has_original = [&source](const TopicPartition& id) {
         const client::TopicInfo* const topic = source.metadata().topic(id.topic);

@@ -10,6 +10,13 @@
 
 namespace sealane::topology {
 
+// The log ends and origins of those of the topics that a Sealane target has.
+[[nodiscard]] runtime::Task<
+    Result<std::map<TopicPartition, kafka::MirrorPositionsResponse::Partition>>>
+read_target_positions(
+    client::ClusterClient& target, const Link& link, std::set<std::string> topics, Instant deadline
+);
+
 // The source's topics that the link is to replicate, as the file or the `running` pair selects
 // them.
 [[nodiscard]] runtime::Task<Result<std::vector<client::TopicInfo>>> carried_topics(

@@ -1,6 +1,7 @@
 // The state of one link as its target has it. A Sealane cluster keeps links and tells it; elsewhere
 // (Apache Kafka, or a cluster whose mirror.principals lack the mirror) it lies in the link's topic.
 
+#include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/link/link_notebook.hpp"
 #include "common/link/link_order.hpp"
 #include "common/link/pair_of_clusters.hpp"
@@ -48,6 +49,7 @@ Task<Result<bool>> read_kept_state(
         status.state = link_state_of(found.state);
         status.epoch = found.epoch;
         status.bound = found.topics;
+        status.source_cluster_id = found.source_cluster_id;
         status.scope = found.scope;
         status.authority_epoch = found.authority_epoch;
         status.ends = found.ends;
@@ -100,7 +102,7 @@ std::vector<kafka::MirrorLinkTopic> bound_by(const kafka::LinkPositions& kept) {
         const bool known = std::ranges::any_of(topics, [&one](const auto& topic) {
             return topic.source_topic == one.source_topic;
         });
-        if (!known) topics.push_back(one);
+        if (!known && !kafka::is_retired(origin)) topics.push_back(one);
     }
     return topics;
 }
@@ -110,6 +112,9 @@ Task<Status> read_noted_state(
 ) {
     SEALANE_CO_TRY(status.kept, co_await positions_kept_by(target, link, deadline));
     if (!status.kept) co_return Status{};
+    status.source_cluster_id.clear();
+    for (const auto& [origin, position] : status.kept->positions)
+        if (!kafka::is_retired(origin)) status.source_cluster_id = origin.cluster_id;
     SEALANE_CO_CHECK(co_await forget_gone(target, *status.kept, deadline));
     client::LinkNotebook notebook(target, link.name.value);
     SEALANE_CO_CHECK(co_await notebook.read(deadline));
@@ -135,8 +140,7 @@ Task<Result<Answer>> note_order(
             ErrorCode::kInvalidRequest,
             link.to.value +
                 " does not serve the mirror API to this principal. Links into it can only be "
-                "paused and resumed. Their topics are always writable, and a topic that was "
-                "recreated at the source is replicated once its old copy is deleted"
+                "paused, resumed and renewed. Their topics are always writable"
         );
     client::LinkNotebook notebook(target, link.name.value);
     SEALANE_CO_CHECK(co_await notebook.read(deadline));

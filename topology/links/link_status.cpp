@@ -41,6 +41,26 @@ std::string remedy_text(LinkStatus& status, SuggestedCommand command) {
     return status.remedy->text();
 }
 
+std::string renewal_remedy(LinkStatus& status) {
+    return "to continue and keep the records at " + status.to +
+           ", run: " + remedy_text(status, {"link renew", {status.link}});
+}
+
+// The target of an aggregate link refuses another source. A pair has two cluster IDs, so only its
+// topic IDs show that it was replaced.
+std::string stopped_by_new_source(
+    LinkStatus& status, const Link& link, const std::string& source_id
+) {
+    const std::string& known = status.source_cluster_id;
+    if (known.empty() || known == source_id || link.or_from) return "";
+    if (status.kept)
+        for (const auto& [origin, position] : status.kept->positions)
+            if (origin.cluster_id == source_id) return "";
+    return "the bootstrap address of " + status.from + " leads to cluster " + source_id +
+           ", but this link has replicated cluster " + known +
+           "; correct the address, or, if the source was replaced, " + renewal_remedy(status);
+}
+
 // A mirror refuses a source that none of the link's positions in Apache Kafka belongs to.
 std::string stopped_by_source_id(const LinkStatus& status, const std::string& source_id) {
     if (!status.kept || status.kept->positions.empty()) return "";
@@ -69,13 +89,9 @@ std::string stopped_by_topics(
             deleted.push_back(bound);
         } else if (now->id == bound.source_topic_id) {
             others_flow = true;
-        } else if (status.kept && link.kind == LinkKind::kAggregate) {
-            return bound.source_topic +
-                   ": recreated at the source with a new topic id; to replicate it, save the "
-                   "records of the old copy and delete it: " +
-                   remedy_text(
-                       status, {"topic delete", {bound.target_topic}, {{"cluster", link.to.value}}}
-                   );
+        } else if (link.kind == LinkKind::kAggregate) {
+            return bound.source_topic + ": recreated at the source with a new topic id; " +
+                   renewal_remedy(status);
         } else {
             return bound.source_topic +
                    ": recreated at the source with a new topic id; to replicate it: " +
@@ -92,11 +108,15 @@ std::string stopped_by_topics(
             (link.pair.empty()
                  ? "; "
                  : ", or lost there in a restore from a snapshot, so " + link.to.value +
-                       " may have the only copy. " + how_to_save + "; ") +
-            "to delete the copy too: " +
-            remedy_text(
-                status, {"topic delete", {bound.target_topic}, {{"cluster", link.to.value}}}
-            );
+                       " may have the only copy. " + how_to_save + "; ");
+        if (link.kind == LinkKind::kAggregate) {
+            text += "restore any backup of it first; " + renewal_remedy(status);
+        } else {
+            text += "to delete the copy too: " +
+                    remedy_text(
+                        status, {"topic delete", {bound.target_topic}, {{"cluster", link.to.value}}}
+                    );
+        }
         if (!others_flow) return text;
         // After a failover the copy is the primary's topic.
         if (status.state != LinkState::kRunning) continue;
@@ -173,17 +193,19 @@ Task<Result<std::string>> stopped_by_pair_logs(
 }
 
 // Nor where the source does not hold the offset that comes next.
-std::string stopped_by_offsets(const LinkStatus& status, const Link& link) {
+std::string stopped_by_offsets(LinkStatus& status, const Link& link) {
     const bool stops_at_gaps =
         link.on_gap == OnGap::kStop && !config::follows_log_start(link.pair, link.topic_policy);
     for (const auto& partition : status.partitions) {
         const bool ahead = partition.next > partition.source_end;
         const bool behind = partition.next < partition.source_start && stops_at_gaps;
         if (!ahead && !behind) continue;
+        status.remedy.reset();
         return partition.source.to_string() + ": " + (ahead ? "truncated" : "expired") +
                ", the source holds offsets " + std::to_string(partition.source_start.value) +
                " to " + std::to_string(partition.source_end.value - 1) +
-               ", the target continues at " + std::to_string(partition.next.value);
+               ", the target continues at " + std::to_string(partition.next.value) +
+               (ahead && link.kind == LinkKind::kAggregate ? "; " + renewal_remedy(status) : "");
     }
     return "";
 }
@@ -217,7 +239,10 @@ Task<Status> read_lag(
         co_return Status{};
     }
     status.lag_is_known = true;
-    status.cause = stopped_by_source_id(status, source.metadata().cluster_id());
+    const std::string& source_id = source.metadata().cluster_id();
+    status.cause = link.kind == LinkKind::kAggregate
+                       ? stopped_by_new_source(status, link, source_id)
+                       : stopped_by_source_id(status, source_id);
     if (!status.cause.empty()) co_return Status{};
     status.cause = stopped_by_topics(status, link, topics);
     if (!status.cause.empty()) status.cause.insert(0, lost_source_warning(status, link, topics));
@@ -238,8 +263,8 @@ Task<Status> read_lag(
             status.cause, co_await stopped_by_pair_logs(source, target, link, status, deadline)
         );
     }
-    if (status.cause.empty()) status.cause = stopped_by_offsets(status, link);
     if (!status.cause.empty()) status.remedy.reset();
+    if (status.cause.empty()) status.cause = stopped_by_offsets(status, link);
     co_return Status{};
 }
 

@@ -7,6 +7,7 @@
 #include "common/kafka/messages/mirror.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
 #include "common/link/copy_notes.hpp"
+#include "common/link/link_advice.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/record_stream.hpp"
 #include "common/link/rejoin_steps.hpp"
@@ -208,6 +209,7 @@ class ShrunkCopies {
     }
 
     [[nodiscard]] std::string recopy_advice() const {
+        if (link_.kind == LinkKind::kAggregate) return std::string(client::kSecondCopyAdvice);
         return concat(
             "save the records that only ",
             status_.to,

@@ -5,4 +5,5 @@ sealane_client_library(sealane_topology_recovery
             last_word.cpp record_stream.cpp replay_writer.cpp salvage.cpp
             newer_values.cpp salvage_catalog.cpp salvage_journal.cpp salvage_replay.cpp salvage_selection.cpp
             stranded_topics.cpp site.cpp site_report.cpp working_primary.cpp
-    DEPS sealane_topology_links)
+            resume_point.cpp source_renewal.cpp source_renewal_steps.cpp
+    DEPS sealane_topology_links sealane_topology_verify)

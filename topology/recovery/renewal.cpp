@@ -179,8 +179,6 @@ Task<Status> run_renewal(
 std::string given_up(const Link& link, const OldCopy& copy) {
     const std::string where = copy.topic + " of " + link.to.value;
     if (!copy.exists) return "nothing: " + where + " is gone already";
-    if (link.kind == LinkKind::kAggregate)
-        return "nothing: " + where + " keeps its records, and those of the new topic follow";
     return where + " is deleted with up to " + count_text(copy.records) +
            " records and its group offsets";
 }

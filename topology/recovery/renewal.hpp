@@ -1,6 +1,6 @@
 #pragma once
-// Replicates a topic that was deleted and recreated at the source. A link never mixes two topics
-// that had one name.
+// Lets a replica link replicate a topic that was deleted and recreated at the source. A replica
+// never mixes two topics that had one name.
 
 #include "topology/links/link_status.hpp"
 

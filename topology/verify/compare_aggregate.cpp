@@ -1,6 +1,7 @@
 #include "topology/verify/compare_aggregate.hpp"
 
 #include "common/kafka/messages/mirror_queries.hpp"
+#include "topology/verify/common_records.hpp"
 #include "topology/verify/deleted_records.hpp"
 #include "topology/verify/record_cursor.hpp"
 
@@ -118,19 +119,60 @@ Task<Result<OriginRuns>> read_runs(
     co_return found;
 }
 
-Task<Result<OriginRuns>> replicated_runs(ComparedSides sides, const PartitionVerdict& verdict) {
+// A topic that was restored from a backup begins with records that the target got from an earlier
+// origin. This puts their runs before `own`.
+Task<Status> add_inherited_runs(ComparedSides sides, CopiedLog earlier, std::vector<Run>& own) {
+    if (!own.empty()) {
+        earlier.position.next = own.front().source_base_offset;
+        sides.target_extent.end = own.front().target_base_offset;
+    }
+    SEALANE_CO_TRY(
+        const auto common,
+        co_await find_common_records(sides, earlier, sides.source_filter != nullptr)
+    );
+    if (!common.last) co_return Status{};
+    const TopicPartition partition{earlier.position.target_topic, earlier.origin.partition_index};
+    const LogExtent extent{sides.target_extent.start, common.last->target + 1};
+    const auto is_earlier = [&](const kafka::MirrorOrigin& origin) {
+        return origin == earlier.origin;
+    };
+    SEALANE_CO_TRY(
+        const auto found,
+        co_await read_runs(sides.target, partition, extent, is_earlier, sides.timeout)
+    );
+    own.insert(own.begin(), found.runs.begin(), found.runs.end());
+    co_return Status{};
+}
+
+Task<Result<OriginRuns>> replicated_runs(
+    ComparedSides sides, Offset position, const PartitionVerdict& verdict
+) {
     // A recreated topic is another origin: what the old one left is not compared.
     const client::TopicInfo* const topic = sides.source.metadata().topic(verdict.source.topic);
     Uuid topic_id = topic == nullptr ? Uuid{} : topic->id;
     std::string cluster_id = sides.source.metadata().cluster_id();
     if (sides.origin) topic_id = sides.origin->topic_id;
     if (sides.origin) cluster_id = sides.origin->cluster_id;
+    std::vector<kafka::MirrorOrigin> namesakes;  // the newest first
     const auto is_source = [&](const kafka::MirrorOrigin& origin) {
-        return is_origin(origin, cluster_id, topic_id, verdict.source);
+        if (is_origin(origin, cluster_id, topic_id, verdict.source)) return true;
+        if (origin.topic_name == verdict.source.topic && std::ranges::count(namesakes, origin) == 0)
+            namesakes.insert(namesakes.begin(), origin);
+        return false;
     };
-    co_return co_await read_runs(
-        sides.target, verdict.target, sides.target_extent, is_source, sides.timeout
+    SEALANE_CO_TRY(
+        OriginRuns found,
+        co_await read_runs(
+            sides.target, verdict.target, sides.target_extent, is_source, sides.timeout
+        )
     );
+    for (const kafka::MirrorOrigin& origin : namesakes) {
+        CopiedLog earlier{origin, {}};
+        earlier.position.target_topic = verdict.target.topic;
+        earlier.position.next = position;
+        SEALANE_CO_CHECK(co_await add_inherited_runs(sides, std::move(earlier), found.runs));
+    }
+    co_return found;
 }
 
 // In an active/active pair the source also holds the target's records, which no link sends back.
@@ -261,7 +303,7 @@ Task<Status> compare_aggregate(
     PartitionVerdict& verdict,
     std::function<void(std::int64_t)> progress
 ) {
-    SEALANE_CO_TRY(OriginRuns runs, co_await replicated_runs(sides, verdict));
+    SEALANE_CO_TRY(OriginRuns runs, co_await replicated_runs(sides, position, verdict));
     if (sides.first_required != kNoOffset) runs.position = position;
     const OriginRuns from_target = co_await runs_from_target(sides, verdict);
     RecordCursor source(

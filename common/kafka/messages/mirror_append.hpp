@@ -176,11 +176,15 @@ struct MirrorAppendRequest {
     std::int32_t link_epoch = 0;
     std::int32_t timeout_ms = 0;  // for durability, as in Produce with acks=all
     std::vector<Topic> topics;
+    // `link renew` moves an aggregate link's positions with runs that have no records. The link may
+    // be paused, and the origins need not be pinned yet.
+    bool is_renewal = false;
     static void fields(auto& io, auto& m) {
         io.field("LinkName", m.link_name, Since{0});
         io.field("LinkEpoch", m.link_epoch, Since{0});
         io.field("TimeoutMs", m.timeout_ms, Since{0});
         io.field("Topics", m.topics, Since{0});
+        io.field("IsRenewal", m.is_renewal, Since{0}, Tagged{74});
     }
     friend bool operator==(const MirrorAppendRequest&, const MirrorAppendRequest&) = default;
 };

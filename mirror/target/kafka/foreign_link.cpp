@@ -169,23 +169,20 @@ Task<Status> ProducerHalf::join_foreign_target() {
     Status joined{};
     if (!foreign_->joined())
         joined = co_await foreign_->join(board_.world().now() + kForeignPatience);
+    // A link that was paused stays so: nothing is carried before that is known.
+    if (joined) joined = co_await board_.notebook.read(board_.world().now() + kForeignPatience);
+    if (joined && foreign_->may_be_renewed())
+        joined = co_await foreign_->join(board_.world().now() + kForeignPatience);
     refused_ = foreign_->replaced();
     if (const std::string before = foreign_->other_source_id(); joined && !before.empty()) {
         refused_ = true;
         board_.known.source_cluster_id = before;  // the next Hello names it
-        const HalfConfig& half = board_.context.half;
         co_return fail(
             ErrorCode::kInconsistentClusterId,
             "the source's bootstrap address leads to cluster " + board_.source_cluster_id +
-                ", but this link has replicated cluster " + before +
-                "; correct the address, or, if the source was replaced, stop the mirror, delete "
-                "the topic " +
-                kafka::positions_topic_of(half.link) + " at " + half.cluster +
-                " and start the mirror again"
+                ", but this link has replicated cluster " + before
         );
     }
-    // A link that was paused stays so: nothing is carried before that is known.
-    if (joined) joined = co_await board_.notebook.read(board_.world().now() + kForeignPatience);
     if (!joined) co_return fail(joined.error().in("target cluster " + board_.context.half.cluster));
     take_order();
     board_.link_state_stale = false;

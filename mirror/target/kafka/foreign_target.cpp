@@ -3,6 +3,7 @@
 #include "common/client/consumer.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/failover/carried_ranges.hpp"
+#include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/kafka/records/record_batch_builder.hpp"
 #include "common/link/kafka_tail.hpp"
 #include "common/link/link_order.hpp"
@@ -43,6 +44,7 @@ ForeignTarget::ForeignTarget(LinkBoard& board)
 
 Task<Status> ForeignTarget::join(Instant deadline) {
     joined_ = false;
+    const std::int32_t order_epoch = board_.notebook.notes().order.epoch;
     const Status joined =
         co_await (board_.is_worker ? join_as_worker(deadline) : join_as_leader(deadline));
     if (!joined) {
@@ -51,6 +53,7 @@ Task<Status> ForeignTarget::join(Instant deadline) {
     }
     if (positions_ != reader_.positions().positions) board_.restart_copies();
     positions_ = reader_.positions().positions;
+    order_epoch_ = order_epoch;
     joined_ = true;
     co_return Status{};
 }
@@ -235,10 +238,12 @@ const kafka::LinkPosition* ForeignTarget::position_in(
 
 // Earlier versions followed a replaced source, so a link may have positions of several clusters.
 std::string ForeignTarget::other_source_id() const {
-    const bool is_known = std::ranges::any_of(positions_, [this](const auto& entry) {
-        return entry.first.cluster_id == board_.source_cluster_id;
-    });
-    return is_known || positions_.empty() ? "" : positions_.begin()->first.cluster_id;
+    std::string other;
+    for (const auto& [origin, position] : positions_) {
+        if (origin.cluster_id == board_.source_cluster_id) return "";
+        if (!kafka::is_retired(origin)) other = origin.cluster_id;
+    }
+    return other;
 }
 
 std::optional<Uuid> ForeignTarget::carried_id(

@@ -29,7 +29,13 @@ class ForeignTarget {
     // calls it between transactions, whenever must_join() says so.
     [[nodiscard]] runtime::Task<Status> join(Instant deadline);
     [[nodiscard]] bool joined() const {
-        return joined_ && (!board_.context.half.into_kafka || link_epoch_ == board_.link_epoch);
+        return joined_ && !may_be_renewed() &&
+               (!board_.context.half.into_kafka || link_epoch_ == board_.link_epoch);
+    }
+    // Whether an operator may have changed an aggregate link's positions since they were read.
+    [[nodiscard]] bool may_be_renewed() const {
+        return !board_.context.half.into_kafka && !board_.is_worker &&
+               order_epoch_ != board_.notebook.notes().order.epoch;
     }
     [[nodiscard]] bool must_join() const { return !joined() || next_shares() != shares_; }
     // Rises with each join(), which reads the positions.
@@ -146,6 +152,7 @@ class ForeignTarget {
     bool owned_ = false;  // the link has been this mirror's
     bool joined_ = false;
     std::int32_t link_epoch_ = -1;  // of a standby, when the positions were read
+    std::int32_t order_epoch_ = 0;  // of an aggregate link, likewise
     bool was_fenced_ = false;
     bool replaced_ = false;
     bool limits_times_ = false;

@@ -6,6 +6,7 @@
 #include "common/kafka/messages/producers.hpp"
 #include "common/kafka/records/control_record.hpp"
 #include "common/kafka/records/record_reader.hpp"
+#include "common/link/link_advice.hpp"
 #include "common/link/many_partitions.hpp"
 #include "common/link/range_reader.hpp"
 
@@ -187,9 +188,8 @@ Task<Status> RepeatGuard::check(LinkBoard::Key key, const std::vector<ForeignBat
         concat(
             target,
             " has lost the link's position, so records would be duplicated. To accept that, pause "
-            "and resume the link. Otherwise, save the records that only ",
-            target,
-            " has, and delete the topic there"
+            "and resume the link. Otherwise, ",
+            client::kSecondCopyAdvice
         )
     );
 }

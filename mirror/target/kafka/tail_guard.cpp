@@ -1,5 +1,6 @@
 #include "mirror/target/kafka/tail_guard.hpp"
 
+#include "common/link/link_advice.hpp"
 #include "common/link/many_partitions.hpp"
 
 namespace sealane::mirror {
@@ -106,6 +107,7 @@ Task<void> TailGuard::check(LinkBoard::Key key) {
 void TailGuard::apply(CarriedPartition& carried, Checked& checked, client::CopyTail tail) {
     const Instant now = board_.world().now();
     const std::string& target = board_.context.half.cluster;
+    const bool is_aggregate = board_.context.half.kind == LinkKind::kAggregate;
     if (tail == client::CopyTail::kLost) {
         board_.world()
             .log("mirror.topics")
@@ -113,7 +115,11 @@ void TailGuard::apply(CarriedPartition& carried, Checked& checked, client::CopyT
                 "the target has lost replicated records",
                 {{"link", board_.context.half.link}, {"partition", checked.target.to_string()}}
             );
-        carried.copy.stop({Cause::kDiverged, client::lost_tail_text(target)});
+        carried.copy.stop(
+            {Cause::kDiverged,
+             is_aggregate ? target + " has lost replicated records" : client::lost_tail_text(target)
+            }
+        );
     }
     if (tail != client::CopyTail::kUncommitted) return checked.uncommitted_since.reset();
     if (!checked.uncommitted_since) checked.uncommitted_since = now;
@@ -122,7 +128,9 @@ void TailGuard::apply(CarriedPartition& carried, Checked& checked, client::CopyT
             {Cause::kTargetRefused,
              "the last transaction lacks its commit marker. If that lasts although all brokers "
              "run, " +
-                 client::lost_tail_text(target)}
+                 (is_aggregate ? "abort the hanging transaction at " + target + "; then, " +
+                                     client::renewal_advice(board_.context.half.link)
+                               : client::lost_tail_text(target))}
         );
 }
 

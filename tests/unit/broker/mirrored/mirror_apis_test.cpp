@@ -6,6 +6,7 @@
 #include "common/kafka/messages/list_offsets.hpp"
 #include "common/kafka/messages/mirror_promote.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
+#include "common/kafka/messages/mirror_renewal.hpp"
 #include "common/kafka/messages/topics.hpp"
 #include "tests/unit/broker/api/groups/broker_in_memory.hpp"
 #include "tests/unit/broker/mirrored/run_batches.hpp"
@@ -125,6 +126,23 @@ class MirrorApis : public BrokerInMemory {
 
     std::int32_t link_epoch_ = 0;
 };
+
+TEST_F(MirrorApis, ARenewalAppendsNoRecordsAndLeavesReplicaLinksAlone) {
+    EXPECT_EQ(alter(kLinkReplaceSource).error_code, ErrorCode::kInvalidRequest);
+    AlterMirrorLinkRequest aggregate;
+    aggregate.link_name = "aggregate";
+    aggregate.kind = kAggregateLink;
+    aggregate.source_cluster_id = "korea-id";
+    ASSERT_EQ(ask(aggregate, 0).error_code, ErrorCode::kNone);
+    for (const char* const link : {"link", "aggregate"}) {
+        MirrorAppendRequest request;
+        request.link_name = link;
+        request.is_renewal = true;
+        request.topics.push_back({"log", {{PartitionId(0), origin(0), {first_run(3)}}}});
+        EXPECT_EQ(only(ask(request, 0)).error_code, ErrorCode::kInvalidRequest) << link;
+    }
+    EXPECT_EQ(position(0).log_end_offset, Offset(0));
+}
 
 TEST_F(MirrorApis, OnlyTheLeaderAnswersForAPartition) {
     ASSERT_EQ(only(append({first_run(3)})).error_code, ErrorCode::kNone);

@@ -1,10 +1,11 @@
 #pragma once
 // Decides whether a batch of the source is still the one that was replicated.
 
+#include "common/client/log_extents.hpp"
 #include "common/kafka/records/link_position.hpp"
 #include "common/kafka/records/record_batch.hpp"
 
-namespace sealane::mirror {
+namespace sealane::client {
 
 // Both return no mark for a batch that compaction has changed, because each replica compacts at its
 // own time.
@@ -15,5 +16,8 @@ namespace sealane::mirror {
 
 // `found` is what the source returns for the mark's offset.
 [[nodiscard]] bool contradicts(const kafka::SourceMark& mark, const kafka::RecordBatch& found);
+// Whether leader epochs show that the record before `next` is not the replicated one (KIP-101).
+// `log` must have been read for that record's `epoch`.
+[[nodiscard]] bool epochs_contradict(Offset next, LeaderEpoch epoch, const LogExtent& log);
 
-}  // namespace sealane::mirror
+}  // namespace sealane::client

@@ -1,11 +1,11 @@
-#include "mirror/link/source_mark.hpp"
+#include "common/link/source_mark.hpp"
 
 #include "common/base/crc32c.hpp"
 #include "common/kafka/records/record_reader.hpp"
 
 #include <algorithm>
 
-namespace sealane::mirror {
+namespace sealane::client {
 namespace {
 
 bool is_changed_by_compaction(const kafka::RecordBatchView& batch) {
@@ -47,4 +47,11 @@ bool contradicts(const kafka::SourceMark& mark, const kafka::RecordBatch& found)
            });
 }
 
-}  // namespace sealane::mirror
+bool epochs_contradict(Offset next, LeaderEpoch epoch, const LogExtent& log) {
+    if (!log.epoch || epoch == kNoLeaderEpoch) return false;
+    if (log.epoch->end != kNoOffset) return log.epoch->end < next;
+    // A log whose records were all deleted has no epochs.
+    return next != log.end && next >= log.start;
+}
+
+}  // namespace sealane::client

@@ -1,0 +1,263 @@
+"""The source of an aggregate link is rebuilt, restored or renamed, and the operator runs the command that the status prints."""
+import json
+import re
+import shlex
+import shutil
+
+import pytest
+from harness import producers
+from harness.kafka_jars import KafkaBroker, set_up_tools
+from harness.network import address
+from harness.pair import BROKER, Link, Pair
+from harness.sites import PAIR, PATTERN, WITNESS, Sites
+from harness.waiting import wait_for
+
+SECONDS = 60
+
+
+class Store:
+    """A source that replicates `s.*` into a hub, and the records that the hub must have."""
+
+    def __init__(self, workspace, hub):
+        self.workspace, self.expected = workspace, {}
+        self.pair = Pair(workspace, [Link("store->hub", "aggregate", "s.*")], domain="test", running={"target": hub}).start()
+
+    def write(self, topic, prefix, count):
+        """Writes one batch, and returns it."""
+        values = [f"{prefix}-{number}" for number in range(count)]
+        self.expected.setdefault(topic, []).extend(values)
+        batch = producers.keyed_batch([(value, value) for value in values])
+        self.append(topic, batch)
+        return batch
+
+    def append(self, topic, batch):
+        assert producers.produce(self.pair.source.address(), topic, batch)[0] == 0
+
+    def delete(self, topic):
+        self.pair.sealane("topic", "delete", topic, "--cluster=source", "--yes")
+
+    def snapshot(self, name):
+        self.pair.source.kill()
+        shutil.copytree(self.workspace.path("source-data"), self.workspace.path(name))
+        self.pair.source.start()
+
+    def replace_disk(self, snapshot=None):
+        self.pair.source.kill()
+        shutil.rmtree(self.workspace.path("source-data"))
+        if snapshot:
+            shutil.copytree(self.workspace.path(snapshot), self.workspace.path("source-data"))
+        self.pair.source.start()
+
+    def status(self):
+        return json.loads(self.pair.sealane("link", "status", "--output=json"))["links"][0]
+
+    def follow_advice(self):
+        """Runs the only command in the link's cause, and returns its output."""
+        commands = wait_for("advice", lambda: re.findall(r"(?<=sealane )(?=(.*))", self.status()["cause"]), SECONDS, self.status, 0.5)
+        assert [shlex.split(command)[:2] for command in commands] == [["link", "renew"]]
+        words = [word for word in shlex.split(commands[0]) if not word.startswith(("--topology", "--home"))]
+        output = self.pair.sealane(*words, "--yes")
+        status = self.status()
+        assert status["verdict"] == "OK", status
+        assert not [warning for warning in status["warnings"] if "renew" in warning]
+        return output
+
+    def at_hub(self):
+        return {topic: self.pair.values("target", f"all.{topic}") for topic in self.expected}
+
+    def wait_complete(self):
+        wait_for("each record once", lambda: self.at_hub() == self.expected, SECONDS, self.at_hub, 0.3)
+
+    def verify(self):
+        self.wait_complete()
+        self.pair.verify(self.pair.links[0].name)
+
+
+@pytest.fixture(params=["sealane", "no-mirror-api", pytest.param("kafka", marks=pytest.mark.long)])
+def hub_kind(request):
+    """A Sealane broker that does not serve the mirror API is written like Apache Kafka."""
+    return request.param
+
+
+@pytest.fixture
+def store(hub_kind, stage, workspace):
+    if hub_kind == "kafka":
+        set_up_tools()
+        hub = KafkaBroker(stage.work)
+        hub.start(stage)
+        hub.wait_ready()
+        return Store(workspace, hub)
+    hub = workspace.broker("target", BROKER)
+    if hub_kind == "no-mirror-api":
+        hub.config.write_text(re.sub("mirror.principals.*\n", "", hub.config.read_text()))
+    return Store(workspace, hub.start())
+
+
+def test_a_rebuilt_source_continues_and_a_restored_backup_is_not_repeated(store):
+    store.pair.create("s.empty", "s.backup", "s.later")
+    backup = store.write("s.backup", "saved", 100)
+    for topic in "s.empty", "s.backup", "s.later":
+        store.write(topic, "lost", 50)
+    store.wait_complete()
+    store.replace_disk()
+    store.pair.create("s.empty", "s.backup")
+    store.append("s.backup", backup)
+    store.write("s.backup", "new", 70)
+    store.write("s.empty", "new", 30)
+    assert "s.backup-0: resumes at offset 100" in store.follow_advice()
+    store.pair.create("s.later")
+    store.write("s.later", "new", 5)
+    store.verify()
+
+
+def test_a_restored_source_continues_where_its_log_diverged(store):
+    written_since = {"s.idle": 0, "s.shorter": 10, "s.longer": 900}
+    store.pair.create("s.intact", *written_since)
+    for topic in "s.intact", *written_since:
+        store.write(topic, "saved", 100)
+    store.snapshot("monday")
+    store.pair.sealane("topic", "grow", "s.idle", "2", "--cluster=source")
+    for topic in written_since:
+        store.write(topic, "lost", 600)
+    store.wait_complete()
+    wait_for("the new partition", lambda: store.pair.partition("store->hub", "s.idle", 1))
+    store.replace_disk("monday")
+    for topic in "s.shorter", "s.longer":
+        store.write(topic, "new", written_since[topic])
+    output = store.follow_advice()
+    assert set(re.findall(r"(\S+)-0: resumes at offset 100 instead of 700\n", output)) == set(written_since)
+    assert "s.intact" not in output
+    store.write("s.idle", "later", 5)
+    store.verify()
+
+
+def test_a_restore_that_no_mirror_saw_is_found_among_many_transactions(store):
+    """A position in Apache Kafka keeps 32 ranges, and each transaction begins one."""
+    def transact(prefix, count):
+        producer = producers.TransactionalProducer(store.pair.source.address(), "s.paid", "till")
+        for number in range(count):
+            producer.send([(None, f"{prefix}-{number}")])
+            commits = number % 10 != 3
+            producer.end(commits)
+            store.expected.setdefault("s.paid", []).extend([f"{prefix}-{number}"] * commits)
+
+    store.pair.create("s.paid")
+    transact("saved", 12)
+    store.wait_complete()
+    store.snapshot("monday")
+    transact("lost", 100)
+    store.wait_complete()
+    store.pair.writer.kill()
+    store.replace_disk("monday")
+    store.write("s.paid", "new", 300)
+    store.pair.writer.start()
+    store.follow_advice()
+    store.verify()
+
+
+def test_a_newer_snapshot_after_a_renewal_repeats_nothing(store):
+    store.pair.create("s.sales")
+    for day in "monday", "tuesday":
+        store.write("s.sales", day, 20)
+        store.wait_complete()
+        store.snapshot(day)
+    for day in "monday", "tuesday":
+        store.pair.link("pause", "store->hub")
+        wait_for("the pause", lambda: store.pair.writer.links()["store->hub"]["verdict"] == "PAUSED")
+        store.replace_disk(day)
+        store.write("s.sales", f"after-{day}", 5)
+        assert "is paused" in store.pair.sealane("link", "renew", "store->hub", "--yes")
+        store.pair.link("resume", "store->hub")
+        store.wait_complete()
+    store.verify()
+
+
+def test_a_restored_log_that_starts_inside_a_batch_resumes_there_with_a_warning(store):
+    store.pair.create("s.sales")
+    store.snapshot("empty")
+    store.write("s.sales", "lost", 20)
+    store.wait_complete()
+    store.replace_disk("empty")
+    store.write("s.sales", "new", 10)
+    store.pair.sealane("topic", "trim", "s.sales", "--offset=1", "--cluster=source", "--yes")
+    store.expected["s.sales"].remove("new-0")
+    assert "may never have been replicated" in store.follow_advice()
+    store.verify()
+
+
+@pytest.mark.parametrize("hub_kind", ["no-mirror-api"])
+def test_a_tail_that_a_kafka_hub_has_lost_is_replicated_again(store):
+    store.pair.create("s.sales")
+    store.write("s.sales", "kept", 20)
+    store.wait_complete()
+    data = store.workspace.path("target-data")
+    log = next(data.glob("all.s.sales-0/*.log"))
+    kept = log.read_bytes()
+    store.write("s.sales", "tail", 20)
+    store.wait_complete()
+    store.pair.target.kill()
+    log.write_bytes(kept)
+    for checkpoint in data.glob("*-offset-checkpoint"):
+        checkpoint.unlink()
+    store.pair.target.start()
+    assert "resumes at offset 20 instead of 40" in store.follow_advice()
+    store.verify()
+
+
+def test_deleted_and_recreated_topics_cost_the_hub_nothing(store):
+    store.pair.create("s.sales")
+    store.write("s.sales", "first", 20)
+    store.wait_complete()
+    store.delete("s.sales")
+    store.follow_advice()
+    store.pair.create("s.sales")
+    store.write("s.sales", "second", 20)
+    store.wait_complete()
+    store.pair.writer.kill()
+    store.delete("s.sales")
+    store.pair.create("s.sales")
+    store.write("s.sales", "third", 30)
+    renew = "link", "renew", "store->hub", "s.sales", "--yes", "--timeout=5s"
+    code, output = store.workspace.sealane(*renew, f"--topology={store.pair.topology}")
+    assert code != 0 and "is still STALLED" in output, output
+    store.pair.writer.start()
+    store.verify()
+
+
+def test_a_renamed_link_repeats_nothing(store, hub_kind):
+    store.pair.create("s.sales")
+    store.write("s.sales", "first", 20)
+    for name in "shop->hub", "store->hub":
+        store.wait_complete()
+        store.pair.writer.stop()
+        store.write("s.sales", name, 5)
+        store.pair = Pair(store.workspace, [Link(name, "aggregate", "s.*")], domain="test", running=store.pair.brokers).start()
+        if hub_kind != "sealane":
+            assert "takes over the positions" in store.follow_advice()
+    store.verify()
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("sandboxed")
+def test_a_pair_accepts_a_rebuilt_source_at_both_clusters(reader):
+    def write(value):
+        written.append(value)
+        reader.do(f"echo {value} | sealane topic produce orders --cluster={WITNESS}")
+        consume = "topic", "consume", "orders", "--cluster=tokyo", "--exit", "--quiet"
+        wait_for(value, lambda: sites.sealane(*consume)[1].split() == written, SECONDS, pause=1)
+
+    sites, written = Sites(reader, brokers=1, witness=True), []
+    sites.become_a_pair({})
+    sites.topology["crossings"] += [{"from": WITNESS, "to": site, "topics": [PATTERN], "why": "reports"} for site in ("korea", "tokyo")]
+    sites.topology["links"] = [{"name": "feed", "from": WITNESS, "to": PAIR, "kind": "aggregate", "topics": [PATTERN]}]
+    sites.topology["clusters"][-1]["topics"] = [{"name": "orders", "partitions": 1}]
+    sites.issue_certificates()
+    sites.apply()
+    write("old")
+    reader.do(f"ssh root@{address(sites.brokers[WITNESS][0])} systemctl stop sealane-broker")
+    shutil.rmtree(f"{sites.topology['paths']['data']}/{WITNESS}-1")
+    assert "sealane link renew feed" in sites.must("topology", "apply", "--yes")
+    sites.must("link", "renew", "feed", "--yes")
+    write("new")
+    sites.must("pair", "switchover", PAIR, "tokyo", "--yes")
+    write("moved")

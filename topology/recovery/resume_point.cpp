@@ -1,0 +1,178 @@
+#include "topology/recovery/resume_point.hpp"
+
+#include "common/client/log_extents.hpp"
+#include "common/failover/carried_ranges.hpp"
+#include "common/link/kafka_tail.hpp"
+#include "common/link/source_mark.hpp"
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+class ResumeSearch {
+ public:
+    ResumeSearch(ComparedSides sides, const PartitionHistory& history)
+        : sides_(std::move(sides)),
+          history_(history),
+          source_{history.origin.topic_name, history.origin.partition_index},
+          target_{history.target_topic, history.origin.partition_index} {}
+
+    Task<Result<PartitionFinding>> run() {
+        SEALANE_CO_CHECK(co_await read_extents());
+        ResumePoint point;
+        point.origin = history_.origin;
+        point.after.target_topic = history_.target_topic;
+        point.after.next = sides_.source_extent.start;
+        if (const std::optional<CopiedLog>& own = history_.own) {
+            SEALANE_CO_TRY(
+                CommonRecords common,
+                co_await find_common_records(sides_, *own, history_.has_schema_ids)
+            );
+            SEALANE_CO_TRY(const bool has_lost_tail, co_await target_has_lost_tail());
+            SEALANE_CO_TRY(const bool has_diverged, co_await source_has_diverged(common));
+            if (!has_diverged && !has_lost_tail)
+                co_return PartitionFinding{
+                    {}, !common.last && own->position.next > sides_.source_extent.start
+                };
+            SEALANE_CO_TRY(
+                common,
+                co_await extend_common_records(sides_, *own, history_.has_schema_ids, common)
+            );
+            go_back(point, common);
+            point.before->has_lost_tail = has_lost_tail;
+        }
+        SEALANE_CO_TRY(const Offset inherited, co_await end_of_earlier_copies());
+        if (!point.before && inherited == kNoOffset) co_return PartitionFinding{};
+        point.after.next = std::max(point.after.next, inherited);
+        SEALANE_CO_CHECK(co_await mark_last_batch(point.after));
+        co_return PartitionFinding{std::move(point)};
+    }
+
+ private:
+    Task<Result<client::LogExtent>> read_extent(
+        client::ClusterClient& cluster, TopicPartition partition, LeaderEpoch epoch
+    ) const {
+        const Instant deadline = cluster.world().now() + sides_.timeout;
+        SEALANE_CO_TRY(const auto leader, co_await cluster.leader(partition, deadline));
+        const std::map<TopicPartition, LeaderEpoch> asked{{partition, epoch}};
+        const auto logs =
+            co_await client::log_extents(cluster, leader.broker, asked, false, deadline);
+        co_return logs.at(partition);
+    }
+
+    Task<Status> read_extents() {
+        SEALANE_CO_TRY(
+            const auto copy, co_await read_extent(sides_.target, target_, kNoLeaderEpoch)
+        );
+        sides_.target_extent = {copy.start, copy.end};
+        sides_.source_extent = {Offset(0), Offset(0)};
+        if (!history_.exists) co_return Status{};
+        const LeaderEpoch epoch = history_.own ? history_.own->position.last_epoch : kNoLeaderEpoch;
+        SEALANE_CO_TRY(source_log_, co_await read_extent(sides_.source, source_, epoch));
+        sides_.source_extent = {source_log_.start, source_log_.end};
+        co_return Status{};
+    }
+
+    // Returns no batch if the source's log does not have the offset.
+    Task<Result<std::optional<kafka::RecordBatch>>> source_batch(Offset offset) {
+        if (offset < sides_.source_extent.start || offset >= sides_.source_extent.end)
+            co_return std::nullopt;
+        const auto fetched = co_await client::fetch_batch(
+            sides_.source, source_, offset, client::Isolation::kReadUncommitted, sides_.timeout
+        );
+        if (fetched) co_return std::optional(fetched->batches.front());
+        if (fetched.error().code() == ErrorCode::kBusy) co_return std::nullopt;
+        co_return fail(fetched.error());
+    }
+
+    Task<Result<bool>> target_has_lost_tail() {
+        SEALANE_CO_TRY(
+            const auto tail,
+            co_await client::check_tail(
+                sides_.target, target_, history_.own->position, sides_.timeout
+            )
+        );
+        co_return tail == client::CopyTail::kLost;
+    }
+
+    Task<Result<bool>> source_has_diverged(CommonRecords common) {
+        const kafka::LinkPosition& position = history_.own->position;
+        if (history_.is_reported_truncated || common.first_different ||
+            position.next > sides_.source_extent.end ||
+            client::epochs_contradict(position.next, position.last_epoch, source_log_))
+            co_return true;
+        SEALANE_CO_TRY(const auto marked, co_await source_batch(position.mark.offset));
+        co_return marked.has_value() && client::contradicts(position.mark, *marked);
+    }
+
+    void go_back(ResumePoint& point, const CommonRecords& common) const {
+        const kafka::LinkPosition& before = point.before.emplace(history_.own->position);
+        point.fork = common.last ? common.last->source + 1
+                                 : std::min(before.next, sides_.source_extent.start);
+        point.after.next = point.fork;
+        point.may_have_expired = !common.last && point.fork > Offset(0);
+        if (sides_.compacted || (!common.last && sides_.target_extent.start > Offset(0))) {
+            const Offset end = std::min(before.next, sides_.source_extent.end);
+            point.uncertain = common.first_different.value_or(end) - point.fork;
+        }
+        if (!common.last || !history_.own->is_in_kafka) return;
+        kafka::LinkPosition kept = before;
+        failover::truncate_to_target(kept, common.last->target);
+        failover::add_range(kept.ranges, *common.last);
+        point.after.ranges = std::move(kept.ranges);
+        point.after.others = before.others;
+    }
+
+    // Returns kNoOffset if the source has no record of an earlier origin.
+    Task<Result<Offset>> end_of_earlier_copies() {
+        Offset end = kNoOffset;
+        // Without timestamps, a new topic could begin with equal records by chance.
+        if (sides_.stamps_times) co_return end;
+        for (const CopiedLog& copy : history_.earlier) {
+            SEALANE_CO_TRY(
+                CommonRecords common,
+                co_await find_common_records(sides_, copy, history_.has_schema_ids)
+            );
+            SEALANE_CO_TRY(
+                common,
+                co_await extend_common_records(sides_, copy, history_.has_schema_ids, common)
+            );
+            if (common.last) end = std::max(end, common.last->source + 1);
+        }
+        co_return end;
+    }
+
+    // The mark lets the mirror notice the next restore. A position inside a batch gets no epoch,
+    // which allows the mirror to begin there.
+    Task<Status> mark_last_batch(kafka::LinkPosition& position) {
+        SEALANE_CO_TRY(const auto batch, co_await source_batch(position.next - 1));
+        if (!batch) co_return Status{};
+        position.mark = client::source_mark_of(batch->view()).value_or(kafka::SourceMark{});
+        if (batch->view().next_offset() == position.next)
+            position.last_epoch = batch->view().leader_epoch();
+        co_return Status{};
+    }
+
+    ComparedSides sides_;
+    const PartitionHistory& history_;
+    TopicPartition source_;
+    TopicPartition target_;
+    client::LogExtent source_log_;
+};
+
+}  // namespace
+
+Task<Result<PartitionFinding>> find_resume_point(
+    client::ClusterClient& source,
+    client::ClusterClient& target,
+    PartitionHistory history,
+    Duration timeout
+) {
+    ResumeSearch search(
+        {source, target, {}, {}, timeout, history.is_compacted, history.is_restamped}, history
+    );
+    co_return co_await search.run();
+}
+
+}  // namespace sealane::topology

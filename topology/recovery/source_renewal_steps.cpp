@@ -1,0 +1,312 @@
+// Stores a SourceRenewal at the target. A Sealane cluster gets the positions before the link
+// accepts the new IDs, so that the mirror never begins without them. Apache Kafka gets one
+// transaction.
+
+#include "common/client/transactional_producer.hpp"
+#include "common/failover/carried_ranges.hpp"
+#include "common/kafka/messages/mirror.hpp"
+#include "common/kafka/messages/mirror_append.hpp"
+#include "common/kafka/messages/mirror_renewal.hpp"
+#include "common/link/link_notebook.hpp"
+#include "common/link/link_writers.hpp"
+#include "common/link/many_partitions.hpp"
+#include "common/link/role_topic.hpp"
+#include "topology/base/text_format.hpp"
+#include "topology/links/mirror_word.hpp"
+#include "topology/recovery/source_renewal.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+using PositionsByOrigin = std::map<kafka::MirrorOrigin, kafka::LinkPosition>;
+
+// The runs without records that move an origin's position. Each needs an append of its own.
+std::vector<kafka::MirrorAppendRequest::Run> runs_to(const ResumePoint& point) {
+    std::vector<kafka::MirrorAppendRequest::Run> runs;
+    Offset at = point.before ? point.before->next : kNoOffset;
+    const auto move_to = [&](Offset next, std::int8_t reason) {
+        auto& run = runs.emplace_back();
+        run.expected_source_offset = std::exchange(at, next);
+        run.source_base_offset = next;
+        run.hole_reason = reason;
+        if (next == point.after.next) run.source_epoch = point.after.last_epoch;
+    };
+    if (point.before) move_to(point.fork, point.fork < at ? kafka::kForked : kafka::kRestated);
+    if (at < point.after.next)
+        move_to(point.after.next, point.before ? kafka::kHoleControlBatches : kafka::kNoHole);
+    return runs;
+}
+
+Task<Status> store_resume_point(
+    client::ClusterClient& target,
+    const LinkStatus& link,
+    const ResumePoint& point,
+    Duration timeout
+) {
+    const TopicPartition partition{point.after.target_topic, point.origin.partition_index};
+    for (const auto& run : runs_to(point)) {
+        kafka::MirrorAppendRequest request;
+        request.link_name = link.link;
+        request.link_epoch = link.epoch;
+        request.timeout_ms = static_cast<std::int32_t>(to_ms(timeout / 2));
+        request.is_renewal = true;
+        request.topics.push_back({partition.topic, {{partition.partition, point.origin, {run}}}});
+        const Instant deadline = target.world().now() + timeout;
+        SEALANE_CO_TRY(const auto leader, co_await target.leader(partition, deadline));
+        SEALANE_CO_TRY(
+            const auto response,
+            co_await target.send_to(leader.broker, client::Lane::kControl, request, deadline)
+        );
+        if (response.error_code != ErrorCode::kNone)
+            co_return fail(response.error_code, response.error_message.value_or(""));
+        if (response.topics.empty() || response.topics.front().partitions.empty())
+            co_return fail(ErrorCode::kMalformed, "the response lacks " + partition.to_string());
+        const auto& result = response.topics.front().partitions.front();
+        if (result.error_code != ErrorCode::kNone)
+            co_return fail(
+                result.error_code, partition.to_string() + ": " + result.error_message.value_or("")
+            );
+    }
+    co_return Status{};
+}
+
+kafka::AlterMirrorLinkRequest source_replacement(const SourceRenewal& plan) {
+    kafka::AlterMirrorLinkRequest request;
+    request.link_name = plan.link.name.value;
+    request.operation = kafka::kLinkReplaceSource;
+    request.source_cluster_id = plan.source_id;
+    request.topics = plan.topics;
+    return request;
+}
+
+Task<Status> renew_at_sealane(
+    client::ClusterClient& target, const SourceRenewal& plan, Duration timeout
+) {
+    const auto store = [&](std::size_t i) {
+        return store_resume_point(target, plan.state, plan.resumed[i], timeout);
+    };
+    SEALANE_CO_CHECK(co_await client::for_each_index(
+        target.world(), plan.resumed.size(), client::kChangesAtOnce, store
+    ));
+    kafka::AlterMirrorLinkRequest request = source_replacement(plan);
+    request.expected_epoch = plan.state.epoch;
+    if (!plan.replaces_source()) {
+        request.operation = kafka::kLinkUnpinTopics;
+        request.topics = plan.recreated;
+        request.topics.insert(request.topics.end(), plan.deleted.begin(), plan.deleted.end());
+    }
+    const Instant deadline = target.world().now() + timeout;
+    SEALANE_CO_TRY(const auto response, co_await send_link_order(target, request, deadline));
+    if (response.link_epoch > plan.state.epoch) co_return Status{};
+    // The mirror retries its stopped partitions in a new epoch.
+    request.operation = kafka::kLinkVoidOrders;
+    SEALANE_CO_CHECK(co_await send_link_order(target, request, deadline));
+    co_return Status{};
+}
+
+// Retired positions tell later renewals, and the mirror's check for duplicates, which records of
+// the target the link has written.
+PositionsByOrigin renewed_positions(
+    const SourceRenewal& plan, const client::MetadataCache& target
+) {
+    PositionsByOrigin renewed;
+    const auto retire =
+        [&renewed](kafka::MirrorOrigin origin, const kafka::LinkPosition& position) {
+            if (position.ranges.empty() || position.has_lost_tail) return;
+            origin.cluster_id +=
+                concat(kafka::kRetiredOrigin, failover::target_end(position.ranges).value);
+            renewed[origin] = position;
+        };
+    for (const auto& [origin, position] : plan.state.kept->positions) {
+        const kafka::MirrorLinkTopic topic{
+            origin.topic_name, origin.topic_id, position.target_topic
+        };
+        const bool has_ended = origin.cluster_id != plan.source_id ||
+                               std::ranges::count(plan.recreated, topic) > 0 ||
+                               std::ranges::count(plan.deleted, topic) > 0;
+        if (has_ended && !kafka::is_retired(origin)) {
+            retire(origin, position);
+        } else {
+            renewed[origin] = position;
+        }
+    }
+    for (const client::FormerPosition& one : plan.adopted) renewed[one.origin] = one.position;
+    for (const ResumePoint& point : plan.resumed) {
+        if (point.before) retire(point.origin, *point.before);
+        renewed[point.origin] = point.after;
+        if (const client::TopicInfo* const topic = target.topic(point.after.target_topic))
+            renewed[point.origin].target_topic_id = topic->id;
+    }
+    return renewed;
+}
+
+// Changes positions in the open transaction, unless a mirror has moved them since the plan.
+// The link's leading mirror must be fenced.
+Task<Status> replace_positions(
+    client::ClusterClient& target,
+    client::TransactionalProducer& producer,
+    std::string link,
+    PositionsByOrigin before,
+    PositionsByOrigin after,
+    Instant deadline
+) {
+    client::LinkPositionsReader reader(target, link);
+    SEALANE_CO_CHECK(
+        co_await client::fence_and_read(target, link, client::Writers::kWorkers, reader, deadline)
+    );
+    PositionsByOrigin all = after;
+    all.insert(before.begin(), before.end());
+    std::vector<kafka::Record> records;
+    for (const auto& [origin, position] : all) {
+        if (after.contains(origin) && before[origin] == position) continue;
+        if (reader.positions().position_in(origin, position.target_topic_id) != before[origin])
+            co_return fail(
+                ErrorCode::kBusy,
+                "link " + link + " has replicated more of " + origin.topic_name + " meanwhile"
+            );
+        SEALANE_CO_TRY(
+            auto record, kafka::position_record(origin, position, target.world().wall())
+        );
+        if (!after.contains(origin)) record.value.reset();
+        records.push_back(std::move(record));
+    }
+    if (!records.empty())
+        SEALANE_CO_CHECK(co_await client::write_in_transaction(
+            producer, reader.partition(), std::move(records), deadline
+        ));
+    co_return Status{};
+}
+
+Task<Status> renew_at_kafka(
+    client::ClusterClient& target, const SourceRenewal& plan, Duration timeout
+) {
+    constexpr Duration kRenewalTransactionTimeout = 60s;
+    const std::string& link = plan.link.name.value;
+    const Instant deadline = target.world().now() + timeout;
+    std::map<std::string, PositionsByOrigin> former;
+    for (const client::FormerPosition& one : plan.adopted)
+        former[one.link][one.origin] = one.position;
+    for (const auto& [name, positions] : former) {
+        client::LinkPositionsReader reader(target, name);
+        SEALANE_CO_CHECK(
+            co_await client::fence_and_read(target, name, client::Writers::kAll, reader, deadline)
+        );
+    }
+    client::LinkNotebook notebook(target, link);
+    SEALANE_CO_CHECK(co_await notebook.read(deadline));
+    client::TransactionalProducer producer(
+        target, client::transactional_id_of(link), kRenewalTransactionTimeout
+    );
+    SEALANE_CO_CHECK(co_await producer.begin_anew(deadline));
+    for (const auto& [name, positions] : former)
+        SEALANE_CO_CHECK(co_await replace_positions(target, producer, name, positions, {}, deadline)
+        );
+    SEALANE_CO_CHECK(co_await replace_positions(
+        target,
+        producer,
+        link,
+        plan.state.kept->positions,
+        renewed_positions(plan, target.metadata()),
+        deadline
+    ));
+    // The mirror reads its positions again in a new epoch.
+    kafka::LinkOrder order = notebook.notes().order;
+    ++order.epoch;
+    std::vector<kafka::Record> notes(1);
+    SEALANE_CO_TRY(notes.front(), kafka::note_of(order, target.world().wall()));
+    const TopicPartition notes_partition{kafka::positions_topic_of(link), kafka::kLinkNotes};
+    SEALANE_CO_CHECK(
+        co_await client::write_in_transaction(producer, notes_partition, std::move(notes), deadline)
+    );
+    co_return co_await producer.commit(deadline);
+}
+
+// Whether the link has nothing to replicate, or has replicated something since `earlier`.
+bool has_progressed_since(const LinkStatus& earlier, const LinkStatus& now) {
+    constexpr auto kNext = &LinkPartitionStatus::next;
+    return now.lag() == 0 ||
+           !std::ranges::equal(earlier.partitions, now.partitions, {}, kNext, kNext);
+}
+
+}  // namespace
+
+Task<Status> run_source_renewal(ClusterPool& pool, const SourceRenewal& plan, Duration timeout) {
+    SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(plan.link.to.value));
+    // A rerun at a Sealane target may find that only the new epoch is missing.
+    if (plan.state.kept && !plan.changes_primary()) co_return Status{};
+    const Status done =
+        co_await (plan.state.kept ? renew_at_kafka : renew_at_sealane)(*target, plan, timeout);
+    if (done) co_return done;
+    co_return fail(
+        done.error().code(),
+        concat(
+            plan.link.to.value,
+            " has not confirmed the renewal: ",
+            done.error().detail(),
+            plan.state.kept ? "" : ". If its brokers are older than this command, upgrade them",
+            ". To resume, rerun: ",
+            link_command("renew", plan.link.name.value)
+        )
+    );
+}
+
+// The standby gets the positions with the log, and pins the topics when it takes over.
+Task<Status> renew_standby(ClusterPool& pool, const SourceRenewal& plan, Instant deadline) {
+    SEALANE_CO_TRY(client::ClusterClient* const standby, pool.get(plan.link.or_to->value));
+    const auto done = co_await send_link_order(*standby, source_replacement(plan), deadline);
+    if (done) co_return Status{};
+    co_return fail(
+        done.error().code(),
+        concat(
+            "the link is renewed at ",
+            plan.link.to.value,
+            ", but would not follow a failover to ",
+            plan.link.or_to->value,
+            " (",
+            done.error().detail(),
+            "). When that cluster is back, rerun: ",
+            link_command("renew", plan.link.name.value)
+        )
+    );
+}
+
+// A mirror that retries a partition reports no cause until it fails again, so one good status
+// proves nothing.
+Task<Result<LinkStatus>> await_renewed_link(
+    OperationContext context, ClusterPool& pool, const Link& link, Instant deadline
+) {
+    constexpr Duration kBetweenStatuses = 1s;
+    constexpr Duration kStatusTimeout = 10s;
+    const std::vector<const Link*> links{&link};
+    std::optional<LinkStatus> first;
+    bool was_running = false;
+    while (!context.interrupted()) {
+        const auto all = co_await ask_links(pool, links, pool.world().now() + kStatusTimeout);
+        const LinkStatus& now = all.front();
+        if (!first && now.lag_is_known) first = now;
+        const bool runs =
+            first && (now.verdict == LinkHealth::kOk || now.verdict == LinkHealth::kLagging);
+        if (now.verdict == LinkHealth::kPaused ||
+            (runs && was_running && has_progressed_since(*first, now)))
+            co_return now;
+        if (pool.world().now() >= deadline && (was_running || !runs))
+            co_return fail(
+                ErrorCode::kInvalidRequest,
+                concat(
+                    "the renewal is stored, but link ",
+                    now.link,
+                    runs ? " has replicated nothing yet; check its mirrors, and the source for "
+                           "open transactions"
+                         : " is still " + now.verdict_and_cause()
+                )
+            );
+        was_running = runs;
+        co_await pool.world().sleep(kBetweenStatuses);
+    }
+    co_return fail(Error::stopped());
+}
+
+}  // namespace sealane::topology

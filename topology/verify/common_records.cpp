@@ -1,0 +1,240 @@
+#include "topology/verify/common_records.hpp"
+
+#include "common/failover/carried_ranges.hpp"
+#include "common/kafka/messages/mirror_queries.hpp"
+#include "common/link/many_partitions.hpp"
+#include "topology/verify/content_match.hpp"
+
+#include <deque>
+#include <span>
+
+namespace sealane::topology {
+namespace {
+
+using kafka::CarriedRange;
+using runtime::Task;
+
+class CommonSearch {
+ public:
+    CommonSearch(const ComparedSides& sides, const CopiedLog& copy, bool has_schema_ids)
+        : sides_(sides),
+          copy_(copy),
+          has_schema_ids_(has_schema_ids),
+          source_{copy.origin.topic_name, copy.origin.partition_index},
+          target_{copy.position.target_topic, copy.origin.partition_index},
+          end_(std::min(copy.position.next, sides.source_extent.end)) {}
+
+    Task<Result<CommonRecords>> search_ranges() {
+        constexpr std::int64_t kFirstWindow = 64;
+        constexpr std::int64_t kGrowth = 8;
+        for (std::int64_t window = kFirstWindow; !found_.last && end_ > sides_.source_extent.start;
+             window = std::min(window, INT64_MAX / kGrowth) * kGrowth) {
+            const Offset from = std::max(sides_.source_extent.start, end_ - window);
+            SEALANE_CO_CHECK(co_await compare_from(from));
+            end_ = from;
+        }
+        co_return found_;
+    }
+
+    Task<Result<CommonRecords>> search_gap(CommonRecords known) {
+        found_ = known;
+        const std::vector<CarriedRange>& ranges = copy_.position.ranges;
+        if (ranges.empty()) co_return found_;
+        end_ = std::min(end_, known.first_different.value_or(end_));
+        const Offset from = known.last
+                                ? known.last->source + 1
+                                : std::max(sides_.source_extent.start, ranges.front().source);
+        const Offset first = *failover::translated(ranges, from);
+        const auto after = std::ranges::lower_bound(ranges, end_, {}, &CarriedRange::source);
+        const Offset last = after == ranges.end() ? failover::target_end(ranges) : after->target;
+        const LogExtent kept{
+            std::max(first, sides_.target_extent.start), std::min(last, sides_.target_extent.end)
+        };
+        if (from >= end_ || kept.start >= kept.end) co_return found_;
+        constexpr auto kCommitted = client::Isolation::kReadCommitted;
+        RecordCursor source(sides_.source, source_, from, end_, sides_.timeout, kCommitted);
+        RecordCursor target(
+            sides_.target, target_, kept.start, kept.end, sides_.timeout, kCommitted
+        );
+        const Status read =
+            co_await match_in_order(source, target, sides_.compacted || first < kept.start);
+        co_await source.stop();
+        co_await target.stop();
+        SEALANE_CO_CHECK(read);
+        co_return found_;
+    }
+
+ private:
+    // The record without what the link or the target may have changed.
+    [[nodiscard]] kafka::Record comparable(kafka::Record record) const {
+        constexpr std::size_t kSchemaPrefixBytes = 5;
+        if (sides_.stamps_times) record.timestamp = {};
+        for (std::optional<BufferSlice>* part : {&record.key, &record.value})
+            if (has_schema_ids_ && *part && (*part)->size() >= kSchemaPrefixBytes &&
+                (*part)->text().front() == '\0')
+                *part = (*part)->from(kSchemaPrefixBytes);
+        return record;
+    }
+
+    // Returns some of the ranges that end after `from`, beginning with the first.
+    Task<Result<std::vector<CarriedRange>>> read_ranges(Offset from) {
+        std::vector<CarriedRange> ranges;
+        if (copy_.is_in_kafka) {
+            for (const CarriedRange& range : copy_.position.ranges)
+                if (range.source + range.count > from) ranges.push_back(range);
+            co_return ranges;
+        }
+        const Instant deadline = sides_.target.world().now() + sides_.timeout;
+        SEALANE_CO_TRY(const auto leader, co_await sides_.target.leader(target_, deadline));
+        const kafka::MirrorRunsRequest request{
+            target_.topic, target_.partition, copy_.origin, from
+        };
+        SEALANE_CO_TRY(
+            const auto response,
+            co_await sides_.target.send_to(leader.broker, client::Lane::kControl, request, deadline)
+        );
+        if (response.error_code != ErrorCode::kNone)
+            co_return fail(response.error_code, "reading the offset map");
+        for (const auto& run : response.runs)
+            ranges.push_back(
+                {run.source_base_offset,
+                 run.target_base_offset,
+                 run.source_end_offset - run.source_base_offset}
+            );
+        co_return ranges;
+    }
+
+    // Cuts the ranges to what both logs have, and groups those that are worth reading together.
+    [[nodiscard]] std::vector<std::vector<CarriedRange>> readable_groups(
+        const std::vector<CarriedRange>& ranges, Offset from
+    ) const {
+        std::vector<std::vector<CarriedRange>> groups;
+        for (const CarriedRange& range : ranges) {
+            const std::int64_t first = std::max<std::int64_t>(
+                {0, from - range.source, sides_.target_extent.start - range.target}
+            );
+            const std::int64_t last =
+                std::min({range.count, end_ - range.source, sides_.target_extent.end - range.target}
+                );
+            if (first >= last) continue;
+            if (groups.empty() ||
+                range.target - failover::target_end(groups.back()) > client::kShortReadOffsets)
+                groups.emplace_back();
+            groups.back().push_back({range.source + first, range.target + first, last - first});
+        }
+        return groups;
+    }
+
+    // Aborted records are read too: a restore aborts the transactions that its snapshot has open,
+    // and the target may have their records.
+    Task<Status> compare_from(Offset from) {
+        while (from < end_) {
+            SEALANE_CO_TRY(const auto ranges, co_await read_ranges(from));
+            if (ranges.empty()) break;
+            for (const std::vector<CarriedRange>& group : readable_groups(ranges, from)) {
+                if (group.front().source >= end_) break;
+                RecordCursor source(
+                    sides_.source,
+                    source_,
+                    group.front().source,
+                    group.back().source + group.back().count,
+                    sides_.timeout
+                );
+                source.include_markers();
+                RecordCursor target(
+                    sides_.target,
+                    target_,
+                    group.front().target,
+                    failover::target_end(group),
+                    sides_.timeout,
+                    copy_.is_in_kafka ? client::Isolation::kReadCommitted
+                                      : client::Isolation::kReadUncommitted
+                );
+                const Status read = co_await compare_ranges(source, target, group);
+                co_await source.stop();
+                co_await target.stop();
+                SEALANE_CO_CHECK(read);
+            }
+            from = ranges.back().source + ranges.back().count;
+        }
+        co_return Status{};
+    }
+
+    // A record that only one side has proves nothing, because compaction may have removed it.
+    Task<Status> compare_ranges(
+        RecordCursor& source, RecordCursor& target, std::span<const CarriedRange> ranges
+    ) {
+        while (true) {
+            if (!source.is_ready()) SEALANE_CO_CHECK(co_await source.fill());
+            if (!target.is_ready()) SEALANE_CO_CHECK(co_await target.fill());
+            const kafka::Record* const original = source.front();
+            const kafka::Record* const copied = target.front();
+            if (original == nullptr || copied == nullptr) co_return Status{};
+            while (copied->offset >= ranges.front().target + ranges.front().count)
+                ranges = ranges.subspan(1);
+            const Offset wanted = ranges.front().source + (copied->offset - ranges.front().target);
+            if (copied->offset < ranges.front().target || wanted < original->offset) {
+                target.pop();
+            } else if (original->offset < wanted) {
+                source.pop();
+            } else if (difference_of(comparable(*original), comparable(*copied)).empty()) {
+                found_.last = CarriedRange{wanted, copied->offset, 1};
+                source.pop();
+            } else {
+                found_.first_different = end_ = wanted;
+                co_return Status{};
+            }
+        }
+    }
+
+    // Unless the target `has_removed` records, the first one that it lacks ends the common part.
+    Task<Status> match_in_order(RecordCursor& source, RecordCursor& target, bool has_removed) {
+        ContentMatch match(true);
+        std::deque<Offset> waiting;
+        while (true) {
+            if (!source.is_ready()) SEALANE_CO_CHECK(co_await source.fill());
+            if (source.front() != nullptr &&
+                (has_removed ? match.wants_source() : waiting.empty())) {
+                match.at_source(comparable(*source.front()));
+                waiting.push_back(source.front()->offset);
+                source.pop();
+                continue;
+            }
+            if (!target.is_ready()) SEALANE_CO_CHECK(co_await target.fill());
+            if (waiting.empty() || target.front() == nullptr) co_return Status{};
+            const ContentMatch::Outcome outcome = match.at_target(comparable(*target.front()));
+            if (outcome.found == ContentMatch::Found::kEqual) {
+                const auto equal = waiting.begin() + std::ssize(outcome.missing);
+                found_.last = CarriedRange{*equal, target.front()->offset, 1};
+                waiting.erase(waiting.begin(), equal + 1);
+            }
+            target.pop();
+        }
+    }
+
+    const ComparedSides& sides_;
+    const CopiedLog& copy_;
+    bool has_schema_ids_;
+    TopicPartition source_;
+    TopicPartition target_;
+    Offset end_;  // no common record is at or after this source offset
+    CommonRecords found_;
+};
+
+}  // namespace
+
+Task<Result<CommonRecords>> find_common_records(
+    ComparedSides sides, CopiedLog copy, bool has_schema_ids
+) {
+    CommonSearch search(sides, copy, has_schema_ids);
+    co_return co_await search.search_ranges();
+}
+
+Task<Result<CommonRecords>> extend_common_records(
+    ComparedSides sides, CopiedLog copy, bool has_schema_ids, CommonRecords common
+) {
+    CommonSearch search(sides, copy, has_schema_ids);
+    co_return co_await search.search_gap(common);
+}
+
+}  // namespace sealane::topology
