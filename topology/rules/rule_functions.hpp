@@ -32,6 +32,9 @@ void judge_contested_settings(Judgement& judgement);
 void judge_merged_registries(Judgement& judgement);
 void judge_possibly_merged_registries(Judgement& judgement);
 
+// path_rules.cpp
+void judge_double_paths(Judgement& judgement);
+
 // target_topic_rules.cpp
 void judge_renames(Judgement& judgement);
 void judge_link_replication_factors(Judgement& judgement);

@@ -535,6 +535,16 @@ constexpr std::array kRules{
         "List the topics that use the registry under `schemas` of the link.",
         judge_untranslated_schemas
     },
+    Rule{
+        "T057",
+        kError,
+        "two paths into one topic",
+        "A target knows only the last link that a record has taken. If two paths lead from one "
+        "topic into another, it stores every record twice.",
+        "Keep one path for each topic, or separate the copies with `target_topic`. To survive the "
+        "loss of a cluster on the way, make it a pair, and name the pair in one link.",
+        judge_double_paths
+    },
 };
 
 }  // namespace

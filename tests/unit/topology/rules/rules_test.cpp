@@ -323,6 +323,22 @@ std::vector<Case> flow_cases() {
          "link e1->w1; let one link replicate them\n"
          "t.yaml:18:21: error[T022]: drill d: link e1->w1 is an aggregate link, which cannot be "
          "failed over; name a replica link\n"},
+        {"TwoPathsIntoOneTopic",
+         std::string(R"(version: 1
+name: t
+domains: [{name: d}]
+clusters:
+  - {name: a, domain: d, brokers: [{id: 1}]}
+  - {name: b, domain: d, brokers: [{id: 1}]}
+  - {name: c, domain: d, brokers: [{id: 1}]}
+links:
+  - {from: a, to: b, kind: aggregate, topics: [x]}
+  - {from: a, to: c, kind: aggregate, topics: [x]}
+  - {from: b, to: c, kind: aggregate, topics: [x]}
+)"),
+         "t.yaml:11:47: error[T057]: link b->c: records of topics such as 'x' would reach 'x' at c "
+         "twice, over a -> c and a -> b -> c; remove one of the links, exclude the topics on it, "
+         "or give its copies another name with target_topic\n"},
         {"GroupsOverwritten",
          std::string(R"(version: 1
 name: t

@@ -1,0 +1,94 @@
+// Which layouts deliver a record twice (T057), and which only look as if they did.
+
+#include "topology/model/parse.hpp"
+#include "topology/rules/rules.hpp"
+
+#include <gmock/gmock.h>
+
+namespace sealane::topology {
+namespace {
+
+std::string hop(
+    const std::string& from, const std::string& to, const std::string& more = "topics: ['*']"
+) {
+    return "  - {from: " + from + ", to: " + to + ", kind: aggregate, " + more + "}\n";
+}
+
+std::string prefixed_hop(const std::string& from, const std::string& to) {
+    return hop(from, to, "topics: ['*'], target_topic: '" + from + ".{topic}'");
+}
+
+std::string double_paths(const std::string& links) {
+    std::string text = "version: 1\nname: t\ndomains: [{name: d}]\nclusters:\n";
+    for (const std::string name : {"site", "east", "west", "global", "archive"})
+        text += "  - {name: " + name + ", domain: d, brokers: [{id: 1}]}\n";
+    std::string found;
+    for (const Finding& finding :
+         judge(parse_topology(text + "links:\n" + links, "t.yaml").value()))
+        if (finding.rule == "T057") found += finding.what + "; " + finding.mend + "\n";
+    return found;
+}
+
+TEST(DoublePaths, TwoRegionsMustKeepTheirCopiesApart) {
+    const std::string regions = hop("site", "east") + hop("site", "west");
+    EXPECT_THAT(
+        double_paths(regions + hop("east", "global") + hop("west", "global")),
+        testing::HasSubstr("over site -> east -> global and site -> west -> global")
+    );
+    EXPECT_EQ(double_paths(regions + hop("east", "global") + prefixed_hop("west", "global")), "");
+    EXPECT_EQ(
+        double_paths(
+            regions + hop("east", "global", "topics: ['a*']") +
+            hop("west", "global", "topics: {include: ['*'], exclude: ['a*']}")
+        ),
+        ""
+    );
+}
+
+TEST(DoublePaths, RenamesAreFollowed) {
+    const std::string apart = hop("site", "east") + hop("site", "west") +
+                              prefixed_hop("east", "global") + prefixed_hop("west", "global");
+    EXPECT_EQ(double_paths(apart + hop("global", "archive")), "");
+    const std::string merge = "topics: ['*'], rename: [{from: '*', to: all}]";
+    EXPECT_NE(double_paths(apart + hop("global", "archive", merge)), "");
+    EXPECT_NE(
+        double_paths(hop("site", "east") + hop("site", "global") + hop("east", "global", merge)), ""
+    );
+    EXPECT_NE(
+        double_paths(
+            prefixed_hop("site", "east") + hop("site", "global") +
+            hop("east", "global", "topics: ['*'], rename: [{from: 'site.*', to: '*'}]")
+        ),
+        ""
+    );
+}
+
+TEST(DoublePaths, APrimaryAndItsStandbyAreOnePath) {
+    const std::string pair =
+        "  - {from: east, to: west, kind: replica, topics: ['*']}\n"
+        "  - {from: west, to: east, kind: replica, topics: ['*']}\n" +
+        hop("site", "[east, west]");
+    EXPECT_EQ(double_paths(pair + hop("[east, west]", "global") + hop("archive", "global")), "");
+    EXPECT_THAT(
+        double_paths(pair + hop("east", "global") + hop("west", "global")),
+        testing::HasSubstr("one with from: [east, west]")
+    );
+}
+
+TEST(DoublePaths, OneOfTwoActiveClustersHasAllRecords) {
+    const std::string active =
+        hop("east", "west") + hop("west", "east") + hop("site", "east") + hop("east", "global");
+    EXPECT_EQ(double_paths(active), "");
+    EXPECT_NE(double_paths(active + hop("west", "global")), "");
+    EXPECT_NE(double_paths(active + hop("site", "west")), "");
+    EXPECT_EQ(
+        double_paths(
+            prefixed_hop("east", "west") + prefixed_hop("west", "east") + hop("east", "global") +
+            hop("west", "global")
+        ),
+        ""
+    );
+}
+
+}  // namespace
+}  // namespace sealane::topology

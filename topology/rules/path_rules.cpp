@@ -1,0 +1,197 @@
+// Finds records that reach one topic over two paths. A target knows only the last hop of a record,
+// so it stores both copies.
+
+#include "topology/model/name_sets.hpp"
+#include "topology/rules/rule_functions.hpp"
+
+#include <algorithm>
+#include <deque>
+#include <map>
+
+namespace sealane::topology {
+namespace {
+
+constexpr std::size_t kRouteStepsMax = 500'000;  // over all targets
+
+// A path of links that visits no cluster twice, with one naming rule of each link.
+struct TopicRoute {
+    std::vector<const Link*> links;  // from the origin on
+    std::vector<NameSet> topics;     // the origin's topics that are in all of these sets take it
+
+    [[nodiscard]] const std::string& origin() const { return links.front()->from.value; }
+    [[nodiscard]] bool visits(const std::string& cluster) const {
+        return std::ranges::any_of(links, [&](const Link* link) {
+            return link->from == cluster || link->to == cluster;
+        });
+    }
+    [[nodiscard]] std::string name_before_last_link(std::string topic) const {
+        for (std::size_t i = 0; i + 1 < links.size(); ++i)
+            topic = links[i]->naming().target_of(topic);
+        return topic;
+    }
+    // Routes with the same aggregate links differ only in which cluster of a pair is the primary.
+    [[nodiscard]] std::vector<std::string_view> aggregate_links() const {
+        std::vector<std::string_view> names;
+        for (const Link* link : links)
+            if (link->kind == LinkKind::kAggregate) names.emplace_back(link->name.value);
+        return names;
+    }
+    [[nodiscard]] std::string text() const {
+        std::string path = origin();
+        for (const Link* link : links) path += " -> " + link->to.value;
+        return path;
+    }
+};
+
+// Adds the routes that begin with `link` and continue as `rest`.
+void prepend_link(const Link& link, const TopicRoute& rest, std::deque<TopicRoute>& routes) {
+    const config::TopicNaming naming = link.naming();
+    for (std::size_t i = 0; i < naming.rules().size(); ++i) {
+        const config::RenameRule& rule = naming.rules()[i];
+        TopicRoute route = rest;
+        route.links.insert(route.links.begin(), &link);
+        if (rule.has_fixed_target()) {
+            route.topics.push_back(NameSet::just(rule.to));
+            if (!find_name(route.topics)) continue;
+            route.topics.clear();
+        } else if (rule.from != rule.to) {
+            const config::TopicNaming inverse({{rule.to, rule.from}}, "{topic}");
+            for (NameSet& set : route.topics) set = renamed(set, inverse, 0);
+        }
+        if (!link.renames.empty()) route.topics.push_back(names_of_rule(naming, i));
+        const NameSet own = source_topics(link);
+        if (!std::ranges::all_of(route.topics, [&own](const NameSet& set) {
+                return may_overlap(set, own);
+            }))
+            continue;
+        if (std::ranges::count(route.topics, own) == 0) route.topics.push_back(own);
+        if (rest.links.empty() || route.topics == rest.topics || find_name(route.topics))
+            routes.push_back(std::move(route));
+    }
+}
+
+// Searches breadth first, against the direction of the links, and reports each target once.
+class DoublePathSearch {
+ public:
+    explicit DoublePathSearch(Judgement& judgement)
+        : judgement_(judgement), links_(judgement.topology().flows()) {
+        for (const Link& link : links_)
+            if (link.from.value != link.to.value) entering_[link.to.value].push_back(&link);
+    }
+
+    void run() {
+        for (const auto& [target, links] : entering_) {
+            std::deque<TopicRoute> last_hops;
+            for (const Link* link : links)
+                if (link->kind == LinkKind::kAggregate) prepend_link(*link, {}, last_hops);
+            if (last_hops.size() == 1 && !last_hops.front().links.front()->naming().merges())
+                continue;
+            search(std::move(last_hops));
+            if (steps_ <= kRouteStepsMax) continue;
+            judgement_.give_up(
+                links.front()->mark,
+                "link " + links.front()->name.value,
+                "the search for two paths into one topic gave up here, so there may be some",
+                "narrow the topic patterns, so that fewer links pass on the same topics"
+            );
+            return;
+        }
+    }
+
+ private:
+    void search(std::deque<TopicRoute> open) {
+        std::map<std::string, std::vector<TopicRoute>> by_origin;
+        for (; !open.empty() && ++steps_ <= kRouteStepsMax; open.pop_front()) {
+            const TopicRoute& route = open.front();
+            std::vector<TopicRoute>& known = by_origin[route.origin()];
+            for (const TopicRoute& earlier : known)
+                if (report_if_duplicated(earlier, route)) return;
+            known.push_back(route);
+            if (!entering_.contains(route.origin())) continue;
+            for (const Link* link : entering_.at(route.origin()))
+                if (!route.visits(link->from.value)) prepend_link(*link, route, open);
+        }
+    }
+
+    // A topic that takes both routes, and those that a rule with a fixed target may merge with
+    // their own copies.
+    [[nodiscard]] static std::vector<std::string> examples(
+        const TopicRoute& one, const TopicRoute& other
+    ) {
+        std::vector<NameSet> both = one.topics;
+        both.insert(both.end(), other.topics.begin(), other.topics.end());
+        const auto shortest = find_name(both);
+        if (!shortest) return {};
+        std::vector<std::string> names{*shortest};
+        both.emplace_back();
+        for (const TopicRoute* route : {&one, &other}) {
+            both.back() = NameSet::just(
+                route->links.back()->naming().target_of(route->name_before_last_link(*shortest))
+            );
+            if (auto name = find_name(both)) names.push_back(*std::move(name));
+        }
+        return names;
+    }
+
+    bool report_if_duplicated(const TopicRoute& one, const TopicRoute& other) {
+        constexpr std::size_t kStepsOfComparison = 20;
+        ++steps_;
+        if (one.aggregate_links() == other.aggregate_links() ||
+            !may_overlap(one.topics.back(), other.topics.back()))
+            return false;
+        steps_ += kStepsOfComparison;
+        const Link& first = *one.links.back();
+        const Link& second = *other.links.back();
+        for (const std::string& topic : examples(one, other)) {
+            const std::string before = one.name_before_last_link(topic);
+            const std::string other_before = other.name_before_last_link(topic);
+            const std::string name = first.naming().target_of(before);
+            if (name != second.naming().target_of(other_before)) continue;
+            // The paths have met earlier, or T008 reports their last links.
+            if (before == other_before && read_same_cluster(first, second)) continue;
+            const Link& later = *std::max(&first, &second);
+            if (!reported_.insert(later.name.value).second) return true;
+            judgement_.find(
+                later.topics.mark,
+                "link " + later.name.value,
+                "records of topics such as '" + topic + "' would reach '" + name + "' at " +
+                    later.to.value + " twice, over " + one.text() + " and " + other.text(),
+                cure(first, second)
+            );
+            return true;
+        }
+        return false;
+    }
+
+    [[nodiscard]] bool read_same_cluster(const Link& one, const Link& other) const {
+        const Topology& topology = judgement_.topology();
+        for (const Text& source : topology.find_link(one.name.value)->sources())
+            for (const Text& same : topology.find_link(other.name.value)->sources())
+                if (source.value == same.value) return true;
+        return false;
+    }
+
+    [[nodiscard]] std::string cure(const Link& one, const Link& other) const {
+        const auto replicas = judgement_.topology().replicas_between(one.from, other.from);
+        std::string advice =
+            "remove one of the links, exclude the topics on it, or give its copies another name "
+            "with target_topic";
+        if (replicas.empty() || replicas.front()->has_kafka()) return advice;
+        return "replace both links by one with from: [" + replicas.front()->from.value + ", " +
+               replicas.front()->to.value + "], which follows a failover, or " + advice;
+    }
+
+    Judgement& judgement_;
+    std::vector<Link> links_;
+    std::map<std::string, std::vector<const Link*>> entering_;  // by target
+    std::set<std::string> reported_;  // a link into a pair has two targets
+    std::size_t steps_ = 0;
+};
+
+}  // namespace
+
+void judge_double_paths(Judgement& judgement) {
+    DoublePathSearch(judgement).run();
+}
+
+}  // namespace sealane::topology
