@@ -27,11 +27,13 @@ void read_excluded_settings(ObjectReader& reader, TopicPolicy& policy) {
     }
 }
 
-void read_overridden_settings(ObjectReader& reader, TopicPolicy& policy) {
-    reader.object("override", [&policy](ObjectReader& settings) {
+void read_setting_values(
+    ObjectReader& reader, std::string_view key, std::map<std::string, std::string>& values
+) {
+    reader.object(key, [&values](ObjectReader& settings) {
         settings.rest([&](const NodeEntry& entry, const std::string& path) {
             if (entry.value.kind == Node::Kind::kScalar) {
-                policy.overrides[entry.key] = entry.value.scalar;
+                values[entry.key] = entry.value.scalar;
             } else {
                 settings.problems().add(entry.value.mark, path, "a setting has one plain value");
             }
@@ -60,10 +62,11 @@ TopicPolicy read_topic_policy(ObjectReader& link, char separator) {
         return words;
     };
     TopicPolicy policy;
-    link.object(key("topic config"), [&policy](ObjectReader& inner) {
+    link.object(key("topic config"), [&](ObjectReader& inner) {
         inner.optional("sync", policy.sync);
         read_excluded_settings(inner, policy);
-        read_overridden_settings(inner, policy);
+        read_setting_values(inner, "override", policy.overrides);
+        inner.optional(key("follow retention"), policy.follow_retention);
     });
     link.optional(
         key("replication factor"),
@@ -72,6 +75,14 @@ TopicPolicy read_topic_policy(ObjectReader& link, char separator) {
     );
     link.optional(key("alter shared topics"), policy.alter_shared);
     return policy;
+}
+
+void read_declared_topics(ObjectReader& half, TopicPolicy& policy) {
+    half.each("declared.topics", [&policy](ObjectReader& topic) {
+        std::string name;
+        topic.required("name", name, not_empty());
+        read_setting_values(topic, "config", policy.declared[name]);
+    });
 }
 
 std::vector<RenameRule> read_renames(ObjectReader& link) {

@@ -9,6 +9,8 @@ namespace sealane::config {
 
 // `separator` joins the words of a key: '.' in the mirror's file, '_' in a topology.
 [[nodiscard]] TopicPolicy read_topic_policy(ObjectReader& link, char separator);
+// Only a mirror's file has this key. A topology lists the topics under their cluster.
+void read_declared_topics(ObjectReader& half, TopicPolicy& policy);
 [[nodiscard]] std::vector<RenameRule> read_renames(ObjectReader& link);
 // In bytes per second; 0: the link has no limit.
 [[nodiscard]] std::int64_t read_bandwidth(ObjectReader& link);

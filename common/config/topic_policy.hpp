@@ -46,7 +46,17 @@ struct TopicPolicy {
     // Whether an aggregate link adds partitions to, and changes settings of, a topic that local
     // producers write to. MirrorMaker always does.
     bool alter_shared = false;
+    // Whether an aggregate link also applies changes that delete records, if the topic has no other
+    // source.
+    bool follow_retention = false;
+    // The settings that the target's operator has declared, by target topic. An aggregate link
+    // creates the topic with them, and never changes them.
+    std::map<std::string, std::map<std::string, std::string>> declared = {};
 
+    // The policy for one target topic, which excludes its declared settings and has no others.
+    [[nodiscard]] TopicPolicy for_topic(const std::string& target) const;
+    // Whether the topic has a declared limit of age or size.
+    [[nodiscard]] bool declares_retention(const std::string& target) const;
     [[nodiscard]] bool excludes(std::string_view setting) const;
     // Whether a change of the setting at the source is applied to an existing topic.
     [[nodiscard]] bool follows(std::string_view setting) const;

@@ -229,6 +229,7 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("target.topic", half.target_topic);
     half.renames = config::read_renames(reader);
     half.topic_policy = config::read_topic_policy(reader, '.');
+    config::read_declared_topics(reader, half.topic_policy);
     half.bandwidth = config::read_bandwidth(reader);
     reader.optional("standby", half.standby);
     reader.optional("standby.quick", half.standby_is_quick);

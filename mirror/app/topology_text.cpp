@@ -80,7 +80,8 @@ std::string target_topics_text(const HalfConfig& half) {
     std::vector<std::string> excluded;
     for (const config::ReplicatedSetting& setting : config::kReplicatedSettings)
         if (policy.excludes(setting.name)) excluded.emplace_back(setting.name);
-    if (!policy.sync || !excluded.empty()) out += "    topic_config:\n";
+    if (!policy.sync || !excluded.empty() || policy.follow_retention) out += "    topic_config:\n";
+    if (policy.sync && policy.follow_retention) out += "      follow_retention: true\n";
     if (!policy.sync) out += "      sync: false\n";
     if (!excluded.empty()) out += "      exclude: " + list_of(excluded) + "\n";
     if (policy.replication_factor > 0)

@@ -117,6 +117,7 @@ json::object whole(const LinkStatus& link) {
             {"group", group.group},
             {"target_group", group.target_group},
             {"offsets_written", group.offsets},
+            {"reread_at_most", group.reread},
             {"trouble", group.trouble}
         });
     out["topics"] = std::move(topics);

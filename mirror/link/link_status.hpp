@@ -63,6 +63,8 @@ struct GroupStatus {
     std::string trouble;       // why offsets are not written now
     LastingError failure = {};
     bool is_held_back = false;  // it has members at the target, which own its offsets
+    // At the target, it would get at most so many of the records that it has read at the source.
+    std::int64_t reread = 0;
 };
 
 // Access control entries that follow the source's.

@@ -164,6 +164,7 @@ class FlowReader {
     void read_topic_settings() {
         config::TopicPolicy& policy = half_.topic_policy;
         policy.alter_shared = true;
+        policy.follow_retention = true;
         policy.sync = turned_off(connector_, "sync.topic.configs") == nullptr;
         if (policy.sync && !policy_.recognizes_its_topics()) {
             policy.sync = false;

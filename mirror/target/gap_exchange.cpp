@@ -33,19 +33,36 @@ GapExchange::GapExchange(LinkBoard& board, GapLedger& ledger)
       ledger_(ledger),
       notes_{kafka::positions_topic_of(board.context.half.link), kafka::kLinkNotes} {}
 
+bool GapExchange::has_new_gaps() const {
+    return std::ranges::any_of(
+        ledger_.entries() | std::views::drop(written_),
+        [this](const GapEntry& gap) { return gap.link == board_.context.half.link; }
+    );
+}
+
 Task<void> GapExchange::loop(runtime::TaskGroup& tasks) {
+    const HalfConfig& half = board_.context.half;
+    if (half.on_gap != OnGap::kLedger && !has_new_gaps()) co_return;
     bool has_failed = false;
-    while (co_await tasks.sleep(kExchangeGapsEvery)) {
+    for (bool is_first = true; !tasks.stopping(); is_first = false) {
+        // A single mirror reads the gaps of its predecessors once, and then waits for its own.
+        if (half.standby || has_failed || is_first) {
+            co_await tasks.sleep(kExchangeGapsEvery);
+        } else {
+            while (!tasks.stopping() && !has_new_gaps()) {
+                written_ = ledger_.entries().size();
+                co_await board_.changed.wait_until(board_.world().now() + kExchangeGapsEvery);
+            }
+        }
+        if (tasks.stopping()) co_return;
         Status done = co_await read_notes();
-        // A single mirror needs only the gaps of mirrors that have been removed.
-        if (done && !board_.context.half.standby) co_return;
         if (done) done = co_await write_notes();
         if (std::exchange(has_failed, !done) || done || tasks.stopping()) continue;
         board_.world()
             .log("mirror.ledger")
             .warning(
-                "the link's mirrors cannot exchange their gaps, so each ledger may lack some; "
-                "retrying",
+                "the gap ledger cannot be synchronized with the target, so other mirrors and link "
+                "verify may lack entries; retrying",
                 {{"link", board_.context.half.link}, {"error", done.error()}}
             );
     }

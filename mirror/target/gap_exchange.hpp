@@ -1,6 +1,7 @@
 #pragma once
 // GapExchange: gives every mirror of a link the gaps that any of them has recorded as the leader.
 // They pass through the link's notes at the target, each as its line of the ledger.
+// `sealane link verify` reads them there.
 
 #include "mirror/ledger/gap_ledger.hpp"
 #include "mirror/target/link_board.hpp"
@@ -16,6 +17,8 @@ class GapExchange {
     [[nodiscard]] runtime::Task<void> loop(runtime::TaskGroup& tasks);
 
  private:
+    // Whether the ledger has entries of this link that may lack a note.
+    [[nodiscard]] bool has_new_gaps() const;
     [[nodiscard]] runtime::Task<Status> read_notes();
     [[nodiscard]] runtime::Task<Status> write_notes();
 

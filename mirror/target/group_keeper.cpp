@@ -78,6 +78,7 @@ void GroupKeeper::on_groups(const Groups& groups) {
         if (group.offsets.empty() && group.upstream.empty()) {
             at_source_.erase(status.target_group);
             forget_error(status);
+            status.reread = 0;
         } else {
             at_source_.insert(status.target_group);
         }
@@ -256,6 +257,7 @@ Task<void> GroupKeeper::follow_groups(std::vector<std::string> groups) {
         [this](std::string group) { return write(std::move(group)); },
         kGroupsAtOnce
     );
+    for (const std::string& group : read) count_reread(group);
     journal_.expire(at_source_);
     co_await journal_.flush();
 }
@@ -269,6 +271,7 @@ Task<void> GroupKeeper::read_target(std::vector<std::string> groups) {
                 offsets.push_back({std::move(one), *std::move(target)});
         if (offsets.empty()) {
             forget_error(status_[group]);
+            status_[group].reread = 0;
             continue;
         }
         by_target.emplace(target_group(group), group);
@@ -315,11 +318,28 @@ void GroupKeeper::decide(Compared& one) {
     if (!one.commit && one.place->arrived) sync_.on_settled(one.source);
 }
 
+void GroupKeeper::count_reread(const std::string& group) {
+    GroupStatus& status = status_[group];
+    std::int64_t sum = 0;
+    bool is_complete = true;
+    for (const Compared& one : compared_.at(group)) {
+        is_complete = is_complete && one.place;
+        if (!one.place || one.source.is_echo) continue;
+        const Offset before = one.there ? one.there->offset : Offset(0);
+        const Offset now = status.trouble.empty() ? one.commit.value_or(before) : before;
+        const std::int64_t most = now < before ? INT64_MAX : one.read_after_there;
+        sum += std::max<std::int64_t>(0, std::min(one.read_end - now, most));
+    }
+    status.reread = is_complete ? sum : std::max(sum, status.reread);
+}
+
 Task<void> GroupKeeper::write(std::string group) {
     const std::vector<Compared>& offsets = compared_.at(group);
     std::map<TopicPartition, client::CommittedOffset> commits;
+    // Of several source topics in one target topic, the one that is furthest behind decides.
     for (const Compared& one : offsets)
-        if (one.commit)
+        if (one.commit &&
+            (!commits.contains(one.target) || *one.commit < commits.at(one.target).offset))
             commits[one.target] = {*one.commit, kNoLeaderEpoch, sync_.metadata_for(one.source)};
     if (commits.empty()) forget_error(status_[group]);
     if (commits.empty() || !board_.running()) co_return;

@@ -8,6 +8,7 @@
 #include "mirror/link/name_filter.hpp"
 #include "mirror/offsets/group_sync.hpp"
 #include "mirror/target/journal_keeper.hpp"
+#include "mirror/target/kafka/earlier_records.hpp"
 #include "mirror/target/link_board.hpp"
 
 namespace sealane::mirror {
@@ -36,6 +37,10 @@ class GroupKeeper {
         std::optional<GroupSync::Place> place = std::nullopt;  // none: it waits for the next round
         std::optional<Offset> commit = std::nullopt;
         bool has_position = false;  // a replica's leader has responded
+        // No copy of a record that the group has read at the source is at or after this offset.
+        Offset read_end{0};
+        // The same records are at most so many from `there` on, counted in the source's offsets.
+        std::int64_t read_after_there = INT64_MAX;
     };
     using Some = std::vector<Compared*>;
 
@@ -58,17 +63,23 @@ class GroupKeeper {
     [[nodiscard]] runtime::Task<void> find_places();
     [[nodiscard]] runtime::Task<void> find_replica_places(Some all);
     [[nodiscard]] runtime::Task<void> find_upstream_places(Some all);
-    // These two take the offsets of one source partition.
+    // These three take the offsets of one source partition.
     [[nodiscard]] runtime::Task<void> translate(Some all);
+    // The records below `copied_end` count as read.
+    [[nodiscard]] runtime::Task<void> translate_from(Some all, Offset copied_end);
     [[nodiscard]] runtime::Task<void> translate_foreign(Some all);
+    // Keeps the places in an aggregate of Apache Kafka before the records of other producers.
+    [[nodiscard]] runtime::Task<void> hold_back_foreign(Some all);
     [[nodiscard]] Offset read_at_target(const Compared& one) const;
     void decide(Compared& one);
+    void count_reread(const std::string& group);
     [[nodiscard]] runtime::Task<void> write(std::string group);
 
     LinkBoard& board_;
     NameFilter filter_;
     GroupSync sync_;
     JournalKeeper journal_;
+    EarlierRecords earlier_{board_.context.cluster};
     int round_ = 0;
     runtime::TurnLock round_lock_{board_.world().waits()};
     Status round_status_;  // an error of this round that a retry may end

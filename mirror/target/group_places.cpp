@@ -2,6 +2,7 @@
 
 #include "common/base/mutants.hpp"
 #include "common/client/list_offsets.hpp"
+#include "common/failover/carried_ranges.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/link/ask_translation.hpp"
 #include "mirror/target/group_keeper.hpp"
@@ -21,6 +22,43 @@ constexpr std::size_t kTranslationsAtOnce = 100;
 bool has_topic(const LinkBoard& board, const std::string& name, const Uuid& id) {
     const client::TopicInfo* topic = board.context.cluster.metadata().topic(name);
     return topic != nullptr && !id.is_zero() && topic->id == id;
+}
+
+// Where the records end that MirrorMaker wrote before the first run of any link. The result is 0
+// if `held` is not among them, or if the target does not respond.
+Task<Offset> mirrormaker_copies_end(
+    client::ClusterClient& cluster,
+    TopicPartition partition,
+    kafka::MirrorOrigin origin,
+    Offset held
+) {
+    const Instant deadline = cluster.world().now() + kPatience;
+    const kafka::MirrorTranslateRequest request{
+        partition.topic, partition.partition, {}, {}, {origin, {held}}
+    };
+    const auto back = co_await ask_translation(cluster, request, deadline);
+    const auto leader = cluster.metadata().leader(partition);
+    if (!back || !leader || back->to_origin != std::vector{Offset(0)}) co_return Offset(0);
+    kafka::MirrorRunsRequest first;
+    first.topic_name = partition.topic;
+    first.partition_index = partition.partition;
+    first.from_offset = Offset(0);
+    first.max_runs = 1;
+    const auto found =
+        co_await cluster.send_to(leader->broker, client::Lane::kControl, first, deadline);
+    if (!found || found->error_code != ErrorCode::kNone) co_return Offset(0);
+    co_return found->runs.empty() ? back->high_watermark : found->runs.front().target_base_offset;
+}
+
+// The target offset before which the copies of all records below `source` are.
+Offset end_of_copies(const std::vector<kafka::CarriedRange>& ranges, Offset source) {
+    const Offset least = failover::translated(ranges, source).value_or(Offset(0));
+    const auto next = std::ranges::upper_bound(ranges, source, {}, &kafka::CarriedRange::source);
+    if (next == ranges.begin()) return Offset(0);
+    const bool is_exact =
+        next == ranges.end() || source <= std::prev(next)->source + std::prev(next)->count;
+    // One offset between two ranges is the marker of the link's transaction.
+    return is_exact || next->target - least <= 1 ? least : next->target;
 }
 
 }  // namespace
@@ -48,7 +86,11 @@ Task<void> GroupKeeper::find_places() {
     if (!replicas.empty()) co_await find_replica_places(std::move(replicas));
     if (!upstream.empty()) co_await find_upstream_places(std::move(upstream));
     std::vector<Some> partitions;
-    for (auto& [source, all] : by_source) partitions.push_back(std::move(all));
+    Some translated;
+    for (auto& [source, all] : by_source) {
+        translated.insert(translated.end(), all.begin(), all.end());
+        partitions.push_back(std::move(all));
+    }
     co_await runtime::for_each_at_once<Some>(
         board_.world(),
         std::move(partitions),
@@ -58,6 +100,8 @@ Task<void> GroupKeeper::find_places() {
         },
         kTranslationsAtOnce
     );
+    if (board_.foreign != nullptr && is_aggregate())
+        co_await hold_back_foreign(std::move(translated));
 }
 
 Task<void> GroupKeeper::find_replica_places(Some all) {
@@ -79,6 +123,7 @@ Task<void> GroupKeeper::find_replica_places(Some all) {
         at.arrived = offset <= position.high_watermark || SEALANE_MUTANT("group-ahead-of-data");
         at.offset = at.arrived ? offset : position.high_watermark;
         at.log_end = position.log_end_offset;
+        one->read_end = at.offset;
     }
 }
 
@@ -106,7 +151,7 @@ Task<void> GroupKeeper::find_upstream_places(Some all) {
         const auto& end = ends.at(one->target);
         const Offset offset = one->source.upstream->offset;
         if (start && end && offset <= end->offset)
-            one->place.emplace().offset = std::max(offset, start->offset);
+            one->read_end = one->place.emplace().offset = std::max(offset, start->offset);
     }
 }
 
@@ -118,6 +163,24 @@ Offset GroupKeeper::read_at_target(const Compared& one) const {
 }
 
 Task<void> GroupKeeper::translate(Some all) {
+    co_await translate_from(all, Offset(0));
+    const TopicPartition source = all.front()->source.which.source;
+    const auto carried = board_.copies.find({source.topic, source.partition});
+    if (carried == board_.copies.end() || carried->second.others_end == kNoOffset) co_return;
+    // These groups have read what MirrorMaker has copied, which looks like local records.
+    std::erase_if(all, [](const Compared* one) {
+        return !one->place || one->place->offset >= one->read_end;
+    });
+    if (all.empty()) co_return;
+    const Compared* first =
+        std::ranges::min(all, {}, [](const Compared* one) { return one->place->offset; });
+    const Offset end = co_await mirrormaker_copies_end(
+        board_.context.cluster, first->target, carried->second.origin, first->place->offset
+    );
+    if (end > first->place->offset) co_await translate_from(std::move(all), end);
+}
+
+Task<void> GroupKeeper::translate_from(Some all, Offset copied_end) {
     const TopicPartition source = all.front()->source.which.source;
     const auto carried = board_.copies.find({source.topic, source.partition});
     if (carried == board_.copies.end()) co_return;
@@ -129,24 +192,39 @@ Task<void> GroupKeeper::translate(Some all) {
     const PartitionCopy& copy = carried->second.copy;
     for (const Compared* one : all) {
         query.source_offsets.push_back(copy.known_place(one->source.offset));
-        query.read_here.push_back(read_at_target(*one));
+        // A group has read all records below its offset at the target, at one cluster or another.
+        const Offset there = one->there ? one->there->offset : Offset(0);
+        query.read_here.push_back(
+            one->source.upstream ? read_at_target(*one) : std::max(there, copied_end)
+        );
+        request.to_origin.target_offsets.push_back(there);
     }
+    request.to_origin.origin = query.origin;
+    // The second query finds the places that the groups would have without any other records.
+    kafka::MirrorTranslateRequest::Query alone = query;
+    alone.read_here.assign(all.size(), Offset(INT64_MAX));
     // What has arrived ends there: groups that are further on wait there for the rest.
     const LagGauge& lag = copy.lag();
     const Offset position = lag.position();
     const bool nothing_to_come = lag.told_at() && lag.records() == 0;
     query.source_offsets.push_back(copy.known_place(position));
-    request.to_target.push_back(std::move(query));
+    request.to_target = {std::move(query), alone};
     const auto asked = co_await ask_translation(
         board_.context.cluster, std::move(request), board_.world().now() + kPatience
     );
     // The others have leaders of their own; this one is asked for again in the next round.
-    if (!asked || asked->to_target.size() != 1) co_return;
+    if (!asked || asked->to_target.size() != 2) co_return;
     const auto& [found, unread] = asked->to_target.front();
     if (found.size() != all.size() + 1) co_return;
     const Offset end = asked->high_watermark;
     for (std::size_t i = 0; i < all.size(); ++i) {
         Compared& one = *all[i];
+        const std::vector<Offset>& exact = asked->to_target.back().first_unread;
+        if (found.back() != kNoOffset && i < exact.size() && i < asked->to_origin.size()) {
+            one.read_end = exact[i];
+            one.read_after_there =
+                std::min(alone.source_offsets[i], position) - asked->to_origin[i];
+        }
         if (one.source.upstream && i < unread.size()) {
             one.place = {unread[i], one.source.offset <= position && found[i] <= end};
             continue;
@@ -158,7 +236,7 @@ Task<void> GroupKeeper::translate(Some all) {
         if (at.only_first && !nothing_to_come) continue;
         if (at.only_first) at.offset = end;
         at.arrived = at.arrived && at.offset <= end;
-        at.offset = std::min(at.offset, end);
+        at.offset = i < unread.size() ? unread[i] : std::min(at.offset, end);
         // An older broker cannot tell which of its own records come first.
         if (one.source.upstream) at.offset = std::min(at.offset, read_at_target(one));
         one.place = at;
@@ -194,16 +272,66 @@ Task<void> GroupKeeper::translate_foreign(Some all) {
             end = listed->offset;
         }
         at.offset = at.only_first ? *end : *there;
-        // The group has not read what the link has left out, and the target may have those records.
-        if (board_.context.half.begin.place != BeginAt::Place::kEarliest) {
-            const auto copy = board_.copies.find({source.topic, source.partition});
-            if (copy == board_.copies.end()) co_return;
-            const auto ranges = board_.foreign->position_of(copy->second).ranges;
-            if (!ranges.empty() && offset < ranges.front().source) at.only_first = true;
+        const auto copy = board_.copies.find({source.topic, source.partition});
+        if (copy == board_.copies.end()) co_return;
+        const auto ranges = board_.foreign->position_of(copy->second).ranges;
+        if (!ranges.empty()) {
+            // The group has not read what the link has left out, and the target may have those
+            // records.
+            if (board_.context.half.begin.place != BeginAt::Place::kEarliest &&
+                offset < ranges.front().source)
+                at.only_first = true;
+            const auto back =
+                failover::translated_back(ranges, one->there ? one->there->offset : Offset(0));
+            one->read_end = end_of_copies(ranges, offset);
+            one->read_after_there =
+                std::min(offset, position) - back.value_or(ranges.front().source);
         }
         if (one->source.upstream) at.offset = std::min(at.offset, read_at_target(*one));
         one->place = at;
     }
+}
+
+// translate_foreign() has stopped at the other records that follow the link's first one.
+Task<void> GroupKeeper::hold_back_foreign(Some all) {
+    std::erase_if(all, [](const Compared* one) { return !one->place; });
+    if (all.empty()) co_return;
+    std::map<TopicPartition, client::StartAt> earliest;
+    for (const Compared* one : all) earliest.emplace(one->target, client::StartAt::earliest());
+    const auto starts = co_await client::list_offsets(
+        board_.context.cluster, std::move(earliest), false, board_.world().now() + kPatience
+    );
+    std::vector<std::pair<Compared*, OffsetSpan>> doubtful;
+    std::map<TopicPartition, OffsetSpan> spans;
+    for (Compared* one : all) {
+        const TopicPartition& source = one->source.which.source;
+        const auto copy = board_.copies.find({source.topic, source.partition});
+        const auto& start = starts.at(one->target);
+        if (!start || copy == board_.copies.end()) {
+            one->place.reset();
+            continue;
+        }
+        // Below the log's start, a consumer would apply auto.offset.reset, which may skip records.
+        Offset& place = one->place->offset;
+        place = std::max(place, start->offset);
+        const Offset read = std::max(
+            {start->offset, read_at_target(*one), one->there ? one->there->offset : Offset(0)}
+        );
+        const auto ranges = board_.foreign->position_of(copy->second).ranges;
+        // A reset at the source goes back no further than to the record that it names.
+        if (const auto exact = failover::translated(ranges, one->source.offset);
+            exact && !one->source.upstream)
+            place = std::max(place, std::min(*exact, read));
+        const Offset first = ranges.empty() ? place : ranges.front().target;
+        // The group has read what MirrorMaker has copied before the link began.
+        if (read >= first || copy->second.others_end != kNoOffset) continue;
+        doubtful.emplace_back(one, OffsetSpan{read, first});
+        spans[one->target] = {start->offset, std::max(spans[one->target].end, first)};
+    }
+    const auto found = co_await earlier_.first_in(std::move(spans), *board_.foreign);
+    for (const auto& [one, unread] : doubtful)
+        if (found.at(one->target) < unread.end)
+            one->place->offset = std::min(one->place->offset, unread.start);
 }
 
 }  // namespace sealane::mirror

@@ -47,6 +47,8 @@ struct CarriedTopic {
     bool is_new = false;   // this process has created it, and has not applied all settings yet
     LastingError failure;  // of `trouble`
     std::int32_t source_partitions = 0;  // also of a topic that has never been ready
+    // What an aggregate link has passed on. It differs from `configs` while a change is withheld.
+    std::vector<Topics::Config> passed = {};
 };
 
 struct CarriedPartition {

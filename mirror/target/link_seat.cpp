@@ -3,6 +3,8 @@
 #include "common/client/group_request.hpp"
 #include "common/kafka/records/link_position.hpp"
 
+#include <algorithm>
+
 namespace sealane::mirror {
 
 using client::GroupCall;
@@ -12,6 +14,9 @@ using runtime::Task;
 namespace {
 
 constexpr std::string_view kProtocol = "sealane-link";
+// A cluster ID follows this in a member's metadata, and in the assignment of a standby mirror.
+// Earlier versions ignore both.
+constexpr std::string_view kSourcePrefix = "source:";
 constexpr Duration kSeatPatience = 10s;
 constexpr Duration kSession = 10s;      // Kafka takes no less than 6 s unless told to
 constexpr Duration kQuickSession = 1s;  // the least that Sealane takes, of this protocol only
@@ -64,6 +69,8 @@ Task<Status> LinkSeat::join() {
     request.member_id = membership_.member_id();
     request.protocol_type = kProtocol;
     request.protocols.emplace_back().name = kProtocol;
+    const std::string source = source_.empty() ? "" : std::string(kSourcePrefix) + source_;
+    if (!source.empty()) request.protocols.back().metadata = BufferSlice::copy_of(source);
     if (offer_) request.protocols.back().metadata = to_metadata(*offer_);
     const GroupCall call{
         .group = group_,
@@ -96,13 +103,19 @@ Task<Status> LinkSeat::sync(kafka::JoinGroupResponse joined) {
         if (auto offer = offer_in(member.metadata); offer && member.member_id != joined.member_id)
             offers.emplace(member.member_id, *std::move(offer));
     WorkerShares shares = leads && divide_ ? divide_(offers) : WorkerShares{};
+    const std::string source = std::string(kSourcePrefix) + source_;
+    has_other_source_ =
+        !source_.empty() && std::ranges::any_of(joined.members, [&](const auto& member) {
+            return member.member_id != joined.member_id && member.metadata.text() != source;
+        });
+    const std::string_view stands_by =
+        source_.empty() ? kafka::kMirrorStandsBy : std::string_view(source);
     if (leads) {
         for (const auto& member : joined.members) {
             auto& told = request.assignments.emplace_back();
             told.member_id = member.member_id;
             told.assignment = BufferSlice::copy_of(
-                member.member_id == joined.member_id ? kafka::kMirrorCarries
-                                                     : kafka::kMirrorStandsBy
+                member.member_id == joined.member_id ? kafka::kMirrorCarries : stands_by
             );
             if (shares.contains(member.member_id))
                 told.assignment = to_assignment(shares.at(member.member_id));
@@ -125,6 +138,9 @@ Task<Status> LinkSeat::sync(kafka::JoinGroupResponse joined) {
     offers_ = std::move(offers);
     shares_ = std::move(shares);
     share_ = share_in(synced.assignment);
+    const std::string_view assignment = synced.assignment.text();
+    leaders_source_ =
+        assignment.starts_with(kSourcePrefix) ? assignment.substr(kSourcePrefix.size()) : "";
     confirmed_at_ = cluster_.world().now();
     ++rounds_;
     changed_.notify_all();
@@ -186,6 +202,10 @@ Status LinkSeat::react(ErrorCode code) {
 
 bool LinkSeat::is_current() const {
     return !left_ && rounds_ > 0 && cluster_.world().now() - confirmed_at_ < 2 * session_timeout_;
+}
+
+void LinkSeat::announce_source(const std::string& cluster_id) {
+    if (std::exchange(source_, cluster_id) != cluster_id) request_rebalance();
 }
 
 void LinkSeat::offer(WorkerOffer offer) {

@@ -36,6 +36,15 @@ class LinkSeat {
     [[nodiscard]] bool is_current() const;
     void request_rebalance() { wants_rebalance_ = true; }
 
+    // Names this mirror's source cluster to the others, which causes a rebalance if it is new.
+    // Members that make offers do not call it.
+    void announce_source(const std::string& cluster_id);
+    [[nodiscard]] const std::string& source() const { return source_; }
+    // It is empty if the leader is an earlier version, or has not reached its source.
+    [[nodiscard]] const std::string& leaders_source() const { return leaders_source_; }
+    // The target refuses this leader's source, so it steps down if a member may read another one.
+    void yield_to_other_source() { steps_down_ = steps_down_ || (taken_ && has_other_source_); }
+
     // For the leader. `divide` is called during each rebalance.
     void divide_with(std::function<WorkerShares(const WorkerOffers&)> divide) {
         divide_ = std::move(divide);
@@ -74,6 +83,9 @@ class LinkSeat {
     Instant confirmed_at_;
     std::function<WorkerShares(const WorkerOffers&)> divide_;
     std::size_t members_ = 0;
+    std::string source_;
+    std::string leaders_source_;
+    bool has_other_source_ = false;
     WorkerOffers offers_;
     WorkerShares shares_;
     std::optional<WorkerOffer> offer_;

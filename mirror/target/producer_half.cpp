@@ -56,7 +56,7 @@ void ProducerHalf::start(const AddWarnings& add_warnings) {
     if (half.standby)
         seat_ = std::make_unique<LinkSeat>(board_.context.cluster, half, board_.changed);
     if (half.standby) tasks_.spawn([this] { return seat_->loop(tasks_); });
-    if (half.on_gap == OnGap::kLedger) tasks_.spawn([this] { return gaps_.loop(tasks_); });
+    tasks_.spawn([this] { return gaps_.loop(tasks_); });
     // A link from or to a pair changes its clusters at a failover, which only the leader follows.
     if (half.standby_is_quick && !sources_.is_pair() && !targets_) {
         const auto source_turn = [this]() -> std::optional<std::size_t> {
@@ -96,6 +96,7 @@ Task<void> ProducerHalf::run() {
         const Status ended = co_await run_session();
         if (tasks_.stopping()) co_return;
         was_refused_ = refused_;
+        if (is_of_other_source(ended) && seat_ != nullptr) seat_->yield_to_other_source();
         if (!apart_since_) apart_since_ = board_.world().now();
         const bool takes_over = std::exchange(takes_over_, false);
         std::string why;
@@ -134,6 +135,7 @@ Task<Status> ProducerHalf::run_session() {
     });
     if (tasks_.stopping()) stream.close();
     Status status = co_await greet(stream);
+    if (status) announce_source();
     if (status && stands_by()) status = co_await stand_by(stream, session);
     if (status) session.spawn([this, &session] { return ping_loop(session); });
     const bool is_aggregate = board_.context.half.kind == LinkKind::kAggregate;
@@ -201,6 +203,8 @@ Task<Status> ProducerHalf::stand_by(FrameStream& stream, runtime::TaskGroup& ses
     session.spawn([this, &stream, &session]() -> Task<void> {
         while (stands_by() && !session.stopping()) {
             stream.send(Ping{});
+            co_await learn_stored_source();
+            if (!stands_by() || session.stopping()) break;
             co_await board_.changed.wait_until(board_.world().now() + kPingEvery);
         }
         stream.close();

@@ -56,6 +56,11 @@ class ProducerHalf {
     // The same without a connection, which would replace that of the active mirror.
     [[nodiscard]] runtime::Task<Status> stand_by_apart();
     [[nodiscard]] Status become_active();
+    // These three are in producer_seat.cpp.
+    void announce_source();
+    [[nodiscard]] runtime::Task<void> learn_stored_source();
+    // Why this mirror is no standby for the active one. It is empty if no reason is known.
+    [[nodiscard]] std::string source_conflict() const;
     [[nodiscard]] runtime::Task<Result<Meeting>> meet(Instant deadline);
     [[nodiscard]] runtime::Task<Status> greet(FrameStream& stream);
     [[nodiscard]] runtime::Task<Status> register_target();
@@ -167,6 +172,8 @@ class ProducerHalf {
     // With several mirrors: what this one does while it leads, and while it does not.
     std::optional<ShareKeeper> shares_;
     std::optional<LinkWorker> worker_;
+    // For a standby mirror: the source cluster that the target has stored for the link.
+    std::string stored_source_;
 };
 
 }  // namespace sealane::mirror

@@ -1,5 +1,6 @@
 // ProducerHalf: how the link stands, for people and scrapers.
 
+#include "common/base/text.hpp"
 #include "common/config/drill_topic.hpp"
 #include "common/config/scalar.hpp"
 #include "common/link/kafka_fence.hpp"
@@ -57,6 +58,58 @@ void warn_of_deleted_records(LinkStatus& status) {
             std::to_string(offsets) + " offsets of " + topic +
             " had not been replicated when it disappeared from the source"
         );
+}
+
+std::string held_back_text(const GroupStatus& group, const std::string& target) {
+    const std::string reread = concat(
+        "it would read at most ",
+        group.reread,
+        group.reread == 1 ? " record" : " records",
+        " again there"
+    );
+    if (!group.is_held_back)
+        return concat(
+            "the offsets of group ",
+            group.target_group,
+            " are held back at ",
+            target,
+            ", so ",
+            reread
+        );
+    return concat(
+        "group ",
+        group.target_group,
+        " has members at ",
+        target,
+        ", so its offsets are not replicated",
+        group.reread > 0 ? "; " + reread : ""
+    );
+}
+
+void warn_of_gaps(const std::vector<GapEntry>& ledger, LinkStatus& status) {
+    for (const bool of_tombstones : {false, true}) {
+        std::int64_t offsets = 0;
+        const GapEntry* latest = nullptr;
+        for (const GapEntry& gap : ledger) {
+            if (gap.link != status.link ||
+                (gap.cause == mirror::name_of(Cause::kPurged)) != of_tombstones)
+                continue;
+            offsets += gap.to - gap.from;
+            if (latest == nullptr || latest->noted <= gap.noted) latest = &gap;
+        }
+        if (latest == nullptr) continue;
+        status.warnings.push_back(concat(
+            "the gap ledger has ",
+            offsets,
+            of_tombstones ? " offsets whose tombstones may have been lost"
+                          : " offsets that were lost",
+            " before they were replicated, most recently in ",
+            latest->source_topic,
+            "-",
+            latest->partition.value,
+            "; sealane link verify lists them"
+        ));
+    }
 }
 
 std::string cause_of_slowness(const LinkStatus& status) {
@@ -128,6 +181,10 @@ LinkStatus ProducerHalf::status() const {
     if (stands_by()) {
         const auto& trouble = seat_->trouble();
         status.verdict = worse(status.verdict, trouble ? Verdict::kStalled : Verdict::kStandby);
+        if (std::string conflict = source_conflict(); !conflict.empty()) {
+            status.verdict = worse(status.verdict, Verdict::kBroken);
+            status.cause = std::move(conflict);
+        }
         if (status.cause.empty()) status.cause = trouble_;
         if (worker_) worker_->add_to(status);
         if (status.cause.empty())
@@ -135,6 +192,7 @@ LinkStatus ProducerHalf::status() const {
                                    : "another mirror is active";
         return status;
     }
+    warn_of_gaps(ledger_.entries(), status);
     if (status.cause.empty()) status.cause = trouble_;
     if (targets_ && targets_->state().reign > 0 && targets_->role() != TargetRole::kPrimary) {
         const bool waits = targets_->role() == TargetRole::kUndecided;
@@ -192,11 +250,8 @@ void ProducerHalf::add_omissions(LinkStatus& status, Instant now) const {
         if (topic.failure.stalls(now, limit)) omissions.push_back(which + topic.trouble);
     }
     for (const GroupStatus& group : status.groups) {
-        if (group.is_held_back)
-            status.warnings.push_back(
-                "group " + group.target_group + " has members at " + target +
-                ", so its offsets are not replicated"
-            );
+        if (group.is_held_back || group.reread > 0)
+            status.warnings.push_back(held_back_text(group, target));
         if (!group.failure.stalls(now, limit)) continue;
         omissions.push_back(
             "the offsets of group " + group.target_group + " are not replicated: " + group.trouble

@@ -28,6 +28,24 @@ std::string setting_names(const std::vector<SettingChange>& changes) {
     return names;
 }
 
+std::string withheld_text(
+    const std::vector<SettingChange>& withheld, const std::string& topic, const std::string& cluster
+) {
+    std::string values;
+    for (const auto& [name, value] : withheld)
+        values += concat(values.empty() ? "" : ", ", name, " to ", value.value_or("its default"));
+    return concat(
+        "the link does not change ",
+        values,
+        " as at the source, because ",
+        topic,
+        " at ",
+        cluster,
+        " would lose records; declare the topic's settings under that cluster, exclude them in the "
+        "link's topic_config, or set follow_retention there if the topic has one source"
+    );
+}
+
 bool resets_retention(
     const std::vector<SettingChange>& changes,
     const config::Retention& asked,
@@ -103,7 +121,8 @@ std::string unapplied_text(
 
 // Even a link without `sync` gives a topic that it creates the source's settings.
 config::TopicPolicy TopicKeeper::policy_of(const Topics::Topic& topic) const {
-    config::TopicPolicy policy = policy_for(topic, board_.context.half.topic_policy);
+    config::TopicPolicy policy =
+        policy_for(topic, board_.context.half.topic_policy).for_topic(target_of(topic.name));
     const auto carried = board_.topics.find(topic.name);
     if (carried != board_.topics.end() && carried->second.is_new) policy.sync = true;
     return policy;
@@ -155,6 +174,9 @@ std::vector<SettingChange> TopicKeeper::changes_from_source(
     const auto before = passed_on(carried);
     if (!before) return to_fit(wanted, there);
     std::vector<SettingChange> changes = to_pass_on(*before, wanted);
+    std::erase_if(changes, [&](const SettingChange& one) {
+        return is_needless_reset(one, *before, topic);
+    });
     // The format may have been changed while no mirror ran.
     if (!carried.compared && !shared)
         for (SettingChange& change : to_fit(wanted, there))
@@ -168,7 +190,7 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
 ) {
     const HalfConfig& half = board_.context.half;
     const config::TopicPolicy policy = policy_of(topic);
-    const config::Retention asked =
+    config::Retention asked =
         with_pair_minimums(asked_retention(topic, policy, half.kind), topic, policy);
     co_await note_unasked_compaction(topic, asked, there);
     const bool is_first = !passed_on(board_.topics[topic.name]);
@@ -188,6 +210,9 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
         if (policy.follows(change.name) && there.contains(change.name) &&
             !there.at(change.name).own && (!shared || change.name != "cleanup.policy"))
             changes.push_back(std::move(change));
+    auto [applied, withheld] = co_await guard_aggregate(topic, there, std::move(changes));
+    changes = std::move(applied);
+    if (!withheld.empty()) warning = withheld_text(withheld, target_of(topic.name), half.cluster);
     bool spared = false;
     if (!changes.empty()) {
         SEALANE_CO_TRY(spared, co_await spares_local_producers(topic.name));
@@ -208,11 +233,12 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
     );
     if (resets_retention(changes, asked, refused))
         co_return fail(ErrorCode::kBusy, "the standby's default retention is not compared yet");
-    if (!spared) note_applied(topic, there, refused);
     std::erase_if(changes, [&refused](const SettingChange& one) {
         return refused.contains(one.name);
     });
+    if (!spared) note_applied(topic, there, {changes, withheld}, refused);
     const TargetSettings after = with_changes(there, changes);
+    if (co_await may_stay_uncompacted(topic, after, withheld)) asked.erase("cleanup.policy");
     const std::vector<SettingChange> lacking = to_retain(asked, after);
     board_.topics[topic.name].may_lose_records = !lacking.empty();
     warn(
@@ -253,10 +279,14 @@ Task<void> TopicKeeper::note_unasked_compaction(
 }
 
 void TopicKeeper::note_applied(
-    const Topics::Topic& topic, const TargetSettings& there, const Refusals& refused
+    const Topics::Topic& topic,
+    const TargetSettings& there,
+    const GuardedChanges& changes,
+    const Refusals& refused
 ) {
     CarriedTopic& carried = board_.topics[topic.name];
-    carried.configs = settings_for(topic);
+    const auto before = passed_on(carried).value_or(std::vector<Topics::Config>{});
+    carried.passed = carried.configs = settings_for(topic);
     carried.compared = true;
     if (refused.size() == refused.count(std::string(kTimesAhead))) carried.is_new = false;
     if (board_.context.half.kind == LinkKind::kReplica) return;
@@ -269,6 +299,7 @@ void TopicKeeper::note_applied(
         if (there.contains(name) && there.at(name).own)
             carried.configs.push_back({name, there.at(name).value});
     }
+    carried.passed = passed_after(before, carried.configs, changes, there);
 }
 
 Task<Result<TopicKeeper::Refusals>> TopicKeeper::change_settings(
@@ -293,6 +324,14 @@ Task<Result<TopicKeeper::Refusals>> TopicKeeper::change_settings(
     const Status all = co_await admin_.alter_configs(resource, changes_for(changes), deadline);
     if (all) co_return refused;
     for (const SettingChange& change : changes) {
+        // Without the limit that was to be lifted, the end of compaction would expire old keys.
+        const auto limit = std::ranges::find_if(refused, [](const auto& one) {
+            return config::is_retention_setting(one.first);
+        });
+        if (change.name == "cleanup.policy" && change.value == "delete" && limit != refused.end()) {
+            refused.emplace(change.name, limit->second);
+            continue;
+        }
         Status one = all;
         if (client::refuses_settings(all.error().code()) && changes.size() > 1)
             one = co_await admin_.alter_configs(resource, changes_for({change}), deadline);

@@ -32,6 +32,36 @@ void reduce_settings(client::NewTopic& topic, CreateWith kept) {
     });
 }
 
+void add_declared_settings(const config::TopicPolicy& policy, client::NewTopic& topic) {
+    if (!policy.declared.contains(topic.name)) return;
+    if (policy.declares_retention(topic.name))
+        std::erase_if(topic.configs, [&policy](const auto& setting) {
+            return config::is_retention_setting(setting.first) &&
+                   !policy.overrides.contains(setting.first);
+        });
+    for (const auto& [name, value] : policy.declared.at(topic.name)) topic.configs[name] = value;
+}
+
+// Whether links have written to the partitions, but not from this topic of the link's source.
+Task<bool> has_only_other_origins(
+    LinkBoard& board, const Topics::Topic& topic, std::string target
+) {
+    std::set<TopicPartition> asked;
+    for (std::int32_t i = 0; i < topic.partition_count; ++i) asked.insert({target, PartitionId(i)});
+    const TargetPositions positions =
+        co_await ask_target_positions(board, std::move(asked), board.world().now() + kPatience);
+    bool has_origins = false;
+    for (const auto& [id, partition] : positions.partitions) {
+        for (const auto& one : partition.origins) {
+            if (one.origin.cluster_id == board.source_cluster_id &&
+                one.origin.topic_name == topic.name)
+                co_return false;
+            has_origins = true;
+        }
+    }
+    co_return has_origins;
+}
+
 std::string placement_mismatch(
     const Topics::Topic& source, const client::TopicInfo& target, std::int16_t replication_factor
 ) {
@@ -81,6 +111,7 @@ Task<void> TopicKeeper::fit_targets(const Topics& told, bool compare) {
         }
     }
     notes_read_ = true;
+    other_sources_.expire();
     if (compare) {
         co_await read_settings(told.topics, now);
         now.shared = co_await shared_targets();
@@ -179,6 +210,10 @@ Task<bool> TopicKeeper::has_begun(const Topics::Topic& topic) {
     // A standby's positions are unknown until the mirror has joined, but only the link writes it.
     if (board_.foreign != nullptr && (board_.foreign->joined() || !board_.context.half.into_kafka))
         co_return board_.foreign->carried_id(topic.name, target).has_value();
+    if (board_.context.half.kind == LinkKind::kAggregate) {
+        const bool joins = co_await has_only_other_origins(board_, topic, target);
+        if (joins) co_return false;
+    }
     std::map<TopicPartition, client::StartAt> asked;
     for (std::int32_t i = 0; i < topic.partition_count; ++i)
         asked[{target, PartitionId(i)}] = client::StartAt::latest();
@@ -289,6 +324,7 @@ Task<std::map<std::string, Status>> TopicKeeper::create_missing(
         one.replication = board_.context.half.topic_policy.replication_factor;
         one.partitions = std::max(one.partitions, topic.partition_count);
         for (const auto& config : settings_for(topic)) one.configs[config.name] = config.value;
+        add_declared_settings(board_.context.half.topic_policy, one);
     }
     std::map<std::string, Status> made;
     for (const CreateWith kept :
@@ -324,7 +360,7 @@ Task<std::map<std::string, Status>> TopicKeeper::create_missing(
 Status TopicKeeper::take_made(const Topics::Topic& topic, const Status& made) {
     if (made) {
         CarriedTopic& carried = board_.topics[topic.name];
-        carried.configs = settings_for(topic);
+        carried.passed = carried.configs = settings_for(topic);
         carried.compared = carried.is_new = true;
         return {};
     }

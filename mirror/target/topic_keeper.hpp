@@ -11,6 +11,7 @@
 #include "mirror/link/topic_settings.hpp"
 #include "mirror/target/link_board.hpp"
 #include "mirror/target/local_records.hpp"
+#include "mirror/target/other_sources.hpp"
 
 #include <set>
 
@@ -142,6 +143,20 @@ class TopicKeeper {
     [[nodiscard]] std::vector<SettingChange> changes_from_source(
         const Topics::Topic& topic, const TargetSettings& there, bool shared
     ) const;
+    // These three are in topic_guarding.cpp. A replica's changes are all applied.
+    [[nodiscard]] runtime::Task<GuardedChanges> guard_aggregate(
+        const Topics::Topic& topic, const TargetSettings& there, std::vector<SettingChange> changes
+    );
+    // Whether the topic takes changes that delete records, provided that it has no other source.
+    [[nodiscard]] runtime::Task<bool> may_keep_less(
+        const Topics::Topic& topic, const TargetSettings& there
+    );
+    // Whether the link is OK although only its source compacts the topic.
+    [[nodiscard]] runtime::Task<bool> may_stay_uncompacted(
+        const Topics::Topic& topic,
+        const TargetSettings& there,
+        const std::vector<SettingChange>& withheld
+    );
     // Call it before the settings are corrected, which erases the evidence.
     [[nodiscard]] runtime::Task<void> note_unasked_compaction(
         const Topics::Topic& topic, const config::Retention& asked, const TargetSettings& there
@@ -177,7 +192,10 @@ class TopicKeeper {
     [[nodiscard]] runtime::Task<void> note_settings(const std::vector<Topics::Topic>& topics);
     using Refusals = std::map<std::string, Error>;  // by setting
     void note_applied(
-        const Topics::Topic& topic, const TargetSettings& there, const Refusals& refused
+        const Topics::Topic& topic,
+        const TargetSettings& there,
+        const GuardedChanges& changes,
+        const Refusals& refused
     );
     [[nodiscard]] runtime::Task<Result<Refusals>> change_settings(
         std::string target, std::vector<SettingChange> changes
@@ -199,6 +217,7 @@ class TopicKeeper {
     NameFilter filter_;
     config::TopicNaming naming_;
     LinkGraph links_;
+    OtherSources other_sources_{board_};
     // The partition counts in the source's first report, if the link discovers no topics.
     std::optional<std::map<std::string, std::int32_t>> first_topics_;
     std::optional<std::vector<client::FormerPosition>> former_;  // empty until they are needed

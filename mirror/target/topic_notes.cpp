@@ -26,7 +26,7 @@ std::optional<std::vector<Topics::Config>> noted_settings(
 }  // namespace
 
 std::optional<std::vector<Topics::Config>> TopicKeeper::passed_on(const CarriedTopic& topic) const {
-    if (topic.compared) return topic.configs;
+    if (topic.compared) return topic.passed;
     return noted_settings(board_.notebook.notes(), topic.source);
 }
 
@@ -58,7 +58,7 @@ Task<void> TopicKeeper::note_settings(const std::vector<Topics::Topic>& topics) 
         const auto carried = board_.topics.find(topic.name);
         if (carried == board_.topics.end() || !carried->second.compared) continue;
         if (half.kind == LinkKind::kAggregate) {
-            settings[topic.name] = carried->second.configs;
+            settings[topic.name] = carried->second.passed;
         } else if (!topic.settings_unknown) {
             auto local = local_settings(topic, half.topic_policy);
             const Uuid& copy = carried->second.target_id;
@@ -80,9 +80,11 @@ Task<Status> TopicKeeper::write_notes(std::map<std::string, std::vector<Topics::
     std::vector<kafka::Record> notes;
     for (const auto& [topic, configs] : settings) {
         const auto before = noted_settings(board_.notebook.notes(), topic);
-        // Changes that wait because of local producers must outlast a restart.
+        // Changes that wait because of local producers, or are withheld, must outlast a restart.
         const auto carried = board_.topics.find(topic);
-        const bool may_wait = carried != board_.topics.end() && carried->second.has_local_producers;
+        const bool may_wait =
+            carried != board_.topics.end() && (carried->second.has_local_producers ||
+                                               carried->second.passed != carried->second.configs);
         if (before ? *before == configs : configs.empty() && !may_wait) continue;
         kafka::LinkSettings now;
         for (const Topics::Config& config : configs)

@@ -132,6 +132,7 @@ std::string verification_summary(std::vector<LinkVerdict> verdicts) {
                    one.different + one.never_replicated + one.only_at_source + one.not_compared ==
                        0;
         });
+        if (verdict.partitions.empty()) notes += ledgered_gaps_text(verdict);
     }
     std::erase_if(verdicts, [](const LinkVerdict& verdict) { return verdict.partitions.empty(); });
     return table.text() + notes + (verdicts.empty() ? "" : "\n" + link_verdicts_text(verdicts));

@@ -2,6 +2,7 @@
 
 #include "common/config/yaml.hpp"
 #include "topology/model/access_files.hpp"
+#include "topology/model/declared_settings.hpp"
 #include "topology/model/identity_files.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/kubernetes.hpp"
@@ -454,7 +455,7 @@ std::string half_block(
     if (!link.renames.empty()) out += "    rename:\n";
     for (const config::RenameRule& rule : link.renames)
         out += "      - {from: " + yaml_quote(rule.from) + ", to: " + yaml_quote(rule.to) + "}\n";
-    return out + config::policy_lines(link.topic_policy, '.');
+    return out + config::policy_lines(policy_at_target(topology, link), '.');
 }
 
 // Halves on its own host come to a socket, the others to links.address.

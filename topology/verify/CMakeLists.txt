@@ -1,5 +1,5 @@
 sealane_client_library(sealane_topology_verify
-    SOURCES compare_digests.cpp link_verifier.cpp schema_comparison.cpp verification_report.cpp
+    SOURCES compare_digests.cpp ledgered_gaps.cpp link_verifier.cpp schema_comparison.cpp verification_report.cpp
     DEPS sealane_topology_links sealane_topology_comparison sealane_schemas)
 # Every record that `link verify` reads passes through these.
 sealane_client_library(sealane_topology_comparison OPTIMIZED

@@ -186,6 +186,7 @@ class LinkVerification {
         for (Job* job : alone) SEALANE_CO_CHECK(co_await verify(*job));
         LinkVerdict verdict{link_.name.value, {}};
         for (Job& job : jobs_) verdict.partitions.push_back(std::move(job.verdict));
+        verdict.gaps = co_await read_ledgered_gaps(target_, link_.name.value, deadline());
         co_return verdict;
     }
 
@@ -257,8 +258,9 @@ class LinkVerification {
         for (const client::TopicInfo& topic : topics) {
             const std::string name = target_topic_of(link_, topic.name);
             ComparedSides sides{source_, target_, {}, {}, timeout_};
-            client::TopicSettings retention =
-                excused_retention(link_.topic_policy, at_source.of(topic.name), at_target.of(name));
+            client::TopicSettings retention = excused_retention(
+                link_.topic_policy.for_topic(name), at_source.of(topic.name), at_target.of(name)
+            );
             const auto since = required_since(link_, retention, source_.world().wall());
             sides.compacted = at_source.compacts(topic.name) ||
                               retention["cleanup.policy"].value.contains("compact");

@@ -8,6 +8,7 @@
 
 #include "common/client/cluster_client.hpp"
 #include "topology/model/topology.hpp"
+#include "topology/verify/ledgered_gaps.hpp"
 
 #include <functional>
 #include <string>
@@ -42,6 +43,7 @@ struct PartitionVerdict {
 struct LinkVerdict {
     std::string link;
     std::vector<PartitionVerdict> partitions;
+    Result<std::vector<LedgeredGap>> gaps = {};
     [[nodiscard]] std::int64_t compared() const;
     [[nodiscard]] std::int64_t by_digest() const;
     [[nodiscard]] std::int64_t behind() const;

@@ -1,5 +1,6 @@
 #include "topology/verify/verification_report.hpp"
 
+#include "common/base/text.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/config/name_scope.hpp"
@@ -11,6 +12,7 @@
 #include "topology/links/link_lag.hpp"
 #include "topology/links/shrunk_copies.hpp"
 #include "topology/links/written_side.hpp"
+#include "topology/model/declared_settings.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/verify/schema_comparison.hpp"
 
@@ -97,6 +99,21 @@ runtime::Task<void> exclude_own_salvage(ClusterPool& pool, Link& link, Instant d
             link.topics.exclude.push_back({topic.name, {}});
 }
 
+// The result is null if the ledger cannot be read.
+boost::json::value ledgered_gaps_json(const LinkVerdict& verdict) {
+    if (!verdict.gaps) return nullptr;
+    boost::json::array gaps;
+    for (const LedgeredGap& gap : *verdict.gaps)
+        gaps.push_back(boost::json::object{
+            {"source", gap.source.to_string()},
+            {"from", gap.from.value},
+            {"to", gap.to.value},
+            {"cause", gap.cause},
+            {"noted_ms", gap.noted.ms}
+        });
+    return gaps;
+}
+
 }  // namespace
 
 runtime::Task<bool> is_idle_link(ClusterPool& pool, const Link& link, Instant deadline) {
@@ -134,6 +151,7 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     const Duration timeout = deadline - world.now();
     for (const Link* asked : links) {
         Link read = co_await written_side(pool, *asked, world.now() + timeout);
+        read.topic_policy = policy_at_target(pool.topology(), read);
         if (reverse_link(pool.topology(), *asked) != nullptr)
             co_await exclude_own_salvage(pool, read, world.now() + timeout);
         if (read.has_kafka()) {
@@ -189,6 +207,31 @@ runtime::Task<Result<std::vector<LinkVerdict>>> verify_links(
     co_return verdicts;
 }
 
+std::string ledgered_gaps_text(const LinkVerdict& verdict) {
+    if (!verdict.gaps)
+        return verdict.link + ": the gap ledger cannot be read, so earlier losses are unknown: " +
+               verdict.gaps.error().to_string() + "\n";
+    std::string text;
+    for (const LedgeredGap& gap : *verdict.gaps)
+        text += concat(
+            verdict.link,
+            ": the gap ledger has up to ",
+            count_text(gap.to - gap.from),
+            " lost records of ",
+            gap.source.to_string(),
+            ", at offsets ",
+            gap.from.value,
+            " to ",
+            gap.to.value - 1,
+            " (",
+            gap.cause,
+            ", ",
+            utc_text(gap.noted),
+            ")\n"
+        );
+    return text;
+}
+
 std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
     Table table({"LINK", "SOURCE", "TARGET", "EQUAL", "DIFFERENT", "BEHIND"});
     std::string differences;
@@ -218,6 +261,7 @@ std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts) {
                          " records were checked only for trims and compaction: the link no longer "
                          "knows their target offsets\n";
         }
+        notes += ledgered_gaps_text(verdict);
         if (verdict.by_digest() > 0)
             notes += verdict.link + ": " + count_text(verdict.by_digest()) +
                      " offsets, including any transaction markers, have equal digests and were "
@@ -256,6 +300,7 @@ boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts) 
             {"by_digest", verdict.by_digest()},
             {"different", verdict.different()},
             {"behind", verdict.behind()},
+            {"gaps", ledgered_gaps_json(verdict)},
             {"partitions", std::move(partitions)}
         });
     }

@@ -28,6 +28,8 @@ namespace sealane::topology {
     VerifyBy method = VerifyBy::kSize
 );
 [[nodiscard]] std::string link_verdicts_text(const std::vector<LinkVerdict>& verdicts);
+// The lines of that text about the gap ledger.
+[[nodiscard]] std::string ledgered_gaps_text(const LinkVerdict& verdict);
 [[nodiscard]] boost::json::value link_verdicts_json(const std::vector<LinkVerdict>& verdicts);
 
 }  // namespace sealane::topology

@@ -28,6 +28,14 @@ constexpr Duration kReadBackPatience = 3s;
 // Each failure of the leader interrupts all workers, so it continues alone for this long.
 constexpr Duration kAloneAfterFailure = 30s;
 
+// The first offset that another producer has taken between the batches of one transaction.
+Offset first_interruption(const std::vector<kafka::CarriedRange>& ranges) {
+    const auto before = std::ranges::adjacent_find(ranges, [](const auto& one, const auto& next) {
+        return one.target + one.count < next.target;
+    });
+    return before == ranges.end() ? kNoOffset : before->target + before->count;
+}
+
 }  // namespace
 
 ForeignTarget::ForeignTarget(LinkBoard& board)
@@ -322,8 +330,9 @@ Task<std::map<TopicPartition, Offset>> ForeignTarget::look_between(
         const kafka::LinkPosition* before = position_in(one.target_topic, one.origin);
         if (before == nullptr || before->ranges.empty() || one.ranges.empty()) continue;
         const kafka::CarriedRange& last = before->ranges.back();
-        const Between place{last.target + last.count + 1, one.ranges.front().target};  // a marker
-        if (before->others != kNoOffset || place.from >= place.to) continue;
+        // One of these offsets is the link's marker, which need not be the first of them.
+        const Between place{last.target + last.count, one.ranges.front().target};
+        if (before->others != kNoOffset || place.to - place.from <= 1) continue;
         // Other source topics may go into the same partition: theirs is what comes behind.
         const TopicPartition partition{one.target_topic, one.origin.partition_index};
         Between& whole = places.emplace(partition, place).first->second;
@@ -352,6 +361,8 @@ Task<Status> ForeignTarget::end(std::vector<Moved> moved, Instant deadline) {
         const bool is_between = other != others.end() && !now.ranges.empty() &&
                                 !one.ranges.empty() && other->second < one.ranges.front().target;
         if (is_between && now.others == kNoOffset) now.others = other->second;
+        if (now.others == kNoOffset && !board_.context.half.into_kafka)
+            now.others = first_interruption(one.ranges);
         for (const kafka::CarriedRange& range : one.ranges)
             failover::add_range(now.ranges, range, now.equal_from);
         if (one.others != kNoOffset) now.others = one.others;

@@ -109,6 +109,14 @@ class ForeignTarget {
     [[nodiscard]] runtime::Task<Status> commit(
         std::map<kafka::MirrorOrigin, kafka::LinkPosition> positions, Instant deadline
     );
+    struct Between {
+        Offset from;
+        Offset to;
+    };
+    // The first record in each of the places that was not given up, or the end of the place.
+    [[nodiscard]] runtime::Task<std::map<TopicPartition, Offset>> find_others(
+        std::map<TopicPartition, Between> places, Instant deadline
+    );
 
  private:
     [[nodiscard]] runtime::Task<Status> join_as_leader(Instant deadline);
@@ -124,14 +132,6 @@ class ForeignTarget {
     [[nodiscard]] runtime::Task<void> learn_limits(Instant deadline);
     [[nodiscard]] runtime::Task<Status> write_and_commit(
         std::vector<kafka::Record> records, Instant deadline
-    );
-    struct Between {
-        Offset from;
-        Offset to;
-    };
-    // The first record in each of the places that was not given up, or the end of the place.
-    [[nodiscard]] runtime::Task<std::map<TopicPartition, Offset>> find_others(
-        std::map<TopicPartition, Between> places, Instant deadline
     );
     // Of the places between what the link has written before and now.
     [[nodiscard]] runtime::Task<std::map<TopicPartition, Offset>> look_between(

@@ -75,6 +75,7 @@ TEST(TargetTopics, OverridesHoldAndExcludedSettingsAreLeftAlone) {
             config::TopicPolicy& policy = target_side(b).topic_policy;
             policy.overrides = {{"retention.ms", "-1"}, {"min.insync.replicas", "1"}};
             policy.exclude = {"segment.*"};
+            policy.follow_retention = true;
             co_await reload(b);
             co_await b.create(
                 "source", "log", 1, {{"retention.ms", "7000000"}, {"segment.ms", "8000000"}}
@@ -89,7 +90,7 @@ TEST(TargetTopics, OverridesHoldAndExcludedSettingsAreLeftAlone) {
             co_await alter_setting(b, "source", "segment.ms", "4000000");
             EXPECT_EQ(co_await setting(b, "target", "segment.ms"), "6000000");
             EXPECT_EQ(co_await setting(b, "target", "retention.ms"), "-1");
-            policy = {.exclude = {"retention.bytes"}};
+            policy = {.exclude = {"retention.bytes"}, .follow_retention = true};
             co_await reload(b);
             EXPECT_EQ(co_await setting(b, "target", "retention.ms"), "7000000");
             EXPECT_EQ(co_await setting(b, "target", "segment.ms"), "4000000");
@@ -134,6 +135,8 @@ TEST(TargetTopics, AShorterDefaultOfTheTargetNeverApplies) {
         LinkBench bench(kind, OnGap::kStop, 1, target);
         bench.run([](LinkBench& b) -> Task<void> {
             using Type = client::ConfigResource::Type;
+            target_side(b).topic_policy.follow_retention = true;
+            co_await reload(b);
             client::Admin standby(b.cluster("target"));
             EXPECT_TRUE(co_await standby.alter_configs(
                 {Type::kBroker, ""}, {{.key = "log.retention.ms", .value = "86400000"}}, b.soon()
@@ -406,6 +409,7 @@ TEST(TargetTopics, ATopicWithLocalProducersIsAlteredOnlyOnRequest) {
             EXPECT_TRUE(co_await b.target_equals_source(kLog1, kLog1));
 
             target_side(b).topic_policy.alter_shared = true;
+            target_side(b).topic_policy.follow_retention = true;
             co_await reload(b);
             EXPECT_EQ((co_await target_layout(b)).first, 3);
             EXPECT_EQ(co_await setting(b, "target", "retention.ms"), "7000000");

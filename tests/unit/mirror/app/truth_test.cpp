@@ -288,6 +288,8 @@ TEST(Truth, SettingsFollowAlsoBackToTheirDefault) {
             if (kind == LinkKind::kReplica && target == Target::kForeign) continue;
             LinkBench bench(kind, OnGap::kStop, 1, target);
             bench.run([](LinkBench& b) -> Task<void> {
+                b.mirror_config().halves[1].topic_policy.follow_retention = true;
+                b.crash_soon(b.mirror(), 0ms, 100ms);
                 co_await b.create("source", "log", 1, {{"cleanup.policy", "compact"}});
                 EXPECT_TRUE(co_await becomes(b, "cleanup.policy", "compact"));
                 co_await alter_source(b, "delete.retention.ms", "5000");

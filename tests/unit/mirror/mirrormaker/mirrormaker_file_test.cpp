@@ -266,6 +266,7 @@ TEST(MirrorMakerFile, NamesAndSkipsTopicsAsTheReplicationPolicyDoes) {
 
 TEST(MirrorMakerFile, SaysWhichSettingsAndTopicsFollow) {
     EXPECT_TRUE(link_with("").topic_policy.sync);
+    EXPECT_TRUE(link_with("").topic_policy.follow_retention);
     EXPECT_TRUE(link_with("").topic_policy.excludes("min.insync.replicas"));
     EXPECT_FALSE(link_with("sync.topic.configs.enabled=false\n").topic_policy.sync);
     EXPECT_FALSE(link_with("sync.topic.configs.interval.seconds=-1\n").topic_policy.sync);

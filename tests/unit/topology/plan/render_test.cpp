@@ -60,7 +60,8 @@ name: t
 domains: [{name: a}]
 clusters:
   - {name: a, domain: a, brokers: [{id: 1, listeners: [{name: t, address: 'a:1'}]}]}
-  - {name: b, domain: a, kind: kafka, bootstrap: ['b:1']}
+  - {name: b, domain: a, kind: kafka, bootstrap: ['b:1'],
+     topics: [{name: orders, config: {retention.ms: 5, min.insync.replicas: 1}}]}
 links:
   - from: a
     to: b
@@ -70,13 +71,14 @@ links:
     rename: [{from: 'prod.*', to: '*'}]
     replication_factor: 2
     alter_shared_topics: true
-    topic_config: {sync: false, exclude: ['*'], override: {cleanup.policy: 'compact,delete'}}
+    topic_config: {sync: false, exclude: ['*'], override: {cleanup.policy: 'compact,delete'}, follow_retention: true}
 )",
         "t.yaml"
     );
     ASSERT_TRUE(topology) << topology.error().detail();
     const auto target = half_of(*topology, "a", mirror::HalfRole::kProducer);
-    const config::TopicPolicy policy{false, {"*"}, {{"cleanup.policy", "compact,delete"}}, 2, true};
+    config::TopicPolicy policy{false, {"*"}, {{"cleanup.policy", "compact,delete"}}, 2, true, true};
+    policy.declared["orders"]["retention.ms"] = "5";
     EXPECT_EQ(target.topic_policy, policy);
     EXPECT_EQ(target.target_topic_of("prod.orders"), "orders");
     EXPECT_EQ(half_of(*topology, "a", mirror::HalfRole::kConsumer).bandwidth, 1'500'000);

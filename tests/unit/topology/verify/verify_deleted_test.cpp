@@ -1,6 +1,7 @@
 // What `link verify` reports when the target lacks the start of a log, or a whole partition.
 #include "tests/unit/mirror/app/transactional_writer.hpp"
 #include "topology/verify/deleted_records.hpp"
+#include "topology/verify/verification_report.hpp"
 
 #include <gmock/gmock.h>
 
@@ -85,6 +86,31 @@ TEST_P(VerifyDeleted, RecordsThatOnlyTheTargetHasDeletedAreDifferent) {
         verdict = co_await verify(b);
         EXPECT_EQ(verdict.different(), 30);
         EXPECT_EQ(verdict.behind(), 4);
+    });
+}
+
+TEST_P(VerifyDeleted, ALedgeredLossShowsInTheStatusAndWithoutAMirror) {
+    run([](LinkBench& b) -> Task<void> {
+        co_await b.create("source", kTrimmed.topic, 1, {{"sealane.mirror.hold.ms", "0"}});
+        EXPECT_TRUE(co_await b.produce("source", kTrimmed, "a", 10));
+        EXPECT_TRUE(co_await b.target_equals_source(kTrimmed, kTrimmed));
+        EXPECT_EQ(ledgered_gaps_text(co_await verify(b)), "");
+        b.mirror_config().halves[1].on_gap = mirror::OnGap::kLedger;
+        b.crash_soon(b.mirror(), 0ms, 10s);
+        EXPECT_TRUE(co_await b.produce("source", kTrimmed, "b", 50));
+        co_await trim(b, "source", Offset(50));
+        EXPECT_TRUE(co_await b.eventually([&b] { return !b.gaps().empty(); }));
+        co_await b.sleep(5s);
+        b.mirror_config().halves[1].on_gap = mirror::OnGap::kStop;
+        b.crash_soon(b.mirror(), 0ms, 10s);
+        EXPECT_THAT(
+            link_verdicts_text({co_await verify(b)}),
+            testing::HasSubstr("40 lost records of trimmed-0, at offsets 10 to 49 (EXPIRED_AHEAD")
+        );
+        co_await b.sleep(15s);
+        EXPECT_THAT(
+            b.status().warnings, testing::Contains(testing::HasSubstr("40 offsets that were lost"))
+        );
     });
 }
 

@@ -1,0 +1,25 @@
+#pragma once
+// The entries of a link's gap ledger, which its mirrors store among the link's notes at the target.
+// The comparison cannot find these losses, because neither cluster has the records.
+
+#include "common/client/cluster_client.hpp"
+
+#include <string>
+#include <vector>
+
+namespace sealane::topology {
+
+struct LedgeredGap {
+    TopicPartition source;
+    Offset from;
+    Offset to;  // exclusive
+    std::string cause;
+    WallTime noted;
+};
+
+// The gaps are ordered by time.
+[[nodiscard]] runtime::Task<Result<std::vector<LedgeredGap>>> read_ledgered_gaps(
+    client::ClusterClient& target, std::string link, Instant deadline
+);
+
+}  // namespace sealane::topology
