@@ -14,6 +14,8 @@ using runtime::Task;
 // is 10.
 constexpr Duration kSilentAddress = 1s;
 constexpr Duration kRecheckTimeout = 5s;
+// A closed lane refuses connections for this long, while the tasks of its owner end.
+constexpr Duration kClosedLaneKept = 60s;
 // The bootstrap address N has the broker ID kFirstBootstrapId - N, which no broker can have.
 constexpr std::int32_t kFirstBootstrapId = -1000;
 constexpr Lane kRecheckLane(Lane::kControl, UINT32_MAX);
@@ -159,7 +161,7 @@ ClusterClient::Link& ClusterClient::link(const runtime::Endpoint& to, Lane lane)
 Task<Result<std::shared_ptr<Connection>>> ClusterClient::connect(
     runtime::Endpoint to, Lane lane, Instant deadline
 ) {
-    // Links are never removed, so the reference holds over the waits.
+    // Only closed links are removed, and closing ends the waits, so the reference stays valid.
     Link& entry = link(to, lane);
     const std::uint64_t before = entry.failures;
     while (!tasks_.stopping()) {
@@ -184,13 +186,24 @@ Task<Result<std::shared_ptr<Connection>>> ClusterClient::connect(
     co_return fail(Error::stopped());
 }
 
+// A mirror opens and closes a lane for each write to its link metadata topic.
 void ClusterClient::close_lane(Lane lane) {
+    bool has_links = false;
     for (const auto& [key, entry] : links_) {
         if (key.second != lane) continue;
+        has_links = true;
         entry->closed = true;
-        if (entry->connection) entry->connection->close();
+        if (const auto connection = std::exchange(entry->connection, nullptr)) connection->close();
         entry->changed.notify_all();
     }
+    if (!has_links) return;
+    tasks_.spawn([this, lane]() -> Task<void> {
+        if (!co_await tasks_.sleep(kClosedLaneKept)) co_return;
+        std::erase_if(links_, [lane](const auto& one) {
+            return one.first.second == lane && one.second->closed && !one.second->connecting;
+        });
+        close_lane(lane);  // for links that are still connecting
+    });
 }
 
 Task<void> ClusterClient::attempt(runtime::Endpoint to, Lane lane) {

@@ -28,6 +28,8 @@ BrokerInfo to_info(const kafka::MetadataResponse::MetadataResponseBroker& answer
 // A standby that has lost its disks copies a topic again under the same id, and its leader epochs
 // begin at 0. So a partition that has had no usable leader for this long accepts a lower epoch.
 constexpr Duration kLowerEpochTimeout = 30s;
+// Above this number of errors, a listing of all topics drops those of topics that do not exist.
+constexpr std::size_t kMostTopicErrors = 10'000;
 
 bool has_lower_epoch(const PartitionInfo& fresh, const PartitionInfo& known) {
     return fresh.leader_epoch.value >= 0 && fresh.leader_epoch < known.leader_epoch;
@@ -52,6 +54,10 @@ void MetadataCache::apply(const kafka::MetadataResponse& answer, Instant now, bo
                 gone.push_back(name);
         }
         for (const std::string& name : gone) forget_topic(name);
+        if (errors_.size() > kMostTopicErrors)
+            std::erase_if(errors_, [](const auto& entry) {
+                return entry.second == ErrorCode::kUnknownTopicOrPartition;
+            });
     }
     for (const auto& topic : answer.topics) apply_topic(topic, now);
 }

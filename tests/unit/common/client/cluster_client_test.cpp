@@ -38,6 +38,25 @@ TEST(ClusterClient, ManyQuestionsAboutTopicsTakeTwoRequests) {
     });
 }
 
+TEST(ClusterClient, AClosedLaneFreesItsConnectionAndIsForgotten) {
+    simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
+        ClusterClient& client = cluster.client;
+        const Lane lane = client.own_lane(Lane::kProduce);
+        const std::weak_ptr<Connection> first =
+            (co_await client.connection(kFakeId, lane, cluster.soon())).value_or(nullptr);
+        EXPECT_FALSE(first.expired());
+        client.close_lane(lane);
+        (void)co_await client.pause(1s);
+        EXPECT_TRUE(first.expired());
+        const auto refused = co_await client.connection(kFakeId, lane, cluster.soon());
+        EXPECT_TRUE(!refused && refused.error().is_stopped());
+
+        (void)co_await client.pause(120s);
+        const auto as_new = co_await client.connection(kFakeId, lane, cluster.soon());
+        EXPECT_TRUE(as_new);
+    });
+}
+
 TEST(ClusterClient, ASilentAddressDoesNotHoldUpTheNextOne) {
     simulate(1, [](SimulatedCluster& cluster) -> Task<void> {
         cluster.network.isolate("silent", simulation::SimNetwork::Way::kIn);

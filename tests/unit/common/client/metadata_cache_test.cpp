@@ -48,6 +48,23 @@ TEST(MetadataCache, LeaderEpochsOfOneTopicNeverGoBack) {
     EXPECT_EQ(cache.leader(kPartition)->broker, BrokerId(2));
 }
 
+TEST(MetadataCache, ErrorsOfDeletedTopicsDoNotAccumulate) {
+    MetadataCache cache;
+    const auto refuse = [&cache](const std::string& name, ErrorCode code) {
+        kafka::MetadataResponse response;
+        response.topics.emplace_back().name = name;
+        response.topics.back().error_code = code;
+        cache.apply(response, Instant{1}, false);
+        cache.apply({}, Instant{1}, true);
+    };
+    refuse("hidden", ErrorCode::kTopicAuthorizationFailed);
+    refuse("first", ErrorCode::kUnknownTopicOrPartition);
+    EXPECT_EQ(cache.topic_error("first"), ErrorCode::kUnknownTopicOrPartition);
+    for (int i = 0; i < 10'000; ++i) refuse(std::to_string(i), ErrorCode::kUnknownTopicOrPartition);
+    EXPECT_EQ(cache.topic_error("first"), ErrorCode::kNone);
+    EXPECT_EQ(cache.topic_error("hidden"), ErrorCode::kTopicAuthorizationFailed);
+}
+
 TEST(MetadataCache, RecreatedTopicStartsAtItsOwnEpoch) {
     MetadataCache cache;
     cache.apply(answer(kFirstId, 1, 5), Instant{1}, false);
