@@ -18,6 +18,7 @@ class FairQueue {
  public:
     [[nodiscard]] bool empty() const { return turns_.empty(); }
     [[nodiscard]] std::size_t waiting_topics() const { return turns_.size(); }
+    [[nodiscard]] std::size_t known_topics() const { return topics_.size(); }
     [[nodiscard]] std::int64_t bytes() const { return bytes_; }
     [[nodiscard]] std::int64_t bytes_of(const std::string& topic) const {
         const auto found = topics_.find(topic);
@@ -25,6 +26,8 @@ class FairQueue {
     }
 
     void push(const std::string& topic, Item item, std::int64_t bytes) {
+        if (topics_.size() % kTopicsBetweenSweeps == 0 && !topics_.contains(topic))
+            forget_idle_topics();
         Backlog& backlog = topics_[topic];
         if (backlog.items.empty()) {
             backlog.served = std::max(backlog.served, clock_);
@@ -61,6 +64,16 @@ class FairQueue {
         std::int64_t bytes = 0;
         std::int64_t served = 0;  // on the scale of clock_
     };
+
+    static constexpr std::size_t kTopicsBetweenSweeps = 256;
+
+    // An idle topic that the clock has passed is served like a new one. Without any backlog the
+    // clock may never pass it, but then no topic has a claim to go first.
+    void forget_idle_topics() {
+        std::erase_if(topics_, [this](const auto& topic) {
+            return topic.second.items.empty() && (empty() || topic.second.served <= clock_);
+        });
+    }
 
     std::map<std::string, Backlog> topics_;
     std::set<std::pair<std::int64_t, std::string>> turns_;  // topics with items, least served first

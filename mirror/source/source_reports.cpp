@@ -118,6 +118,11 @@ Task<void> SourceSession::ends_loop() {
 
 // Of new topics, or of all. What cannot be read now stays as it was known.
 Task<void> SourceSession::read_settings(const Topics& topics, bool all) {
+    std::set<std::string_view> existing;
+    for (const Topics::Topic& topic : topics.topics) existing.insert(topic.name);
+    for (auto* const settings : {&configs_, &cluster_defaults_, &retention_defaults_})
+        std::erase_if(*settings, [&](const auto& one) { return !existing.contains(one.first); });
+    std::erase_if(forbidden_settings_, [&](const auto& name) { return !existing.contains(name); });
     std::vector<std::string> names;
     for (const Topics::Topic& topic : topics.topics)
         if (all || !configs_.contains(topic.name)) names.push_back(topic.name);
@@ -372,7 +377,10 @@ Task<Status> SourceSession::tell_groups() {
     auto committed = co_await client::fetch_all_committed(
         context_.cluster, std::move(names), context_.world.now() + kPatience
     );
-    for (const auto& [listed_name, name] : of_pairs) merge_pair_group(committed, listed_name, name);
+    for (const auto& [listed_name, name] : of_pairs) {
+        merge_pair_group(committed, listed_name, name);
+        context_.cluster.forget_coordinator(listed_name);  // no later round knows this name
+    }
     if (reverse_) SEALANE_CO_CHECK(co_await reverse_->refresh(committed));
     SEALANE_CO_CHECK(check_source_id());
     if (!committed.empty()) SEALANE_CO_CHECK(co_await changes_.check_not_restored());
@@ -383,8 +391,12 @@ Task<Status> SourceSession::tell_groups() {
         if (!offsets) all_read = fail(offsets.error().in("group " + name));
     }
     permissions_.note(SourcePermissions::Part::kGroups, all_read);
-    for (const auto& [name, told] : told_groups_)
-        if (!committed.contains(name)) take_group(name, {}, false, changed);
+    for (const auto& [name, told] : told_groups_) {
+        if (committed.contains(name)) continue;
+        take_group(name, {}, false, changed);
+        context_.cluster.forget_coordinator(name);
+    }
+    std::erase_if(told_groups_, [&](const auto& told) { return !committed.contains(told.first); });
     if (!changed.groups.empty()) stream_->send(changed);
     co_return Status{};
 }

@@ -140,6 +140,13 @@ JournalKey GroupKeeper::journal_key(const Compared& one) const {
 }
 
 Task<void> GroupKeeper::follow() {
+    // Groups that have expired or were deleted at the source leave the status.
+    std::erase_if(status_, [this](const auto& entry) {
+        const std::string group = target_group(entry.first);
+        if (at_source_.contains(group)) return false;
+        board_.context.cluster.forget_coordinator(group);
+        return true;
+    });
     if (!board_.running() || filter_.takes_nothing()) co_return;
     const auto turn = co_await round_lock_.take();
     const bool all = round_++ % kAllEvery == 0;

@@ -396,6 +396,11 @@ void PositionKeeper::begin(
     copy.on_position(assignment, position);
     if (copy.assignment() != assignment) return;
     board_.by_assignment[assignment] = key;
+    // Each restart of a copy, and each deleted partition, leaves an outdated assignment.
+    if (board_.by_assignment.size() > 2 * board_.copies.size())
+        std::erase_if(board_.by_assignment, [this](const auto& entry) {
+            return board_.by_id(entry.first) == nullptr;
+        });
     carried.source_start = carried.target_start = Offset(0);
     board_.confirm(carried, answer.log_end_offset, answer.last_leader_epoch);
     board_.collect_credit(carried);
