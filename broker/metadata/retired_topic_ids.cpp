@@ -1,6 +1,7 @@
 #include "broker/metadata/retired_topic_ids.hpp"
 
 #include "broker/metadata/producer_id_blocks.hpp"
+#include "broker/metadata/set_aside_topics.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -31,6 +32,15 @@ bool is_reserved_topic_id(const Uuid& id) {
     return std::all_of(id.bytes.begin(), id.bytes.end() - 1, is_zero) && id.bytes.back() <= 1;
 }
 
+// A name that is in use keeps its mark, because the same batch may set a new one.
+void forget_set_aside_mark(Records& records, const Image& image, std::string_view id) {
+    for (const auto& [name, marked] : image.extensions(kSetAsideTopicFamily))
+        if (marked.text() == id && image.topic(name) == nullptr)
+            records.emplace_back(
+                ExtensionRecord{std::string(kSetAsideTopicFamily), name, std::nullopt}
+            );
+}
+
 }  // namespace
 
 void retire_topic_id(Records& records, const Image& image, const Uuid& topic) {
@@ -39,8 +49,10 @@ void retire_topic_id(Records& records, const Image& image, const Uuid& topic) {
     const std::string family(kRetiredFamily);
     const auto [oldest, newest] = std::ranges::minmax_element(retired, {}, deletion_number);
     const std::int64_t number = retired.empty() ? 0 : deletion_number(*newest) + 1;
-    if (retired.size() >= kMaxRetiredTopicIds)
+    if (retired.size() >= kMaxRetiredTopicIds) {
         records.emplace_back(ExtensionRecord{family, oldest->first, std::nullopt});
+        forget_set_aside_mark(records, image, oldest->first);
+    }
     records.emplace_back(
         ExtensionRecord{family, topic.to_string(), BufferSlice::copy_of(std::to_string(number))}
     );

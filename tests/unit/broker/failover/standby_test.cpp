@@ -5,6 +5,7 @@
 #include "broker/failover/rejoin.hpp"
 #include "broker/metadata/producer_id_blocks.hpp"
 #include "broker/metadata/retired_topic_ids.hpp"
+#include "broker/metadata/set_aside_topics.hpp"
 #include "tests/unit/broker/metadata/cluster_image.hpp"
 
 #include <gmock/gmock.h>
@@ -184,7 +185,17 @@ TEST_F(OnePrimary, OnlyTheNewestRetiredTopicIdsAreKept) {
     retire(id_of(0));
     EXPECT_TRUE(is_unused_topic_id(cluster.image, id_of(0))) << "a cluster without links";
     fence(scope_of("*"));
+    const auto mark = [this](const std::string& name, const Uuid& id) {
+        TopicState topic;
+        topic.name = name;
+        topic.id = id;
+        cluster.apply(Records{set_aside_mark(topic)});
+    };
+    mark("oldest", id_of(kMaxRetiredTopicIds));
+    mark("second", id_of(kMaxRetiredTopicIds - 1));
     for (std::size_t i = 0; i <= kMaxRetiredTopicIds; ++i) retire(id_of(kMaxRetiredTopicIds - i));
+    EXPECT_FALSE(has_set_aside_mark(cluster.image, "oldest", id_of(kMaxRetiredTopicIds)));
+    EXPECT_TRUE(has_set_aside_mark(cluster.image, "second", id_of(kMaxRetiredTopicIds - 1)));
     EXPECT_TRUE(is_unused_topic_id(cluster.image, id_of(kMaxRetiredTopicIds)));
     EXPECT_FALSE(is_unused_topic_id(cluster.image, id_of(kMaxRetiredTopicIds - 1)));
     EXPECT_FALSE(is_unused_topic_id(cluster.image, id_of(0)));
