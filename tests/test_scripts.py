@@ -14,6 +14,7 @@ RESTLESS = "env SEALANE_RESTLESS_SHARDS=1"
 SHORT_FORMS = [
     ("site_loss", "tests/interop/site_loss --quick", root),
     ("full_disks", "tests/chaos/full_disks --rounds=4", root),
+    ("endurance", "tests/chaos/endurance --quick"),
     ("kafka_to_kafka", "tests/interop/kafka_to_kafka --records=30000"),
     ("corruption", "tests/chaos/corruption --quick --seed={seed}", root),
     ("pair_clients", "tests/interop/pair --quick", root),
@@ -45,6 +46,7 @@ LONG_FORMS = [
     ("nemesis", "tests/chaos/run --seed={seed}", root),
     ("corruption", "tests/chaos/corruption --seed={seed}", root),
     ("full_disks", "tests/chaos/full_disks", root),
+    ("endurance", "tests/chaos/endurance"),
     ("site_loss", "tests/interop/site_loss", root),
     ("pair_clients", "tests/interop/pair", root),
     ("client_matrix", "tests/interop/run --all"),

@@ -1,0 +1,168 @@
+"""Measures the processes of an idle region, and decides how much each figure may grow."""
+import collections
+import contextlib
+import dataclasses
+import os
+import pathlib
+import time
+from collections.abc import Callable
+
+from harness.waiting import wait_for
+
+from .applications import KEPT, LOGS, RECENT, SESSIONS
+from .region import HUBS, PRIMARY, STORE, TIMEOUT
+
+KB, MB, MS = 1e3, 1e6, 1e-3
+UNITS = {"": 1, "kB": KB, "MB": MB, "ms": MS, "ms/s": MS}
+
+
+@dataclasses.dataclass
+class Figure:
+    key: str
+    title: str
+    unit: str
+    limit: Callable  # takes the figures of one process after a tenth of the run, and at its end
+
+
+def scaled(key, factor, margin):
+    return lambda early, late: factor * early[key] + margin
+
+
+def memory_limit(early, late):
+    """The tail cache and the buffers of a backup's full copy are bounded, but take long to fill.
+
+    A small batch costs the tail cache about twice its size."""
+    return early["memory"] + 4 * MB + 2 * max(late["tail_cache"] - early["tail_cache"], 0) + late["copy_buffers"]
+
+
+def side_files_limit(early, late):
+    """Indexes, digests and histories may grow in proportion to the segments. Each segment's snapshots hold recent history."""
+    return 1.5 * early["side_files"] / max(early["segments"], 1) * late["segments"] + 30 * KB * late["segment_count"]
+
+
+# The machine's load does not affect these.
+COUNTED = [
+    Figure("side_files", "files beside the segments", "kB", side_files_limit),
+    Figure("compacted", "compacted topic", "kB", scaled("compacted", 1.5, 100 * KB)),
+    Figure("state", "metadata and internal topics", "kB", scaled("state", 1, 500 * KB)),
+    Figure("state_files", "number of their files", "", scaled("state_files", 1.5, 100)),
+    Figure("store", "backup store", "MB", lambda early, late: 12 * late["backed_up"] + 2 * MB),
+    Figure("generations", "backup generations, of both clusters", "", lambda early, late: 14),
+    Figure("descriptors", "descriptors, without segments", "", scaled("descriptors", 1, 12)),
+    Figure("series", "metric series", "", scaled("series", 1.25, 50)),
+    Figure("groups", "groups in the status", "", scaled("groups", 1, 60)),
+]
+MEASURED = [
+    Figure("memory", "memory", "MB", memory_limit),
+    Figure("start_memory", "memory after a start", "MB", scaled("start_memory", 1, 4 * MB)),
+    Figure("idle", "idle CPU", "ms/s", scaled("idle", 2, 3 * MS)),
+    Figure("start", "start time, in CPU", "ms", scaled("start", 2, 100 * MS)),
+]
+
+
+def file_sizes(directory):
+    for folder, _, names in os.walk(directory):
+        for name in names:
+            with contextlib.suppress(FileNotFoundError):
+                yield pathlib.Path(folder, name).relative_to(directory), os.stat(f"{folder}/{name}").st_size
+
+
+def disk_usage(directory):
+    usage = collections.Counter()
+    for path, size in file_sizes(directory):
+        topic = path.parts[0].rpartition("-")[0]
+        if topic in (*KEPT, RECENT):
+            usage["segments" if path.suffix == ".log" else "side_files"] += size
+            usage["segment_count"] += path.suffix == ".log"
+        elif topic == SESSIONS:
+            usage["compacted"] += size
+        elif topic != "__sealane_audit":  # its events are records, with a retention of 400 days
+            usage.update(state=size, state_files=1)
+    return usage
+
+
+def descriptors(process):
+    """Leaves out the existing files of logs, of which a broker keeps up to 1,024 open."""
+    count = 0
+    for link in pathlib.Path(f"/proc/{process.process.pid}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            target = link.readlink()
+            count += not (target.is_absolute() and (target.parent / "partition.metadata").exists() and target.exists())
+    return count
+
+
+def counted(region):
+    """Returns the figures of COUNTED for each process, and for the store."""
+    figures = {process.name: disk_usage(region.data[process.name]) for process in region.processes}
+    for process in region.processes:
+        lines = process.admin("/metrics", TIMEOUT).splitlines()
+        series = sum(not line.startswith("#") and "_bucket{" not in line for line in lines)
+        figures[process.name].update(descriptors=descriptors(process), series=series)
+    for mirror in region.mirrors:
+        if mirror.name == f"mirror-{PRIMARY}":
+            figures[mirror.name]["groups"] = sum(len(link["groups"]) for link in region.links(mirror))
+    objects = dict(file_sizes(region.store))
+    generations = {(path.parts[0], path.parts[2]) for path in objects if len(path.parts) > 3}  # CLUSTER/KIND/GENERATION/OBJECT
+    figures[STORE] = collections.Counter(store=sum(objects.values()), generations=len(generations), backed_up=figures[PRIMARY]["segments"])
+    return figures
+
+
+def cpu_seconds(process):
+    """A thread may end while it is read."""
+    return wait_for(f"the CPU time of {process.name}", process.cpu_seconds)
+
+
+def add_memory(region, figures):
+    for process in region.processes:
+        figures[process.name]["memory"] = process.memory_bytes()
+    for name, broker in region.brokers.items():
+        figures[name]["tail_cache"] = broker.metric("sealane_log_tail_cache_bytes", TIMEOUT)
+    for hub in HUBS:
+        figures[hub]["copy_buffers"] = min(figures[hub]["segments"], 16 * MB)
+        figures[f"backup-{hub}"]["copy_buffers"] = min(3 * figures[hub]["segments"], 112 * MB)
+
+
+def add_idle_cpu(region, figures, seconds):
+    """Takes the quietest of three periods, because a full copy or a scrub may run in one."""
+    rates = collections.defaultdict(list)
+    for _ in range(3):
+        began, before = time.monotonic(), [cpu_seconds(process) for process in region.processes]
+        time.sleep(seconds)
+        for process, used in zip(region.processes, before, strict=True):
+            rates[process.name].append((cpu_seconds(process) - used) / (time.monotonic() - began))
+    for name, some in rates.items():
+        figures[name]["idle"] = min(some)
+
+
+def add_start(region, figures):
+    """Restarts all processes. CPU time stands for the duration, which would depend on the machine's load."""
+    def serves(broker):
+        with broker.wire(timeout=TIMEOUT) as wire:
+            return wire.end_offset(LOGS) > 0
+
+    for process in reversed(region.processes):
+        process.stop()
+    for process in region.processes:
+        process.start()
+        if process.name in region.brokers:
+            wait_for(f"{process.name} serves its partitions", lambda broker=process: serves(broker), TIMEOUT)
+        figures[process.name].update(start=cpu_seconds(process), start_memory=process.memory_bytes())
+
+
+def rows(figure, early, late):
+    """Returns the name, the two values and the limit of each process that has this figure."""
+    names = [name for name in late if late[name][figure.key]]
+    return [(name, early[name][figure.key], late[name][figure.key], figure.limit(early[name], late[name])) for name in names]
+
+
+def grown(figure, early, late):
+    return [name for name, _, value, limit in rows(figure, early, late) if value > limit]
+
+
+def print_table(figures, early, late):
+    for figure in figures:
+        print(f"\n{figure.title + (f' ({figure.unit})' if figure.unit else ''):36}{'a tenth':>10}{'the end':>10}{'limit':>10}")
+        for name, *values in rows(figure, early, late):
+            cells = "".join(f"{value / UNITS[figure.unit]:>10,.{1 if figure.unit else 0}f}" for value in values)
+            print(f"  {name:34}{cells}{'  GROWS' if name in grown(figure, early, late) else ''}")
+    print(flush=True)
