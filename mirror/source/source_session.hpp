@@ -157,6 +157,7 @@ class SourceSession {
     std::set<Uuid> listed_;       // in the last round
     std::set<BrokerId> telling_;  // ends are asked of them
     std::map<std::string, Groups::Group> told_groups_;
+    std::vector<std::string> fetched_groups_;  // in the last round
 };
 
 }  // namespace sealane::mirror

@@ -12,7 +12,7 @@ using runtime::Task;
 
 class ResumeSearch {
  public:
-    ResumeSearch(ComparedSides sides, const PartitionHistory& history)
+    ResumeSearch(ComparedSides sides, const PartitionCopies& history)
         : sides_(std::move(sides)),
           history_(history),
           source_{history.origin.topic_name, history.origin.partition_index},
@@ -155,7 +155,7 @@ class ResumeSearch {
     }
 
     ComparedSides sides_;
-    const PartitionHistory& history_;
+    const PartitionCopies& history_;
     TopicPartition source_;
     TopicPartition target_;
     client::LogExtent source_log_;
@@ -166,7 +166,7 @@ class ResumeSearch {
 Task<Result<PartitionFinding>> find_resume_point(
     client::ClusterClient& source,
     client::ClusterClient& target,
-    PartitionHistory history,
+    PartitionCopies history,
     Duration timeout
 ) {
     ResumeSearch search(

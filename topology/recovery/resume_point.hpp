@@ -6,7 +6,7 @@
 
 namespace sealane::topology {
 
-struct PartitionHistory {
+struct PartitionCopies {
     kafka::MirrorOrigin origin;  // the source partition as it is now
     std::string target_topic;
     bool exists = true;  // a snapshot may lack a partition that was added later
@@ -36,7 +36,7 @@ struct PartitionFinding {
 [[nodiscard]] runtime::Task<Result<PartitionFinding>> find_resume_point(
     client::ClusterClient& source,
     client::ClusterClient& target,
-    PartitionHistory history,
+    PartitionCopies history,
     Duration timeout
 );
 

@@ -136,13 +136,13 @@ class RenewalPlanner {
     }
 
     // Returns null if the link does not replicate such a topic into that target topic.
-    PartitionHistory* history_for(
+    PartitionCopies* history_for(
         const kafka::MirrorOrigin& origin, const std::string& target_topic
     ) {
         const auto topic = topics_.find(origin.topic_name);
         if (topic == topics_.end() || target_topic_of(link_, topic->first) != target_topic)
             return nullptr;
-        PartitionHistory& history = histories_[{origin.topic_name, origin.partition_index}];
+        PartitionCopies& history = histories_[{origin.topic_name, origin.partition_index}];
         history.origin = {plan_.source_id, topic->second.id, topic->first, origin.partition_index};
         history.target_topic = target_topic;
         history.exists = origin.partition_index.value < std::ssize(topic->second.partitions);
@@ -151,7 +151,7 @@ class RenewalPlanner {
     }
 
     void add_copy(CopiedLog copy) {
-        PartitionHistory* const history = history_for(copy.origin, copy.position.target_topic);
+        PartitionCopies* const history = history_for(copy.origin, copy.position.target_topic);
         if (history == nullptr) return;
         if (copy.origin == history->origin) {
             history->own = std::move(copy);
@@ -169,7 +169,7 @@ class RenewalPlanner {
             const auto former, co_await client::read_former_positions(target_, current, timeout_)
         );
         for (const client::FormerPosition& one : former) {
-            const PartitionHistory* const history =
+            const PartitionCopies* const history =
                 history_for(one.origin, one.position.target_topic);
             if (history == nullptr || history->own || history->origin != one.origin) continue;
             add_copy({one.origin, one.position, true});
@@ -288,7 +288,7 @@ class RenewalPlanner {
     Duration timeout_;
     std::vector<std::string> pair_ids_;  // of both clusters, if the source is a pair
     std::map<std::string, client::TopicInfo> topics_;
-    std::map<TopicPartition, PartitionHistory> histories_;  // by source partition
+    std::map<TopicPartition, PartitionCopies> histories_;  // by source partition
 };
 
 std::string resume_point_text(const ResumePoint& point, const std::string& target) {
