@@ -71,10 +71,13 @@ def test_sources_stay_together_when_another_is_added_or_grows(work):
     def units_with(sources):
         for name, text in sources.items():
             write(work / f"program/{name}.cpp", text)
-        subprocess.run(["cmake", "-GNinja", "-DCMAKE_CXX_COMPILER=clang++-19", "-Bbuild"], cwd=work, check=True)
+        subprocess.run(["cmake", "-GNinja", "-DCMAKE_CXX_COMPILER=clang++-19", "-Bbuild"], cwd=work, check=True, timeout=300)
         return [re.findall(r"(\w+/\w+)\.cpp", unit.read_text()) for unit in sorted(work.glob("build/**/Unity/*.cxx"))]
 
     limit = "constexpr int kLimit = 1;\n"
     assert units_with({"api/b": limit, "log/a": limit, "log/b": ""}) == [["api/b"], ["log/a", "log/b"]]
     assert units_with({"api/a": "// a line\n" * 20000}) == [["api/a", "api/b"], ["log/a", "log/b"]]
     assert units_with({"api/c": limit}) == [["api/a", "api/b"], ["log/a", "log/b"], ["api/c"]]
+    (work / "program/api/missing.cpp").symlink_to("nowhere")
+    with pytest.raises(subprocess.CalledProcessError):
+        units_with({})
