@@ -48,8 +48,6 @@ class TargetReports {
 struct PartitionOrigins {
     TopicPartition target;
     std::vector<kafka::MirrorPositionsResponse::OriginPosition> origins;
-    Offset log_start{};
-    Offset log_end{};
 };
 
 struct OriginBindings {

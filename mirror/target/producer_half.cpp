@@ -8,6 +8,7 @@
 #include "common/link/link_order.hpp"
 #include "mirror/target/kafka/foreign_appender.hpp"
 #include "mirror/target/log_start_keeper.hpp"
+#include "mirror/target/position_restater.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -147,16 +148,15 @@ Task<Status> ProducerHalf::run_session() {
     if (status) status = co_await intake_->watch_tombstones();
     if (status) {
         on_joined();
-        if (board_.foreign != nullptr) {
-            session.spawn([&foreign_appender] { return foreign_appender.loop(); });
-        } else {
-            session.spawn([&appender] { return appender.loop(); });
-        }
+        const bool is_sealane = board_.foreign == nullptr;
+        if (is_sealane) session.spawn([&appender] { return appender.loop(); });
+        if (!is_sealane) session.spawn([&foreign_appender] { return foreign_appender.loop(); });
         confirmer_.start(session);
         changes_.start(session);
         session.spawn([&positions] { return positions.loop(); });
-        if (board_.context.half.kind == LinkKind::kReplica && board_.foreign == nullptr)
-            session.spawn([&log_starts] { return log_starts.loop(); });
+        if (is_sealane && is_aggregate)
+            session.spawn([this, &session] { return keep_restating_positions(board_, session); });
+        if (is_sealane && !is_aggregate) session.spawn([&log_starts] { return log_starts.loop(); });
         session.spawn([this, &session] { return control_loop(session); });
         lease_round_ = 0;
         groups_.forget_source();

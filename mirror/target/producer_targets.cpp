@@ -14,7 +14,6 @@ namespace {
 
 constexpr Duration kCheckRoleEvery = 500ms;
 constexpr Duration kReportStoredEvery = 5s;
-constexpr Duration kRestateEvery = 30s;
 
 }  // namespace
 
@@ -43,14 +42,7 @@ Task<Status> ProducerHalf::take_role(FrameStream& stream, runtime::TaskGroup& se
         board_.copies.clear();
         topics_.forget_report();
     }
-    if (appends) {
-        session.spawn([this, &session]() -> Task<void> {
-            // What fails is tried again in the next round.
-            while (co_await session.sleep(kRestateEvery))
-                (void)co_await targets_->restate_positions();
-        });
-        co_return Status{};
-    }
+    if (appends) co_return Status{};
     if (role != TargetRole::kPrimary) co_return co_await idle(stream, session);
     SEALANE_CO_CHECK(co_await targets_->adopt());
     began_elsewhere_ = began_elsewhere_ || board_.known.target_authority > 0;

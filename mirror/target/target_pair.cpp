@@ -10,28 +10,6 @@ namespace sealane::mirror {
 
 using runtime::Task;
 
-namespace {
-
-// The target ignores the part for an origin that has moved on since its position was read.
-kafka::MirrorAppendRequest restatement_of(const LinkBoard& board, const PartitionOrigins& log) {
-    kafka::MirrorAppendRequest request;
-    request.link_name = board.context.half.link;
-    request.link_epoch = board.link_epoch;
-    request.timeout_ms = static_cast<std::int32_t>(to_ms(kPatience / 2));
-    request.topics.push_back({log.target.topic, {}});
-    for (const auto& position : log.origins) {
-        kafka::MirrorAppendRequest::Run run;
-        run.expected_source_offset = position.next_source_offset;
-        run.source_base_offset = position.next_source_offset;
-        run.hole_reason = kafka::kRestated;
-        run.source_epoch = position.last_source_epoch;
-        request.topics.back().partitions.push_back({log.target.partition, position.origin, {run}});
-    }
-    return request;
-}
-
-}  // namespace
-
 Task<Status> TargetPair::look() {
     const HalfConfig& half = board_.context.half;
     SEALANE_CO_TRY(
@@ -45,7 +23,6 @@ Task<Status> TargetPair::look() {
     const client::PairOfClusters pair(std::move(links), half.target_links);
     const failover::Standing standing = pair.standing(!half.is_for_second_target());
     here_ = {standing.authority + 1, standing.is_primary};
-    if (!here_.writes) restated_.clear();  // the log may be truncated
     if (!is_same_cluster) first_welcome_.reset();
     co_return Status{};
 }
@@ -116,10 +93,7 @@ Task<Result<TargetPair::Origins>> TargetPair::read_origins() {
                    !sources.takes(origin.topic_name) ||
                    half.target_topic_of(origin.topic_name) != partition.topic;
         });
-        auto& log = answer->second;
-        found.partitions.push_back(
-            {partition, std::move(log.origins), log.log_start_offset, log.log_end_offset}
-        );
+        found.partitions.push_back({partition, std::move(answer->second.origins)});
     }
     co_return found;
 }
@@ -151,30 +125,6 @@ Task<Result<std::vector<StoredTo>>> TargetPair::stored() {
         for (const auto& position : partition.origins)
             stored.push_back({position.origin, position.next_source_offset});
     co_return stored;
-}
-
-Task<Status> TargetPair::restate_positions() {
-    SEALANE_CO_TRY(const Origins origins, co_await read_origins());
-    client::ClusterClient& cluster = board_.context.cluster;
-    for (const PartitionOrigins& log : origins.partitions) {
-        const auto leader = cluster.metadata().leader(log.target);
-        if (!leader || log.origins.empty() || log.log_start <= restated_[log.target]) continue;
-        SEALANE_CO_TRY(
-            const auto answer,
-            co_await cluster.send_to(
-                leader->broker,
-                client::Lane::kControl,
-                restatement_of(board_, log),
-                board_.world().now() + kPatience
-            )
-        );
-        if (answer.error_code != ErrorCode::kNone) co_return fail(answer.error_code);
-        // An origin that is not bound any more is refused, and is of no use to a standby.
-        const auto is_done = [](const auto& one) { return one.error_code == ErrorCode::kNone; };
-        if (!answer.topics.empty() && std::ranges::any_of(answer.topics[0].partitions, is_done))
-            restated_[log.target] = log.log_end;
-    }
-    co_return Status{};
 }
 
 }  // namespace sealane::mirror

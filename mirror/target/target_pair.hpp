@@ -28,10 +28,6 @@ class TargetPair {
     [[nodiscard]] runtime::Task<Status> adopt();
     // How far this cluster has each source partition. Partitions without a leader are left out.
     [[nodiscard]] runtime::Task<Result<std::vector<StoredTo>>> stored();
-    // At the primary: repeats positions whose runs retention may have deleted. The primary
-    // remembers them anyway, but a standby that copies the log from its present start would not
-    // learn them.
-    [[nodiscard]] runtime::Task<Status> restate_positions();
 
  private:
     struct Origins {
@@ -46,7 +42,6 @@ class TargetPair {
     PairWord other_;
     std::vector<std::string> source_cluster_ids_;
     std::optional<Instant> first_welcome_;
-    std::map<TopicPartition, Offset> restated_;  // the log has every position from this offset on
 };
 
 }  // namespace sealane::mirror

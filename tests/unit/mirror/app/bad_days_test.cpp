@@ -2,6 +2,8 @@
 #include "broker/api/services.hpp"
 #include "common/kafka/messages/mirror_append.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
+#include "common/kafka/records/mirror_run.hpp"
+#include "common/link/range_reader.hpp"
 #include "tests/unit/mirror/app/link_bench.hpp"
 
 namespace sealane::mirror {
@@ -123,6 +125,29 @@ TEST(BadDay, WithTheLedgerPolicyTheGapIsListedAndCopyingGoesOn) {
             EXPECT_EQ(holes, 1);
         });
     }
+}
+
+// A broker with an empty disk derives the positions from what is left of the log.
+TEST(BadDay, TheLogStillHasAnIdlePartitionsPositionWhenItsRecordsHaveExpired) {
+    LinkBench bench(LinkKind::kAggregate);
+    bench.expire_soon();
+    bench.run([](LinkBench& b) -> Task<void> {
+        co_await two_topics(b);
+        client::ClusterClient& target = b.cluster("target");
+        client::Admin admin(target);
+        EXPECT_TRUE(co_await admin.alter_configs(
+            {.name = "log"}, {{.key = "retention.ms", .value = "70000"}}, b.soon()
+        ));
+        co_await b.sleep(125s);
+        const auto start =
+            co_await client::list_offset(target, kLog0, client::StartAt::earliest(), b.soon());
+        EXPECT_GT(start.value().offset, Offset(10));
+        const auto first = co_await client::fetch_batch(
+            target, kLog0, start.value().offset, client::Isolation::kReadUncommitted, 5s
+        );
+        const auto run = kafka::run_announced_by(first.value().batches.front().view());
+        EXPECT_EQ(run.value().value().source_base_offset, Offset(10));
+    });
 }
 
 TEST(BadDay, ATruncatedSourceStopsThePartition) {

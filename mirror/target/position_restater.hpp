@@ -1,0 +1,15 @@
+#pragma once
+// Repeats the positions of an aggregate link whose announcements retention may have deleted. The
+// target's replicas remember them anyway. A new replica or standby copies the log from its present
+// start, and would otherwise let the link replicate an idle partition again.
+
+#include "mirror/target/link_board.hpp"
+
+namespace sealane::mirror {
+
+// Runs until the session ends. The target must be a Sealane cluster.
+[[nodiscard]] runtime::Task<void> keep_restating_positions(
+    LinkBoard& board, runtime::TaskGroup& session
+);
+
+}  // namespace sealane::mirror
