@@ -82,6 +82,12 @@ std::string trouble_text(const PartitionCopy::Answer& answer) {
 
 }  // namespace
 
+bool is_replaced_log(Cause cause) {
+    return cause == Cause::kTopicDeleted || cause == Cause::kTopicRecreated ||
+           cause == Cause::kTruncated || cause == Cause::kDiverged ||
+           cause == Cause::kPartitionGone;
+}
+
 PartitionCopy::PartitionCopy(RunSplitter::Rules rules, OnGap on_gap)
     : rules_(std::move(rules)), on_gap_(on_gap) {}
 
@@ -113,6 +119,7 @@ void PartitionCopy::on_position(std::int64_t assignment, TargetPosition position
 
 void PartitionCopy::on_started(Instant now, const Started& started) {
     if (state_ != State::kReading) return;
+    started_assignment_ = assignment_;
     if (started.forked && position_.next) go_back(started);
     if (!splitter_) {
         read_from_ = started.offset;
@@ -331,6 +338,12 @@ void PartitionCopy::observe(Instant now, Offset position) {
     if (position > lag_.position()) moved_ = now;
     carried_end_ = std::max(carried_end_, position);
     lag_.on_copied(position, {});
+}
+
+// A worker gets only running partitions, and returns one that stops.
+bool PartitionCopy::is_source_confirmed() const {
+    if (cause()) return !is_replaced_log(cause()->cause);
+    return is_remote_ || started_assignment_ == assignment_;
 }
 
 bool PartitionCopy::is_shareable() const {

@@ -23,6 +23,9 @@
 
 namespace sealane::mirror {
 
+// Whether the source may now have other records at the offsets that were replicated.
+[[nodiscard]] bool is_replaced_log(Cause cause);
+
 class PartitionCopy {
  public:
     PartitionCopy(RunSplitter::Rules rules, OnGap on_gap);
@@ -143,6 +146,8 @@ class PartitionCopy {
     // Whether lag() is of the target as it is now: its log may have been cut since the position was
     // asked last.
     [[nodiscard]] bool is_placed() const { return state_ == State::kReading && splitter_; }
+    // Whether the source side has found its log to be the replicated one since the last restart.
+    [[nodiscard]] bool is_source_confirmed() const;
     struct Limits {
         std::int64_t lagging_records = 10'000;
         Duration lagging_age = std::chrono::seconds(10);
@@ -180,6 +185,7 @@ class PartitionCopy {
     Instant not_before_;
     Duration pause_{0};
     std::int64_t assignment_ = 0;
+    std::int64_t started_assignment_ = -1;
     TargetPosition position_;
     Offset read_from_ = kNoOffset;
     std::optional<Offset> began_;        // where, if not at the log start

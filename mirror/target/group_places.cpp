@@ -88,6 +88,11 @@ Task<void> GroupKeeper::find_places() {
     std::vector<Some> partitions;
     Some translated;
     for (auto& [source, all] : by_source) {
+        // An offset in a recreated or restored log says nothing about the replicated records.
+        const auto copy = board_.copies.find({source.topic, source.partition});
+        if (is_aggregate() && copy != board_.copies.end() &&
+            !copy->second.copy.is_source_confirmed())
+            continue;
         translated.insert(translated.end(), all.begin(), all.end());
         partitions.push_back(std::move(all));
     }

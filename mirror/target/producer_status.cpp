@@ -38,11 +38,7 @@ std::string name_of(const PartitionStatus& partition) {
 }
 
 StopCause with_renewal_advice(StopCause stop, const HalfConfig& half) {
-    const bool is_renewable = stop.cause == Cause::kTopicDeleted ||
-                              stop.cause == Cause::kTopicRecreated ||
-                              stop.cause == Cause::kTruncated || stop.cause == Cause::kDiverged ||
-                              stop.cause == Cause::kPartitionGone;
-    if (is_renewable && half.kind == LinkKind::kAggregate)
+    if (is_replaced_log(stop.cause) && half.kind == LinkKind::kAggregate)
         stop.detail += "; " + client::renewal_advice(half.link);
     return stop;
 }

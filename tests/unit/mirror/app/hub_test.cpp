@@ -239,6 +239,20 @@ Task<Offset> hub_end(LinkBench& b) {
     co_return end.value().offset;
 }
 
+TEST_P(Hub, AnOffsetInARecreatedTopicDoesNotPassTheOldTopicsRecords) {
+    run({}, [](LinkBench& b) -> Task<void> {
+        co_await open_site(b, "a");
+        co_await write(b, "a", "unread", 8);
+        co_await commit(b, "source", "a", 2);
+        client::Admin admin(b.cluster("source"));
+        EXPECT_TRUE(co_await admin.delete_topic("a", b.soon()));
+        co_await b.create("source", "a", 1);
+        co_await write(b, "a", "new", 9);
+        co_await commit(b, "source", "a", 9);
+        EXPECT_EQ(co_await next_at_hub(b), "unread0");
+    });
+}
+
 TEST_P(Hub, AGroupStaysBeforeAnotherSourcesRecordsAndTheStatusSaysSo) {
     run({}, [](LinkBench& b) -> Task<void> {
         co_await open_site(b, "a");
