@@ -488,7 +488,8 @@ class Judge {
                 count_of(static_cast<std::size_t>(expired.records), "record") +
                     " expired before link " + expired.link +
                     " replicated them: " + first_names(expired.partitions),
-                "start its mirror; if the link has been removed",
+                "start its mirrors, and set on_gap: ledger if it stops at the gap; if the link has "
+                "been removed",
                 SuggestedCommand{"cluster release", {expired.link}}
             );
         }

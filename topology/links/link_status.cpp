@@ -205,7 +205,8 @@ std::string stopped_by_offsets(LinkStatus& status, const Link& link) {
                ", the source holds offsets " + std::to_string(partition.source_start.value) +
                " to " + std::to_string(partition.source_end.value - 1) +
                ", the target continues at " + std::to_string(partition.next.value) +
-               (ahead && link.kind == LinkKind::kAggregate ? "; " + renewal_remedy(status) : "");
+               (ahead && link.kind == LinkKind::kAggregate ? "; " + renewal_remedy(status) : "") +
+               (behind ? "; to accept the loss and continue, set on_gap: ledger on the link" : "");
     }
     return "";
 }
