@@ -147,8 +147,8 @@ class DoublePathSearch {
             const std::string other_before = other.name_before_last_link(topic);
             const std::string name = first.naming().target_of(before);
             if (name != second.naming().target_of(other_before)) continue;
-            // The paths have met earlier, or T008 reports their last links.
-            if (before == other_before && read_same_cluster(first, second)) continue;
+            // The paths have met earlier, or T008 or T031 reports their last links.
+            if (before == other_before && read_same_log(first, second, before)) continue;
             const Link& later = *std::max(&first, &second);
             if (!reported_.insert(later.name.value).second) return true;
             judgement_.find(
@@ -156,29 +156,27 @@ class DoublePathSearch {
                 "link " + later.name.value,
                 "records of topics such as '" + topic + "' would reach '" + name + "' at " +
                     later.to.value + " twice, over " + one.text() + " and " + other.text(),
-                cure(first, second)
+                "remove one of the links, exclude the topics on it, or give its copies another "
+                "name with target_topic"
             );
             return true;
         }
         return false;
     }
 
-    [[nodiscard]] bool read_same_cluster(const Link& one, const Link& other) const {
+    // Whether the links read the topic from one cluster, or from a cluster and its replica.
+    [[nodiscard]] bool read_same_log(const Link& one, const Link& other, const std::string& topic)
+        const {
         const Topology& topology = judgement_.topology();
-        for (const Text& source : topology.find_link(one.name.value)->sources())
-            for (const Text& same : topology.find_link(other.name.value)->sources())
-                if (source.value == same.value) return true;
-        return false;
-    }
-
-    [[nodiscard]] std::string cure(const Link& one, const Link& other) const {
-        const auto replicas = judgement_.topology().replicas_between(one.from, other.from);
-        std::string advice =
-            "remove one of the links, exclude the topics on it, or give its copies another name "
-            "with target_topic";
-        if (replicas.empty() || replicas.front()->has_kafka()) return advice;
-        return "replace both links by one with from: [" + replicas.front()->from.value + ", " +
-               replicas.front()->to.value + "], which follows a failover, or " + advice;
+        const std::vector<Text> sources = topology.find_link(one.name.value)->sources();
+        const std::vector<Text> others = topology.find_link(other.name.value)->sources();
+        for (const Text& source : sources)
+            if (std::ranges::count(others, source.value, &Text::value) > 0) return true;
+        const auto copies = [&topic](const Link* replica) {
+            return replica->topics.selects(topic);
+        };
+        return sources.size() == 1 && others.size() == 1 &&
+               std::ranges::any_of(topology.replicas_between(one.from, other.from), copies);
     }
 
     Judgement& judgement_;

@@ -70,8 +70,8 @@ TEST(DoublePaths, APrimaryAndItsStandbyAreOnePath) {
         hop("site", "[east, west]");
     EXPECT_EQ(double_paths(pair + hop("[east, west]", "global") + hop("archive", "global")), "");
     EXPECT_THAT(
-        double_paths(pair + hop("east", "global") + hop("west", "global")),
-        testing::HasSubstr("one with from: [east, west]")
+        double_paths(pair + hop("[east, west]", "global") + hop("site", "global")),
+        testing::HasSubstr("over site -> global and site -> east -> global")
     );
 }
 
