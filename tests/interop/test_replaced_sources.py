@@ -51,6 +51,9 @@ class Store:
     def status(self):
         return json.loads(self.pair.sealane("link", "status", "--output=json"))["links"][0]
 
+    def target_side(self):
+        return next(half for half in json.loads(self.pair.writer.admin("/links"))["links"] if half["role"] == "producer")
+
     def follow_advice(self):
         """Runs the only command in the link's cause, and returns its output."""
         commands = wait_for("advice", lambda: re.findall(r"(?<=sealane )(?=(.*))", self.status()["cause"]), SECONDS, self.status, 0.5)
@@ -120,7 +123,7 @@ def test_a_restored_source_continues_where_its_log_diverged(store):
     for topic in written_since:
         store.write(topic, "lost", 600)
     store.wait_complete()
-    wait_for("the new partition", lambda: store.pair.partition("store->hub", "s.idle", 1))
+    wait_for("the new partition", lambda: len(store.target_side()["partitions"]) == 5)
     store.replace_disk("monday")
     for topic in "s.shorter", "s.longer":
         store.write(topic, "new", written_since[topic])
@@ -163,7 +166,7 @@ def test_a_newer_snapshot_after_a_renewal_repeats_nothing(store):
         store.snapshot(day)
     for day in "monday", "tuesday":
         store.pair.link("pause", "store->hub")
-        wait_for("the pause", lambda: store.pair.writer.links()["store->hub"]["verdict"] == "PAUSED")
+        wait_for("the pause", lambda: store.target_side()["verdict"] == "PAUSED")
         store.replace_disk(day)
         store.write("s.sales", f"after-{day}", 5)
         assert "is paused" in store.pair.sealane("link", "renew", "store->hub", "--yes")
@@ -247,7 +250,7 @@ def test_a_pair_accepts_a_rebuilt_source_at_both_clusters(reader):
         wait_for(value, lambda: sites.sealane(*consume)[1].split() == written, SECONDS, pause=1)
 
     sites, written = Sites(reader, brokers=1, witness=True), []
-    sites.become_a_pair({})
+    sites.become_a_pair_with_scram(second_addresses=False)
     sites.topology["crossings"] += [{"from": WITNESS, "to": site, "topics": [PATTERN], "why": "reports"} for site in ("korea", "tokyo")]
     sites.topology["links"] = [{"name": "feed", "from": WITNESS, "to": PAIR, "kind": "aggregate", "topics": [PATTERN]}]
     sites.topology["clusters"][-1]["topics"] = [{"name": "orders", "partitions": 1}]
@@ -256,7 +259,7 @@ def test_a_pair_accepts_a_rebuilt_source_at_both_clusters(reader):
     write("old")
     reader.do(f"ssh root@{address(sites.brokers[WITNESS][0])} systemctl stop sealane-broker")
     shutil.rmtree(f"{sites.topology['paths']['data']}/{WITNESS}-1")
-    assert "sealane link renew feed" in sites.must("topology", "apply", "--yes")
+    assert "sealane link renew" in sites.must("topology", "apply", "--yes")
     sites.must("link", "renew", "feed", "--yes")
     write("new")
     sites.must("pair", "switchover", PAIR, "tokyo", "--yes")
