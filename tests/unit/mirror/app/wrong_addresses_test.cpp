@@ -338,7 +338,7 @@ TEST(WrongAddresses, AReplacedSourceIsReplicatedIntoKafkaOnceTheLinksPositionsAr
     bench.move_from_to("source", "other");
     bench.expect_refusal_of_other();
     const std::string positions = kafka::positions_topic_of("link");
-    EXPECT_TRUE(bench.link.status().cause.contains("sealane link renew link"));
+    EXPECT_TRUE(bench.link.status().cause.contains("sealane link renew 'link'"));
     bench.link.mirror().crash();
     bench.link.run([&positions](LinkBench& b) -> Task<void> {
         client::Admin admin(b.cluster("target"));
