@@ -73,7 +73,8 @@ LONG_FORMS = [
     ("kubernetes", "tests/kubernetes/run", root, online),
     ("package", "tests/package/run", root, online),
     ("packaged_first_pair", "tests/package/first_pair", root, online),
-    ("released_manual", "tests/released/manual dd2a0e8", online),
+    ("released_manual_dd2a0e8", "tests/released/manual dd2a0e8", online),
+    ("released_manual_bc57d9b", "tests/released/manual bc57d9b", root, online),
 ]
 
 
