@@ -62,7 +62,7 @@ def test_an_unmounted_disk_is_not_taken_for_an_unused_broker(reader):
 
 
 def save_pair(reader):
-    pair = {"name": "main", "clusters": ["east", "west"], "topics": ["*"], "clients": {"ports": [9095, 9096]},
+    pair = {"name": "main", "clusters": ["east", "west"], "topics": ["*"], "clients": {"domain": "one", "ports": [9095, 9096]},
             "synchronous": ["drill.*", "planned.*"]}
     save_topology(reader, cluster_on("east", "e"), cluster_on("west", "w"), pairs=[pair], mirrors=[{"domain": "one", "host": "m"}])
 
@@ -102,5 +102,5 @@ def test_a_drill_without_tls_is_recorded_as_unauthenticated(reader):
     reader.until("sealane link status", "^east->west +replica +OK")
     reader.do("sealane drill run --switchover --link=east:west --baseline=1s --yes")
     reader.expect("sealane events drill.switchover", "... drill.switchover OK User:ANONYMOUS ... unauthenticated")
-    reader.expect("sealane drill list --link=east:west", "... User:ANONYMOUS ... objectives met")
+    reader.expect("sealane drill list", "... User:ANONYMOUS ... objectives met")
     reader.do("sealane topic delete __sealane_drills --cluster=west --yes")
