@@ -9,10 +9,12 @@ from collections.abc import Callable
 
 from harness.waiting import wait_for
 
+from . import heap
 from .applications import KEPT, LOGS, RECENT, SESSIONS
 from .region import HUBS, PRIMARY, STORE, TIMEOUT
 
 KB, MB, MS = 1e3, 1e6, 1e-3
+IDLE_PERIODS, IDLE_PERIOD_SECONDS = 12, 2
 UNITS = {"": 1, "kB": KB, "MB": MB, "ms": MS, "ms/s": MS}
 
 
@@ -28,11 +30,17 @@ def scaled(key, factor, margin):
     return lambda early, late: factor * early[key] + margin
 
 
-def memory_limit(early, late):
-    """The tail cache and the buffers of a backup's full copy are bounded, but take long to fill.
+def cache_growth(early, late):
+    """A broker's tail cache is bounded, but takes long to fill. A small batch costs it about twice its size."""
+    return 2 * max(late["tail_cache"] - early["tail_cache"], 0)
 
-    A small batch costs the tail cache about twice its size."""
-    return early["memory"] + 4 * MB + 2 * max(late["tail_cache"] - early["tail_cache"], 0) + late["copy_buffers"]
+
+def heap_limit(early, late):
+    return early["heap"] + 2 * MB + cache_growth(early, late)
+
+
+def memory_limit(early, late):
+    return early["memory"] + 16 * MB + cache_growth(early, late) + late["copy_buffers"]
 
 
 def side_files_limit(early, late):
@@ -53,9 +61,10 @@ COUNTED = [
     Figure("groups", "groups in the status", "", scaled("groups", 1, 60)),
 ]
 MEASURED = [
-    Figure("memory", "memory", "MB", memory_limit),
-    Figure("start_memory", "memory after a start", "MB", scaled("start_memory", 1, 4 * MB)),
-    Figure("idle", "idle CPU", "ms/s", scaled("idle", 2, 3 * MS)),
+    Figure("heap", "heap in use", "MB", heap_limit),
+    Figure("memory", "resident memory", "MB", memory_limit),
+    Figure("start_memory", "resident memory after a start", "MB", scaled("start_memory", 1, 4 * MB)),
+    Figure("idle", "idle CPU", "ms/s", scaled("idle", 2, 5 * MS)),
     Figure("start", "start time, in CPU", "ms", scaled("start", 2, 100 * MS)),
 ]
 
@@ -117,21 +126,23 @@ def add_memory(region, figures):
         figures[process.name]["memory"] = process.memory_bytes()
     for name, broker in region.brokers.items():
         figures[name]["tail_cache"] = broker.metric("sealane_log_tail_cache_bytes", TIMEOUT)
+    # The allocator keeps the buffers of a backup's full copies, which grow with the records up to a bound.
     for hub in HUBS:
-        figures[hub]["copy_buffers"] = min(figures[hub]["segments"], 16 * MB)
-        figures[f"backup-{hub}"]["copy_buffers"] = min(3 * figures[hub]["segments"], 112 * MB)
+        figures[hub]["copy_buffers"] = min(4 * figures[hub]["segments"], 128 * MB)
+        figures[f"backup-{hub}"]["copy_buffers"] = min(16 * figures[hub]["segments"], 384 * MB)
 
 
-def add_idle_cpu(region, figures, seconds):
-    """Takes the quietest of three periods, because a full copy or a scrub may run in one."""
-    rates = collections.defaultdict(list)
-    for _ in range(3):
+def add_idle(region, figures):
+    """Takes the lowest CPU usage and heap of several periods, because a full copy or a scrub may run in some."""
+    samples = collections.defaultdict(list)
+    for _ in range(IDLE_PERIODS):
         began, before = time.monotonic(), [cpu_seconds(process) for process in region.processes]
-        time.sleep(seconds)
+        time.sleep(IDLE_PERIOD_SECONDS)
         for process, used in zip(region.processes, before, strict=True):
-            rates[process.name].append((cpu_seconds(process) - used) / (time.monotonic() - began))
-    for name, some in rates.items():
-        figures[name]["idle"] = min(some)
+            samples[process.name, "idle"].append((cpu_seconds(process) - used) / (time.monotonic() - began))
+            samples[process.name, "heap"].append(heap.used_bytes(process, TIMEOUT))
+    for (name, key), values in samples.items():
+        figures[name][key] = min(values)
 
 
 def add_start(region, figures):

@@ -44,8 +44,8 @@ class Region:
         directions = [(source, target) for source in SITES + HUBS for target in HUBS if source != target]
         aggregates = [{"from": site, "to": PAIR, "kind": "aggregate", "topics": [PATTERN], "groups": [f"{site}-*"]} for site in SITES]
         keep = max(self.ms(20), 10_000)
-        backup = {"from": PAIR, "to": STORE, "kind": "backup", "topics": ["*"], "interval": "1s", "keep": f"{keep}ms",
-                  "full_every": f"{keep // 2}ms"}  # fmt: skip
+        backup = {"from": PAIR, "to": STORE, "kind": "backup", "topics": ["*"], "keep": f"{keep}ms",
+                  "interval": f"{max(self.ms(0.5), 1000)}ms", "full_every": f"{keep // 2}ms"}  # fmt: skip
         return {
             "version": 1, "name": "endurance",
             "paths": {folder: str(self.workspace.path(folder)) for folder in ("data", "run")},
