@@ -23,6 +23,14 @@ STEP_SECONDS = 0.15
 OFFSET_COMMIT = 8
 
 
+def topic_settings(day):
+    segment_bytes = max(int(day * 50_000), 16384)
+    settings = {topic: {"segment.bytes": segment_bytes} for topic in PARTITIONS}
+    settings[RECENT] |= {"retention.bytes": 4 * segment_bytes, "retention.ms": -1}
+    settings[SESSIONS] = {"cleanup.policy": "compact", "segment.bytes": 16384}
+    return settings
+
+
 def retry(what, action):
     """Repeats an action that a stalled broker has failed, and returns its result."""
     def attempt():
@@ -161,20 +169,17 @@ class Reporting(Application):
 
 
 class Workload:
-    def __init__(self, region, lines, segment_bytes):
+    def __init__(self, region, lines):
         self.region, self.lines = region, lines
         self.steps_a_day = max(round(region.day / STEP_SECONDS), 1)
         self.acknowledged = {topic: {} for topic in PARTITIONS}  # the values of each key
         self.applications = [Reporting(self, PRIMARY), *(Site(self, site) for site in SITES)]
         self.jobs, self.last_job = 0, {}  # the latter by site
         self.errors = []
-        settings = {topic: {"segment.bytes": segment_bytes} for topic in PARTITIONS}
-        settings[RECENT] |= {"retention.bytes": 4 * segment_bytes, "retention.ms": -1}
-        settings[SESSIONS] = {"cleanup.policy": "compact", "segment.bytes": 16384}
         for cluster in (PRIMARY, *SITES):
             for topic, partitions in PARTITIONS.items():
                 if topic != REPORTS or cluster == PRIMARY:
-                    region.create_topic(cluster, topic, partitions, settings[topic])
+                    region.create_topic(cluster, topic, partitions, region.settings[topic])
 
     @property
     def steps(self):

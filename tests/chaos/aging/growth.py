@@ -44,8 +44,8 @@ def memory_limit(early, late):
 
 
 def side_files_limit(early, late):
-    """Indexes, digests and histories may grow in proportion to the segments. Each segment's snapshots hold recent history."""
-    return 1.5 * early["side_files"] / max(early["segments"], 1) * late["segments"] + 30 * KB * late["segment_count"]
+    """Indexes, digests and histories may grow in proportion to the segments. Each segment also has small snapshots."""
+    return 1.5 * early["side_files"] / max(early["segments"], 1) * late["segments"] + 5 * KB * late["segment_count"]
 
 
 # The machine's load does not affect these.
@@ -162,7 +162,7 @@ def add_start(region, figures):
 
 def rows(figure, early, late):
     """Returns the name, the two values and the limit of each process that has this figure."""
-    names = [name for name in late if late[name][figure.key]]
+    names = [name for name in late if figure.key in late[name]]
     return [(name, early[name][figure.key], late[name][figure.key], figure.limit(early[name], late[name])) for name in names]
 
 

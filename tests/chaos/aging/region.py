@@ -21,8 +21,9 @@ def free_address():
 class Region:
     """Each cluster has one broker and its own security domain. `day` is the length of a day in seconds."""
 
-    def __init__(self, workspace, day):
-        self.workspace, self.day = workspace, day
+    def __init__(self, workspace, day, settings):
+        """`settings` has those of each topic that the pair declares."""
+        self.workspace, self.day, self.settings = workspace, day, settings
         self.topology, self.store = workspace.path("topology.yaml"), workspace.path("store")
         for folder in ("data", "run", "store"):
             workspace.path(folder).mkdir()
@@ -74,7 +75,10 @@ class Region:
         }  # fmt: skip
         listeners = [{"name": "tls", "address": free_address()}, {"name": "plain", "tls": "none", "address": free_address()}]
         broker = {"id": 1, "admin": free_address(), "listeners": listeners}
-        return {"name": name, "domain": name, "datacenter": name, "options": options, "brokers": [broker]}
+        cluster = {"name": name, "domain": name, "datacenter": name, "options": options, "brokers": [broker]}
+        if name == PRIMARY:
+            cluster["topics"] = [{"name": topic, "config": config} for topic, config in self.settings.items()]
+        return cluster
 
     def _add(self, kind, name, folder, config):
         service = kind(self.workspace.binaries / f"sealane-{kind.__name__.lower()}", name, self.workspace.directory, config)
