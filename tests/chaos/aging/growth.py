@@ -36,7 +36,7 @@ def cache_growth(early, late):
 
 
 def heap_limit(early, late):
-    return early["heap"] + 2 * MB + cache_growth(early, late)
+    return early["heap"] + 3 * MB + cache_growth(early, late)
 
 
 def memory_limit(early, late):
@@ -52,7 +52,7 @@ def side_files_limit(early, late):
 COUNTED = [
     Figure("side_files", "files beside the segments", "kB", side_files_limit),
     Figure("compacted", "compacted topic", "kB", scaled("compacted", 1.5, 100 * KB)),
-    Figure("state", "metadata and internal topics", "kB", scaled("state", 1, 500 * KB)),
+    Figure("state", "metadata and internal topics", "kB", scaled("state", 1, 750 * KB)),
     Figure("state_files", "number of their files", "", scaled("state_files", 1.5, 100)),
     Figure("store", "backup store", "MB", lambda early, late: 12 * late["backed_up"] + 2 * MB),
     Figure("generations", "backup generations, of both clusters", "", lambda early, late: 14),

@@ -44,7 +44,8 @@ class Region:
     def _describe(self):
         directions = [(source, target) for source in SITES + HUBS for target in HUBS if source != target]
         aggregates = [{"from": site, "to": PAIR, "kind": "aggregate", "topics": [PATTERN], "groups": [f"{site}-*"]} for site in SITES]
-        keep = max(self.ms(20), 10_000)
+        # A broker keeps tombstones for 60 s after a full copy has read them, so the copies must be further apart.
+        keep = max(self.ms(30), 240_000)
         backup = {"from": PAIR, "to": STORE, "kind": "backup", "topics": ["*"], "keep": f"{keep}ms",
                   "interval": f"{max(self.ms(0.5), 1000)}ms", "full_every": f"{keep // 2}ms"}  # fmt: skip
         return {
@@ -141,7 +142,7 @@ class Region:
             return len(found) >= len(SITES) and found
 
         for topic in wait_for("the aggregate links run", link_topics, TIMEOUT, pause=0.5):
-            self.must("topic", "set", topic, f"segment.ms={self.ms(7)}", f"--cluster={PRIMARY}")
+            self.must("topic", "set", topic, f"segment.ms={max(self.ms(7), 60_000)}", f"--cluster={PRIMARY}")
 
     def links(self, mirror):
         """Returns the status of each link that this mirror writes."""
