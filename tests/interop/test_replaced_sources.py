@@ -158,6 +158,24 @@ def test_a_restore_that_no_mirror_saw_is_found_among_many_transactions(store):
     store.verify()
 
 
+@pytest.mark.parametrize("hub_kind", ["sealane"])
+def test_a_renewal_finds_a_difference_before_equal_records_of_a_compacted_topic(store):
+    """The mirror compares only the last replicated batch. Here that is equal, and compaction can also remove it."""
+    store.pair.create("s.prices", configs=["cleanup.policy=compact"])
+    store.write("s.prices", "saved", 10)
+    store.snapshot("monday")
+    store.write("s.prices", "lost", 10)
+    last = store.write("s.prices", "last", 100)
+    store.wait_complete()
+    store.pair.writer.kill()
+    store.replace_disk("monday")
+    store.write("s.prices", "new", 10)
+    store.append("s.prices", last)
+    store.pair.writer.start()
+    assert "resumes at offset 10 instead of 120" in store.pair.sealane("link", "renew", "store->hub", "--yes")
+    wait_for("every key", lambda: set(store.at_hub()["s.prices"]) == set(store.expected["s.prices"]), SECONDS)
+
+
 def test_a_newer_snapshot_after_a_renewal_repeats_nothing(store):
     store.pair.create("s.sales")
     for day in "monday", "tuesday":

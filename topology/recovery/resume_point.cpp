@@ -114,7 +114,10 @@ class ResumeSearch {
         point.may_have_expired = !common.last && point.fork > Offset(0);
         if (sides_.compacted || (!common.last && sides_.target_extent.start > Offset(0))) {
             const Offset end = std::min(before.next, sides_.source_extent.end);
-            point.uncertain = common.first_different.value_or(end) - point.fork;
+            // A mirror that has not noticed the restore has replicated some of the new records.
+            const bool has_continued = sides_.compacted && !history_.is_reported_truncated;
+            point.uncertain =
+                (has_continued ? end : common.first_different.value_or(end)) - point.fork;
         }
         if (!common.last || !history_.own->is_in_kafka) return;
         kafka::LinkPosition kept = before;

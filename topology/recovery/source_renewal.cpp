@@ -305,9 +305,8 @@ std::string resume_point_text(const ResumePoint& point, const std::string& targe
         text += concat(
             "; up to ",
             count_text(point.uncertain),
-            " records may arrive a second time, because ",
-            target,
-            " no longer has them to compare"
+            " records may arrive a second time, because retention or compaction limits the "
+            "comparison"
         );
     if (point.may_have_expired)
         text +=

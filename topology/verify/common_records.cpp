@@ -27,7 +27,10 @@ class CommonSearch {
     Task<Result<CommonRecords>> search_ranges() {
         constexpr std::int64_t kFirstWindow = 64;
         constexpr std::int64_t kGrowth = 8;
-        for (std::int64_t window = kFirstWindow; !found_.last && end_ > sides_.source_extent.start;
+        // Compaction can hide a restore from the mirror, so equal records may follow different
+        // ones.
+        const std::int64_t first = sides_.compacted ? end_.value : kFirstWindow;
+        for (std::int64_t window = first; !found_.last && end_ > sides_.source_extent.start;
              window = std::min(window, INT64_MAX / kGrowth) * kGrowth) {
             const Offset from = std::max(sides_.source_extent.start, end_ - window);
             SEALANE_CO_CHECK(co_await compare_from(from));
