@@ -136,12 +136,15 @@ void carry_group_offsets(testing::Target target) {
     LinkBench bench(LinkKind::kAggregate, OnGap::kStop, 1, target);
     bench.run([](LinkBench& b) -> Task<void> {
         co_await b.create("source", "log", 1);
-        // The target has records of its own, so that offsets differ.
+        // The target has records of its own, so that offsets differ. The group has read them.
         co_await b.create("target", "log", 1);
         EXPECT_TRUE(co_await b.produce("target", kLog0, "own", 7));
         EXPECT_TRUE(co_await b.produce("source", kLog0, "a", 10));
         EXPECT_TRUE(co_await b.eventually([&b] { return b.status().copied_records == 10; }));
         std::map<TopicPartition, client::CommittedOffset> commit;
+        commit[kLog0] = {Offset(7), kNoLeaderEpoch, ""};
+        EXPECT_TRUE(co_await client::commit_offsets(b.cluster("target"), "g", commit, {}, b.soon())
+        );
         commit[kLog0] = {Offset(4), kNoLeaderEpoch, "note"};
         EXPECT_TRUE(co_await client::commit_offsets(b.cluster("source"), "g", commit, {}, b.soon())
         );
