@@ -130,7 +130,6 @@ TEST(BadDay, WithTheLedgerPolicyTheGapIsListedAndCopyingGoesOn) {
 // A broker with an empty disk derives the positions from what is left of the log.
 TEST(BadDay, TheLogStillHasAnIdlePartitionsPositionWhenItsRecordsHaveExpired) {
     LinkBench bench(LinkKind::kAggregate);
-    bench.expire_soon();
     bench.run([](LinkBench& b) -> Task<void> {
         co_await two_topics(b);
         client::ClusterClient& target = b.cluster("target");
@@ -138,6 +137,8 @@ TEST(BadDay, TheLogStillHasAnIdlePartitionsPositionWhenItsRecordsHaveExpired) {
         EXPECT_TRUE(co_await admin.alter_configs(
             {.name = "log"}, {{.key = "retention.ms", .value = "70000"}}, b.soon()
         ));
+        b.expire_soon();
+        b.crash_soon(b.broker("target"), 1s, 1s);
         co_await b.sleep(125s);
         const auto start =
             co_await client::list_offset(target, kLog0, client::StartAt::earliest(), b.soon());
