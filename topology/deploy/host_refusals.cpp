@@ -104,7 +104,7 @@ class ProcessChange {
     }
 
     [[nodiscard]] std::string refusal() const {
-        for (std::string text : {other_cluster_id(), moved_data(), other_authority()})
+        for (const std::string& text : {other_cluster_id(), moved_data(), other_authority()})
             if (!text.empty()) return text + advice_after_a_trial();
         return {};
     }
