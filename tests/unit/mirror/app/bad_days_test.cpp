@@ -140,13 +140,16 @@ TEST(BadDay, TheLogStillHasAnIdlePartitionsPositionWhenItsRecordsHaveExpired) {
         b.expire_soon();
         b.crash_soon(b.broker("target"), 1s, 1s);
         co_await b.sleep(125s);
+        EXPECT_TRUE(co_await target.refresh_all(b.soon()));
         const auto start =
             co_await client::list_offset(target, kLog0, client::StartAt::earliest(), b.soon());
         EXPECT_GT(start.value().offset, Offset(10));
         const auto first = co_await client::fetch_batch(
             target, kLog0, start.value().offset, client::Isolation::kReadUncommitted, 5s
         );
-        const auto run = kafka::run_announced_by(first.value().batches.front().view());
+        EXPECT_TRUE(first) << first.error().to_string();
+        if (!first) co_return;
+        const auto run = kafka::run_announced_by(first->batches.front().view());
         EXPECT_EQ(run.value().value().source_base_offset, Offset(10));
     });
 }
