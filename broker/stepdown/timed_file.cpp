@@ -1,6 +1,7 @@
 #include "broker/stepdown/timed_file.hpp"
 
 #include "common/runtime/file_time.hpp"
+#include "common/runtime/urgent_syncs.hpp"
 
 #include <utility>
 
@@ -14,7 +15,9 @@ namespace {
 constexpr std::size_t kSmallestTimedWrite = 32U << 10U;
 constexpr std::uint64_t kBulkSyncBytes = 32U << 20U;
 
-class TimedFile final : public runtime::File, public runtime::FileTime {
+class TimedFile final : public runtime::File,
+                        public runtime::FileTime,
+                        public runtime::UrgentSyncs {
  public:
     TimedFile(const runtime::World& world, DiskTimer& timer, std::unique_ptr<File> file)
         : world_(world), timer_(timer), file_(std::move(file)) {}
@@ -39,6 +42,7 @@ class TimedFile final : public runtime::File, public runtime::FileTime {
         return file_->stretch(at, count);
     }
     runtime::FileStamp stamp() const override { return file_->stamp(); }
+    void make_syncs_urgent() override { runtime::make_syncs_urgent(*file_); }
     Result<WallTime> modified() const override { return runtime::time_of(*file_).modified(); }
     Status set_modified(WallTime at) override { return runtime::time_of(*file_).set_modified(at); }
 

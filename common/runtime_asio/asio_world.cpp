@@ -22,11 +22,13 @@ namespace sealane::asio_runtime {
 namespace {
 
 constexpr std::size_t kResolverThreads = 3;  // one name that hangs does not hold up the others
-// TLS handshakes have their own threads, so that a stalled disk does not block new connections. A
-// process that is limited to a smaller pool than this shares that pool instead.
+// TLS handshakes have their own threads, so that a stalled disk does not block new connections.
 constexpr std::size_t kHandshakeThreads = 4;
+// For the journal, the journal's next file and the metadata log.
+constexpr std::size_t kUrgentSyncThreads = 3;
 
-bool has_handshake_threads(const AsioWorld::Options& options) {
+// A process that is limited to a few threads runs everything on one pool.
+bool has_separate_pools(const AsioWorld::Options& options) {
     return options.pool_threads >= kHandshakeThreads;
 }
 
@@ -72,16 +74,29 @@ struct AsioWorld::Parts {
           rng(random_seed()),
           pool(owner.waits(), pool_threads_for(options, loops.count())),
           resolver(owner.waits(), kResolverThreads),
-          handshakes(owner.waits(), has_handshake_threads(options) ? kHandshakeThreads : 0),
+          handshakes(owner.waits(), has_separate_pools(options) ? kHandshakeThreads : 0),
+          reads(
+              owner.waits(),
+              has_separate_pools(options) ? pool_threads_for(options, loops.count()) : 0
+          ),
+          syncs(
+              owner.waits(),
+              has_separate_pools(options) ? pool_threads_for(options, loops.count()) : 0
+          ),
+          urgent_syncs(owner.waits(), has_separate_pools(options) ? kUrgentSyncThreads : 0),
           network(
               owner.waits(),
-              has_handshake_threads(options) ? handshakes : pool,
+              has_separate_pools(options) ? handshakes : pool,
               resolver,
               log_sink,
               options.tls
           ),
           roaming(shards, network, network, network),
-          files(pool, shards) {
+          files(
+              has_separate_pools(options) ? FilePools{reads, syncs, urgent_syncs, pool}
+                                          : FilePools{pool, pool, pool, pool},
+              shards
+          ) {
         if (::secure_getenv("SEALANE_HAND_OVER_ALL") != nullptr) shards.hand_over_all();
     }
 
@@ -93,6 +108,9 @@ struct AsioWorld::Parts {
     BlockingPool pool;
     BlockingPool resolver;
     BlockingPool handshakes;
+    BlockingPool reads;
+    BlockingPool syncs;
+    BlockingPool urgent_syncs;
     AsioNetwork network;
     runtime::RoamingNetwork roaming;
     LinuxFileSystem files;
@@ -108,6 +126,9 @@ AsioWorld::~AsioWorld() {
     parts_->pool.stop();
     parts_->resolver.stop();
     parts_->handshakes.stop();
+    parts_->reads.stop();
+    parts_->syncs.stop();
+    parts_->urgent_syncs.stop();
     parts_->loops.stop();
     parts_->owner.end();
 }

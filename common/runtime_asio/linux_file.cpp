@@ -141,7 +141,7 @@ Task<Result<BufferSlice>> LinuxFile::read_at(std::uint64_t at, std::size_t count
     if (cold || (state.got < count && !state.at_end && state.error_number == 0)) {
         state.error_number = 0;
         ++cold_reads_;
-        state = co_await pool_.run([file = file_, at, buffer, state]() mutable {
+        state = co_await pools_.reads.run([file = file_, at, buffer, state]() mutable {
             read_on(file->fd, at, buffer->view(), 0, state);
             return state;
         });
@@ -169,7 +169,7 @@ Task<Status> LinuxFile::sync() {
 }
 
 Task<Status> LinuxFile::truncate(std::uint64_t size) {
-    co_return co_await pool_.run([file = file_, size] {
+    co_return co_await pools_.other.run([file = file_, size] {
         const int failed = ::ftruncate(file->fd, static_cast<off_t>(size));
         return status_of(failed == 0 ? 0 : errno, "truncate ", file->path);
     });

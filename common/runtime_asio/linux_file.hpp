@@ -3,7 +3,8 @@
 
 #include "common/runtime/file_time.hpp"
 #include "common/runtime/shards.hpp"
-#include "common/runtime_asio/blocking_pool.hpp"
+#include "common/runtime/urgent_syncs.hpp"
+#include "common/runtime_asio/file_pools.hpp"
 #include "common/runtime_asio/sync_queue.hpp"
 
 #include <memory>
@@ -23,6 +24,7 @@ struct OpenFile {
     // Encloses the writes since the last sync. Only the owner's thread uses it.
     std::uint64_t unsynced_begin = 0;
     std::uint64_t unsynced_end = 0;
+    bool has_urgent_syncs = false;
 };
 
 // Blocks. Creates with mode 0640.
@@ -35,15 +37,17 @@ struct OpenFile {
     const std::string& path, runtime::OpenMode mode
 );
 
-class LinuxFile final : public runtime::File, public runtime::FileTime {
+class LinuxFile final : public runtime::File,
+                        public runtime::FileTime,
+                        public runtime::UrgentSyncs {
  public:
     LinuxFile(
         std::shared_ptr<OpenFile> file,
-        BlockingPool& pool,
+        const FilePools& pools,
         SyncQueue& syncs,
         runtime::Shards& shards
     )
-        : file_(std::move(file)), pool_(pool), syncs_(syncs), shards_(shards) {}
+        : file_(std::move(file)), pools_(pools), syncs_(syncs), shards_(shards) {}
 
     [[nodiscard]] runtime::Task<Result<BufferSlice>> read_at(std::uint64_t at, std::size_t count)
         override;
@@ -56,10 +60,11 @@ class LinuxFile final : public runtime::File, public runtime::FileTime {
     [[nodiscard]] runtime::FileStamp stamp() const override;
     [[nodiscard]] Result<WallTime> modified() const override;
     [[nodiscard]] Status set_modified(WallTime at) override;
+    void make_syncs_urgent() override { file_->has_urgent_syncs = true; }
 
  private:
     std::shared_ptr<OpenFile> file_;
-    BlockingPool& pool_;
+    const FilePools& pools_;
     SyncQueue& syncs_;
     runtime::Shards& shards_;
     bool can_read_inline_ = true;  // false: the file system knows no RWF_NOWAIT

@@ -75,14 +75,16 @@ Task<Result<std::unique_ptr<runtime::File>>> LinuxFileSystem::open(
     if (mode != runtime::OpenMode::kRead) SEALANE_CO_CHECK(check_may_change(path));
     std::shared_ptr<OpenFile> file = open_cached(path, mode);
     if (file == nullptr) {
-        SEALANE_CO_TRY(file, co_await pool_.run([path, mode] { return open_file(path, mode); }));
+        SEALANE_CO_TRY(file, co_await pools_.other.run([path, mode] {
+            return open_file(path, mode);
+        }));
     }
-    co_return std::make_unique<LinuxFile>(std::move(file), pool_, syncs_, shards_);
+    co_return std::make_unique<LinuxFile>(std::move(file), pools_, syncs_, shards_);
 }
 
 Task<Status> LinuxFileSystem::rename(std::string from, std::string to) {
     SEALANE_CO_CHECK(check_may_change(to));
-    co_return co_await pool_.run([from, to]() -> Status {
+    co_return co_await pools_.other.run([from, to]() -> Status {
         if (::rename(from.c_str(), to.c_str()) == 0) return {};
         return fail(file_error(errno, "rename " + from + " to " + to));
     });
@@ -90,7 +92,7 @@ Task<Status> LinuxFileSystem::rename(std::string from, std::string to) {
 
 Task<Status> LinuxFileSystem::remove(std::string path) {
     SEALANE_CO_CHECK(check_may_change(path));
-    co_return co_await pool_.run([path]() -> Status {
+    co_return co_await pools_.other.run([path]() -> Status {
         if (std::remove(path.c_str()) == 0) return {};
         return fail(file_error(errno, "remove " + path));
     });
@@ -98,7 +100,7 @@ Task<Status> LinuxFileSystem::remove(std::string path) {
 
 Task<Status> LinuxFileSystem::remove_tree(std::string path) {
     SEALANE_CO_CHECK(check_may_change(path));
-    co_return co_await pool_.run([path] {
+    co_return co_await pools_.other.run([path] {
         std::error_code error;
         fs::remove_all(path, error);
         return status_of_path(error, "remove tree " + path);
@@ -107,7 +109,7 @@ Task<Status> LinuxFileSystem::remove_tree(std::string path) {
 
 Task<Status> LinuxFileSystem::make_directories(std::string path) {
     SEALANE_CO_CHECK(check_may_change(path));
-    co_return co_await pool_.run([path]() -> Status {
+    co_return co_await pools_.other.run([path]() -> Status {
         std::error_code error;
         fs::create_directories(path, error);
         if (error) return fail(path_error(error.value(), "make directory", path));
@@ -116,29 +118,31 @@ Task<Status> LinuxFileSystem::make_directories(std::string path) {
 }
 
 Task<Status> LinuxFileSystem::sync_directory(std::string path) {
-    SEALANE_CO_TRY(auto directory, co_await pool_.run([path] { return open_directory(path); }));
+    SEALANE_CO_TRY(auto directory, co_await pools_.other.run([path] {
+        return open_directory(path);
+    }));
     const int failure = co_await syncs_.sync(std::move(directory), SyncQueue::Of::kDirectory);
     if (failure != 0) co_return fail(file_error(failure, "fsync directory " + path));
     co_return Status{};
 }
 
 Task<Result<std::vector<runtime::DirectoryEntry>>> LinuxFileSystem::list(std::string path) {
-    co_return co_await pool_.run([path] { return list_now(path); });
+    co_return co_await pools_.other.run([path] { return list_now(path); });
 }
 
 Task<Result<std::uint64_t>> LinuxFileSystem::free_bytes(std::string path) {
-    co_return co_await pool_.run([path] { return space_now(path, &SpaceStatus::f_bavail); });
+    co_return co_await pools_.other.run([path] { return space_now(path, &SpaceStatus::f_bavail); });
 }
 
 Task<Result<std::uint64_t>> LinuxFileSystem::total_bytes(std::string path) {
-    co_return co_await pool_.run([path] { return space_now(path, &SpaceStatus::f_blocks); });
+    co_return co_await pools_.other.run([path] { return space_now(path, &SpaceStatus::f_blocks); });
 }
 
 Task<Result<std::unique_ptr<runtime::FileLock>>> LinuxFileSystem::lock(std::string path) {
     // On an overlay file system, the first change of a directory can give it another inode.
     SEALANE_CO_TRY(const auto created, co_await open(path, runtime::OpenMode::kCreate));
     const auto directory = std::make_shared<const LockedDirectory>(path);
-    auto held = co_await pool_.run([path, directory] { return lock_file(path, directory); });
+    auto held = co_await pools_.other.run([path, directory] { return lock_file(path, directory); });
     if (held) locked_ = directory;
     co_return held;
 }
@@ -170,7 +174,7 @@ std::uint64_t LinuxFileSystem::memory_in_use() {
 }
 
 Task<Result<runtime::VolumeState>> LinuxFileSystem::volume_state(std::string path) {
-    co_return co_await pool_.run([path]() -> Result<runtime::VolumeState> {
+    co_return co_await pools_.other.run([path]() -> Result<runtime::VolumeState> {
         SpaceStatus status{};
         if (::statvfs(path.c_str(), &status) != 0)
             return fail(file_error(errno, "statvfs " + path));

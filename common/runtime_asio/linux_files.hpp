@@ -1,21 +1,21 @@
 #pragma once
 // LinuxFileSystem: runtime::FileSystem over Linux. Reads that the page cache holds and all writes
-// (which go into the page cache) are made inline; everything that waits for the disk runs on the
+// (which go into the page cache) are made inline; everything that waits for the disk runs on a
 // pool. Paths stand in every error.
 
 #include "common/runtime/files.hpp"
 #include "common/runtime/resources.hpp"
 #include "common/runtime/shards.hpp"
-#include "common/runtime_asio/blocking_pool.hpp"
 #include "common/runtime_asio/file_lock.hpp"
+#include "common/runtime_asio/file_pools.hpp"
 #include "common/runtime_asio/sync_queue.hpp"
 
 namespace sealane::asio_runtime {
 
 class LinuxFileSystem final : public runtime::FileSystem, public runtime::Resources {
  public:
-    LinuxFileSystem(BlockingPool& pool, runtime::Shards& shards)
-        : pool_(pool), shards_(shards), syncs_(pool) {}
+    LinuxFileSystem(FilePools pools, runtime::Shards& shards)
+        : pools_(pools), shards_(shards), syncs_(pools) {}
 
     [[nodiscard]] runtime::Task<Result<std::unique_ptr<runtime::File>>> open(
         std::string path, runtime::OpenMode mode
@@ -41,7 +41,7 @@ class LinuxFileSystem final : public runtime::FileSystem, public runtime::Resour
  private:
     [[nodiscard]] Status check_may_change(const std::string& path) const;
 
-    BlockingPool& pool_;
+    FilePools pools_;
     runtime::Shards& shards_;
     SyncQueue syncs_;
     std::weak_ptr<const LockedDirectory> locked_;  // a process has one data directory

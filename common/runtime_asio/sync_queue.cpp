@@ -96,7 +96,8 @@ runtime::Task<int> SyncQueue::sync(std::shared_ptr<OpenFile> file, Of what) {
         }
         if (const auto failure = round->requests[mine].failure) co_return *failure;
     }
-    co_return co_await pool_.run([file, what] { return sync_alone(*file, what); });
+    BlockingPool& pool = file->has_urgent_syncs ? urgent_pool_ : pool_;
+    co_return co_await pool.run([file, what] { return sync_alone(*file, what); });
 }
 
 }  // namespace sealane::asio_runtime

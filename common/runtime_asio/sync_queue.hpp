@@ -7,7 +7,7 @@
 // which holds a lock that appends to the file need: the event loop would stop for as long.
 
 #include "common/runtime/event.hpp"
-#include "common/runtime_asio/blocking_pool.hpp"
+#include "common/runtime_asio/file_pools.hpp"
 
 #include <memory>
 #include <optional>
@@ -26,7 +26,8 @@ class SyncQueue {
         std::optional<int> failure = std::nullopt;  // none: it has to sync by itself
     };
 
-    explicit SyncQueue(BlockingPool& pool) : pool_(pool), served_(pool.waits()) {}
+    explicit SyncQueue(FilePools pools)
+        : pool_(pools.syncs), urgent_pool_(pools.urgent_syncs), served_(pool_.waits()) {}
     void gather(bool on) { gathers_ = on; }
     // 0 or the error number.
     [[nodiscard]] runtime::Task<int> sync(std::shared_ptr<OpenFile> file, Of what);
@@ -40,6 +41,7 @@ class SyncQueue {
     [[nodiscard]] runtime::Task<int> write_back(std::shared_ptr<OpenFile> file);
 
     BlockingPool& pool_;
+    BlockingPool& urgent_pool_;
     bool gathers_ = false;
     bool serving_ = false;
     std::shared_ptr<Round> next_ = std::make_shared<Round>();
