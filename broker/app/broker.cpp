@@ -60,7 +60,7 @@ class Broker::Impl {
           config_(fit_to_memory(std::move(config), limits_.memory_bytes)),
           world_(world),
           log_(world.log("broker")),
-          directory_(world, directory_config(config_, limits_)),
+          log_store_(world, directory_config(config_), log_cache_limits(limits_)),
           peers_(world, peer_options(config_)),
           quorum_(world, quorum_config(config_), peers_),
           metadata_(world, quorum_, config_.cluster.snapshot_bytes),
@@ -108,7 +108,7 @@ class Broker::Impl {
           addresses_(world, metadata_, config_.node_id, peer_options(config_)),
           step_down_(services_, world.disk_timer(), peer_options(config_), step_down_ports()),
           health_(services_, world, limits_, addresses_, step_down_, health_ports()) {
-        world.on_no_descriptor([this] { return directory_.close_idle_file(); });
+        world.on_no_descriptor([this] { return log_store_.close_idle_file(); });
         register_apis();
     }
 
@@ -199,7 +199,7 @@ class Broker::Impl {
         step_down_.collect(sink);
         certificates_.collect(sink);
         asio_runtime::collect_tls_problem(tls_files_.problem(), sink);
-        directory_.collect(sink);
+        log_store_.collect(sink);
         replication_.collect(sink);
         cleaner_.collect(sink);
         hold_.collect(sink);
@@ -508,7 +508,8 @@ class Broker::Impl {
     BrokerConfig config_;
     RetryingWorld& world_;
     runtime::Log log_;
-    LogDirectory directory_;
+    LogStore log_store_;
+    LogDirectory& directory_ = log_store_.directory();
     ApiRegistry registry_;
     Peers peers_;
     quorum::Quorum quorum_;

@@ -45,9 +45,7 @@ const TopicPartition& metadata_partition() {
     return kPartition;
 }
 
-LogDirectoryConfig directory_config(
-    const BrokerConfig& config, const runtime::ProcessLimits& limits
-) {
+LogDirectoryConfig directory_config(const BrokerConfig& config) {
     LogDirectoryConfig directory;
     directory.path = config.log_dir;
     directory.node_id = config.node_id;
@@ -58,10 +56,16 @@ LogDirectoryConfig directory_config(
     directory.reserve_bytes = config.disk_reserve_bytes;
     directory.spare_file = config.log_dir + "/" + metadata_partition().to_string() + "/" +
                            std::string(quorum::Reserve::kFile);
-    directory.tail_cache_bytes = fit_tail_cache(directory.tail_cache_bytes, limits.memory_bytes);
-    // Without a plan the broker refuses to start.
-    directory.descriptors = plan_descriptors(limits).value_or(DescriptorPlan{}).log_files;
+    directory.journal_bytes = static_cast<std::uint64_t>(config.journal_bytes);
     return directory;
+}
+
+LogCacheLimits log_cache_limits(const runtime::ProcessLimits& limits) {
+    LogCacheLimits caches;
+    caches.tail_bytes = fit_tail_cache(caches.tail_bytes, limits.memory_bytes);
+    // Without a plan the broker refuses to start.
+    caches.descriptors = plan_descriptors(limits).value_or(DescriptorPlan{}).log_files;
+    return caches;
 }
 
 LogSettings metadata_log_settings() {
@@ -69,6 +73,7 @@ LogSettings metadata_log_settings() {
     settings.config.retention_ms = -1;
     settings.config.retention_deletes = false;
     settings.config.flush = FlushMode::kSynced;
+    settings.sync_path = SyncPath::kUrgent;
     return settings;
 }
 

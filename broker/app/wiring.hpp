@@ -2,7 +2,7 @@
 // From the configuration to the settings of the broker's parts. Plain translation.
 
 #include "broker/config/broker_config.hpp"
-#include "broker/log/log_directory.hpp"
+#include "broker/log/log_store.hpp"
 #include "broker/metadata/controller.hpp"
 #include "broker/peers/peers.hpp"
 #include "broker/quorum/quorum.hpp"
@@ -14,9 +14,8 @@ namespace sealane::broker {
 // __cluster_metadata-0.
 [[nodiscard]] const TopicPartition& metadata_partition();
 
-[[nodiscard]] LogDirectoryConfig directory_config(
-    const BrokerConfig& config, const runtime::ProcessLimits& limits
-);
+[[nodiscard]] LogDirectoryConfig directory_config(const BrokerConfig& config);
+[[nodiscard]] LogCacheLimits log_cache_limits(const runtime::ProcessLimits& limits);
 [[nodiscard]] LogSettings metadata_log_settings();
 [[nodiscard]] PeerOptions peer_options(const BrokerConfig& config);
 [[nodiscard]] quorum::QuorumConfig quorum_config(const BrokerConfig& config);

@@ -145,6 +145,7 @@ struct BrokerConfig {
     ServerLimits limits;
     Duration retention_check_interval = std::chrono::minutes(5);
     std::int64_t disk_reserve_bytes = -1;  // -1: by the size of the disk
+    std::int64_t journal_bytes = 256 << 20;
     Duration checkpoint_interval = std::chrono::seconds(5);
     std::uint64_t log_snapshot_bytes = 256U << 20U;  // LogDirectoryConfig::snapshot_bytes
     Duration producer_id_expiration = std::chrono::hours(24);

@@ -196,6 +196,13 @@ constexpr auto kNodeRows = std::to_array<Setting>({
      .meaning = "Free disk space that producers may not use; -1: a sixteenth of the disk, at most "
                 "256 MiB.",
      .place = kAt<&B::disk_reserve_bytes>},
+    {.broker = {{{"sealane.journal.bytes"}}},
+     .type = Type::kLong,
+     .unit = kBytes,
+     .least = 0,
+     .meaning = "The most disk space for the journal, which also takes at most 1/64 of the disk; "
+                "0: each partition syncs by itself.",
+     .place = kAt<&B::journal_bytes>},
     {.broker = {{{"log.cleaner.enable"}}},
      .type = Type::kBoolean,
      .meaning =

@@ -1,5 +1,7 @@
 #include "broker/log/checkpoint_plan.hpp"
 
+#include <algorithm>
+
 namespace sealane::broker {
 
 namespace {
@@ -29,6 +31,12 @@ SnapshotNeed snapshot_need(const RecoveryLimits& limits, const SnapshotFacts& la
 CheckpointNeed checkpoint_need(const RecoveryLimits& limits, std::uint64_t bytes_above) {
     if (bytes_above >= limits.snapshot_bytes / 2) return CheckpointNeed::kNow;
     return is_much(limits, bytes_above) ? CheckpointNeed::kAhead : CheckpointNeed::kInTurn;
+}
+
+Duration checkpoint_pause(std::size_t logs, Duration spread) {
+    constexpr std::size_t kLogsWithoutPause = 16;
+    if (logs <= kLogsWithoutPause) return Duration::zero();
+    return std::min<Duration>(spread / static_cast<std::int64_t>(logs), 20ms);
 }
 
 }  // namespace sealane::broker

@@ -38,4 +38,8 @@ enum class CheckpointNeed : std::uint8_t {
     const RecoveryLimits& limits, std::uint64_t bytes_above
 );
 
+// The pause after each of so many logs that a checkpoint syncs within `spread`. Without it, their
+// indexes would take all of a disk's IOPS for a moment.
+[[nodiscard]] Duration checkpoint_pause(std::size_t logs, Duration spread);
+
 }  // namespace sealane::broker

@@ -178,7 +178,12 @@ Result<LogBounds> decode_log_bounds(std::string_view text, const BoundsOwner& ow
 }
 
 std::string encode_directory_identity(const DirectoryIdentity& identity) {
-    return "version=1\ncluster.id=" + identity.cluster_id.to_string() +
+    const std::string version =
+        identity.has_journal
+            ? "# Do not edit: version=2 means that some records may be only in journal/.\n"
+              "# A clean stop of Sealane 0.4.0 or later restores version=1.\nversion=2"
+            : "version=1";
+    return version + "\ncluster.id=" + identity.cluster_id.to_string() +
            "\nnode.id=" + std::to_string(identity.node_id.value) +
            "\ndirectory.id=" + identity.directory_id.to_string() + "\n";
 }
@@ -191,8 +196,9 @@ Result<DirectoryIdentity> decode_directory_identity(std::string_view text) {
         if (equals == std::string_view::npos) continue;
         values[line->substr(0, equals)] = line->substr(equals + 1);
     }
-    if (values["version"] != "1") {
-        return fail(ErrorCode::kCorrupt, "meta.properties has no version=1");
+    const bool has_journal = values["version"] == "2";
+    if (values["version"] != "1" && !has_journal) {
+        return fail(ErrorCode::kCorrupt, "meta.properties has no version=1 or version=2");
     }
     const auto cluster = Uuid::parse(values["cluster.id"]);
     const auto node = parse_decimal(values["node.id"]);
@@ -202,7 +208,9 @@ Result<DirectoryIdentity> decode_directory_identity(std::string_view text) {
             ErrorCode::kCorrupt, "meta.properties lacks a valid cluster.id, node.id or directory.id"
         );
     }
-    return DirectoryIdentity{*cluster, BrokerId(static_cast<std::int32_t>(*node)), *directory};
+    return DirectoryIdentity{
+        *cluster, BrokerId(static_cast<std::int32_t>(*node)), *directory, has_journal
+    };
 }
 
 std::string encode_clean_stop(std::int64_t broker_epoch, const Uuid& directory_id) {

@@ -63,11 +63,13 @@ struct BoundsOwner {
 [[nodiscard]] std::string encode_log_bounds(const LogBounds& bounds, const BoundsOwner& owner);
 [[nodiscard]] Result<LogBounds> decode_log_bounds(std::string_view text, const BoundsOwner& owner);
 
-// meta.properties: version=1, cluster.id, node.id, directory.id. Unknown keys are ignored.
+// meta.properties: version, cluster.id, node.id, directory.id. Unknown keys are ignored.
 struct DirectoryIdentity {
     Uuid cluster_id;
     BrokerId node_id = kNoBroker;
     Uuid directory_id;
+    // Stored as version=2, which the versions that cannot replay a journal refuse.
+    bool has_journal = false;
     friend bool operator==(const DirectoryIdentity&, const DirectoryIdentity&) = default;
 };
 [[nodiscard]] std::string encode_directory_identity(const DirectoryIdentity& identity);

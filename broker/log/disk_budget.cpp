@@ -80,7 +80,7 @@ void DiskBudget::observe(Instant now, const DiskFacts& facts) {
     if (state_ != DiskState::kWritable || resized) samples_.clear();
     while (!samples_.empty() && now - samples_.front().at > kForecastWindow) samples_.pop_front();
     if (samples_.empty() || now - samples_.back().at >= kForecastSampleInterval)
-        samples_.push_back({now, facts.free_bytes});
+        samples_.push_back({now, facts.free_bytes + facts.journal_bytes});
 }
 
 bool DiskBudget::fits(std::uint64_t bytes, ReserveAccess access) const {
@@ -123,9 +123,9 @@ std::optional<std::chrono::seconds> DiskBudget::time_until_full() const {
     if (samples_.empty() || state_ != DiskState::kWritable) return std::nullopt;
     const Sample& oldest = samples_.front();
     const std::chrono::duration<double> span = observed_ - oldest.at;
-    if (span < kShortestForecastWindow || oldest.free_bytes <= facts_.free_bytes)
-        return std::nullopt;
-    const double rate = static_cast<double>(oldest.free_bytes - facts_.free_bytes) / span.count();
+    const std::uint64_t free = facts_.free_bytes + facts_.journal_bytes;
+    if (span < kShortestForecastWindow || oldest.free_bytes <= free) return std::nullopt;
+    const double rate = static_cast<double>(oldest.free_bytes - free) / span.count();
     constexpr double kLongest = 1e15;  // fits the result, whatever the rate
     const double seconds = std::min(static_cast<double>(available_bytes()) / rate, kLongest);
     return std::chrono::seconds(static_cast<std::int64_t>(seconds));

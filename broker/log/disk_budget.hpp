@@ -23,6 +23,7 @@ struct DiskFacts {
     std::uint64_t total_inodes = 0;
     std::uint64_t free_inodes = 0;
     bool read_only = false;
+    std::uint64_t journal_bytes = 0;  // has a limit, so its growth is left out of the forecast
 };
 
 enum class DiskState : std::uint8_t { kWritable, kFull, kOutOfInodes, kReadOnly };

@@ -45,6 +45,7 @@ Task<void> DiskSpace::observe() {
     if (!total || !free) co_return;
     facts.total_bytes = *total;
     facts.free_bytes = *free;
+    facts.journal_bytes = journal_bytes_;
     budget_.observe(world_.now(), facts);
 }
 

@@ -23,6 +23,7 @@ class DiskSpace {
     // Keeps the last observation when the file system does not answer.
     [[nodiscard]] runtime::Task<void> observe();
 
+    void note_journal_bytes(std::uint64_t bytes) { journal_bytes_ = bytes; }
     // A log has joined or left the directory, or its durable offset has moved.
     void note_durable_change() { ++durable_changes_; }
     [[nodiscard]] std::uint64_t durable_changes() const { return durable_changes_; }
@@ -37,6 +38,7 @@ class DiskSpace {
     std::string path_;
     DiskBudget budget_;
     std::uint64_t durable_changes_ = 0;
+    std::uint64_t journal_bytes_ = 0;
 };
 
 // "512 B", "1.5 MiB".

@@ -6,13 +6,19 @@ CachedFile::~CachedFile() {
     if (cache_ != nullptr) cache_->forget(*this);
 }
 
+void CachedFile::pin(bool on) {
+    if (on == pinned_) return;
+    pinned_ = on;
+    if (cache_ == nullptr) return;
+    auto& now = cache_->list_of(*this);
+    now.splice(now.begin(), on ? cache_->recent_ : cache_->pinned_, place_);
+}
+
 runtime::Task<Result<std::shared_ptr<runtime::File>>> FileCache::use(
     CachedFile& slot, std::string path, runtime::OpenMode mode
 ) {
     if (slot.file_ != nullptr) {
-        if (slot.place_ != recent_.begin()) {
-            recent_.splice(recent_.begin(), recent_, slot.place_);
-        }
+        if (!slot.pinned_) recent_.splice(recent_.begin(), recent_, slot.place_);
         co_return slot.file_;
     }
     ++opening_;
@@ -27,13 +33,14 @@ runtime::Task<Result<std::shared_ptr<runtime::File>>> FileCache::use(
 void FileCache::keep(CachedFile& slot, std::shared_ptr<runtime::File> file) {
     slot.file_ = std::move(file);
     slot.cache_ = this;
-    recent_.push_front(&slot);
-    slot.place_ = recent_.begin();
-    if (recent_.size() > max_open_) close_least_recent();
+    slot.place_ = list_of(slot).insert(list_of(slot).begin(), &slot);
+    while (recent_.size() > max_open_ || open_files() > descriptors_) {
+        if (!close_least_recent()) break;
+    }
 }
 
 bool FileCache::make_room() {
-    while (recent_.size() + opening_ >= descriptors_) {
+    while (open_files() + opening_ >= descriptors_) {
         if (!close_least_recent()) return false;
     }
     return true;
@@ -43,7 +50,7 @@ bool FileCache::close_least_recent() {
     for (auto at = recent_.end(); at != recent_.begin();) {
         --at;
         CachedFile& slot = **at;
-        if (slot.pinned_ || slot.file_.use_count() > 1 || at == recent_.begin()) continue;
+        if (slot.file_.use_count() > 1 || at == recent_.begin()) continue;
         forget(slot);
         return true;
     }
@@ -52,7 +59,7 @@ bool FileCache::close_least_recent() {
 
 void FileCache::forget(CachedFile& slot) {
     if (slot.cache_ == nullptr) return;
-    recent_.erase(slot.place_);
+    list_of(slot).erase(slot.place_);
     slot.cache_ = nullptr;
     slot.file_.reset();
     slot.verified_.reset();

@@ -24,7 +24,7 @@ class CachedFile {
     CachedFile(const CachedFile&) = delete;
     CachedFile& operator=(const CachedFile&) = delete;
     // While pinned the file stays open once it is.
-    void pin(bool on) { pinned_ = on; }
+    void pin(bool on);
     [[nodiscard]] bool is_open() const { return file_ != nullptr; }
     // The file must be open. This does not count as a use.
     [[nodiscard]] runtime::FileStamp stamp() const { return file_->stamp(); }
@@ -65,17 +65,23 @@ class FileCache {
     [[nodiscard]] bool make_room();
     // Whether a response may keep a file open until it is sent. With few descriptors, one response
     // for many partitions would take them all.
-    [[nodiscard]] bool may_lend() const { return recent_.size() <= descriptors_ / 2; }
-    [[nodiscard]] std::size_t open_files() const { return recent_.size(); }
+    [[nodiscard]] bool may_lend() const { return open_files() <= descriptors_ / 2; }
+    [[nodiscard]] std::size_t open_files() const { return recent_.size() + pinned_.size(); }
+    [[nodiscard]] std::size_t descriptors() const { return descriptors_; }
     [[nodiscard]] runtime::FileSystem& files() { return files_; }
 
  private:
+    friend class CachedFile;
+    std::list<CachedFile*>& list_of(const CachedFile& slot) {
+        return slot.pinned_ ? pinned_ : recent_;
+    }
     void keep(CachedFile& slot, std::shared_ptr<runtime::File> file);
     runtime::FileSystem& files_;
     std::size_t max_open_;
     std::size_t descriptors_;
     std::size_t opening_ = 0;
     std::list<CachedFile*> recent_;  // most recently used first
+    std::list<CachedFile*> pinned_;  // there may be thousands, which no search should pass
 };
 
 }  // namespace sealane::broker

@@ -216,6 +216,7 @@ Task<Status> PartitionLog::Inner::roll_now(OldIndexes indexes) {
 }
 
 Task<Status> PartitionLog::Inner::write(BufferChain bytes) {
+    if (!generation && uses_journal()) co_await begin_generation(bytes.size());
     if (epochs_deferred) {
         if (const Status saved = co_await save_deferred_epochs(); !saved)
             co_return refuse_write(saved.error(), true);
@@ -265,6 +266,7 @@ void PartitionLog::Inner::note_written(Segment& segment, const runtime::FileStam
 
 void PartitionLog::Inner::note_appended(std::span<const BufferSlice> slices, AppendOrigin origin) {
     Segment& segment = active();
+    const std::uint64_t position = segment.size;
     for (const auto& batch : batches) {
         if (batch.leader_epoch() > epochs.latest()) {
             epochs_dirty |= epochs.assign(batch.leader_epoch(), batch.base_offset());
@@ -285,6 +287,7 @@ void PartitionLog::Inner::note_appended(std::span<const BufferSlice> slices, App
     ++figures.appends;
     figures.appended_batches += batches.size();
     batches.clear();
+    journal_append(slices, position);
     if (snapshot_need(opening.limits, snapshot_facts()) == SnapshotNeed::kNow) snapshot_end();
     kick_sync();
     kick_storing();

@@ -20,7 +20,7 @@ std::size_t PartitionLog::Inner::first_unsynced_indexes() const {
 
 bool PartitionLog::Inner::has_indexes_to_sync() const {
     const std::size_t at = first_unsynced_indexes();
-    return at + 1 < segments.size() && end_of(at) <= durable;
+    return at + 1 < segments.size() && end_of(at) <= segment_synced;
 }
 
 void PartitionLog::Inner::kick_saving() {
@@ -58,7 +58,8 @@ Task<Status> PartitionLog::Inner::sync_indexes(SegmentPtr segment) {
 
 Offset PartitionLog::Inner::recovery_point() const {
     if (SEALANE_MUTANT("early-recovery-point")) return end;
-    const Offset good = std::min(durable, trusted_to);
+    if (SEALANE_MUTANT("journaled-recovery-point")) return durable;
+    const Offset good = std::min(segment_synced, trusted_to);
     const std::size_t at = first_unsynced_indexes();
     return at + 1 < segments.size() ? std::min(good, segments[at]->base) : good;
 }

@@ -23,7 +23,7 @@ Task<Result<DirtyRange>> PartitionLog::Inner::find_dirty_range(
 ) {
     CleaningState state{log_start, bounds.first_dirty, bound, now};
     // Recovery looks at every batch above the recovery point: below it nothing is in flux.
-    state.bound = std::min({bound, durable, recovery_point(), written_point});
+    state.bound = std::min({bound, segment_synced, recovery_point(), written_point});
     const bool wants_times = opening.config.min_compaction_lag_ms > 0;
     const bool wants_first = opening.config.max_compaction_lag_ms != INT64_MAX;
     const Offset dirty = std::max(state.first_dirty, log_start);

@@ -8,6 +8,7 @@
 
 #include "broker/log/log_cleaning.hpp"
 #include "broker/log/segment_name.hpp"
+#include "common/base/mutants.hpp"
 
 namespace sealane::broker {
 
@@ -49,12 +50,14 @@ Task<void> PartitionLog::Inner::wait_swapped() {
 Task<Status> PartitionLog::Inner::put_in_place(Cleaning& work, std::size_t at, std::size_t count) {
     auto& fs = shared.world.files();
     const auto turn = co_await turns.take();
+    const Offset base = work.facts[at].base;
+    const Offset group_end = work.facts[at + count - 1].next_base;
+    if (marked_from < group_end && !SEALANE_MUTANT("replay-into-cleaned"))
+        SEALANE_CO_CHECK(co_await end_generation());
     co_await wait_sync_idle();
     std::optional history_turn(co_await history_turns.take());
     SEALANE_CO_CHECK(goes_on(work));
     SEALANE_CO_CHECK(co_await save_purges(work));
-    const Offset base = work.facts[at].base;
-    const Offset group_end = work.facts[at + count - 1].next_base;
     const std::string name = cleaned_name(base, group_end);
     SEALANE_CO_CHECK(co_await fs.rename(path(kCleaningDirectory), path(name)));
     // From here on a failure leaves the log between old and new.

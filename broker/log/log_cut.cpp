@@ -58,8 +58,7 @@ Task<Status> PartitionLog::Inner::truncate_to(Offset to) {
                 std::to_string(log_start.value)
         );
     }
-    co_await wait_sync_idle();
-    SEALANE_CO_CHECK(check_usable());
+    SEALANE_CO_CHECK(co_await end_generation());
     SEALANE_CO_TRY(const bool ends_below_start, co_await would_end_below_start(to));
     if (ends_below_start) co_return co_await restart_in_turn(log_start);
     // First the promise about durable records is taken back, then the records go. Where exactly the
@@ -129,7 +128,7 @@ Task<Status> PartitionLog::Inner::truncate_active(Offset to) {
     SEALANE_CO_CHECK(co_await file->truncate(last->size));
     SEALANE_CO_CHECK(co_await file->sync());
     last->synced_size = last->size;
-    durable = std::min(durable, end);
+    reset_durable(std::min(segment_synced, end));
     note_durable_change();
     sync_requested = std::min(sync_requested, end);
     SEALANE_CO_CHECK(co_await remove_snapshots_above(end));
@@ -172,8 +171,7 @@ Task<Status> PartitionLog::Inner::restart_at(Offset start) {
     const auto turn = co_await turns.take();
     if (closed) co_return fail(Error::stopped());
     if (offline) co_return check_usable();
-    co_await wait_sync_idle();
-    SEALANE_CO_CHECK(check_usable());
+    SEALANE_CO_CHECK(co_await end_generation());
     co_return co_await restart_in_turn(start);
 }
 
@@ -184,7 +182,8 @@ Task<Status> PartitionLog::Inner::restart_in_turn(Offset start) {
     const auto history_turn = co_await history_turns.take();
     begin_cut();
     auto done = co_await drop_last_segments(0);
-    end = durable = log_start = start;
+    end = log_start = start;
+    reset_durable(start);
     note_durable_change();
     rewritten_to = written_point = start;
     lacks_first_segments = false;

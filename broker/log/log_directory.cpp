@@ -15,8 +15,10 @@ namespace sealane::broker {
 
 using runtime::Task;
 
-LogDirectory::LogDirectory(runtime::World& world, LogDirectoryConfig config)
-    : inner_(std::make_unique<Inner>(world, std::move(config))) {}
+LogDirectory::LogDirectory(
+    runtime::World& world, LogDirectoryConfig config, FileCache& file_cache, TailCache& tail_cache
+)
+    : inner_(std::make_unique<Inner>(world, std::move(config), file_cache, tail_cache)) {}
 LogDirectory::~LogDirectory() = default;
 
 Task<Status> LogDirectory::open(LogSettingsOf settings_of) {
@@ -28,6 +30,7 @@ Task<Status> LogDirectory::open(LogSettingsOf settings_of) {
     SEALANE_CO_CHECK(co_await in.check_identity());
     SEALANE_CO_CHECK(co_await in.read_checkpoint());
     SEALANE_CO_CHECK(co_await in.open_all(std::move(settings_of)));
+    in.journal.start();
     if (in.config.checkpoint_interval > Duration::zero()) {
         in.tasks.spawn([&in] { return in.keep_checkpointing(); });
     }
@@ -121,6 +124,8 @@ Task<void> LogDirectory::unload(TopicPartition partition, Error cause) {
     in.prepared_points.erase(partition);
     in.failed.insert_or_assign(partition, std::move(cause));
     if (!open.empty()) (void)co_await open.mapped()->close();  // it fails if it is offline
+    // A repair reads only segments. If this fails, the next opening tries again.
+    (void)co_await in.journal.restore(in.path(partition.to_string()));
 }
 
 Task<ClosedLog> LogDirectory::unload_for_repair(
@@ -138,10 +143,6 @@ Task<ClosedLog> LogDirectory::unload_for_repair(
 
 SetAsideStore& LogDirectory::set_aside_store() {
     return inner_->set_aside;
-}
-
-bool LogDirectory::close_idle_file() {
-    return inner_->file_cache.close_least_recent();
 }
 
 DiskSpace& LogDirectory::disk() {

@@ -1,7 +1,8 @@
 #pragma once
 // LogDirectory: one data directory (Kafka's log.dir) and the logs in it. Holds the directory lock,
-// checks meta.properties, opens every partition with bounded parallelism, keeps the checkpoints
-// (recovery points, log starts, clean stop) and removes deleted partitions. Formats: README.md.
+// checks meta.properties, replays the journal, opens every partition with bounded parallelism,
+// keeps the checkpoints (recovery points, log starts, clean stop) and removes deleted partitions.
+// Formats: README.md.
 
 #include "broker/log/partition_log.hpp"
 #include "broker/log/set_aside.hpp"
@@ -21,13 +22,10 @@ struct LogDirectoryConfig {
     Uuid cluster_id;
     LogConfig default_log;
     std::size_t open_parallelism = 8;
-    std::size_t max_open_files = 1024;   // idle files are closed above this number
-    std::size_t descriptors = SIZE_MAX;  // for all open segments and indexes, also those in use
-    std::int64_t reserve_bytes = -1;     // see DiskBudget
+    std::uint64_t journal_bytes = 0;  // its limit; zero: every log syncs its own segments
+    std::int64_t reserve_bytes = -1;  // see DiskBudget
     // A file that only holds space. It is removed before the logs are opened on a full disk.
     std::string spare_file;
-    std::size_t tail_cache_bytes = 64U << 20U;
-    std::size_t tail_cache_bytes_per_log = 4U << 20U;
     Duration checkpoint_interval = 5s;
     // A log that has grown by so much is synced, and its states and its recovery point are saved,
     // so that recovery may begin there. Slow logs: checkpoint_plan.hpp.
@@ -40,12 +38,18 @@ struct LogSettings {
     LogConfig config;
     std::vector<LogState*> states;
     Uuid topic_id = {};  // that the directory must have; zero: any
+    SyncPath sync_path = SyncPath::kJournal;
 };
 using LogSettingsOf = std::function<LogSettings(const TopicPartition&, const Uuid& topic_id)>;
 
 class LogDirectory : public runtime::MetricSource {
  public:
-    LogDirectory(runtime::World& world, LogDirectoryConfig config);
+    LogDirectory(
+        runtime::World& world,
+        LogDirectoryConfig config,
+        FileCache& file_cache,
+        TailCache& tail_cache
+    );
     ~LogDirectory() override;
 
     // Locks, checks and opens everything there. kLocked: another process has it. kBadConfig: it
@@ -80,8 +84,6 @@ class LogDirectory : public runtime::MetricSource {
     );
     // Removes deleted segments and partitions without waiting for file.delete.delay.ms.
     [[nodiscard]] runtime::Task<void> remove_deleted_now();
-    // Gives a descriptor back to the process. False: every open file is in use.
-    bool close_idle_file();
     [[nodiscard]] DiskSpace& disk();
     // Takes a log out of use: its directory goes to the set-aside store, and
     // create() may make an empty one. Returns where it is now, which is empty if there was no

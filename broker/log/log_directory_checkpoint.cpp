@@ -136,10 +136,14 @@ Task<Status> LogDirectory::Inner::checkpoint_fast_logs() {
 
 // Each costs syncs, and thousands of them take minutes: logs are made and removed in between, and
 // those that grow fast do not wait for the end.
-Task<Status> LogDirectory::Inner::prepare_one_by_one(std::vector<TopicPartition> due) {
+Task<Status> LogDirectory::Inner::prepare_one_by_one(
+    std::vector<TopicPartition> due, Duration spread
+) {
+    const Duration pause = checkpoint_pause(due.size(), spread);
     const Duration interval = config.checkpoint_interval;
     Instant written = world.now();
     for (const TopicPartition& partition : due) {
+        if (pause > Duration::zero() && !co_await tasks.sleep(pause)) break;
         if (interval > Duration::zero() && world.now() - written >= interval) {
             co_await snapshot_slow_logs();
             SEALANE_CO_CHECK(co_await checkpoint_fast_logs());
@@ -153,13 +157,13 @@ Task<Status> LogDirectory::Inner::prepare_one_by_one(std::vector<TopicPartition>
     co_return Status{};
 }
 
-Task<Status> LogDirectory::Inner::checkpoint() {
+Task<Status> LogDirectory::Inner::checkpoint(Duration spread) {
     const auto one_at_a_time = co_await checkpoint_turns.take();
     std::vector<TopicPartition> due;
     for (const auto& [partition, partition_log] : logs) {
         if (partition_log->needs_checkpoint()) due.push_back(partition);
     }
-    SEALANE_CO_CHECK(co_await prepare_one_by_one(std::move(due)));
+    SEALANE_CO_CHECK(co_await prepare_one_by_one(std::move(due), spread));
     co_return co_await write_points();
 }
 
@@ -197,7 +201,7 @@ Task<void> LogDirectory::Inner::keep_checkpointing() {
     Instant next = world.now() + config.checkpoint_interval;
     while (!tasks.stopping()) {
         if (world.now() >= next) {
-            note(co_await checkpoint());
+            note(co_await checkpoint(config.checkpoint_interval));
             co_await snapshot_slow_logs();
             co_await set_aside.forget_removed();
             co_await remove_due(world.now());
@@ -234,6 +238,9 @@ Task<Status> LogDirectory::Inner::close_all() {
         if (known != recovery_points.end()) closing.points.insert(*known);
         if (closing.result) closing.result = fail(cause);
     }
+    Status emptied = co_await journal.close();
+    if (emptied && identity.has_journal) emptied = co_await note_journal(false);
+    if (closing.result) closing.result = emptied;
     SEALANE_CO_CHECK(co_await write_checkpoint(std::move(closing.points)));
     if (const auto kept = co_await write_high_watermarks(); !kept && closing.result) {
         closing.result = kept;

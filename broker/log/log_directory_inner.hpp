@@ -5,6 +5,7 @@
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/disk_space.hpp"
 #include "broker/log/file_cache.hpp"
+#include "broker/log/journal.hpp"
 #include "broker/log/log_directory.hpp"
 #include "broker/log/tail_cache.hpp"
 #include "broker/log/twin_file.hpp"
@@ -20,11 +21,13 @@ struct LogDirectory::Inner {
     // From so many on, what counts is the number of files and syncs, not their bytes.
     static constexpr std::size_t kManyLogs = 256;
 
-    Inner(runtime::World& with, LogDirectoryConfig how);
+    Inner(runtime::World& with, LogDirectoryConfig how, FileCache& files, TailCache& tails);
 
     runtime::Task<Status> take_lock();
     runtime::Task<void> free_spare_file();
     runtime::Task<Status> check_identity();
+    runtime::Task<Status> note_journal(bool exists);
+    runtime::Task<Status> replay_journal(std::vector<TopicPartition> partitions);
     runtime::Task<Status> read_checkpoint();
     runtime::Task<Status> open_all(LogSettingsOf settings_of);
     void note_missing_logs();
@@ -35,8 +38,8 @@ struct LogDirectory::Inner {
     );
     runtime::Task<void> open_one(TopicPartition partition, const LogSettingsOf& settings_of);
     // These take the turn themselves.
-    runtime::Task<Status> checkpoint();
-    runtime::Task<Status> prepare_one_by_one(std::vector<TopicPartition> due);
+    runtime::Task<Status> checkpoint(Duration spread = Duration::zero());
+    runtime::Task<Status> prepare_one_by_one(std::vector<TopicPartition> due, Duration spread);
     runtime::Task<Status> checkpoint_fast_logs();
     runtime::Task<void> snapshot_slow_logs();
     runtime::Task<Status> write_points();
@@ -81,7 +84,7 @@ struct LogDirectory::Inner {
     [[nodiscard]] RecoveryLimits limits() const {
         return {config.snapshot_bytes, config.checkpoint_interval};
     }
-    [[nodiscard]] LogShared shared() { return {world, file_cache, tail_cache, &disk}; }
+    [[nodiscard]] LogShared shared() { return {world, file_cache, tail_cache, &disk, &journal}; }
     [[nodiscard]] LogOpening opening_of(const TopicPartition& partition, LogSettings settings);
 
     runtime::World& world;
@@ -93,9 +96,10 @@ struct LogDirectory::Inner {
     runtime::TurnLock checkpoint_turns{world.waits()};
     runtime::Event asked{world.waits()};
     bool is_asked = false;  // for a checkpoint, by a log that has grown fast
-    FileCache file_cache;
-    TailCache tail_cache;
+    FileCache& file_cache;
+    TailCache& tail_cache;
     DiskSpace disk;
+    Journal journal;
     SetAsideStore set_aside{world, config.path};
     std::unique_ptr<runtime::FileLock> lock;
     DirectoryIdentity identity;

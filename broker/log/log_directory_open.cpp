@@ -29,16 +29,26 @@ Uuid fresh_id(runtime::World& world) {
 }
 }  // namespace
 
-LogDirectory::Inner::Inner(runtime::World& with, LogDirectoryConfig how)
+LogDirectory::Inner::Inner(
+    runtime::World& with, LogDirectoryConfig how, FileCache& files, TailCache& tails
+)
     : world(with),
       config(std::move(how)),
       log(world.log("log")),
       tasks(world),
       turns(world.waits()),
       promise_turns(world.waits()),
-      file_cache(world.files(), config.max_open_files, config.descriptors),
-      tail_cache(config.tail_cache_bytes, config.tail_cache_bytes_per_log),
+      file_cache(files),
+      tail_cache(tails),
       disk(world, config.path, config.reserve_bytes),
+      journal(
+          world,
+          disk,
+          {.directory = path("journal"),
+           .max_bytes = config.journal_bytes,
+           .max_logs = file_cache.descriptors() / 2,
+           .announce = [this] { return note_journal(true); }}
+      ),
       promise_file(world.files(), path(kDurableOffsetsFile)) {}
 
 Task<Status> LogDirectory::Inner::take_lock() {
@@ -99,6 +109,27 @@ Task<Status> LogDirectory::Inner::check_identity() {
     co_return Status{};
 }
 
+Task<Status> LogDirectory::Inner::note_journal(bool exists) {
+    if (SEALANE_MUTANT("unannounced-journal")) co_return Status{};
+    // A write that fails may have replaced the file all the same.
+    identity.has_journal = exists;
+    co_return co_await runtime::write_file_atomically(
+        world.files(),
+        path(kIdentityFile),
+        BufferSlice::copy_of(encode_directory_identity(identity))
+    );
+}
+
+Task<Status> LogDirectory::Inner::replay_journal(std::vector<TopicPartition> partitions) {
+    std::vector<std::string> directories;
+    for (const TopicPartition& partition : partitions)
+        directories.push_back(path(partition.to_string()));
+    world.files().gather_syncs(partitions.size() >= kManyLogs);
+    Status replayed = co_await journal.recover(std::move(directories));
+    world.files().gather_syncs(false);
+    co_return replayed;
+}
+
 Task<Status> LogDirectory::Inner::read_checkpoint() {
     const std::string name = path(kRecoveryPointsFile);
     const auto text = co_await runtime::read_file(world.files(), name, kMaxTextFile);
@@ -139,6 +170,7 @@ LogOpening LogDirectory::Inner::opening_of(const TopicPartition& partition, LogS
     opening.config = settings.config;
     opening.topic_id = settings.topic_id;
     opening.states = std::move(settings.states);
+    opening.sync_path = settings.sync_path;
     opening.clean_stop = clean_stop;
     opening.limits = limits();
     opening.reserve_access = reserve_access_of(partition.topic);
@@ -149,7 +181,8 @@ LogOpening LogDirectory::Inner::opening_of(const TopicPartition& partition, LogS
     const auto point = recovery_points.find(partition);
     if (point != recovery_points.end()) opening.recovery_point = point->second;
     const auto promise = promises.find(partition);
-    if (promise != promises.end()) opening.promised = promise->second;
+    if (promise != promises.end() && !SEALANE_MUTANT("lost-journal-as-torn-end"))
+        opening.promised = promise->second;
     const auto purge = saved_purge_offsets.find(partition);
     if (purge != saved_purge_offsets.end()) opening.purged_to = purge->second;
     // A log that was not there at the clean stop was not closed by it.
@@ -172,6 +205,7 @@ Task<Status> LogDirectory::Inner::open_all(LogSettingsOf settings_of) {
             co_await set_aside.load(entry.name);
         }
     }
+    SEALANE_CO_CHECK(co_await replay_journal(to_open));
     opened = true;
     co_await for_all_logs(std::move(to_open), [this, &settings_of](TopicPartition partition) {
         return open_one(std::move(partition), settings_of);
@@ -203,7 +237,10 @@ Task<void> LogDirectory::Inner::for_all_logs(
     const bool many = partitions.size() >= kManyLogs;
     constexpr std::size_t kFilesPerLog = 4;  // a segment, its two indexes and its digest
     const std::size_t at_once = std::max<std::size_t>(
-        std::min(many ? kManyLogs : config.open_parallelism, config.descriptors / kFilesPerLog), 1
+        std::min(
+            many ? kManyLogs : config.open_parallelism, file_cache.descriptors() / kFilesPerLog
+        ),
+        1
     );
     world.files().gather_syncs(many);
     co_await runtime::for_each_at_once(world, std::move(partitions), std::move(body), at_once);

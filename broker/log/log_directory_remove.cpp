@@ -3,6 +3,7 @@
 #include "broker/log/log_directory_inner.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/runtime/at_once.hpp"
+#include "common/runtime/resources.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -72,6 +73,7 @@ Task<Status> LogDirectory::Inner::finish_removals() {
         }
     }
     SEALANE_CO_CHECK(co_await fs.sync_directory(config.path));
+    for (const TopicPartition& partition : partitions) journal.forget(path(partition.to_string()));
     for (DeletedDirectory& directory : renamed) {
         if (forgotten || !co_await fs.remove_tree(directory.path))
             deleted.push_back(std::move(directory));
@@ -109,9 +111,13 @@ Task<Result<std::string>> LogDirectory::set_aside(TopicPartition partition, SetA
     }
     // Still failed until it is out of the way: nobody may open it again.
     in.failed.insert_or_assign(partition, Error(ErrorCode::kCorrupt, "being moved aside"));
+    // Segments that cannot be written are what is being set aside, but a shortage passes.
+    const Status restored = co_await in.journal.restore(in.path(partition.to_string()));
+    if (!restored && runtime::is_shortage(restored.error())) co_return fail(restored.error());
     SEALANE_CO_CHECK(co_await in.forget({partition}));
     auto kept = co_await in.set_aside.move_in(partition, std::move(reason));
     if (!kept && kept.error().code() != ErrorCode::kNotFound) co_return kept;
+    in.journal.forget(in.path(partition.to_string()));
     in.failed.erase(partition);
     co_return kept.value_or("");
 }

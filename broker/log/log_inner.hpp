@@ -1,14 +1,15 @@
 #pragma once
 // The inside of PartitionLog: its state and its operations, which stand in one file per concern
-// (log_open, log_recover, log_append, log_sync, log_checkpoint, log_read, log_search, log_cut,
-// log_clean). Only they include this.
+// (log_open, log_recover, log_append, log_sync, log_journal, log_checkpoint, log_read, log_search,
+// log_cut, log_clean). Only they include this.
 //
 // A  segments are in base offset order, the last one is active; `end` is the active one's end.
-// B  log_start <= end, durable <= end; durable never moves back but by truncation.
+// B  log_start <= end, segment_synced <= durable <= end; only a truncation moves them back.
 // C  only the holder of the turn changes segments, end, log_start or epochs.
 // D  after an await, readers compare `cuts`: when it changed, what they read may be gone.
 // E  whatever removes or replaces segments also holds the history turn. It takes that after the
 //    turn, and does not call wait_sync_idle() while it holds it.
+// F  end_generation() precedes every truncation or replacement of a segment.
 
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/cleaning_plan.hpp"
@@ -24,6 +25,7 @@
 namespace sealane::broker {
 
 class DigestReader;
+class JournalGeneration;
 class TransactionRemains;
 
 using SegmentPtr = std::shared_ptr<Segment>;
@@ -153,14 +155,28 @@ struct PartitionLog::Inner {
     runtime::Task<Status> sync_pass();
     runtime::Task<void> note_failed_sync(Error cause);
     runtime::Task<Status> wait_synced(Offset offset, Instant deadline);
+    // Also syncs the records that are durable only in the journal.
     runtime::Task<void> wait_sync_idle();
-    void advance_durable(Offset to);
+    void advance_durable();
+    // After an opening or a truncation, when the log has no generation.
+    void reset_durable(Offset synced);
     void note_durable_change() const;
     void go_offline(Error cause);
     void trust_to(Offset to) {
         trusted_to = std::max(trusted_to, to);
         if (trusted_to >= end) trusted_to = Offset(INT64_MAX);
     }
+
+    // log_journal.cpp
+    class Generation;
+    [[nodiscard]] bool uses_journal() const;
+    runtime::Task<void> begin_generation(std::size_t bytes);
+    // Needs the turn. Afterwards no sync is in flight, and no replay changes the segments.
+    runtime::Task<Status> end_generation();
+    // `bytes` were just appended at that position of the active segment.
+    void journal_append(std::span<const BufferSlice> bytes, std::uint64_t position);
+    void note_bypass();
+    void sync_journaled();
 
     // log_checkpoint.cpp
     // Of the sealed segments; the active one when all of theirs are synced.
@@ -357,6 +373,12 @@ struct PartitionLog::Inner {
     Offset log_start{0};
     Offset end{0};
     Offset durable{0};
+    Offset segment_synced{0};  // durable without the journal
+    Offset bypassed_end{0};    // every append above it has a journal entry
+    Offset journaled_end{0};   // of the generation's last durable entry
+    static constexpr Offset kUnmarked{INT64_MAX};
+    Offset marked_from = kUnmarked;  // where the oldest generation that has a marker began
+    std::shared_ptr<JournalGeneration> generation;
     Offset trusted_to{INT64_MAX};  // of PartitionLog::trusted_end(); max: everything
     Offset rewritten_to{0};        // of PartitionLog::rewritten_end(); bounds has the saved one
     Offset sync_requested{0};      // by wait_synced and sync, whatever the flush mode

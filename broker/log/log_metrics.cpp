@@ -2,12 +2,22 @@
 // series.
 
 #include "broker/log/log_directory_inner.hpp"
+#include "broker/log/log_store.hpp"
 
 namespace sealane::broker {
 
+void LogStore::collect(runtime::MetricSink& sink) const {
+    directory_.collect(sink);
+    const auto open = static_cast<double>(file_cache_.open_files());
+    sink.gauge("sealane_log_open_files", "Open segment and index files.", open);
+    const auto cached = static_cast<double>(tail_cache_.bytes());
+    sink.gauge("sealane_log_tail_cache_bytes", "Appended bytes kept in memory.", cached);
+}
+
 void LogDirectory::collect(runtime::MetricSink& sink) const {
     inner_->disk.collect(sink);
-    LogFigures sum;
+    inner_->journal.collect(sink);
+    LogFigures sum{.syncs = inner_->journal.syncs()};
     std::uint64_t bytes = 0;
     std::uint64_t segments = 0;
     std::uint64_t offline = inner_->failed.size();
@@ -39,19 +49,13 @@ void LogDirectory::collect(runtime::MetricSink& sink) const {
     gauge("sealane_log_offline_partitions", "Logs that refuse appends.", offline);
     gauge("sealane_log_segments", "Segments of all logs.", segments);
     gauge("sealane_log_bytes", "Bytes in the segments of all logs.", bytes);
-    gauge(
-        "sealane_log_open_files", "Open segment and index files.", inner_->file_cache.open_files()
-    );
-    gauge(
-        "sealane_log_tail_cache_bytes", "Appended bytes kept in memory.", inner_->tail_cache.bytes()
-    );
     counter("sealane_log_appends_total", "Appends.", sum.appends);
     counter("sealane_log_appended_batches_total", "Batches appended.", sum.appended_batches);
     counter("sealane_log_appended_bytes_total", "Bytes appended.", sum.appended_bytes);
     counter("sealane_log_reads_total", "Reads.", sum.reads);
     counter("sealane_log_read_bytes_total", "Bytes read.", sum.read_bytes);
     counter("sealane_log_tail_reads_total", "Reads served from memory.", sum.tail_hits);
-    counter("sealane_log_syncs_total", "Syncs of segments.", sum.syncs);
+    counter("sealane_log_syncs_total", "Syncs of segments and of the journal.", sum.syncs);
     counter("sealane_log_rolls_total", "Segments begun.", sum.rolls);
     counter("sealane_log_no_space_total", "Appends refused by a full disk.", sum.refused_no_space);
     counter("sealane_log_corrupt_reads_total", "Stored batches found damaged.", sum.corrupt_reads);

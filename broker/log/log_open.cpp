@@ -2,6 +2,8 @@
 // segments.
 
 #include "broker/log/checked_stream.hpp"
+#include "broker/log/journal.hpp"
+#include "broker/log/journal_marker.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/stored_batches.hpp"
@@ -50,6 +52,8 @@ PartitionLog::Inner::~Inner() = default;
 
 Task<Status> PartitionLog::Inner::open() {
     auto& fs = shared.world.files();
+    if (shared.journal != nullptr)
+        SEALANE_CO_CHECK(co_await shared.journal->restore(files.directory()));
     auto listed = co_await fs.list(files.directory());
     if (!listed || listed->empty()) {
         SEALANE_CO_CHECK(co_await fs.make_directories(files.directory()));
@@ -80,7 +84,8 @@ Task<Status> PartitionLog::Inner::open() {
                     std::to_string(held.value) + "." + kDamageAdvice
             );
         }
-        end = log_start = durable = bounds.log_start;
+        end = log_start = bounds.log_start;
+        reset_durable(end);
         SEALANE_CO_CHECK(co_await add_segment(end));
         SEALANE_CO_CHECK(co_await restore_states());
     } else {
@@ -214,7 +219,10 @@ Task<Status> PartitionLog::Inner::read_directory() {
     }
     for (const auto& entry : entries) {
         if (entry.is_directory) continue;
-        if (is_left_over(entry.name)) {
+        // The journal has been replayed. Recovery syncs the directory, which ends the generation.
+        const bool is_marker = parse_journal_marker(entry.name).has_value();
+        directory_dirty |= is_marker;
+        if (is_marker || is_left_over(entry.name)) {
             // That of a topic id which has been written since the listing is gone.
             const Status removed = co_await fs.remove(path(entry.name));
             if (!removed && removed.error().code() != ErrorCode::kNotFound) co_return removed;
@@ -338,7 +346,10 @@ Task<Status> PartitionLog::Inner::close(std::uint64_t snapshot_from) {
         if (!closed && result && !offline) result = co_await files.sync_indexes(active());
         if (!closed && result && !offline) result = co_await save_epochs();
         if (!closed && result && !offline) result = co_await save_rewritten();
+        if (!closed && result && !offline) result = co_await end_generation();
         if (offline) result = fail(ErrorCode::kKafkaStorageError, offline->to_string());
+        if (generation) shared.journal->keep(files.directory(), *generation);
+        generation.reset();
         closed = true;
         changed.notify_all();
     }

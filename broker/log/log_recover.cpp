@@ -345,7 +345,7 @@ Task<Status> PartitionLog::Inner::write_again() {
 }
 
 Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
-    durable = end;
+    reset_durable(end);
     if (offline) {
         SEALANE_CO_CHECK(co_await restore_states());
         go_offline(*std::exchange(offline, std::nullopt));
@@ -369,16 +369,16 @@ Task<Status> PartitionLog::Inner::settle_opened(bool clean) {
         if (directory_dirty || unsynced || must_sync || limited) {
             if (unsynced) SEALANE_CO_CHECK(co_await write_again());
             directory_dirty = true;
-            durable = Offset(0);
+            reset_durable(Offset(0));
             sync_requested = end;
             // Indexes are synced by the checkpoint that comes to trust them.
             SEALANE_CO_CHECK(co_await sync_pass());
             if (unsynced)
                 SEALANE_CO_CHECK(co_await shared.world.files().remove(path(kUnsyncedFile)));
             unsynced = false;
-            durable = end;
+            reset_durable(end);
         } else {
-            durable = std::min(known, end);
+            reset_durable(std::min(known, end));
             // The name of a segment is durable once one of its records is.
             directory_dirty = durable <= active().base;
         }

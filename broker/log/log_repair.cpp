@@ -1,5 +1,6 @@
 #include "broker/log/log_repair.hpp"
 
+#include "broker/log/journal_marker.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/base/crc32c.hpp"
 #include "common/base/text.hpp"
@@ -233,6 +234,7 @@ Task<Status> LogRepair::apply(Loss loss, SetAsideStore& store, std::vector<LogSt
             co_await files_.sync_directory(log_.directory.substr(0, log_.directory.rfind('/')))
         );
     }
+    SEALANE_CO_CHECK(co_await remove_journal_markers(files_, log_.directory));
     if (!survey_.gaps.empty() && loss == Loss::kAccepted) {
         SEALANE_CO_CHECK(co_await plan_markers(store, std::move(states)));
         // This replica must derive the same transactions as one that copies the repaired log.

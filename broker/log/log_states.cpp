@@ -245,7 +245,7 @@ Task<void> PartitionLog::Inner::replace_interim_snapshots(Offset at, std::string
 
 // A snapshot says what lies below it: it must not outlive records that are not durable.
 bool PartitionLog::Inner::has_snapshot_to_write() const {
-    return !snapshots_to_write.empty() && snapshots_to_write.front().at <= durable;
+    return !snapshots_to_write.empty() && snapshots_to_write.front().at <= segment_synced;
 }
 
 Task<void> PartitionLog::Inner::write_snapshot() {

@@ -1,9 +1,11 @@
-// Group commit: one sync in flight, covering every append that ended before it began.
+// Syncs of segments: one is in flight, covering every append that ended before it began.
 
 #include "broker/log/disk_space.hpp"
+#include "broker/log/journal.hpp"
 #include "broker/log/log_inner.hpp"
 #include "broker/log/segment_name.hpp"
 #include "common/base/mutants.hpp"
+#include "common/runtime/urgent_syncs.hpp"
 
 namespace sealane::broker {
 
@@ -11,21 +13,21 @@ using runtime::OpenMode;
 using runtime::Task;
 
 Offset PartitionLog::Inner::sync_goal() const {
-    if (opening.config.flush == FlushMode::kSynced) return end;
+    const Offset awaited = opening.config.flush == FlushMode::kSynced ? bypassed_end : Offset(0);
     // Sealed segments are synced whatever the mode.
-    return std::min(end, std::max(sync_requested, segments.back()->base));
+    return std::min(end, std::max({awaited, sync_requested, segments.back()->base}));
 }
 
 void PartitionLog::Inner::kick_sync() {
     if (closed || offline || segments.empty()) return;
     kick_saving();
-    if (syncing || durable >= sync_goal()) return;
+    if (syncing || segment_synced >= sync_goal()) return;
     syncing = true;
     tasks.spawn([this] { return run_sync(); });
 }
 
 Task<void> PartitionLog::Inner::run_sync() {
-    while (!offline && durable < sync_goal()) {
+    while (!offline && segment_synced < sync_goal()) {
         if (const auto passed = co_await sync_pass(); !passed)
             co_await note_failed_sync(passed.error());
         kick_saving();
@@ -56,7 +58,8 @@ Task<Status> PartitionLog::Inner::sync_pass() {
         const auto synced = co_await shared.world.files().sync_directory(files.directory());
         if (!synced) co_return fail(synced.error().in("syncing " + files.directory()));
     }
-    const auto first = segments.begin() + static_cast<std::ptrdiff_t>(segment_index(durable));
+    const auto first =
+        segments.begin() + static_cast<std::ptrdiff_t>(segment_index(segment_synced));
     const std::vector<SegmentPtr> now(first, segments.end());
     // Retention may drop segments meanwhile: what happens to their files is no failure of the log.
     for (const SegmentPtr& segment : now) {
@@ -68,6 +71,7 @@ Task<Status> PartitionLog::Inner::sync_pass() {
         if (!file && segment->dropped) continue;
         SEALANE_CO_CHECK(file);
         ++figures.syncs;
+        if (opening.sync_path == SyncPath::kUrgent) runtime::make_syncs_urgent(**file);
         const auto synced = co_await (*file)->sync();
         if (segment->dropped) continue;
         if (!synced && !SEALANE_MUTANT("failed-sync-counts")) {
@@ -78,16 +82,26 @@ Task<Status> PartitionLog::Inner::sync_pass() {
         segment->synced_size = size;
         segment->log_file.pin(opening.config.flush == FlushMode::kSynced && size < segment->size);
     }
-    advance_durable(target);
+    segment_synced = std::max(segment_synced, target);
+    if (generation) generation->release_below(segment_synced);
+    advance_durable();
     co_return Status{};
 }
 
-void PartitionLog::Inner::advance_durable(Offset to) {
+void PartitionLog::Inner::reset_durable(Offset synced) {
+    SEALANE_ASSERT(!generation && synced <= end);
+    durable = segment_synced = synced;
+    bypassed_end = end;
+}
+
+void PartitionLog::Inner::advance_durable() {
+    const bool has_gap = segment_synced < bypassed_end && !SEALANE_MUTANT("journal-passes-bypass");
+    const Offset to = has_gap ? segment_synced : std::max(segment_synced, journaled_end);
     SEALANE_ASSERT(to <= end);
+    changed.notify_all();
     if (to <= durable) return;
     durable = to;
     note_durable_change();
-    changed.notify_all();
     if (listener != nullptr) listener->on_durable(durable);
 }
 
@@ -113,7 +127,7 @@ void PartitionLog::Inner::go_offline(Error cause) {
 Task<Status> PartitionLog::Inner::wait_synced(Offset offset, Instant deadline) {
     while (durable < offset) {
         SEALANE_CO_CHECK(check_usable());
-        sync_requested = std::max(sync_requested, std::min(offset, end));
+        sync_requested = std::max(sync_requested, std::min(offset, bypassed_end));
         kick_sync();
         if (co_await changed.wait_until(deadline) || durable >= offset) continue;
         co_return fail(
@@ -125,6 +139,7 @@ Task<Status> PartitionLog::Inner::wait_synced(Offset offset, Instant deadline) {
 }
 
 Task<void> PartitionLog::Inner::wait_sync_idle() {
+    sync_journaled();
     // Ends: they wait for the disk only, and the holder of the turn keeps appends out.
     while (syncing || saving || checkpointing) (void)co_await changed.wait_until(Instant::never());
 }

@@ -7,10 +7,11 @@
 // Destroying a log that was not closed is a crash: nothing is written.
 //
 // Durability: end_offset() is the page cache, durable_offset() is what survives a power loss. Every
-// append starts the group commit (one sync in flight). A failed sync, or a failed repair of a
-// failed write, takes the log offline with its cause: appends answer kKafkaStorageError, reads of
-// what was durable go on. A full or read-only disk does not: the torn part is cut off, the append
-// answers kNoSpace, and the next one tries again. Deleting records works on a disk without space.
+// append goes into the journal, or starts a sync of its segment. A failed sync, or a failed repair
+// of a failed write, takes the log offline with its cause: appends answer kKafkaStorageError, reads
+// of what was durable go on. A full or read-only disk does not: the torn part is cut off, the
+// append answers kNoSpace, and the next one tries again. Deleting records works on a disk without
+// space.
 
 #include "broker/log/checkpoint_plan.hpp"
 #include "broker/log/checkpoint_text.hpp"
@@ -34,6 +35,7 @@ namespace sealane::broker {
 
 class DiskSpace;
 class FileCache;
+class Journal;
 class TailCache;
 
 // What the logs of one data directory share.
@@ -41,7 +43,14 @@ struct LogShared {
     runtime::World& world;
     FileCache& file_cache;
     TailCache& tail_cache;
-    DiskSpace* disk = nullptr;  // null: appends may fill the disk
+    DiskSpace* disk = nullptr;   // null: appends may fill the disk
+    Journal* journal = nullptr;  // null: every log syncs its own segments
+};
+
+// How small appends become durable.
+enum class SyncPath : std::uint8_t {
+    kJournal,
+    kUrgent,  // by a sync of the segment that waits for no other log
 };
 
 struct LogOpening {
@@ -59,6 +68,7 @@ struct LogOpening {
     bool clean_stop = false;  // the last process closed every log: nothing to scan
     RecoveryLimits limits;
     ReserveAccess reserve_access = ReserveAccess::kNone;
+    SyncPath sync_path = SyncPath::kJournal;
     // Told when the recovery point could move a long way; must not suspend.
     std::function<void()> ask_for_checkpoint;
     // Outlive the log.
@@ -261,7 +271,7 @@ class PartitionLog {
 
     // Waits until everything below `offset` is durable. kDeadlineExceeded, kKafkaStorageError.
     [[nodiscard]] runtime::Task<Status> wait_synced(Offset offset, Instant deadline);
-    // Syncs what is there now, whatever sealane.flush says.
+    // Makes what is there now durable, whatever sealane.flush says.
     [[nodiscard]] runtime::Task<Status> sync();
     // Begins to sync what is there and to save the states as they are: recovery then need not go
     // back to the beginning of the active segment.

@@ -40,6 +40,8 @@ struct Segment {
     Offset base;
     std::uint64_t size = 0;         // bytes of batches
     std::uint64_t synced_size = 0;  // that many are durable
+    // The size after the last append without a journal entry. Zero at the start of a generation.
+    std::uint64_t bypassed_size = 0;
     // The largest timestamp and the last offset of the first batch that has it. Sealed segments
     // load it when somebody asks.
     bool max_timestamp_known = false;

@@ -4,10 +4,13 @@
 #include "broker/log/checkpoint_text.hpp"
 #include "broker/log/digest_chain.hpp"
 #include "broker/log/history_block.hpp"
+#include "broker/log/journal_block.hpp"
+#include "broker/log/journal_marker.hpp"
 #include "broker/log/offset_index.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/time_index.hpp"
 #include "common/base/crc32c.hpp"
+#include "common/base/endian.hpp"
 #include "tests/unit/broker/log/log_bench.hpp"
 
 namespace sealane::broker {
@@ -26,7 +29,26 @@ void decode_history_block(ByteView body) {
     SEALANE_ASSERT(read_history_block(again.view(), 0).value() == *block);
 }
 
+// The bytes are read as a file, and as the entries of a block with a correct header.
+void decode_journal(ByteView bytes) {
+    (void)parse_journal_marker(as_text(bytes));
+    (void)read_journal_entries(BufferSlice::copy_of(bytes));
+    ByteWriter checked;
+    append_be(checked, static_cast<std::uint32_t>(bytes.size()));
+    checked.append(bytes);
+    ByteWriter block;
+    block.append(as_bytes("SLJ1"));
+    append_be(block, crc32c(checked.view()));
+    block.append(checked.view());
+    const auto entries = read_journal_entries(std::move(block).freeze());
+    JournalBlockWriter again;
+    for (const JournalEntry& entry : entries)
+        again.add(entry.generation, entry.place, std::span(&entry.bytes, 1));
+    SEALANE_ASSERT(read_journal_entries(std::move(again).finish()) == entries);
+}
+
 void decode_all(ByteView bytes) {
+    decode_journal(bytes);
     decode_history_block(bytes);
     if (const auto index = OffsetIndex::decode(bytes)) {
         SEALANE_ASSERT(std::ranges::equal(index->encode(0).view(), bytes));

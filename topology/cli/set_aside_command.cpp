@@ -154,6 +154,14 @@ Task<Result<ExitCode>> read_set_aside(CommandContext context) {
         );
         code = ExitCode::kFailed;
     }
+    const auto is_journal_marker = [](const runtime::DirectoryEntry& entry) {
+        return entry.name.starts_with("journal-");
+    };
+    if (std::ranges::any_of(*entries, is_journal_marker))
+        note(
+            "This log was not closed. After a power loss, its last records may be only in the "
+            "journal; starting the broker copies them here, even without a quorum."
+        );
     note(concat(printer.printed(), " record(s)"));
     co_return code;
 }

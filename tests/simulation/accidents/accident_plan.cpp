@@ -24,6 +24,7 @@ constexpr AccidentName kAccidentNames[] = {
     {AccidentKind::kForcedElection, "forced-election"},
     {AccidentKind::kDamagedElection, "damaged-election"},
     {AccidentKind::kBadSectors, "bad-sectors"},
+    {AccidentKind::kDamagedJournal, "damaged-journal"},
 };
 
 // The nodes of a plan of the replicated scenario that has three voters.

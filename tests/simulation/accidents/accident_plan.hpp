@@ -28,6 +28,7 @@ enum class AccidentKind {
     kForcedElection,
     kDamagedElection,
     kBadSectors,
+    kDamagedJournal,
 };
 [[nodiscard]] std::string_view name_of(AccidentKind kind);
 // Parses names that are separated by commas. An empty text means all kinds.

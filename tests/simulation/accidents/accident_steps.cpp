@@ -90,6 +90,8 @@ class AccidentSteps {
                 return elect_damaged_log();
             case AccidentKind::kBadSectors:
                 return spoil_sectors();
+            case AccidentKind::kDamagedJournal:
+                return damage_journal();
         }
     }
 
@@ -211,6 +213,38 @@ class AccidentSteps {
             cluster_.trace("EIO " + node->host() + " " + *chosen);
             node->disk().open(*chosen, runtime::OpenMode::kRead).value()->make_unreadable();
             intact_from = *std::next(chosen);
+        }
+        start_stopped_nodes();
+    }
+
+    // The journal fails under load, or is damaged after a power cut. The other brokers may stop
+    // too.
+    void damage_journal() {
+        Disk& disk = victim_->disk();
+        if (rng_.chance(1, 4)) {
+            disk.faults.bad_paths = "/journal/";
+            expect_writes_for(draw_duration(rng_, 10ms, 8s));
+            disk.faults = {};
+            cut_power();
+            return;
+        }
+        cluster_.stop(*victim_, Shutdown::kPowerCut);
+        if (rng_.chance(1, 2)) {
+            for (SimProcess* node : cluster_.nodes())
+                if (node != victim_) cluster_.stop(*node, Shutdown::kKill);
+        }
+        for (const std::string& path :
+             files_under(disk, std::string(kDataDirectory) + "/journal")) {
+            const auto file = disk.open(path, runtime::OpenMode::kRead).value();
+            if (rng_.chance(1, 3)) {
+                cluster_.trace("DELETE " + victim_->host() + " " + path);
+                delete_path(disk, path);
+            } else if (rng_.chance(1, 3)) {
+                cluster_.trace("TRUNCATE " + victim_->host() + " " + path);
+                file->truncate(rng_.below(file->bytes().size() + 1));
+            }
+            for (std::size_t page = 0; page + 4096 <= file->bytes().size(); page += 4096)
+                if (rng_.chance(1, 4)) flip(*victim_, path, page + rng_.below(128));
         }
         start_stopped_nodes();
     }

@@ -1,7 +1,7 @@
 #include "tests/simulation/scenario/cluster_plan.hpp"
 
+#include "tests/simulation/scenario/log_knobs.hpp"
 #include "tests/simulation/scenario/programs.hpp"
-#include "tests/simulation/scenario/snapshot_knob.hpp"
 
 namespace sealane::simulation {
 namespace {
@@ -21,7 +21,7 @@ broker::BrokerConfig single_broker_config(const std::string& host, Rng& rng) {
     config.offsets_topic_partitions = 1;
     config.topic_defaults.segment_bytes = rng.between(4, 64) * 1024;
     config.checkpoint_interval = std::chrono::milliseconds(rng.between(50, 5'000));
-    snapshot_within_segments(config);
+    shrink_log_limits(config);
     return config;
 }
 

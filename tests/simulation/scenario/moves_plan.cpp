@@ -1,8 +1,8 @@
 #include "tests/simulation/scenario/moves_plan.hpp"
 
 #include "common/base/assert.hpp"
+#include "tests/simulation/scenario/log_knobs.hpp"
 #include "tests/simulation/scenario/programs.hpp"
-#include "tests/simulation/scenario/snapshot_knob.hpp"
 #include "tests/simulation/scenario/topology_servers.hpp"
 #include "topology/model/parse.hpp"
 
@@ -34,7 +34,7 @@ broker::BrokerConfig broker_config(const std::string& host, Rng& rng) {
     config.transactions_topic_partitions = 1;
     config.topic_defaults.segment_bytes = rng.between(4, 64) * 1024;
     config.checkpoint_interval = std::chrono::milliseconds(rng.between(50, 5'000));
-    snapshot_within_segments(config);
+    shrink_log_limits(config);
     return config;
 }
 

@@ -1,7 +1,7 @@
 #include "tests/simulation/scenario/replicated_plan.hpp"
 
 #include "tests/simulation/scenario/cluster_plan.hpp"
-#include "tests/simulation/scenario/snapshot_knob.hpp"
+#include "tests/simulation/scenario/log_knobs.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -114,7 +114,7 @@ class Drawing {
         config.topic_defaults.segment_bytes = rng_.between(4, options_.outages ? 12 : 64) * 1024;
         config.checkpoint_interval =
             milliseconds(rng_.between(50, options_.outages ? 1'000 : 5'000));
-        snapshot_within_segments(config);
+        shrink_log_limits(config);
         config.offsets_topic_partitions = static_cast<std::int32_t>(rng_.between(1, 3));
         config.group_initial_rebalance_delay_ms = static_cast<std::int32_t>(rng_.between(0, 1'000));
         auto& cluster = config.cluster;

@@ -104,8 +104,10 @@ class FakeWorld : public runtime::World {
     }
     // Drops everything that waits, as a crash does.
     void drop_all() {
-        waits_.drop_all();
-        settle();
+        do {
+            waits_.drop_all();
+            settle();  // a task that was only spawned starts here
+        } while (waits_.size() != 0);
     }
 
     static constexpr std::int64_t kEpoch = 1'700'000'000'000;

@@ -1,47 +1,9 @@
 #include "broker/log/log_directory.hpp"
 
-#include "tests/unit/broker/log/log_bench.hpp"
+#include "tests/unit/broker/log/directory_bench.hpp"
 
 namespace sealane::broker {
 namespace {
-
-Uuid id(std::uint8_t number) {
-    Uuid uuid;
-    uuid.bytes[0] = 1;
-    uuid.bytes[15] = number;
-    return uuid;
-}
-
-struct DirectoryBench {
-    DirectoryBench() { config.path = "/data"; }
-    ~DirectoryBench() { drop(); }
-    Status open() {
-        drop();
-        directory = std::make_unique<LogDirectory>(world, config);
-        return world.run(directory->open(settings_of));
-    }
-    void drop() {
-        world.drop_all();
-        directory.reset();
-    }
-    Result<PartitionLog*> create(int number) {
-        return world.run(directory->create(
-            {"topic", PartitionId(number)}, id(static_cast<std::uint8_t>(number)), {}
-        ));
-    }
-    Status remove(const TopicPartition& partition) {
-        const auto left = world.run(directory->remove_all({partition}));
-        return left.empty() ? Status{} : Status(fail(left.at(partition)));
-    }
-    Result<AppendOutcome> append(int number, std::string_view text) {
-        return world.run(directory->find({"topic", PartitionId(number)})
-                             ->append(make_batch(text), LeaderEpoch(0), AppendOrigin::kClient));
-    }
-    FakeWorld world;
-    LogDirectoryConfig config;
-    LogSettingsOf settings_of = [](const TopicPartition&, const Uuid&) { return LogSettings{}; };
-    std::unique_ptr<LogDirectory> directory;
-};
 
 TEST(LogDirectory, FindsItsLogsAgainAfterACleanStop) {
     DirectoryBench bench;
@@ -61,7 +23,9 @@ TEST(LogDirectory, FindsItsLogsAgainAfterACleanStop) {
     for (const auto& [partition, log] : bench.directory->logs()) {
         EXPECT_EQ(log->end_offset(), Offset(partition.partition.value + 1));
         EXPECT_EQ(log->figures().recovered_bytes, 0U);
-        EXPECT_EQ(log->topic_id(), id(static_cast<std::uint8_t>(partition.partition.value)));
+        EXPECT_EQ(
+            log->topic_id(), numbered_id(static_cast<std::uint8_t>(partition.partition.value))
+        );
     }
     ASSERT_TRUE(bench.append(3, "more"));
     bench.drop();
@@ -216,10 +180,10 @@ TEST(LogDirectory, ATruncationLowersWhatIsKnownToBeDurable) {
 TEST(LogDirectory, RefusesADirectoryThatIsHeldOrForeign) {
     DirectoryBench bench;
     ASSERT_TRUE(bench.open());
-    LogDirectory second(bench.world, bench.config);
-    const auto held = bench.world.run(second.open([](const TopicPartition&, const Uuid&) {
-        return LogSettings{};
-    }));
+    LogStore second(bench.world, bench.config);
+    const auto held = bench.world.run(
+        second.directory().open([](const TopicPartition&, const Uuid&) { return LogSettings{}; })
+    );
     ASSERT_FALSE(held);
     EXPECT_EQ(held.error().code(), ErrorCode::kLocked);
     ASSERT_TRUE(bench.world.run(bench.directory->close()));
@@ -231,7 +195,7 @@ TEST(LogDirectory, RefusesADirectoryThatIsHeldOrForeign) {
     EXPECT_NE(other_node.error().detail().find("node.id is 2"), std::string::npos);
 
     bench.config.node_id = BrokerId(1);
-    bench.config.cluster_id = id(77);
+    bench.config.cluster_id = numbered_id(77);
     const auto other_cluster = bench.open();
     ASSERT_FALSE(other_cluster);
     EXPECT_EQ(other_cluster.error().code(), ErrorCode::kBadConfig);
@@ -293,7 +257,7 @@ TEST(LogDirectory, LogsAreRemovedAndMadeWhileACheckpointGoesThroughMany) {
             co_await bench.world.waits().give_way();
         const std::vector<TopicPartition> going{first};
         EXPECT_TRUE((co_await bench.directory->remove_all(going)).empty());
-        EXPECT_TRUE(co_await bench.directory->create(first, id(200), {}));
+        EXPECT_TRUE(co_await bench.directory->create(first, numbered_id(200), {}));
         EXPECT_FALSE(checkpointed) << "they have waited for all of it";
     });
     bench.world.settle();
@@ -342,7 +306,7 @@ TEST(LogDirectory, ABurstMovesTheRecoveryPointBeforeTheNextCheckpoint) {
         LogSettings settings{.config = {}, .states = {&state}};
         settings.config.flush = flush;
         const TopicPartition partition{"topic", PartitionId(0)};
-        ASSERT_TRUE(bench.world.run(bench.directory->create(partition, id(0), settings)));
+        ASSERT_TRUE(bench.world.run(bench.directory->create(partition, numbered_id(0), settings)));
         for (int i = 0; i < 200; ++i) ASSERT_TRUE(bench.append(0, std::string(10'000, 'x')));
         bench.world.settle();
         ASSERT_EQ(bench.world.now(), Instant{});
@@ -436,7 +400,7 @@ TEST(LogDirectory, CreatingTwiceIsTheSameLogAndAnotherIdIsRefused) {
     const auto first = bench.create(1);
     EXPECT_EQ(*first, *bench.create(1));
     const auto other =
-        bench.world.run(bench.directory->create({"topic", PartitionId(1)}, id(200), {}));
+        bench.world.run(bench.directory->create({"topic", PartitionId(1)}, numbered_id(200), {}));
     ASSERT_FALSE(other);
     EXPECT_EQ(other.error().code(), ErrorCode::kAlreadyExists);
 }

@@ -1,6 +1,6 @@
 // Deleting records and partitions on a disk where no write succeeds.
 
-#include "broker/log/log_directory.hpp"
+#include "broker/log/log_store.hpp"
 #include "tests/unit/broker/log/log_bench.hpp"
 
 namespace sealane::broker {
@@ -68,7 +68,8 @@ TEST(LogWithoutSpace, ADeletedPartitionIsRemovedAndItsSuccessorStartsEmpty) {
     config.path = "/data";
     const TopicPartition partition{"t", PartitionId(0)};
     const LogSettingsOf settings = [](const TopicPartition&, const Uuid&) { return LogSettings{}; };
-    auto directory = std::make_unique<LogDirectory>(world, config);
+    std::optional<LogStore> store;
+    LogDirectory* directory = &store.emplace(world, config).directory();
     ASSERT_TRUE(world.run(directory->open(settings)));
     PartitionLog* log = *world.run(directory->create(partition, world.random_uuid(), {}));
     ASSERT_TRUE(world.run(log->append(make_batch("old"), LeaderEpoch(0), AppendOrigin::kClient)));
@@ -83,8 +84,7 @@ TEST(LogWithoutSpace, ADeletedPartitionIsRemovedAndItsSuccessorStartsEmpty) {
     world.files().heal();
     ASSERT_TRUE(world.run(directory->create(partition, world.random_uuid(), {})));
     world.drop_all();
-    directory.reset();
-    directory = std::make_unique<LogDirectory>(world, config);
+    directory = &store.emplace(world, config).directory();
     ASSERT_TRUE(world.run(directory->open(settings)));
     ASSERT_NE(directory->find(partition), nullptr);
     EXPECT_FALSE(directory->find(partition)->offline_cause());

@@ -1,0 +1,158 @@
+#include "broker/log/journal_files.hpp"
+
+#include "broker/log/segment_name.hpp"
+#include "common/base/mutants.hpp"
+#include "common/runtime/resources.hpp"
+#include "common/runtime/urgent_syncs.hpp"
+
+#include <ranges>
+
+namespace sealane::broker {
+
+using runtime::Task;
+
+namespace {
+
+constexpr std::string_view kJournalFileSuffix = "journal";
+constexpr Duration kJournalRetryDelay = 5s;
+// A commit waits behind one piece at most, which takes 2 ms at 125 MiB/s.
+constexpr std::uint64_t kZeroedPiece = 256U << 10U;
+
+bool has_hold(const JournalHold& pooled) {
+    return pooled.use_count() > 1;
+}
+
+}  // namespace
+
+JournalFiles::JournalFiles(runtime::World& world, DiskSpace& disk, JournalConfig config)
+    : world_(world),
+      disk_(disk),
+      config_(std::move(config)),
+      tasks_(world),
+      asked_(world.waits()) {}
+
+Task<Result<std::vector<JournalHold>>> JournalFiles::load() {
+    const auto entries = co_await world_.files().list(config_.directory);
+    if (!entries && entries.error().code() == ErrorCode::kNotFound) co_return files_;
+    SEALANE_CO_CHECK(entries);
+    for (const runtime::DirectoryEntry& entry : *entries) {
+        const auto name = parse_segment_file_name(entry.name);
+        if (!name || name->suffix != kJournalFileSuffix) continue;
+        next_number_ = name->base.value + 1;
+        files_.push_back(std::make_shared<JournalFile>(
+            config_.directory + "/" + entry.name, entry.size, world_.now()
+        ));
+    }
+    co_return files_;
+}
+
+void JournalFiles::start() {
+    tasks_.on_stop([this] { asked_.notify_all(); });
+    tasks_.spawn([this] { return maintain(); });
+}
+
+// The newest free file is taken, so that the others expire when the traffic falls.
+JournalHold JournalFiles::take() {
+    const Instant now = world_.now();
+    JournalHold taken;
+    for (const JournalHold& file : files_ | std::views::reverse) {
+        if (has_hold(file) || file->expires <= now) continue;
+        taken = file;
+        taken->expires = now + kJournalFileIdleTime;
+        break;
+    }
+    if (now >= paused_until_ && next_journal_file_bytes(space()) != 0) {
+        is_asked_ = true;
+        asked_.notify_all();
+    }
+    return taken;
+}
+
+void JournalFiles::give_up() {
+    for (const JournalHold& file : files_) file->expires = world_.now();
+    paused_until_ = world_.now() + kJournalRetryDelay;
+}
+
+std::uint64_t JournalFiles::limit() const {
+    return journal_limit(config_.max_bytes, disk_.budget().facts().total_bytes);
+}
+
+std::uint64_t JournalFiles::bytes() const {
+    std::uint64_t total = 0;
+    for (const JournalHold& file : files_) total += file->size;
+    return total;
+}
+
+// Expired files do not count, so a log that stays offline does not starve the other logs.
+JournalSpace JournalFiles::space() const {
+    const Instant now = world_.now();
+    JournalSpace space{.limit = limit()};
+    for (const JournalHold& file : files_)
+        if (file->expires > now) (has_hold(file) ? space.held : space.free) += file->size;
+    return space;
+}
+
+Task<void> JournalFiles::maintain() {
+    while (!tasks_.stopping()) {
+        co_await remove_expired();
+        const bool may_grow = is_asked_ && world_.now() >= paused_until_;
+        const std::uint64_t size = may_grow ? next_journal_file_bytes(space()) : 0;
+        if (tasks_.stopping()) break;
+        if (size == 0) {
+            is_asked_ = false;
+            (void
+            )co_await asked_.wait_until(files_.empty() ? Instant::never() : world_.now() + 60s);
+        } else if (const Status created = co_await create(size); !created) {
+            paused_until_ = world_.now() + kJournalRetryDelay;
+            // A full disk and a lack of descriptors have reports of their own.
+            if (runtime::is_shortage(created.error())) continue;
+            world_.log("log").warning("cannot add a journal file", {{"cause", created.error()}});
+        }
+    }
+}
+
+Task<void> JournalFiles::remove_expired() {
+    for (std::size_t i = files_.size(); i-- > 0;) {
+        if (has_hold(files_[i]) || files_[i]->expires > world_.now()) continue;
+        const Status removed = co_await world_.files().remove(files_[i]->path);
+        if (removed || removed.error().code() == ErrorCode::kNotFound)
+            files_.erase(files_.begin() + static_cast<std::ptrdiff_t>(i));
+    }
+    disk_.note_journal_bytes(bytes());
+}
+
+Task<Status> JournalFiles::create(std::uint64_t size) {
+    if (!disk_.take_allowance(size)) co_return fail(ErrorCode::kNoSpace, disk_.describe());
+    auto& fs = world_.files();
+    if (space().held == 0) {
+        SEALANE_CO_CHECK(co_await config_.announce());
+        SEALANE_CO_CHECK(co_await fs.make_directories(config_.directory));
+        SEALANE_CO_CHECK(
+            co_await fs.sync_directory(config_.directory.substr(0, config_.directory.rfind('/')))
+        );
+    }
+    const std::string path =
+        config_.directory + "/" + segment_file_name(Offset(next_number_++), kJournalFileSuffix);
+    SEALANE_CO_TRY(const auto file, co_await fs.open(path, runtime::OpenMode::kCreateExclusive));
+    // It counts as expired until it is complete.
+    files_.push_back(std::make_shared<JournalFile>(path, size, world_.now()));
+    // Without this file, logs sync their segments, and it would wait behind all of them.
+    runtime::make_syncs_urgent(*file);
+    const auto zeros = BufferSlice::copy_of(std::string(std::min(size, kZeroedPiece), '\0'));
+    for (std::uint64_t at = 0; at < size; at += zeros.size()) {
+        if (tasks_.stopping()) co_return Status{};
+        SEALANE_CO_CHECK(co_await file->write_at(at, zeros));
+        SEALANE_CO_CHECK(co_await file->sync());
+    }
+    if (!SEALANE_MUTANT("unsynced-journal-name"))
+        SEALANE_CO_CHECK(co_await fs.sync_directory(config_.directory));
+    files_.back()->expires = world_.now() + kJournalFileIdleTime;
+    co_return Status{};
+}
+
+Task<Status> JournalFiles::remove_all() {
+    files_.clear();
+    return world_.files().remove_tree(config_.directory);
+}
+
+}  // namespace sealane::broker
