@@ -6,6 +6,7 @@
 #include "broker/api/services.hpp"
 #include "broker/errors/error_map.hpp"
 #include "broker/log/disk_space.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/cluster.hpp"
 
 #include <set>
@@ -91,7 +92,12 @@ Task<Reply<DescribeLogDirsResponse>> describe_log_dirs(
     DescribeLogDirsResponse response;
     auto& directory = response.results.emplace_back();
     directory.log_dir = services.config.log_dir;
-    if (services.conditions) response.conditions = services.conditions();
+    if (services.conditions) {
+        for (auto& one : services.conditions()) {
+            const bool is_warning = kafka::condition::is_sent_as_warning(one.kind);
+            (is_warning ? response.warnings : response.conditions).push_back(std::move(one));
+        }
+    }
     // A health check asks for no partitions, and must not wait for a disk that may be stalled. It
     // gets the last observation.
     DiskSpace& disk = services.partitions.directory().disk();

@@ -8,7 +8,7 @@ sealane_handler_library(sealane_broker
             late_transactions.cpp
             node_health.cpp readiness_window.cpp resource_plan.cpp restart_safety.cpp retrying_world.cpp sasl_mechanisms.cpp wiring.cpp
             load_figures.cpp metadata_repair.cpp metadata_loss.cpp quorum_recovery.cpp restored_volume.cpp stray_replicas.cpp
-            published_keys.cpp
+            published_keys.cpp saturation_watch.cpp
     DEPS sealane_broker_api sealane_broker_api_cluster sealane_broker_api_configs sealane_broker_api_groups
          sealane_broker_api_security sealane_broker_api_transactions sealane_broker_audit sealane_broker_server
          sealane_broker_log sealane_broker_mirrored sealane_broker_pair sealane_certificate_watch sealane_broker_stepdown sealane_broker_timed_file

@@ -24,6 +24,7 @@
 #include "broker/app/restored_volume.hpp"
 #include "broker/app/retrying_world.hpp"
 #include "broker/app/sasl_mechanisms.hpp"
+#include "broker/app/saturation_watch.hpp"
 #include "broker/app/stray_replicas.hpp"
 #include "broker/app/wiring.hpp"
 #include "broker/audit/audit_log.hpp"
@@ -129,6 +130,7 @@ class Broker::Impl {
         disk_watch_.start();
         if (config_.cluster.has(NodeRole::kBroker)) SEALANE_CO_CHECK(co_await join_cluster());
         step_down_.start(inter_broker_listener_name());
+        saturation_.start();
         admission_.open();
         serving_ = true;
         co_return Status{};
@@ -197,6 +199,7 @@ class Broker::Impl {
         server_.collect(sink);
         health_.collect(sink);
         step_down_.collect(sink);
+        saturation_.collect(sink);
         certificates_.collect(sink);
         asio_runtime::collect_tls_problem(tls_files_.problem(), sink);
         log_store_.collect(sink);
@@ -225,6 +228,7 @@ class Broker::Impl {
 
     [[nodiscard]] std::vector<NodeHealth::Condition> conditions() const {
         std::vector<NodeHealth::Condition> all = health_.conditions();
+        saturation_.add_conditions(all);
         if (const std::string problem = tls_files_.problem(); !problem.empty())
             all.push_back(
                 {std::string(kafka::condition::kTlsFiles), "the certificate " + problem, {}}
@@ -544,6 +548,7 @@ class Broker::Impl {
     AddressCheck addresses_;
     StepDown step_down_;
     NodeHealth health_;
+    SaturationWatch saturation_{services_, world_.disk_timer()};
     identity::CertificateWatch certificates_{world_, tls_identities(config_)};
     asio_runtime::TlsFileWatch tls_files_{
         world_,

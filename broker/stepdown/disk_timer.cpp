@@ -21,6 +21,7 @@ void DiskTimer::end(Instant now, Ticket ticket) {
         window_ = window;
     }
     highest_ = std::max(highest_, now - found->began);
+    if (now - found->began > kSlow) slow_at_ = now;
     if (found == pending_.begin()) oldest_since_ = now;
     pending_.erase(found);
 }
@@ -36,6 +37,11 @@ Duration DiskTimer::latency(Instant now) const {
         age <= 1 ? highest_ : Duration{},
         age == 0 ? highest_before_ : Duration{},
     });
+}
+
+bool DiskTimer::was_slow_within(Instant now, Duration time) const {
+    return (slow_at_ && now - *slow_at_ < time) ||
+           (!pending_.empty() && now - pending_.front().began > kSlow);
 }
 
 }  // namespace sealane::broker

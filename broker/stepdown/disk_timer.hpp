@@ -14,6 +14,7 @@ class DiskTimer {
     using Ticket = std::uint64_t;
     // latency() remembers an operation for one to two of these.
     static constexpr Duration kWindow = 5s;
+    static constexpr Duration kSlow = 100ms;
 
     [[nodiscard]] Ticket begin(Instant now);
     void end(Instant now, Ticket ticket);
@@ -27,6 +28,8 @@ class DiskTimer {
     [[nodiscard]] Duration wait(Instant now) const;
     // The highest latency of the recent and the pending operations, including their queueing.
     [[nodiscard]] Duration latency(Instant now) const;
+    // Whether an operation that is pending, or that ended within `time`, took longer than kSlow.
+    [[nodiscard]] bool was_slow_within(Instant now, Duration time) const;
     [[nodiscard]] bool has_synced_within(Instant now, Duration time) const {
         return synced_at_ && now - *synced_at_ <= time;
     }
@@ -42,6 +45,7 @@ class DiskTimer {
     Ticket next_ticket_ = 0;
     Instant oldest_since_;
     std::optional<Instant> synced_at_;
+    std::optional<Instant> slow_at_;
     int bulk_syncs_ = 0;
     std::int64_t window_ = 0;
     Duration highest_{};         // in that window

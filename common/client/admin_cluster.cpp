@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "common/client/admin_request.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/configs.hpp"
 #include "common/kafka/messages/metadata.hpp"
 
@@ -198,6 +199,10 @@ Task<Result<std::vector<BrokerCondition>>> ClusterAdmin::conditions(
     SEALANE_CO_TRY(
         auto answer, co_await ask(cluster_, broker, std::move(request), judge, deadline)
     );
+    for (BrokerCondition& warning : answer.warnings) {
+        if (kafka::condition::is_sent_as_warning(warning.kind))
+            answer.conditions.push_back(std::move(warning));
+    }
     co_return std::move(answer.conditions);
 }
 

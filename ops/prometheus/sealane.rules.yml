@@ -128,6 +128,21 @@ groups:
         annotations:
           summary: "the disk of {{ $labels.instance }} will be full soon"
           description: "`sealane cluster health` shows the time that is left. Shorten retention or enlarge the disk."
+      - alert: SealaneDiskSaturated
+        # An older broker reports only its highest latency.
+        expr: sealane_broker_disk_saturated == 1 or (sealane_broker_disk_latency_seconds > 0.1 unless sealane_broker_disk_saturated)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps waiting for its disk for over 100 ms"
+          description: Give the volume more IOPS or throughput, raise the producers' linger.ms, or add brokers and reassign partitions to them.
+      - alert: SealaneShardSaturated
+        expr: rate(sealane_shard_cpu_seconds_total{shard="0"}[5m]) > 0.9 and ignoring (shard) sealane_broker_ready
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "shard 0 of {{ $labels.instance }}, the thread that owns all partitions, uses over 90 % of a core"
+          description: Raise the producers' linger.ms and batch.size, or add brokers and reassign partitions to them. More cores do not help.
       - alert: SealaneRetentionHeldBack
         expr: sealane_log_future_timestamp_partitions > 0
         for: 10m

@@ -196,6 +196,8 @@ class Judge {
             say(blocking, reported.message, free_space);
         } else if (reported.kind == kind::kDiskFilling) {
             say(ClusterVerdict::kHealthy, reported.message, free_space);
+        } else if (kind::is_sent_as_warning(reported.kind)) {
+            say(ClusterVerdict::kHealthy, reported.message, advice_for_process(reported));
         } else if (reported.kind == kind::kDiskReadOnly) {
             say(blocking, reported.message, "check the kernel log, and make the disk writable");
         } else if (reported.kind == kind::kLogOffline) {
@@ -255,6 +257,12 @@ class Judge {
         if (reported.kind == kind::kTlsFiles)
             return "correct the broker's TLS files before its next restart";
         if (reported.kind == kind::kMemory) return "raise the memory limit";
+        if (reported.kind == kind::kDiskSaturated)
+            return "give the volume more IOPS or throughput, raise the producers' linger.ms, or "
+                   "add brokers and reassign partitions to them";
+        if (reported.kind == kind::kShardSaturated)
+            return "raise the producers' linger.ms and batch.size, or add brokers and reassign "
+                   "partitions to them; more cores do not help";
         return "";  // a condition of a newer broker
     }
 

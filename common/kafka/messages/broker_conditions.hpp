@@ -40,7 +40,13 @@ inline constexpr std::string_view kUnreachableAddress = "unreachable-address";
 // with about() of that node.
 inline constexpr std::string_view kDiskStalled = "disk-stalled";
 inline constexpr std::string_view kIsolated = "isolated";
+// These two are sent as DescribeLogDirsResponse::warnings.
+inline constexpr std::string_view kDiskSaturated = "disk-saturated";
+inline constexpr std::string_view kShardSaturated = "shard-saturated";
 
+[[nodiscard]] inline bool is_sent_as_warning(std::string_view kind) {
+    return kind == kDiskSaturated || kind == kShardSaturated;
+}
 [[nodiscard]] inline bool names_its_broker(std::string_view kind) {
     return kind == kDiskStalled || kind == kIsolated;
 }

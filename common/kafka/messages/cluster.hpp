@@ -187,12 +187,16 @@ struct DescribeLogDirsResponse {
     ErrorCode error_code = ErrorCode::kNone;
     std::vector<DescribeLogDirsResult> results;
     std::vector<Condition> conditions;
+    // A client takes an unknown kind of condition for a fault, which stops a rolling restart. It
+    // ignores an unknown kind of warning.
+    std::vector<Condition> warnings;
 
     static void fields(auto& io, auto& m) {
         io.field("ThrottleTimeMs", m.throttle_time_ms, Since{0});
         io.field("ErrorCode", m.error_code, Since{3});
         io.field("Results", m.results, Since{0});
         io.field("Conditions", m.conditions, Since{2}, Tagged{kPrivateTag});
+        io.field("Warnings", m.warnings, Since{2}, Tagged{kPrivateTag + 1}, kIgnorable);
     }
     friend bool operator==(const DescribeLogDirsResponse&, const DescribeLogDirsResponse&) =
         default;

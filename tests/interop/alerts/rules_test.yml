@@ -66,6 +66,29 @@ tests:
           - {labels: '{alertname="SealaneConnectionsRefused"}', value: 1}
           - {labels: '{alertname="SealaneConfigurationOutdated"}', value: 1}
 
+  - name: only lasting saturation fires
+    interval: 30s
+    input_series:
+      - {series: 'sealane_broker_disk_saturated{instance="lasting"}', values: "1x40"}
+      - {series: 'sealane_broker_disk_saturated{instance="brief"}', values: "0x5 1x6 0x30"}
+      - {series: 'sealane_broker_disk_saturated{instance="outliers"}', values: "0x40"}
+      - {series: 'sealane_broker_disk_latency_seconds{instance="outliers"}', values: "0.3x40"}
+      - {series: 'sealane_broker_disk_latency_seconds{instance="older"}', values: "0.3x40"}
+      - {series: 'sealane_broker_disk_latency_seconds{instance="older-brief"}', values: "0.05x5 2x6 0.05x30"}
+      - {series: 'sealane_broker_ready{instance="lasting"}', values: "1x40"}
+      - {series: 'sealane_broker_ready{instance="brief"}', values: "1x40"}
+      - {series: 'sealane_shard_cpu_seconds_total{instance="lasting", shard="0"}', values: "0+29x40"}
+      - {series: 'sealane_shard_cpu_seconds_total{instance="brief", shard="0"}', values: "0+30x10 315+15x30"}
+      - {series: 'sealane_shard_cpu_seconds_total{instance="brief", shard="1"}', values: "0+30x40"}
+      - {series: 'sealane_shard_cpu_seconds_total{instance="mirror", shard="0"}', values: "0+30x40"}
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (max_over_time(ALERTS{alertstate="firing"}[20m]))'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="SealaneDiskSaturated", instance="lasting"}', value: 1}
+          - {labels: '{alertname="SealaneDiskSaturated", instance="older"}', value: 1}
+          - {labels: '{alertname="SealaneShardSaturated", instance="lasting"}', value: 1}
+
   - name: a link in trouble
     interval: 30s
     input_series:

@@ -35,5 +35,16 @@ TEST(DiskTimer, RemembersAHighLatencyForFiveToTenSeconds) {
     EXPECT_EQ(timer.latency(kStart + 16s), 0s);
 }
 
+TEST(DiskTimer, AnOperationIsSlowFromOver100MsUntilItEnds) {
+    DiskTimer timer;
+    timer.end(kStart + 100ms, timer.begin(kStart));
+    const auto slow = timer.begin(kStart + 950ms);
+    EXPECT_FALSE(timer.was_slow_within(kStart + 1s, 1s));
+    EXPECT_TRUE(timer.was_slow_within(kStart + 2s, 1s));
+    timer.end(kStart + 2500ms, slow);
+    EXPECT_TRUE(timer.was_slow_within(kStart + 3s, 1s));
+    EXPECT_FALSE(timer.was_slow_within(kStart + 4s, 1s));
+}
+
 }  // namespace
 }  // namespace sealane::broker

@@ -246,6 +246,18 @@ TEST(ClusterHealth, WarnsWithoutChangingTheVerdict) {
     EXPECT_EQ(kinds(health), "disk-filling future-timestamp");
 }
 
+TEST(ClusterHealth, SaturationIsAWarningWithAdvice) {
+    StateBuilder cluster = three();
+    cluster.state().brokers[0].conditions = {
+        {"disk-saturated", "slow"}, {"shard-saturated", "busy"}
+    };
+    const auto health = judge_health(cluster.state());
+    EXPECT_TRUE(health.healthy());
+    ASSERT_EQ(kinds(health), "disk-saturated shard-saturated");
+    EXPECT_TRUE(health.findings[0].next.contains("IOPS"));
+    EXPECT_TRUE(health.findings[1].next.contains("add brokers"));
+}
+
 TEST(ClusterHealth, WhatIsNotKnownIsNotHealthy) {
     StateBuilder cluster = three();
     cluster.state().brokers[0].conditions = {{"of-a-newer-broker", "something"}};

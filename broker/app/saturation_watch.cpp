@@ -1,0 +1,68 @@
+#include "broker/app/saturation_watch.hpp"
+
+#include "common/base/text.hpp"
+#include "common/kafka/messages/broker_conditions.hpp"
+#include "common/runtime/shards.hpp"
+
+namespace sealane::broker {
+
+namespace {
+
+constexpr Duration kSaturationSampleInterval = 1s;
+constexpr int kSaturatedShardPercent = 90;
+
+}  // namespace
+
+void SaturationWatch::start() {
+    services_.tasks.spawn([this] { return run(); });
+}
+
+runtime::Task<void> SaturationWatch::run() {
+    runtime::World& world = services_.world;
+    const runtime::Loops& loops = world.shards().loops();
+    for (;;) {
+        const Instant began = world.now();
+        const Duration spent = loops.spent(runtime::kOwnerShard);
+        if (!co_await services_.tasks.sleep(kSaturationSampleInterval)) co_return;
+        observe(world.now() - began, loops.spent(runtime::kOwnerShard) - spent);
+    }
+}
+
+void SaturationWatch::observe(Duration elapsed, Duration cpu_time) {
+    disk_.observe(timer_.was_slow_within(services_.world.now(), elapsed));
+    shard_.observe(cpu_time * 100 > elapsed * kSaturatedShardPercent);
+}
+
+void SaturationWatch::add_conditions(std::vector<Condition>& conditions) const {
+    const auto add = [&conditions](std::string_view kind, const std::string& text) {
+        conditions.push_back({std::string(kind), text + " during most of the last minute", {}});
+    };
+    if (disk_.is_set()) {
+        add(kafka::condition::kDiskSaturated,
+            concat(
+                "the disk of ",
+                services_.config.log_dir,
+                " is saturated: reads, writes or syncs waited for over ",
+                to_ms(DiskTimer::kSlow),
+                " ms"
+            ));
+    }
+    if (shard_.is_set()) {
+        add(kafka::condition::kShardSaturated,
+            concat(
+                "shard 0, the thread that owns all partitions, used over ",
+                kSaturatedShardPercent,
+                " % of a core"
+            ));
+    }
+}
+
+void SaturationWatch::collect(runtime::MetricSink& sink) const {
+    sink.gauge(
+        "sealane_broker_disk_saturated",
+        "1 if disk operations waited for over 100 ms during most of the last minute.",
+        disk_.is_set() ? 1 : 0
+    );
+}
+
+}  // namespace sealane::broker

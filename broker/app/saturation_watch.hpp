@@ -1,0 +1,33 @@
+#pragma once
+// SaturationWatch: warns when the disk or shard 0 limits this broker. Requests still succeed then,
+// so it affects neither readiness nor "safe to restart".
+
+#include "broker/api/services.hpp"
+#include "broker/app/saturation.hpp"
+#include "broker/stepdown/disk_timer.hpp"
+
+namespace sealane::broker {
+
+class SaturationWatch {
+ public:
+    using Condition = kafka::DescribeLogDirsResponse::Condition;
+
+    SaturationWatch(Services& services, const DiskTimer& timer)
+        : services_(services), timer_(timer) {}
+
+    void start();
+    // Takes the sample of the last `elapsed`, in which shard 0 used `cpu_time`.
+    void observe(Duration elapsed, Duration cpu_time);
+    void add_conditions(std::vector<Condition>& conditions) const;
+    void collect(runtime::MetricSink& sink) const;
+
+ private:
+    [[nodiscard]] runtime::Task<void> run();
+
+    Services& services_;
+    const DiskTimer& timer_;
+    Saturation disk_;
+    Saturation shard_;
+};
+
+}  // namespace sealane::broker
