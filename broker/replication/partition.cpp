@@ -397,7 +397,7 @@ void Partition::note_damage(const Error& cause, Fault fault) {
     fault_ = fault;
     damage_ = cause;
     ++context_.upsets;
-    context_.damaged.notify_all();
+    context_.facts_changed.notify_all();
 }
 
 void Partition::on_durable(Offset /*durable_offset*/) {
@@ -407,7 +407,7 @@ void Partition::on_durable(Offset /*durable_offset*/) {
 void Partition::on_offline(const Error& /*cause*/) {
     notify();
     ++context_.upsets;
-    context_.damaged.notify_all();
+    context_.facts_changed.notify_all();
 }
 
 void Partition::advance() {

@@ -22,6 +22,7 @@
 #include "broker/replication/cluster_clock.hpp"
 #include "broker/replication/partition_follower.hpp"
 #include "broker/replication/partition_leader.hpp"
+#include "broker/replication/replica_condition.hpp"
 #include "broker/replication/replica_history.hpp"
 #include "broker/replication/standby_replica.hpp"
 #include "broker/transactions/producer_state.hpp"
@@ -75,15 +76,14 @@ struct ReplicaContext {
           self(node),
           lag_max(lag),
           isr_wanted(with.waits()),
-          damaged(with.waits()),
+          facts_changed(with.waits()),
           lacks_room(with.waits()) {}
     runtime::World& world;
     BrokerId self;
     Duration lag_max;
-    runtime::Event isr_wanted;                // a leader has a follower to let in
-    runtime::Event damaged;                   // a log was found damaged or went offline
-    runtime::Event lacks_room;                // something did not fit on the disk
-    runtime::Event contested{world.waits()};  // a follower has refused to truncate
+    runtime::Event isr_wanted;     // a leader has a follower to let in
+    runtime::Event facts_changed;  // ReplicaKeeper must judge the replicas again
+    runtime::Event lacks_room;     // something did not fit on the disk
     // Since then, until FullDisk has found room again. Meanwhile replicas do not fetch, or
     // only so that no leader lets them into the ISR, and a leader with other members in sync
     // refuses appends with kNotLeaderOrFollower: it is about to hand over, and of the requests that
@@ -288,9 +288,12 @@ class Partition final : public LogListener {
         BufferSlice batches, LeaderEpoch epoch
     );
     // kBusy if the records from there on may be committed. They are then the contested_tail(),
-    // until ContestedTails releases them. Every truncation on a leader's word asks this first.
+    // until ReplicaKeeper releases them. Every truncation on a leader's word asks this first.
     [[nodiscard]] Status check_may_drop(Offset from);
     [[nodiscard]] std::optional<LogTailRange> contested_tail() const;
+    // Whether a truncation of that tail was refused since the last suspend_contest().
+    [[nodiscard]] bool is_contesting() const { return has_refused_truncation_ && contested_tail(); }
+    void suspend_contest() { has_refused_truncation_ = false; }
     void release_tail(const LogTailRange& tail) { released_ = tail; }
     [[nodiscard]] ReplicaTail tail() const { return history_.tail(); }
     // The records below it are known to be committed. After a crash that is more than the high
@@ -324,11 +327,7 @@ class Partition final : public LogListener {
 
     // Set when a read or a replay found damage below the durable end.
     [[nodiscard]] const std::optional<Error>& damage() const { return damage_; }
-    enum class Fault : std::uint8_t {
-        kDamaged,
-        kOutdated,       // the log is intact, but cannot be continued
-        kContradicting,  // its intact, committed records are not the leader's
-    };
+    using Fault = ReplicaFault;
     void note_damage(const Error& cause, Fault fault = Fault::kDamaged);
     [[nodiscard]] Fault fault() const { return fault_; }  // if there is damage()
     // Whether the disk is full for this replica's topic.
@@ -386,6 +385,7 @@ class Partition final : public LogListener {
     std::optional<Error> damage_;
     std::optional<LogTailRange> contested_;
     std::optional<LogTailRange> released_;
+    bool has_refused_truncation_ = false;
     Offset checkpointed_commit_ = kNoOffset;
     ReplicaHistory history_{context_.self};
     Fault fault_ = Fault::kDamaged;

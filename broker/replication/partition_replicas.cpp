@@ -193,7 +193,8 @@ Status Partition::check_may_drop(Offset from) {
                  {"log_end", tail.end}}
             );
     }
-    context_.contested.notify_all();
+    has_refused_truncation_ = true;
+    context_.facts_changed.notify_all();
     return fail(ErrorCode::kBusy);
 }
 

@@ -4,6 +4,7 @@
 #include "broker/log/stored_batches.hpp"
 #include "broker/metadata/cleanup_pause.hpp"
 #include "broker/metadata/dynamic_config.hpp"
+#include "broker/replication/replica_condition_reasons.hpp"
 #include "common/runtime/resources.hpp"
 
 #include <algorithm>
@@ -33,10 +34,7 @@ Task<Status> set_aside_cut_batches(
 ) {
     const std::string directory = store.path(partition.to_string());
     SEALANE_CO_TRY(const auto entries, co_await files.list(directory));
-    const SetAsideReason reason{
-        SetAsideKind::kDamaged,
-        "batches of " + partition.to_string() + " that followed a torn write"
-    };
+    const SetAsideReason reason = reason_for_torn_write(partition);
     for (const auto& entry : entries) {
         const auto name = parse_segment_file_name(entry.name);
         if (!name || !name->suffix.starts_with("log.damaged")) continue;
@@ -96,7 +94,7 @@ bool is_after_forced_election(const PartitionState& state, BrokerId self) {
 Task<Status> note_logs_left_out(SetAsideStore& store, TopicPartition partition) {
     std::string paths;
     for (const SetAsideStore::Entry& entry : store.entries()) {
-        if (entry.reason.kind != SetAsideKind::kLost &&
+        if (!is_known_loss(entry.reason) &&
             entry.name.substr(0, entry.name.rfind('.')) == partition.to_string())
             paths += (paths.empty() ? "" : ", ") + store.path(entry.name);
     }
@@ -157,7 +155,7 @@ LogDirectory::HighWatermarks PartitionTable::high_watermarks() const {
     };
     for (const auto& [id, partition] : partitions_)
         if (partition->replica_count() == 1) drop_if_alone(id);
-    for (const auto& [id, cause] : failures_) drop_if_alone(id);
+    for (const auto& [id, cause] : failures()) drop_if_alone(id);
     return all;
 }
 
@@ -197,7 +195,7 @@ Task<Status> PartitionTable::follow(
     history_ = History::kContinued;
     changed_.notify_all();
     // A damaged replica may now be one that nobody counts on.
-    context_.damaged.notify_all();
+    context_.facts_changed.notify_all();
     co_return first;
 }
 
@@ -273,12 +271,12 @@ Task<void> PartitionTable::apply_some(std::vector<Change>& left, Status& first) 
 }
 
 Task<Status> PartitionTable::apply(Change change) {
-    if (is_closed_for_repair(change.id)) co_return Status{};
+    Replica& entry = replicas_[change.id];
+    if (entry.repair() != nullptr) co_return Status{};
     Status done{};
-    if (find(change.id) == nullptr) {
+    if (entry.partition() == nullptr) {
         done = co_await open(change);
-        failures_.erase(change.id);
-        if (!done) failures_.emplace(change.id, done.error());
+        if (!done) entry.log = Replica::Failed{done.error()};
     }
     if (done) done = co_await take_role(find(change.id), change);
     // Closed meanwhile: roles end with the node, whatever the others made of it.
@@ -291,7 +289,7 @@ Task<Status> PartitionTable::apply(Change change) {
         "replica not in its role",
         {{"topic", change.id.topic}, {"partition", change.id.partition}, {"error", done.error()}}
     );
-    context_.damaged.notify_all();
+    context_.facts_changed.notify_all();
     co_return done;
 }
 
@@ -329,7 +327,7 @@ LogSettings PartitionTable::settings_of(const Change& change) {
 
 Task<Status> PartitionTable::open(const Change& change) {
     SEALANE_CO_TRY(PartitionLog* const log, co_await log_for(change));
-    // A failure takes the log offline, which damaged() reports.
+    // A failure takes the log offline, which ReplicaKeeper acts on.
     if (change.config.flush == FlushMode::kSynced && log->durable_offset() < log->end_offset())
         (void)co_await log->sync();
     // If this fails, for example on a full disk, the files stay beside the log.
@@ -368,7 +366,7 @@ Task<Status> PartitionTable::open(const Change& change) {
         partition->history().guard_start(partition->extent());
     if (is_replicated) {
         const bool knows_epochs = change.epochs == LogEpochs::kOwn &&
-                                  history_ == History::kContinued && !failures_.contains(change.id);
+                                  history_ == History::kContinued && failure(change.id) == nullptr;
         const auto damage = damage_found_at_opening(
             directory_, *log, knows_epochs ? change.state.leader_epoch : LeaderEpoch(INT32_MAX)
         );
@@ -384,14 +382,15 @@ Task<Status> PartitionTable::open(const Change& change) {
 }
 
 Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& change) {
-    const ReplicaRole role = partition->role();
-    const LeaderEpoch epoch = partition->leader_epoch();
-    if (partition->config() != change.config || role == ReplicaRole::kNone) {
+    if (partition->config() != change.config || partition->role() == ReplicaRole::kNone) {
         partition->configure(change.config);
     }
     const bool is_loss_possible =
         !partition->history().was_in_sync() && is_after_forced_election(change.state, node_);
-    if (holds(change.state.isr, node_)) predecessors_.erase(change.id);
+    Replica& entry = replicas_.at(change.id);
+    if (holds(change.state.isr, node_)) entry.predecessor.reset();
+    // A repair ends when the controller has removed the mark.
+    if (!change.state.has_lost_log(node_)) entry.log = Replica::Open{partition};
     partition->review_history(change.state, is_cleanup_paused(*image_));
     Status done{};
     if (change.state.leader == node_) {
@@ -399,16 +398,9 @@ Task<Status> PartitionTable::take_role(PartitionPtr partition, const Change& cha
     } else {
         done = co_await partition->follow(change.state);
     }
-    if (partition->role() != role || partition->leader_epoch() != epoch) {
-        tell(partition, partition->role());
-    }
     if (is_loss_possible)
         (void)co_await note_logs_left_out(directory_.set_aside_store(), change.id);
     co_return done;
-}
-
-void PartitionTable::tell(const PartitionPtr& partition, ReplicaRole role) const {
-    for (const RoleListener& listener : listeners_) listener(partition, role);
 }
 
 std::vector<TopicPartition> PartitionTable::gone(const Image* before, const Image& after) const {
@@ -449,9 +441,7 @@ Task<void> PartitionTable::remove(std::vector<TopicPartition> gone, LogsToKeep k
     std::map<TopicPartition, PartitionPtr> closed;  // their states live until their logs have gone
     for (const TopicPartition& id : gone) {
         closed[id] = withdraw(id);
-        in_repair_.erase(id);
-        predecessors_.erase(id);
-        failures_.erase(id);
+        replicas_.erase(id);
     }
     std::erase_if(gone, [&keep](const TopicPartition& id) { return keep.contains(id); });
     auto left = co_await directory_.remove_all(std::move(gone));
@@ -482,21 +472,18 @@ Task<Status> PartitionTable::finish() {
     }
     Status done = co_await apply_all(std::move(changes));
     changed_.notify_all();
+    context_.facts_changed.notify_all();
     co_return done;
 }
 
 void PartitionTable::close() {
     closed_ = true;
-    for (const auto& [id, partition] : partitions_) {
-        tell(partition, ReplicaRole::kNone);
-        partition->close();
-    }
+    for (const auto& [id, partition] : partitions_) partition->close();
 }
 
 PartitionPtr PartitionTable::withdraw(const TopicPartition& id) {
     PartitionPtr partition = find(id);
     if (partition == nullptr) return nullptr;
-    tell(partition, ReplicaRole::kNone);
     partition->close();
     erase(id);
     return partition;
@@ -546,6 +533,7 @@ void PartitionTable::insert(const TopicPartition& id, PartitionPtr partition) {
     const auto index = static_cast<std::size_t>(id.partition.value);
     if (index >= replicas.size()) replicas.resize(index + 1);
     replicas[index] = partition;
+    replicas_.at(id).log = Replica::Open{partition};
     partitions_.insert_or_assign(id, std::move(partition));
 }
 
@@ -556,12 +544,32 @@ void PartitionTable::erase(const TopicPartition& id) {
     replicas[static_cast<std::size_t>(id.partition.value)] = nullptr;
     while (!replicas.empty() && replicas.back() == nullptr) replicas.pop_back();
     if (replicas.empty()) by_name_.erase(topic);
+    replicas_.at(id).log = Replica::Opening{};
     partitions_.erase(id);
 }
 
+const Replica* PartitionTable::replica(const TopicPartition& id) const {
+    const auto found = replicas_.find(id);
+    return found == replicas_.end() ? nullptr : &found->second;
+}
+
 const Error* PartitionTable::failure(const TopicPartition& partition) const {
-    const auto found = failures_.find(partition);
-    return found == failures_.end() ? nullptr : &found->second;
+    const Replica* entry = replica(partition);
+    return entry == nullptr ? nullptr : entry->failure();
+}
+
+std::vector<std::pair<TopicPartition, Error>> PartitionTable::failures() const {
+    std::vector<std::pair<TopicPartition, Error>> all;
+    if (partitions_.size() == replicas_.size()) return all;
+    for (const auto& [id, entry] : replicas_) {
+        if (const Error* cause = entry.failure()) all.emplace_back(id, *cause);
+    }
+    return all;
+}
+
+bool PartitionTable::is_closed_for_repair(const TopicPartition& id) const {
+    const Replica* entry = replica(id);
+    return entry != nullptr && entry->repair() != nullptr;
 }
 
 }  // namespace sealane::broker

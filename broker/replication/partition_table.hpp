@@ -1,13 +1,12 @@
 #pragma once
 // PartitionTable: the replicas on this node. Follows the metadata image: opens logs of new
 // replicas, gives each its role (leader, follower), applies topic configs, removes what was deleted
-// or moved away. Replicas whose logs are damaged stand in damaged() until they are rebuilt.
+// or moved away. ReplicaKeeper acts on the facts() of replicas whose logs are damaged.
 
 #include "broker/log/log_directory.hpp"
-#include "broker/log/log_survey.hpp"
 #include "broker/metadata/image.hpp"
 #include "broker/metadata/topic_decisions.hpp"
-#include "broker/replication/partition.hpp"
+#include "broker/replication/replica.hpp"
 #include "broker/replication/replication_config.hpp"
 #include "common/runtime/turn_lock.hpp"
 
@@ -20,7 +19,6 @@
 
 namespace sealane::broker {
 
-using PartitionPtr = std::shared_ptr<Partition>;
 using LogsToKeep = std::map<TopicPartition, SetAsideReason>;
 
 class PartitionTable {
@@ -59,10 +57,6 @@ class PartitionTable {
     }
 
     void add_state_factory(StateFactory factory) { factories_.push_back(std::move(factory)); }
-    // Told after a replica has taken a role (also the same role in another leader epoch), and with
-    // kNone before it is removed or closed. Must not suspend.
-    using RoleListener = std::function<void(const PartitionPtr&, ReplicaRole)>;
-    void add_role_listener(RoleListener listener) { listeners_.push_back(std::move(listener)); }
     // For LogDirectory::open: states and settings of a log found on disk.
     [[nodiscard]] LogSettings settings_for(const TopicPartition& partition);
 
@@ -103,9 +97,8 @@ class PartitionTable {
     [[nodiscard]] PartitionPtr find(std::string_view topic, PartitionId partition) const;
     // Why the log of a replica that should be here is not open; null: none has failed.
     [[nodiscard]] const Error* failure(const TopicPartition& partition) const;
-    [[nodiscard]] const std::map<TopicPartition, Error, std::less<>>& failures() const {
-        return failures_;
-    }
+    [[nodiscard]] std::vector<std::pair<TopicPartition, Error>> failures() const;
+    // The replicas whose logs are open.
     [[nodiscard]] const std::map<TopicPartition, PartitionPtr, std::less<>>& all() const {
         return partitions_;
     }
@@ -120,34 +113,22 @@ class PartitionTable {
     // Roles were given or taken.
     [[nodiscard]] runtime::Event& changed() { return changed_; }
 
-    // Replicas of this node whose logs are missing, do not open, are offline, or were found
-    // damaged.
-    struct Damaged {
-        TopicPartition id;
-        Uuid topic_id;
-        Error cause;
-    };
-    [[nodiscard]] std::vector<Damaged> damaged() const;
-    // Why a replica's log is closed, offline or damaged; null if it is none of these.
+    [[nodiscard]] const std::map<TopicPartition, Replica>& replicas() const { return replicas_; }
+    // Null if the replica is not on this broker.
+    [[nodiscard]] const Replica* replica(const TopicPartition& id) const;
+    // The facts of a replica that is not on this broker call for no action.
+    [[nodiscard]] ReplicaFacts facts(const TopicPartition& id, ReplicaAttempts attempts = {}) const;
+    // The latest reason why a replica's log is closed, offline or damaged, or null.
     [[nodiscard]] const Error* fault(const TopicPartition& id) const;
-    // Opens a log that did not open, or that a shortage took offline, and gives the replica its
-    // role. kReplicaNotAvailable when it is no such log; else why it still does not open.
-    [[nodiscard]] runtime::Task<Status> reopen(TopicPartition id);
-    // Moves the damaged log aside (kept as `*-damaged`) and begins an empty one that follows the
-    // leader. Only when the image has another leader and this node in no in-sync set: else
-    // kReplicaNotAvailable, nothing changes, and the log is read as far as it goes.
-    [[nodiscard]] runtime::Task<Status> rebuild(TopicPartition id);
-    // Closes the log of a replica that is marked as lost and has no leader. It takes no role and is
-    // left out of damaged() until open_repaired() or rebuild() succeeds.
-    [[nodiscard]] runtime::Task<Result<ClosedLog>> close_for_repair(TopicPartition id);
-    [[nodiscard]] bool is_closed_for_repair(const TopicPartition& id) const {
-        return in_repair_.contains(id);
-    }
+    void note_loss_reported(const TopicPartition& id, const Uuid& topic_id);
+    // Runs an action that closes, reopens or replaces a log. It judges the replica again once the
+    // image cannot change, and fails with kReplicaNotAvailable if the action is no longer due.
+    [[nodiscard]] runtime::Task<Status> perform(
+        TopicPartition id, ReplicaAction action, ReplicaAttempts attempts
+    );
+    // Such a replica takes no role until it is repaired or rebuilt.
+    [[nodiscard]] bool is_closed_for_repair(const TopicPartition& id) const;
     [[nodiscard]] runtime::Task<Status> open_repaired(TopicPartition id);
-    // Whether rebuild() has set aside a log that is longer than its new copy so far.
-    [[nodiscard]] bool has_longer_predecessor(const TopicPartition& id) const;
-    // Without a leader, that copy cannot finish. Puts the old log back, closed for a repair.
-    [[nodiscard]] runtime::Task<Result<ClosedLog>> take_back_predecessor(TopicPartition id);
 
  private:
     struct Change {
@@ -161,8 +142,14 @@ class PartitionTable {
     [[nodiscard]] runtime::Task<Result<PartitionLog*>> log_for(const Change& change);
     [[nodiscard]] runtime::Task<Status> open(const Change& change);
     [[nodiscard]] runtime::Task<Status> unload(PartitionPtr partition);
-    [[nodiscard]] runtime::Task<Status> open_failed(TopicPartition id);
-    // Takes the replica out of the table. The caller keeps it until its log is closed.
+    [[nodiscard]] runtime::Task<Status> reopen(const Change& change);
+    [[nodiscard]] runtime::Task<Status> rebuild(const Change& change);
+    [[nodiscard]] runtime::Task<Status> close_for_repair(const Change& change);
+    [[nodiscard]] runtime::Task<Status> take_back_predecessor(TopicPartition id);
+    // Gives a replica its role again after its log was reopened or set aside.
+    [[nodiscard]] runtime::Task<Status> resume(const Change& change);
+    [[nodiscard]] const Error* refusal_to_open(const TopicPartition& id) const;
+    // Closes the replica's partition, if it has one. The caller keeps it until its log is closed.
     [[nodiscard]] PartitionPtr withdraw(const TopicPartition& id);
     [[nodiscard]] runtime::Task<Status> apply(Change change);
     [[nodiscard]] runtime::Task<void> apply_some(std::vector<Change>& left, Status& first);
@@ -179,7 +166,6 @@ class PartitionTable {
     [[nodiscard]] runtime::Task<void> remove(std::vector<TopicPartition> gone, LogsToKeep keep);
     void follow_standby_policies();
     [[nodiscard]] bool is_here(const PartitionState& state) const;
-    void tell(const PartitionPtr& partition, ReplicaRole role) const;
     void insert(const TopicPartition& id, PartitionPtr partition);
     void erase(const TopicPartition& id);
 
@@ -194,10 +180,9 @@ class PartitionTable {
     const TopicConfig file_defaults_;
     TopicConfig defaults_;  // with what is set for all brokers at run time
     ReplicaContext context_;
-    runtime::TurnLock turns_;  // follow() and rebuild()
+    runtime::TurnLock turns_;  // held by whatever adds, removes, opens or closes a replica
     runtime::Event changed_;
     std::vector<StateFactory> factories_;
-    std::vector<RoleListener> listeners_;
     EpochsFromElsewhere elsewhere_ = [](const auto&, std::string_view) { return false; };
     EpochsFromElsewhere truncated_by_link_ = elsewhere_;
     std::function<PolicyOf(const Image&)> policies_ = [](const Image&) { return nullptr; };
@@ -205,15 +190,14 @@ class PartitionTable {
     std::shared_ptr<const Image> image_;
     // Made by settings_for, taken over when the image names the partition.
     std::map<TopicPartition, std::unique_ptr<PartitionStates>> made_states_;
+    std::map<TopicPartition, Replica> replicas_;
+    // This and by_name_ index the open replicas. Only insert() and erase() change them.
     std::map<TopicPartition, PartitionPtr, std::less<>> partitions_;
     // Every request looks here, for each of its partitions. A topic's replicas lie side by side, by
     // index, so that a scan misses few cache lines. The last of them is never null.
     std::unordered_map<std::string, std::vector<PartitionPtr>, NameHash, std::equal_to<>> by_name_;
-    std::map<TopicPartition, Error, std::less<>> failures_;  // of those whose logs did not open
     std::set<std::string, std::less<>> unfinished_;  // topics that lack space for a partition
     std::vector<PartitionPtr> not_removed_;          // their logs still refer to their states
-    std::set<TopicPartition> in_repair_;
-    std::map<TopicPartition, ClosedLog> predecessors_;  // until the replica is in sync
     History history_ = History::kContinued;
     bool closed_ = false;
 };

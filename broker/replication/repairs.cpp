@@ -8,7 +8,6 @@ namespace sealane::broker {
 using runtime::Task;
 
 namespace {
-constexpr Duration kRepairPause = 2s;
 constexpr Duration kStoredBatchesTimeout = 30s;
 }  // namespace
 
@@ -17,78 +16,19 @@ Repairs::Repairs(
     PartitionTable& table,
     Peers& peers,
     const ReplicationConfig& config,
-    const ReplicationPorts& ports
+    const runtime::TaskGroup& owner
 )
     : world_(world),
       table_(table),
       peers_(peers),
       config_(config),
-      ports_(ports),
+      owner_(owner),
       self_(table.context().self),
-      log_(world.log("broker.replication")),
-      tasks_(world) {}
+      log_(world.log("broker.replication")) {}
 
-void Repairs::start() {
-    tasks_.on_stop([this] {
-        table_.changed().notify_all();
-        for (const auto& [id, broker] : table_.image()->brokers())
-            peers_.disconnect(id, PeerLane::kRepair);
-    });
-    tasks_.spawn([this] { return run(); });
-}
-
-Task<void> Repairs::stop() {
-    co_await tasks_.stop_and_join();
-}
-
-const Repairs::Progress* Repairs::progress(const TopicPartition& id) const {
-    const auto found = jobs_.find(id);
-    return found == jobs_.end() ? nullptr : &found->second.progress;
-}
-
-Offset Repairs::durable_end(const TopicPartition& id) const {
-    const ClosedLog& log = jobs_.at(id).log;
-    return std::max({log.recovery_point, log.durable_end, log.open_end});
-}
-
-bool Repairs::can_repair(const TopicPartition& id) const {
-    const PartitionPtr partition = table_.find(id);
-    if (partition != nullptr && !partition->log().offline_cause()) return true;
-    const Error* cause = table_.fault(id);
-    if (partition == nullptr && cause != nullptr && cause->code() == ErrorCode::kIo) return true;
-    return cause != nullptr &&
-           (cause->code() == ErrorCode::kCorrupt || cause->code() == ErrorCode::kLogDirNotFound);
-}
-
-Task<void> Repairs::run() {
-    while (!tasks_.stopping()) {
-        const auto image = table_.image();
-        co_await begin_jobs();
-        for (auto job = jobs_.begin(); job != jobs_.end() && !tasks_.stopping();) {
-            const bool has_ended = co_await advance(job->second);
-            job = has_ended ? jobs_.erase(job) : std::next(job);
-        }
-        if (tasks_.stopping() || image != table_.image()) continue;
-        const bool is_idle = jobs_.empty() && table_.leaderless().empty();
-        (void)co_await table_.changed().wait_until(
-            is_idle ? Instant::never() : world_.now() + kRepairPause
-        );
-    }
-}
-
-Task<void> Repairs::begin_jobs() {
-    for (const TopicPartition& id : table_.leaderless()) {
-        if (table_.has_longer_predecessor(id)) {
-            if (auto old = co_await table_.take_back_predecessor(id))
-                jobs_.insert_or_assign(id, Job{*std::move(old)});
-        }
-        const PartitionState* state = table_.image()->partition(id);
-        if (state == nullptr || !state->has_lost_log(self_) || jobs_.contains(id) ||
-            !can_repair(id))
-            continue;
-        if (auto closed = co_await table_.close_for_repair(id))
-            jobs_.emplace(id, Job{*std::move(closed)});
-    }
+void Repairs::disconnect() {
+    for (const auto& [id, broker] : table_.image()->brokers())
+        peers_.disconnect(id, PeerLane::kRepair);
 }
 
 const PartitionState* Repairs::state_of(const ClosedLog& log) const {
@@ -97,41 +37,16 @@ const PartitionState* Repairs::state_of(const ClosedLog& log) const {
 }
 
 bool Repairs::is_wanted(const ClosedLog& log) const {
-    const PartitionState* state = state_of(log);
-    return !tasks_.stopping() && state != nullptr && table_.is_closed_for_repair(log.partition) &&
-           (state->leader == kNoBroker || state->leader == self_);
+    if (owner_.stopping() || state_of(log) == nullptr) return false;
+    const ReplicaAction action = judge_replica(table_.facts(log.partition)).action;
+    return action == ReplicaAction::kRepair || action == ReplicaAction::kRepairWithLoss;
 }
 
-Task<bool> Repairs::advance(Job& job) {
-    const TopicPartition& id = job.log.partition;
-    const PartitionState* state = state_of(job.log);
-    if (state == nullptr) co_return true;
-    if (std::holds_alternative<Reopened>(job.progress)) {
-        if (!state->has_lost_log(self_) || table_.fault(id) != nullptr) co_return true;
-        (void)co_await ports_.report_found(id, job.log.topic_id);
-        co_return false;
-    }
-    if (!table_.is_closed_for_repair(id)) co_return true;
-    if (state->leader != kNoBroker && state->leader != self_)
-        co_return (co_await table_.rebuild(id)).has_value();
-    // Only an unclean election makes a closed replica the leader.
-    const bool is_forced = state->leader == self_;
-    if (!is_forced && world_.now() < job.retry_at) co_return false;
-    const Status done =
-        co_await repair(job, is_forced ? LogRepair::Loss::kAccepted : LogRepair::Loss::kRefused);
-    job.retry_at = world_.now() + kRepairPause;
-    if (!done && !done.error().is_stopped())
-        log_.warning(
-            "replica not repaired", {{"partition", id.to_string()}, {"error", done.error()}}
-        );
-    if (std::holds_alternative<Reopened>(job.progress)) co_return co_await advance(job);
-    co_return false;
-}
-
-Task<Status> Repairs::repair(Job& job, LogRepair::Loss loss) {
+Task<Status> Repairs::attempt(RepairJob& job, LogRepair::Loss loss) {
+    if (!is_wanted(job.log)) co_return fail(Error::stopped());
     Result<LogSurvey> survey;
     // An operator may restore files at any time, so nothing is written by an old survey.
-    const Incomplete* known = std::get_if<Incomplete>(&job.progress);
+    const auto* known = std::get_if<RepairJob::Incomplete>(&job.progress);
     const bool is_fresh = known == nullptr || loss == LogRepair::Loss::kAccepted;
     if (is_fresh) {
         survey = co_await survey_log(world_.files(), job.log, [this, &job] {
@@ -140,7 +55,7 @@ Task<Status> Repairs::repair(Job& job, LogRepair::Loss loss) {
     } else {
         survey = known->survey;
     }
-    if (!survey) job.progress = Unusable{};
+    if (!survey) job.progress = RepairJob::Unusable{};
     SEALANE_CO_CHECK(survey);
     LogRepair work(world_.files(), job.log, *survey, [this, &job](EpochRange range) {
         return gather(job.log, range);
@@ -148,16 +63,16 @@ Task<Status> Repairs::repair(Job& job, LogRepair::Loss loss) {
     if (loss == LogRepair::Loss::kRefused) {
         SEALANE_CO_TRY(const auto prospect, co_await work.assess());
         if (!prospect.is_complete) {
-            job.progress = Incomplete{*std::move(survey), prospect};
+            job.progress = RepairJob::Incomplete{*std::move(survey), prospect};
             co_return Status{};
         }
     }
-    job.progress = Checking{};
-    if (!is_fresh) co_return co_await repair(job, loss);
+    job.progress = RepairJob::Checking{};
+    if (!is_fresh) co_return co_await attempt(job, loss);
     PartitionStates states;
     Status done = co_await work.apply(loss, table_.directory().set_aside_store(), states.all());
     if (done) done = co_await table_.open_repaired(job.log.partition);
-    job.progress = done ? Progress(Reopened{}) : Unusable{};
+    if (!done) job.progress = RepairJob::Unusable{};
     SEALANE_CO_CHECK(done);
     ++repaired_;
     log_.info(

@@ -1,63 +1,53 @@
 #pragma once
-// Repairs: damaged replicas of partitions that have no leader to copy from. Each fills its gaps
-// from the files of the other replicas, and can then be elected again.
-//
-//   marked as lost, no leader --> closed --> surveyed --+-- every gap is filled ----> reopened
-//                                                       +-- elected by force -------> reopened,
-//                                                       with gaps
-//                                                       +-- another replica leads --> rebuilt
+// Repairs: fills the gaps of a closed log from the files of the other replicas, when its partition
+// has no leader to copy from. The replica can then be elected again.
 
 #include "broker/log/log_repair.hpp"
 #include "broker/peers/peers.hpp"
 #include "broker/replication/partition_table.hpp"
 #include "broker/replication/replication_config.hpp"
 
-#include <map>
-#include <optional>
+#include <algorithm>
 #include <variant>
 
 namespace sealane::broker {
 
-class Repairs {
- public:
+struct RepairJob {
     struct Checking {};
     struct Incomplete {
         LogSurvey survey;
         LogRepair::Prospect prospect;
     };
     struct Unusable {};
-    struct Reopened {};  // until the controller has removed the mark
-    using Progress = std::variant<Checking, Incomplete, Unusable, Reopened>;
 
+    ClosedLog log;
+    std::variant<Checking, Incomplete, Unusable> progress = Checking{};
+    Instant retry_at{};
+};
+
+// Where a log ended before it was damaged.
+[[nodiscard]] inline Offset former_end(const ClosedLog& log) {
+    return std::max({log.recovery_point, log.durable_end, log.open_end});
+}
+
+class Repairs {
+ public:
+    // An attempt ends early when `owner` stops.
     Repairs(
         runtime::World& world,
         PartitionTable& table,
         Peers& peers,
         const ReplicationConfig& config,
-        const ReplicationPorts& ports
+        const runtime::TaskGroup& owner
     );
-    void start();
-    [[nodiscard]] runtime::Task<void> stop();
-    // Null if no repair has begun.
-    [[nodiscard]] const Progress* progress(const TopicPartition& id) const;
-    // Where a log that is under repair ended before.
-    [[nodiscard]] Offset durable_end(const TopicPartition& id) const;
-    // Whether the replica's files are at fault, or nothing is. A failing disk cannot be repaired.
-    [[nodiscard]] bool can_repair(const TopicPartition& id) const;
-    [[nodiscard]] std::size_t pending() const { return jobs_.size(); }
+    // Reopens the log if every gap can be filled or the loss is accepted. An incomplete repair is
+    // no error: the job's progress describes it.
+    [[nodiscard]] runtime::Task<Status> attempt(RepairJob& job, LogRepair::Loss loss);
+    // Fails the requests that are in flight.
+    void disconnect();
     [[nodiscard]] std::uint64_t repaired() const { return repaired_; }
 
  private:
-    struct Job {
-        ClosedLog log;
-        Progress progress = Checking{};
-        Instant retry_at{};
-    };
-    [[nodiscard]] runtime::Task<void> run();
-    [[nodiscard]] runtime::Task<void> begin_jobs();
-    // Returns whether the job has ended.
-    [[nodiscard]] runtime::Task<bool> advance(Job& job);
-    [[nodiscard]] runtime::Task<Status> repair(Job& job, LogRepair::Loss loss);
     [[nodiscard]] runtime::Task<Result<LogRepair::Offer>> gather(
         const ClosedLog& log, EpochRange range
     );
@@ -69,12 +59,10 @@ class Repairs {
     PartitionTable& table_;
     Peers& peers_;
     const ReplicationConfig& config_;
-    const ReplicationPorts& ports_;
+    const runtime::TaskGroup& owner_;
     BrokerId self_;
     runtime::Log log_;
-    std::map<TopicPartition, Job> jobs_;
     std::uint64_t repaired_ = 0;
-    runtime::TaskGroup tasks_;
 };
 
 }  // namespace sealane::broker

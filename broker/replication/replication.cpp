@@ -1,12 +1,10 @@
 #include "broker/replication/replication.hpp"
 
 #include "broker/metadata/replica_sets.hpp"
-#include "broker/replication/contested_tails.hpp"
 #include "broker/replication/full_disk.hpp"
 #include "broker/replication/isr_proposals.hpp"
-#include "broker/replication/log_reporter.hpp"
-#include "broker/replication/rebuilds.hpp"
 #include "broker/replication/replica_fetcher.hpp"
+#include "broker/replication/replica_keeper.hpp"
 #include "broker/replication/scrub.hpp"
 
 #include <algorithm>
@@ -43,10 +41,7 @@ struct Replication::Parts {
               with, peers, partitions.context(), config, ports.broker_epoch, throttle, figures
           },
           proposals(with, partitions, config, ports),
-          rebuilds(with, partitions, ports),
-          repairs(with, partitions, peers, config, ports),
-          reporter(with, partitions, repairs, ports),
-          contested(with, partitions, ports),
+          keeper(with, partitions, peers, config, ports),
           full_disk(with, partitions, config, ports),
           scrub(with, partitions, peers, config),
           tasks(with) {}
@@ -62,10 +57,7 @@ struct Replication::Parts {
     FetcherContext fetching;
     std::map<BrokerId, std::unique_ptr<ReplicaFetcher>> fetchers;
     IsrProposals proposals;
-    Rebuilds rebuilds;
-    Repairs repairs;
-    LogReporter reporter;
-    ContestedTails contested;
+    ReplicaKeeper keeper;
     FullDisk full_disk;
     Scrub scrub;
     runtime::TaskGroup tasks;
@@ -84,10 +76,7 @@ Replication::~Replication() = default;
 void Replication::start() {
     Parts& parts = *parts_;
     parts.proposals.start();
-    parts.rebuilds.start();
-    parts.repairs.start();
-    parts.reporter.start();
-    parts.contested.start();
+    parts.keeper.start();
     parts.full_disk.start();
     parts.scrub.start();
     parts.tasks.on_stop([&parts] { parts.table.changed().notify_all(); });
@@ -103,12 +92,9 @@ Task<void> Replication::stop() {
         ReplicaFetcher* one = fetcher.get();
         stopping.spawn([one] { return one->stop(); });
     }
-    stopping.spawn([&parts] { return parts.repairs.stop(); });
-    stopping.spawn([&parts] { return parts.reporter.stop(); });
-    stopping.spawn([&parts] { return parts.contested.stop(); });
+    stopping.spawn([&parts] { return parts.keeper.stop(); });
     co_await stopping.join();
     co_await parts.proposals.stop();
-    co_await parts.rebuilds.stop();
     co_await parts.full_disk.stop();
     co_await parts.scrub.stop();
 }
@@ -203,14 +189,10 @@ void Replication::collect(runtime::MetricSink& sink) const {
         "Records that the furthest follower of a led partition lacks.",
         largest_lag
     );
-    gauge(
-        "sealane_replication_damaged_replicas",
-        "Not rebuilt yet.",
-        parts.rebuilds.damaged() + parts.repairs.pending()
-    );
+    gauge("sealane_replication_damaged_replicas", "Not rebuilt yet.", parts.keeper.damaged());
     gauge("sealane_replication_lack_room", "Replicas whose disk is full.", parts.full_disk.size());
-    counter("sealane_replication_rebuilt_total", "Damaged replicas.", parts.rebuilds.rebuilt());
-    counter("sealane_replication_repaired_total", "Without a leader.", parts.repairs.repaired());
+    counter("sealane_replication_rebuilt_total", "Damaged replicas.", parts.keeper.rebuilt());
+    counter("sealane_replication_repaired_total", "Without a leader.", parts.keeper.repaired());
     counter("sealane_replication_isr_shrinks_total", "Of led ones.", parts.proposals.shrinks());
     counter("sealane_replication_isr_expands_total", "Of led ones.", parts.proposals.expands());
     counter("sealane_replication_fetches_total", "Sent to leaders.", figures.fetches);

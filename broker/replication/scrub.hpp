@@ -1,7 +1,7 @@
 #pragma once
 // Scrub: re-reads the segments of every replica, slowly, so that rot is found while other
 // replicas still have what it takes, and compares followers with their leaders. What it finds is
-// damage of the partition (Rebuilds mends it).
+// damage of the partition (ReplicaKeeper rebuilds it).
 
 #include "broker/replication/partition_table.hpp"
 #include "broker/replication/replica_comparison.hpp"

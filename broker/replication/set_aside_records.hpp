@@ -15,4 +15,10 @@ namespace sealane::broker {
     const runtime::TaskGroup& owner
 );
 
+// Copies a follower's contested tail with the transactions that it ends, and then releases the tail
+// for truncation. Fails as set_aside_records().
+[[nodiscard]] runtime::Task<Status> set_aside_contested_tail(
+    LogDirectory& directory, PartitionPtr partition, runtime::TaskGroup& owner
+);
+
 }  // namespace sealane::broker

@@ -1,5 +1,6 @@
 sealane_test(broker_replication_core_test
-    SOURCES full_disk_pace_test.cpp partition_follower_test.cpp partition_leader_test.cpp replica_history_test.cpp standby_replica_test.cpp
+    SOURCES full_disk_pace_test.cpp partition_follower_test.cpp partition_leader_test.cpp replica_condition_test.cpp
+            replica_history_test.cpp standby_replica_test.cpp
     DEPS sealane_broker_replication_core)
 
 sealane_test(broker_replication_test
