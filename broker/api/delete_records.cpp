@@ -3,6 +3,7 @@
 
 #include "broker/api/handlers.hpp"
 #include "broker/api/partition_lookup.hpp"
+#include "broker/api/pending_syncs.hpp"
 #include "broker/errors/error_map.hpp"
 #include "common/kafka/messages/topics.hpp"
 
@@ -31,6 +32,12 @@ class DeleteCall {
     DeleteCall(Services& services, Instant deadline) : services_(services), deadline_(deadline) {}
 
     Task<void> trim_all(DeleteRecordsRequest request) {
+        PendingSyncs syncs;
+        for (const auto& topic : request.topics) {
+            for (const auto& asked : topic.partitions)
+                syncs.add(services_.partitions.find(topic.name, asked.partition_index));
+        }
+        co_await syncs.wait(services_.world.now());
         for (const auto& topic : request.topics) {
             response_.topics.emplace_back().name = topic.name;
             for (const auto& asked : topic.partitions) {

@@ -7,6 +7,7 @@
 #include "broker/api/handlers.hpp"
 #include "broker/api/mentions.hpp"
 #include "broker/api/partition_lookup.hpp"
+#include "broker/api/pending_syncs.hpp"
 #include "broker/errors/error_map.hpp"
 #include "common/base/mutants.hpp"
 
@@ -132,12 +133,15 @@ struct OffsetQuery {
     [[nodiscard]] bool to_log_end() const { return asker != kConsumer; }
 };
 
+bool depends_on_high_watermark(BrokerId asker, std::int64_t timestamp) {
+    return asker == kConsumer && timestamp != kafka::kEarliestTimestamp &&
+           timestamp != kEarliestLocal;
+}
+
 // Until a new leader's high watermark has reached all that earlier leaders may have committed, it
 // may be lower than what they told clients.
 Status check_available(const Partition& partition, const OffsetQuery& query) {
-    const std::int64_t timestamp = query.partition.timestamp;
-    if (query.to_log_end() || timestamp == kafka::kEarliestTimestamp || timestamp == kEarliestLocal)
-        return {};
+    if (!depends_on_high_watermark(query.asker, query.partition.timestamp)) return {};
     if (!partition.leads() || SEALANE_MUTANT("forgotten-high-watermark")) return {};
     if (query.reader.high_watermark(partition) >= partition.leadership().earlier_commits_end())
         return {};
@@ -185,9 +189,15 @@ Task<Reply<ListOffsetsResponse>> list_offsets(
 ) {
     ListOffsetsResponse response;
     Mentions<TopicPartition> named;
-    for (const auto& topic : request.topics)
-        for (const auto& partition : topic.partitions)
+    PendingSyncs syncs;
+    for (const auto& topic : request.topics) {
+        for (const auto& partition : topic.partitions) {
             named.add({topic.name, partition.partition_index});
+            if (depends_on_high_watermark(request.replica_id, partition.timestamp))
+                syncs.add(services.partitions.find(topic.name, partition.partition_index));
+        }
+    }
+    co_await syncs.wait(context.received);
     for (const auto& topic : request.topics) {
         auto& topic_answer = response.topics.emplace_back();
         topic_answer.name = topic.name;

@@ -1,5 +1,7 @@
-// What clients see of a record that a follower in the ISR has written but not yet synced.
+// What clients see of a record that a replica in the ISR has written but not yet synced.
 
+#include "common/kafka/messages/list_offsets.hpp"
+#include "common/kafka/messages/topics.hpp"
 #include "tests/unit/broker/replication/replication_fixture.hpp"
 
 namespace sealane::broker {
@@ -44,6 +46,60 @@ TEST_F(SlowFollower, AConsumerReceivesOnlyTheRecordsBelowTheHighWatermark) {
     });
     EXPECT_EQ(replica(leader())->log_end(), Offset(2));
     EXPECT_EQ(durable_end(), Offset(1));
+}
+
+class SlowOnlyReplica : public ReplicationTest {
+ protected:
+    void SetUp() override {
+        start_all(1);
+        create_topic({}, 1, 1);
+        write(1);
+    }
+    void TearDown() override { stop_asking(); }
+    runtime::Task<void> write_unsynced(Duration sync_latency) {
+        nodes_[0]->disk.faults.sync_latency = sync_latency;
+        (void)co_await ask(0, produce(0, 1));
+        EXPECT_EQ(replica(0)->log_end(), Offset(2));
+        EXPECT_EQ(durable_end(), Offset(1));
+    }
+    runtime::Task<Offset> end_offset() {
+        kafka::ListOffsetsRequest request;
+        request.replica_id = kNoBroker;
+        auto& topic = request.topics.emplace_back();
+        topic.name = kTopic;
+        topic.partitions.emplace_back().timestamp = kafka::kLatestTimestamp;
+        co_return (co_await ask(0, request)).topics.at(0).partitions.at(0).offset;
+    }
+    Offset durable_end() { return replica(0)->log().durable_offset(); }
+};
+
+TEST_F(SlowOnlyReplica, TheEndOffsetCoversAnAcknowledgedWriteAfterItsSync) {
+    run([&]() -> runtime::Task<void> {
+        co_await write_unsynced(100ms);
+        const Offset end = co_await end_offset();
+        EXPECT_EQ(end, Offset(2));
+        EXPECT_EQ(durable_end(), Offset(2));
+    });
+}
+
+TEST_F(SlowOnlyReplica, TheEndOffsetLeavesOutAWriteWhoseSyncStalls) {
+    run([&]() -> runtime::Task<void> {
+        co_await write_unsynced(2s);
+        const Offset end = co_await end_offset();
+        EXPECT_EQ(end, Offset(1));
+    });
+}
+
+TEST_F(SlowOnlyReplica, AnAcknowledgedWriteCanBeDeletedAtOnce) {
+    run([&]() -> runtime::Task<void> {
+        co_await write_unsynced(100ms);
+        kafka::DeleteRecordsRequest request;
+        auto& topic = request.topics.emplace_back();
+        topic.name = kTopic;
+        topic.partitions.emplace_back().offset = Offset(2);
+        const auto response = co_await ask(0, request);
+        EXPECT_EQ(response.topics.at(0).partitions.at(0).low_watermark, Offset(2));
+    });
 }
 
 }  // namespace

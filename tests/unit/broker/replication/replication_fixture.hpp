@@ -14,7 +14,9 @@ class ReplicationTest : public BrokerCluster {
     static inline const TopicPartition kFirst{kTopic, PartitionId(0)};
 
     void create_topic(
-        std::map<std::string, std::string> configs = {}, std::int32_t partitions = 1
+        std::map<std::string, std::string> configs = {},
+        std::int32_t partitions = 1,
+        std::int16_t replicas = 3
     ) {
         run([&]() -> runtime::Task<void> {
             client::ClusterClient cluster(client_world_, client_options());
@@ -22,14 +24,14 @@ class ReplicationTest : public BrokerCluster {
             client::NewTopic topic;
             topic.name = kTopic;
             topic.partitions = partitions;
-            topic.replication = 3;
+            topic.replication = replicas;
             topic.configs = configs;
             const Status made = co_await admin.create_topic(topic, client_world_.now() + 20s);
             EXPECT_TRUE(made) << (made ? "" : made.error().to_string());
             co_await cluster.stop();
         });
-        ASSERT_TRUE(run_until([&] { return in_sync(0) == 3; }));
-        for (std::size_t i = 0; i < 3; ++i) {
+        ASSERT_TRUE(run_until([&] { return std::cmp_equal(in_sync(0), replicas); }));
+        for (std::size_t i = 0; std::cmp_less(i, replicas); ++i) {
             ASSERT_TRUE(run_until([&] { return replica(i) != nullptr; }));
         }
     }
