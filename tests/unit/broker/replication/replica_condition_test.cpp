@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
 #include <set>
 #include <utility>
 
@@ -50,11 +51,15 @@ class ReplicaCases : public testing::Test {
             all.push_back(facts);
         }
     }
-    static std::vector<ReplicaFacts> facts_that_lead_to(Action action) {
-        auto all = all_facts();
-        std::erase_if(all, [action](const auto& facts) { return action_for(facts) != action; });
-        EXPECT_FALSE(all.empty());
-        return all;
+    // Throws if no facts do.
+    static const std::vector<ReplicaFacts>& facts_that_lead_to(Action action) {
+        static const auto kByAction = [] {
+            std::map<Action, std::vector<ReplicaFacts>> sorted;
+            for (const ReplicaFacts& facts : all_facts())
+                sorted[action_for(facts)].push_back(facts);
+            return sorted;
+        }();
+        return kByAction.at(action);
     }
     static Action action_for(const ReplicaFacts& facts) { return judge_replica(facts).action; }
 };
