@@ -32,8 +32,8 @@ struct MirrorTranslateRequest {
         request_schema("MirrorTranslateRequest", kMirrorTranslateApi);
 
     // To the target: the offset of the first record of the origin at or after SourceOffset, or
-    // the place where it will be; records written at the target itself, behind the first that came
-    // from the origin, are never passed. To the source: the record at TargetOffset and its origin.
+    // the place where it will be. It passes no record of another origin or of a local producer
+    // behind the partition's first run. To the source: the record at TargetOffset and its origin.
     struct Query {
         MirrorOrigin origin;
         std::vector<Offset> source_offsets;
