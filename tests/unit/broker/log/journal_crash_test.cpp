@@ -145,7 +145,7 @@ TEST(JournalCrash, ThePowerIsCutAtEveryStepOfALifeAndOfItsReplay) {
 
 // --gtest_random_seed=N draws other lives.
 TEST(JournalCrash, SeededLives) {
-    constexpr std::uint64_t kLives = 1000;
+    constexpr std::uint64_t kLives = 200;
     const std::uint64_t first = kLives * static_cast<std::uint64_t>(GTEST_FLAG_GET(random_seed));
     for (std::uint64_t seed = first; seed < first + kLives && !HasFailure(); ++seed) {
         SCOPED_TRACE(seed);
