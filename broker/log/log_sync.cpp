@@ -129,6 +129,7 @@ Task<Status> PartitionLog::Inner::wait_synced(Offset offset, Instant deadline) {
         SEALANE_CO_CHECK(check_usable());
         sync_requested = std::max(sync_requested, std::min(offset, bypassed_end));
         kick_sync();
+        if (durable >= offset || offline) continue;  // the sync had nothing to wait for
         if (co_await changed.wait_until(deadline) || durable >= offset) continue;
         co_return fail(
             ErrorCode::kDeadlineExceeded,

@@ -185,6 +185,21 @@ TEST_F(JournalTest, AnIdleJournalKeepsNoCopiesOfRecords) {
     EXPECT_TRUE(journal_files().empty());
 }
 
+// The first sync covers the bytes of the second append, so the next one ends without suspending.
+TEST(SegmentSync, AWaitEndsIfTheBytesWereAlreadySynced) {
+    LogBench bench({.flush = FlushMode::kOs});
+    ASSERT_TRUE(bench.open() && bench.append(make_batch("a")));
+    runtime::TaskGroup tasks(bench.world);
+    tasks.spawn([&]() -> runtime::Task<void> {
+        auto batch = make_batch("b");
+        EXPECT_TRUE(co_await bench.log->append(batch, LeaderEpoch(1), AppendOrigin::kClient));
+    });
+    ASSERT_TRUE(bench.sync());
+    ASSERT_EQ(bench.log->durable_offset(), Offset(1));
+    ASSERT_TRUE(bench.sync());
+    EXPECT_EQ(bench.log->figures().syncs, 1U);
+}
+
 // Records 2 and 3 were acknowledged from two blocks of the journal, and then the broker stopped.
 enum class JournalFate { kIntact, kFirstBlockDamaged, kLastBlockDamaged, kDeleted, kCount };
 enum class SegmentFate { kComplete, kOnlySynced, kShort, kDeleted, kCount };
