@@ -8,6 +8,7 @@ endif()
 sealane_program(sealane-bench
     SOURCES main.cpp load.cpp report.cpp produce.cpp consume.cpp latency.cpp topics.cpp
             groups.cpp rebalance.cpp rebalance_classic.cpp rebalance_consumer.cpp connections.cpp acls.cpp
+            keyed.cpp keyed_sender.cpp reread.cpp
     DEPS sealane_client sealane_identity_core sealane_runtime_asio gflags)
 
 # What the machine does at best, beside every figure; nothing of Sealane takes part.

@@ -9,6 +9,7 @@
 #include "common/runtime_asio/stderr_log_sink.hpp"
 #include "tests/bench/connections.hpp"
 #include "tests/bench/groups.hpp"
+#include "tests/bench/keyed.hpp"
 #include "tests/bench/load.hpp"
 
 #include <gflags/gflags.h>
@@ -34,12 +35,13 @@ DEFINE_uint64(record_bytes, 1024, "bytes of a value");
 DEFINE_uint64(batch_bytes, 65536, "bytes of a batch before compression");
 DEFINE_uint64(request_batches, 1, "produce-batches: partitions of one request, at most");
 DEFINE_uint64(in_flight, 8, "produce-batches: requests to each leader not yet answered");
-DEFINE_uint64(clients, 1, "produce-batches: so many side by side");
+DEFINE_uint64(clients, 1, "produce-batches, keyed: so many side by side");
+DEFINE_int32(consumers, 1, "keyed: each reads every record");
 DEFINE_string(codec, "none", "how batches are compressed: gzip, snappy, lz4, zstd");
 DEFINE_int64(total_mb, 256, "produce: megabytes of values");
-DEFINE_int32(rate, 1000, "latency: records a second");
-DEFINE_double(warm_up_seconds, 0.5, "latency: before that, not counted");
-DEFINE_double(seconds, 5, "latency: how long");
+DEFINE_int32(rate, 1000, "latency, keyed: records a second");
+DEFINE_double(warm_up_seconds, 0.5, "latency, keyed: before that, not counted");
+DEFINE_double(seconds, 5, "latency, keyed: how long");
 DEFINE_int64(records, 0, "await: how many");
 DEFINE_double(patience, 300, "await: seconds");
 DEFINE_string(sasl_user, "", "with it PLAIN is used, over TLS");
@@ -142,6 +144,9 @@ Task<Result<bench::Report>> measure(runtime::World& world, std::string what) {
     if (what == "latency") co_return co_await bench::produce_latency(world, source, load);
     if (what == "consume-batches") co_return co_await bench::consume(world, source, load, false);
     if (what == "consume-records") co_return co_await bench::consume(world, source, load, true);
+    if (what == "keyed")
+        co_return co_await bench::produce_keyed(world, source, load, FLAGS_consumers);
+    if (what == "reread") co_return co_await bench::reread(world, source, load);
     if (what == "await") {
         co_return co_await bench::await_records(world, source, load, FLAGS_records);
     }
@@ -173,7 +178,7 @@ Task<Result<bench::Report>> measure(runtime::World& world, std::string what) {
         "'" + what +
             "' is none of create, create-acls, delete, produce-batches, produce-records, latency, "
             "consume-batches, consume-records, await, end-to-end, commit-offsets, fetch-offsets, "
-            "rebalance, rebalance-consumer, hold-connections"
+            "rebalance, rebalance-consumer, hold-connections, keyed, reread"
     );
 }
 

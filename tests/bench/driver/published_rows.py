@@ -147,5 +147,17 @@ def _partitions():
     yield Row("CPU of all three when idle, {partitions:,} partitions", "% of a core", (sections.MANY_PARTITIONS, OURS, "idle_cpu_percent"))
 
 
+def _keyed():
+    def row(title, unit, name, key, headline=""):
+        return Row(title, unit, f"{name}, sealane, {key}", f"{name}, kafka, {key}", headline=headline)
+
+    yield row("Acknowledgement (p50), 300 partitions, 2 MB/s", "ms", "steady", "p50_ms",
+              "Keyed records in 300 partitions at 2 MB/s (p50), default settings, 3,000 IOPS")
+    yield row("Acknowledgement (p99), 300 partitions, 2 MB/s", "ms", "steady", "p99_ms", "The same, p99")
+    yield row("Acknowledgement (p50), 1,000 partitions, 3 MB/s", "ms", "wide", "p50_ms")
+    yield row("Acknowledgement (p99), 1,000 partitions, 3 MB/s", "ms", "wide", "p99_ms")
+    yield row("Throughput, 300 partitions", "MB/s", "flat-out", "mb_per_s", "The same, flat out")
+
+
 ROWS = {"pairs": [*_pairs()], "mirror": [*_mirror()], "one-broker": [*_one_broker()], "three-brokers": [*_three_brokers()],
-        "backup": [*_backup()], "tools": [*_tools()], "partitions": [*_partitions()]}
+        "backup": [*_backup()], "tools": [*_tools()], "partitions": [*_partitions()], "keyed": [*_keyed()]}

@@ -32,6 +32,9 @@ def _compare(brokers, *workloads):
 
 
 SECTIONS = {
+    "keyed": Section(
+        "Keyed records on disks of 3,000 IOPS, three replicas, TLS, default durability", ["keyed"],
+        {"seconds": (40, 2), "kafka-warm-up": (240, 1), "shrink": (1, 20)}, 1200),
     "pairs": Section(
         "Synchronous replication between two sites", ["pair", "--round-trips", *map(str, ROUND_TRIPS_MS)],
         {"mb": (300, 60), "seconds": (1, 0.5)}, 1500),
