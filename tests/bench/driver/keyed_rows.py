@@ -110,8 +110,10 @@ def cold(system):
     before = system.disks.synced_counters()
     _evict(segments)
     with system.disks.limited(), concurrent.futures.ThreadPoolExecutor() as pool:
+        records = records_in(system.peer, system.topic(1), 1)
+        writer = pool.submit(system.run, "latency", **ONE_WRITER, warm_up_seconds=1, seconds=seconds)
+        wait_led(system.peer, system.topic(1), 1, records + 1)  # or else the readers would delay the writer's TLS handshake
         readers = pool.submit(system.run, "reread", COLD_READERS, seconds=seconds + 1)
-        writer = pool.submit(system.run, "latency", **ONE_WRITER, warm_up_seconds=0.8, seconds=seconds)
         while concurrent.futures.wait([readers, writer], timeout=1).not_done:
             _evict(segments)
     read, from_disk = readers.result()["mb_per_s"], (system.disks.synced_counters() - before)["read_bytes"] / 1e6 / (seconds + 1)

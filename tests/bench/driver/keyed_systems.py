@@ -13,10 +13,10 @@ from driver.peers import SealanePeer
 from driver.processes import Tree
 from harness import questions
 from harness.cluster import TOPIC_ALREADY_EXISTS
-from harness.failures import check
+from harness.failures import Failed, check
 from harness.network import address
 from harness.sites import PAIR_PORTS, PATTERN, SITES, Sites
-from harness.waiting import wait_for
+from harness.waiting import wait_for, wait_resolved
 from harness.wire import Wire
 from manual.reader import Reader
 
@@ -32,10 +32,19 @@ class System:
         """Returns the topic of this size. The first call creates it, and writes to nearly all of its partitions."""
         if partitions not in self.topics:
             self.create(f"orders{partitions}", partitions)
+            self.wait_in_sync()
             self.topics[partitions] = f"orders{partitions}"
-            self.run("keyed", partitions, rate=25 * partitions, warm_up_seconds=0, seconds=0.2)
+            wait_resolved("the new topic accepts records", lambda: self._first_writes(partitions), 60)
             self.wait_in_sync()
         return self.topics[partitions]
+
+    def _first_writes(self, partitions):
+        """Returns why they failed, or an empty text. The load does not retry the transient errors of a new cluster."""
+        try:
+            self.run("keyed", partitions, rate=25 * partitions, warm_up_seconds=0, seconds=0.2)
+        except Failed as reason:
+            return str(reason)
+        return ""
 
     def run(self, what, partitions, **flags):
         flags |= {"topic": self.topic(partitions), "partitions": partitions}
@@ -106,7 +115,6 @@ class SynchronousPair(System):
     def create(self, name, partitions):
         self.reader.do(f"sealane topic create {name} --partitions={partitions} --cluster={SITES[0]}")
         self.reader.until(f"sealane topic list --cluster={SITES[1]}", rf"^{name}\b")
-        self.wait_in_sync()
 
     def tree(self):
         return Tree(self.reader.hosts.processes().values())
