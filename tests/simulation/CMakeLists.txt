@@ -32,6 +32,9 @@ sealane_library(sealane_simulation_accidents
             accidents/accident_steps.cpp accidents/accidents.cpp accidents/data_directory.cpp
             accidents/record_ledger.cpp
     DEPS sealane_simulation_scenario)
+# A run spends its time in the servers and the world, so the scenarios need only light optimization.
+sealane_seldom(sealane_simulation_scenario)
+sealane_seldom(sealane_simulation_accidents)
 sealane_test(simulation_accidents_test SOURCES accidents_test.cpp DEPS sealane_simulation_accidents)
 sealane_program(sealane-simulation
     SOURCES main.cpp driver/isolated_run.cpp driver/mutant_table.cpp driver/shrink.cpp
