@@ -91,6 +91,9 @@ TEST_F(ReplicationTest, WhatComesAfterALongRestIsCopiedAndReadAtOnce) {
 TEST_F(ReplicationTest, AFollowerHasItsWholeLagTimeAfterALongRest) {
     start_all(3);
     create_topic({}, 200);
+    // The append that begins a journal generation needs two syncs, which exceed the lag time below.
+    write(1);
+    simulator_.run_for(1s);
     write(1);
     const std::size_t at = leader();
     const std::int32_t epoch = state(at, kTopic)->partition_epoch;
@@ -344,6 +347,7 @@ TEST_F(ReplicationTest, AReplicaWhoseRecordsRotIsCopiedAnew) {
     const std::size_t victim = leader();
     simulator_.run_for(15s);  // checkpoints: everything is below the recovery point
     kill(victim);
+    nodes_[victim]->disk.remove_tree("/data/journal");  // a replay would heal the segment
     const std::string name = "/data/orders-0/00000000000000000000.log";
     auto inode = nodes_[victim]->disk.open(name, runtime::OpenMode::kRead);
     ASSERT_TRUE(inode);
@@ -626,7 +630,11 @@ TEST_F(ReplicationTest, ThrottlesSetAtRunTimeBoundWhatCatchingUpTakes) {
 
 // A kill -9, and a disk that dropped a write which it had confirmed: each checksum is right.
 TEST_F(ReplicationTest, AHoleThatACrashLeftIsFilledFromTheLeader) {
-    start_all(3);
+    make(3);
+    // With a journal, no sync of the segment confirms these writes, and a replay fills the hole.
+    for (const auto& node : nodes_) node->config.journal_bytes = 0;
+    for (std::size_t i = 0; i < 3; ++i) start(i);
+    for (std::size_t i = 0; i < 3; ++i) wait_serving(i);
     create_topic();
     write(20);
     const std::size_t victim = leader();
@@ -636,6 +644,7 @@ TEST_F(ReplicationTest, AHoleThatACrashLeftIsFilledFromTheLeader) {
     ASSERT_TRUE(inode);
     std::vector<std::byte> bytes((*inode)->bytes().begin(), (*inode)->bytes().end());
     const std::size_t size = kafka::RecordBatchView::parse(bytes)->size();
+    ASSERT_GE(bytes.size(), 20 * size);
     const auto hole = bytes.begin() + static_cast<std::ptrdiff_t>(7 * size);
     bytes.erase(hole, hole + static_cast<std::ptrdiff_t>(size));
     (*inode)->write(0, bytes);
