@@ -12,7 +12,8 @@ using runtime::Task;
 
 class PartitionLog::Inner::Generation final : public JournalGeneration {
  public:
-    Generation(Inner& log, Uuid id) : JournalGeneration(id), log_(log) {}
+    Generation(Inner& log, Uuid id)
+        : JournalGeneration(id), log_(log), marker_(log.path(journal_marker_name(id))) {}
 
  private:
     void on_journaled(Offset to) override {
@@ -21,13 +22,26 @@ class PartitionLog::Inner::Generation final : public JournalGeneration {
         log_.journaled_end = to;
         log_.advance_durable();
     }
-    void on_write_back() override { log_.sync_journaled(); }
+    void on_write_back() override {
+        log_.sync_journaled();
+        log_.tasks.spawn([&log = log_, marker = marker_] { return end_if_unmarked(log, marker); });
+    }
     void on_journal_failure() override {
         log_.note_bypass();
         log_.sync_journaled();
     }
 
+    // Another program may delete the marker, for example because it is empty. No replay would
+    // then apply this generation's entries, so the next append must begin a new one.
+    static Task<void> end_if_unmarked(Inner& log, std::string marker) {
+        const auto file = co_await log.shared.world.files().open(marker, runtime::OpenMode::kRead);
+        if (file || file.error().code() != ErrorCode::kNotFound) co_return;
+        const auto turn = co_await log.turns.take();
+        if (log.generation) (void)co_await log.end_generation();
+    }
+
     Inner& log_;
+    std::string marker_;
 };
 
 bool PartitionLog::Inner::uses_journal() const {

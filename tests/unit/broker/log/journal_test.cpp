@@ -178,6 +178,19 @@ TEST_F(JournalTest, AJournalThatWasTurnedOffIsStillReplayed) {
     EXPECT_TRUE(paths_with("journal").empty());
 }
 
+TEST_F(JournalTest, ADeletedMarkerIsReplacedAfterTheNextWriteBack) {
+    start();
+    ASSERT_TRUE(world.run(world.files().remove(paths_with("/journal-").at(0))));
+    ASSERT_TRUE(append(0, "c"));
+    wait(2s);
+    ASSERT_TRUE(append(0, "d"));
+    synced_size = world.files().content(kFirstSegment).size();
+    ASSERT_TRUE(append(0, "e"));
+    lose_unsynced_bytes();
+    ASSERT_TRUE(open());
+    EXPECT_EQ(values(0).size(), 5U);
+}
+
 TEST_F(JournalTest, AnIdleJournalKeepsNoCopiesOfRecords) {
     start();
     ASSERT_TRUE(append(0, "c"));
