@@ -43,6 +43,11 @@ def pytest_itemcollected(item):
         item.add_marker(pytest.mark.timeout(LONG_SECONDS))
 
 
+def pytest_collection_modifyitems(items):
+    """The scripts and stories take minutes. They start first, so that the parallel workers end together on short tests."""
+    items.sort(key=lambda item: item.path.name != "test_scripts.py" or bool(item.get_closest_marker("serial")))
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_setup(item):
     if (item.get_closest_marker("root") or "sandboxed" in item.fixturenames) and sandbox.missing():

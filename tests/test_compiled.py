@@ -117,6 +117,13 @@ def test_simulation_with_new_seeds(scenario, seed):
 
 @long
 @compute
+def test_transactions_are_deterministic():
+    """CI runs these seeds once, and ctest's simulation_seeds runs one seed of this scenario twice."""
+    run_script("tests/simulation/run", "--scenario", "transactional", "--seeds", "1-4", "--twice")
+
+
+@long
+@compute
 def test_recovery_at_scale(monkeypatch):
     build("release", "simulation_scale_test")
     for name, size in {"PARTITIONS": 2000, "BROKERS": 6, "ROUND_TRIP_MS": 150}.items():

@@ -42,8 +42,6 @@ sealane_program(sealane-simulation
 # Twice: the same each time. Sanitizers, which make it ten times as slow, get the first seeds once: transactions are among them.
 if(NOT SEALANE_SANITIZE)
     set(twice --twice)
-    add_test(NAME simulation_transactions COMMAND sealane-simulation --scenario transactional --seeds 1-4 --twice)
-    sealane_time_limit(simulation_transactions 300)
     # A producer without transaction.version 2 commits just after a pair's failover with a loss.
     add_test(NAME simulation_forgotten_commit COMMAND sealane-simulation --scenario continuity --seeds 1471-1471)
     sealane_time_limit(simulation_forgotten_commit 120)
