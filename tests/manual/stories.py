@@ -344,7 +344,7 @@ def security(reader):
     create_certificates(reader)
     reader.save(SECURITY, "broker.yaml")
     broker = start_broker(reader, "broker")
-    broker.wait_until(lambda: "ready " in broker.logged(), 60)
+    broker.wait_until(lambda: "ready listener=" in broker.logged(), 60)
     reader.follow(SECURITY, "1. Configure listeners", "SCRAM", "3. Grant permissions with ACLs", "4. Set quotas", "5. Connect with SASL")
 
 
