@@ -1,5 +1,5 @@
 #pragma once
-// Decides who may write and delete the topic that records drills.
+// Decides which clients may produce to the topic that records drills, or delete it.
 
 #include "broker/api/request_context.hpp"
 #include "broker/config/broker_config.hpp"
