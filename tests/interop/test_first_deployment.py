@@ -1,5 +1,6 @@
 """The first `topology apply` on hosts with the package's broker, the keys in git, and a drill without TLS."""
 import json
+import re
 
 import pytest
 import yaml
@@ -22,6 +23,7 @@ def expect_exit(reader, command, code, *parts):
     assert result == code, output
     for part in parts:
         assert part in output
+    return output
 
 
 def test_only_a_packaged_broker_without_topics_is_replaced(reader):
@@ -40,6 +42,28 @@ def test_only_a_packaged_broker_without_topics_is_replaced(reader):
     reader.do("sealane topology plan")
     assert (used.directory / "trial-0").is_dir()
     assert len(list(in_place.directory.parent.glob("broker.unused-*/meta.properties"))) == 1
+
+
+def test_the_advice_for_keeping_a_packaged_brokers_topics_works(reader):
+    used = reader.install_package("b")
+    reader.do(f"sealane topic create trial -b {used.address} && seq 100 | sealane topic produce trial -b {used.address}")
+    apply = "sealane topology apply --yes"
+    save_topology(reader, cluster_on("east", *"abc"))
+    assert "cluster_id" not in expect_exit(reader, apply, 78, "broker 2 cannot use", "make this host broker 1")
+    cluster = cluster_on("east", *"bac")
+    save_topology(reader, cluster)
+    cluster["cluster_id"] = re.search(r"`cluster_id: (\S+)`", expect_exit(reader, apply, 78))[1]
+    save_topology(reader, cluster)
+    directory = re.search(r"would start without it in (\S+)\. Stop", expect_exit(reader, apply, 78))[1]
+    reader.do(f"ssh root@b systemctl stop sealane-broker && mv -T {used.directory} {directory} && {apply}")
+    reader.do("sealane topic consume trial --cluster=east --exit | cmp - <(seq 100)")
+
+
+def test_a_service_whose_port_is_taken_does_not_count_as_started(reader):
+    first, second = reader.install_package("a"), reader.hosts.configure_packaged_broker("b")
+    file = reader.hosts.root / "b/etc/broker.yaml"
+    file.write_text(file.read_text().replace(second.address, first.address))
+    expect_exit(reader, "ssh root@b systemctl start sealane-broker", 1, "Address already in use")
 
 
 def test_a_topic_that_arrives_during_the_apply_keeps_its_broker(reader):
@@ -88,10 +112,13 @@ def test_git_gets_no_private_key(reader):
     reader.do("mkdir repository && cd repository && git init -q && mkdir -p pki/east && printf notes > pki/east/.gitignore")
     reader.do("sealane topology init pair east=a west=b && export SEALANE_TOPOLOGY=topology.yaml && sealane domain init")
     # The folders of an earlier version have no such file.
-    reader.do("rm pki/west/.gitignore && sealane domain init && sealane topology render --to=out && git add .")
+    reader.do("rm pki/west/.gitignore && sealane domain init && sealane topology render --to=out")
+    reader.do(re.search(r"\(umask .*\)", reader.do("sealane pair client-config main java"))[0])
+    reader.do("(cd pki/east && openssl pkcs12 -export -in operator.crt -inkey operator.key -out operator.p12 -passout pass:)")
+    assert "operator.p12" not in reader.do("git add . && git ls-files")
     assert reader.terminal.type("git --no-pager grep --cached -l 'PRIVATE KEY'") == (1, "")
     assert "pki/west/ca.crt" in reader.do("git ls-files")
-    assert (reader.work / "repository/pki/east/.gitignore").read_text() == "notes\n*.key\n"
+    assert (reader.work / "repository/pki/east/.gitignore").read_text() == "notes\n*.key\n*.pem\n*.p12\n*.jks\n"
 
 
 def test_a_drill_without_tls_is_recorded_as_unauthenticated(reader):

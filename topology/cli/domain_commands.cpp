@@ -93,8 +93,14 @@ Result<std::optional<identity::Credential>> root_authority(const Invocation& inv
 void keep_keys_out_of_git(const Domain& domain) {
     std::error_code absent;
     if (!std::filesystem::is_directory(domain.secrets.value, absent)) return;
-    if (const Status ignored = keep_out_of_git(domain.secrets.value, "*.key"); !ignored)
+    // Java and browsers need a key and its certificate in one file, which people create beside the
+    // key.
+    for (const char* const pattern : {"*.key", "*.pem", "*.p12", "*.jks"}) {
+        const Status ignored = keep_out_of_git(domain.secrets.value, pattern);
+        if (ignored) continue;
         note("warning: " + ignored.error().detail());
+        return;
+    }
 }
 
 Status create_authority(

@@ -104,7 +104,8 @@ class ProcessChange {
     }
 
     [[nodiscard]] std::string refusal() const {
-        for (const std::string& text : {other_cluster_id(), moved_data(), other_authority()})
+        for (const std::string& text :
+             {other_node_id(), other_cluster_id(), moved_data(), other_authority()})
             if (!text.empty()) return text + advice_after_a_trial();
         return {};
     }
@@ -133,11 +134,34 @@ class ProcessChange {
         );
     }
 
+    // The placement whose directory has the broker's data, if either has.
+    [[nodiscard]] const Placement& with_data() const {
+        return text_there(after_.identity_file()).empty() ? before_ : after_;
+    }
+
+    // The broker would refuse to start, and neither a cluster ID nor a move would change that.
+    [[nodiscard]] std::string other_node_id() const {
+        const std::string_view stored =
+            stored_property(text_there(with_data().identity_file()), "node.id");
+        if (after_.node_id.empty() || stored.empty() || stored == after_.node_id) return {};
+        return concat(
+            name_,
+            " has the data of broker ",
+            stored,
+            " in ",
+            with_data().directory,
+            ", which broker ",
+            after_.node_id,
+            " cannot use. To keep the data, make this host broker ",
+            stored,
+            ". In a new cluster, you can reorder `hosts` for that"
+        );
+    }
+
     // The broker would refuse to start.
     [[nodiscard]] std::string other_cluster_id() const {
-        std::string_view stored = text_there(after_.identity_file());
-        if (stored.empty()) stored = text_there(before_.identity_file());
-        stored = stored_property(stored, "cluster.id");
+        const std::string_view stored =
+            stored_property(text_there(with_data().identity_file()), "cluster.id");
         if (after_.cluster_id.empty() || stored.empty() || stored == after_.cluster_id) return {};
         return concat(
             name_,
