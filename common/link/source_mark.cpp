@@ -32,8 +32,12 @@ std::optional<kafka::SourceMark> source_mark_of_aggregated(
     return mark;
 }
 
+bool is_comparable(const kafka::SourceMark& mark, const kafka::RecordBatch& found) {
+    return found->base_offset() <= mark.offset && !is_changed_by_compaction(found.view());
+}
+
 bool contradicts(const kafka::SourceMark& mark, const kafka::RecordBatch& found) {
-    if (found->base_offset() > mark.offset || is_changed_by_compaction(found.view())) return false;
+    if (!is_comparable(mark, found)) return false;
     const bool is_whole = found->base_offset() == mark.offset;
     if (mark.crc >= 0) return !is_whole || found->crc() != mark.crc;
     if (is_whole && mark.records_crc >= 0 && crc32c(found->records()) != mark.records_crc)

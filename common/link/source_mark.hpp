@@ -14,7 +14,8 @@ namespace sealane::client {
     const kafka::RecordBatchView& copy, Offset source_offset, bool is_translated
 );
 
-// `found` is what the source returns for the mark's offset.
+// `found` is what the source returns for the mark's offset. After compaction it proves nothing.
+[[nodiscard]] bool is_comparable(const kafka::SourceMark& mark, const kafka::RecordBatch& found);
 [[nodiscard]] bool contradicts(const kafka::SourceMark& mark, const kafka::RecordBatch& found);
 // Whether leader epochs show that the record before `next` is not the replicated one (KIP-101).
 // `log` must have been read for that record's `epoch`.

@@ -98,9 +98,13 @@ class RecordFeed {
     struct MarkCheck {
         LeaderSession session;
         bool is_contradicted = false;
+        kafka::RecordSample last_record;  // as in Started
     };
-    [[nodiscard]] runtime::Task<Result<MarkCheck>> check_mark(Assign what);
-    [[nodiscard]] runtime::Task<std::vector<Result<MarkCheck>>> check_marks(std::vector<Assign> led
+    [[nodiscard]] runtime::Task<Result<MarkCheck>> check_mark(
+        Assign what, Result<client::LogExtent> log
+    );
+    [[nodiscard]] runtime::Task<std::vector<Result<MarkCheck>>> check_marks(
+        std::vector<Assign> led, const std::map<TopicPartition, Result<client::LogExtent>>& logs
     );
     [[nodiscard]] bool needs_recheck(const TopicPartition& partition, const Assigned& assigned)
         const;

@@ -4,6 +4,7 @@
 #include "common/client/list_offsets.hpp"
 #include "common/client/log_extents.hpp"
 #include "common/link/source_mark.hpp"
+#include "mirror/link/restored_source.hpp"
 #include "mirror/source/record_feed.hpp"
 
 #include <algorithm>
@@ -50,25 +51,10 @@ std::optional<Stopped> is_outside(Offset from, const LogExtent& log) {
 }
 
 Stopped stopped_by_mark(const Assign& what, const HalfConfig& half) {
-    const std::string detail = "the source has a different record at offset " +
-                               std::to_string(what.mark.offset.value) +
-                               " than the one that was replicated";
-    if (what.topic_id.is_zero()) return stopped(Cause::kTopicRecreated, detail, what.offset);
-    // The target side adds the advice for an aggregate link.
-    std::string advice;
-    if (!half.pair.empty()) {
-        advice = ". To salvage the standby's records and continue, run: sealane pair rejoin " +
-                 half.pair;
-    } else if (half.kind == LinkKind::kReplica) {
-        advice =
-            ". Save the records that only the target has, and delete the topic there to copy it "
-            "again";
-    }
-    return stopped(
-        Cause::kTruncated,
-        detail + ", as after a restore from a snapshot" + advice,
-        what.mark.offset
-    );
+    const Offset marked = what.mark.offset;
+    if (what.topic_id.is_zero())
+        return stopped(Cause::kTopicRecreated, different_record_text(marked), what.offset);
+    return stopped(Cause::kTruncated, restored_source_text(marked, half), marked);
 }
 
 // The offset of `what.begin`, which is `place` when it is a time. That may lie behind the end: of
@@ -208,7 +194,7 @@ Task<void> RecordFeed::begin_at(BrokerId leader, std::vector<Assign> led) {
         found = co_await client::list_offsets(
             context_.cluster, std::move(places), false, context_.world.now() + kPatience
         );
-    const auto marks = co_await check_marks(led);
+    const auto marks = co_await check_marks(led, logs);
     for (std::size_t i = 0; i < led.size(); ++i) {
         const Assign& what = led[i];
         const TopicPartition partition{what.topic, what.partition};
@@ -254,6 +240,7 @@ void RecordFeed::begin_reading(
     started.high_watermark = log.end;
     started.forked = std::exchange(assigned.forked, false);
     started.last_epoch = what.last_epoch;
+    if (!started.forked) started.last_record = mark.last_record;
     out_.send(started);
     session_.hold.began({what.topic, what.partition}, what.topic_id, from);
     assigned.started = true;

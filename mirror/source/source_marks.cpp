@@ -4,6 +4,7 @@
 
 #include "common/link/many_partitions.hpp"
 #include "common/link/range_reader.hpp"
+#include "common/link/restore_signs.hpp"
 #include "common/link/source_mark.hpp"
 #include "mirror/source/record_feed.hpp"
 
@@ -11,7 +12,9 @@ namespace sealane::mirror {
 
 using runtime::Task;
 
-Task<Result<RecordFeed::MarkCheck>> RecordFeed::check_mark(Assign what) {
+Task<Result<RecordFeed::MarkCheck>> RecordFeed::check_mark(
+    Assign what, Result<client::LogExtent> log
+) {
     MarkCheck check;
     if (!context_.half.pair.empty() && what.mark.offset == kNoOffset) co_return check;
     if (tasks_.stopping()) co_return fail(Error::stopped());
@@ -22,26 +25,38 @@ Task<Result<RecordFeed::MarkCheck>> RecordFeed::check_mark(Assign what) {
             context_.cluster, partition, consumer_->lane(), context_.world.now() + kPatience
         )
     );
-    if (what.mark.offset == kNoOffset) co_return check;
-    const auto fetched = co_await client::fetch_batch(
-        context_.cluster,
-        partition,
-        what.mark.offset,
-        client::Isolation::kReadUncommitted,
-        context_.cluster.options().request_timeout
-    );
+    Result<client::FetchedPartition> fetched = fail(ErrorCode::kBusy);
+    if (what.mark.offset != kNoOffset)
+        fetched = co_await client::fetch_batch(
+            context_.cluster,
+            partition,
+            what.mark.offset,
+            client::Isolation::kReadUncommitted,
+            context_.cluster.options().request_timeout
+        );
     // The log's extent shows whether a missing batch has expired or was truncated.
     if (!fetched && fetched.error().code() != ErrorCode::kBusy &&
         !client::is_unreadable_batch(fetched.error().code()))
         co_return fail(fetched.error());
     check.is_contradicted = fetched && client::contradicts(what.mark, fetched->batches.front());
+    if (fetched && client::is_comparable(what.mark, fetched->batches.front())) co_return check;
+    // Compaction has changed the marked batch here or at the target, so the target side compares a
+    // record instead.
+    if (!context_.half.pair.empty() || !log || what.offset > log->end) co_return check;
+    const client::LogRange replicated{log->start, what.offset};
+    SEALANE_CO_TRY(
+        check.last_record,
+        co_await client::sample_last_record(context_.cluster, partition, replicated, kPatience)
+    );
     co_return check;
 }
 
-Task<std::vector<Result<RecordFeed::MarkCheck>>> RecordFeed::check_marks(std::vector<Assign> led) {
+Task<std::vector<Result<RecordFeed::MarkCheck>>> RecordFeed::check_marks(
+    std::vector<Assign> led, const std::map<TopicPartition, Result<client::LogExtent>>& logs
+) {
     std::vector<Result<MarkCheck>> checks(led.size());
     const auto check_one = [&](std::size_t i) -> Task<Status> {
-        checks[i] = co_await check_mark(led[i]);
+        checks[i] = co_await check_mark(led[i], logs.at({led[i].topic, led[i].partition}));
         co_return Status{};
     };
     (void)co_await client::for_each_index(
@@ -51,8 +66,8 @@ Task<std::vector<Result<RecordFeed::MarkCheck>>> RecordFeed::check_marks(std::ve
 }
 
 bool RecordFeed::needs_recheck(const TopicPartition& partition, const Assigned& assigned) const {
-    return assigned.started && assigned.what.mark.offset != kNoOffset &&
-           context_.half.pair.empty() && !assigned.leader.lasts(context_.cluster, partition);
+    return assigned.started && assigned.what.offset > Offset(0) && context_.half.pair.empty() &&
+           !assigned.leader.lasts(context_.cluster, partition);
 }
 
 // The request waits in the backlog, because the records before it are still to be sent.

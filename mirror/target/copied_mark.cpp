@@ -1,42 +1,13 @@
 #include "mirror/target/copied_mark.hpp"
 
-#include "common/kafka/messages/mirror_queries.hpp"
+#include "common/link/origin_runs.hpp"
 #include "common/link/range_reader.hpp"
 #include "common/link/source_mark.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
 
 namespace sealane::mirror {
-namespace {
 
 using runtime::Task;
-
-// The position follows the last run by the markers and aborted records that were passed over. The
-// range is empty if there is no run.
-Task<Result<kafka::CarriedRange>> read_last_run(
-    client::ClusterClient& cluster, TopicPartition target, kafka::MirrorOrigin origin, Offset next
-) {
-    const Instant deadline = cluster.world().now() + kPatience;
-    SEALANE_CO_TRY(const client::Leader leader, co_await cluster.leader(target, deadline));
-    kafka::MirrorRunsRequest request{target.topic, target.partition, std::move(origin), next};
-    for (std::int64_t window = 16; request.from_offset > Offset(0);
-         window = std::min(window, INT64_MAX / 64) * 64) {
-        request.from_offset = std::max(Offset(0), next - window);
-        SEALANE_CO_TRY(
-            const auto response,
-            co_await cluster.send_to(leader.broker, client::Lane::kControl, request, deadline)
-        );
-        if (response.error_code != ErrorCode::kNone) co_return fail(response.error_code);
-        for (const auto& run : std::views::reverse(response.runs))
-            if (const Offset end = std::min(next, run.source_end_offset);
-                run.source_base_offset < end)
-                co_return kafka::CarriedRange{
-                    run.source_base_offset, run.target_base_offset, end - run.source_base_offset
-                };
-    }
-    co_return kafka::CarriedRange{};
-}
-
-}  // namespace
 
 Task<Result<kafka::SourceMark>> read_copied_mark(
     LinkBoard& board, LinkBoard::Key key, kafka::MirrorPositionsResponse::Partition log
@@ -57,7 +28,12 @@ Task<Result<kafka::SourceMark>> read_copied_mark(
     client::ClusterClient& cluster = board.context.cluster;
     kafka::CarriedRange run{Offset(0), Offset(0), next->value};
     if (is_aggregate) {
-        SEALANE_CO_TRY(run, co_await read_last_run(cluster, target, origin, *next));
+        client::CopiedLog copy{origin, {}};
+        copy.position.target_topic = target.topic;
+        copy.position.next = *next;
+        SEALANE_CO_TRY(
+            run, co_await client::read_last_range(cluster, copy, board.world().now() + kPatience)
+        );
     }
     const Offset last = run.target + run.count - 1;
     if (last < log.log_start_offset) co_return none;

@@ -3,6 +3,7 @@
 #include "common/base/mutants.hpp"
 #include "common/client/list_offsets.hpp"
 #include "common/failover/carried_ranges.hpp"
+#include "common/link/origin_runs.hpp"
 #include "common/runtime/at_once.hpp"
 #include "mirror/link/ask_translation.hpp"
 #include "mirror/target/group_keeper.hpp"
@@ -37,16 +38,10 @@ Task<Offset> mirrormaker_copies_end(
         partition.topic, partition.partition, {}, {}, {origin, {held}}
     };
     const auto back = co_await ask_translation(cluster, request, deadline);
-    const auto leader = cluster.metadata().leader(partition);
-    if (!back || !leader || back->to_origin != std::vector{Offset(0)}) co_return Offset(0);
-    kafka::MirrorRunsRequest first;
-    first.topic_name = partition.topic;
-    first.partition_index = partition.partition;
-    first.from_offset = Offset(0);
-    first.max_runs = 1;
-    const auto found =
-        co_await cluster.send_to(leader->broker, client::Lane::kControl, first, deadline);
-    if (!found || found->error_code != ErrorCode::kNone) co_return Offset(0);
+    if (!back || back->to_origin != std::vector{Offset(0)}) co_return Offset(0);
+    const kafka::MirrorRunsRequest first{partition.topic, partition.partition, {}, Offset(0), 1};
+    const auto found = co_await client::request_runs(cluster, first, deadline);
+    if (!found) co_return Offset(0);
     co_return found->runs.empty() ? back->high_watermark : found->runs.front().target_base_offset;
 }
 

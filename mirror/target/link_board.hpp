@@ -8,6 +8,7 @@
 #include "common/client/cluster_client.hpp"
 #include "common/config/log_start.hpp"
 #include "common/link/link_notebook.hpp"
+#include "common/link/retention_note.hpp"
 #include "common/runtime/event.hpp"
 #include "mirror/link/half_context.hpp"
 #include "mirror/link/link_direction.hpp"
@@ -49,6 +50,7 @@ struct CarriedTopic {
     std::int32_t source_partitions = 0;  // also of a topic that has never been ready
     // What an aggregate link has passed on. It differs from `configs` while a change is withheld.
     std::vector<Topics::Config> passed = {};
+    std::optional<client::RetentionNote> retention = std::nullopt;  // of an aggregate
 };
 
 struct CarriedPartition {
@@ -65,6 +67,9 @@ struct CarriedPartition {
     Route route = {};                           // of its last assignment
     BrokerId appends_at = kNoBroker;            // where its parts in flight were sent
     LeaderEpoch remote_epoch = kNoLeaderEpoch;  // of the last record that a worker has appended
+    // Earlier origins with their positions, until RestoreCheck has seen the assignment's first
+    // record.
+    std::map<kafka::MirrorOrigin, Offset> unchecked_origins = {};
 
     // Takes what both logs were just seen to start at, because a target that returns from a
     // snapshot has forgotten its trims. Returns whether the target has followed the source.

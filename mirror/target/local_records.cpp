@@ -2,6 +2,7 @@
 
 #include "common/client/consumer.hpp"
 #include "common/kafka/messages/mirror_queries.hpp"
+#include "common/link/origin_runs.hpp"
 #include "mirror/target/mapped_topic.hpp"
 
 #include <algorithm>
@@ -37,17 +38,10 @@ Task<Result<bool>> are_all_in_runs(
     Instant deadline
 ) {
     using Run = kafka::MirrorRunsResponse::Run;
-    SEALANE_CO_TRY(const auto leader, co_await cluster.leader(partition, deadline));
-    kafka::MirrorRunsRequest request;
-    request.topic_name = partition.topic;
-    request.partition_index = partition.partition;
-    request.from_offset = offsets.front();
-    SEALANE_CO_TRY(
-        const auto answer,
-        co_await cluster.send_to(leader.broker, client::Lane::kControl, request, deadline)
-    );
-    if (answer.error_code != ErrorCode::kNone)
-        co_return fail(answer.error_code, "reading the offset map of " + partition.to_string());
+    const kafka::MirrorRunsRequest request{
+        partition.topic, partition.partition, {}, offsets.front()
+    };
+    SEALANE_CO_TRY(const auto answer, co_await client::request_runs(cluster, request, deadline));
     co_return std::ranges::all_of(offsets, [&answer](Offset offset) {
         return std::ranges::any_of(answer.runs, [offset](const Run& run) {
             const std::int64_t count = run.source_end_offset - run.source_base_offset;

@@ -11,16 +11,25 @@ Task<OtherSources::Found> OtherSources::beside(std::string source, std::string t
     const auto turn = co_await lock_.take();
     if (!read_) read_ = co_await read();
     Found found{*read_ ? Sharing::kAlone : Sharing::kUnknown};
+    // A size limit that equals a source's may still be the operator's.
+    const auto add =
+        [&found](const auto& passed, const std::optional<client::RetentionNote>& note) {
+            const std::string size = "retention.bytes";
+            for (const auto& [key, value] : passed)
+                if (!note || key != size) found.settings.emplace(key, value);
+            if (note) found.settings.emplace(size, note->written_size);
+        };
     for (const auto& [name, topic] : board_.topics) {
         if (name == source || topic.target != target) continue;
         found.sharing = Sharing::kShared;
-        for (const auto& [key, value] : topic.passed) found.settings.emplace(key, value);
+        add(topic.passed, topic.retention);
     }
     for (const auto& [name, link] : links_) {
         const auto add_settings = [&](const std::string& topic) {
-            if (!link.notes.settings.contains(topic)) return;
-            for (const auto& [key, value] : link.notes.settings.at(topic).settings)
-                found.settings.emplace(key, value);
+            const auto noted = link.notes.settings.find(topic);
+            const auto passed =
+                noted == link.notes.settings.end() ? kafka::LinkSettings{} : noted->second;
+            add(passed.settings, client::find_retention_note(link.notes, topic));
         };
         for (const auto& [from, to] : link.targets) {
             if (to != target) continue;

@@ -5,6 +5,7 @@
 #include "mirror/target/copied_mark.hpp"
 #include "mirror/target/existing_records.hpp"
 #include "mirror/target/kafka/foreign_target.hpp"
+#include "mirror/target/restore_check.hpp"
 
 #include <algorithm>
 #include <set>
@@ -401,6 +402,7 @@ void PositionKeeper::begin(
         std::erase_if(board_.by_assignment, [this](const auto& entry) {
             return board_.by_id(entry.first) == nullptr;
         });
+    carried.unchecked_origins = earlier_origins(board_, carried.origin, answer);
     carried.source_start = carried.target_start = Offset(0);
     board_.confirm(carried, answer.log_end_offset, answer.last_leader_epoch);
     board_.collect_credit(carried);

@@ -17,12 +17,13 @@ class PositionRestater {
     explicit PositionRestater(LinkBoard& board) : board_(board), cluster_(board.context.cluster) {}
 
     // What fails is tried again in the next round.
-    Task<void> run_round(const runtime::TaskGroup& session) {
+    Task<void> run_round(const runtime::TaskGroup& tasks) {
+        if (!co_await read_link()) co_return;
         std::map<TopicPartition, client::StartAt> earliest;
-        for (const auto& [key, copy] : board_.copies)
-            earliest.emplace(
-                TopicPartition{copy.target_topic, key.second}, client::StartAt::earliest()
-            );
+        for (const kafka::MirrorLinkTopic& pin : link_.topics)
+            if (const client::TopicInfo* const topic = cluster_.metadata().topic(pin.target_topic))
+                for (const client::PartitionInfo& partition : topic->partitions)
+                    earliest[{topic->name, partition.id}] = client::StartAt::earliest();
         std::erase_if(restated_, [&](const auto& one) { return !earliest.contains(one.first); });
         const auto starts = co_await client::list_offsets(
             cluster_, std::move(earliest), false, board_.world().now() + kStartsTimeout
@@ -30,10 +31,10 @@ class PositionRestater {
         std::set<TopicPartition> due;
         for (const auto& [target, start] : starts)
             if (start && start->offset > restated_[target]) due.insert(target);
-        if (due.empty() || session.stopping()) co_return;
+        if (due.empty() || tasks.stopping()) co_return;
         const TargetPositions positions = co_await ask_target_positions(board_, due, deadline());
         for (const auto& [target, log] : positions.partitions) {
-            if (session.stopping()) break;
+            if (tasks.stopping()) break;
             if (log.error_code != ErrorCode::kNone) continue;
             if (co_await restate(target, log)) restated_[target] = log.log_end_offset;
         }
@@ -41,22 +42,42 @@ class PositionRestater {
 
  private:
     using TargetLog = kafka::MirrorPositionsResponse::Partition;
-    // The end of a session waits for a round, and a partition without a leader takes this long.
+    // The mirror's shutdown waits for a round, and a partition without a leader takes this long.
     static constexpr Duration kStartsTimeout = 2s;
 
     [[nodiscard]] Instant deadline() const { return board_.world().now() + kPatience; }
+
+    Task<Status> read_link() {
+        kafka::MirrorLinksRequest request;
+        request.link_name = board_.context.half.link;
+        const Instant soon = board_.world().now() + kStartsTimeout;
+        SEALANE_CO_TRY(auto response, co_await cluster_.send_any(request, soon));
+        if (response.links.empty() || !kafka::follows_source(response.links.front().state))
+            co_return fail(ErrorCode::kNotFound);
+        link_ = std::move(response.links.front());
+        std::set<std::string> targets;
+        for (const kafka::MirrorLinkTopic& pin : link_.topics) targets.insert(pin.target_topic);
+        // A running link keeps the metadata current.
+        if (board_.running() || targets.empty()) co_return Status{};
+        co_return co_await cluster_.refresh(std::move(targets), soon);
+    }
 
     // The target ignores the part for an origin that has moved on since its position was read.
     Task<bool> restate(const TopicPartition& target, const TargetLog& log) {
         kafka::MirrorAppendRequest request;
         request.link_name = board_.context.half.link;
-        request.link_epoch = board_.link_epoch;
+        request.link_epoch = link_.epoch;
+        // A paused link accepts no other append.
+        request.is_renewal = link_.state == kafka::kLinkPaused;
         request.timeout_ms = static_cast<std::int32_t>(to_ms(kPatience / 2));
         request.topics.push_back({target.topic, {}});
         auto& parts = request.topics.back().partitions;
         for (const auto& position : log.origins) {
-            const auto copy = board_.copies.find({position.origin.topic_name, target.partition});
-            if (copy == board_.copies.end() || copy->second.origin != position.origin) continue;
+            const kafka::MirrorOrigin& origin = position.origin;
+            const kafka::MirrorLinkTopic pin{origin.topic_name, origin.topic_id, target.topic};
+            if (origin.cluster_id != link_.source_cluster_id ||
+                std::ranges::count(link_.topics, pin) == 0)
+                continue;
             kafka::MirrorAppendRequest::Run run;
             run.expected_source_offset = run.source_base_offset = position.next_source_offset;
             run.hole_reason = kafka::kRestated;
@@ -77,17 +98,27 @@ class PositionRestater {
 
     LinkBoard& board_;
     client::ClusterClient& cluster_;
+    kafka::MirrorLinksResponse::Link link_;
     std::map<TopicPartition, Offset> restated_;  // the log has every position from this offset on
 };
 
 }  // namespace
 
-Task<void> keep_restating_positions(LinkBoard& board, runtime::TaskGroup& session) {
-    // Brokers without this ability refuse a restatement.
-    if ((board.target_abilities & kafka::kFollowsPrimary) == 0) co_return;
-    PositionRestater restater(board);
-    while (co_await session.sleep(kRestateEvery))
-        if (board.running()) co_await restater.run_round(session);
+Task<void> keep_restating_positions(
+    LinkBoard& board, runtime::TaskGroup& tasks, std::function<bool()> is_active
+) {
+    std::optional<PositionRestater> restater;
+    std::string target_id;
+    while (co_await tasks.sleep(kRestateEvery)) {
+        // Brokers without this ability refuse a restatement.
+        if (board.foreign != nullptr || (board.target_abilities & kafka::kFollowsPrimary) == 0 ||
+            !is_active())
+            continue;
+        if (std::exchange(target_id, board.target_cluster_id) != board.target_cluster_id ||
+            !restater)
+            restater.emplace(board);
+        co_await restater->run_round(tasks);
+    }
 }
 
 }  // namespace sealane::mirror

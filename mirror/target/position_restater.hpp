@@ -7,9 +7,10 @@
 
 namespace sealane::mirror {
 
-// Runs until the session ends. The target must be a Sealane cluster.
+// Runs until `tasks` stops. It needs only the target, because retention continues while the source
+// is offline or the link is paused.
 [[nodiscard]] runtime::Task<void> keep_restating_positions(
-    LinkBoard& board, runtime::TaskGroup& session
+    LinkBoard& board, runtime::TaskGroup& tasks, std::function<bool()> is_active
 );
 
 }  // namespace sealane::mirror

@@ -68,6 +68,10 @@ void ProducerHalf::start(const AddWarnings& add_warnings) {
         shares_.emplace(board_, *seat_, source_turn).start(tasks_);
         worker_.emplace(board_.context, ledger_, *seat_, board_.changed).start(tasks_);
     }
+    if (half.kind == LinkKind::kAggregate)
+        tasks_.spawn([this] {
+            return keep_restating_positions(board_, tasks_, [this] { return !stands_by(); });
+        });
     if (half.witness_socket) tasks_.spawn([this] { return failover_.loop(tasks_); });
     if (half.into_kafka) tasks_.spawn([this] { return kafka_roles_loop(); });
     if (const auto& admin = board_.context.config.admin_address;
@@ -154,8 +158,6 @@ Task<Status> ProducerHalf::run_session() {
         confirmer_.start(session);
         changes_.start(session);
         session.spawn([&positions] { return positions.loop(); });
-        if (is_sealane && is_aggregate)
-            session.spawn([this, &session] { return keep_restating_positions(board_, session); });
         if (is_sealane && !is_aggregate) session.spawn([&log_starts] { return log_starts.loop(); });
         session.spawn([this, &session] { return control_loop(session); });
         lease_round_ = 0;

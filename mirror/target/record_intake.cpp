@@ -121,12 +121,16 @@ Task<Result<Frame>> RecordIntake::read() {
 bool RecordIntake::defer(const Frame& frame) {
     const auto* const data = std::get_if<Data>(&frame);
     const auto* const stopped = std::get_if<Stopped>(&frame);
-    if (data == nullptr && stopped == nullptr) return false;
-    const std::int64_t assignment = data != nullptr ? data->assignment : stopped->assignment;
+    const auto* const started = std::get_if<Started>(&frame);
+    if (data == nullptr && stopped == nullptr && started == nullptr) return false;
+    const std::int64_t assignment = data != nullptr      ? data->assignment
+                                    : stopped != nullptr ? stopped->assignment
+                                                         : started->assignment;
     const bool needs_registry =
         data != nullptr && framing_of(assignment).has_ids() &&
         !translator_->is_ready(board_.by_id(assignment)->target_topic, data->schemas);
-    if (!deferred_.contains(assignment) && !needs_registry) return false;
+    if (!deferred_.contains(assignment) && !needs_registry && !restores_.is_due(frame))
+        return false;
     enqueue(assignment, frame);
     return true;
 }
@@ -134,7 +138,7 @@ bool RecordIntake::defer(const Frame& frame) {
 void RecordIntake::enqueue(std::int64_t assignment, Frame frame) {
     const bool is_first = deferred_.empty();
     deferred_[assignment].push_back(std::move(frame));
-    if (is_first) session_.spawn([this] { return schema_loop(); });
+    if (is_first) session_.spawn([this] { return deferred_loop(); });
 }
 
 void RecordIntake::recheck_schemas(std::int64_t assignment) {
@@ -143,13 +147,17 @@ void RecordIntake::recheck_schemas(std::int64_t assignment) {
         enqueue(assignment, Ends{});
 }
 
-Task<void> RecordIntake::schema_loop() {
+Task<void> RecordIntake::deferred_loop() {
     std::int64_t last = 0;
     while (!deferred_.empty()) {
         auto first = deferred_.upper_bound(last);
         if (first == deferred_.end()) first = deferred_.begin();
         auto& [assignment, frames] = *first;
         last = assignment;
+        if (restores_.is_due(frames.front())) co_await check_restore(assignment, frames.front());
+        if (session_.stopping()) co_return;
+        if (const auto* const started = std::get_if<Started>(&frames.front()))
+            take_started(*started);
         const auto* const data = std::get_if<Data>(&frames.front());
         if (const auto* const stopped = std::get_if<Stopped>(&frames.front())) {
             take_stopped(*stopped);
@@ -168,6 +176,30 @@ Task<void> RecordIntake::schema_loop() {
     }
 }
 
+Task<void> RecordIntake::check_restore(std::int64_t assignment, const Frame& frame) {
+    const Result<std::string> sign = co_await restores_.run(frame);
+    CarriedPartition* const carried = board_.by_id(assignment);
+    if (carried == nullptr || (sign && sign->empty())) co_return;
+    board_.stream->send(Unassign{assignment});
+    if (!sign) {
+        carried->copy.retry_later(board_.world().now(), sign.error());
+        co_return board_.stir(*carried);
+    }
+    const TopicPartition source{carried->origin.topic_name, carried->origin.partition_index};
+    board_.world()
+        .log("mirror.topics")
+        .warning(
+            "partition stopped",
+            {{"link", board_.context.half.link},
+             {"partition", source.to_string()},
+             {"detail", *sign}}
+        );
+    const Cause cause =
+        std::holds_alternative<Started>(frame) ? Cause::kTruncated : Cause::kDiverged;
+    carried->copy.stop({cause, *sign, carried->copy.read_from(), kNoOffset});
+    board_.stir(*carried);
+}
+
 void RecordIntake::stop_untranslated(std::int64_t assignment, std::string why) {
     if (board_.by_id(assignment) == nullptr) return;
     board_.world()
@@ -177,17 +209,11 @@ void RecordIntake::stop_untranslated(std::int64_t assignment, std::string why) {
 }
 
 bool RecordIntake::take(const Frame& frame) {
-    if (translator_ && defer(frame)) return true;
+    if (defer(frame)) return true;
     if (const auto* data = std::get_if<Data>(&frame)) {
         take_data(*data);
     } else if (const auto* started = std::get_if<Started>(&frame)) {
-        if (auto* carried = board_.by_id(started->assignment)) {
-            // The source side starts an assignment again when its leader changes.
-            if (tombstones_ && !carried->copy.is_placed()) tombstones_->on_started(*carried);
-            carried->copy.on_started(board_.world().now(), *started);
-            board_.stir(*carried);
-            recheck_schemas(started->assignment);
-        }
+        take_started(*started);
     } else if (const auto* ends = std::get_if<Ends>(&frame)) {
         take_ends(*ends);
     } else if (const auto* stopped = std::get_if<Stopped>(&frame)) {
@@ -202,6 +228,16 @@ config::SchemaFraming RecordIntake::framing_of(std::int64_t assignment) {
     const CarriedPartition* const carried = translator_ ? board_.by_id(assignment) : nullptr;
     if (carried == nullptr) return {};
     return board_.context.half.schemas.framing_of(carried->origin.topic_name);
+}
+
+void RecordIntake::take_started(const Started& started) {
+    CarriedPartition* const carried = board_.by_id(started.assignment);
+    if (carried == nullptr) return;
+    // The source side starts an assignment again when its leader changes.
+    if (tombstones_ && !carried->copy.is_placed()) tombstones_->on_started(*carried);
+    carried->copy.on_started(board_.world().now(), started);
+    board_.stir(*carried);
+    recheck_schemas(started.assignment);
 }
 
 void RecordIntake::take_data(const Data& data) {

@@ -3,6 +3,7 @@
 // passes what arrives to the partitions' copies, and returns the credit.
 
 #include "mirror/target/link_board.hpp"
+#include "mirror/target/restore_check.hpp"
 #include "mirror/target/schema_translator.hpp"
 #include "mirror/target/tombstone_watch.hpp"
 #include "mirror/transport/report_changes.hpp"
@@ -53,15 +54,17 @@ class RecordIntake {
     void end_session(const Error& why);
     // False: the frame is of another kind.
     bool take(const Frame& frame);
-    // Keeps the frame for schema_loop() if it, or an earlier one of its assignment, needs the
-    // registry.
+    // Keeps the frame for deferred_loop() if it, or an earlier one of its assignment, needs the
+    // registry or the RestoreCheck.
     [[nodiscard]] bool defer(const Frame& frame);
     void enqueue(std::int64_t assignment, Frame frame);
     // Has the registry checked for a partition that may get no records.
     void recheck_schemas(std::int64_t assignment);
-    [[nodiscard]] runtime::Task<void> schema_loop();
+    [[nodiscard]] runtime::Task<void> deferred_loop();
+    [[nodiscard]] runtime::Task<void> check_restore(std::int64_t assignment, const Frame& frame);
     [[nodiscard]] config::SchemaFraming framing_of(std::int64_t assignment);
     void stop_untranslated(std::int64_t assignment, std::string why);
+    void take_started(const Started& started);
     void take_data(const Data& data);
     void take_ends(const Ends& ends);
     void take_stopped(const Stopped& stopped);
@@ -77,6 +80,7 @@ class RecordIntake {
     std::vector<FrameStream*> streams_;
     std::optional<Error> failure_;
     ReportDecoder reports_;
+    RestoreCheck restores_{board_};
     std::optional<TombstoneWatch> tombstones_;            // if the source lacks a hold
     std::optional<SchemaTranslator> translator_;          // if the link translates schema IDs
     std::map<std::int64_t, std::deque<Frame>> deferred_;  // by assignment; the credit bounds them

@@ -236,11 +236,16 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
     std::erase_if(changes, [&refused](const SettingChange& one) {
         return refused.contains(one.name);
     });
+    client::RetentionNote note = retention_note(board_.topics[topic.name]);
+    for (const auto& [name, value] : changes)
+        if (name == "retention.bytes" && policy.follows(name))
+            note.written_size = value.value_or("");
     if (!spared) note_applied(topic, there, {changes, withheld}, refused);
     const TargetSettings after = with_changes(there, changes);
     if (co_await may_stay_uncompacted(topic, after, withheld)) asked.erase("cleanup.policy");
     const std::vector<SettingChange> lacking = to_retain(asked, after);
     board_.topics[topic.name].may_lose_records = !lacking.empty();
+    update_retention_note(board_.topics[topic.name], std::move(note), after, lacking.empty());
     warn(
         topic.name, &CarriedTopic::unapplied, unapplied_text(refused, lacking, after, half.cluster)
     );

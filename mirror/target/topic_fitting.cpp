@@ -143,6 +143,7 @@ Task<void> TopicKeeper::fit_slice(std::vector<Topics::Topic> slice, TargetsNow& 
         for (const Topics::Topic& topic : slice) warn(topic.name, &CarriedTopic::blocker, why);
         co_return;
     }
+    co_await note_size_limits(slice);
     now.made = co_await create_missing(slice);
     const std::vector<Topics::Topic> topics = slice;
     // The target's defaults show only now.

@@ -29,9 +29,8 @@ Task<GuardedChanges> TopicKeeper::guard_aggregate(
     OtherSources::Found others = co_await other_sources_.beside(topic.name, target_of(topic.name));
     if (meets_size_limit && others.sharing == Sharing::kShared) {
         extensions.push_back({size, "-1"});
-        // The link that has just created the topic with the same limit may not have noted it yet.
-        for (const auto& [name, value] : topic.configs)
-            if (name == size) others.settings.emplace(name, value);
+        // Two links may have tried to create the topic at once.
+        others.settings.emplace(size, retention_note(board_.topics[topic.name]).written_size);
     }
     // Any other value is the choice of the target's operator.
     std::erase_if(extensions, [&](const SettingChange& one) {

@@ -185,6 +185,15 @@ class TopicKeeper {
     // Records which settings of a replica are local, before the link lets them differ.
     [[nodiscard]] runtime::Task<Status> note_local_settings(const std::vector<Topics::Topic>& topics
     );
+    [[nodiscard]] client::RetentionNote retention_note(const CarriedTopic& topic) const;
+    // `is_accepted`: the topic's `settings` keep what the link asks for.
+    void update_retention_note(
+        CarriedTopic& topic,
+        client::RetentionNote note,
+        const TargetSettings& settings,
+        bool is_accepted
+    );
+    [[nodiscard]] runtime::Task<void> note_size_limits(const std::vector<Topics::Topic>& topics);
     [[nodiscard]] runtime::Task<Status> write_notes(
         std::map<std::string, std::vector<Topics::Config>> settings
     );

@@ -23,7 +23,63 @@ std::optional<std::vector<Topics::Config>> noted_settings(
     return configs;
 }
 
+std::vector<Topics::Config> as_noted_settings(const client::RetentionNote& note) {
+    std::vector<Topics::Config> configs;
+    const kafka::LinkSettings encoded = note.encode();
+    for (const auto& [name, value] : encoded.settings) configs.push_back({name, value});
+    return configs;
+}
+
+std::string size_limit_in(const std::vector<Topics::Config>& settings) {
+    const auto found = std::ranges::find(settings, "retention.bytes", &Topics::Config::name);
+    return found == settings.end() ? "" : found->value;
+}
+
 }  // namespace
+
+client::RetentionNote TopicKeeper::retention_note(const CarriedTopic& topic) const {
+    if (topic.retention) return *topic.retention;
+    if (auto noted = client::find_retention_note(board_.notebook.notes(), topic.source))
+        return *std::move(noted);
+    // Earlier versions recorded only the source's settings.
+    client::RetentionNote note;
+    if (const auto passed = passed_on(topic)) note.written_size = size_limit_in(*passed);
+    return note;
+}
+
+void TopicKeeper::update_retention_note(
+    CarriedTopic& topic,
+    client::RetentionNote note,
+    const TargetSettings& settings,
+    bool is_accepted
+) {
+    if (board_.context.half.kind != LinkKind::kAggregate) return;
+    config::Retention values;
+    // The target's defaults alone are no reason to create the link's metadata topic.
+    bool is_needed = board_.notebook.is_listed();
+    for (const auto& [name, setting] : settings) {
+        values[name] = setting.value;
+        is_needed = is_needed || (setting.own && config::is_retention_setting(name));
+    }
+    if (is_accepted) note = note.with_retention(std::move(values), board_.world().wall());
+    topic.retention = is_needed ? std::optional(std::move(note)) : std::nullopt;
+}
+
+// This precedes the creation of the topics, so that another link never takes their size limits for
+// an operator's.
+Task<void> TopicKeeper::note_size_limits(const std::vector<Topics::Topic>& topics) {
+    if (board_.context.half.kind != LinkKind::kAggregate) co_return;
+    std::map<std::string, std::vector<Topics::Config>> notes;
+    for (const Topics::Topic& topic : topics) {
+        if (board_.context.cluster.metadata().topic(target_of(topic.name)) != nullptr) continue;
+        client::RetentionNote& note = board_.topics[topic.name].retention.emplace();
+        note.written_size = size_limit_in(settings_for(topic));
+        if (!note.written_size.empty())
+            notes[client::retention_note_name(topic.name)] = as_noted_settings(note);
+    }
+    // After a failure, note_settings() tries again and logs the error.
+    (void)co_await write_notes(std::move(notes));
+}
 
 std::optional<std::vector<Topics::Config>> TopicKeeper::passed_on(const CarriedTopic& topic) const {
     if (topic.compared) return topic.passed;
@@ -59,6 +115,8 @@ Task<void> TopicKeeper::note_settings(const std::vector<Topics::Topic>& topics) 
         if (carried == board_.topics.end() || !carried->second.compared) continue;
         if (half.kind == LinkKind::kAggregate) {
             settings[topic.name] = carried->second.passed;
+            if (const auto& note = carried->second.retention)
+                settings[client::retention_note_name(topic.name)] = as_noted_settings(*note);
         } else if (!topic.settings_unknown) {
             auto local = local_settings(topic, half.topic_policy);
             const Uuid& copy = carried->second.target_id;

@@ -35,6 +35,7 @@
 #include "common/kafka/messages/pair_sync_state.hpp"
 #include "common/kafka/records/link_note.hpp"
 #include "common/kafka/records/link_position.hpp"
+#include "common/kafka/records/record_sample.hpp"
 #include "common/schemas/schema.hpp"
 #include "mirror/transport/authority_words.hpp"
 #include "mirror/transport/cause.hpp"
@@ -346,6 +347,8 @@ struct Started {
     bool forked = false;
     LeaderEpoch last_epoch = kNoLeaderEpoch;
     std::int64_t sequence = 0;  // on data connections
+    // The source's last record before `offset`, if the assignment's mark could not be checked.
+    kafka::RecordSample last_record = {};
     static void fields(auto& io, auto& m) {
         io.field("Assignment", m.assignment, kafka::Since{0});
         io.field("Offset", m.offset, kafka::Since{0});
@@ -353,6 +356,7 @@ struct Started {
         io.field("HighWatermark", m.high_watermark, kafka::Since{0});
         io.field("Forked", m.forked, kafka::Since{0}, kafka::Tagged{0});
         io.field("LastEpoch", m.last_epoch, kafka::Since{0}, kafka::Tagged{1});
+        io.field("LastRecord", m.last_record, kafka::Since{0}, kafka::Tagged{2});
         io.field("Sequence", m.sequence, kafka::Since{0}, kafka::Tagged{80});
     }
     friend bool operator==(const Started&, const Started&) = default;

@@ -60,7 +60,8 @@ class Pair:
     `data` maps the names of clusters and mirrors to data directories. `running` maps names to brokers that already run.
     The brokers start at once, and the mirrors with `start`."""
 
-    def __init__(self, bench, links, domain=None, data=None, running=None):
+    def __init__(self, bench, links, domain=None, data=None, running=None, sockets="link"):
+        self.sockets = sockets
         self.bench, self.links, self.data = bench, links, data or {}
         names = links[0].source, links[0].target
         self.domains = {name: domain or name for name in names}
@@ -86,7 +87,7 @@ class Pair:
             service.stop()
 
     def _mirror(self, name, clusters):
-        sockets = [self.bench.path(f"link{number}.sock") for number in range(len(self.links))]
+        sockets = [self.bench.path(f"{self.sockets}{number}.sock") for number in range(len(self.links))]
         halves = [link.half(role, socket) for link, socket in zip(self.links, sockets, strict=True) for role in ("consumer", "producer")]
         config = {
             "domain": self.domains[clusters[0]], "data.dir": str(self.data.get(name, self.bench.path(name))), "admin.address": ANY_PORT,

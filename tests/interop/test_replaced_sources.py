@@ -1,4 +1,5 @@
 """The source of an aggregate link is rebuilt, restored or renamed, and the operator runs the command that the status prints."""
+import concurrent.futures
 import json
 import re
 import shlex
@@ -13,6 +14,8 @@ from harness.sites import PAIR, PATTERN, WITNESS, Sites
 from harness.waiting import wait_for
 
 SECONDS = 60
+QUICK_CLEANER = BROKER + "log.cleaner.backoff.ms: 200\n"
+COMPACT_SOON = ["cleanup.policy=compact", "segment.ms=100", "min.cleanable.dirty.ratio=0"]
 
 
 class Store:
@@ -20,7 +23,8 @@ class Store:
 
     def __init__(self, workspace, hub):
         self.workspace, self.expected = workspace, {}
-        self.pair = Pair(workspace, [Link("store->hub", "aggregate", "s.*")], domain="test", running={"target": hub}).start()
+        running = {"source": workspace.broker("source", QUICK_CLEANER).start(), "target": hub}
+        self.pair = Pair(workspace, [Link("store->hub", "aggregate", "s.*")], domain="test", running=running).start()
 
     def write(self, topic, prefix, count):
         """Writes one batch, and returns it."""
@@ -32,6 +36,17 @@ class Store:
 
     def append(self, topic, batch):
         assert producers.produce(self.pair.source.address(), topic, batch)[0] == 0
+
+    def overwrite(self, topic, key, cluster):
+        """Writes one key until compaction at that cluster has removed its first 20 values."""
+        def is_compacted():
+            self.append(topic, producers.keyed_batch([(key, "latest")]))
+            values = self.pair.values(cluster, topic if cluster == "source" else f"all.{topic}")
+            return "latest" in values and "outdated" not in values
+
+        for _ in range(20):
+            self.append(topic, producers.keyed_batch([(key, "outdated")]))
+        wait_for("compaction", is_compacted, SECONDS, pause=0.3)
 
     def delete(self, topic):
         self.pair.sealane("topic", "delete", topic, "--cluster=source", "--yes")
@@ -90,7 +105,7 @@ def store(hub_kind, stage, workspace):
         hub.start(stage)
         hub.wait_ready()
         return Store(workspace, hub)
-    hub = workspace.broker("target", BROKER)
+    hub = workspace.broker("target", QUICK_CLEANER)
     if hub_kind == "no-mirror-api":
         hub.config.write_text(re.sub("mirror.principals.*\n", "", hub.config.read_text()))
     return Store(workspace, hub.start())
@@ -111,6 +126,76 @@ def test_a_rebuilt_source_continues_and_a_restored_backup_is_not_repeated(store)
     store.pair.create("s.later")
     store.write("s.later", "new", 5)
     store.verify()
+
+
+def test_a_backup_that_is_restored_after_the_renewal_is_not_repeated(store):
+    topics = "s.declared", "s.missing"
+    store.pair.create(*topics)
+    backup = {topic: [store.write(topic, part, 50) for part in ("first", "second")] for topic in topics}
+    store.wait_complete()
+    store.replace_disk()
+    store.pair.create("s.declared")
+    store.follow_advice()
+    store.pair.create("s.missing")
+    for part in 0, 1:  # the operator renews once more while the restore is half done
+        for topic in topics:
+            store.append(topic, backup[topic][part])
+        assert store.follow_advice().count(f"resumes at offset {50 * (part + 1)}") == len(topics)
+    for topic in topics:
+        store.write(topic, "new", 5)
+    store.verify()
+
+
+def test_a_late_backup_is_recognized_although_the_hub_has_deleted_its_first_records(store):
+    store.pair.create("s.sales")
+    backup = store.write("s.sales", "saved", 50)
+    store.wait_complete()
+    store.replace_disk()
+    store.follow_advice()
+    store.pair.sealane("topic", "trim", "all.s.sales", "--offset=10", "--cluster=target", "--yes")
+    store.expected = store.at_hub()
+    store.pair.create("s.sales")
+    store.append("s.sales", backup)
+    store.pair.wait_broken("store->hub", "s.sales")
+    assert "resumes at offset 50" in store.pair.sealane("link", "renew", "store->hub", "--yes")
+    store.write("s.sales", "new", 5)
+    store.wait_complete()
+
+
+@pytest.mark.parametrize("hub_kind", ["sealane", "no-mirror-api"])
+@pytest.mark.parametrize("hub_compacts", [False, True])
+def test_the_mirror_notices_a_restore_that_compaction_hides(store, hub_compacts):
+    store.pair.create("s.prices", configs=COMPACT_SOON)
+    store.write("s.prices", "saved", 10)
+    store.wait_complete()
+    store.snapshot("monday")
+    if hub_compacts:
+        store.overwrite("s.prices", "lost", "target")
+    store.write("s.prices", "lost", 10)
+    store.write("s.prices", "last", 1)
+    wait_for("the last record", lambda: "last-0" in store.at_hub()["s.prices"])
+    position = store.pair.partition("store->hub", "s.prices")["position"]
+    store.pair.writer.kill()
+    store.replace_disk("monday")
+    store.write("s.prices", "new", 5)
+    for _ in range(position):
+        store.append("s.prices", producers.keyed_batch([("busy", "outdated")]))
+    store.overwrite("s.prices", "busy", "source")
+    store.pair.writer.start()
+    assert "resumes at offset 10 instead of" in store.follow_advice()
+    wait_for("every key", lambda: set(store.at_hub()["s.prices"]) >= set(store.expected["s.prices"]), SECONDS)
+
+
+@pytest.mark.parametrize("hub_kind", ["sealane", "no-mirror-api"])
+def test_compaction_of_the_last_replicated_batch_is_no_restore(store):
+    store.pair.create("s.prices", configs=COMPACT_SOON)
+    store.write("s.prices", "saved", 10)
+    store.write("s.prices", "busy", 1)
+    store.wait_complete()
+    store.pair.writer.kill()
+    store.overwrite("s.prices", "busy-0", "source")
+    store.pair.writer.start()
+    wait_for("the latest value", lambda: "latest" in store.at_hub()["s.prices"], SECONDS, store.status)
 
 
 def test_a_restored_source_continues_where_its_log_diverged(store):
@@ -158,9 +243,9 @@ def test_a_restore_that_no_mirror_saw_is_found_among_many_transactions(store):
     store.verify()
 
 
-@pytest.mark.parametrize("hub_kind", ["sealane"])
+@pytest.mark.parametrize("hub_kind", ["sealane", "no-mirror-api"])
 def test_a_renewal_finds_a_difference_before_equal_records_of_a_compacted_topic(store):
-    """The mirror compares only the last replicated batch. Here that is equal, and compaction can also remove it."""
+    """The mirror compares only the last replicated batch. Here that is equal, so the partition flows during the renewal."""
     store.pair.create("s.prices", configs=["cleanup.policy=compact"])
     store.write("s.prices", "saved", 10)
     store.snapshot("monday")
@@ -172,7 +257,13 @@ def test_a_renewal_finds_a_difference_before_equal_records_of_a_compacted_topic(
     store.write("s.prices", "new", 10)
     store.append("s.prices", last)
     store.pair.writer.start()
-    assert "resumes at offset 10 instead of 120" in store.pair.sealane("link", "renew", "store->hub", "--yes")
+    store.write("s.prices", "flowing", 1)
+    store.pair.wait_copied("store->hub", "s.prices", 121)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        renewal = pool.submit(store.pair.sealane, "link", "renew", "store->hub", "--yes")
+        while not renewal.done() and len(store.expected["s.prices"]) < 3000:
+            store.write("s.prices", "flowing", 1)
+    assert "resumes at offset 10 instead of" in renewal.result()
     wait_for("every key", lambda: set(store.at_hub()["s.prices"]) == set(store.expected["s.prices"]), SECONDS)
 
 
@@ -255,6 +346,59 @@ def test_a_renamed_link_repeats_nothing(store, hub_kind):
         store.pair = Pair(store.workspace, [Link(name, "aggregate", "s.*")], domain="test", running=store.pair.brokers).start()
         if hub_kind != "sealane":
             assert "takes over the positions" in store.follow_advice()
+    store.verify()
+
+
+def test_verify_reports_records_that_the_source_deleted_ahead_of_the_link(store):
+    store.pair.create("s.sales")
+    store.write("s.sales", "first", 20)
+    store.wait_complete()
+    store.pair.writer.kill()
+    store.write("s.sales", "missed", 20)
+    store.pair.sealane("topic", "trim", "s.sales", "--offset=35", "--cluster=source", "--yes")
+    output = store.workspace.sealane("link", "verify", "store->hub", f"--topology={store.pair.topology}")[1]
+    assert "deleted 15 offsets before they were replicated" in output
+
+
+@pytest.mark.parametrize("hub_kind", ["sealane", "no-mirror-api"])
+def test_a_raised_retention_excuses_only_the_records_that_had_expired(store):
+    """The source never applies its retention, like one whose segment also has newer records."""
+    store.pair.source.kill()
+    config = store.pair.source.config
+    config.write_text(config.read_text().replace("check.interval.ms: 300", "check.interval.ms: 3600000"))
+    store.pair.source.start()
+    store.pair.create("s.sales", configs=["retention.ms=1000"])
+    store.write("s.sales", "old", 20)
+    store.pair.wait_copied("store->hub", "s.sales", 20)
+    wait_for("the expiry", lambda: not store.at_hub()["s.sales"], SECONDS)
+    store.pair.sealane("topic", "set", "s.sales", "retention.ms=3600000", "--cluster=source")
+    wait_for("the setting", lambda: "3600000" in store.pair.sealane("topic", "describe", "all.s.sales", "--cluster=target", "--output=json"))
+    store.expected.clear()
+    store.write("s.sales", "new", 20)
+    store.verify()
+    assert store.status()["verdict"] == "OK", store.status()
+    store.pair.sealane("topic", "trim", "all.s.sales", "--offset=40", "--cluster=target", "--yes")
+    assert "has deleted unexpired records" in store.status()["cause"]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("hub_kind", ["kafka"])
+def test_a_store_that_lowers_its_retention_deletes_nothing_at_a_kafka_hub(store, workspace):
+    link = Link("second->hub", "aggregate", "s.*", source="second")
+    second = Pair(workspace, [link], running={"target": store.pair.target}, sockets="second")
+    for mirror in second.mirrors:
+        mirror.start()
+    second.create("s.sales", configs=["retention.ms=86400001"])
+    store.expected["s.sales"] = ["second"]
+    assert second.accepts("second", "s.sales", ["second"])
+    second.wait_copied(link.name, "s.sales", 1, seconds=SECONDS)
+    store.pair.create("s.sales", configs=["retention.ms=86400001"])
+    store.write("s.sales", "first", 100)
+    store.wait_complete()
+    store.pair.sealane("topic", "set", "s.sales", "retention.ms=1000", "--cluster=source", "--yes")
+    wait_for("the warning", lambda: "does not change retention.ms" in str(store.status()["warnings"]), SECONDS, store.status, 0.5)
+    wait_for("the expiry", lambda: not store.pair.values("source", "s.sales"), SECONDS)
+    assert "86400001" in store.pair.sealane("topic", "describe", "all.s.sales", "--cluster=target", "--output=json")
     store.verify()
 
 

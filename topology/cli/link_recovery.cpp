@@ -496,7 +496,14 @@ Task<Result<ExitCode>> report_renewal(const LinkSession& session, std::string su
 }
 
 bool is_same_renewal(const SourceRenewal& confirmed, const SourceRenewal& now) {
-    return renewal_text(confirmed) == renewal_text(now);
+    const auto decisions = [](SourceRenewal plan) {
+        for (ResumePoint& point : plan.resumed) {
+            if (point.goes_back()) point.before->next = kNoOffset;
+            point.uncertain = std::min<std::int64_t>(point.uncertain, 1);
+        }
+        return renewal_text(plan);
+    };
+    return decisions(confirmed) == decisions(now);
 }
 
 Task<Result<ExitCode>> renew_aggregate(const LinkSession& session) {

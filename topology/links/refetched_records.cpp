@@ -3,6 +3,7 @@
 #include "common/client/list_offsets.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
+#include "common/link/origin_runs.hpp"
 #include "topology/links/written_side.hpp"
 #include "topology/model/name_sets.hpp"
 
@@ -22,15 +23,10 @@ Task<Result<RunsByOrigin>> read_origin_runs(
     client::ClusterClient& cluster, kafka::MirrorRunsRequest request, Offset end, Instant deadline
 ) {
     RunsByOrigin found;
-    const TopicPartition partition{request.topic_name, request.partition_index};
     while (request.from_offset < end) {
-        SEALANE_CO_TRY(const auto leader, co_await cluster.leader(partition, deadline));
         SEALANE_CO_TRY(
-            const auto answer,
-            co_await cluster.send_to(leader.broker, client::Lane::kControl, request, deadline)
+            const auto answer, co_await client::request_runs(cluster, request, deadline)
         );
-        if (answer.error_code != ErrorCode::kNone)
-            co_return fail(answer.error_code, "reading the origins of " + partition.to_string());
         if (answer.runs.empty()) break;
         for (const OriginRun& run : answer.runs)
             found[answer.origins.at(static_cast<std::size_t>(run.origin_index))].push_back(run);

@@ -11,6 +11,7 @@
 #include "common/link/many_partitions.hpp"
 #include "common/link/record_stream.hpp"
 #include "common/link/rejoin_steps.hpp"
+#include "topology/links/earlier_expiry.hpp"
 #include "topology/links/link_topics.hpp"
 #include "topology/links/retained_since.hpp"
 
@@ -108,6 +109,8 @@ class ShrunkCopies {
         });
         // The mirror judges the target's retention, so it excuses records here.
         SEALANE_CO_TRY(auto settings, co_await read_retention(target_, target_topics(), deadline_));
+        if (copies_.empty()) co_return "";
+        const auto expiry = co_await EarlierExpiry::read(target_, link_, deadline_);
         const auto sizes = co_await read_limited_sizes(settings);
         std::map<TopicPartition, client::StartAt> places;
         for (const Copy& copy : copies_) {
@@ -119,7 +122,12 @@ class ShrunkCopies {
             const WallTime now{source_.world().wall().ms + kRetentionClockSkewMs};
             auto since = required_since(link_, retention, now);
             if (!since && status_.kept) since = retained_since(retention, now);
-            if (since) places.emplace(copy.status->source, client::StartAt::time(*since));
+            const WallTime expired =
+                expiry.end(copy.status->source.topic, settings[copy.target.topic]);
+            if (since)
+                places.emplace(
+                    copy.status->source, client::StartAt::time(std::max(*since, expired))
+                );
         }
         const auto required = co_await client::list_offsets(source_, places, false, deadline_);
         std::string cause;

@@ -3,6 +3,7 @@
 #include "common/client/log_extents.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/link/kafka_tail.hpp"
+#include "common/link/restore_signs.hpp"
 #include "common/link/source_mark.hpp"
 
 namespace sealane::topology {
@@ -31,10 +32,7 @@ class ResumeSearch {
             );
             SEALANE_CO_TRY(const bool has_lost_tail, co_await target_has_lost_tail());
             SEALANE_CO_TRY(const bool has_diverged, co_await source_has_diverged(common));
-            if (!has_diverged && !has_lost_tail)
-                co_return PartitionFinding{
-                    {}, !common.last && own->position.next > sides_.source_extent.start
-                };
+            if (!has_diverged && !has_lost_tail) co_return co_await pass_restored_records(common);
             SEALANE_CO_TRY(
                 common,
                 co_await extend_common_records(sides_, *own, history_.has_schema_ids, common)
@@ -43,21 +41,75 @@ class ResumeSearch {
             point.before->has_lost_tail = has_lost_tail;
         }
         SEALANE_CO_TRY(const Offset inherited, co_await end_of_earlier_copies());
-        if (!point.before && inherited == kNoOffset) co_return PartitionFinding{};
+        if (!point.before && inherited == kNoOffset) {
+            SEALANE_CO_TRY(const bool seems_restored, co_await repeats_from(point.after.next));
+            if (!seems_restored) co_return PartitionFinding{};
+            point.uncertain = sides_.source_extent.end - point.after.next;
+        }
         point.after.next = std::max(point.after.next, inherited);
         SEALANE_CO_CHECK(co_await mark_last_batch(point.after));
         co_return PartitionFinding{std::move(point)};
     }
 
  private:
+    // Whether the mirror would stop at this offset, because restored records follow.
+    Task<Result<bool>> repeats_from(Offset from) {
+        if (history_.earlier.empty() || !history_.exists) co_return false;
+        SEALANE_CO_TRY(
+            const auto stable,
+            co_await read_extent(
+                sides_.source, source_, kNoLeaderEpoch, client::Isolation::kReadCommitted
+            )
+        );
+        RecordCursor source(
+            sides_.source,
+            source_,
+            std::max(from, stable.start),
+            stable.end,
+            sides_.timeout,
+            client::Isolation::kReadCommitted
+        );
+        const Status read = co_await source.fill();
+        co_await source.stop();
+        SEALANE_CO_CHECK(read);
+        if (source.front() == nullptr) co_return false;
+        co_return co_await client::repeats_earlier_copy(
+            sides_.target,
+            history_.own,
+            history_.earlier,
+            client::sample_record(*source.front()),
+            sides_.timeout
+        );
+    }
+
+    // The position is valid, but a restore may have continued since the last renewal.
+    Task<Result<PartitionFinding>> pass_restored_records(CommonRecords common) {
+        const kafka::LinkPosition& position = history_.own->position;
+        SEALANE_CO_TRY(const bool repeats, co_await repeats_from(position.next));
+        if (!repeats)
+            co_return PartitionFinding{
+                {}, !common.last && position.next > sides_.source_extent.start
+            };
+        ResumePoint point{history_.origin, position, position.next, position};
+        SEALANE_CO_TRY(const Offset inherited, co_await end_of_earlier_copies());
+        point.after.next = std::max(position.next, inherited);
+        point.after.last_epoch = kNoLeaderEpoch;
+        SEALANE_CO_CHECK(co_await mark_last_batch(point.after));
+        co_return PartitionFinding{std::move(point)};
+    }
+
     Task<Result<client::LogExtent>> read_extent(
-        client::ClusterClient& cluster, TopicPartition partition, LeaderEpoch epoch
+        client::ClusterClient& cluster,
+        TopicPartition partition,
+        LeaderEpoch epoch,
+        client::Isolation isolation = client::Isolation::kReadUncommitted
     ) const {
         const Instant deadline = cluster.world().now() + sides_.timeout;
         SEALANE_CO_TRY(const auto leader, co_await cluster.leader(partition, deadline));
         const std::map<TopicPartition, LeaderEpoch> asked{{partition, epoch}};
-        const auto logs =
-            co_await client::log_extents(cluster, leader.broker, asked, false, deadline);
+        const auto logs = co_await client::log_extents(
+            cluster, leader.broker, asked, isolation == client::Isolation::kReadCommitted, deadline
+        );
         co_return logs.at(partition);
     }
 
@@ -103,7 +155,14 @@ class ResumeSearch {
             client::epochs_contradict(position.next, position.last_epoch, source_log_))
             co_return true;
         SEALANE_CO_TRY(const auto marked, co_await source_batch(position.mark.offset));
-        co_return marked.has_value() && client::contradicts(position.mark, *marked);
+        if (marked && client::is_comparable(position.mark, *marked))
+            co_return client::contradicts(position.mark, *marked);
+        const client::LogRange replicated{sides_.source_extent.start, position.next};
+        SEALANE_CO_TRY(
+            const auto last,
+            co_await client::sample_last_record(sides_.source, source_, replicated, sides_.timeout)
+        );
+        co_return co_await client::is_rewritten(sides_.target, *history_.own, last, sides_.timeout);
     }
 
     void go_back(ResumePoint& point, const CommonRecords& common) const {
@@ -119,7 +178,7 @@ class ResumeSearch {
             point.uncertain =
                 (has_continued ? end : common.first_different.value_or(end)) - point.fork;
         }
-        if (!common.last || !history_.own->is_in_kafka) return;
+        if (!common.last || !history_.own->has_ranges) return;
         kafka::LinkPosition kept = before;
         failover::truncate_to_target(kept, common.last->target);
         failover::add_range(kept.ranges, *common.last);

@@ -26,6 +26,9 @@ struct ResumePoint {
     kafka::LinkPosition after;
     std::int64_t uncertain = 0;     // offsets from `after` on that may have been replicated before
     bool may_have_expired = false;  // the logs may have diverged before the source's log start
+
+    // A mirror that has not noticed the restore may pass `before`, which changes nothing else.
+    [[nodiscard]] bool goes_back() const { return before && fork < before->next; }
 };
 
 struct PartitionFinding {

@@ -1,5 +1,6 @@
 #include "topology/recovery/source_renewal.hpp"
 
+#include "common/base/text.hpp"
 #include "common/client/admin.hpp"
 #include "common/client/topic_settings.hpp"
 #include "common/kafka/messages/mirror.hpp"
@@ -299,8 +300,11 @@ std::string resume_point_text(const ResumePoint& point, const std::string& targe
         ": resumes at offset ",
         point.after.next.value
     );
-    text += point.before ? concat(" instead of ", point.before->next.value)
-                         : concat(", because ", target, " has the records before it");
+    if (point.before) {
+        text += concat(" instead of ", point.before->next.value);
+    } else if (point.uncertain == 0) {
+        text += concat(", because ", target, " has the records before it");
+    }
     if (point.uncertain > 0)
         text += concat(
             "; up to ",
@@ -391,8 +395,7 @@ std::string renewal_text(const SourceRenewal& plan) {
             topic.source_topic,
             ": deleted at ",
             source,
-            "; a later topic of this name is replicated in full, so restore any backup of it "
-            "first\n"
+            "; the link continues with a later topic of this name\n"
         );
     for (const ResumePoint& point : plan.resumed) text += resume_point_text(point, target);
     for (const TopicPartition& partition : plan.unchecked)

@@ -2,6 +2,7 @@
 // accepts the new IDs, so that the mirror never begins without them. Apache Kafka gets one
 // transaction.
 
+#include "common/base/text.hpp"
 #include "common/client/transactional_producer.hpp"
 #include "common/failover/carried_ranges.hpp"
 #include "common/kafka/messages/mirror.hpp"
@@ -47,14 +48,15 @@ Task<Status> store_resume_point(
     Duration timeout
 ) {
     const TopicPartition partition{point.after.target_topic, point.origin.partition_index};
-    for (const auto& run : runs_to(point)) {
+    const Instant deadline = target.world().now() + timeout;
+    auto runs = runs_to(point);
+    for (auto run = runs.begin(); run != runs.end();) {
         kafka::MirrorAppendRequest request;
         request.link_name = link.link;
         request.link_epoch = link.epoch;
         request.timeout_ms = static_cast<std::int32_t>(to_ms(timeout / 2));
         request.is_renewal = true;
-        request.topics.push_back({partition.topic, {{partition.partition, point.origin, {run}}}});
-        const Instant deadline = target.world().now() + timeout;
+        request.topics.push_back({partition.topic, {{partition.partition, point.origin, {*run}}}});
         SEALANE_CO_TRY(const auto leader, co_await target.leader(partition, deadline));
         SEALANE_CO_TRY(
             const auto response,
@@ -65,6 +67,14 @@ Task<Status> store_resume_point(
         if (response.topics.empty() || response.topics.front().partitions.empty())
             co_return fail(ErrorCode::kMalformed, "the response lacks " + partition.to_string());
         const auto& result = response.topics.front().partitions.front();
+        // The mirror has replicated more since the plan.
+        if (result.error_code == ErrorCode::kOutOfOrderSequenceNumber &&
+            run->hole_reason == kafka::kForked &&
+            result.next_source_offset > run->expected_source_offset) {
+            run->expected_source_offset = result.next_source_offset;
+            continue;
+        }
+        ++run;
         if (result.error_code != ErrorCode::kNone)
             co_return fail(
                 result.error_code, partition.to_string() + ": " + result.error_message.value_or("")
@@ -180,6 +190,26 @@ Task<Status> replace_positions(
     co_return Status{};
 }
 
+// Returns the plan with the positions that the fenced mirror has reached in partitions that go
+// back.
+Task<Result<SourceRenewal>> with_final_positions(
+    client::ClusterClient& target, SourceRenewal plan, Instant deadline
+) {
+    const std::string& link = plan.link.name.value;
+    client::LinkPositionsReader reader(target, link);
+    SEALANE_CO_CHECK(
+        co_await client::fence_and_read(target, link, client::Writers::kWorkers, reader, deadline)
+    );
+    for (ResumePoint& point : plan.resumed) {
+        if (!point.goes_back()) continue;
+        const auto now =
+            reader.positions().position_in(point.origin, point.before->target_topic_id);
+        if (now.next > point.before->next)
+            point.before = plan.state.kept->positions[point.origin] = now;
+    }
+    co_return plan;
+}
+
 Task<Status> renew_at_kafka(
     client::ClusterClient& target, const SourceRenewal& plan, Duration timeout
 ) {
@@ -204,12 +234,17 @@ Task<Status> renew_at_kafka(
     for (const auto& [name, positions] : former)
         SEALANE_CO_CHECK(co_await replace_positions(target, producer, name, positions, {}, deadline)
         );
+    SourceRenewal current = plan;
+    // In a later epoch, another renewal may have moved the positions.
+    if (notebook.notes().order.epoch == plan.state.epoch) {
+        SEALANE_CO_TRY(current, co_await with_final_positions(target, plan, deadline));
+    }
     SEALANE_CO_CHECK(co_await replace_positions(
         target,
         producer,
         link,
-        plan.state.kept->positions,
-        renewed_positions(plan, target.metadata()),
+        current.state.kept->positions,
+        renewed_positions(current, target.metadata()),
         deadline
     ));
     // The mirror reads its positions again in a new epoch.

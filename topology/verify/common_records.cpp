@@ -1,7 +1,6 @@
 #include "topology/verify/common_records.hpp"
 
 #include "common/failover/carried_ranges.hpp"
-#include "common/kafka/messages/mirror_queries.hpp"
 #include "common/link/many_partitions.hpp"
 #include "topology/verify/content_match.hpp"
 
@@ -27,8 +26,8 @@ class CommonSearch {
     Task<Result<CommonRecords>> search_ranges() {
         constexpr std::int64_t kFirstWindow = 64;
         constexpr std::int64_t kGrowth = 8;
-        // Compaction can hide a restore from the mirror, so equal records may follow different
-        // ones.
+        // An older mirror continues after a restore that compaction hides, so equal records may
+        // follow different ones.
         const std::int64_t first = sides_.compacted ? end_.value : kFirstWindow;
         for (std::int64_t window = first; !found_.last && end_ > sides_.source_extent.start;
              window = std::min(window, INT64_MAX / kGrowth) * kGrowth) {
@@ -79,34 +78,6 @@ class CommonSearch {
         return record;
     }
 
-    // Returns some of the ranges that end after `from`, beginning with the first.
-    Task<Result<std::vector<CarriedRange>>> read_ranges(Offset from) {
-        std::vector<CarriedRange> ranges;
-        if (copy_.is_in_kafka) {
-            for (const CarriedRange& range : copy_.position.ranges)
-                if (range.source + range.count > from) ranges.push_back(range);
-            co_return ranges;
-        }
-        const Instant deadline = sides_.target.world().now() + sides_.timeout;
-        SEALANE_CO_TRY(const auto leader, co_await sides_.target.leader(target_, deadline));
-        const kafka::MirrorRunsRequest request{
-            target_.topic, target_.partition, copy_.origin, from
-        };
-        SEALANE_CO_TRY(
-            const auto response,
-            co_await sides_.target.send_to(leader.broker, client::Lane::kControl, request, deadline)
-        );
-        if (response.error_code != ErrorCode::kNone)
-            co_return fail(response.error_code, "reading the offset map");
-        for (const auto& run : response.runs)
-            ranges.push_back(
-                {run.source_base_offset,
-                 run.target_base_offset,
-                 run.source_end_offset - run.source_base_offset}
-            );
-        co_return ranges;
-    }
-
     // Cuts the ranges to what both logs have, and groups those that are worth reading together.
     [[nodiscard]] std::vector<std::vector<CarriedRange>> readable_groups(
         const std::vector<CarriedRange>& ranges, Offset from
@@ -132,7 +103,11 @@ class CommonSearch {
     // and the target may have their records.
     Task<Status> compare_from(Offset from) {
         while (from < end_) {
-            SEALANE_CO_TRY(const auto ranges, co_await read_ranges(from));
+            const Instant deadline = sides_.target.world().now() + sides_.timeout;
+            SEALANE_CO_TRY(
+                const auto ranges,
+                co_await client::read_copied_ranges(sides_.target, copy_, from, deadline)
+            );
             if (ranges.empty()) break;
             for (const std::vector<CarriedRange>& group : readable_groups(ranges, from)) {
                 if (group.front().source >= end_) break;
@@ -150,8 +125,8 @@ class CommonSearch {
                     group.front().target,
                     failover::target_end(group),
                     sides_.timeout,
-                    copy_.is_in_kafka ? client::Isolation::kReadCommitted
-                                      : client::Isolation::kReadUncommitted
+                    copy_.has_ranges ? client::Isolation::kReadCommitted
+                                     : client::Isolation::kReadUncommitted
                 );
                 const Status read = co_await compare_ranges(source, target, group);
                 co_await source.stop();

@@ -3,18 +3,12 @@
 // A restored log equals the replicated one up to some offset, so the search reads backwards from
 // the link's position, in growing windows, until a window begins with an equal record.
 
-#include "common/kafka/records/link_position.hpp"
+#include "common/link/origin_runs.hpp"
 #include "topology/verify/compare_replica.hpp"
 
 namespace sealane::topology {
 
-// The records that the target has of one origin.
-struct CopiedLog {
-    kafka::MirrorOrigin origin;
-    kafka::LinkPosition position;
-    // Apache Kafka has only the position's ranges. A Sealane target is asked for its runs.
-    bool is_in_kafka = false;
-};
+using client::CopiedLog;
 
 struct CommonRecords {
     std::optional<kafka::CarriedRange> last;  // the offsets of the last equal record

@@ -1,6 +1,6 @@
 #include "topology/verify/compare_aggregate.hpp"
 
-#include "common/kafka/messages/mirror_queries.hpp"
+#include "common/link/origin_runs.hpp"
 #include "topology/verify/common_records.hpp"
 #include "topology/verify/deleted_records.hpp"
 #include "topology/verify/record_cursor.hpp"
@@ -97,17 +97,10 @@ Task<Result<OriginRuns>> read_runs(
     Offset from = extent.start;
     while (from < extent.end) {
         const Instant deadline = cluster.world().now() + timeout;
-        SEALANE_CO_TRY(const auto leader, co_await cluster.leader(partition, deadline));
-        kafka::MirrorRunsRequest request;
-        request.topic_name = partition.topic;
-        request.partition_index = partition.partition;
-        request.from_offset = from;
+        const kafka::MirrorRunsRequest request{partition.topic, partition.partition, {}, from};
         SEALANE_CO_TRY(
-            const auto answer,
-            co_await cluster.send_to(leader.broker, client::Lane::kControl, request, deadline)
+            const auto answer, co_await client::request_runs(cluster, request, deadline)
         );
-        if (answer.error_code != ErrorCode::kNone)
-            co_return fail(answer.error_code, "reading the offset map");
         if (answer.runs.empty()) co_return found;
         for (const Run& run : answer.runs) {
             const auto& origin = answer.origins.at(static_cast<std::size_t>(run.origin_index));
@@ -304,6 +297,7 @@ Task<Status> compare_aggregate(
     std::function<void(std::int64_t)> progress
 ) {
     SEALANE_CO_TRY(OriginRuns runs, co_await replicated_runs(sides, position, verdict));
+    verdict.never_replicated = std::max<std::int64_t>(0, sides.source_extent.start - position);
     if (sides.first_required != kNoOffset) runs.position = position;
     const OriginRuns from_target = co_await runs_from_target(sides, verdict);
     RecordCursor source(

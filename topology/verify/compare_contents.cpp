@@ -322,10 +322,11 @@ Task<Status> compare_contents(
     const Status status =
         co_await walk_by_contents(source, target, both, verdict, std::move(progress));
     if (status) both.finish();
-    if (status && is_standby && carried != nullptr) {
-        both.keys().judge_deleted(carried_to, sides.source_extent.start == Offset(0), verdict);
+    if (carried != nullptr)
         verdict.never_replicated =
             std::max<std::int64_t>(0, sides.source_extent.start - carried_to);
+    if (status && is_standby && carried != nullptr) {
+        both.keys().judge_deleted(carried_to, sides.source_extent.start == Offset(0), verdict);
         if (carried->others != kNoOffset)
             verdict.differs(
                 "another producer has written to the standby, from target offset " +

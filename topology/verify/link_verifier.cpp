@@ -6,6 +6,7 @@
 #include "common/config/pair_logs.hpp"
 #include "common/kafka/messages/mirror.hpp"
 #include "common/link/many_partitions.hpp"
+#include "topology/links/earlier_expiry.hpp"
 #include "topology/links/link_lag.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/link_topics.hpp"
@@ -255,13 +256,16 @@ class LinkVerification {
         const auto at_source = co_await ComparedSettings::read(source_, source_names, timeout_);
         const std::vector<std::string> distinct(target_names.begin(), target_names.end());
         const auto at_target = co_await ComparedSettings::read(target_, distinct, timeout_);
+        const auto expiry = co_await EarlierExpiry::read(target_, link_, deadline());
         for (const client::TopicInfo& topic : topics) {
             const std::string name = target_topic_of(link_, topic.name);
             ComparedSides sides{source_, target_, {}, {}, timeout_};
             client::TopicSettings retention = excused_retention(
                 link_.topic_policy.for_topic(name), at_source.of(topic.name), at_target.of(name)
             );
-            const auto since = required_since(link_, retention, source_.world().wall());
+            auto since = required_since(link_, retention, source_.world().wall());
+            if (since && at_target.of(name) != nullptr)
+                since = std::max(*since, expiry.end(topic.name, *at_target.of(name)));
             sides.compacted = at_source.compacts(topic.name) ||
                               retention["cleanup.policy"].value.contains("compact");
             if (schemas_ != nullptr) schemas_->prepare(sides, link_.schemas.framing_of(topic.name));

@@ -25,7 +25,7 @@ struct PartitionVerdict {
     std::int64_t by_digest = 0;       // of `compared`: offsets that were not read, markers included
     std::int64_t behind = 0;          // source records that the target does not have yet
     std::int64_t only_at_target = 0;  // the source has expired them: nothing to compare with
-    // Of a replica: offsets that the source has deleted before the target got them.
+    // Offsets that the source has deleted before the target got them.
     std::int64_t never_replicated = 0;
     // Offsets before the target's log start that its retention or the link's `begin` explains.
     std::int64_t only_at_source = 0;

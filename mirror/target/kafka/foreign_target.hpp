@@ -85,6 +85,10 @@ class ForeignTarget {
     [[nodiscard]] kafka::SourceMark mark_of(const CarriedPartition& carried);
     // A partition of which nothing was committed has no ranges, and is where its copy began.
     [[nodiscard]] kafka::LinkPosition position_of(const CarriedPartition& carried);
+    // Null when the target topic is not the one that was written.
+    [[nodiscard]] const kafka::LinkPosition* position_in(
+        const std::string& target_topic, const kafka::MirrorOrigin& origin
+    );
     // Where the link's records end in a target partition, which several source topics may share.
     [[nodiscard]] Offset written_end(const TopicPartition& partition);
     // Whether these partitions of a standby still have what the link has written.
@@ -138,10 +142,6 @@ class ForeignTarget {
         const std::vector<Moved>& moved, Instant deadline
     );
     [[nodiscard]] Uuid id_of(const std::string& target_topic);
-    // Null when the target topic is not the one that was written.
-    [[nodiscard]] const kafka::LinkPosition* position_in(
-        const std::string& target_topic, const kafka::MirrorOrigin& origin
-    );
 
     LinkBoard& board_;
     client::LinkPositionsReader reader_;

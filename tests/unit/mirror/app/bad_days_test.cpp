@@ -128,10 +128,11 @@ TEST(BadDay, WithTheLedgerPolicyTheGapIsListedAndCopyingGoesOn) {
 }
 
 // A broker with an empty disk derives the positions from what is left of the log.
-TEST(BadDay, TheLogStillHasAnIdlePartitionsPositionWhenItsRecordsHaveExpired) {
+void expect_position_after_expiry(const std::function<Task<void>(LinkBench&)>& event) {
     LinkBench bench(LinkKind::kAggregate);
-    bench.run([](LinkBench& b) -> Task<void> {
+    bench.run([&event](LinkBench& b) -> Task<void> {
         co_await two_topics(b);
+        co_await event(b);
         client::ClusterClient& target = b.cluster("target");
         client::Admin admin(target);
         EXPECT_TRUE(co_await admin.alter_configs(
@@ -151,6 +152,24 @@ TEST(BadDay, TheLogStillHasAnIdlePartitionsPositionWhenItsRecordsHaveExpired) {
         if (!first) co_return;
         const auto run = kafka::run_announced_by(first->batches.front().view());
         EXPECT_EQ(run.value().value().source_base_offset, Offset(10));
+    });
+}
+
+TEST(BadDay, TheLogStillHasAnIdlePartitionsPositionWhenItsRecordsHaveExpired) {
+    expect_position_after_expiry([](LinkBench&) -> Task<void> { co_return; });
+}
+
+TEST(BadDay, TheLogKeepsThePositionOfAnOfflineSource) {
+    expect_position_after_expiry([](LinkBench& b) -> Task<void> {
+        b.crash_soon(b.broker("source"), 0ms, 1000s);
+        b.crash_soon(b.mirror(), 0ms, 1s);
+        co_return;
+    });
+}
+
+TEST(BadDay, TheLogKeepsThePositionOfAPausedLink) {
+    expect_position_after_expiry([](LinkBench& b) -> Task<void> {
+        EXPECT_EQ((co_await b.alter(kafka::kLinkPause)).error_code, ErrorCode::kNone);
     });
 }
 

@@ -163,6 +163,19 @@ TEST_P(Hub, TheFirstSourcesLimitsDoNotApplyToLaterSources) {
     });
 }
 
+TEST_P(Hub, AnOperatorsSizeLimitStaysAlthoughItEqualsTheSources) {
+    run({}, [](LinkBench& b) -> Task<void> {
+        const Settings limit{{"retention.bytes", "9000000"}};
+        co_await b.create("target", "log", 1, limit);
+        co_await open_site(b, "a", limit);
+        co_await restart(b);
+        co_await open_site(b, "b", limit);
+        co_await open_site(b, "a2", limit);
+        co_await expect_at_hub(b, limit);
+        expect_links_ok(b);
+    });
+}
+
 TEST_P(Hub, CompactedAndUncompactedSourcesBothKeepTheirRecords) {
     run({}, [](LinkBench& b) -> Task<void> {
         co_await b.create("target", "log", 1);
