@@ -557,6 +557,9 @@ Task<Result<std::uint64_t>> Archive::remove(std::int64_t generation) {
         SEALANE_CO_CHECK(removed);
         SEALANE_CO_CHECK(co_await check_removed(objects));
     }
+    // A folder that stays does no harm.
+    (void)co_await store_->remove_empty_folder(packs_prefix(generation));
+    (void)co_await store_->remove_empty_folder(manifests_prefix(generation));
     co_return bytes;
 }
 

@@ -75,6 +75,14 @@ class FolderStore final : public Store {
         co_return !removed && removed.error().code() == ErrorCode::kNotFound ? Status{} : removed;
     }
 
+    Task<Status> remove_empty_folder(std::string prefix) override {
+        const std::string folder = parent_folder(root_ + "/" + prefix);
+        SEALANE_CO_TRY(const auto entries, co_await files_.list(folder));
+        if (!entries.empty()) co_return Status{};
+        prepared_.erase(folder);
+        co_return co_await files_.remove_tree(folder);
+    }
+
  private:
     // Creates the folder, and makes its name durable up to the root's. It never recreates a folder
     // that has vanished since, so that the writer notices the loss.

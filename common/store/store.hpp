@@ -62,6 +62,11 @@ class Store {
     [[nodiscard]] virtual runtime::Task<Result<bool>> is_hidden(std::string /*key*/) {
         co_return false;
     }
+    // Removes the folder of a prefix that has no objects and will get none. A bucket has no
+    // folders.
+    [[nodiscard]] virtual runtime::Task<Status> remove_empty_folder(std::string /*prefix*/) {
+        co_return Status{};
+    }
 };
 
 // Does no I/O. A transient error is retried for `retry_for`. kBadConfig says what is wrong with

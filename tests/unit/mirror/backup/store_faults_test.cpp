@@ -590,6 +590,8 @@ TEST(BackupExpiry, AFolderStopsGrowingAndKeepsEveryPointOfItsPeriod) {
         const backup::ArchiveReport report = co_await b.verify();
         EXPECT_GT(report.generations.at(0).generation.number, 4);
         EXPECT_LE(report.generations.size(), 5U);
+        for (const char* folder : {"/vault/data", "/vault/log"})
+            EXPECT_NE(must(co_await b.world().files().list(folder)).at(0).name, "00000001");
         for (std::size_t i = 60; i < written.size(); ++i) {
             const auto plan = must(co_await b.plan(written[i]));
             EXPECT_TRUE(
