@@ -69,6 +69,9 @@ class Store:
     def target_side(self):
         return next(half for half in json.loads(self.pair.writer.admin("/links"))["links"] if half["role"] == "producer")
 
+    def partition(self, topic):
+        return next((one for one in self.target_side()["partitions"] if one["topic"] == topic), {})
+
     def follow_advice(self):
         """Runs the only command in the link's cause, and returns its output."""
         commands = wait_for("advice", lambda: re.findall(r"(?<=sealane )(?=(.*))", self.status()["cause"]), SECONDS, self.status, 0.5)
@@ -156,10 +159,11 @@ def test_a_late_backup_is_recognized_although_the_hub_has_deleted_its_first_reco
     store.expected = store.at_hub()
     store.pair.create("s.sales")
     store.append("s.sales", backup)
-    store.pair.wait_broken("store->hub", "s.sales")
-    assert "resumes at offset 50" in store.pair.sealane("link", "renew", "store->hub", "--yes")
+    wait_for("the stop", lambda: store.partition("s.sales").get("cause") == "DIVERGED", SECONDS)
+    store.pair.sealane("topic", "trim", "s.sales", "--offset=10", "--cluster=source", "--yes")
+    assert "resumes at offset 50" in store.follow_advice()
     store.write("s.sales", "new", 5)
-    store.wait_complete()
+    store.verify()
 
 
 @pytest.mark.parametrize("hub_kind", ["sealane", "no-mirror-api"])
@@ -174,7 +178,7 @@ def test_the_mirror_notices_a_restore_that_compaction_hides(store, hub_compacts)
     store.write("s.prices", "lost", 10)
     store.write("s.prices", "last", 1)
     wait_for("the last record", lambda: "last-0" in store.at_hub()["s.prices"])
-    position = store.pair.partition("store->hub", "s.prices")["position"]
+    position = store.partition("s.prices")["position"]
     store.pair.writer.kill()
     store.replace_disk("monday")
     store.write("s.prices", "new", 5)
@@ -258,7 +262,7 @@ def test_a_renewal_finds_a_difference_before_equal_records_of_a_compacted_topic(
     store.append("s.prices", last)
     store.pair.writer.start()
     store.write("s.prices", "flowing", 1)
-    store.pair.wait_copied("store->hub", "s.prices", 121)
+    wait_for("the flow", lambda: store.partition("s.prices").get("position") == 121, SECONDS)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         renewal = pool.submit(store.pair.sealane, "link", "renew", "store->hub", "--yes")
         while not renewal.done() and len(store.expected["s.prices"]) < 3000:
@@ -369,7 +373,7 @@ def test_a_raised_retention_excuses_only_the_records_that_had_expired(store):
     store.pair.source.start()
     store.pair.create("s.sales", configs=["retention.ms=1000"])
     store.write("s.sales", "old", 20)
-    store.pair.wait_copied("store->hub", "s.sales", 20)
+    wait_for("the copy", lambda: store.partition("s.sales").get("position") == 20, SECONDS)
     wait_for("the expiry", lambda: not store.at_hub()["s.sales"], SECONDS)
     store.pair.sealane("topic", "set", "s.sales", "retention.ms=3600000", "--cluster=source")
     wait_for("the setting", lambda: "3600000" in store.pair.sealane("topic", "describe", "all.s.sales", "--cluster=target", "--output=json"))
@@ -395,7 +399,7 @@ def test_a_store_that_lowers_its_retention_deletes_nothing_at_a_kafka_hub(store,
     store.pair.create("s.sales", configs=["retention.ms=86400001"])
     store.write("s.sales", "first", 100)
     store.wait_complete()
-    store.pair.sealane("topic", "set", "s.sales", "retention.ms=1000", "--cluster=source", "--yes")
+    store.pair.sealane("topic", "set", "s.sales", "retention.ms=1000", "--cluster=source")
     wait_for("the warning", lambda: "does not change retention.ms" in str(store.status()["warnings"]), SECONDS, store.status, 0.5)
     wait_for("the expiry", lambda: not store.pair.values("source", "s.sales"), SECONDS)
     assert "86400001" in store.pair.sealane("topic", "describe", "all.s.sales", "--cluster=target", "--output=json")

@@ -11,7 +11,9 @@
 #include "common/link/many_partitions.hpp"
 #include "common/link/record_stream.hpp"
 #include "common/link/rejoin_steps.hpp"
+#include "common/link/restore_signs.hpp"
 #include "topology/links/earlier_expiry.hpp"
+#include "topology/links/link_lag.hpp"
 #include "topology/links/link_topics.hpp"
 #include "topology/links/retained_since.hpp"
 
@@ -142,7 +144,9 @@ class ShrunkCopies {
                 const auto lost,
                 co_await client::first_committed(source_, copy.status->source, range, time_left())
             );
-            if (lost && cause.empty()) cause = trimmed_text(copy, range.to);
+            if (!lost) co_return Status{};
+            SEALANE_CO_TRY(const bool is_kept, co_await is_inherited(copy, *lost));
+            if (!is_kept && cause.empty()) cause = trimmed_text(copy, range.to);
             co_return Status{};
         };
         SEALANE_CO_CHECK(co_await client::for_each_index(
@@ -342,6 +346,32 @@ class ShrunkCopies {
             from,
             same.timestamp == time && same.offset <= most ? std::max(least, same.offset) : least
         };
+    }
+
+    // A Sealane aggregate has the records of a restored backup under an earlier origin.
+    Task<Result<bool>> is_inherited(const Copy& copy, Offset offset) {
+        if (status_.kept || has_same_offsets()) co_return false;
+        const std::set<std::string> topics{copy.target.topic};
+        SEALANE_CO_TRY(
+            auto logs, co_await read_target_positions(target_, link_, topics, deadline_)
+        );
+        // With a position of the present origin, only an equal record counts.
+        client::CopiedLog own{origin_of(*copy.status), {}};
+        own.position.target_topic = copy.target.topic;
+        std::vector<client::CopiedLog> earlier;
+        for (const auto& known : logs[copy.target].origins) {
+            if (known.origin == own.origin || known.origin.topic_name != own.origin.topic_name)
+                continue;
+            earlier.push_back({known.origin, own.position});
+            earlier.back().position.next = known.next_source_offset;
+        }
+        if (earlier.empty()) co_return false;
+        const client::LogRange one{offset, offset + 1};
+        SEALANE_CO_TRY(
+            const auto record,
+            co_await client::sample_last_record(source_, copy.status->source, one, time_left())
+        );
+        co_return co_await client::repeats_earlier_copy(target_, own, earlier, record, time_left());
     }
 
     Task<Result<Offset>> first_kept_by_sealane(const Copy& copy, Offset from) {
