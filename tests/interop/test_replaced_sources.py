@@ -376,7 +376,8 @@ def test_a_raised_retention_excuses_only_the_records_that_had_expired(store):
     wait_for("the copy", lambda: store.partition("s.sales").get("position") == 20, SECONDS)
     wait_for("the expiry", lambda: not store.at_hub()["s.sales"], SECONDS)
     store.pair.sealane("topic", "set", "s.sales", "retention.ms=3600000", "--cluster=source")
-    wait_for("the setting", lambda: "3600000" in store.pair.sealane("topic", "describe", "all.s.sales", "--cluster=target", "--output=json"))
+    describe = "topic", "describe", "all.s.sales", "--cluster=target", "--output=json"
+    wait_for("the setting", lambda: "3600000" in store.pair.sealane(*describe))
     store.expected.clear()
     store.write("s.sales", "new", 20)
     store.verify()
