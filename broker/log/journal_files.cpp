@@ -51,6 +51,12 @@ void JournalFiles::start() {
     tasks_.spawn([this] { return maintain(); });
 }
 
+Task<void> JournalFiles::stop() {
+    co_await tasks_.stop_and_join();
+    give_up();
+    co_await remove_expired();
+}
+
 // The newest free file is taken, so that the others expire when the traffic falls.
 JournalHold JournalFiles::take() {
     const Instant now = world_.now();

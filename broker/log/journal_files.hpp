@@ -40,7 +40,8 @@ class JournalFiles {
     [[nodiscard]] JournalHold take();
     // Expires all files, and waits some seconds before it creates the next one.
     void give_up();
-    [[nodiscard]] runtime::Task<void> stop() { return tasks_.stop_and_join(); }
+    // Also removes the files that have no hold.
+    [[nodiscard]] runtime::Task<void> stop();
     [[nodiscard]] runtime::Task<Status> remove_all();
 
     [[nodiscard]] std::uint64_t limit() const;

@@ -43,8 +43,9 @@ Task<Status> Journal::restore(std::string log_directory) {
 
 Task<Status> Journal::close() {
     co_await tasks_.stop_and_join();
-    co_await files_.stop();
+    current_.reset();
     open_file_.reset();
+    co_await files_.stop();
     while (!kept_.empty()) SEALANE_CO_CHECK(co_await restore(kept_.begin()->first));
     co_return co_await files_.remove_all();
 }

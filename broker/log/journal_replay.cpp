@@ -88,11 +88,7 @@ class JournalReplay {
 
     Task<void> list_log(std::string directory) {
         const auto entries = co_await world_.files().list(directory);
-        if (!entries) {
-            if (entries.error().code() != ErrorCode::kNotFound)
-                note(directory, fail(entries.error()));
-            co_return;
-        }
+        if (!entries) co_return note(directory, fail(entries.error()));
         for (const runtime::DirectoryEntry& entry : *entries)
             if (const auto generation = parse_journal_marker(entry.name))
                 logs_.emplace(*generation, directory);

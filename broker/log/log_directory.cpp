@@ -70,6 +70,7 @@ Task<Result<PartitionLog*>> LogDirectory::create(
             co_return fail(ErrorCode::kAlreadyExists, partition.to_string() + " is being made");
         }
         SEALANE_CO_CHECK(co_await in.clear_name(partition));
+        in.journal.forget(in.path(partition.to_string()));
         opening = in.opening_of(partition, std::move(settings));
         constexpr std::uint64_t kEmptyLogBytes = 16U << 10U;
         if (!in.disk.take_allowance(kEmptyLogBytes))

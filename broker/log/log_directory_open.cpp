@@ -121,11 +121,14 @@ Task<Status> LogDirectory::Inner::note_journal(bool exists) {
 }
 
 Task<Status> LogDirectory::Inner::replay_journal(std::vector<TopicPartition> partitions) {
-    std::vector<std::string> directories;
+    std::set<std::string> directories;
     for (const TopicPartition& partition : partitions)
-        directories.push_back(path(partition.to_string()));
+        directories.insert(path(partition.to_string()));
+    // A missing directory may be put back, so its entries are kept.
+    for (const auto& [partition, offset] : promises)
+        directories.insert(path(partition.to_string()));
     world.files().gather_syncs(partitions.size() >= kManyLogs);
-    Status replayed = co_await journal.recover(std::move(directories));
+    Status replayed = co_await journal.recover({directories.begin(), directories.end()});
     world.files().gather_syncs(false);
     co_return replayed;
 }

@@ -338,6 +338,7 @@ Task<Result<std::vector<runtime::DirectoryEntry>>> FakeFileSystem::list(std::str
         const std::string rest = directory.substr(prefix.size());
         if (!rest.contains('/')) found.insert({rest, true, 0});
     }
+    if (found.empty() && !directories_.contains(path)) co_return fail(ErrorCode::kNotFound, path);
     co_return std::vector<runtime::DirectoryEntry>(found.begin(), found.end());
 }
 

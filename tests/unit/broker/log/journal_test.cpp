@@ -157,6 +157,20 @@ TEST_F(JournalTest, ALogThatIsSetAsideGetsItsJournaledRecords) {
     EXPECT_TRUE(world.files().content(kept + "/00000000000000000000.log").contains("journaled"));
 }
 
+TEST_F(JournalTest, ADirectoryThatIsPutBackGetsItsJournaledRecords) {
+    start();
+    ASSERT_TRUE(append(0, "c"));
+    wait(config.promise_interval);
+    drop();
+    lose_unsynced_bytes();
+    ASSERT_TRUE(world.run(world.files().rename("/data/topic-0", "/elsewhere")));
+    ASSERT_TRUE(open());
+    EXPECT_FALSE(world.run(directory->close()));
+    ASSERT_TRUE(world.run(world.files().rename("/elsewhere", "/data/topic-0")));
+    ASSERT_TRUE(open());
+    EXPECT_EQ(values(0).size(), 3U);
+}
+
 TEST_F(JournalTest, OnlyACleanStopLetsOlderVersionsOpenTheDirectory) {
     start();
     ASSERT_TRUE(append(0, "c"));
