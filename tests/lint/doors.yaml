@@ -82,8 +82,9 @@ folders:
   topology/base: {allow: [common/base, common/runtime], external: [spdlog, posix, codecs]}
   # Operations. They return typed results, so that commands, drills, the console and the simulation share them.
   topology/cluster: {allow: [common, topology/base], external: [boost]}
-  topology/links: {allow: [common, topology/base, topology/model], external: [boost, posix]}
-  topology/recovery: {allow: [common, topology/base, topology/model, topology/links, topology/verify], external: [boost]}
+  topology/judge: {core: true, allow: [common/base, common/config, common/failover, common/identity, common/kafka, common/link, topology/base, topology/model]}
+  topology/links: {allow: [common, topology/base, topology/judge, topology/model], external: [boost, posix]}
+  topology/recovery: {allow: [common, topology/base, topology/judge, topology/model, topology/links, topology/verify], external: [boost]}
   topology/verify: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}
   topology/audit: {allow: [common, topology/base, topology/recovery, topology/verify], external: [boost]}
   topology/backup: {allow: [common, topology/base, topology/model, topology/links], external: [boost]}

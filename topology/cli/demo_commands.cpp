@@ -218,11 +218,8 @@ Task<void> await_protected_pairs(DemoRun& run, Instant deadline) {
         if (pair.synchronous.include.empty()) continue;
         run.progress.update("waiting until pair " + pair.name.value + " is in sync");
         const auto is_settled = [](const PairStatus& status) {
-            const auto needs_operator = [&status](const std::string& problem) {
-                return problem.contains(SuggestedCommand{"pair rejoin", {status.pair}}.text());
-            };
             if (status.rejoin == failover::RejoinPhase::kFenced &&
-                std::ranges::any_of(status.problems, needs_operator))
+                status.has(FindingKind::kRejoinNeeded))
                 return true;
             return status.sync.state == SyncHealth::kInSync &&
                    (status.is_protected() || status.last_failover || status.hold);

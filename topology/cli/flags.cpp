@@ -116,6 +116,12 @@ DEFINE_bool(
     false,
     "do not wait for a lease; if the other cluster is still up, both will accept writes"
 );
+DEFINE_string(
+    down,
+    "",
+    "CLUSTER,...: assert that these clusters are off; if one still runs, both sides may accept "
+    "writes"
+);
 DEFINE_bool(was_waived, false, "the primary of a synchronous pair was waived and continued alone");
 DEFINE_int64(partitions, 1, "COUNT: number of partitions");
 DEFINE_int64(
@@ -241,6 +247,7 @@ constexpr std::array kNames = {
     "purge",
     "yes",
     "force",
+    "down",
     "other_side_is_off",
     "was_waived",
     "abort",

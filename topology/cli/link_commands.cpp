@@ -8,10 +8,12 @@
 #include "topology/cli/link_recovery.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/links/answer_report.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/link_status.hpp"
 #include "topology/links/mirror_word.hpp"
+#include "topology/links/status_overview.hpp"
 #include "topology/model/reverse_link.hpp"
 #include "topology/verify/verification_report.hpp"
 
@@ -71,13 +73,21 @@ Task<ExitCode> status_once(CommandContext context, const Topology& topology) {
             !context.invocation.has("link") || context.invocation.text("link") == link.name.value;
         if (asked) links.push_back(&link);
     }
-    auto all = co_await report_links(pool, std::move(links), *deadline);
-    co_await add_backup_links(pool, all, *deadline, context.invocation.text("link"));
+    const bool is_for_person = on_terminal() && !context.invocation.json();
+    StatusScope scope{{}, std::move(links), context.invocation.text("link")};
+    for (const Pair& pair : topology.pairs)
+        if (is_for_person && std::ranges::count(scope.links, pair.name.value, &Link::pair) > 0)
+            scope.pairs.push_back(&pair);
+    const StatusOverview overview = co_await gather_overview(pool, std::move(scope), *deadline);
+    const std::vector<LinkStatus>& all = overview.links;
     co_await pool.stop();
     if (context.invocation.json()) {
         print_json(link_status_json(all));
     } else {
-        print(link_status_text(all));
+        print(
+            is_for_person ? answers_text(overview.answers) + link_table_text(all)
+                          : link_status_text(all)
+        );
     }
     co_return are_healthy(all) || !context.invocation.enabled("exit-code") ? ExitCode::kOk
                                                                            : ExitCode::kUnhealthy;
@@ -255,6 +265,7 @@ std::vector<CommandSpec> moves() {
              {"topology",
               "yes",
               "abort",
+              "down",
               "force",
               "other-side-is-off",
               "delete-stale-copies",
@@ -277,7 +288,7 @@ std::vector<CommandSpec> moves() {
                     "taken over and before the source had rejoined. The source then continues with "
                     "the records that it\n"
                     "has.",
-         .flags = {"topology", "yes", "force", "other-side-is-off", "was-waived"},
+         .flags = {"topology", "yes", "down", "force", "other-side-is-off", "was-waived"},
          .arguments_min = 1,
          .arguments_max = 1,
          .body = failover_command},
@@ -347,7 +358,7 @@ std::vector<CommandSpec> link_commands() {
                     "the target is back.\n"
                     "The primary of a synchronous pair also stops waiting for its standby, until "
                     "that has caught up.",
-         .flags = {"topology", "yes"},
+         .flags = {"topology", "yes", "down"},
          .arguments_min = 1,
          .arguments_max = 1,
          .body = waive_command},

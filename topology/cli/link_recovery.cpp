@@ -11,6 +11,7 @@
 #include "topology/links/written_side.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
+#include "topology/recovery/down_assertion.hpp"
 #include "topology/recovery/failover_report.hpp"
 #include "topology/recovery/final_offsets.hpp"
 #include "topology/recovery/lease.hpp"
@@ -36,13 +37,14 @@ struct LinkSession {
     const std::string& name;  // as it was typed
     const Link& link;
     Duration timeout;
+    FailoverOptions overrides = {};  // that --down stands for
 
     // Each step gets the whole timeout, because the operator may have thought about a prompt.
     [[nodiscard]] Instant deadline() const { return context.world.now() + timeout; }
     [[nodiscard]] FailoverOptions options() const {
         return {
-            context.invocation.enabled("force"),
-            context.invocation.enabled("other-side-is-off"),
+            overrides.force || context.invocation.enabled("force"),
+            overrides.other_side_is_off || context.invocation.enabled("other-side-is-off"),
             context.invocation.enabled("was-waived")
         };
     }
@@ -66,6 +68,32 @@ ExitCode refuse_operation(const Error& error) {
         (error.code() == ErrorCode::kInvalidRequest || error.code() == ErrorCode::kPolicyViolation);
     print_error(is_sentence ? Error(ErrorCode::kBadConfig, error.detail()) : error);
     return exit_code_for(error);
+}
+
+Task<Result<ExitCode>> fail_over(const LinkSession& session);
+
+// Runs the operation with the overrides that --down stands for.
+Task<Result<ExitCode>> run_with_assertion(
+    const LinkSession& session, Task<Result<ExitCode>> (*body)(const LinkSession&)
+) {
+    const CommandContext& context = session.context;
+    if (!context.invocation.has("down")) co_return co_await body(session);
+    const Link& link = session.link;
+    // An abandonment may name a reverse link that the topology lacks.
+    const bool loses_source = body == fail_over && session.name == link.name.value;
+    SEALANE_CO_TRY(
+        const FailoverOptions options,
+        co_await check_down_assertion(
+            session.pool,
+            link,
+            loses_source ? link.from.value : link.to.value,
+            context.invocation.list("down"),
+            session.deadline()
+        )
+    );
+    LinkSession asserted = session;
+    asserted.overrides = options;
+    co_return co_await body(asserted);
 }
 
 // `or_reverse`: the argument may also name the reverse of a link of the topology.
@@ -93,7 +121,7 @@ Task<ExitCode> on_link(
         const LinkSession session{
             context, pool, name, chosen->wave_of.empty() ? **link : *chosen, timeout
         };
-        code = co_await body(session);
+        code = co_await run_with_assertion(session, body);
     } else {
         code = fail(chosen.error());
     }
@@ -115,8 +143,10 @@ void print_failover(
         if (!link.synchronous.include.empty()) out["lossless"] = outcome.verdict.is_none();
         out["source"] = outcome.source.text;
         out["source_fenced"] = outcome.source.fenced;
-        out["records_left_at_source"] =
-            outcome.left_behind ? boost::json::value(*outcome.left_behind) : boost::json::value();
+        out["records_left_at_source"] = outcome.left_behind
+                                            ? boost::json::value(outcome.left_behind->estimate())
+                                            : boost::json::value();
+        out["records_left_are_exact"] = outcome.left_behind && outcome.left_behind->is_exact();
         return print_json(out);
     }
     if (plan.was_primary && !plan.abandon)
@@ -133,9 +163,7 @@ void print_failover(
     print(failover_sync_text(plan, outcome));
     std::string source = outcome.source.text;
     if (outcome.left_behind)
-        source += "; " + count_text(*outcome.left_behind) +
-                  (*outcome.left_behind == 1 ? " record" : " records") + " that " + link.to.value +
-                  " never got";
+        source += "; " + outcome.left_behind->text() + " that " + link.to.value + " never got";
     print(source + "\n");
 }
 
@@ -455,7 +483,8 @@ Task<Result<ExitCode>> waive(const LinkSession& session) {
         note(
             from + " will accept writes without a lease until it hears from " + to +
             " again.\nIf " + to +
-            " is only isolated and an operator fails over to it, both clusters will accept "
+            " is only isolated and takes over, by itself or through an operator, both clusters "
+            "will accept "
             "writes.\nIf it had taken over before it went off, the writes under the waiver end in "
             "the salvage."
         );
@@ -572,7 +601,7 @@ Task<ExitCode> run_link_operation(
     const LinkSession session{
         context, pool, link.name.value, link, *deadline - context.world.now()
     };
-    const auto code = co_await body(session);
+    const auto code = co_await run_with_assertion(session, body);
     co_return code ? *code : refuse_operation(code.error());
 }
 

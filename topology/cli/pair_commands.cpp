@@ -7,9 +7,11 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
+#include "topology/links/answer_report.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_report.hpp"
+#include "topology/links/status_overview.hpp"
 #include "topology/links/who_asks.hpp"
 #include "topology/model/pair.hpp"
 #include "topology/plan/pair_client_config.hpp"
@@ -33,15 +35,21 @@ Task<ExitCode> show_pairs(CommandContext context) {
     if (!names.empty())
         if (const auto pair = named_pair(*topology, names.front()); !pair)
             co_return refused(pair.error());
-    const Duration timeout = *deadline - context.world.now();
-    ClusterPool pool = open_pool(context, *topology);
-    std::vector<PairStatus> pairs;
+    StatusScope scope;
     for (const Pair& pair : topology->pairs)
-        if (names.empty() || pair.name == names.front())
-            pairs.push_back(co_await pair_status(pool, pair, context.world.now() + timeout));
+        if (names.empty() || pair.name == names.front()) scope.pairs.push_back(&pair);
+    ClusterPool pool = open_pool(context, *topology);
+    const StatusOverview overview = co_await gather_overview(pool, std::move(scope), *deadline);
+    const std::vector<PairStatus>& pairs = overview.pairs;
     co_await pool.stop();
     if (context.invocation.json()) {
         print_json(pair_status_json(pairs));
+    } else if (on_terminal()) {
+        print(answers_text(overview.answers));
+        print(
+            context.invocation.enabled("verbose") ? pair_status_text(pairs)
+                                                  : pair_summary_text(pairs)
+        );
     } else {
         print(pair_status_text(pairs));
     }
@@ -171,6 +179,25 @@ Task<ExitCode> set_pair_hold(CommandContext context) {
     co_return ExitCode::kOk;
 }
 
+CommandSpec pair_status_command() {
+    return {
+        .words = "pair status",
+        .arguments = "[PAIR]",
+        .summary = "Show each pair's primary, and what happens if it is lost now",
+        .details =
+            "A pair is ready if its link from the primary is OK, and every live broker has "
+            "the pair's listener and\n"
+            "a recent view of the other cluster. It is at risk if it\n"
+            "protects less than its topology says, for example while it is out of sync or "
+            "on hold.\n"
+            "On a terminal, it shows each cause once; --verbose adds the symptoms.",
+        .flags = {"topology", "exit-code"},
+        .arguments_min = 0,
+        .arguments_max = 1,
+        .body = show_pairs
+    };
+}
+
 std::vector<CommandSpec> pair_hold_commands() {
     return {
         {.words = "pair hold",
@@ -200,18 +227,7 @@ std::vector<CommandSpec> pair_hold_commands() {
 
 std::vector<CommandSpec> pair_commands() {
     std::vector<CommandSpec> commands{
-        {.words = "pair status",
-         .arguments = "[PAIR]",
-         .summary = "Show each pair's primary, and what happens if it is lost now",
-         .details = "A pair is ready if its link from the primary is OK, and every live broker has "
-                    "the pair's listener and\n"
-                    "a recent view of the other cluster. It is at risk if it\n"
-                    "protects less than its topology says, for example while it is out of sync or "
-                    "on hold.",
-         .flags = {"topology", "exit-code"},
-         .arguments_min = 0,
-         .arguments_max = 1,
-         .body = show_pairs},
+        pair_status_command(),
         {.words = "pair client-config",
          .arguments = "PAIR [java|librdkafka]",
          .summary = "Print the settings that applications need for a pair",
@@ -232,7 +248,14 @@ std::vector<CommandSpec> pair_commands() {
          .details = "Runs `sealane link switchover` on the link that leads to CLUSTER, which is "
                     "the standby by default.\n"
                     "Name CLUSTER in scripts: without it, a second run switches back.",
-         .flags = {"topology", "yes", "abort", "force", "other-side-is-off", "delete-stale-copies"},
+         .flags =
+             {"topology",
+              "yes",
+              "abort",
+              "down",
+              "force",
+              "other-side-is-off",
+              "delete-stale-copies"},
          .arguments_min = 1,
          .arguments_max = 2,
          .body = on_pair<LinkOperation::kSwitchover>},
@@ -243,7 +266,7 @@ std::vector<CommandSpec> pair_commands() {
                     "standby by default.\n"
                     "It shows what is lost and asks for confirmation. With --force, CLUSTER is "
                     "required.",
-         .flags = {"topology", "yes", "force", "other-side-is-off", "was-waived"},
+         .flags = {"topology", "yes", "down", "force", "other-side-is-off", "was-waived"},
          .arguments_min = 1,
          .arguments_max = 2,
          .body = on_pair<LinkOperation::kFailover>},

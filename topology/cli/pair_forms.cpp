@@ -2,12 +2,14 @@
 
 #include "common/config/name_scope.hpp"
 #include "common/config/pair_logs.hpp"
+#include "common/link/leases.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/link_recovery.hpp"
 #include "topology/cli/output.hpp"
 #include "topology/cli/pair_session.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/links/current_primary.hpp"
+#include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_report.hpp"
 #include "topology/links/pair_status.hpp"
 
@@ -135,6 +137,31 @@ Task<Status> await_ready_standby(CommandContext context, ClusterPool& pool, cons
     co_return fail(Error::stopped());
 }
 
+// The operator trusts the site again. Resuming would also end a hold and dismiss a correction, so
+// those keep the wait.
+Task<void> end_wait_after_failover(ClusterPool& pool, const Pair& pair, Instant deadline) {
+    if (!pair.automatic_failover) co_return;
+    const auto witness = co_await ask_pair_witness(
+        pool,
+        pair,
+        client::lease_order(pair.links[0].value, kafka::kWitnessDescribe),
+        std::min(deadline, pool.world().now() + 2s)
+    );
+    if (!witness || witness->record.hold.since_ms >= 0 ||
+        witness->record.next_automatic_ms <= pool.world().wall().ms)
+        co_return;
+    const PairStatus status = co_await pair_status(pool, pair, deadline);
+    if (!status.last_failover || !status.last_failover->lossless ||
+        status.has(FindingKind::kFailoverLostRecords))
+        co_return;
+    const Status resumed = co_await resume_pair(pool, pair, deadline);
+    note(
+        resumed ? pair.name.value + " may fail over by itself again"
+                : "warning: the wait after the last automatic failover continues: " +
+                      resumed.error().to_string()
+    );
+}
+
 Task<ExitCode> fail_back(CommandContext context, CommandBody rejoin, CommandBody switchover) {
     co_return co_await with_pair_direction(
         context,
@@ -150,7 +177,10 @@ Task<ExitCode> fail_back(CommandContext context, CommandBody rejoin, CommandBody
                     co_return code;
                 SEALANE_CO_CHECK(co_await await_ready_standby(context, pool, pair));
             }
-            co_return co_await switchover(context);
+            const ExitCode code = co_await switchover(context);
+            SEALANE_CO_TRY(const Instant deadline, command_deadline(context));
+            if (code == ExitCode::kOk) co_await end_wait_after_failover(pool, pair, deadline);
+            co_return code;
         }
     );
 }

@@ -9,11 +9,13 @@
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/cluster_report.hpp"
 #include "topology/deploy/pair_changes.hpp"
+#include "topology/links/answer_report.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/link_report.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_report.hpp"
 #include "topology/links/pair_status.hpp"
+#include "topology/links/status_overview.hpp"
 #include "topology/model/quorum.hpp"
 
 #include <boost/json/array.hpp>
@@ -32,11 +34,62 @@ struct ClusterGlance {
     Result<ClusterState> state = ClusterState{};
 };
 
+// Links do not show that a cluster refuses writes. A cluster without any link gets an answer of its
+// own.
+void add_cluster_answer(
+    const ClusterGlance& cluster, bool has_links, std::vector<StatusAnswer>& answers
+) {
+    const std::string& name = cluster.name;
+    StatusFindings findings;
+    bool refuses_writes = false;
+    if (!cluster.state) {
+        findings.push_back({FindingKind::kClusterUnreachable, name});
+    } else if (const ClusterHealth health = judge_health(*cluster.state); !health.healthy()) {
+        findings.push_back(
+            {FindingKind::kClusterUnhealthy,
+             name,
+             "",
+             SuggestedCommand{"cluster health", {}, {{"cluster", name}}}}
+        );
+        refuses_writes = std::ranges::any_of(health.findings, [](const HealthFinding& one) {
+            return one.kind == "leaderless" || one.kind == "under-min-isr" ||
+                   one.kind == "disk-full" || one.kind == "log-offline";
+        });
+    }
+    StatusAnswer own = answer_for_findings(name, findings);
+    own.causes.clear();  // the lines below the table of clusters give them
+    // A pair knows in which order its clusters must start.
+    if (has_links && !cluster.state) own.next.urgency = kNeedsNoAction - 1;
+    if (!has_links) {
+        own.primary = name;
+        own.writes = cluster.state ? Writes::kYes : Writes::kUnknown;
+        own.writes_text = name + (cluster.state ? " accepts writes" : " could not be asked");
+    }
+    answers.push_back(std::move(own));
+    for (StatusAnswer& answer : answers) {
+        if (!refuses_writes || answer.primary != name || answer.writes >= Writes::kPartly) continue;
+        answer.writes = Writes::kPartly;
+        answer.writes_text = "partitions at " + name + " may refuse writes";
+    }
+}
+
+bool is_on_a_link(const Topology& topology, const std::string& cluster) {
+    return std::ranges::any_of(topology.links, [&cluster](const Link& link) {
+        return link.from == cluster || link.to == cluster ||
+               (link.witness && *link.witness == cluster);
+    });
+}
+
 // What is printed, collected in both forms.
 class StatusReport {
  public:
     // A person sees each pair once, and no internal topics. Scripts get every link and topic.
-    explicit StatusReport(bool for_person = on_terminal()) : for_person_(for_person) {}
+    explicit StatusReport(const Invocation& invocation)
+        : for_person_(on_terminal()), is_brief_(for_person_ && !invocation.enabled("verbose")) {}
+
+    void add_answers(const std::vector<StatusAnswer>& answers) {
+        if (for_person_) text_ += answers_text(answers);
+    }
 
     void add_clusters(const std::vector<ClusterGlance>& clusters) {
         Table table({"CLUSTER", "HEALTH", "BROKERS", "TOPICS", "PARTITIONS"});
@@ -72,9 +125,7 @@ class StatusReport {
                      [](const ClusterPartition& one) -> std::string_view { return one.id.topic; }
                  ))}
             );
-            for (const HealthFinding& finding : health.findings)
-                notes += name + ": " + finding.what +
-                         (finding.next.empty() ? "" : "; " + finding.next) + "\n";
+            notes += health_lines(name, health);
             boost::json::object row = health_json(name, *state, health).as_object();
             row["counts"] = boost::json::object{
                 {"live_brokers", live},
@@ -111,13 +162,17 @@ class StatusReport {
                 {"ready", one.is_ready()},
                 {"problems", boost::json::array(one.problems.begin(), one.problems.end())},
                 {"protected", one.is_protected()},
+                {"answer", status_answer_json(answer_for_pair(one))},
+                {"findings", status_findings_json(findings_of(one))},
                 {"risks", boost::json::array(one.risks.begin(), one.risks.end())}
             });
             if (!one.is_ready()) troubled_pairs_.insert(one.pair);
             is_ok_ = is_ok_ && one.is_ready() && one.is_protected();
         }
         if (!pairs.empty())
-            text_ += "\n" + (for_person_ ? pair_status_text(pairs) : table.text() + notes);
+            text_ += "\n" + (is_brief_     ? pair_summary_text(pairs)
+                             : for_person_ ? pair_status_text(pairs)
+                                           : table.text() + notes);
     }
 
     void add_removed_pairs(const PairChanges& changes) {
@@ -137,7 +192,8 @@ class StatusReport {
             return for_person_ && link != nullptr && !link->pair.empty() &&
                    (one.verdict == LinkHealth::kOk || troubled_pairs_.contains(link->pair));
         });
-        if (!links.empty()) text_ += "\n" + link_status_text(links);
+        if (!links.empty())
+            text_ += "\n" + (is_brief_ ? link_table_text(links) : link_status_text(links));
     }
 
     [[nodiscard]] ExitCode finish(const Invocation& invocation) const {
@@ -156,7 +212,25 @@ class StatusReport {
     }
 
  private:
+    // A deleted topic can leave a finding for each of its partitions.
+    [[nodiscard]] std::string health_lines(const std::string& name, const ClusterHealth& health)
+        const {
+        constexpr std::int64_t kMostLines = 2;
+        std::string lines;
+        std::map<std::string, std::int64_t> counts;
+        for (const HealthFinding& finding : health.findings)
+            if (!is_brief_ || ++counts[finding.kind] <= kMostLines)
+                lines += name + ": " + finding.what +
+                         (finding.next.empty() ? "" : "; " + finding.next) + "\n";
+        for (const auto& [kind, count] : counts)
+            if (count > kMostLines)
+                lines += name + ": " + count_text(count - kMostLines) +
+                         " more, which --verbose lists [" + kind + "]\n";
+        return lines;
+    }
+
     bool for_person_;
+    bool is_brief_;
     std::string text_;
     boost::json::array clusters_;
     boost::json::array pairs_;
@@ -171,7 +245,7 @@ Task<Result<ExitCode>> glance_at_cluster(ClusterSession& session) {
         auto state, co_await read_cluster_state(session.cluster, session.access, session.deadline)
     );
     state.declared = session.declared_brokers;
-    StatusReport report;
+    StatusReport report(session.context.invocation);
     report.add_clusters({{session.name, std::move(state)}});
     co_return report.finish(session.context.invocation);
 }
@@ -180,7 +254,7 @@ Task<Result<ClusterState>> state_in_pool(
     const Invocation& invocation, ClusterPool& pool, std::string name, Instant deadline
 ) {
     SEALANE_CO_TRY(client::ClusterClient* const cluster, pool.get(name));
-    co_await pool.call({name}, deadline);
+    co_await pool.survey({name}, deadline);
     if (const Error* const why = pool.silent(name)) co_return fail(*why);
     CommandFlags access =
         flags_to_repeat(invocation, {invocation.has("topology") ? "topology" : "home"});
@@ -199,7 +273,7 @@ void ask_with_own_pool(
     Question question
 ) {
     questions.spawn([&context, &topology, question]() -> Task<void> {
-        ClusterPool pool = open_pool(context, topology);
+        ClusterPool pool(context.world, topology);
         co_await question(pool);
         co_await pool.stop();
     });
@@ -213,29 +287,34 @@ Task<ExitCode> glance_at_topology(CommandContext context) {
     if (!deadline) co_return refused(deadline.error());
     std::vector<ClusterGlance> clusters;
     for (const Cluster& cluster : topology->clusters) clusters.push_back({cluster.name.value});
-    std::vector<PairStatus> pairs(topology->pairs.size());
-    std::vector<const Link*> asked;
-    for (const Link& link : topology->links) asked.push_back(&link);
-    std::vector<LinkStatus> links;
+    StatusScope scope{.backups = ""};
+    for (const Pair& pair : topology->pairs) scope.pairs.push_back(&pair);
+    for (const Link& link : topology->links) scope.links.push_back(&link);
     runtime::TaskGroup questions(context.world);
     for (ClusterGlance& one : clusters)
         ask_with_own_pool(questions, context, *topology, [&](ClusterPool& pool) -> Task<void> {
             one.state = co_await state_in_pool(context.invocation, pool, one.name, *deadline);
         });
-    for (std::size_t i = 0; i < pairs.size(); ++i)
-        ask_with_own_pool(questions, context, *topology, [&, i](ClusterPool& pool) -> Task<void> {
-            pairs[i] = co_await pair_status(pool, topology->pairs[i], *deadline);
-        });
-    ask_with_own_pool(questions, context, *topology, [&](ClusterPool& pool) -> Task<void> {
-        links = co_await report_links(pool, asked, *deadline);
-        co_await add_backup_links(pool, links, *deadline);
-    });
     PairChanges changes;
     ask_with_own_pool(questions, context, *topology, [&](ClusterPool& pool) -> Task<void> {
+        co_await pool.survey(sealane_clusters(*topology), *deadline);
         changes = co_await look_at_pairs(pool, sealane_clusters(*topology));
     });
+    ClusterPool pool = open_pool(context, *topology);
+    auto [pairs, links, answers] = co_await gather_overview(pool, std::move(scope), *deadline);
+    co_await pool.stop();
     co_await questions.join();
-    StatusReport report;
+    for (const ClusterGlance& one : clusters)
+        add_cluster_answer(one, is_on_a_link(*topology, one.name), answers);
+    for (const auto& [name, pair] : changes.removed) {
+        StatusAnswer& removed = answers.emplace_back(answer_for_findings(
+            name, {{FindingKind::kPairRemoved, name, "", SuggestedCommand{"topology apply"}}}
+        ));
+        removed.writes = Writes::kUnknown;
+        removed.writes_text = "a removed pair may hold back writes";
+    }
+    StatusReport report(context.invocation);
+    report.add_answers(answers);
     report.add_clusters(clusters);
     report.add_pairs(pairs);
     report.add_removed_pairs(changes);

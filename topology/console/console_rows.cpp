@@ -1,5 +1,6 @@
 #include "topology/console/console_rows.hpp"
 
+#include "topology/links/answer_report.hpp"
 #include "topology/model/graph.hpp"
 
 #include <boost/json/array.hpp>
@@ -196,6 +197,8 @@ json::object link_row(
     if (status->verdict == LinkHealth::kStalled && !silent.mirror.empty())
         row["silent_mirror"] = silent.mirror;
     row["warnings"] = json::array(status->warnings.begin(), status->warnings.end());
+    for (const std::string& line : further_faults(*status, status->findings))
+        row["warnings"].as_array().emplace_back(line);
     if (status->lag_is_known) row["lag"] = status->lag();
     row["last_lag"] = number_or_null(status->last_lag);
     return row;

@@ -18,6 +18,7 @@
 #include "topology/drill/offsite_copies.hpp"
 #include "topology/drill/pair_readiness.hpp"
 #include "topology/drill/readiness.hpp"
+#include "topology/links/answer_report.hpp"
 #include "topology/links/cluster_access.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lag.hpp"
@@ -230,6 +231,8 @@ Task<void> check_link(ClusterPool& pool, const Link& link, Checks& checks, Insta
         "link", Verdict::kOk, link.name.value + " is " + std::string(name_of(status.verdict)), ""
     };
     if (!status.cause.empty()) check.what += ": " + status.cause;
+    for (const std::string& line : further_faults(status, status.findings))
+        check.what += "; " + line;
     if (status.verdict != LinkHealth::kOk) {
         check.verdict = Verdict::kFailed;
         check.mend = SuggestedCommand{"link status"}.text();

@@ -1,6 +1,7 @@
 #include "topology/links/backup_status.hpp"
 
 #include "common/config/scalar.hpp"
+#include "topology/judge/reported_texts.hpp"
 #include "topology/links/mirror_page.hpp"
 
 namespace sealane::topology {
@@ -16,23 +17,32 @@ LinkStatus backup_link_status(
     status.from = link.from.value;
     status.to = link.to.value;
     if (address.empty()) {
-        status.cause =
-            "the topology has no `admin` address at which this machine reaches the mirror of " +
-            link.from.value;
+        status.add(
+            {FindingKind::kCheckFailed,
+             "",
+             "the topology has no `admin` address at which this machine reaches the mirror of " +
+                 link.from.value}
+        );
         return status;
     }
     const boost::json::object* const entry =
         page ? entry_of(*page, status.link, "producer") : nullptr;
     if (entry == nullptr) {
-        status.verdict = LinkHealth::kStalled;
-        status.cause = "the mirror process at " + address +
-                       (page ? " does not run this link" : " does not answer");
+        status.add(
+            {FindingKind::kMirrorDown,
+             status.from,
+             "the mirror process at " + address +
+                 (page ? " does not run this link" : " does not answer")}
+        );
         return status;
     }
-    status.verdict =
+    const LinkHealth reported =
         link_health_named(text_of(*entry, "verdict")).value_or(LinkHealth::kUnreachable);
+    const std::string cause = text_of(*entry, "cause");
+    if (reported != LinkHealth::kOk || !cause.empty())
+        status.add({kind_of_report(reported, cause), status.from, cause});
+    status.conclude();
     status.state = status.verdict == LinkHealth::kBroken ? LinkState::kBroken : LinkState::kRunning;
-    status.cause = text_of(*entry, "cause");
     status.backup_partitions = number_of(*entry, "partition_count").value_or(0);
     status.last_lag = number_of(*entry, "last_lag_records");
     status.last_lag_age_ms = number_of(*entry, "last_lag_age_ms").value_or(0);
@@ -41,12 +51,14 @@ LinkStatus backup_link_status(
         warnings != nullptr && warnings->is_array())
         for (const boost::json::value& warning : warnings->get_array())
             if (warning.is_string()) status.warnings.emplace_back(warning.get_string());
-    const bool runs = status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
-    if (runs && link.rpo && status.lag_ms.value_or(0) > to_ms(*link.rpo)) {
-        status.verdict = LinkHealth::kLagging;
-        status.cause = "the newest restore point exceeds the RPO objective of " +
-                       config::format_duration(*link.rpo) +
-                       (status.cause.empty() ? "" : "; " + status.cause);
+    if (status.runs() && link.rpo && status.lag_ms.value_or(0) > to_ms(*link.rpo)) {
+        status.findings.clear();
+        status.add(
+            {FindingKind::kLagging,
+             "",
+             "the newest restore point exceeds the RPO objective of " +
+                 config::format_duration(*link.rpo) + (cause.empty() ? "" : "; " + cause)}
+        );
     }
     return status;
 }
@@ -60,7 +72,7 @@ runtime::Task<void> add_backup_links(
         const std::string domain(pool.topology().domain_of(link.from.value));
         const auto known = pool.mirrors().find(domain);
         const std::string address = known == pool.mirrors().end() ? "" : known->second;
-        if (!address.empty() && !pages.contains(domain))
+        if (!address.empty() && !pages.contains(domain) && !pool.has_given_up_mirror(address))
             pages[domain] = co_await ask_mirror(pool.world(), address, deadline);
         all.push_back(backup_link_status(link, address, pages[domain]));
     }

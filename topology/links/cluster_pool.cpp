@@ -13,6 +13,36 @@ using runtime::Task;
 // A dead broker is left for the next one within seconds, and a dead cluster for the others.
 constexpr Duration kConnectPatience = 2s;
 constexpr Duration kCallPatience = 5s;
+constexpr Duration kHealthyClusterRespondsWithin = 750ms;
+
+Task<bool> accepts_connection(runtime::World& world, runtime::Endpoint address, Instant deadline) {
+    const auto stream =
+        co_await world.network().connect(std::move(address), std::nullopt, deadline);
+    if (stream) (*stream)->close();
+    co_return stream.has_value();
+}
+
+// A client tries its bootstrap addresses in turn, so its silence may be that of one host.
+Task<Status> survey_cluster(client::ClusterClient& cluster, Instant deadline) {
+    runtime::World& world = cluster.world();
+    const Instant began = world.now();
+    const Instant limit = std::min(deadline, began + kConnectPatience);
+    bool is_alive = false;
+    runtime::TaskGroup probes(world);
+    for (const runtime::Endpoint& address : cluster.options().bootstrap)
+        probes.spawn([&]() -> Task<void> {
+            if (!co_await probes.sleep(kHealthyClusterRespondsWithin)) co_return;
+            const auto& map = cluster.options().address_map;
+            if (co_await accepts_connection(
+                    world, map.contains(address) ? map.at(address) : address, limit
+                ))
+                is_alive = true;
+        });
+    Status responded = co_await cluster.refresh({}, limit);
+    co_await probes.stop_and_join();
+    if (responded || !is_alive || world.now() >= deadline) co_return responded;
+    co_return co_await cluster.refresh({}, std::min(deadline, world.now() + kCallPatience));
+}
 
 }  // namespace
 
@@ -32,6 +62,7 @@ Task<void> ClusterPool::call(std::set<std::string> clusters, Instant deadline) {
     runtime::TaskGroup calls(world_);
     const Instant limit = std::min(deadline, world_.now() + kCallPatience);
     for (const std::string& name : clusters) {
+        if (lost_clusters_.contains(name)) continue;
         calls.spawn([this, name, limit]() -> Task<void> {
             const auto cluster = get(name);
             Status answered{};
@@ -41,6 +72,27 @@ Task<void> ClusterPool::call(std::set<std::string> clusters, Instant deadline) {
             if (!answered) silent_.emplace(name, answered.error());
         });
     }
+    co_await calls.join();
+}
+
+Task<void> ClusterPool::survey(std::set<std::string> clusters, Instant deadline) {
+    runtime::TaskGroup calls(world_);
+    for (const std::string& name : clusters)
+        calls.spawn([&]() -> Task<void> {
+            const auto cluster = get(name);
+            if (!cluster) co_return;
+            const Status responded = co_await survey_cluster(**cluster, deadline);
+            if (responded) co_return;
+            set_silent(name, responded.error());
+            lost_clusters_.insert(name);
+        });
+    const Instant limit = std::min(deadline, world_.now() + kConnectPatience);
+    for (const auto& mirror : mirrors_)
+        calls.spawn([&]() -> Task<void> {
+            const auto address = runtime::Endpoint::parse(mirror.second);
+            if (address && !co_await accepts_connection(world_, *address, limit))
+                lost_mirrors_.insert(mirror.second);
+        });
     co_await calls.join();
 }
 

@@ -34,6 +34,18 @@ class ClusterPool {
     // Asks all of them at once whether they answer, each for a few seconds at most; those that do
     // not are silent() until the next call.
     [[nodiscard]] runtime::Task<void> call(std::set<std::string> clusters, Instant deadline);
+    // For a status command. Gives up on the clusters, and on the mirrors, whose addresses accept no
+    // connection within 2 s. They are not called again, so a lost site costs that time once. A
+    // cluster that is merely slow gets as long as in call().
+    [[nodiscard]] runtime::Task<void> survey(std::set<std::string> clusters, Instant deadline);
+    // Returns null unless survey() has given up on the cluster.
+    [[nodiscard]] const Error* given_up(const std::string& cluster) const {
+        return lost_clusters_.contains(cluster) ? silent(cluster) : nullptr;
+    }
+    [[nodiscard]] bool has_given_up_mirror(const std::string& address) const {
+        return lost_mirrors_.contains(address);
+    }
+    [[nodiscard]] bool has_given_up_any() const { return !lost_clusters_.empty(); }
     // For a caller that has watched the cluster itself.
     void set_silent(const std::string& cluster, Error why) {
         silent_.insert_or_assign(cluster, std::move(why));
@@ -51,6 +63,8 @@ class ClusterPool {
     MirrorAddresses mirrors_;
     std::map<std::string, std::unique_ptr<client::ClusterClient>> clients_;
     std::map<std::string, Error> silent_;
+    std::set<std::string> lost_clusters_;
+    std::set<std::string> lost_mirrors_;
 };
 
 }  // namespace sealane::topology

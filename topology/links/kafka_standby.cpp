@@ -56,19 +56,19 @@ Task<bool> judge_waves(ClusterPool& pool, const Link& link, LinkStatus& status, 
     const auto waves = co_await find_topics_awaiting_rejoin(pool, link, status, deadline);
     if (waves ? waves->empty() : status.verdict != LinkHealth::kOk) co_return false;
     if (!waves) {
-        status.verdict = LinkHealth::kUnreachable;
-        status.cause = waves.error().in("checking the waves").to_string();
+        status.add(
+            {FindingKind::kCheckFailed, "", waves.error().in("checking the waves").to_string()}
+        );
         co_return true;
     }
     const auto& [topic, wave] = *waves->begin();
-    status.verdict = LinkHealth::kBroken;
-    status.remedy = command_for_link("link rejoin", wave);
-    status.cause = concat(
-        topic,
-        ": not replicated, because ",
-        status.to,
-        " does not follow yet; run: ",
-        status.remedy->text()
+    const SuggestedCommand rejoin = command_for_link("link rejoin", wave);
+    status.add(
+        {FindingKind::kWaveNotRejoined,
+         "",
+         topic + ": not replicated, because " + status.to +
+             " does not follow yet; run: " + rejoin.text(),
+         rejoin}
     );
     co_return true;
 }
@@ -125,28 +125,29 @@ Task<void> judge_kafka_standby(
     if (status.lag_is_known && !status.rests) {
         const auto damage = co_await check_kafka_logs(pool, link, status, deadline);
         if (status.verdict != LinkHealth::kBroken && (!damage || !damage->empty())) {
-            status.verdict = damage ? LinkHealth::kBroken : LinkHealth::kUnreachable;
-            status.cause = damage
-                               ? *damage
-                               : damage.error().in("checking the logs of " + status.to).to_string();
-            status.remedy.reset();
+            status.add(
+                {damage ? FindingKind::kTargetLostRecords : FindingKind::kCheckFailed,
+                 status.to,
+                 damage ? *damage
+                        : damage.error().in("checking the logs of " + status.to).to_string()}
+            );
         }
     }
     if (!link.into_kafka) co_return;
     const auto strays = co_await find_stray_records(**standby, status, deadline);
     if (strays && strays->empty()) {
-        const bool runs =
-            status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
-        if (!runs || is_fenced_by_hand(pool.topology(), link.to.value)) co_return;
+        if (!status.runs() || is_fenced_by_hand(pool.topology(), link.to.value)) co_return;
         std::vector<kafka::MirrorLinkTopic> topics = status.bound;
         std::erase_if(topics, [&link](const auto& one) {
             return !link.topics.selects(one.source_topic);
         });
         const Status fenced = co_await client::check_fenced(**standby, std::move(topics), deadline);
         if (fenced) co_return;
-        status.verdict = LinkHealth::kStalled;
-        status.cause = client::unfenced_standby_text(link.to.value, fenced.error());
-        status.remedy.reset();
+        status.add(
+            {FindingKind::kStandbyNotFenced,
+             status.to,
+             client::unfenced_standby_text(link.to.value, fenced.error())}
+        );
         co_return;
     }
     std::string what = "records";
@@ -161,10 +162,14 @@ Task<void> judge_kafka_standby(
         if (strays->size() > 1)
             what += concat(", and more to ", strays->size() - 1, " other partitions,");
     }
-    status.verdict = LinkHealth::kBroken;
-    status.remedy = SuggestedCommand{"link rejoin", {link.name.value}};
-    status.cause = "other producers have written " + what + " at the standby " + link.to.value +
-                   ". Stop them. To salvage their records and resume: " + status.remedy->text();
+    const SuggestedCommand rejoin = suggested_rejoin(link);
+    status.add(
+        {FindingKind::kStandbyWritten,
+         status.to,
+         "other producers have written " + what + " at the standby " + link.to.value +
+             ". Stop them. To salvage their records and resume: " + rejoin.text(),
+         rejoin}
+    );
 }
 
 Task<void> add_reversed_topics(

@@ -6,7 +6,7 @@
 #include "common/link/link_order.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
-#include "topology/links/refetched_records.hpp"
+#include "topology/links/lost_records.hpp"
 #include "topology/model/kafka_fencing.hpp"
 #include "topology/model/reverse_link.hpp"
 
@@ -16,34 +16,6 @@ namespace sealane::topology {
 namespace {
 
 using runtime::Task;
-
-// The offsets at the source after the point where the target took over. A topic or partition that
-// the target never had counts in full. Records that aggregate links fetch again do not count.
-Task<std::int64_t> records_left_behind(
-    ClusterPool& pool, const Link& link, const LinkStatus& status, Instant deadline
-) {
-    std::set<Uuid> pinned;
-    for (const kafka::MirrorLinkTopic& topic : status.bound) pinned.insert(topic.source_topic_id);
-    std::map<TopicPartition, Offset> ends;
-    for (const kafka::MirrorLinkEnd& end : status.ends)
-        ends[{end.topic, end.partition_index}] = end.end_offset;
-    std::int64_t records = 0;
-    std::map<TopicPartition, Offset> tails;
-    for (const LinkPartitionStatus& one : status.partitions) {
-        const auto end = ends.find(one.source);
-        const bool is_shared = pinned.contains(one.topic_id) && end != ends.end();
-        if (!is_shared && config::is_cluster_local(one.source.topic)) continue;
-        const bool is_empty = link.into_kafka && one.source_start == one.source_end;
-        const Offset from =
-            is_shared && !is_empty ? end->second : std::max(one.source_start, Offset(0));
-        records += std::max<std::int64_t>(0, one.source_end - from);
-        if (from < one.source_end) tails.emplace(one.source, from);
-    }
-    if (const auto refetched = co_await find_refetched(pool, link, std::move(tails), deadline))
-        for (const auto& [partition, offsets] : *refetched)
-            records -= std::min(records, offsets.size());
-    co_return records;
-}
 
 enum class SourceRole : std::uint8_t {
     kNotFenced,
@@ -125,41 +97,49 @@ Task<void> look_at_fence(
 ) {
     const std::string& from = link.from.value;
     if (!answers) {
-        status.cause = unfenced_text(pool, from);
+        status.add({FindingKind::kSourceNotFenced, "", unfenced_text(pool, from)});
         co_return;
     }
     // The handover offsets are not known yet, so nothing can be counted.
     if (link.into_kafka && status.state == LinkState::kPromoting) {
-        status.cause = link.to.value + " is taking over";
+        status.add({FindingKind::kFailingOver, "", link.to.value + " is taking over"});
         co_return;
     }
     const auto follows = co_await follows_target(pool, link, status, deadline);
     if (follows && *follows) {
-        status.cause = from + " follows " + link.to.value;
+        status.add({FindingKind::kSourceFollows, "", from + " follows " + link.to.value});
         status.followed_over = reverse_link(pool.topology(), link)->name.value;
         co_return;
     }
     const auto role = co_await source_role(pool, link, status.authority_epoch, deadline);
     if (role && *role == SourceRole::kPrimaryAgain) {
         status.taken_back_by = status.link;
-        status.cause = "clients write to " + from + " again, which has abandoned " + link.to.value +
-                       "; " + link.to.value +
-                       " is not fenced yet: its clients may still be writing";
+        status.add(
+            {FindingKind::kSourceNotFenced,
+             "",
+             "clients write to " + from + " again, which has abandoned " + link.to.value + "; " +
+                 link.to.value + " is not fenced yet: its clients may still be writing"}
+        );
         co_return;
     }
     const bool fenced = role && *role == SourceRole::kFenced;
-    const std::int64_t records = co_await records_left_behind(pool, link, status, deadline);
-    status.fence = SourceFenceStatus{fenced, records};
+    LossCount lost;
+    for (const auto& [partition, count] : co_await count_lost_records(pool, link, status, deadline))
+        lost += count;
+    status.fence = SourceFenceStatus{fenced, lost};
+    StatusFinding finding{FindingKind::kSourceNotFenced, "", from};
     if (is_fenced_by_hand(pool.topology(), from)) {
-        status.cause = from + " has fence: manual, so its clients may still be writing";
+        finding.text += " has fence: manual, so its clients may still be writing";
     } else if (!role) {
-        status.cause = from + " cannot be fenced: " + role.error().to_string();
+        finding.text += " cannot be fenced: " + role.error().to_string();
+    } else if (!fenced) {
+        finding.text += " is not fenced yet: its clients may still be writing";
     } else {
-        status.cause =
-            from + (fenced ? " is fenced" : " is not fenced yet: its clients may still be writing");
+        finding = {FindingKind::kSourceFenced, "", from + " is fenced"};
+        if (link.wave_of.empty()) finding.remedy = suggested_rejoin(link);
     }
-    status.cause += "; " + count_text(records) + (records == 1 ? " record" : " records") +
-                    " that " + link.to.value + " never got";
+    finding.text += "; " + lost.text() + " that " + link.to.value + " never got";
+    status.add(std::move(finding));
 }
 
 Task<std::string> failover_obstacle(

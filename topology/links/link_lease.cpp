@@ -13,11 +13,6 @@ namespace {
 
 using runtime::Task;
 
-std::string left_text(std::int32_t left_ms, const std::string& voter) {
-    return (left_ms == 0 ? "none" : std::to_string((left_ms + 999) / 1000) + " s") + " from " +
-           voter;
-}
-
 }  // namespace
 
 Task<Result<kafka::MirrorLeaseResponse>> least_lease(
@@ -54,39 +49,20 @@ Task<Result<kafka::MirrorLeaseResponse>> least_lease(
 
 Task<LeaseStatus> lease_status(ClusterPool& pool, const Link& link, Instant deadline) {
     const std::string& from = link.from.value;
-    const std::string& to = link.to.value;
+
     const std::string unknown = "the lease of " + from + " is unknown";
     if (pool.silent(from) != nullptr) co_return LeaseStatus{"unknown", unknown};
     const auto held = co_await least_lease(pool, link, deadline);
     if (!held) co_return LeaseStatus{"unknown", unknown + ": " + held.error().to_string()};
-    if (held->terms.lease_ms == 0)
-        co_return LeaseStatus{
-            "waived", from + " accepts writes without a lease until its mirror gets one from " + to
-        };
-    if (held->alone) {
-        std::string words = from + " accepts writes without a lease until " + to + " has rejoined";
-        const Link* const moved = reverse_link(pool.topology(), link);
-        if (moved == nullptr) co_return LeaseStatus{"alone", std::move(words)};
-        const SuggestedCommand rejoin{"link rejoin", {moved->name.value}};
-        co_return LeaseStatus{
-            .state = "alone", .words = words + ": " + rejoin.text(), .remedy = rejoin
-        };
-    }
-    const SuggestedCommand waive{"link waive", {link.name.value}};
-    const bool has_expired = held->target_left_ms == 0 && held->witness_left_ms == 0;
+    LeaseStatus lease = judge_held_lease(pool.topology(), link, *held);
+    const bool has_expired = lease.fault && catalogue_row(*lease.fault).writes == Writes::kNo;
     if (has_expired && co_await has_unheard_takeover(pool, link, deadline))
-        co_return LeaseStatus{"expired", unheard_takeover_text(link)};
-    if (has_expired)
         co_return LeaseStatus{
             .state = "expired",
-            .words = "the lease of " + from + " has run out: its clients cannot write. If " + to +
-                     " is off: " + waive.text(),
-            .remedy = waive
+            .words = unheard_takeover_text(link),
+            .fault = FindingKind::kPrimaryIsolated
         };
-    std::string words = "lease of " + from + ": " + left_text(held->target_left_ms, to);
-    if (link.witness)
-        words += ", " + left_text(held->witness_left_ms, "witness " + link.witness->value);
-    co_return LeaseStatus{"held", std::move(words), held->target_left_ms, held->witness_left_ms};
+    co_return lease;
 }
 
 }  // namespace sealane::topology

@@ -3,17 +3,12 @@
 // group at its target, whose leader carries.
 
 #include "common/client/cluster_client.hpp"
+#include "topology/judge/link_facts.hpp"
 
 #include <string>
 #include <vector>
 
 namespace sealane::topology {
-
-struct LinkMirror {
-    std::string host;
-    bool carries = false;
-    bool is_worker = false;  // it replicates the partitions that the leading mirror gives it
-};
 
 // The leading one is first. None: no mirror runs, or nobody can be asked.
 [[nodiscard]] runtime::Task<std::vector<LinkMirror>> link_mirrors(

@@ -2,6 +2,7 @@
 
 #include "common/config/scalar.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/answer_report.hpp"
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -52,7 +53,7 @@ std::string stranded_text(const StrandedGroup& group, const std::string& old_pri
 std::string notes_on(const LinkStatus& link) {
     std::string text;
     if (link.mirrors) text += link.link + ": " + mirrors_text(*link.mirrors) + "\n";
-    if (link.lease && link.lease->words != link.cause)
+    if (link.lease && (!link.lease->fault || !link.has(*link.lease->fault)))
         text += link.link + ": " + link.lease->words + "\n";
     if (link.stranded)
         for (const StrandedGroup& group : *link.stranded)
@@ -74,7 +75,7 @@ std::string notes_on(const LinkStatus& link) {
 
 }  // namespace
 
-std::string link_status_text(const std::vector<LinkStatus>& links) {
+std::string link_table_text(const std::vector<LinkStatus>& links) {
     Table table({"LINK", "KIND", "VERDICT", "STATE", "EPOCH", "LAG", "PARTITIONS", "CAUSE"});
     for (const LinkStatus& link : links) {
         table.row(
@@ -90,6 +91,14 @@ std::string link_status_text(const std::vector<LinkStatus>& links) {
     }
     std::string text = table.text();
     for (const LinkStatus& link : links) text += notes_on(link);
+    return text;
+}
+
+std::string link_status_text(const std::vector<LinkStatus>& links) {
+    std::string text = link_table_text(links);
+    for (const LinkStatus& link : links)
+        for (const std::string& line : further_faults(link, link.findings))
+            text += link.link + ": " + line + "\n";
     return text;
 }
 
@@ -109,7 +118,9 @@ boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
         boost::json::value fence;
         if (link.fence)
             fence = boost::json::object{
-                {"holds", link.fence->holds}, {"records_never_carried", link.fence->records}
+                {"holds", link.fence->holds},
+                {"records_never_carried", link.fence->lost.estimate()},
+                {"exact", link.fence->lost.is_exact()}
             };
         boost::json::value mirrors;
         if (link.mirrors) {
@@ -131,6 +142,7 @@ boost::json::value link_status_json(const std::vector<LinkStatus>& links) {
             {"last_lag_age_ms", link.last_lag_age_ms},
             {"lag_ms", link.lag_ms ? boost::json::value(*link.lag_ms) : boost::json::value()},
             {"cause", link.cause},
+            {"findings", status_findings_json(with_warnings(link.findings, link.warnings))},
             {"records_expired", link.expired},
             {"authority_epoch", link.authority_epoch},
             {"fence", std::move(fence)},

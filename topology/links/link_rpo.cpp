@@ -14,18 +14,6 @@ constexpr Duration kSecondLook = 1s;
 
 }  // namespace
 
-void judge_rpo(const Link& link, LinkStatus& status) {
-    const auto& rpo = link.objectives.rpo;
-    const bool runs = status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
-    if (!runs || !rpo || !status.lag_ms || status.lag() == 0) return;
-    const Duration lag = std::chrono::milliseconds(*status.lag_ms);
-    if (lag <= *rpo) return;
-    status.verdict = LinkHealth::kLagging;
-    status.cause = "the replication lag of at least " + duration_text(lag) +
-                   " exceeds the RPO objective of " + config::format_duration(*rpo) +
-                   (status.cause.empty() ? "" : "; " + status.cause);
-}
-
 runtime::Task<void> measure_rpo(
     ClusterPool& pool, const Link& link, LinkStatus& status, Instant deadline
 ) {

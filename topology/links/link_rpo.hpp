@@ -5,9 +5,6 @@
 
 namespace sealane::topology {
 
-// An OK link becomes LAGGING if `lag_ms` exceeds the objective.
-void judge_rpo(const Link& link, LinkStatus& status);
-
 // Estimates `lag_ms` from the clusters alone, for a link whose mirror cannot be asked. Producers
 // may set old timestamps, so records count as overdue only if the target still lacks them a second
 // later.

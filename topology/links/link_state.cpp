@@ -201,6 +201,7 @@ Task<void> count_rights(
 }
 
 Task<Result<LinkStatus>> link_state(ClusterPool& pool, const Link& link, Instant deadline) {
+    if (const Error* why = pool.given_up(link.to.value)) co_return fail(why->in(link.to.value));
     SEALANE_CO_TRY(client::ClusterClient* const target, pool.get(link.to.value));
     LinkStatus status;
     status.link = link.name.value;
@@ -215,11 +216,6 @@ std::string link_command(std::string_view verb, const std::string& link, std::st
     for (const auto name : std::views::split(flags, std::string_view(" --")))
         if (!name.empty()) command.flags.push_back({std::string(name.begin(), name.end())});
     return command.text();
-}
-
-SuggestedCommand drill_abort_command(const std::string& link, const std::string& pair) {
-    return pair.empty() ? SuggestedCommand{"drill abort", {}, {{"link", link}}}
-                        : SuggestedCommand{"drill abort", {pair}};
 }
 
 namespace {

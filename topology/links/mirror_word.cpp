@@ -7,6 +7,7 @@
 #include "common/runtime/task_group.hpp"
 #include "common/telemetry/http.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/judge/reported_texts.hpp"
 #include "topology/links/link_rpo.hpp"
 #include "topology/links/mirror_page.hpp"
 #include "topology/links/shrunk_copies.hpp"
@@ -46,9 +47,12 @@ void judge_start(const Link& link, const json::object& entry, LinkStatus& status
     if ((!link.pair.empty() && !is_apart) || status.verdict != LinkHealth::kOk ||
         link_health_named(text_of(entry, "verdict")) != LinkHealth::kStarting)
         return;
-    status.verdict = LinkHealth::kStarting;
-    status.cause = text_of(entry, "cause");
-    if (status.cause.empty()) status.cause = "the mirror is connecting, or reading its positions";
+    const std::string cause = text_of(entry, "cause");
+    status.add(
+        {FindingKind::kMirrorStarting,
+         "",
+         cause.empty() ? "the mirror is connecting, or reading its positions" : cause}
+    );
 }
 
 void take_lag(const json::object& entry, LinkStatus& status) {
@@ -70,8 +74,12 @@ void take_limit_and_warnings(const json::object& entry, LinkStatus& status) {
     status.bandwidth_limit = number_of(entry, "bandwidth_limit");
     const json::value* throttled = entry.if_contains("throttled");
     if (throttled != nullptr && throttled->is_bool()) status.throttled = throttled->get_bool();
-    if (status.throttled == true && status.bandwidth_limit && status.cause.empty())
-        status.cause = "throttled to " + config::format_bytes(*status.bandwidth_limit) + "/s";
+    if (status.throttled == true && status.bandwidth_limit)
+        status.add(
+            {FindingKind::kNote,
+             "",
+             "throttled to " + config::format_bytes(*status.bandwidth_limit) + "/s"}
+        );
     // A deleted topic has a warning already, with a command that fits this topology.
     const auto is_of_deleted = [&status](std::string_view warning) {
         return std::ranges::find(status.deleted, warning.substr(0, warning.find(':'))) !=
@@ -111,15 +119,20 @@ void judge_hidden_topics(const json::object& entry, LinkStatus& status) {
         if (name.is_string()) names.insert(name.get_string());
     for (const LinkPartitionStatus& one : status.partitions) {
         if (!names.contains(one.source.topic)) continue;
-        status.verdict = LinkHealth::kBroken;
-        status.cause = one.source.topic + ": exists at " + status.from +
-                       ", but the mirror does not see it; check the mirror's ACLs";
-        status.remedy.reset();
+        status.add(
+            {FindingKind::kTopicHidden,
+             one.source.topic,
+             one.source.topic + ": exists at " + status.from +
+                 ", but the mirror does not see it; check the mirror's ACLs"}
+        );
         return;
     }
 }
 
 void judge_entry(const json::object& entry, std::string_view role, LinkStatus& status) {
+    // A fault that the clusters show has a finding already, with a remedy that fits the topology.
+    const LinkHealth known = status.verdict;
+    if (!should_move(status) && known != LinkHealth::kStalled) return;
     take_lag(entry, status);
     if (role == "producer") take_limit_and_warnings(entry, status);
     if (role == "consumer") add_source_warnings(entry, status);
@@ -135,9 +148,12 @@ void judge_entry(const json::object& entry, std::string_view role, LinkStatus& s
         return;
     if (verdict == LinkHealth::kBroken || verdict == LinkHealth::kStalled ||
         verdict == LinkHealth::kSourceLost || verdict == LinkHealth::kTargetLost) {
-        status.verdict = *verdict;
-        status.cause = text_of(entry, "cause");
-        status.remedy.reset();
+        if (verdict == known) return;
+        const std::string cause = text_of(entry, "cause");
+        const std::string subject = verdict == LinkHealth::kSourceLost   ? status.from
+                                    : verdict == LinkHealth::kTargetLost ? status.to
+                                                                         : "";
+        status.add({kind_of_report(*verdict, cause), subject, cause});
     }
 }
 
@@ -148,32 +164,34 @@ void judge_half(
     std::string_view role,
     LinkStatus& status
 ) {
-    const bool unreachable = status.verdict == LinkHealth::kUnreachable;
+    const json::object* const entry =
+        page ? entry_of(*page, status.link, role, status.to) : nullptr;
+    if (entry != nullptr) {
+        // Both halves report a lost connection, and the first report is the one that counts.
+        const bool is_explained =
+            status.has(FindingKind::kMirrorDown) || status.has(FindingKind::kLinkStalled);
+        if (!is_explained || should_move(status)) judge_entry(*entry, role, status);
+        return;
+    }
     const bool others_carry =
         status.mirrors && std::ranges::any_of(*status.mirrors, &LinkMirror::carries);
-    if (!page && (unreachable || others_carry)) return;
-    if (!page) {
-        status.verdict = LinkHealth::kStalled;
-        status.cause = "the mirror process of domain " + domain + " does not answer at " + address;
-        status.remedy.reset();
-        return;
-    }
-    const json::object* entry = entry_of(*page, status.link, role, status.to);
-    if (entry == nullptr && unreachable) return;
-    if (entry == nullptr) {
-        status.verdict = LinkHealth::kStalled;
-        status.cause = "the mirror process of domain " + domain + " does not run this link's " +
-                       std::string(role) + " half";
-        return;
-    }
-    judge_entry(*entry, role, status);
+    if (!page && others_carry) return;
+    const std::string mirror = "the mirror process of domain " + domain;
+    status.add(
+        {FindingKind::kMirrorDown,
+         role == "producer" ? status.to : status.from,
+         page ? mirror + " does not run this link's " + std::string(role) + " half"
+              : mirror + " does not answer at " + address}
+    );
 }
 
 void add_registration_error(const json::value& page, LinkStatus& status) {
     const json::object* const entry = entry_of(page, status.link, "producer", status.to);
-    if (entry == nullptr || status.verdict != LinkHealth::kStalled) return;
-    if (const std::string cause(text_of(*entry, "cause")); !cause.empty())
-        status.cause += "; the mirror reports: " + cause;
+    const std::string cause = entry == nullptr ? "" : text_of(*entry, "cause");
+    for (StatusFinding& one : status.findings)
+        if (one.kind == FindingKind::kNotRegistered && !cause.empty())
+            one.text += "; the mirror reports: " + cause;
+    status.conclude();
 }
 
 // The link works without its half at the standby, but only until the next failover.
@@ -191,8 +209,12 @@ void judge_standby_half(
         if (verdict != LinkHealth::kBroken && verdict != LinkHealth::kStalled) return;
         why = text_of(*entry, "cause");
     }
-    status.cause += (status.cause.empty() ? "" : "; ") +
-                    ("it would not follow a failover to " + standby + ": " + why);
+    status.add(
+        {FindingKind::kSecondTargetNotReady,
+         standby,
+         status.cause + (status.cause.empty() ? "" : "; ") + "it would not follow a failover to " +
+             standby + ": " + why}
+    );
 }
 
 // An address of a host's own is somebody else's here, unless this is that host.
@@ -329,14 +351,13 @@ Task<MirrorPages> ask_mirrors(ClusterPool& pool, std::vector<const Link*> links,
     std::map<std::pair<std::string, int>, std::optional<json::value>> other_pages;
     runtime::TaskGroup questions(world);
     const MirrorAddresses needed = addresses_for(pool.topology(), links, pool.mirrors());
-    for (const auto& [domain, address] : needed) {
-        questions.spawn([&]() -> Task<void> {
-            pages[domain] = co_await ask_mirror(world, address, deadline);
-        });
-        for (int number = 2; pool.mirrors().contains(mirror_key(domain, number)); ++number) {
-            questions.spawn([&, number]() -> Task<void> {
-                const std::string& other = pool.mirrors().at(mirror_key(domain, number));
-                other_pages[{domain, number}] = co_await ask_mirror(world, other, deadline);
+    for (const auto& [domain, first] : needed) {
+        int number = 0;
+        for (const std::string& address : addresses_in(pool.mirrors(), domain)) {
+            auto* const page = ++number == 1 ? &pages[domain] : &other_pages[{domain, number}];
+            if (pool.has_given_up_mirror(address)) continue;
+            questions.spawn([&world, page, address, deadline]() -> Task<void> {
+                *page = co_await ask_mirror(world, address, deadline);
             });
         }
     }
@@ -364,7 +385,11 @@ void add_mirror_word(
         if (page != pages.end() && page->second && status.state == LinkState::kAbsent &&
             role == std::string_view("producer"))
             add_registration_error(*page->second, status);
-        if (page == pages.end() || rests || !should_move(status)) continue;
+        if (page == pages.end() || rests || status.has(FindingKind::kPromoted)) continue;
+        if (page->second && status.has(FindingKind::kNotRegistered)) continue;
+        // One process may run both halves.
+        if (status.has(FindingKind::kMirrorDown) && domain == topology.domain_of(status.to))
+            continue;
         judge_half(domain, addresses.at(domain), page->second, role, status);
     }
     judge_rpo(*link, status);
@@ -390,8 +415,11 @@ Task<void> judge_stored_report(
     Instant deadline
 ) {
     const std::string domain(pool.topology().domain_of(status.to));
-    const bool runs = status.verdict == LinkHealth::kOk || status.verdict == LinkHealth::kLagging;
-    if (addresses.contains(domain) || status.rests || !runs) co_return;
+    const bool is_stopped =
+        status.verdict == LinkHealth::kBroken || status.verdict == LinkHealth::kPaused;
+    if (addresses.contains(domain) || status.rests || (!status.runs() && !is_stopped)) co_return;
+    // Of a stopped link, only the age of the report matters.
+    if (is_stopped) deadline = std::min(deadline, pool.world().now() + 1s);
     client::ClusterClient& target = **pool.get(status.to);
     client::LinkNotebook notebook(target, status.link);
     const std::optional<kafka::LinkReport>& report = notebook.notes().report;
@@ -400,10 +428,11 @@ Task<void> judge_stored_report(
     do {
         read = co_await target.refresh({kafka::positions_topic_of(status.link)}, deadline);
         if (read && notebook.is_listed()) read = co_await notebook.read(deadline);
-    } while (!report && missing == MissingReport::kIsAwaited && pool.world().now() < last_try &&
-             co_await target.pause(250ms));
+    } while (!report && !pool.has_given_up_any() && missing == MissingReport::kIsAwaited &&
+             pool.world().now() < last_try && co_await target.pause(250ms));
     const std::string mirror = "the mirror of domain " + domain;
     if (!read || !report) {
+        if (is_stopped) co_return;
         std::string text =
             "only the records were checked, because no status of " + mirror + " can be read at " +
             status.to + (read ? "" : " (" + read.error().to_string() + ")") +
@@ -415,19 +444,19 @@ Task<void> judge_stored_report(
             status.verdict != LinkHealth::kOk) {
             status.warnings.push_back(std::move(text));
         } else {
-            status.verdict = LinkHealth::kUnreachable;
-            status.cause = std::move(text);
-            status.remedy.reset();
+            status.add({FindingKind::kCheckFailed, status.to, std::move(text)});
         }
         co_return;
     }
     const std::int64_t age_ms = pool.world().wall().ms - report->at_ms;
     if (age_ms > 3 * kafka::LinkReport::kRepeatMs) {
-        status.verdict = LinkHealth::kStalled;
-        status.cause = mirror + " has not reported to " + status.to + " for " +
-                       duration_text(std::chrono::milliseconds(age_ms)) +
-                       "; check that it runs, and that its clock is right";
-        status.remedy.reset();
+        status.add(
+            {FindingKind::kMirrorDown,
+             status.to,
+             mirror + " has not reported to " + status.to + " for " +
+                 duration_text(std::chrono::milliseconds(age_ms)) +
+                 "; check that it runs, and that its clock is right"}
+        );
         co_return;
     }
     json::object entry{{"verdict", report->verdict}, {"cause", report->cause}};
@@ -512,7 +541,7 @@ Task<std::vector<LinkStatus>> gather_links(
         std::min(deadline + -kMirrorStartsWithin, pool.world().now() + kMirrorStartsWithin);
     auto all = co_await gather_links_once(pool, links, missing, deadline);
     while (std::ranges::count(all, LinkHealth::kStarting, &LinkStatus::verdict) > 0 &&
-           pool.world().now() < last_try) {
+           pool.world().now() < last_try && !pool.has_given_up_any()) {
         co_await pool.world().sleep(250ms);
         all = co_await gather_links_once(pool, links, missing, deadline);
     }

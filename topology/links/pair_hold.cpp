@@ -28,8 +28,7 @@ std::string abandon_advice(const Link& link) {
 }  // namespace
 
 SuggestedCommand failover_command(const Link& link) {
-    return link.pair.empty() ? SuggestedCommand{"link failover", {link.name.value}}
-                             : SuggestedCommand{"pair failover", {link.pair, link.to.value}};
+    return takeover_command("failover", link);
 }
 
 std::string override_advice(const Link& link) {
@@ -51,6 +50,8 @@ Task<Result<kafka::WitnessAnswer>> ask_pair_witness(
             ErrorCode::kBadConfig,
             "pair " + pair.name.value + " has no witness, so it never fails over by itself"
         );
+    if (const Error* why = pool.given_up(pair.witness->value))
+        co_return fail(why->in("witness " + pair.witness->value));
     SEALANE_CO_TRY(client::ClusterClient* const witness, pool.get(pair.witness->value));
     request.pair = pair.name.value;
     auto response = co_await client::alter_lease(*witness, std::move(request), deadline);

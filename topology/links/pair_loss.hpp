@@ -3,8 +3,8 @@
 // out, and proves nothing.
 
 #include "common/kafka/messages/pair.hpp"
+#include "topology/judge/pair_protection.hpp"
 #include "topology/links/link_status.hpp"
-#include "topology/links/pair_protection.hpp"
 
 namespace sealane::topology {
 

@@ -3,6 +3,7 @@
 #include "common/identity/certificate_facts.hpp"
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/links/answer_report.hpp"
 #include "topology/links/link_report.hpp"
 
 #include <boost/json/array.hpp>
@@ -28,26 +29,34 @@ std::vector<std::string> notes_on_pair_link(const LinkStatus& link, bool is_rejo
     return notes;
 }
 
+std::string forecast_line(const PairStatus& pair) {
+    return "if " + pair.primary + (pair.primary_is_silent ? " stays down, " : " is lost now, ") +
+           pair.if_lost.text;
+}
+
+// Each cluster reports only the failovers to itself.
+std::string last_failover_line(const PairStatus& pair) {
+    return "last failover: " + pair.last_failover->text +
+           (pair.primary_is_silent ? " (" + pair.primary + " may know of a later one)" : "");
+}
+
 std::string notes_on(const PairStatus& pair) {
     std::string notes;
     const auto add = [&](const std::string& note) { notes += pair.pair + ": " + note + "\n"; };
-    const char* const event = pair.primary_is_silent ? " stays down, " : " is lost now, ";
-    if (pair.link) add("if " + pair.primary + event + pair.if_lost.text);
+    if (pair.link) add(forecast_line(pair));
     if (pair.primary_is_silent && pair.if_lost.recovery == Recovery::kManual)
         add("to fail over, run: " +
             SuggestedCommand{"pair failover", {pair.pair, pair.standby}}.text());
     if (pair.link)
         std::ranges::for_each(notes_on_pair_link(*pair.link, pair.rejoin.has_value()), add);
+    if (pair.link) std::ranges::for_each(further_faults(*pair.link, findings_of(pair)), add);
     std::ranges::for_each(pair.problems, add);
     if (pair.rejoin)
         add("rejoin of " + pair.standby + ": " + std::string(name_of(*pair.rejoin)) +
             " (the phases are fenced, compared, saved and following)");
     std::ranges::for_each(pair.risks, add);
     for (const std::string& warning : pair.warnings) add("warning: " + warning);
-    // Each cluster reports only the failovers to itself.
-    const std::string doubt =
-        pair.primary_is_silent ? " (" + pair.primary + " may know of a later one)" : "";
-    if (pair.last_failover) add("last failover: " + pair.last_failover->text + doubt);
+    if (pair.last_failover) add(last_failover_line(pair));
     return notes;
 }
 
@@ -100,15 +109,7 @@ void add_protection_json(const PairProtection& pair, boost::json::object& row) {
         };
 }
 
-}  // namespace
-
-std::string_view pair_failover_text(const PairStatus& pair) {
-    if (!pair.is_ready()) return "not ready";
-    if (!pair.is_protected()) return "at risk";
-    return pair.if_lost.recovery == Recovery::kAutomatic ? "automatic" : "ready";
-}
-
-std::string pair_status_text(const std::vector<PairStatus>& pairs) {
+std::string pair_table_text(const std::vector<PairStatus>& pairs) {
     // Two columns are shown only where they have something to say.
     const bool shows_sync = std::ranges::any_of(pairs, [](const PairStatus& one) {
         return one.sync.state != SyncHealth::kAsynchronous && one.link;
@@ -118,7 +119,6 @@ std::string pair_status_text(const std::vector<PairStatus>& pairs) {
     };
     if (shows_sync) columns.insert(columns.end() - 1, {"SYNC", "ADDED LATENCY"});
     Table table(std::move(columns));
-    std::string notes;
     for (const PairStatus& one : pairs) {
         std::vector<std::string> cells{
             one.pair,
@@ -134,9 +134,44 @@ std::string pair_status_text(const std::vector<PairStatus>& pairs) {
         }
         cells.emplace_back(pair_failover_text(one));
         table.row(std::move(cells));
-        notes += notes_on(one);
     }
-    return table.text() + notes;
+    return table.text();
+}
+
+}  // namespace
+
+std::string_view pair_failover_text(const PairStatus& pair) {
+    if (!pair.is_ready()) return "not ready";
+    if (!pair.is_protected()) return "at risk";
+    return pair.if_lost.recovery == Recovery::kAutomatic ? "automatic" : "ready";
+}
+
+std::string pair_status_text(const std::vector<PairStatus>& pairs) {
+    std::string text = pair_table_text(pairs);
+    for (const PairStatus& one : pairs) text += notes_on(one);
+    return text;
+}
+
+std::string pair_summary_text(const std::vector<PairStatus>& pairs) {
+    // While a pair does not replicate, the other columns would only repeat symptoms.
+    bool all_replicate = true;
+    Table roles({"PAIR", "PRIMARY", "STANDBY", "LAG"});
+    std::string notes;
+    for (const PairStatus& one : pairs) {
+        all_replicate = all_replicate && one.link && one.link->runs();
+        if (!one.link) {
+            roles.row({one.pair, "-", "-", "-"});
+            for (const std::string& risk : one.risks) notes += one.pair + ": " + risk + "\n";
+            continue;
+        }
+        roles.row({one.pair, one.primary, one.standby, one.link->rests ? "-" : lag_text(*one.link)}
+        );
+        if (one.if_lost.recovery == Recovery::kAutomatic ||
+            one.if_lost.recovery == Recovery::kManual)
+            notes += one.pair + ": " + forecast_line(one) + "\n";
+        if (one.last_failover) notes += one.pair + ": " + last_failover_line(one) + "\n";
+    }
+    return (all_replicate ? pair_table_text(pairs) : roles.text()) + notes;
 }
 
 boost::json::value pair_status_json(const std::vector<PairStatus>& pairs) {
@@ -158,6 +193,8 @@ boost::json::value pair_status_json(const std::vector<PairStatus>& pairs) {
         row["rejoin_phase"] = nullptr;
         if (one.rejoin) row["rejoin_phase"] = name_of(*one.rejoin);
         add_protection_json(one, row);
+        row["answer"] = status_answer_json(answer_for_pair(one));
+        row["findings"] = status_findings_json(findings_of(one));
         rows.push_back(std::move(row));
     }
     return boost::json::object{{"pairs", std::move(rows)}};

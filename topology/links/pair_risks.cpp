@@ -106,11 +106,14 @@ void add_unreachable_peers(const SiteRisks& site, bool both_respond, PairProtect
     for (const auto& [host, peers] : by_host) {
         std::string names;
         for (const std::string& peer : peers) names += (names.empty() ? "" : ", ") + peer;
-        status.risks.push_back(
-            "at " + site.cluster + ", the mirror on " + host + " cannot reach " + names +
-            "; check both ends and the network" +
-            (has_spare ? ", or stop it so that another mirror of " + site.cluster + " takes over"
-                       : "")
+        status.add(
+            {FindingKind::kPeerUnreachable,
+             "",
+             "at " + site.cluster + ", the mirror on " + host + " cannot reach " + names +
+                 "; check both ends and the network" +
+                 (has_spare
+                      ? ", or stop it so that another mirror of " + site.cluster + " takes over"
+                      : "")}
         );
     }
 }
@@ -120,12 +123,14 @@ void add_site_risks(
 ) {
     add_unreachable_peers(site, both_respond, status);
     if (const std::string expiring = expiring_certificate_at(pool, site); !expiring.empty())
-        status.risks.push_back(
-            "at " + site.cluster + ", the certificate " + expiring +
-            (expiring.contains(asio_runtime::kRestartRemedy)
-                 ? ""
-                 : "; renew it with sealane domain issue, and run: " +
-                       SuggestedCommand{"topology apply"}.text())
+        status.add(
+            {FindingKind::kCertificateExpiring,
+             site.cluster,
+             "at " + site.cluster + ", the certificate " + expiring +
+                 (expiring.contains(asio_runtime::kRestartRemedy)
+                      ? ""
+                      : "; renew it with sealane domain issue, and run: " +
+                            SuggestedCommand{"topology apply"}.text())}
         );
 }
 
@@ -134,19 +139,23 @@ void add_witness_risks(const Topology& topology, const SiteRisks& witness, PairP
     // The pair does not need the operator to reach the witness. But after a certificate has
     // expired, the witness works only as long as its mirror's connections last.
     if (witness.error)
-        (witness.error->code() == ErrorCode::kTlsFailed ? status.risks : status.warnings)
-            .push_back(
-                "the certificates and mirrors of witness " + witness.cluster +
-                " cannot be checked: " + witness.error->to_string()
-            );
+        status.add(
+            {witness.error->code() == ErrorCode::kTlsFailed ? FindingKind::kCertificateExpiring
+                                                            : FindingKind::kWitnessUnreachable,
+             witness.cluster,
+             "the certificates and mirrors of witness " + witness.cluster +
+                 " cannot be checked: " + witness.error->to_string()}
+        );
     std::map<std::int64_t, std::string> hosts;
     for (const auto& [id, broker] : witness.brokers)
         for (const kafka::MirrorHeartbeat& mirror : broker.mirrors) hosts[mirror.id] = mirror.host;
     const std::string domain(topology.domain_of(witness.cluster));
     if (hosts.size() == 1 && topology.mirrors_of(domain).size() > 1)
-        status.risks.push_back(
-            "domain " + domain + " lacks a mirror: only the one on " + hosts.begin()->second +
-            " reports to witness " + witness.cluster
+        status.add(
+            {FindingKind::kMirrorMissing,
+             witness.cluster,
+             "domain " + domain + " lacks a mirror: only the one on " + hosts.begin()->second +
+                 " reports to witness " + witness.cluster}
         );
 }
 
@@ -159,12 +168,6 @@ bool lacks_witness_lease(const SiteRisks& primary) {
 }
 
 }  // namespace
-
-std::string invalid_listener_certificate_text() {
-    return "the pair listener's certificate has expired, is not valid yet or names another "
-           "host; renew it with sealane domain issue, and run: " +
-           SuggestedCommand{"topology apply"}.text();
-}
 
 Task<std::string> pair_listener_problem(
     ClusterPool& pool, const Pair& pair, std::size_t side, Instant deadline
@@ -208,19 +211,22 @@ Task<void> add_latent_risks(
     for (const std::size_t side : {primary, 1 - primary}) {
         if ((side == primary ? source : standby).brokers.empty()) continue;
         std::string problem = co_await pair_listener_problem(pool, pair, side, deadline);
-        if (!problem.empty()) status.risks.push_back(std::move(problem));
+        if (!problem.empty())
+            status.add({FindingKind::kCertificateExpiring, "", std::move(problem)});
     }
     if (!pair.witness) co_return;
     const SiteRisks witness = co_await ask(*pair.witness);
     add_site_risks(pool, witness, both_respond, status);
     add_witness_risks(pool.topology(), witness, status);
     if (lacks_witness_lease(source))
-        status.risks.push_back(
-            source.cluster + " has no lease from witness " + witness.cluster +
-            ", so it cannot hand over, and writes stop if " + standby.cluster +
-            " is lost; check that the mirrors of " + source.cluster +
-            " reach the witness, and see: " +
-            SuggestedCommand{"cluster health", {}, {{"cluster", witness.cluster}}}.text()
+        status.add(
+            {FindingKind::kNoWitnessContact,
+             "",
+             source.cluster + " has no lease from witness " + witness.cluster +
+                 ", so it cannot hand over, and writes stop if " + standby.cluster +
+                 " is lost; check that the mirrors of " + source.cluster +
+                 " reach the witness, and see: " +
+                 SuggestedCommand{"cluster health", {}, {{"cluster", witness.cluster}}}.text()}
         );
 }
 

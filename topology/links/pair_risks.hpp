@@ -1,8 +1,8 @@
 #pragma once
 // Protections that a pair can lose while it replicates as usual.
 
+#include "topology/judge/pair_findings.hpp"
 #include "topology/links/cluster_pool.hpp"
-#include "topology/links/pair_protection.hpp"
 
 namespace sealane::topology {
 
@@ -22,8 +22,5 @@ namespace sealane::topology {
     PairProtection& status,
     Instant deadline
 );
-
-// What a broker means by DescribePairResponse::certificate_is_invalid, with the remedy.
-[[nodiscard]] std::string invalid_listener_certificate_text();
 
 }  // namespace sealane::topology

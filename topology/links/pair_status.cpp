@@ -7,6 +7,7 @@
 #include "common/kafka/messages/broker_conditions.hpp"
 #include "common/kafka/messages/pair.hpp"
 #include "common/link/leases.hpp"
+#include "topology/judge/reported_texts.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/links/dropped_copies.hpp"
 #include "topology/links/link_fence.hpp"
@@ -35,27 +36,6 @@ bool has_link(
            });
 }
 
-std::string rebuilt_primary_advice(const Pair& pair, const std::string& standby) {
-    return "has lost the pair's data, and serves no clients; " +
-           (pair.automatic_failover ? "if " + standby + " does not take over by itself"
-                                    : "to make " + standby + " the primary") +
-           ", run: " +
-           SuggestedCommand{"pair failover", {pair.name.value, standby}, {{"force"}}}.text();
-}
-
-std::string why_no_primary(const Pair& pair, const PairDirection& direction) {
-    const std::string& standby = pair.clusters.at(1 - direction.primary).value;
-    if (direction.is_rebuilt)
-        return pair.clusters.at(direction.primary).value + " " +
-               rebuilt_primary_advice(pair, standby);
-    if (!direction.is_switching_over)
-        return "neither cluster accepts writes; see: " + SuggestedCommand{"link status"}.text();
-    return "neither cluster accepts writes; to finish the move to " + standby +
-           ", run: " + SuggestedCommand{"pair switchover", {pair.name.value, standby}}.text() +
-           "; if that stalls, because a log or a mirror is down, add --abort, or run: " +
-           SuggestedCommand{"pair failover", {pair.name.value, standby}, {{"force"}}}.text();
-}
-
 // Returns an empty text unless a failover waits for the witness or for a leader.
 Task<std::string> stalled_failover_advice(
     ClusterPool& pool, const Pair& pair, std::size_t primary, Instant deadline
@@ -74,73 +54,13 @@ Task<std::string> stalled_failover_advice(
 }
 
 PairStatus without_primary(
-    const Pair& pair, std::string why, std::string risk = "the pair has no primary"
+    const Pair& pair, StatusFinding why, std::string risk = "the pair has no primary"
 ) {
     PairStatus status;
     status.pair = pair.name.value;
-    status.problems.push_back(std::move(why));
-    status.risks.push_back(std::move(risk));
+    status.add(std::move(why));
+    status.add({FindingKind::kPrimaryUnknown, "", std::move(risk)});
     return status;
-}
-
-std::string switchover_remedy(const Pair& pair, const std::string& standby) {
-    return SuggestedCommand{"pair switchover", {pair.name.value, standby}}.text();
-}
-
-// A switchover can leave a full disk, but not one that has stalled or failed.
-std::string impairment_problem(
-    const kafka::PairHealth& health, const Pair& pair, bool at_primary, const std::string& other
-) {
-    const std::string& own = pair.clusters.at(pair.clusters[0] == other ? 1 : 0).value;
-    std::string text = health.impairment + "; see: " +
-                       SuggestedCommand{"cluster health", {}, {{"cluster", own}}}.text();
-    if (health.impairment.contains("stalled disk") || health.impairment.contains("log offline"))
-        return text + "; if this lasts, repair the disk and restart its broker";
-    if (at_primary && !health.other_is_impaired && health.impairment.contains("has a full disk"))
-        text += "; free some space or, once " + other +
-                " has caught up, run: " + switchover_remedy(pair, other);
-    return text;
-}
-
-// Returns an empty text for a broker that does its part.
-std::string problem_of_broker(
-    const Result<kafka::DescribePairResponse>& response,
-    const Pair& pair,
-    bool at_primary,
-    const std::string& other
-) {
-    const ErrorCode error = response ? response->error_code : response.error().code();
-    if (error == ErrorCode::kUnsupportedVersion || error == ErrorCode::kResourceNotFound)
-        return "no listener for the pair; run: " + SuggestedCommand{"topology apply"}.text();
-    if (!response) return "no response: " + response.error().to_string();
-    if (error != ErrorCode::kNone) return "not ready: " + std::string(name_of(error));
-    if (at_primary && response->is_rebuilt)
-        return "this cluster " + rebuilt_primary_advice(pair, other);
-    if (!response->health.impairment.empty())
-        return impairment_problem(response->health, pair, at_primary, other);
-    const bool has_heard = response->other_view_age_ms >= 0;
-    if (at_primary && response->route == kafka::kPairWaits && !has_heard)
-        return "clients wait until " + other +
-               " has been heard, because it may be the primary; check it and the mirrors. If its "
-               "data is gone for good, start it with empty disks";
-    if (at_primary && response->route == kafka::kPairCloses)
-        return std::string("clients are turned away, because the lease has expired") +
-               (pair.automatic_failover
-                    ? "; if this is a handover, the mirrors' log gives its cause"
-                    : "");
-    if (!has_heard || response->other_view_age_ms > to_ms(kRecentView))
-        return "no recent view of " + other +
-               (at_primary ? ", so clients may not learn its addresses"
-                           : ", so it cannot send clients there") +
-               (at_primary && has_heard && !response->other_has_identities
-                    ? ", and it lacks the pair's latest users, ACLs and quotas"
-                    : "") +
-               "; check the mirrors";
-    if (response->certificate_is_invalid) return invalid_listener_certificate_text();
-    if (at_primary && !response->other_has_identities)
-        return other +
-               " does not have the pair's latest users, ACLs and quotas; see its brokers' log";
-    return {};
 }
 
 // The link's status reports a damaged log of the standby.
@@ -179,10 +99,11 @@ Task<void> check_pair_brokers(
     const auto cluster = pool.get(name);
     const Error* silent = cluster ? pool.silent(name) : &cluster.error();
     if (silent != nullptr) {
-        status.problems.push_back(name + " does not answer: " + silent->to_string());
+        status.add(failed_request(pool, name, name + " does not answer: " + silent->to_string()));
         co_return;
     }
-    std::map<std::string, std::string> brokers_by_problem;
+    std::map<std::string, std::pair<StatusFinding, std::string>> brokers_by_problem;
+    PairService& service = side == facts.primary ? status.at_primary : status.at_standby;
     if (side != facts.primary) facts.standby_responds = true;
     for (const BrokerId broker : (*cluster)->metadata().broker_ids()) {
         const auto response = co_await (*cluster)->send_to(
@@ -192,22 +113,38 @@ Task<void> check_pair_brokers(
             std::min(deadline, pool.world().now() + kPairBrokerTimeout)
         );
         if (response && response->error_code == ErrorCode::kNone) {
+            ++(response->route == kafka::kPairServes ? service.serving : service.not_serving);
+            if (response->other_view_age_ms >= 0 &&
+                response->other_view_age_ms <= to_ms(kRecentView))
+                service.hears_other = true;
             if (!response->health.impairment.empty()) facts.is_impaired.at(side) = true;
             if (side == facts.primary) facts.reports.push_back(response->sync);
             if (side == facts.primary && response->is_rebuilt) facts.has_lost_data = true;
             if (side != facts.primary) facts.noted_at_standby = response->primary_sync;
         }
-        std::string problem = problem_of_broker(
-            response, pair, name == status.primary, pair.clusters.at(1 - side).value
-        );
-        if (problem.empty() && name == status.primary)
-            problem = co_await damage_at_primary(**cluster, broker, pair, status.standby);
-        if (problem.empty()) continue;
-        std::string& brokers = brokers_by_problem[problem];
-        brokers += (brokers.empty() ? "" : ", ") + name + "-" + std::to_string(broker.value);
+        StatusFindings found = judge_pair_broker(response, pair, side, name == status.primary);
+        if (found.empty() && name == status.primary) {
+            std::string damage =
+                co_await damage_at_primary(**cluster, broker, pair, status.standby);
+            if (!damage.empty())
+                found.push_back(
+                    {FindingKind::kPrimaryLogDamaged,
+                     name,
+                     std::move(damage),
+                     SuggestedCommand{"pair switchover", {status.pair, status.standby}}}
+                );
+        }
+        for (const StatusFinding& one : found) {
+            std::string& brokers =
+                brokers_by_problem.try_emplace(one.text, one, "").first->second.second;
+            brokers += (brokers.empty() ? "" : ", ") + name + "-" + std::to_string(broker.value);
+        }
     }
-    for (const auto& [problem, brokers] : brokers_by_problem)
-        status.problems.push_back(brokers + ": " + problem);
+    for (auto& [text, shared] : brokers_by_problem) {
+        auto& [finding, brokers] = shared;
+        finding.text = brokers + ": " + text;
+        status.add(std::move(finding));
+    }
 }
 
 // The witness may have missed a last change of the primary, so its record is only a hint.
@@ -218,11 +155,13 @@ Task<PairStatus> status_of_silent_pair(ClusterPool& pool, const Pair& pair, Inst
     for (const std::size_t side : {0U, 1U})
         co_await check_pair_brokers(pool, pair, side, status, facts, deadline);
     const auto recorded = co_await primary_at_witness(pool, pair, deadline);
-    status.risks.push_back(
-        "the primary is unknown" +
-        (recorded
-             ? "; the witness last knew " + pair.clusters.at(*recorded).value + " as the primary"
-             : "")
+    status.add(
+        {FindingKind::kPrimaryUnknown,
+         "",
+         "the primary is unknown" + (recorded
+                                         ? "; the witness last knew " +
+                                               pair.clusters.at(*recorded).value + " as the primary"
+                                         : "")}
     );
     co_return status;
 }
@@ -231,12 +170,19 @@ Task<PairStatus> status_without_primary(
     ClusterPool& pool, const Pair& pair, PairDirection direction, Instant deadline
 ) {
     if (direction.has_renamed_links)
-        co_return without_primary(pair, renamed_links_text(pair), "the primary is unknown");
+        co_return without_primary(
+            pair,
+            {FindingKind::kLinksRenamed, "", renamed_links_text(pair)},
+            "the primary is unknown"
+        );
     if (direction.is_assumed) co_return co_await status_of_silent_pair(pool, pair, deadline);
     const std::string advice =
         co_await stalled_failover_advice(pool, pair, direction.primary, deadline);
-    PairStatus status =
-        without_primary(pair, advice.empty() ? why_no_primary(pair, direction) : advice);
+    PairStatus status = without_primary(
+        pair,
+        advice.empty() ? why_no_primary(pair, direction)
+                       : StatusFinding{FindingKind::kFailoverBlocked, "", advice}
+    );
     PairFacts facts;
     facts.primary = direction.primary;
     if (direction.is_switching_over)
@@ -244,8 +190,10 @@ Task<PairStatus> status_without_primary(
     if (!pair.witness) co_return status;
     co_await pool.call({pair.witness->value}, deadline);
     if (const Error* silent = pool.silent(pair.witness->value))
-        status.problems.push_back(
-            "witness " + pair.witness->value + " does not answer: " + silent->to_string()
+        status.add(
+            {FindingKind::kClusterUnreachable,
+             pair.witness->value,
+             "witness " + pair.witness->value + " does not answer: " + silent->to_string()}
         );
     co_return status;
 }
@@ -273,7 +221,10 @@ Task<void> compare_pair_topics(
     const auto second = co_await pair_topic_ids(pool, pair, link, pair.clusters[1].value, deadline);
     if (!first || !second) {
         const Error& error = first ? second.error() : first.error();
-        status.problems.push_back("the topic IDs cannot be compared: " + error.to_string());
+        status.add(
+            {FindingKind::kCheckFailed, "", "the topic IDs cannot be compared: " + error.to_string()
+            }
+        );
         co_return;
     }
     const bool first_is_primary = pair.clusters[0] == status.primary;
@@ -292,11 +243,14 @@ Task<void> compare_pair_topics(
         return !at_primary.contains(topic) && !link.binds(topic) && !link.drilled.contains(topic);
     });
     if (stray != at_standby.end() && link.verdict == LinkHealth::kOk && !link.bound.empty())
-        status.problems.push_back(
-            "topic " + stray->first + " exists only at the standby " + status.standby +
-            ", so the pair does not serve it; exclude it from the pair's topics, delete it with "
-            "the only copy of its records, or switch over to " +
-            status.standby
+        status.add(
+            {FindingKind::kStaleCopy,
+             stray->first,
+             "topic " + stray->first + " exists only at the standby " + status.standby +
+                 ", so the pair does not serve it; exclude it from the pair's topics, delete it "
+                 "with "
+                 "the only copy of its records, or switch over to " +
+                 status.standby}
         );
     std::vector<std::string> different;
     for (const auto& [topic, id] : *first)
@@ -328,8 +282,11 @@ Task<void> check_dropped_copies(
     };
     const Link& outward = *pool.topology().find_link(pair.links.at(direction.primary).value);
     if (std::string text = co_await name_copy(outward, *status.link); !text.empty())
-        (status.link->target_follows() ? status.problems : status.warnings)
-            .push_back(std::move(text));
+        status.add(
+            {status.link->target_follows() ? FindingKind::kStaleCopy : FindingKind::kOtherWarning,
+             "",
+             std::move(text)}
+        );
     if (!direction.has_moved) co_return;
     const Link& inward = *pool.topology().find_link(pair.links.at(1 - direction.primary).value);
     const auto taken = co_await link_state(pool, inward, deadline);
@@ -370,10 +327,16 @@ Task<void> check_second_mirrors(
         const Instant limit = std::min(deadline, pool.world().now() + kPairBrokerTimeout);
         const auto mirrors = co_await link_mirrors(**cluster, pair.links.at(1 - side).value, limit);
         if (mirrors.empty() && pool.world().now() >= limit)
-            status.risks.push_back(name + " has not reported its mirrors within the timeout");
+            status.add(
+                {FindingKind::kMirrorMissing,
+                 name,
+                 name + " has not reported its mirrors within the timeout"}
+            );
         else if (mirrors.size() < 2)
-            status.risks.push_back(
-                "domain " + domain + " lacks a mirror: " + mirrors_text(mirrors)
+            status.add(
+                {FindingKind::kMirrorMissing,
+                 name,
+                 "domain " + domain + " lacks a mirror: " + mirrors_text(mirrors)}
             );
     }
 }
@@ -429,32 +392,46 @@ Task<void> add_old_primarys_state(
         co_return;
     takeover.was_alone = true;
     if (own->route == kafka::kPairServes)
-        status.problems.push_back(
-            status.standby + " still accepts writes under its waiver, beside " + status.primary +
-            "; to fence it, run: " + SuggestedCommand{"pair rejoin", {status.pair}}.text()
+        status.add(
+            {FindingKind::kSplitBrain,
+             status.standby,
+             status.standby + " still accepts writes under its waiver, beside " + status.primary +
+                 "; to fence it, run: " + SuggestedCommand{"pair rejoin", {status.pair}}.text(),
+             suggested_rejoin(inward)}
         );
 }
 
 // `inward` is the link to the primary.
-std::string rejoin_problem(
+StatusFinding rejoin_problem(
     const PairStatus& status, const PairFacts& facts, const Link& inward, bool is_automatic
 ) {
-    const std::string rejoin = SuggestedCommand{"pair rejoin", {status.pair}}.text();
+    const SuggestedCommand rejoin = suggested_rejoin(inward);
+    const std::string& standby = status.standby;
+    const std::string pending = standby + " has not rejoined as the standby";
+    const auto needed = [&](const std::string& why) {
+        return StatusFinding{
+            FindingKind::kRejoinNeeded, standby, why + "run: " + rejoin.text(), rejoin
+        };
+    };
     if (status.primary_is_silent)
-        return status.standby + " has not rejoined as the standby, and cannot until " +
-               status.primary + " is back. To give up the records that only " + status.primary +
-               " has instead, see: " +
-               SuggestedCommand{"pair failover", {status.pair, status.standby}}.text();
-    if (!is_automatic) return status.standby + " has not rejoined as the standby; run: " + rejoin;
-    if (!facts.at_standby || facts.at_standby->rejoin_problem.empty())
-        return status.standby + " has not rejoined as the standby; " +
-               (facts.at_primary && facts.at_primary->takeover.was_alone
-                    ? "it had continued alone, so run: " + rejoin
-                    : "it does so by itself");
+        return {
+            FindingKind::kRejoinBlocked,
+            standby,
+            pending + ", and cannot until " + status.primary +
+                " is back. To give up the records that only " + status.primary +
+                " has instead, see: " +
+                SuggestedCommand{"pair failover", {status.pair, standby}}.text()
+        };
+    if (!is_automatic) return needed(pending + "; ");
+    if (!facts.at_standby || facts.at_standby->rejoin_problem.empty()) {
+        if (facts.at_primary && facts.at_primary->takeover.was_alone)
+            return needed(pending + "; it had continued alone, so ");
+        return {FindingKind::kRejoining, standby, pending + "; it does so by itself"};
+    }
     const std::string& cause = facts.at_standby->rejoin_problem;
-    const bool is_offline = cause.contains(name_of(ErrorCode::kKafkaStorageError));
-    return status.standby + " cannot rejoin by itself: " + cause +
-           (is_offline ? ". " + offline_log_advice(inward) : "; run: " + rejoin);
+    const std::string text = standby + " cannot rejoin by itself: " + cause;
+    if (!names_offline_log(cause)) return needed(text + "; ");
+    return {FindingKind::kRejoinBlocked, standby, text + ". " + offline_log_advice(inward)};
 }
 
 Task<void> check_rejoin(
@@ -468,7 +445,7 @@ Task<void> check_rejoin(
         co_await add_old_primarys_state(pool, inward, facts.at_primary->takeover, status, deadline);
     if (!facts.awaits_rejoin) co_return;
     const bool is_automatic = co_await took_over_by_itself(pool, pair, facts, deadline);
-    status.problems.push_back(rejoin_problem(status, facts, inward, is_automatic));
+    status.add(rejoin_problem(status, facts, inward, is_automatic));
 }
 
 // All other advice would take one of the two histories for the right one.
@@ -477,52 +454,43 @@ Task<bool> report_two_histories(
 ) {
     auto advice = co_await two_histories_advice(pool, outward, deadline);
     if (advice.empty()) co_return false;
-    status.problems = std::move(advice);
-    status.link->cause.clear();
-    status.link->remedy.reset();
+    status.problems.clear();
+    status.findings.clear();
+    for (std::string& text : advice) status.add({FindingKind::kTwoHistories, "", std::move(text)});
+    for (StatusFinding& one : status.link->findings) one = {one.kind, one.subject};
+    status.link->conclude();
     status.link->warnings.clear();
     facts.authority_epoch = status.link->authority_epoch;
     if (facts.at_standby) facts.at_standby->coverage.weakness = two_histories_reason(outward);
     co_return true;
 }
 
-// What the standby lacks although its link is OK.
-void check_copies(PairStatus& status, const PairDirection& direction) {
-    const auto is_new = [&status](const LinkPartitionStatus& partition) {
-        return !status.link->binds(partition.source.topic);
-    };
-    const auto& partitions = status.link->partitions;
-    const auto missing = std::ranges::find_if(partitions, is_new);
-    if (status.link->verdict == LinkHealth::kOk && missing != partitions.end())
-        status.problems.push_back(
-            status.standby + " has no copy of " + missing->source.topic + " yet"
-        );
-    if (direction.primary == 1 && !direction.has_moved && status.link->verdict == LinkHealth::kOk &&
-        !status.link->bound.empty())
-        status.problems.push_back(
-            status.primary +
-            " serves no clients of the pair; list it first in the pair's "
-            "`clusters`, because it has been the primary from the start"
-        );
-    const bool has_logs = status.link->binds(config::pair_groups_log(status.pair)) &&
-                          status.link->binds(config::pair_transactions_log(status.pair));
-    if (status.link->verdict == LinkHealth::kOk && !status.link->awaits_rejoin && !has_logs)
-        status.problems.push_back(
-            status.standby +
-            " has no copy of the pair's groups and transactions yet; if this lasts, run: " +
-            SuggestedCommand{"topology apply"}.text()
-        );
+// The link's status rests on what its target knows, and the pair may know better.
+void correct_link_findings(
+    const Link& outward, const PairDirection& direction, const PairFacts& facts, PairStatus& status
+) {
+    LinkStatus& link = *status.link;
+    for (StatusFinding& one : link.findings) {
+        // The standby still reports its own earlier takeover.
+        if (one.kind == FindingKind::kSourceNotFenced && direction.has_moved &&
+            link.writes_at_target() && link.fence)
+            one.text = status.standby + " has not heard that " + status.primary +
+                       " has taken over, and is fenced when the mirrors connect" +
+                       (outward.lease ? "" : "; its clients may still be writing");
+        // A rejoin fails until the standby has taken over.
+        if (facts.has_lost_data && one.remedy == suggested_rejoin(outward))
+            one = {
+                one.kind,
+                one.subject,
+                status.primary + " lacks data that " + status.standby + " has"
+            };
+    }
+    if (direction.is_known_to_witness_only && status.primary_is_silent && !link.findings.empty())
+        link.findings.front().text = status.primary + " does not answer";
+    link.conclude();
 }
 
 }  // namespace
-
-bool is_ready_for_switchover(const Pair& pair, const PairStatus& status) {
-    if (!status.link || status.link->verdict != LinkHealth::kOk) return false;
-    if (!pair.synchronous.include.empty() && status.sync.state != SyncHealth::kInSync) return false;
-    return std::ranges::all_of(status.problems, [&](const std::string& problem) {
-        return problem.ends_with(switchover_remedy(pair, status.standby));
-    });
-}
 
 Task<PairDirection> pair_direction(ClusterPool& pool, const Pair& pair, Instant deadline) {
     co_await pool.call({pair.clusters[0].value, pair.clusters[1].value}, deadline);
@@ -579,9 +547,13 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     status.primary_is_silent =
         pool.silent(status.primary) != nullptr && pool.refusal(status.primary) == nullptr;
     if (direction.is_known_to_witness_only)
-        status.problems.push_back(unheard_takeover_text(
-            *pool.topology().find_link(pair.links.at(1 - direction.primary).value)
-        ));
+        status.add(
+            {FindingKind::kUnheardTakeover,
+             status.primary,
+             unheard_takeover_text(
+                 *pool.topology().find_link(pair.links.at(1 - direction.primary).value)
+             )}
+        );
     for (const std::size_t side : {direction.primary, 1 - direction.primary})
         co_await check_pair_brokers(pool, pair, side, status, facts, deadline);
     if (pair.witness || !pair.synchronous.include.empty())
@@ -589,28 +561,18 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
     const Link& outward = *pool.topology().find_link(pair.links.at(direction.primary).value);
     if (facts.witness() != nullptr && facts.primary_state() != nullptr &&
         has_lost_successor(*facts.witness(), outward, *facts.primary_state()))
-        co_return without_primary(pair, lost_successor_text(outward));
+        co_return without_primary(
+            pair, {FindingKind::kSuccessorLost, standby, lost_successor_text(outward)}
+        );
     auto asked = co_await ask_links(pool, std::vector(1, &outward), deadline);
     status.link = std::move(asked.front());
     if (status.link->verdict != LinkHealth::kOk &&
         co_await report_two_histories(pool, outward, facts, status, deadline)) {
-        static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
+        judge_protection(pool.topology(), pair, facts, status);
         co_return status;
     }
-    // The standby still reports its own earlier takeover.
-    if (direction.has_moved && status.link->writes_at_target() && status.link->fence &&
-        !status.link->fence->holds)
-        status.link->cause = standby + " has not heard that " + status.primary +
-                             " has taken over, and is fenced when the mirrors connect" +
-                             (outward.lease ? "" : "; its clients may still be writing");
-    if (direction.is_known_to_witness_only && status.primary_is_silent)
-        status.link->cause = status.primary + " does not answer";
-    // A rejoin fails until the standby has taken over.
-    if (facts.has_lost_data &&
-        status.link->remedy == SuggestedCommand{"pair rejoin", {status.pair}})
-        status.link->cause = status.primary + " lacks data that " + standby + " has";
-    if (facts.at_standby && !status.link->rests &&
-        status.link->remedy == SuggestedCommand{"pair rejoin", {status.pair}})
+    correct_link_findings(outward, direction, facts, status);
+    if (facts.at_standby && status.link->has(FindingKind::kLogsDiverged))
         facts.at_standby->coverage.weakness = "the logs of the two clusters differ";
     facts.authority_epoch = status.link->authority_epoch;
     facts.awaits_rejoin = standby_must_rejoin(*status.link, direction);
@@ -618,13 +580,14 @@ Task<PairStatus> pair_status(ClusterPool& pool, const Pair& pair, Instant deadli
                              status.link->verdict != LinkHealth::kUnreachable &&
                              status.link->bound.empty();
     co_await check_rejoin(pool, pair, facts, status, deadline);
-    static_cast<PairProtection&>(status) = judge_protection(pool.topology(), pair, facts);
+    judge_protection(pool.topology(), pair, facts, status);
     if (pool.silent(status.primary) == nullptr && pool.silent(standby) == nullptr)
         co_await compare_pair_topics(pool, pair, status, deadline);
     co_await check_dropped_copies(pool, pair, direction, status, deadline);
     co_await check_second_mirrors(pool, pair, facts, status, deadline);
     co_await add_latent_risks(pool, pair, direction.primary, status, deadline);
-    check_copies(status, direction);
+    judge_pair_copies(status, direction);
+    judge_pair_service(status);
     co_return status;
 }
 

@@ -516,12 +516,9 @@ Task<void> judge_copies(
             code == ErrorCode::kClusterAuthorizationFailed ||
             code == ErrorCode::kUnsupportedVersion)
             co_return status.warnings.push_back(std::move(text));
-        status.cause = std::move(text);
-    } else {
-        status.cause = *cause;
+        co_return status.add({FindingKind::kCheckFailed, status.to, std::move(text)});
     }
-    status.verdict = cause ? LinkHealth::kBroken : LinkHealth::kUnreachable;
-    status.remedy.reset();
+    status.add({FindingKind::kTargetLostRecords, status.to, *cause});
 }
 
 Task<void> CompactionWatch::judge(
@@ -533,8 +530,7 @@ Task<void> CompactionWatch::judge(
         if (status.verdict != LinkHealth::kUnreachable) next_sample_ = pool.world().now() + 60s;
         cause_ = status.verdict == LinkHealth::kBroken ? status.cause : "";
     } else if (!cause_.empty()) {
-        status.verdict = LinkHealth::kBroken;
-        status.cause = cause_;
+        status.add({FindingKind::kTargetLostRecords, status.to, cause_});
     }
 }
 

@@ -1,5 +1,5 @@
 sealane_client_library(sealane_topology_recovery
-    SOURCES abandon_target.cpp failover.cpp failover_report.cpp fence.cpp lease.cpp left_behind.cpp promotion.cpp rejoin.cpp renewal.cpp
+    SOURCES abandon_target.cpp down_assertion.cpp failover.cpp failover_report.cpp fence.cpp lease.cpp left_behind.cpp promotion.cpp rejoin.cpp renewal.cpp
             rejoin_acls.cpp rejoin_differences.cpp standby_rejoin.cpp switchover.cpp
             failover_cost.cpp final_offsets.cpp kafka_rejoin.cpp topic_move.cpp wave.cpp
             last_word.cpp record_stream.cpp replay_writer.cpp salvage.cpp

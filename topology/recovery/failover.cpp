@@ -4,6 +4,7 @@
 #include "topology/links/dropped_copies.hpp"
 #include "topology/links/link_fence.hpp"
 #include "topology/links/link_lease.hpp"
+#include "topology/links/lost_records.hpp"
 #include "topology/links/mirror_word.hpp"
 #include "topology/links/pair_hold.hpp"
 #include "topology/links/pair_loss.hpp"
@@ -78,13 +79,15 @@ Task<bool> is_source_truncated(ClusterPool& pool, const Link& link, LinkStatus s
     std::vector<const Link*> one{&link};
     const auto asked =
         co_await ask_links(pool, std::move(one), pool.world().now() + kCountPatience);
-    co_return asked.front().cause.contains("SOURCE_TRUNCATED");
+    co_return asked.front().has(FindingKind::kSourceTruncated);
 }
 
 // Returns the cause if the target may lack records below its position, and else an empty text.
 Task<std::string> find_target_loss(ClusterPool& pool, const Link& link, LinkStatus status) {
-    if (status.verdict == LinkHealth::kBroken && !link.has_kafka())
-        status.verdict = LinkHealth::kOk;
+    if (!link.has_kafka())
+        status.drop([](const StatusFinding& one) {
+            return one.row().verdict == LinkHealth::kBroken;
+        });
     const Instant deadline = pool.world().now() + kCountPatience;
     co_await judge_copies(pool, link, find_trimmed_copy, status, deadline);
     co_await judge_copies(pool, link, find_compacted_copy, status, deadline);
@@ -134,11 +137,13 @@ Task<void> count_loss(ClusterPool& pool, FailoverPlan& plan, Instant deadline) {
         co_return;
     }
     loss = {{}, true};
+    LossCounts counts = co_await count_lost_records(pool, link, status, deadline);
     for (const LinkPartitionStatus& one : status.partitions) {
         PartitionLoss& counted = loss.known.partitions.emplace_back();
         counted.partition = one.source;
         counted.end = one.next;
-        counted.records = std::max<std::int64_t>(0, one.lag());
+        counted.count = counts[one.source];
+        counted.records = counted.count->estimate();
         auto& missing = loss.known.not_carried;
         const bool is_named = !missing.empty() && missing.back() == one.source.topic;
         if (!is_named && !status.binds(one.source.topic)) missing.push_back(one.source.topic);

@@ -36,7 +36,7 @@ struct FailoverOutcome {
     std::optional<kafka::AlterMirrorLinkResponse> promoted;  // nothing: the plan only abandons
     FenceOutcome source;
     // Records that only the source has, counted after it was fenced.
-    std::optional<std::int64_t> left_behind;
+    std::optional<LossCount> left_behind;
     failover::LossVerdict verdict;  // if the link has synchronous topics
     // The plan lost nothing, but the primary left sync while the failover waited for the witness.
     bool is_worse_than_planned = false;

@@ -4,6 +4,7 @@
 
 #include "common/base/ids.hpp"
 #include "common/base/time.hpp"
+#include "topology/judge/loss_count.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -22,6 +23,8 @@ struct PartitionLoss {
     Duration age{0};             // of `records`
     bool unended = false;        // a transaction was open there, which will be aborted
     bool may_be_older = false;   // `span` counts only from when the mirror first saw them
+    std::optional<LossCount> count =
+        std::nullopt;  // if the source was read; `records` is its estimate
 };
 
 // The source as the mirror knew it last.

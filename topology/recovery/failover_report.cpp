@@ -18,9 +18,12 @@ boost::json::value lost_or_null(std::optional<std::int64_t> records) {
 std::string loss_sentence(const Link& link, const FailoverLoss& loss) {
     const std::string& from = link.from.value;
     const LastWord& known = loss.known;
+    LossCount total;
+    for (const PartitionLoss& one : known.partitions)
+        total += one.count.value_or(LossCount{one.records.value_or(0)});
     if (loss.counted)
-        return "Lost: " + count_text(known.records()) + " records, counted at " + from +
-               " just now, and whatever " + from + " acknowledges until it is fenced.\n";
+        return "Lost: " + total.text() + ", counted at " + from + " just now, and whatever " +
+               from + " acknowledges until it is fenced.\n";
     std::string text = "Lost: unknown: everything that " + from + " acknowledged ";
     if (const auto blind = known.blind_for()) {
         text += "in the last " + duration_text(*blind);

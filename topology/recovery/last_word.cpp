@@ -90,7 +90,7 @@ Task<void> add_unended(ClusterPool& pool, const Link& link, LastWord& word, Inst
         const auto& end = ends.at(one.partition);
         const auto& until = stable.at(one.partition);
         one.unended = end && until && until->offset < end->offset;
-        if (link.pair.empty() || !end) continue;
+        if (link.pair.empty() || !end || one.count) continue;
         if (one.records)
             one.records = std::max<std::int64_t>(0, *one.records + (one.end - end->offset));
         one.end = end->offset;

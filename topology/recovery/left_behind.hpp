@@ -7,10 +7,9 @@
 
 namespace sealane::topology {
 
-// Call it after the source was fenced. The count is of offsets, so it includes transaction markers
-// and aborted records, and is never below the number of acknowledged records that the target lacks.
+// Call it after the source was fenced.
 // Returns nothing if the source's logs have not come to rest within 3 s.
-[[nodiscard]] runtime::Task<std::optional<std::int64_t>> count_left_behind(
+[[nodiscard]] runtime::Task<std::optional<LossCount>> count_left_behind(
     ClusterPool& pool, const Link& link, const FenceOutcome& fence, Instant deadline
 );
 

@@ -393,6 +393,8 @@ Task<void> add_differences(ClusterPool& pool, RejoinPlan& plan, Instant deadline
         co_await rejoin_differences(pool, plan.link, plan.back, std::move(shared), deadline);
     if (found) {
         plan.differences = *std::move(found);
+        if (const auto old_primary = pool.get(plan.link.from.value))
+            plan.counts = co_await count_tails(**old_primary, plan.parts, deadline);
     } else {
         plan.differences = {"settings and groups were not compared: " + found.error().to_string()};
     }
@@ -444,20 +446,17 @@ std::string rejoin_plan_text(const RejoinPlan& plan) {
     std::int64_t offsets = 0;
     for (const SalvagePart& part : plan.parts) {
         const std::int64_t span = (part.to - part.from) + (part.head_to - part.head_from);
-        const std::int64_t count = span - part.refetched.size();
+        const auto counted = plan.counts.find(part.partition);
+        const LossCount count =
+            counted == plan.counts.end() ? LossCount{.is_bounded = false} : counted->second;
         offsets += span;
         const auto chosen = plan.salvage_topics.find(part.partition.topic);
-        text += "  " + part.partition.to_string() + ": " + count_text(count) +
-                " records, to be saved in " +
+        text += "  " + part.partition.to_string() + ": " + count.text() + ", to be saved in " +
                 (chosen == plan.salvage_topics.end() ? "a salvage topic" : chosen->second) + "\n";
     }
     if (offsets == 0 && plan.refetched == 0)
         text = old + " has nothing that " + now + " never got.\n";
-    if (offsets > 0)
-        text +=
-            "These counts include transaction markers and aborted records, which are not saved.\n"
-            "A transaction that only " +
-            old + " has committed is saved whole, so it may add more.\n";
+
     if (plan.missing_records > 0)
         text += "WARNING: the failover lost " + count_text(*plan.missing_records) +
                 " committed records of the pair, whatever it reported. They are among "

@@ -4,6 +4,7 @@
 
 #include "common/link/rejoin.hpp"
 #include "topology/links/link_status.hpp"
+#include "topology/links/lost_records.hpp"
 #include "topology/recovery/salvage.hpp"
 
 namespace sealane::topology {
@@ -26,6 +27,7 @@ struct RejoinPlan : client::RejoinComparison {
     std::int64_t refetched = 0;            // offsets that are left to aggregate links instead
     std::vector<std::string> differences;  // see rejoin_differences()
     client::SalvageTopics salvage_topics;
+    LossCounts counts;  // of `parts`, once add_differences() has read them
     std::optional<client::SalvagedFailover> kept_as;  // empty: the salvage is named after `moved`
 };
 

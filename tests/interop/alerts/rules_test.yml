@@ -105,6 +105,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, link: a->b, verdict: STALLED}
             exp_annotations:
+              runbook_url: ops/docs/replication/troubleshooting.md#verdicts
               summary: link a->b is STALLED
               description: "`sealane link status` says why."
     promql_expr_test:

@@ -35,7 +35,9 @@ Task<Result<CommandReport>> fail_link(ClusterPool& pool, const Link& link) {
         const auto plan, co_await plan_failover(pool, link, kForced, step_deadline(pool))
     );
     SEALANE_CO_TRY(const auto outcome, co_await run_failover(pool, plan, step_deadline(pool)));
-    co_return CommandReport{.exact_loss = outcome.left_behind};
+    co_return CommandReport{
+        .exact_loss = outcome.left_behind.transform(&topology::LossCount::estimate)
+    };
 }
 
 Task<Result<CommandReport>> abandon_link_target(ClusterPool& pool, const Link& link) {

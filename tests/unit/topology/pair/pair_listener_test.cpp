@@ -187,7 +187,7 @@ TEST(PairListener, ARebuiltPrimaryNeverServesAndNoAdviceDeletesTheOnlyCopy) {
         );
         EXPECT_THAT(plan ? "" : plan.error().detail(), ::testing::HasSubstr("the only copy"));
         EXPECT_THAT(
-            pair_status_text({co_await pair.status()}), HasSubstr("failover 'link' --force")
+            pair_status_text({co_await pair.status()}), HasSubstr("failover shop target --force")
         );
 
         co_await pair.set_running(pair.bench.mirror(), true);

@@ -475,7 +475,7 @@ TEST(Witness, LearnsOfAForcedFailoverAndStopsTheOutdatedPrimary) {
         EXPECT_FALSE(co_await is_acknowledged(sites, "korea", "outdated"));
         const std::string status = pair_status_text({co_await sites.status()});
         EXPECT_THAT(status, HasSubstr("tokyo has taken over"));
-        EXPECT_THAT(status, Not(HasSubstr("link waive")));
+        EXPECT_THAT(status, Not(HasSubstr("pair waive")));
         EXPECT_THAT(
             refusal_of(co_await check_may_continue_alone(*sites.pool, outward(sites), sites.soon())
             ),

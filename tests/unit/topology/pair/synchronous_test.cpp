@@ -352,7 +352,7 @@ TEST(Synchronous, AFencedPrimaryAcknowledgesNothingThatWasWaiting) {
         co_await pair.bench.sleep(1s);
         const FailoverOutcome outcome = co_await pair.force_failover();
         EXPECT_TRUE(outcome.verdict.is_none());
-        EXPECT_EQ(outcome.left_behind, 1);
+        EXPECT_EQ(outcome.left_behind.transform(&LossCount::estimate), 1);
         EXPECT_THAT(pair.printed, Not(HasSubstr("waived")));
         EXPECT_THAT(pair.printed, HasSubstr("nothing lost in the synchronous topics (1 of 2)"));
         co_await pair.set_running(pair.bench.mirror(), true);

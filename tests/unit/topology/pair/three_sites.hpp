@@ -117,6 +117,14 @@ class ThreeSites {
             }
         }
     }
+    // Drops all packets between the script and these hosts.
+    void cut_operator(std::string_view hosts) {
+        for (const auto& [host, process] : processes_) {
+            if (!host.starts_with(hosts)) continue;
+            network_.cut("client", host);
+            network_.cut(host, "client");
+        }
+    }
     void heal() { network_.heal_all(); }
 
     // The mirror of the site that works for the link korea->tokyo.

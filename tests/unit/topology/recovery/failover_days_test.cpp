@@ -57,7 +57,7 @@ TEST(Failover, CountsWhatIsLostAtASourceThatAnswers) {
         EXPECT_TRUE(co_await b.produce("source", mirror::kLog0, "while-the-operator-thinks", 2));
         const auto outcome = co_await run_failover(pool, *plan, b.soon());
         EXPECT_TRUE(outcome && outcome->source.fenced);
-        EXPECT_EQ(outcome ? outcome->left_behind : std::nullopt, 9);
+        EXPECT_EQ(outcome ? outcome->left_behind.transform(&LossCount::estimate) : std::nullopt, 9);
     });
 }
 

@@ -80,7 +80,7 @@ class PairOperator {
         if (!plan) co_return std::nullopt;
         const auto outcome = co_await run_failover(pool, *plan, b.soon());
         EXPECT_TRUE(outcome) << outcome.error().to_string();
-        co_return outcome ? outcome->left_behind : std::nullopt;
+        co_return outcome ? outcome->left_behind.transform(&LossCount::estimate) : std::nullopt;
     }
     // Returns what the operator was asked to confirm.
     Task<std::string> rejoin(std::string name) {
@@ -541,7 +541,7 @@ TEST(Failover, CountsATransactionWhoseCommitWasNotReplicated) {
         EXPECT_TRUE(co_await producer.write(std::move(parts), at.b.soon()));
         co_await at.interrupt_replication();
         EXPECT_TRUE(co_await producer.commit(at.b.soon()));
-        EXPECT_EQ(co_await at.fail_over("link"), 4) << "three records and their marker";
+        EXPECT_EQ(co_await at.fail_over("link"), 3) << "their marker is no record";
         ProgressSink unseen;
         const std::vector<const Link*> links{&PairOperator::link("link")};
         const auto verdicts = co_await verify_links(at.pool, links, unseen, at.b.soon());

@@ -111,6 +111,8 @@ TEST_P(VerifyDeleted, ALedgeredLossShowsInTheStatusAndWithoutAMirror) {
         EXPECT_THAT(
             b.status().warnings, testing::Contains(testing::HasSubstr("40 offsets that were lost"))
         );
+        b.mirror().clock().jump(to_ms(std::chrono::days(7)));
+        EXPECT_THAT(b.status().warnings, testing::Each(testing::Not(testing::HasSubstr("ledger"))));
     });
 }
 

@@ -1,4 +1,4 @@
-#include "topology/links/pair_protection.hpp"
+#include "topology/judge/pair_protection.hpp"
 
 #include "topology/base/suggested_command.hpp"
 #include "topology/base/text_format.hpp"
@@ -41,14 +41,17 @@ Loss forecast_of(const failover::LossVerdict& verdict) {
 
 class ProtectionJudge {
  public:
-    ProtectionJudge(const Topology& topology, const Pair& pair, const PairFacts& facts)
+    ProtectionJudge(
+        const Topology& topology, const Pair& pair, const PairFacts& facts, PairProtection& out
+    )
         : pair_(pair),
           facts_(facts),
           link_(*topology.find_link(pair.links.at(facts.primary).value)),
           primary_(link_.from.value),
-          standby_(link_.to.value) {}
+          standby_(link_.to.value),
+          out_(out) {}
 
-    PairProtection run() && {
+    void run() {
         read_sync();
         read_waiver();
         read_hold();
@@ -57,7 +60,6 @@ class ProtectionJudge {
         forecast();
         read_correction(facts_.at_standby, link_.name);
         read_correction(facts_.at_primary, pair_.links.at(1 - facts_.primary));
-        return std::move(out_);
     }
 
  private:
@@ -72,14 +74,20 @@ class ProtectionJudge {
         if (!is_synchronous()) sync.state = SyncHealth::kAsynchronous;
         if (!is_synchronous()) return;
         if (facts_.reports.empty()) {
-            out_.risks.push_back(primary_ + " does not tell whether " + standby_ + " is in sync");
+            out_.add(
+                {FindingKind::kOutOfSync,
+                 "",
+                 primary_ + " does not tell whether " + standby_ + " is in sync"}
+            );
             return;
         }
         const kafka::SyncState& state = *facts_.primary_state();
         if (!state.is_on()) {
-            out_.risks.push_back(
-                primary_ + " does not replicate synchronously yet; check its mirror, or run: " +
-                SuggestedCommand{"topology apply"}.text()
+            out_.add(
+                {FindingKind::kLossPossible,
+                 "",
+                 primary_ + " does not replicate synchronously yet; check its mirror, or run: " +
+                     SuggestedCommand{"topology apply"}.text()}
             );
             sync.state = SyncHealth::kAsynchronous;
             return;
@@ -98,10 +106,12 @@ class ProtectionJudge {
         if (sync.state == SyncHealth::kInSync) return;
         sync.reason = state.reason;
         const bool ends_by_itself = sync.state == SyncHealth::kAlone && !facts_.awaits_rejoin;
-        out_.risks.push_back(
-            standby_ + " is out of sync" + (sync.since ? " since " + utc_text(*sync.since) : "") +
-            (sync.reason.empty() ? "" : ": " + sync.reason) +
-            (ends_by_itself ? "; this ends by itself within 2 min of catching up" : "")
+        out_.add(
+            {FindingKind::kOutOfSync,
+             "",
+             standby_ + " is out of sync" + (sync.since ? " since " + utc_text(*sync.since) : "") +
+                 (sync.reason.empty() ? "" : ": " + sync.reason) +
+                 (ends_by_itself ? "; this ends by itself within 2 min of catching up" : "")}
         );
     }
 
@@ -116,19 +126,23 @@ class ProtectionJudge {
         const Duration waited = std::chrono::milliseconds(stalled->stalled_ms);
         std::string risk = "writes to " + stalled->stalled_partition + " have waited for " +
                            standby_ + " for " + duration_text(waited);
-        // A waiver overrides the witness, so it is not suggested while the pair may still degrade.
-        if (waited >
-            pair_.degrade_after.value_or(Duration(0)) + std::chrono::milliseconds(kLongStallMs))
-            risk += "; if " + standby_ + " is off or cannot commit, run: " +
-                    SuggestedCommand{"link waive", {link_.name.value}}.text();
-        out_.risks.push_back(std::move(risk));
+        // A waiver overrides the witness, so it is not suggested while the pair may still degrade,
+        // or while the standby may take over by itself.
+        const bool may_take_over =
+            pair_.automatic_failover && !facts_.is_impaired.at(1 - facts_.primary);
+        if (!may_take_over && waited > pair_.degrade_after.value_or(Duration(0)) +
+                                           std::chrono::milliseconds(kLongStallMs))
+            risk += "; if " + standby_ + " is off or cannot commit, run: " + command("pair waive");
+        out_.add({FindingKind::kWritesStalled, "", std::move(risk)});
     }
 
     void read_waiver() {
         const std::string risk = facts_.unheard_waiver(link_);
         if (risk.empty()) return;
-        out_.risks.push_back(
-            risk + (facts_.standby_responds ? "" : " before you start " + standby_)
+        out_.add(
+            {FindingKind::kWaiverUnheard,
+             "",
+             risk + (facts_.standby_responds ? "" : " before you start " + standby_)}
         );
     }
 
@@ -198,7 +212,11 @@ class ProtectionJudge {
             text += std::string(taken.missing_records > 0 ? "; it also" : "") +
                     " undid the changes of topics and committed offsets, if any, that the old "
                     "primary made while it continued alone, so repeat those";
-        out_.risks.push_back(text + "; to dismiss this notice, run: " + command("pair resume"));
+        out_.add(
+            {FindingKind::kFailoverLostRecords,
+             "",
+             text + "; to dismiss this notice, run: " + command("pair resume")}
+        );
     }
 
     // Returns the end of the forecast's sentence.
@@ -211,40 +229,72 @@ class ProtectionJudge {
         for (const std::string& pattern : verdict.coverage.unmatched_patterns)
             out_.warnings.push_back("the synchronous pattern '" + pattern + "' matches no topic");
         if (is_synchronous() && !verdict.is_none() && (verdict.in_sync || out_.risks.empty()))
-            out_.risks.push_back("a failover may lose records: " + verdict.reason);
+            out_.add(
+                {FindingKind::kLossPossible, "", "a failover may lose records: " + verdict.reason}
+            );
         if (lost.loss == Loss::kUnknown) return "what is lost is unknown";
         if (lost.loss == Loss::kUnreplicated) return "records that are not replicated yet are lost";
         return "nothing is lost" + verdict.scope_text();
     }
 
     // Why the standby would not take over by itself; empty if it would.
-    [[nodiscard]] std::string automatic_obstacle() const {
+    [[nodiscard]] std::optional<StatusFinding> automatic_obstacle() const {
+        const SuggestedCommand resume{"pair resume", {pair_.name.value}};
         const kafka::StandbyReport& report = *facts_.at_standby;
         if (!report.automatic)
-            return "the mirror of " + standby_ +
-                   " is not configured for it; run: " + SuggestedCommand{"topology apply"}.text();
-        if (!report.obstacle.empty()) return "at " + standby_ + ", " + report.obstacle;
+            return StatusFinding{
+                FindingKind::kNoAutomaticFailover,
+                "",
+                "the mirror of " + standby_ +
+                    " is not configured for it; run: " + SuggestedCommand{"topology apply"}.text()
+            };
+        if (!report.obstacle.empty())
+            return StatusFinding{
+                FindingKind::kNoAutomaticFailover, "", "at " + standby_ + ", " + report.obstacle
+            };
         if (!report.hears_witness())
-            return "no mirror of " + standby_ + " reaches witness " + pair_.witness->value +
-                   ", or the witness cannot commit; check that the mirrors of " + standby_ +
-                   " and " + pair_.witness->value + " run, and see: " +
-                   SuggestedCommand{"cluster health", {}, {{"cluster", pair_.witness->value}}}.text(
-                   );
+            return StatusFinding{
+                FindingKind::kNoWitnessContact,
+                "",
+                "no mirror of " + standby_ + " reaches witness " + pair_.witness->value +
+                    ", or the witness cannot commit; check that the mirrors of " + standby_ +
+                    " and " + pair_.witness->value + " run, and see: " +
+                    SuggestedCommand{
+                        "cluster health", {}, {{"cluster", pair_.witness->value}}
+                    }.text()
+            };
         switch (witness()->verdict) {
             case kafka::kVerdictWouldGrant:
             case kafka::kVerdictGranted:
                 return {};
             case kafka::kVerdictRestored:
-                return standby_ + " was restored from a snapshot, and may lack records";
+                return StatusFinding{
+                    FindingKind::kNoAutomaticFailover,
+                    "",
+                    standby_ + " was restored from a snapshot, and may lack records"
+                };
             case kafka::kVerdictOnHold:
-                return hold_text() + "; to end the hold, run: " + command("pair resume");
+                return StatusFinding{
+                    FindingKind::kOnHold,
+                    "",
+                    hold_text() + "; to end the hold, run: " + resume.text(),
+                    resume
+                };
             case kafka::kVerdictTooSoon:
-                return "the pair has just failed over; to allow another failover before " +
-                       utc_text(WallTime{witness()->record.next_automatic_ms}) +
-                       ", run: " + command("pair resume");
+                return StatusFinding{
+                    FindingKind::kFailedOverRecently,
+                    "",
+                    "the pair has just failed over; to allow another failover before " +
+                        utc_text(WallTime{witness()->record.next_automatic_ms}) +
+                        ", run: " + resume.text(),
+                    resume
+                };
             default:
-                return "witness " + pair_.witness->value + " does not have " + standby_ +
-                       " as in sync";
+                return StatusFinding{
+                    FindingKind::kNoAutomaticFailover,
+                    "",
+                    "witness " + pair_.witness->value + " does not have " + standby_ + " as in sync"
+                };
         }
     }
 
@@ -275,15 +325,17 @@ class ProtectionJudge {
             return true;
         }
         if (is_synchronous() && out_.risks.empty())
-            out_.risks.push_back(standby_ + " is not known to be ready to take over");
+            out_.add(
+                {FindingKind::kOutOfSync, "", standby_ + " is not known to be ready to take over"}
+            );
         return false;
     }
 
     void forecast() {
         if (!forecast_standby()) return;
         LossForecast& lost = out_.if_lost;
-        const std::string obstacle = pair_.automatic_failover ? automatic_obstacle() : "";
-        if (pair_.automatic_failover && obstacle.empty()) {
+        auto obstacle = pair_.automatic_failover ? automatic_obstacle() : std::nullopt;
+        if (pair_.automatic_failover && !obstacle) {
             lost.recovery = Recovery::kAutomatic;
             lost.takeover_time = link_.lease.value_or(Duration(0)) + kOpeningTime;
             lost.text = standby_ + " takes over by itself in about " +
@@ -292,7 +344,10 @@ class ProtectionJudge {
             lost.recovery = Recovery::kManual;
             lost.text = "an operator must fail over to " + standby_ + "; ";
         }
-        if (!obstacle.empty()) out_.risks.push_back("no automatic failover: " + obstacle);
+        if (obstacle) {
+            obstacle->text.insert(0, "no automatic failover: ");
+            out_.add(*std::move(obstacle));
+        }
         lost.text += forecast_loss();
     }
 
@@ -301,7 +356,7 @@ class ProtectionJudge {
     const Link& link_;
     const std::string& primary_;
     const std::string& standby_;
-    PairProtection out_;
+    PairProtection& out_;
 };
 
 }  // namespace
@@ -356,29 +411,38 @@ failover::LossFacts PairFacts::for_loss(const Link& link) const {
     return facts;
 }
 
-PairProtection judge_protection(
-    const Topology& topology, const Pair& pair, const PairFacts& facts
+void PairProtection::add(StatusFinding finding) {
+    const FindingLevel level = finding.row().level;
+    (level == FindingLevel::kProblem ? problems
+     : level == FindingLevel::kRisk  ? risks
+                                     : warnings)
+        .push_back(finding.text);
+    findings.push_back(std::move(finding));
+}
+
+void judge_protection(
+    const Topology& topology, const Pair& pair, const PairFacts& facts, PairProtection& status
 ) {
-    return ProtectionJudge(topology, pair, facts).run();
+    ProtectionJudge(topology, pair, facts, status).run();
 }
 
 std::string_view name_of(SyncHealth state) {
-    constexpr std::array<std::string_view, 6> kNames{
+    constexpr std::array<std::string_view, 6> kJsonNames{
         "unknown", "asynchronous", "in sync", "leaving", "alone", "joining"
     };
-    return kNames.at(static_cast<std::size_t>(state));
+    return kJsonNames.at(static_cast<std::size_t>(state));
 }
 
 std::string_view name_of(Recovery recovery) {
-    constexpr std::array<std::string_view, 4> kNames{"unknown", "automatic", "manual", "none"};
-    return kNames.at(static_cast<std::size_t>(recovery));
+    constexpr std::array<std::string_view, 4> kJsonNames{"unknown", "automatic", "manual", "none"};
+    return kJsonNames.at(static_cast<std::size_t>(recovery));
 }
 
 std::string_view name_of(Loss loss) {
-    constexpr std::array<std::string_view, 4> kNames{
+    constexpr std::array<std::string_view, 4> kJsonNames{
         "unknown", "nothing", "asynchronous topics", "unreplicated records"
     };
-    return kNames.at(static_cast<std::size_t>(loss));
+    return kJsonNames.at(static_cast<std::size_t>(loss));
 }
 
 }  // namespace sealane::topology

@@ -5,6 +5,7 @@
 #include "common/failover/loss.hpp"
 #include "common/kafka/messages/pair_sync.hpp"
 #include "common/kafka/messages/pair_witness.hpp"
+#include "topology/judge/status_finding.hpp"
 #include "topology/model/topology.hpp"
 
 #include <array>
@@ -77,10 +78,18 @@ struct PairProtection {
     LossForecast if_lost;
     std::optional<PairHold> hold;
     std::optional<PairFailover> last_failover;
+    // add() also files the text of each finding in one of the three lists, by its level.
+    StatusFindings findings;
+    // Why clients are not served now, or might not follow. Each is a sentence with its remedy.
+    std::vector<std::string> problems;
     // Why the pair protects less than its topology says. Each is a sentence with its remedy.
     std::vector<std::string> risks;
     std::vector<std::string> warnings;  // possible mistakes that put no existing topic at risk
 
+    void add(StatusFinding finding);
+    [[nodiscard]] bool has(FindingKind kind) const {
+        return first_finding(findings, kind) != nullptr;
+    }
     [[nodiscard]] bool is_protected() const { return risks.empty(); }
 };
 
@@ -108,8 +117,8 @@ struct PairFacts {
     [[nodiscard]] failover::LossFacts for_loss(const Link& link) const;
 };
 
-[[nodiscard]] PairProtection judge_protection(
-    const Topology& topology, const Pair& pair, const PairFacts& facts
+void judge_protection(
+    const Topology& topology, const Pair& pair, const PairFacts& facts, PairProtection& status
 );
 
 // "in sync", "automatic", "nothing"; as in the JSON of `sealane pair status`.

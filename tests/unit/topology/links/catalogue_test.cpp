@@ -1,0 +1,88 @@
+#include "topology/links/answer_report.hpp"
+
+#include <gmock/gmock.h>
+
+#include <fstream>
+#include <sstream>
+
+namespace sealane::topology {
+namespace {
+
+std::string file_in_tree(const std::string& path) {
+    std::ostringstream text;
+    text << std::ifstream(SEALANE_SOURCE_DIR "/" + path).rdbuf();
+    return text.str();
+}
+
+bool names_code(const std::string& text, std::string_view code) {
+    for (const char* before : {"[", "; hence ", ", "})
+        for (const char* after : {"]", ";", ","})
+            if (text.contains(before + std::string(code) + after)) return true;
+    return false;
+}
+
+TEST(Catalogue, TheStatusNamesBothOfAnyTwoFaults) {
+    for (const CatalogueRow& first : finding_catalogue()) {
+        for (const CatalogueRow& second : finding_catalogue()) {
+            if (std::max(first.level, second.level) > FindingLevel::kRisk ||
+                second.kind <= first.kind)
+                continue;
+            LinkStatus link;
+            link.add({second.kind, "a", "second"});
+            link.add({first.kind, "a", "first"});
+            EXPECT_EQ(
+                link.verdict, first.verdict.value_or(second.verdict.value_or(LinkHealth::kOk))
+            );
+            const std::string text = answers_text({answer_for_link(link, nullptr, "a")});
+            EXPECT_TRUE(names_code(text, first.code) && names_code(text, second.code)) << text;
+        }
+    }
+}
+
+TEST(Catalogue, ALostClusterDoesNotExplainTheMirrorOfAnother) {
+    const StatusFinding lost{FindingKind::kClusterUnreachable, "a"};
+    EXPECT_EQ(causes_among({lost, {FindingKind::kMirrorDown, "a"}}).size(), 1U);
+    EXPECT_EQ(causes_among({lost, {FindingKind::kMirrorDown, "b"}}).size(), 2U);
+}
+
+TEST(Catalogue, NoKindExplainsItself) {
+    std::set<FindingKind> grounded;
+    const auto is_grounded = [&grounded](FindingKind kind) { return grounded.contains(kind); };
+    for (std::size_t round = 0; round < finding_catalogue().size(); ++round)
+        for (const CatalogueRow& row : finding_catalogue())
+            if (std::ranges::all_of(row.explained_by, is_grounded)) grounded.insert(row.kind);
+    EXPECT_EQ(grounded.size(), finding_catalogue().size());
+}
+
+TEST(Catalogue, APairThatServesNoClientsIsNotReady) {
+    for (const int serving : {0, 1}) {
+        PairStatus status;
+        status.primary = "a";
+        status.link.emplace().conclude();
+        status.at_primary = {serving, 1 - serving, true};
+        judge_pair_service(status);
+        EXPECT_EQ(status.is_ready(), serving == 1);
+        EXPECT_EQ(answer_for_pair(status).writes, serving == 1 ? Writes::kYes : Writes::kNo);
+    }
+}
+
+TEST(Catalogue, TheManualAndTheAlertsShareItsCodes) {
+    const std::string page = file_in_tree("ops/docs/replication/troubleshooting.md");
+    std::set<std::string> codes;
+    for (const CatalogueRow& row : finding_catalogue()) {
+        EXPECT_EQ(&catalogue_row(row.kind), &row) << row.code << " is out of order";
+        EXPECT_TRUE(codes.emplace(row.code).second) << row.code;
+        EXPECT_TRUE(page.contains("`" + std::string(row.code) + "`")) << row.code;
+    }
+    std::istringstream rules(file_in_tree("ops/prometheus/sealane.rules.yml"));
+    std::map<std::string, int> counts;
+    for (std::string word; rules >> word;) {
+        ++counts[word];
+        if (word == "finding:" && rules >> word) EXPECT_TRUE(codes.contains(word)) << word;
+    }
+    EXPECT_GT(counts["finding:"], 0);
+    EXPECT_EQ(counts["runbook_url:"], counts["alert:"]) << "each alert links to its remedy";
+}
+
+}  // namespace
+}  // namespace sealane::topology

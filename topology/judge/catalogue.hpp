@@ -1,0 +1,136 @@
+#pragma once
+// Every kind of finding about a link or a pair. Codes are stable: JSON, the alerts and the
+// troubleshooting page share them.
+
+#include "common/link/link_health.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace sealane::topology {
+
+// In the order of rank: a link's first finding with a verdict gives the link its verdict.
+enum class FindingKind : std::uint8_t {
+    // A link whose primary has changed, or is changing.
+    kFailoverBlocked,
+    kFailingOver,
+    kTargetAbandoned,
+    kFailedBack,
+    kSourceNotFenced,
+    kSourceFenced,
+    kSourceFollows,
+    // Faults that the clusters of a link show.
+    kStandbyWritten,
+    kWaveNotRejoined,
+    kTargetLostRecords,
+    kTargetNotRejoined,
+    kPaused,
+    kPromoted,
+    kNotRegistered,
+    kTopicHidden,
+    kSourceReplaced,
+    kSourceEmptied,
+    kTopicRecreated,
+    kTopicDeleted,
+    kTopicExists,
+    kLogsDiverged,
+    kSourceTruncated,
+    kRecordsExpired,
+    kNoPrimary,
+    // What the mirrors report, and what could not be asked.
+    kLinkBroken,
+    kSourceLost,
+    kTargetLost,
+    kLinkStalled,
+    kSwitchingOver,
+    kClusterRefuses,
+    kClusterUnreachable,
+    kCheckFailed,
+    kStandbyNotFenced,
+    kNoActiveTarget,
+    kLeaseExpired,
+    kPrimaryIsolated,
+    kMirrorDown,
+    kLagging,
+    kLeaseWaived,
+    kLeaseSuspended,
+    kLeaseUnknown,
+    kMirrorStarting,
+    kMirrorStandby,
+    kSecondTargetNotReady,
+    kTopicNotSeen,
+    kRecordsSkipped,
+    kIdle,
+    kNote,
+    // Pairs.
+    kSplitBrain,
+    kTwoHistories,
+    kUnheardTakeover,
+    kSuccessorLost,
+    kPrimaryLostData,
+    kLinksRenamed,
+    kPrimaryUnknown,
+    kPrimaryDiskFull,
+    kPrimaryLogDamaged,
+    kCannotCommit,
+    kNotServing,
+    kNoListener,
+    kBrokerNotReady,
+    kRejoinNeeded,
+    kRejoinBlocked,
+    kRejoining,
+    kNoContact,
+    kCertificateInvalid,
+    kStandbyIncomplete,
+    kStaleCopy,
+    kWrongOrder,
+    kWritesStalled,
+    kWaiverUnheard,
+    kFailoverLostRecords,
+    kOutOfSync,
+    kLossPossible,
+    kOnHold,
+    kFailedOverRecently,
+    kNoAutomaticFailover,
+    kNoWitnessContact,
+    kWitnessUnreachable,
+    kMirrorMissing,
+    kPeerUnreachable,
+    kCertificateExpiring,
+    // Findings of any status.
+    kClusterUnhealthy,
+    kPairRemoved,
+    kCopyOfDeletedTopic,
+    kOtherWarning,
+};
+
+// A pair with a problem is not ready, and one with a risk is not protected.
+enum class FindingLevel : std::uint8_t { kProblem, kRisk, kWarning, kInfo };
+
+// Whether applications can write, from the best answer to the worst. kBoth is a split brain.
+enum class Writes : std::uint8_t { kYes, kUnknown, kPartly, kNo, kBoth };
+
+inline constexpr int kNeedsNoAction = 8;
+
+struct CatalogueRow {
+    FindingKind kind;
+    std::string_view code;
+    std::optional<LinkHealth> verdict;
+    FindingLevel level;
+    Writes writes;  // the best answer that is possible with this finding
+    int urgency;    // the cause with the lowest number decides the next step
+    std::string_view meaning;
+    std::string_view advice = {};  // "{}" stands for the finding's subject
+    // Beside one of these, the finding is a symptom, and its remedy is withheld.
+    std::vector<FindingKind> explained_by = {};
+};
+
+[[nodiscard]] std::span<const CatalogueRow> finding_catalogue();
+[[nodiscard]] const CatalogueRow& catalogue_row(FindingKind kind);
+[[nodiscard]] std::string_view name_of(FindingLevel level);
+[[nodiscard]] std::string_view name_of(Writes writes);
+
+}  // namespace sealane::topology

@@ -1,0 +1,39 @@
+#pragma once
+// Turns the facts about a link into findings. Each function adds all that it finds.
+
+#include "common/kafka/messages/mirror_lease.hpp"
+#include "topology/judge/link_facts.hpp"
+
+#include <map>
+
+namespace sealane::topology {
+
+// The topics that the link selects at its source.
+struct LinkTopicFacts {
+    std::string source_cluster_id;
+    std::map<std::string, Uuid> at_source = {};
+    std::set<std::string> at_target = {};  // those names that the target has too
+};
+
+void judge_link_topics(const Link& link, const LinkTopicFacts& facts, LinkStatus& status);
+void judge_link_offsets(const Link& link, LinkStatus& status);
+void judge_link_state(LinkStatus& status);
+void judge_skipped_records(LinkStatus& status);
+void judge_link_lease(LinkStatus& status);
+// A running link becomes LAGGING if `lag_ms` exceeds the objective.
+void judge_rpo(const Link& link, LinkStatus& status);
+
+// `held` is the shortest lease among the source's brokers.
+[[nodiscard]] LeaseStatus judge_held_lease(
+    const Topology& topology, const Link& link, const kafka::MirrorLeaseResponse& held
+);
+
+// The commands for a link name its pair, if it has one. `verb` is "failover" or "switchover".
+[[nodiscard]] SuggestedCommand takeover_command(const std::string& verb, const Link& link);
+[[nodiscard]] SuggestedCommand suggested_rejoin(const Link& link);
+// `pair` is empty for a link that belongs to none.
+[[nodiscard]] SuggestedCommand drill_abort_command(
+    const std::string& link, const std::string& pair
+);
+
+}  // namespace sealane::topology

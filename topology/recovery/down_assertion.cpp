@@ -1,0 +1,36 @@
+#include "topology/recovery/down_assertion.hpp"
+
+namespace sealane::topology {
+
+runtime::Task<Result<FailoverOptions>> check_down_assertion(
+    ClusterPool& pool,
+    const Link& link,
+    std::string lost,
+    std::vector<std::string> down,
+    Instant deadline
+) {
+    const std::set<std::string> named(down.begin(), down.end());
+    const bool names_witness = link.witness && named.contains(link.witness->value);
+    if (!named.contains(lost) || named.size() != (names_witness ? 2U : 1U))
+        co_return fail(
+            ErrorCode::kBadConfig,
+            "this command continues without " + lost + ", so write --down=" + lost +
+                (link.witness ? ", or --down=" + lost + "," + link.witness->value +
+                                    " if the witness is off too"
+                              : "")
+        );
+    co_await pool.call(named, deadline);
+    for (const std::string& name : named)
+        if (pool.silent(name) == nullptr || pool.refusal(name) != nullptr)
+            co_return fail(
+                ErrorCode::kPolicyViolation,
+                name + " responds, although --down names it. Nothing was changed; see: " +
+                    SuggestedCommand{"status"}.text()
+            );
+    FailoverOptions options;
+    options.force = true;
+    options.other_side_is_off = !link.witness || names_witness || lost == link.to.value;
+    co_return options;
+}
+
+}  // namespace sealane::topology
