@@ -82,7 +82,9 @@ std::string held_back_text(const GroupStatus& group, const std::string& target) 
     );
 }
 
-void warn_of_gaps(const std::vector<GapEntry>& ledger, LinkStatus& status) {
+// The ledger keeps a loss for good, but a warning that never ends would hide the next one.
+void warn_of_gaps(const std::vector<GapEntry>& ledger, WallTime now, LinkStatus& status) {
+    constexpr Duration kWarnsFor = std::chrono::days(7);
     for (const bool of_tombstones : {false, true}) {
         std::int64_t offsets = 0;
         const GapEntry* latest = nullptr;
@@ -93,7 +95,7 @@ void warn_of_gaps(const std::vector<GapEntry>& ledger, LinkStatus& status) {
             offsets += gap.to - gap.from;
             if (latest == nullptr || latest->noted <= gap.noted) latest = &gap;
         }
-        if (latest == nullptr) continue;
+        if (latest == nullptr || now.ms - latest->noted.ms > to_ms(kWarnsFor)) continue;
         status.warnings.push_back(concat(
             "the gap ledger has ",
             offsets,
@@ -188,7 +190,7 @@ LinkStatus ProducerHalf::status() const {
                                    : "another mirror is active";
         return status;
     }
-    warn_of_gaps(ledger_.entries(), status);
+    warn_of_gaps(ledger_.entries(), board_.world().wall(), status);
     if (status.cause.empty()) status.cause = trouble_;
     if (targets_ && targets_->state().reign > 0 && targets_->role() != TargetRole::kPrimary) {
         const bool waits = targets_->role() == TargetRole::kUndecided;
