@@ -85,6 +85,23 @@ def test_an_unmounted_disk_is_not_taken_for_an_unused_broker(reader):
     expect_exit(reader, "sealane topology apply --yes", 78, "would start empty")
 
 
+@pytest.mark.long
+def test_a_running_packaged_broker_becomes_the_first_of_three(reader):
+    used = reader.install_package("a")
+    reader.do(f"sealane topic create trial -b {used.address} && seq 100 | sealane topic produce trial -b {used.address}")
+    cluster = cluster_on("east", *"abc")
+    cluster["cluster_id"] = reader.do(f"sed -n 's/^cluster.id=//p' {used.directory}/meta.properties").strip()
+    cluster["brokers"][0]["data_dir"] = str(used.directory)
+    save_topology(reader, cluster)
+    broken = reader.hosts.root / "b/bin/sealane-broker"
+    broken.parent.mkdir()
+    broken.symlink_to("/bin/false")
+    expect_exit(reader, "sealane topology apply --yes", 1, "east-2 on b: the broker has exited")
+    broken.unlink()
+    reader.do("sealane topology apply --yes && sealane topology drift")
+    reader.do("sealane topic consume trial --cluster=east --exit | cmp - <(seq 100)")
+
+
 def save_pair(reader):
     pair = {"name": "main", "clusters": ["east", "west"], "topics": ["*"], "clients": {"domain": "one", "ports": [9095, 9096]},
             "synchronous": ["drill.*", "planned.*"]}

@@ -44,12 +44,12 @@ def apply_without_the_old_primary(sites):
     produce(sites, "korea", "orders", "a:1 b:2 c:3")
     produce(sites, "korea", "orders-state", "count:1 other:1")
     with sites.powered_off("korea"):
-        expect(sites, "topology apply --yes", 4, "Nothing was changed")
+        expect(sites, "topology apply --yes", 4, r"korea-1 on \S+: its host does not answer")
         sites.reader.do(f"sealane link failover {LINK} --yes")
         want(sites, {"name": "orders", "partitions": 2}, {"name": "orders-new"}, {"name": "local"})
         expect(sites, "topology apply --yes", 4, "tokyo: ~ topic orders: 1 partition -> 2: done",
                r"tokyo: \+ topic orders-new: done",
-               "Skipped until it is back: korea-1, mirror-korea, its quotas and the topics that did not fail over")  # fmt: skip
+               "the topics and quotas of korea: it does not answer")  # fmt: skip
     expect(sites, "topology apply --yes", 0, r"korea-1 on \S+: done", r"korea: \+ topic local: done")
     expect(sites, "topology drift", 0, "^0 differences")
 
@@ -74,7 +74,7 @@ def test_rehearsal_failover_and_salvage(sites):
     salvage(sites)
 
 
-def test_apply_does_not_drop_a_voter(sandboxed, reader):
+def test_apply_removes_a_vote_before_it_shortens_the_list_of_voters(sandboxed, reader):
     sites = Sites(reader, brokers=1)
     korea = sites.topology["clusters"][0]
     del sites.topology["links"], sites.topology["crossings"], sites.topology["mirrors"]
@@ -85,4 +85,5 @@ def test_apply_does_not_drop_a_voter(sandboxed, reader):
     sites.apply()
     korea["voters"] = [1]
     sites.save()
-    expect(sites, "topology apply --yes", 78, "would take the vote from broker 2 of korea", "cluster remove ID --voter")
+    expect(sites, "topology apply --yes", 0, r"remove broker 2 from the voters of korea: done\s+restart korea-1")
+    expect(sites, "cluster health --cluster=korea --exit-when-healthy", 0)

@@ -9,7 +9,7 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/deploy/certificate_ends.hpp"
-#include "topology/deploy/deployment.hpp"
+#include "topology/deploy/deployment_report.hpp"
 #include "topology/deploy/domain_keys.hpp"
 #include "topology/deploy/protection_wait.hpp"
 #include "topology/links/link_status.hpp"
@@ -26,8 +26,25 @@ constexpr Duration kProtectionTimeout = 2min;
 // The finished steps of an apply are its result, so they go to stdout.
 class PrintedSteps final : public ProgressSink {
  public:
+    void update(std::string_view text) override { note(std::string(text)); }
     void done(std::string_view text) override { print(std::string(text) + "\n"); }
 };
+
+DeploymentOptions deployment_options(const Invocation& invocation) {
+    const auto names = [&invocation](std::string_view flag) {
+        const std::vector<std::string> given = invocation.list(flag);
+        std::set<std::string> unique(given.begin(), given.end());
+        unique.erase("");
+        return unique;
+    };
+    return {names("skip"), names("forget")};
+}
+
+void print_deployment(const Invocation& invocation, const DeploymentPlan& planned) {
+    print(
+        planned_text(planned, invocation.enabled("diff") ? PlanDetail::kDiff : PlanDetail::kSummary)
+    );
+}
 
 Task<Result<DeploymentPlan>> look(CommandContext context) {
     SEALANE_CO_TRY(Topology topology, sound_topology(context, "no host was contacted"));
@@ -35,25 +52,21 @@ Task<Result<DeploymentPlan>> look(CommandContext context) {
     for (const std::string& warning : certificate_warnings(topology, context.world.wall()))
         note(warning);
     Progress progress(context.invocation.enabled("quiet"));
-    const std::string skipped = context.invocation.text("skip");
-    if (!skipped.empty() && topology.find_cluster(skipped) == nullptr)
-        co_return fail(ErrorCode::kBadConfig, "--skip: the topology has no cluster " + skipped);
-    co_return co_await plan_deployment(context.operation(), std::move(topology), progress, skipped);
+    co_return co_await plan_deployment(
+        context.operation(), std::move(topology), progress, deployment_options(context.invocation)
+    );
 }
 
 Task<ExitCode> plan(CommandContext context) {
     const auto planned = co_await look(context);
     if (!planned) co_return refused(planned.error());
     if (context.invocation.json()) {
-        print_json(boost::json::object{
-            {"processes", plan_json(planned->processes)},
-            {"contents", contents_json(planned->contents)},
-            {"pairs", pair_changes_json(planned->pairs)}
-        });
+        print_json(planned_json(*planned));
     } else {
-        print(planned_text(*planned));
+        print_deployment(context.invocation, *planned);
     }
-    if (any_unknown(*planned)) co_return ExitCode::kUnreachable;
+    if (any_pending(*planned) && !planned->work.needs_second_round)
+        co_return ExitCode::kUnreachable;
     if (!planned->pairs.refusals.empty()) {
         note("`sealane topology apply` refuses this file because of the lines marked with !.");
         co_return ExitCode::kWouldChange;
@@ -61,10 +74,6 @@ Task<ExitCode> plan(CommandContext context) {
     if (!any_work(*planned)) co_return ExitCode::kOk;
     note("to do it: " + SuggestedCommand{"topology apply", {planned->topology.file}}.text());
     co_return ExitCode::kWouldChange;
-}
-
-bool is_same_deployment(const DeploymentPlan& confirmed, const DeploymentPlan& now) {
-    return planned_text(confirmed) == planned_text(now);
 }
 
 Task<ExitCode> report_protection(
@@ -89,9 +98,10 @@ Task<ExitCode> report_protection(
 // A source whose brokers were all down may have come back empty, or from a snapshot.
 Task<void> note_needed_renewals(CommandContext context, const DeploymentPlan& planned) {
     std::set<std::string> started;
-    for (const PlannedProcess& one : planned.processes) started.insert(one.process.cluster);
-    for (const PlannedProcess& one : planned.processes)
-        if (one.there.active || one.trouble) started.erase(one.process.cluster);
+    for (const PlannedProcess& one : planned.hosts.processes) started.insert(one.process.cluster);
+    for (const PlannedProcess& one : planned.hosts.processes)
+        if (!one.is_retired && (one.there.active || one.trouble))
+            started.erase(one.process.cluster);
     ClusterPool pool = open_pool(context, planned.topology);
     const Instant deadline = context.world.now() + 10s;
     for (const Link& link : planned.topology.links) {
@@ -106,6 +116,40 @@ Task<void> note_needed_renewals(CommandContext context, const DeploymentPlan& pl
     co_await pool.stop();
 }
 
+Status check_deployable(const DeploymentPlan& planned, WallTime now) {
+    if (const auto& refusals = planned.pairs.refusals; !refusals.empty())
+        return fail(ErrorCode::kBadConfig, "nothing was changed: " + refusals.front());
+    return check_none_expired(planned.hosts.processes, now);
+}
+
+// Afterwards, `planned` is the plan of the last round.
+Task<Status> run_rounds(CommandContext context, DeploymentPlan& planned, Duration patience) {
+    // One round each starts stopped brokers, grows a single broker, and adds its voters.
+    constexpr int kMostRounds = 3;
+    PrintedSteps steps;
+    SEALANE_CO_CHECK(co_await run_deployment(context.operation(), planned, patience, steps));
+    if (any_work(planned)) co_await note_needed_renewals(context, planned);
+    for (int round = 1; planned.work.needs_second_round; ++round) {
+        if (round == kMostRounds)
+            co_return fail(
+                ErrorCode::kDeadlineExceeded, "a broker stops after each start; see its log"
+            );
+        ProgressSink quiet;
+        const std::int64_t revision = planned.hosts.file.revision;
+        const DeploymentOptions options{deployment_options(context.invocation).skipped, {}};
+        SEALANE_CO_TRY(
+            planned, co_await plan_deployment(context.operation(), planned.topology, quiet, options)
+        );
+        if (planned.hosts.file.revision != revision)
+            co_return fail(ErrorCode::kInvalidRequest, "another file was applied meanwhile");
+        if (!planned.pairs.refusals.empty())
+            co_return fail(ErrorCode::kBadConfig, planned.pairs.refusals.front());
+        if (any_work(planned)) print_deployment(context.invocation, planned);
+        SEALANE_CO_CHECK(co_await run_deployment(context.operation(), planned, patience, steps));
+    }
+    co_return Status();
+}
+
 Task<ExitCode> apply(CommandContext context) {
     const auto deadline = command_deadline(context);
     if (!deadline) co_return refused(deadline.error());
@@ -113,19 +157,9 @@ Task<ExitCode> apply(CommandContext context) {
         context.invocation.has("timeout") ? *deadline - context.world.now() : kUsualPatience;
     auto planned = co_await look(context);
     if (!planned) co_return refused(planned.error());
-    print(planned_text(*planned));
-    if (is_blocked(*planned)) {
-        note(
-            "Nothing was changed, because every host has to answer first. If a site is down, pass "
-            "--skip=CLUSTER."
-        );
-        co_return ExitCode::kUnreachable;
-    }
-    if (const auto& refusals = planned->pairs.refusals; !refusals.empty())
-        co_return refused({ErrorCode::kBadConfig, "nothing was changed: " + refusals.front()});
-    if (const Status valid = check_none_expired(planned->processes, context.world.wall()); !valid)
+    print_deployment(context.invocation, *planned);
+    if (const Status valid = check_deployable(*planned, context.world.wall()); !valid)
         co_return refused(valid.error());
-    const ExitCode success = any_unknown(*planned) ? ExitCode::kUnreachable : ExitCode::kOk;
     if (any_work(*planned)) {
         const auto ends = co_await confirm_plan<DeploymentPlan>(
             context, "Do it?", *planned, [&context] { return look(context); }, is_same_deployment
@@ -134,16 +168,15 @@ Task<ExitCode> apply(CommandContext context) {
     }
     for (const std::string& warning : mark_viewers(planned->topology)) note(warning);
     const ProtectionGoals goals = co_await protection_goals(context.world, *planned);
-    PrintedSteps steps;
-    Status done;
-    if (any_work(*planned))
-        done = co_await run_deployment(context.operation(), *planned, patience, steps);
-    if (done && any_work(*planned)) co_await note_needed_renewals(context, *planned);
-    if (done && success == ExitCode::kOk)
+    const Status done = co_await run_rounds(context, *planned, patience);
+    if (done && !any_pending(*planned))
         co_return co_await report_protection(context, planned->topology, goals, patience);
-    if (done && any_work(*planned))
-        note("everything else is applied; rerun when the skipped hosts are back");
-    if (done) co_return success;
+    if (done) {
+        if (any_work(*planned)) print("\n" + pending_text(*planned));
+        note("Everything that is not pending is applied. Rerun the command when the cause is fixed."
+        );
+        co_return ExitCode::kUnreachable;
+    }
     print_error(done.error());
     note("Finished steps stay in effect. To resume, rerun the command.");
     co_return exit_code_for(done.error());
@@ -156,14 +189,15 @@ std::vector<CommandSpec> apply_commands() {
         {.words = "topology plan",
          .arguments = "[FILE]",
          .summary = "Show what `topology apply` would change on each host",
-         .details = "Compares the topology file with the configurations, keys and services of "
-                    "every host, and with the\n"
-                    "topics and quotas of the clusters. Hosts are reached by ssh, or by the file's "
-                    "`reach` command.\n"
-                    "Nothing is changed. The exit code is 0 if everything matches the file, 2 if "
-                    "something would\n"
-                    "change, and 4 if a host or cluster did not answer.",
-         .flags = {"topology", "skip"},
+         .details =
+             "Compares the topology file with the configurations, keys and services of "
+             "every host, and with the\n"
+             "topics and quotas of the clusters. Hosts are reached by ssh, or by the file's "
+             "`reach` command.\n"
+             "Nothing is changed. The exit code is 0 if everything matches the file, 2 if "
+             "something would\n"
+             "change, and 4 if something would stay pending, as on a host that does not answer.",
+         .flags = {"topology", "diff", "skip", "forget"},
          .arguments_min = 0,
          .arguments_max = 1,
          .body = plan},
@@ -174,22 +208,22 @@ std::vector<CommandSpec> apply_commands() {
                     "/etc/sealane. A\n"
                     "broker whose configuration has changed is restarted. A mirror keeps running "
                     "and restarts only the\n"
-                    "links that have changed. Before and after each broker restart the command "
-                    "waits up to --timeout\n"
-                    "(default 5m) for a healthy cluster. Topics and quotas come last. The command "
-                    "stops at the first\n"
-                    "error; rerun it to resume.\n"
+                    "links that have changed. Voters follow the file, and brokers, mirrors and "
+                    "pairs that have left it\n"
+                    "are retired; their data stays. Topics and quotas come last.\n"
+                    "A step runs only if it costs no quorum, min.insync.replicas or last mirror. "
+                    "Other steps, and hosts\n"
+                    "that do not answer, stay pending, with exit code 4. Each wait for a broker "
+                    "takes up to --timeout\n"
+                    "(default 5m). The command stops at the first error; rerun it to resume.\n"
                     "The broker that the package has started is replaced if it has no topics.\n"
                     "At the end, the command waits up to --timeout (default 2m) until each pair is "
                     "protected, or says\n"
                     "why it is not. The exit code is 10 if a pair of new clusters cannot fail over "
                     "by then.\n"
                     "Replicated topics are created and changed at the current primary of their "
-                    "link. An old primary\n"
-                    "that is down is skipped and named, with exit code 4.\n"
-                    "A pair that the file no longer has is removed from its clusters, and a mirror "
-                    "without links is stopped.",
-         .flags = {"topology", "skip", "yes"},
+                    "link.",
+         .flags = {"topology", "diff", "skip", "forget", "yes"},
          .arguments_min = 0,
          .arguments_max = 1,
          .body = apply},

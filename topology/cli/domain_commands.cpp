@@ -1,4 +1,4 @@
-// sealane domain ca, issue, expiry, check: the certificates of security domains.
+// sealane domain ca, issue, renew, expiry, check: the certificates of security domains.
 
 #include "common/config/scalar.hpp"
 #include "common/identity/certificate_chain.hpp"
@@ -8,6 +8,7 @@
 #include "topology/cli/commands.hpp"
 #include "topology/cli/link_choice.hpp"
 #include "topology/cli/output.hpp"
+#include "topology/deploy/certificate_delivery.hpp"
 #include "topology/deploy/certificate_ends.hpp"
 #include "topology/deploy/certificate_names.hpp"
 #include "topology/deploy/domain_keys.hpp"
@@ -398,6 +399,80 @@ Result<ExitCode> expiry(const CommandContext& context) {
     return soon && context.invocation.enabled("exit-code") ? ExitCode::kUnhealthy : ExitCode::kOk;
 }
 
+// Returns whether a CA or a certificate of the domain's roles still expires before `due`.
+Result<bool> renew_due_roles(
+    const CommandContext& context, const Topology& topology, const Domain& domain, WallTime due
+) {
+    const auto is_due = [due](const std::string& file) {
+        const auto chain = certificates_of_file(file);
+        return chain && chain->front().not_after < due;
+    };
+    const std::string trusted = client_identity(domain).ca;
+    bool needs_operator = is_due(trusted);
+    if (needs_operator) note("warning: " + trusted + " is due; rotate the CA");
+    for (const RoleKeys& role : roles_of(topology, domain)) {
+        const std::string& file = role.files.certificate;
+        if (!is_due(file)) continue;
+        if (!std::filesystem::exists(authority_key(domain))) {
+            note("warning: " + file + " is due, but its CA's key is not here");
+            needs_operator = true;
+            continue;
+        }
+        SEALANE_TRY(
+            const auto authority, identity::read_credential(trusted, authority_key(domain))
+        );
+        SEALANE_CHECK(issue_now(context, authority, domain, role));
+        note("renewed " + file);
+    }
+    return needs_operator;
+}
+
+Task<Result<ExitCode>> renew_and_deliver(CommandContext context) {
+    SEALANE_CO_CHECK(check_days(context.invocation));
+    const auto within = config::parse_duration(context.invocation.text("within"));
+    if (!within) co_return fail(within.error().in("--within"));
+    SEALANE_CO_TRY(const Topology topology, sound_topology(context, "nothing was renewed"));
+    ProgressSink unseen;
+    SEALANE_CO_TRY(const auto survey, co_await survey_hosts(context.operation(), topology, unseen));
+    SEALANE_CO_CHECK(check_renewable(survey));
+    const WallTime due{context.world.wall().ms + to_ms(*within)};
+    bool needs_operator = false;
+    for (const Domain& domain : topology.domains) {
+        SEALANE_CO_TRY(const bool is_due, renew_due_roles(context, topology, domain, due));
+        needs_operator = needs_operator || is_due;
+    }
+    Progress progress(context.invocation.enabled("quiet"));
+    SEALANE_CO_TRY(
+        const auto pending, co_await deliver_certificates(context.operation(), topology, progress)
+    );
+    for (const std::string& line : pending) note("pending until a rerun: " + line);
+    if (needs_operator) co_return ExitCode::kUnhealthy;
+    co_return pending.empty() ? ExitCode::kOk : ExitCode::kUnreachable;
+}
+
+Task<ExitCode> renew_domains(CommandContext context) {
+    const auto code = co_await renew_and_deliver(context);
+    co_return code ? *code : refused(code.error());
+}
+
+CommandSpec renewal_command() {
+    return {
+        .words = "domain renew",
+        .arguments = "[FILE]",
+        .summary = "Renew the certificates that are due, and copy them to their hosts",
+        .details =
+            "Covers the brokers, mirrors, pair listeners, operator and client of every "
+            "domain. It asks nothing\n"
+            "and restarts nothing, so it can run from a timer. The file must have been "
+            "applied. The exit code is\n"
+            "4 if a host did not answer, and 10 if a CA is due or its key is needed and "
+            "not on this machine.",
+        .flags = {"topology", "within", "days"},
+        .arguments_max = 1,
+        .body = renew_domains
+    };
+}
+
 ExitCode exit_code_of_isolation(const std::vector<IsolationAttempt>& attempts) {
     const IsolationVerdict verdict = isolation_verdict(attempts);
     if (verdict == IsolationVerdict::kIsolated) return ExitCode::kOk;
@@ -484,6 +559,7 @@ std::vector<CommandSpec> domain_commands() {
          .arguments_min = 1,
          .arguments_max = 20,
          .body = body_of(issue)},
+        renewal_command(),
         {.words = "domain expiry",
          .arguments = "",
          .summary = "List when certificates expire, the soonest first",

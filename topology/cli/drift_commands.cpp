@@ -11,6 +11,7 @@
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/deploy/cluster_contents.hpp"
 #include "topology/deploy/differences.hpp"
+#include "topology/deploy/host_survey.hpp"
 #include "topology/deploy/pair_changes.hpp"
 #include "topology/links/mirror_word.hpp"
 
@@ -42,15 +43,16 @@ Task<Drift> compare_hosts(CommandContext context, const Topology& topology) {
         note("hosts are not compared: " + hosts.error().detail());
         co_return drift;
     }
-    auto processes = wanted_processes(topology);
-    if (!processes) {
-        drift.unknown.push_back("hosts: " + processes.error().detail());
+    Progress progress(context.invocation.enabled("quiet"));
+    const auto survey = co_await survey_hosts(context.operation(), topology, progress);
+    if (!survey) {
+        drift.unknown.push_back("hosts: " + survey.error().detail());
         co_return drift;
     }
-    Progress progress(context.invocation.enabled("quiet"));
-    co_await look_at_hosts(context.operation(), topology, *processes, progress);
-    for (const PlannedProcess& one : *processes) {
-        if (one.trouble) {
+    for (const PlannedProcess& one : survey->processes) {
+        if (one.trouble && one.is_retired) {
+            note("the retired " + one.name + " on " + one.process.host + " does not answer");
+        } else if (one.trouble) {
             drift.unknown.push_back(
                 one.name + " on " + one.process.host + ": " + one.trouble->to_string()
             );

@@ -179,13 +179,19 @@ DEFINE_string(root_key, "", "FILE: the key of --root-ca (PEM), which is not copi
 DEFINE_string(mirror, "", "CLUSTER=HOST: run that cluster's mirror on this host; repeatable");
 DEFINE_bool(plaintext_kafka, false, "the Apache Kafka clusters have no TLS");
 DEFINE_string(since, "", "TIME: leave out what precedes TIME, or a duration ago, as in 24h");
-DEFINE_string(skip, "", "CLUSTER: proceed without this cluster and its mirrors if they are down");
+DEFINE_string(
+    skip, "", "NAME: this cluster or host is off, so change its pair without it; repeatable"
+);
+DEFINE_string(
+    forget, "", "HOST: stop looking for this retired host, which is gone for good; repeatable"
+);
+DEFINE_bool(diff, false, "also show every step, file and changed line");
 DEFINE_bool(if_not_exists, false, "succeed without a change if the topic exists");
 DEFINE_string(
     public_url, "", "URL: the address of a proxy through which browsers open the console"
 );
 DEFINE_int64(days, 0, "COUNT: days of validity; by default 90, and 3650 for a CA");
-DEFINE_string(within, "30d", "DURATION: report certificates that expire within this time");
+DEFINE_string(within, "30d", "DURATION: a certificate is due if it expires within this time");
 DEFINE_string(unset, "", "NAME: reset this setting to its default; repeatable");
 DEFINE_string(password, "", "TEXT: the password; other users of this machine can see it in ps");
 DEFINE_string(password_file, "", "FILE: the password (mode 0600)");
@@ -306,6 +312,8 @@ constexpr std::array kNames = {
     "plaintext_kafka",
     "since",
     "skip",
+    "forget",
+    "diff",
     "if_not_exists",
     "public_url",
     "within",

@@ -5,6 +5,7 @@
 #include "topology/cli/output.hpp"
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/cluster/reassignment.hpp"
+#include "topology/cluster/voter_admission.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -133,28 +134,7 @@ Task<Result<ExitCode>> add_voter(ClusterSession& session) {
         note(name + " is already a voter");
         co_return ExitCode::kOk;
     }
-    const auto observer = std::ranges::find(quorum.observers, broker, &QuorumNode::id);
-    const ClusterBroker* registered = state.broker(broker);
-    if (observer == quorum.observers.end() || registered == nullptr || registered->fenced) {
-        co_return fail(
-            ErrorCode::kVoterNotFound,
-            name + " does not follow the metadata log; start it first: sealane cluster info " +
-                session.access
-        );
-    }
-    SEALANE_CO_TRY(const auto address, runtime::Endpoint::parse(registered->address));
-    kafka::AddRaftVoterRequest request;
-    request.cluster_id = std::nullopt;
-    const auto left = session.deadline - session.context.world.now();
-    request.timeout_ms = static_cast<std::int32_t>(std::max<std::int64_t>(1, to_ms(left)));
-    request.voter_id = broker;
-    request.voter_directory_id = observer->directory;
-    auto& listener = request.listeners.emplace_back();
-    listener.name = quorum.listener.empty() ? "tls" : quorum.listener;
-    listener.host = address.host;
-    listener.port = address.port;
-    client::ClusterAdmin admin(session.cluster);
-    SEALANE_CO_CHECK(co_await admin.add_voter(std::move(request), session.deadline));
+    SEALANE_CO_CHECK(co_await admit_voter(session.cluster, state, broker, session.deadline));
     const std::size_t count = quorum.voters.size() + 1;
     note(
         name + " votes; " + std::to_string(count) + " voters survive the loss of " +

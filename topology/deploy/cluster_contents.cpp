@@ -152,7 +152,7 @@ Task<std::vector<PlannedContents>> look_at_contents(
     const Duration patience = deadline - context.world.now();
     LinkPrimaries primaries;
     if (!std::ranges::all_of(topology.clusters, [](const auto& one) { return one.topics.empty(); }))
-        primaries = (co_await read_link_primaries(context.world, topology)).of_links;
+        primaries = co_await read_link_primaries(context.world, topology);
     deadline = context.world.now() + patience;
     auto placed = place_topics(topology, primaries);
     for (const Cluster& cluster : topology.clusters) {

@@ -1,14 +1,14 @@
 #include "topology/deploy/deployment.hpp"
 
 #include "common/kafka/messages/pair.hpp"
+#include "common/runtime/at_once.hpp"
 #include "topology/base/suggested_command.hpp"
-#include "topology/deploy/health_wait.hpp"
-#include "topology/deploy/host_access.hpp"
+#include "topology/cluster/cluster_reader.hpp"
+#include "topology/deploy/host_facts.hpp"
 #include "topology/deploy/host_refusals.hpp"
 #include "topology/deploy/link_primaries.hpp"
-#include "topology/deploy/pair_removal.hpp"
-#include "topology/deploy/voter_changes.hpp"
-#include "topology/links/mirror_word.hpp"
+#include "topology/links/cluster_access.hpp"
+#include "topology/links/link_status.hpp"
 #include "topology/links/pair_status.hpp"
 
 #include <algorithm>
@@ -18,40 +18,12 @@ namespace {
 
 using runtime::Task;
 
-constexpr Duration kLookPatience = 10s;
+constexpr Duration kClusterLookTimeout = 10s;
 
-// The brokers of a lost primary are started only if all of their hosts answer: the cluster could
-// not become healthy otherwise.
-bool is_skipped_with(
-    const DeploymentPlan& planned, const std::string& lost, const PlannedProcess& one
-) {
-    if (one.process.cluster.empty())
-        return one.trouble &&
-               one.process.unit.ends_with("@" + std::string(planned.topology.domain_of(lost)));
-    return one.process.cluster == lost &&
-           std::ranges::any_of(planned.processes, [&lost](const PlannedProcess& other) {
-               return other.process.cluster == lost && other.trouble;
-           });
-}
-
-bool is_skipped(const DeploymentPlan& planned, const PlannedProcess& one) {
-    return std::ranges::any_of(planned.lost, [&](const auto& lost) {
-        return is_skipped_with(planned, lost.first, one);
-    });
-}
-
-bool is_skipped(const DeploymentPlan& planned, const std::string& cluster) {
-    return planned.lost.contains(cluster) &&
-           std::ranges::any_of(planned.contents, [&cluster](const PlannedContents& one) {
-               return one.cluster == cluster && one.trouble;
-           });
-}
-
-// A cluster of which a broker has still to be started need not answer yet.
-void expect_to_start(DeploymentPlan& planned, PlannedContents& contents) {
-    const bool starts = std::ranges::any_of(planned.processes, [&](const PlannedProcess& one) {
-        return one.process.cluster == contents.cluster && !one.trouble && !one.there.active &&
-               !is_skipped(planned, one);
+// A cluster that the steps bring up need not answer yet.
+void expect_to_start(const DeploymentPlan& planned, PlannedContents& contents) {
+    const bool starts = std::ranges::any_of(planned.work.steps, [&](const DeploymentStep& step) {
+        return step.cluster == contents.cluster && !step.awaited.empty();
     });
     if (!starts || !contents.trouble) return;
     contents.trouble.reset();
@@ -63,9 +35,11 @@ void expect_to_start(DeploymentPlan& planned, PlannedContents& contents) {
 // A cluster in Kubernetes has no processes here, and is taken to run.
 std::set<std::string> running_clusters(const DeploymentPlan& planned) {
     std::set<std::string> clusters = sealane_clusters(planned.topology);
-    for (const PlannedProcess& one : planned.processes) clusters.erase(one.process.cluster);
-    for (const PlannedProcess& one : planned.processes)
-        if (one.there.active && !one.process.cluster.empty()) clusters.insert(one.process.cluster);
+    for (const PlannedProcess& one : planned.hosts.processes) clusters.erase(one.process.cluster);
+    for (const PlannedProcess& one : planned.hosts.processes)
+        if (one.there.active && !one.process.cluster.empty() &&
+            (!one.is_retired || planned.topology.find_cluster(one.process.cluster) == nullptr))
+            clusters.insert(one.process.cluster);
     return clusters;
 }
 
@@ -77,13 +51,24 @@ Task<bool> hears_other_cluster(ClusterPool& pool, std::string cluster, std::stri
         if (!asked || pool.silent(cluster) != nullptr) co_return false;
         co_await pool.world().sleep(pause);
         const auto state = co_await (*asked)->send_any(
-            kafka::DescribePairRequest{pair}, pool.world().now() + kLookPatience
+            kafka::DescribePairRequest{pair}, pool.world().now() + kClusterLookTimeout
         );
         if (!state || state->other_view_age_ms < 0 ||
             state->other_view_age_ms >= to_ms(kRecentView))
             co_return false;
     }
     co_return true;
+}
+
+// Whether the deployment finds the cluster's brokers on their old hosts, and can stop them all.
+bool retires_old_brokers(const DeploymentPlan& planned, const std::string& cluster) {
+    bool has_found = false;
+    for (const PlannedProcess& one : planned.hosts.processes) {
+        if (!one.is_retired || one.process.cluster != cluster) continue;
+        if (one.trouble) return false;
+        has_found = true;
+    }
+    return has_found;
 }
 
 // An empty twin would replace a running cluster, and the operator would then lose sight of the
@@ -95,6 +80,7 @@ Task<void> refuse_twins(ClusterPool& pool, const DeploymentPlan& planned, PairCh
             const std::string& name = pair.clusters.at(side).value;
             const std::string& other = pair.clusters.at(1 - side).value;
             if (!starts_empty(planned, name) || !running.contains(other) ||
+                retires_old_brokers(planned, name) ||
                 !co_await hears_other_cluster(pool, other, pair.name.value))
                 continue;
             changes.refusals.push_back(
@@ -108,15 +94,15 @@ Task<void> refuse_twins(ClusterPool& pool, const DeploymentPlan& planned, PairCh
 }
 
 Task<PairChanges> look_at_running_pairs(
-    runtime::World& world, const DeploymentPlan& planned, std::set<std::string> clusters
+    runtime::World& world, const DeploymentPlan& planned, const Topology& sites
 ) {
-    ClusterPool pool(world, planned.topology);
+    ClusterPool pool(world, sites);
     PairChanges changes = co_await look_at_pairs(
-        pool, std::move(clusters), dropped_links(planned.topology, planned.processes)
+        pool, running_clusters(planned), dropped_links(planned.topology, planned.hosts.processes)
     );
-    for (const std::string& pair : reordered_pairs(planned.topology, planned.processes)) {
+    for (const std::string& pair : reordered_pairs(planned.topology, planned.hosts.processes)) {
         const PairDirection direction = co_await pair_direction(
-            pool, *planned.topology.find_pair(pair), world.now() + kLookPatience
+            pool, *planned.topology.find_pair(pair), world.now() + kClusterLookTimeout
         );
         // A pair that was made of links serves no clients until their primary is listed first.
         if (direction.primary == 0 && !direction.has_moved) continue;
@@ -129,13 +115,13 @@ Task<PairChanges> look_at_running_pairs(
     }
     co_await refuse_twins(pool, planned, changes);
     co_await pool.stop();
-    for (const std::string& pair : renumbered_pairs(planned.topology, planned.processes))
+    for (const std::string& pair : renumbered_pairs(planned.topology, planned.hosts.processes))
         changes.warnings.push_back(
             "the clients of pair " + pair +
             " would see another cluster ID or other node IDs, and need a restart; keep the "
             "topology's name and the order of the pair's `clusters`"
         );
-    for (const std::string& pair : readdressed_pairs(planned.topology, planned.processes))
+    for (const std::string& pair : readdressed_pairs(planned.topology, planned.hosts.processes))
         changes.warnings.push_back(
             "the listeners of pair " + pair +
             " get other addresses, so its clients need new bootstrap servers; see: " +
@@ -144,242 +130,188 @@ Task<PairChanges> look_at_running_pairs(
     co_return changes;
 }
 
-// Only a removal needs every cluster.
-bool lacks_cluster(const PairChanges& changes) {
-    return changes.has_work() && changes.trouble.has_value();
+// The other cluster would take over as soon as this one stops serving the pair.
+void refuse_one_sided_removals(DeploymentPlan& planned) {
+    for (const auto& [pair, removed] : planned.pairs.removed) {
+        if (std::ranges::count(planned.hosts.departed.links, pair, &AppliedLink::pair) > 0)
+            continue;
+        std::set<std::string> sides;
+        for (const PlannedProcess& one : planned.hosts.processes)
+            if (!one.process.cluster.empty() &&
+                (one.trouble || dropped_pair_listeners(one).contains(pair)))
+                sides.insert(one.process.cluster);
+        if (sides.size() == 1 && planned.hosts.copies.newest.revision == 0)
+            planned.pairs.refusals.push_back(
+                "pair " + pair +
+                " has left the file together with its other cluster, which could " +
+                "become a second primary. First apply the file that has the pair, so that its " +
+                "hosts are recorded"
+            );
+    }
 }
 
-Task<bool> is_listening(runtime::World& world, std::string address, Instant deadline) {
-    const auto endpoint = runtime::Endpoint::parse(address);
-    if (!endpoint) co_return false;
-    co_return (co_await world.network().connect(*endpoint, {}, deadline)).has_value();
+Task<void> read_cluster_states(runtime::World& world, DeploymentPlan& planned) {
+    std::vector<ClusterFacts*> asked;
+    const std::set<std::string> running = running_clusters(planned);
+    for (ClusterFacts& cluster : planned.situation.clusters) {
+        const auto brokers =
+            std::ranges::count(planned.situation.processes, cluster.name, &ProcessFacts::cluster);
+        if (!cluster.voters.empty() && running.contains(cluster.name) &&
+            (brokers > 1 || cluster.applied != cluster.voters))
+            asked.push_back(&cluster);
+    }
+    const auto read = [&world, &topology = planned.topology](ClusterFacts* facts) -> Task<void> {
+        auto options = client_options(topology, *topology.find_cluster(facts->name));
+        if (!options) co_return;
+        have_little_patience(*options);
+        client::ClusterClient cluster(world, *std::move(options));
+        auto state =
+            co_await read_cluster_state(cluster, "", world.now() + 2 * kClusterLookTimeout);
+        if (state) facts->state = *std::move(state);
+        co_await cluster.stop();
+    };
+    co_await runtime::for_each_at_once<ClusterFacts*>(world, std::move(asked), read);
 }
 
-class Application {
- public:
-    Application(
-        OperationContext context,
-        const DeploymentPlan& planned,
-        Duration patience,
-        ProgressSink& progress
-    )
-        : context_(context), planned_(planned), patience_(patience), progress_(progress) {}
+// A cluster that has several roles gets the one that protects it most.
+SiteRole role_of_site(
+    const DeploymentPlan& planned, const LinkPrimaries& primaries, const std::string& name
+) {
+    SiteRole role = SiteRole::kOther;
+    const auto stays = [&planned](const std::string& cluster) {
+        return planned.topology.find_cluster(cluster) != nullptr;
+    };
+    for (const AppliedLink& link : planned.hosts.copies.newest.links) {
+        const auto known = primaries.find(link.name);
+        if (link.pair.empty() || known == primaries.end() || (!stays(link.from) && !stays(link.to)))
+            continue;
+        const std::string primary = known->second.value_or(name);
+        // The first of a pair's two links decides, because it starts at the first primary.
+        if (&link !=
+            &*std::ranges::find(planned.hosts.copies.newest.links, link.pair, &AppliedLink::pair))
+            continue;
+        const bool is_end = link.from == name || link.to == name;
+        if (is_end && primary == name) return SiteRole::kPrimary;
+        if (!planned.pairs.clusters.contains(primary) ||
+            planned.topology.find_pair(link.pair) == nullptr)
+            continue;
+        if (is_end) role = SiteRole::kStandby;
+        if (link.witness == name && role == SiteRole::kOther) role = SiteRole::kWitness;
+    }
+    return role;
+}
 
-    Task<Status> run() {
-        std::vector<const PlannedProcess*> early;
-        std::vector<const PlannedProcess*> rest;
-        for (const PlannedProcess& one : planned_.processes) {
-            const bool runs_links = one.process.cluster.empty() && one.there.active;
-            if (one.has_work() && !is_skipped(planned_, one))
-                (planned_.pairs.has_work() && runs_links ? early : rest).push_back(&one);
+// The roles of the sites that lose their hosts, and what the removed links have not shipped.
+Task<void> read_departures(runtime::World& world, DeploymentPlan& planned, const Topology& sites) {
+    const AppliedTopology& departed = planned.hosts.departed;
+    const auto loses_hosts = [&planned](const AppliedProcess& one) {
+        return !one.cluster.empty() && !planned.pairs.clusters.contains(one.cluster);
+    };
+    if (departed.links.empty() && std::ranges::none_of(departed.processes, loses_hosts)) co_return;
+    const Topology former = with_departed_links(sites, departed);
+    const LinkPrimaries primaries = co_await read_link_primaries(world, former);
+    for (ClusterFacts& cluster : planned.situation.clusters)
+        cluster.role = role_of_site(planned, primaries, cluster.name);
+    ClusterPool pool(world, former);
+    for (const AppliedLink& one : departed.links) {
+        const bool is_idle = primaries.contains(one.name) && primaries.at(one.name) == one.to;
+        if (is_idle ||
+            std::ranges::count(planned.hosts.file.links, one.name, &AppliedLink::name) > 0)
+            continue;
+        std::optional<std::int64_t>& lag = planned.unshipped[one.name];
+        const Link* const link = former.find_link(one.name);
+        if (link == nullptr || !planned.pairs.clusters.contains(one.from) ||
+            !planned.pairs.clusters.contains(one.to))
+            continue;
+        const LinkStatus status =
+            co_await link_status(pool, *link, world.now() + kClusterLookTimeout);
+        if (status.lag_is_known) lag = status.lag();
+    }
+    co_await pool.stop();
+}
+
+// A single broker takes its voters from its file, so it stays the only voter until the new brokers
+// follow it. Returns whether the file has such a cluster.
+Result<bool> keep_single_voters(DeploymentPlan& planned) {
+    Topology interim = planned.topology;
+    bool is_needed = false;
+    for (ClusterFacts& cluster : planned.situation.clusters)
+        for (const ProcessFacts& one : planned.situation.processes) {
+            if (one.cluster != cluster.name || one.data != BrokerData::kOwn || !one.is_single ||
+                cluster.voters == BrokerIds{one.id})
+                continue;
+            cluster.voters = {one.id};
+            interim.find_cluster(cluster.name)->voters = {one.id.value};
+            is_needed = true;
         }
-        SEALANE_CO_CHECK(co_await remove_pairs(planned_.pairs, std::move(early)));
-        for (const PlannedProcess* one : rest) SEALANE_CO_CHECK(co_await change(*one));
-        // A cluster that was down has kept its part of a removed pair.
-        const std::set<std::string> clusters = sealane_clusters(planned_.topology);
-        if (planned_.pairs.has_work() && planned_.pairs.clusters != clusters) {
-            PairChanges left = co_await look_at_running_pairs(context_.world, planned_, clusters);
-            left.removed.insert(planned_.pairs.removed.begin(), planned_.pairs.removed.end());
-            SEALANE_CO_CHECK(co_await remove_pairs(left, {}));
-        }
-        if (planned_.contents.empty()) co_return Status();
-        co_return co_await fill_clusters();
-    }
+    if (!is_needed) return false;
+    SEALANE_TRY(const auto processes, wanted_processes(interim));
+    for (std::size_t i = 0; i < processes.size() && !processes[i].is_retired; ++i)
+        planned.hosts.processes.at(i).wanted = processes[i].wanted;
+    return true;
+}
 
- private:
-    [[nodiscard]] Instant limit() const { return context_.world.now() + patience_; }
-
-    Task<Status> healthy(std::string cluster) {
-        return wait_until_healthy(context_, planned_.topology, std::move(cluster), limit());
-    }
-    // Whether a broker behind this one has still to be started: without it the cluster may not
-    // have its quorum.
-    [[nodiscard]] bool others_start_later(const PlannedProcess& one) const {
-        return std::any_of(
-            planned_.processes.begin() + (&one - planned_.processes.data()) + 1,
-            planned_.processes.end(),
-            [&](const PlannedProcess& later) {
-                return later.process.cluster == one.process.cluster && !later.there.active;
-            }
-        );
-    }
-
-    Task<Status> remove_pairs(
-        const PairChanges& changes, std::vector<const PlannedProcess*> mirrors
-    ) {
-        if (!changes.has_work()) co_return Status();
-        ClusterPool pool(context_.world, planned_.topology);
-        Status done = co_await begin_pair_removal(pool, changes);
-        for (const PlannedProcess* one : mirrors) {
-            if (done) done = co_await change(*one);
-            if (done) done = co_await release_removed_links(pool, changes);
-        }
-        if (done) done = co_await finish_pair_removal(pool, changes);
-        co_await pool.stop();
-        for (const auto& [name, pair] : changes.removed)
-            if (done) progress_.done("pair " + name + ": released at its clusters");
-        co_return done;
-    }
-
-    // Asked again: what has just been started has said nothing yet.
-    Task<Status> fill_clusters() {
-        auto all = co_await look_at_contents(
-            context_, planned_.topology, context_.world.now() + kLookPatience
-        );
-        std::string impossible;
-        for (PlannedContents& one : all) {
-            if (is_skipped(planned_, one.cluster)) continue;
-            if (one.trouble) co_return fail(one.trouble->in(one.cluster));
-            if (!one.plan.impossible.empty()) impossible = one.plan.impossible.front();
-            SEALANE_CO_CHECK(co_await change_contents(
-                context_, planned_.topology, std::move(one), progress_, limit()
-            ));
-        }
-        if (!impossible.empty()) co_return fail(ErrorCode::kInvalidRequest, impossible);
-        co_return Status();
-    }
-
-    Task<Status> change(const PlannedProcess& one) {
-        if (context_.interrupted()) co_return fail(Error::stopped());
-        const std::string& cluster = one.process.cluster;
-        const bool is_broker = !cluster.empty() && one.action() != ServiceAction::kNone;
-        // Nobody else may be away while a broker restarts.
-        if (is_broker && one.there.active) SEALANE_CO_CHECK(co_await healthy(cluster));
-        const auto done = co_await run_on_host(
-            context_,
-            planned_.topology.reach,
-            one.process.host,
-            change_script(one.process.unit, one.data_dir, one.there, one.changed(), one.action()),
-            limit()
-        );
-        if (!done) co_return fail(done.error().in(one.name + " on " + one.process.host));
-        if (is_broker && !others_start_later(one)) SEALANE_CO_CHECK(co_await healthy(cluster));
-        SEALANE_CO_TRY(const std::string doubt, co_await check_reload(one));
-        progress_.done(one.name + " on " + one.process.host + ": done" + doubt);
-        co_return Status();
-    }
-
-    // A mirror reads its file by itself, unless it hangs. If this machine does not reach its
-    // address, the result is a doubt.
-    Task<Result<std::string>> check_reload(const PlannedProcess& one) {
-        constexpr Duration kMirrorAnswerTimeout = 3s;
-        constexpr int kAttempts = 3;
-        if (one.action() != ServiceAction::kReload || !one.process.cluster.empty()) co_return "";
-        runtime::World& world = context_.world;
-        for (const auto& [mirror, address] : mirror_addresses(planned_.topology)) {
-            if (!address.starts_with(one.process.host + ":")) continue;
-            for (int attempt = 1; !co_await ask_mirror(world, address, limit()); ++attempt) {
-                if (!co_await is_listening(world, address, world.now() + kMirrorAnswerTimeout))
-                    co_return ", but it may not have read its file, because nothing answers at " +
-                        address + "; see: " + SuggestedCommand{"topology drift"}.text();
-                if (attempt == kAttempts)
-                    co_return fail(
-                        ErrorCode::kDeadlineExceeded,
-                        one.name + " has its new file, but hangs at " + address + "; restart " +
-                            one.process.unit + " on " + one.process.host
-                    );
-            }
-        }
-        co_return "";
-    }
-
-    OperationContext context_;
-    const DeploymentPlan& planned_;
-    Duration patience_;
-    ProgressSink& progress_;
-};
+Status check_skipped(
+    const DeploymentPlan& planned, const Topology& sites, const std::string& name
+) {
+    const AppliedCopies& copies = planned.hosts.copies;
+    if (sites.find_cluster(name) != nullptr || copies.hosts.contains(name) ||
+        copies.silent.contains(name))
+        return {};
+    return fail(ErrorCode::kBadConfig, "--skip: the topology has no cluster or host " + name);
+}
 
 }  // namespace
 
 Task<Result<DeploymentPlan>> plan_deployment(
-    OperationContext context, Topology topology, ProgressSink& progress, std::string skipped
+    OperationContext context, Topology topology, ProgressSink& progress, DeploymentOptions options
 ) {
-    DeploymentPlan planned{std::move(topology), {}, {}, {}};
-    SEALANE_CO_TRY(planned.processes, wanted_processes(planned.topology));
-    co_await look_at_hosts(context, planned.topology, planned.processes, progress);
-    planned.contents =
-        co_await look_at_contents(context, planned.topology, context.world.now() + kLookPatience);
-    planned.pairs =
-        co_await look_at_running_pairs(context.world, planned, running_clusters(planned));
-    std::ranges::move(host_refusals(planned.processes), std::back_inserter(planned.pairs.refusals));
-    std::ranges::move(
-        co_await voter_refusals(context.world, planned.topology, planned.processes),
-        std::back_inserter(planned.pairs.refusals)
+    DeploymentPlan planned;
+    planned.topology = std::move(topology);
+    SEALANE_CO_TRY(
+        planned.hosts, co_await survey_hosts(context, planned.topology, progress, options.forgotten)
     );
-    start_survivors_first(planned.processes);
-    if (any_unknown(planned))
-        planned.lost = (co_await read_link_primaries(context.world, planned.topology)).lost;
-    if (!skipped.empty()) planned.lost.try_emplace(std::move(skipped));
+    if (context.interrupted()) co_return fail(Error::stopped());
+    const Topology sites = with_departed_sites(planned.topology, planned.hosts.departed);
+    for (const std::string& name : options.skipped)
+        SEALANE_CO_CHECK(check_skipped(planned, sites, name));
+    planned.contents = co_await look_at_contents(
+        context, planned.topology, context.world.now() + kClusterLookTimeout
+    );
+    planned.pairs = co_await look_at_running_pairs(context.world, planned, sites);
+    planned.situation = situation_of(sites, planned.hosts, planned.pairs, options.skipped);
+    co_await read_cluster_states(context.world, planned);
+    co_await read_departures(context.world, planned, sites);
+    SEALANE_CO_TRY(const bool is_interim, keep_single_voters(planned));
+    planned.work = plan_steps(planned.situation);
+    planned.work.needs_second_round |= is_interim;
+    refuse_one_sided_removals(planned);
+    for (const auto& refusals : {host_refusals(planned.hosts.processes), planned.work.refusals})
+        std::ranges::copy(refusals, std::back_inserter(planned.pairs.refusals));
     for (PlannedContents& one : planned.contents) expect_to_start(planned, one);
     co_return planned;
 }
 
-Task<Status> run_deployment(
-    OperationContext context,
-    const DeploymentPlan& planned,
-    Duration patience,
-    ProgressSink& progress
-) {
-    Application application(context, planned, patience, progress);
-    co_return co_await application.run();
-}
-
 bool starts_empty(const DeploymentPlan& planned, const std::string& cluster) {
     bool has_broker = false;
-    for (const PlannedProcess& one : planned.processes) {
-        if (one.process.cluster != cluster) continue;
+    for (const PlannedProcess& one : planned.hosts.processes) {
+        if (one.process.cluster != cluster || one.is_retired) continue;
         if (one.trouble || one.there.active || one.has_data()) return false;
         has_broker = true;
     }
     return has_broker;
 }
 
-bool any_unknown(const DeploymentPlan& planned) {
-    const auto is_unknown = [](const auto& one) { return one.trouble.has_value(); };
-    return lacks_cluster(planned.pairs) || std::ranges::any_of(planned.processes, is_unknown) ||
-           std::ranges::any_of(planned.contents, is_unknown);
-}
-
-bool is_blocked(const DeploymentPlan& planned) {
-    const auto blocks_process = [&planned](const PlannedProcess& one) {
-        return one.trouble && !is_skipped(planned, one);
-    };
-    const auto blocks_contents = [&planned](const PlannedContents& one) {
-        return one.trouble && !is_skipped(planned, one.cluster);
-    };
-    return lacks_cluster(planned.pairs) || std::ranges::any_of(planned.processes, blocks_process) ||
-           std::ranges::any_of(planned.contents, blocks_contents);
-}
-
-std::string skipped_text(const DeploymentPlan& planned) {
-    std::string text;
-    for (const auto& [lost, successor] : planned.lost) {
-        std::string skipped;
-        const auto add = [&skipped](const std::string& what) {
-            skipped += (skipped.empty() ? "" : ", ") + what;
-        };
-        for (const PlannedProcess& one : planned.processes)
-            if (is_skipped_with(planned, lost, one)) add(one.name);
-        if (is_skipped(planned, lost)) add("its quotas and the topics that did not fail over");
-        if (!skipped.empty())
-            text += lost + " is down" +
-                    (successor.empty() ? "" : " and " + successor + " has taken over") +
-                    ". Skipped until it is back: " + skipped + "\n";
-    }
-    return text;
+bool any_pending(const DeploymentPlan& planned) {
+    return !planned.work.pending.empty() ||
+           std::ranges::any_of(planned.contents, [](const auto& one) {
+               return one.trouble.has_value();
+           });
 }
 
 bool any_work(const DeploymentPlan& planned) {
-    const auto has_work = [&planned](const PlannedProcess& one) {
-        return one.has_work() && !is_skipped(planned, one);
-    };
-    return planned.pairs.has_work() || std::ranges::any_of(planned.processes, has_work) ||
+    return !planned.work.steps.empty() ||
            std::ranges::any_of(planned.contents, &ContentPlan::has_work, &PlannedContents::plan);
-}
-
-std::string planned_text(const DeploymentPlan& planned) {
-    return contents_text(planned.contents) + plan_text(planned.processes) + skipped_text(planned) +
-           pair_changes_text(planned.pairs);
 }
 
 }  // namespace sealane::topology

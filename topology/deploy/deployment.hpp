@@ -1,29 +1,36 @@
 #pragma once
-// Makes hosts and clusters what the topology file says, one process after the other.
+// Makes hosts and clusters what the topology file says, one step after the other.
 
 #include "topology/base/operation.hpp"
 #include "topology/deploy/cluster_contents.hpp"
-#include "topology/deploy/host_plan.hpp"
+#include "topology/deploy/host_survey.hpp"
 #include "topology/deploy/pair_changes.hpp"
+#include "topology/deploy/steps.hpp"
 
 namespace sealane::topology {
 
-struct DeploymentPlan {
-    Topology topology;
-    std::vector<PlannedProcess> processes;
-    std::vector<PlannedContents> contents;
-    // Old primaries that are down, each with the cluster that has taken over. A deployment skips
-    // them: the new primary must stay manageable while the other site is lost. A cluster that the
-    // operator skips has no successor.
-    std::map<std::string, std::string> lost;
-    PairChanges pairs = {};
+struct DeploymentOptions {
+    std::set<std::string> skipped;    // clusters and hosts that the operator knows to be off
+    std::set<std::string> forgotten;  // retired hosts that will never answer again
 };
 
-// Asks every host and cluster, and changes nothing. The cluster `skipped` need not answer.
+struct DeploymentPlan {
+    Topology topology;
+    HostSurvey hosts;
+    std::vector<PlannedContents> contents;
+    PairChanges pairs;    // its refusals are those of the whole deployment
+    Situation situation;  // its processes are those of `hosts`, in the same order
+    StepPlan work;
+    // By removed link: the records that its target lacks. Empty if that is not known.
+    std::map<std::string, std::optional<std::int64_t>> unshipped;
+};
+
+// Asks every host and cluster, and changes nothing.
 [[nodiscard]] runtime::Task<Result<DeploymentPlan>> plan_deployment(
-    OperationContext context, Topology topology, ProgressSink& progress, std::string skipped = ""
+    OperationContext context, Topology topology, ProgressSink& progress, DeploymentOptions options
 );
-// `patience` limits each step. Every finished step is reported to `progress`.
+// Stores the revision and runs the steps. `patience` limits each wait. Every finished step is
+// reported to `progress`.
 [[nodiscard]] runtime::Task<Status> run_deployment(
     OperationContext context,
     const DeploymentPlan& planned,
@@ -33,13 +40,8 @@ struct DeploymentPlan {
 
 // Whether no broker of the cluster runs or has data.
 [[nodiscard]] bool starts_empty(const DeploymentPlan& planned, const std::string& cluster);
-// Whether a host or cluster did not say what it has.
-[[nodiscard]] bool any_unknown(const DeploymentPlan& planned);
-// The same, except for what belongs to a lost primary.
-[[nodiscard]] bool is_blocked(const DeploymentPlan& planned);
-// A line for each lost primary, with the processes, topics and quotas that are skipped.
-[[nodiscard]] std::string skipped_text(const DeploymentPlan& planned);
+// Whether a part of the file will still not be applied after the steps.
+[[nodiscard]] bool any_pending(const DeploymentPlan& planned);
 [[nodiscard]] bool any_work(const DeploymentPlan& planned);
-[[nodiscard]] std::string planned_text(const DeploymentPlan& planned);
 
 }  // namespace sealane::topology

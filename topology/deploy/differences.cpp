@@ -177,8 +177,10 @@ Task<Status> find_changed_settings(
 Difference difference_of(const PlannedProcess& process) {
     std::string what = process.name + " on " + process.process.host;
     const auto files = process.changed();
-    if (process.is_idle) {
-        what += " is still configured for links that are not in the topology file";
+    if (process.is_retired) {
+        what += process.process.cluster.empty()
+                    ? " is still configured for links that the topology file does not give it"
+                    : " has left the topology file, but is still configured";
     } else if (!process.there.active) {
         what += " is not running";
     } else if (!files.empty()) {

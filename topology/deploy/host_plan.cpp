@@ -54,25 +54,27 @@ std::string_view mirror_head(std::string_view text) {
     return text.substr(0, text.find("\nclusters:"));
 }
 
-std::string process_text(const PlannedProcess& one) {
+std::string process_text(const PlannedProcess& one, PlanDetail detail) {
     std::string text = one.name + " on " + one.process.host + "\n";
     if (one.trouble) return text + "  ? " + one.trouble->to_string() + "\n";
-    if (one.is_idle) text += "  - " + one.wanted.front().path + ", because it has no link left\n";
+    if (one.is_retired) text += "  - " + one.wanted.front().path + "; its data and keys stay\n";
     if (const auto& unused = one.there.unused_broker)
         text += "  - the package's broker, which has no topics; its files " +
                 (unused->is_in_the_way ? "move to " + unused->directory + ".unused-*\n"
                                        : "stay in " + unused->directory + "\n");
     for (const WantedFile* file : one.changed()) {
         const FileThere* before = one.file_there(*file);
+        const bool is_brief = detail == PlanDetail::kSummary;
+        if (is_brief && before == nullptr && !one.there.active) continue;
         text += (before != nullptr ? "  ~ " : "  + ") + file->path + "\n";
-        if (before == nullptr || file->is_key || one.there.unused_broker) continue;
+        if (is_brief || before == nullptr || file->is_key || one.there.unused_broker) continue;
         for (const std::string& line : line_changes(before->text, file->content))
             text += "      " + line + "\n";
     }
     if (one.there.unread)
         text += "  ! " + one.wanted.front().path + " has changed since the process started\n";
     if (one.action() == ServiceAction::kNone) return text;
-    const bool is_empty = !one.process.cluster.empty() && !one.has_data();
+    const bool is_empty = !one.process.cluster.empty() && !one.is_retired && !one.has_data();
     return text + "  then " + std::string(name_of(one.action())) + " " + one.process.unit +
            (is_empty ? ", with an empty data directory\n" : "\n");
 }
@@ -125,11 +127,9 @@ void add_idle_mirrors(const Topology& topology, std::vector<PlannedProcess>& all
         for (std::size_t i = 0; i < mirrors.size(); ++i) {
             const auto& host = mirrors[i]->host;
             if (!host || kubernetes_of_mirror(topology, *mirrors[i]) != nullptr) continue;
-            PlannedProcess& one = all.emplace_back();
-            one.name = mirror_name(name, i);
-            one.process = {host->value, "sealane-mirror@" + name, ""};
-            one.wanted.push_back({"mirror/" + name + ".yaml", ""});
-            one.is_idle = true;
+            all.push_back(
+                retired_process(mirror_name(name, i), {host->value, "sealane-mirror@" + name, ""})
+            );
         }
     }
 }
@@ -231,6 +231,12 @@ Status check_identities(const Topology& topology, const std::vector<HostFolder>&
     return check_certificate_names(topology);
 }
 
+PlannedProcess retired_process(std::string name, HostProcess process) {
+    const std::string domain = process.unit.substr(process.unit.find('@') + 1);
+    const std::string path = process.cluster.empty() ? "mirror/" + domain + ".yaml" : "broker.yaml";
+    return {std::move(name), std::move(process), {{path, ""}}, {}, {}, true};
+}
+
 Result<std::string> read_copied(const CopiedFile& file) {
     std::string text;
     for (const std::string& one : file.from) {
@@ -253,7 +259,7 @@ std::string_view PlannedProcess::configuration_there() const {
 
 std::vector<const WantedFile*> PlannedProcess::changed() const {
     std::vector<const WantedFile*> files;
-    if (is_idle) return files;
+    if (is_retired) return files;
     for (const WantedFile& file : wanted) {
         const FileThere* before = file_there(file);
         if (before == nullptr || before->is_exposed ||
@@ -270,7 +276,7 @@ bool PlannedProcess::has_data() const {
 }
 
 ServiceAction PlannedProcess::action() const {
-    if (is_idle) return ServiceAction::kRemove;
+    if (is_retired) return ServiceAction::kRemove;
     if (!there.active) return ServiceAction::kStart;
     if (there.unread) return ServiceAction::kRestart;
     const auto files = changed();
@@ -339,6 +345,7 @@ Task<void> look_at_hosts(
 ) {
     std::map<std::string, Error> silent;
     for (PlannedProcess& one : all) {
+        if (one.trouble) continue;
         const std::string& host = one.process.host;
         if (const auto known = silent.find(host); known != silent.end()) {
             one.trouble = known->second;
@@ -366,7 +373,7 @@ Task<void> look_at_hosts(
             state = co_await look(std::move(more));
         if (!state) {
             one.trouble = silent.emplace(host, state.error()).first->second;
-        } else if (!state->installed) {
+        } else if (!state->installed && !one.is_retired) {
             one.trouble = Error(ErrorCode::kNotFound, "sealane is not installed there");
         } else {
             one.there = *std::move(state);
@@ -375,7 +382,7 @@ Task<void> look_at_hosts(
     }
     const std::string origin = ". Rendered from topology " + topology.name.value + ".\n";
     std::erase_if(all, [&origin](const PlannedProcess& one) {
-        return one.is_idle && !one.configuration_there().contains(origin);
+        return one.is_retired && !one.trouble && !one.configuration_there().contains(origin);
     });
     progress.done("checked " + std::to_string(all.size()) + " processes");
 }
@@ -436,13 +443,13 @@ std::set<std::string> reordered_pairs(
     return pairs;
 }
 
-std::string plan_text(const std::vector<PlannedProcess>& all) {
+std::string plan_text(const std::vector<PlannedProcess>& all, PlanDetail detail) {
     std::string text;
     std::size_t work = 0;
     std::size_t unknown = 0;
     for (const PlannedProcess& one : all) {
-        if (!one.trouble && !one.has_work()) continue;
-        text += process_text(one) + "\n";
+        if (one.trouble ? one.is_retired : !one.has_work()) continue;
+        text += process_text(one, detail) + "\n";
         ++(one.trouble ? unknown : work);
     }
     text += std::to_string(work) + " of " + std::to_string(all.size()) + " processes to change";

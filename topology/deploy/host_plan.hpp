@@ -21,8 +21,9 @@ struct PlannedProcess {
     std::vector<WantedFile> wanted;
     ServiceState there;
     std::optional<Error> trouble;  // the host did not say how it stands
-    // A mirror of the file that no link needs. `wanted` only names its configuration.
-    bool is_idle = false;
+    // It has left the file, or is a mirror that no link needs. `wanted` only names its
+    // configuration.
+    bool is_retired = false;
     std::string data_dir = {};
 
     // Null or empty if the host lacks the file.
@@ -33,16 +34,19 @@ struct PlannedProcess {
     [[nodiscard]] ServiceAction action() const;
     [[nodiscard]] bool has_data() const;  // of a broker
     [[nodiscard]] bool has_work() const {
-        return is_idle || !there.active || there.unread || !changed().empty();
+        return is_retired || !there.active || there.unread || !changed().empty();
     }
 };
+
+[[nodiscard]] PlannedProcess retired_process(std::string name, HostProcess process);
 
 // The contents of a file that a host gets.
 [[nodiscard]] Result<std::string> read_copied(const CopiedFile& file);
 // Reads the keys that hosts get. kNotFound names one that is missing.
 [[nodiscard]] Result<std::vector<PlannedProcess>> wanted_processes(const Topology& topology);
-// Asks every host; one that does not answer is asked once. Idle mirrors are kept only where the
-// host has a configuration that was rendered from this topology.
+// Asks the host of every process that has no `trouble` yet; one that does not answer is asked once.
+// Retired processes are dropped if their host has no configuration that was rendered from this
+// topology.
 [[nodiscard]] runtime::Task<void> look_at_hosts(
     OperationContext context,
     const Topology& topology,
@@ -69,7 +73,9 @@ struct PlannedProcess {
     const Topology& topology, const std::vector<PlannedProcess>& all
 );
 
-[[nodiscard]] std::string plan_text(const std::vector<PlannedProcess>& all);
+// kDiff adds the changed lines, and the files of new processes.
+enum class PlanDetail : std::uint8_t { kSummary, kDiff };
+[[nodiscard]] std::string plan_text(const std::vector<PlannedProcess>& all, PlanDetail detail);
 [[nodiscard]] boost::json::array plan_json(const std::vector<PlannedProcess>& all);
 
 // kBadConfig if a certificate would be refused, or would have another role than the topology says.

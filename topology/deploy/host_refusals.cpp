@@ -95,7 +95,7 @@ class ProcessChange {
           after_(placement_in(one.wanted.front().content)) {}
 
     [[nodiscard]] std::vector<std::string> files() const {
-        if (one_.process.cluster.empty()) return {};
+        if (one_.process.cluster.empty() || one_.is_retired) return {};
         std::vector<std::string> paths{after_.identity_file()};
         if (moves()) paths.push_back(before_.identity_file());
         for (const auto& [listener, path] : before_.authority_files)
@@ -247,7 +247,7 @@ std::vector<std::string> files_to_compare(const PlannedProcess& one) {
 }
 
 std::string packaged_directory(const PlannedProcess& one) {
-    if (one.process.cluster.empty()) return {};
+    if (one.process.cluster.empty() || one.is_retired) return {};
     constexpr std::array kPackagedKeys{"node.id", "log.dir", "listeners", "admin.address"};
     config::Problems ignored("");
     const config::Node root = config::parse_yaml(one.configuration_there(), ignored);
@@ -281,7 +281,7 @@ void plan_takeover(PlannedProcess& one) {
 std::vector<std::string> host_refusals(const std::vector<PlannedProcess>& all) {
     std::vector<std::string> refusals;
     for (const PlannedProcess& one : all) {
-        if (one.trouble || one.is_idle) continue;
+        if (one.trouble || one.is_retired) continue;
         std::string text = other_broker(one, all);
         if (text.empty()) text = ProcessChange(one).refusal();
         if (!text.empty()) refusals.push_back(std::move(text));

@@ -6,14 +6,8 @@
 
 namespace sealane::topology {
 
-struct CurrentPrimaries {
-    LinkPrimaries of_links;
-    // Old primaries that do not answer, each with the cluster that has taken over from it.
-    std::map<std::string, std::string> lost;
-};
-
 // Takes a few seconds if a cluster does not answer.
-[[nodiscard]] runtime::Task<CurrentPrimaries> read_link_primaries(
+[[nodiscard]] runtime::Task<LinkPrimaries> read_link_primaries(
     runtime::World& world, const Topology& topology
 );
 

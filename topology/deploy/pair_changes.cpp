@@ -261,7 +261,7 @@ std::string removed_pair_text(const std::string& pair) {
 std::string pair_changes_text(const PairChanges& changes) {
     std::string text;
     for (const auto& [name, pair] : changes.removed)
-        text += "  - pair " + name + ": its clients lose their listeners, groups and users" +
+        text += "  - pair " + name + ": its clients lose their listeners and users" +
                 (pair.links.empty() ? "" : ", and its topics are no longer replicated") + "\n";
     for (const std::string& link : changes.leased_links)
         text += "  - the lease of link " + link + ", so that its source keeps accepting writes\n";

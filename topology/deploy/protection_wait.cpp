@@ -42,7 +42,9 @@ bool is_broker_of_pair(const PlannedProcess& one, const Pair& pair) {
 // A deployment that starts processes may complete a pair, unless the pair is in an outage.
 bool may_become_protected(const DeploymentPlan& planned, const PairStatus& before) {
     const bool starts_process =
-        std::ranges::count(planned.processes, ServiceAction::kStart, &PlannedProcess::action) > 0;
+        std::ranges::count(
+            planned.hosts.processes, ServiceAction::kStart, &PlannedProcess::action
+        ) > 0;
     return starts_process && !before.primary.empty() && !before.primary_is_silent && !before.hold &&
            !before.rejoin && !before.last_failover;
 }
@@ -50,12 +52,17 @@ bool may_become_protected(const DeploymentPlan& planned, const PairStatus& befor
 Task<ProtectionGoal> protection_goal(
     runtime::World& world, const DeploymentPlan& planned, const Pair& pair
 ) {
-    if (std::ranges::none_of(planned.processes, &PlannedProcess::has_work))
-        co_return ProtectionGoal::kReport;
+    if (planned.work.steps.empty()) co_return ProtectionGoal::kReport;
     if (starts_empty(planned, pair.clusters[0].value) &&
         starts_empty(planned, pair.clusters[1].value))
         co_return ProtectionGoal::kRequire;
-    if (!is_deployed(pair, planned.processes)) co_return ProtectionGoal::kAwait;
+    const bool was_edited = planned.hosts.file.revision != planned.hosts.copies.newest.revision;
+    const auto replaces_site = [&](const Text& cluster) {
+        return was_edited && starts_empty(planned, cluster.value);
+    };
+    if (!is_deployed(pair, planned.hosts.processes) ||
+        std::ranges::any_of(pair.clusters, replaces_site))
+        co_return ProtectionGoal::kAwait;
     const PairStatus before = co_await read_pair_status(world, planned.topology, pair);
     co_return is_fully_protected(before) || may_become_protected(planned, before)
         ? ProtectionGoal::kAwait
@@ -80,10 +87,10 @@ std::string protection_text(const PairStatus& status) {
 
 Task<ProtectionGoals> protection_goals(runtime::World& world, const DeploymentPlan& planned) {
     ProtectionGoals goals;
-    if (any_unknown(planned)) co_return goals;
+    if (any_pending(planned) && !planned.work.needs_second_round) co_return goals;
     for (const Pair& pair : planned.topology.pairs) {
         const auto serves_pair = [&pair](const auto& one) { return is_broker_of_pair(one, pair); };
-        if (std::ranges::any_of(planned.processes, serves_pair))
+        if (std::ranges::any_of(planned.hosts.processes, serves_pair))
             goals.emplace(pair.name.value, co_await protection_goal(world, planned, pair));
     }
     co_return goals;

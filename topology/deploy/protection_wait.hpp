@@ -15,7 +15,7 @@ enum class ProtectionGoal : std::uint8_t {
 using ProtectionGoals = std::map<std::string, ProtectionGoal>;  // by pair
 
 // Call this before the deployment runs. It leaves out pairs that run only in Kubernetes, and all
-// pairs while a site is skipped.
+// pairs while a change stays pending.
 [[nodiscard]] runtime::Task<ProtectionGoals> protection_goals(
     runtime::World& world, const DeploymentPlan& planned
 );

@@ -15,11 +15,7 @@ constexpr std::uint16_t kHostLinksPort = 9790;
 constexpr std::size_t kDefaultMirrors = 2;
 
 void check_host(config::ObjectReader& r, std::string_view key, const std::string& host) {
-    const bool legal =
-        !host.empty() && host.front() != '-' &&
-        host.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-:"
-        ) == std::string::npos;
-    if (!legal)
+    if (!is_host_name(host))
         r.wrong(
             key, "'" + host + "' is not a host name or address", "set the login user in `reach`"
         );
@@ -62,6 +58,13 @@ bool place_on_host(const Topology& topology, Broker& broker) {
 }
 
 }  // namespace
+
+bool is_host_name(std::string_view host) {
+    return !host.empty() && host.front() != '-' &&
+           host.find_first_not_of(
+               "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-:"
+           ) == std::string_view::npos;
+}
 
 std::vector<MirrorProcess> default_mirrors(const Cluster& cluster) {
     std::vector<MirrorProcess> mirrors;

@@ -6,6 +6,8 @@
 
 namespace sealane::topology {
 
+// Whether the text is a name or an address that can safely be passed to the `reach` command.
+[[nodiscard]] bool is_host_name(std::string_view host);
 void read_host(config::ObjectReader& r, std::optional<Text>& host);
 // Reads a cluster's `hosts` as brokers with the ids 1, 2, 3 and so on.
 [[nodiscard]] std::vector<Broker> read_broker_hosts(config::ObjectReader& r);

@@ -1,9 +1,8 @@
 // The topics of the topology file are applied at the current primary.
 #include "common/identity/issue.hpp"
 #include "tests/unit/topology/pair/pair_bench.hpp"
-#include "topology/deploy/deployment.hpp"
+#include "topology/deploy/deployment_report.hpp"
 #include "topology/deploy/host_refusals.hpp"
-#include "topology/deploy/link_primaries.hpp"
 
 namespace sealane::topology::testing {
 namespace {
@@ -16,14 +15,14 @@ void want_at_source(PairBench& b, const std::map<std::string, std::int32_t>& top
 }
 
 Task<DeploymentPlan> plan_topics(PairBench& b) {
-    auto contents = co_await look_at_contents(b.context(), b.topology, b.world().now() + 5s);
-    auto primaries = co_await read_link_primaries(b.world(), b.topology);
-    co_return DeploymentPlan{b.topology, {}, std::move(contents), std::move(primaries.lost)};
+    DeploymentPlan plan;
+    plan.topology = b.topology;
+    plan.contents = co_await look_at_contents(b.context(), b.topology, b.world().now() + 5s);
+    co_return plan;
 }
 
 Task<DeploymentPlan> apply_topics(PairBench& b) {
     DeploymentPlan plan = co_await plan_topics(b);
-    EXPECT_FALSE(is_blocked(plan)) << planned_text(plan);
     ProgressSink quiet;
     must(co_await run_deployment(b.context(), plan, 30s, quiet));
     co_await b.replicate();
@@ -48,7 +47,9 @@ TEST(Apply, FollowsASwitchoverAndTheFailback) {
         co_await b.switch_over("link");
         want_at_source(b, {{"orders", 2}, {"orders2", 1}, {"local", 1}});
         const DeploymentPlan plan = co_await apply_topics(b);
-        EXPECT_TRUE(planned_text(plan).contains("topic orders2 is applied at target"));
+        EXPECT_TRUE(
+            planned_text(plan, PlanDetail::kSummary).contains("topic orders2 is applied at target")
+        );
         EXPECT_EQ(co_await topics_at(b, "target"), (Texts{"orders2:1", "orders:2"}));
         EXPECT_EQ(co_await topics_at(b, "source"), (Texts{"local:1", "orders2:1", "orders:2"}));
         EXPECT_FALSE(any_work(co_await plan_topics(b)));
@@ -68,19 +69,7 @@ TEST(Apply, ContinuesWhileTheOldPrimaryIsDown) {
         want_at_source(b, {{"orders", 2}, {"orders2", 1}, {"local", 1}});
         DeploymentPlan plan = co_await apply_topics(b);
         EXPECT_EQ(co_await topics_at(b, "target"), (Texts{"orders2:1", "orders:2"}));
-        EXPECT_TRUE(any_unknown(plan));
-        const Error down(ErrorCode::kIo, "no route to host");
-        plan.processes.push_back({"source-1", {"source", "sealane-broker", "source"}, {}, {}, down}
-        );
-        EXPECT_FALSE(is_blocked(plan));
-        EXPECT_EQ(
-            skipped_text(plan),
-            "source is down and target has taken over. Skipped until it is back: source-1, its "
-            "quotas and the topics that did not fail over\n"
-        );
-        plan.processes.push_back({"target-1", {"target", "sealane-broker", "target"}, {}, {}, down}
-        );
-        EXPECT_TRUE(is_blocked(plan));
+        EXPECT_TRUE(pending_text(plan).contains("the topics and quotas of source"));
     });
 }
 
@@ -144,14 +133,26 @@ TEST(Apply, KeepsACaThatARunningBrokerTrusts) {
     }
 }
 
-TEST(Apply, SkipsAStandbyThatIsDownOnRequest) {
+TEST(Apply, RemembersWhatLeavesTheFileAndNoOption) {
     DeploymentPlan plan;
-    const Error down(ErrorCode::kIo, "no route to host");
-    plan.processes.push_back({"target-1", {"target", "sealane-broker", "target"}, {}, {}, down});
-    EXPECT_TRUE(is_blocked(plan));
-    plan.lost.try_emplace("target");
-    EXPECT_FALSE(is_blocked(plan));
-    EXPECT_EQ(skipped_text(plan), "target is down. Skipped until it is back: target-1\n");
+    plan.topology.file = "topology.yaml";
+    Cluster& east = plan.topology.clusters.emplace_back();
+    east.name.value = "east";
+    east.topics = {{{"orders", {}}, 1, -1, {{"retention.ms", "-1"}}}};
+    const std::vector processes{running_broker("", "ssl.key.password: hunter2")};
+    const std::string stored = applied_json(next_revision({}, plan.topology, processes));
+    EXPECT_FALSE(stored.contains("hunter2"));
+    AppliedTopology first = must(parse_applied(stored));
+    EXPECT_EQ(applied_json(next_revision(first, plan.topology, processes)), stored);
+    east.topics.front().config.clear();
+    plan.hosts.file = next_revision(first, plan.topology, processes);
+    plan.hosts.departed = departures(first, plan.hosts.file);
+    EXPECT_EQ(plan.hosts.file.revision, 2);
+    EXPECT_TRUE(planned_text(plan, PlanDetail::kSummary)
+                    .contains("no longer has retention.ms of topic orders"));
+    EXPECT_FALSE(parse_applied(stored.substr(0, stored.size() / 2)));
+    first.processes.front().unit = "sshd";
+    EXPECT_FALSE(parse_applied(applied_json(first)));
 }
 
 TEST(Apply, NeverFallsBackToTheStandby) {
@@ -163,7 +164,7 @@ TEST(Apply, NeverFallsBackToTheStandby) {
             co_await b.set_running(b.bench.broker(switched ? "target" : "source"), false);
             want_at_source(b, {{"orders", 1}, {"orders2", 1}});
             const DeploymentPlan plan = co_await plan_topics(b);
-            EXPECT_TRUE(is_blocked(plan));
+            EXPECT_TRUE(any_pending(plan));
             EXPECT_FALSE(any_work(plan));
         });
 }

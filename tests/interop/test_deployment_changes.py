@@ -1,0 +1,284 @@
+"""Changes hosts, voters, sites and pairs of a running deployment by an edit and `topology apply`, while librdkafka writes."""
+import contextlib
+import copy
+import itertools
+import json
+import os
+import signal
+import subprocess
+import threading
+
+import confluent_kafka
+import pytest
+from harness.checks import unmatched
+from harness.waiting import wait_for
+
+PAIR = "main"
+
+
+def host(number):
+    return f"127.0.0.{number}"
+
+
+class Deployment:
+    """Each host is a loopback address, and has a data directory of its own."""
+
+    def __init__(self, reader):
+        self.reader, self.acknowledged, self.numbers = reader, [], itertools.count()
+        self.sites, self.witness, self.options = {}, None, {}  # a site maps broker IDs to hosts
+        self.program = "sealane"
+
+    def cluster(self, name):
+        brokers = [{"id": broker, "host": host(number), "data_dir": str(self.reader.work / f"data{number}")}
+                   for broker, number in self.sites[name].items()]  # fmt: skip
+        options = {"offsets.topic.num.partitions": 2, "group.initial.rebalance.delay.ms": 0} | self.options
+        return {"name": name, "domain": name, "datacenter": name, "brokers": brokers, "options": options}
+
+    def save(self):
+        names = [{"name": name} for name in self.sites]
+        file = {"version": 1, "name": "shop", "domains": names, "datacenters": names, "clusters": list(map(self.cluster, self.sites)),
+                "paths": {"data": self.reader.hosts.local("/var/lib/sealane"), "run": self.reader.hosts.local("/run/sealane")}}  # fmt: skip
+        if self.witness:
+            file["crossings"] = [{"from": a, "to": b, "topics": ["*"], "why": "pair"} for a, b in itertools.permutations(("east", "west"))]
+            file["pairs"] = [{"name": PAIR, "clusters": ["east", "west"], "topics": ["*"], "clients": {"domain": "apps"},
+                              "synchronous": True, "witness": self.witness, "failover": "automatic"}]  # fmt: skip
+            file["domains"] = [*names, {"name": "apps"}]
+        for brokers in self.sites.values():
+            for number in brokers.values():
+                if not (self.reader.work / host(number)).exists():
+                    self.reader.hosts.add(host(number))
+        self.reader.write("topology.yaml", json.dumps(file))
+        self.sealane("domain init")
+
+    def sealane(self, words, *patterns, code=0):
+        done = subprocess.run(
+            [self.program, *words.split()], cwd=self.reader.work, env=self.reader.environment | {"SEALANE_TOPOLOGY": "topology.yaml"},
+            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,
+        )  # fmt: skip
+        print(f"$ sealane {words}\n{done.stdout}")
+        assert (done.returncode, unmatched(done.stdout, patterns)) == (code, []), done.stdout
+        return done.stdout
+
+    def renew(self):
+        self.save()
+        for domain in [*self.sites, *(["apps"] if self.witness else [])]:
+            self.sealane(f"domain issue {domain}")
+
+    def apply(self, *patterns, code=0, flags=""):
+        self.renew()
+        self.sealane(f"topology apply --yes --timeout=120s {flags}", *patterns, code=code)
+        if code == 0:
+            self.sealane("topology plan")
+
+    def power_off(self, number):
+        for name, process in self.reader.hosts.processes().items():
+            if name.startswith(f"{host(number)}/"):
+                os.kill(process, signal.SIGKILL)
+        (self.reader.hosts.root / host(number)).rename(self.reader.work / host(number))
+
+    def boot(self, number):
+        (self.reader.work / host(number)).rename(self.reader.hosts.root / host(number))
+        self.reader.do(f"ssh root@{host(number)} systemctl start --no-block sealane-broker")
+
+    def runs_broker(self, number):
+        return self.reader.terminal.type(f"ssh root@{host(number)} systemctl is-active sealane-broker")[0] == 0
+
+    def client(self, at):
+        keys, port = (self.reader.work / "pki/apps", 9095) if at == PAIR else (self.reader.work / "pki/east", 9093)
+        return {"bootstrap.servers": ",".join(f"{host(number)}:{port}" for number in self.sites["east"].values()), "log_level": 0,
+                "security.protocol": "ssl", "ssl.ca.location": f"{keys}/ca.crt", "reconnect.backoff.max.ms": 500,
+                "ssl.certificate.location": f"{keys}/client.crt", "ssl.key.location": f"{keys}/client.key"}  # fmt: skip
+
+    @contextlib.contextmanager
+    def writing(self, at="east"):
+        """No write may fail meanwhile."""
+        producer = confluent_kafka.Producer(self.client(at) | {"enable.idempotence": True, "message.timeout.ms": 60000})
+        errors, stop, before = [], threading.Event(), len(self.acknowledged)
+
+        def delivered(error, record):
+            (errors if error else self.acknowledged).append(error or int(record.value()))
+
+        def write():
+            while not stop.wait(0.1):
+                number = next(self.numbers)
+                producer.produce("orders", str(number), partition=number % 3, on_delivery=delivered)
+                producer.poll(0)
+
+        thread = threading.Thread(target=write)
+        thread.start()
+        try:
+            wait_for("the first writes", lambda: len(self.acknowledged) > before + 3, 60)
+            yield
+        finally:
+            stop.set()
+            thread.join()
+        assert (producer.flush(90), errors) == (0, [])
+
+    def read_on(self, at="east"):
+        """One group must get exactly the records that were acknowledged since its last call."""
+        settings = {"group.id": "billing", "auto.offset.reset": "earliest", "enable.auto.commit": False}
+        with contextlib.closing(confluent_kafka.Consumer(self.client(at) | settings)) as consumer:
+            consumer.subscribe(["orders"])
+            values = []
+
+            def has_all():
+                values.extend(int(record.value()) for record in consumer.consume(1000, 0.2) if not record.error())
+                return set(values) >= set(self.acknowledged)
+
+            wait_for("the acknowledged records", has_all, 90)
+            consumer.commit(asynchronous=False)
+        assert sorted(values) == sorted(self.acknowledged)
+        self.acknowledged.clear()
+
+    def start(self, brokers):
+        self.sites["east"] = brokers
+        self.apply()
+        self.sealane("topic create orders --partitions=3 --cluster=east")
+
+
+@pytest.fixture
+def deployment(sandboxed, reader):
+    return Deployment(reader)
+
+
+def replace_a_dead_host(deployment):
+    deployment.power_off(12)
+    before = deployment.reader.hosts.processes()
+    deployment.options["log.retention.hours"] = 100
+    deployment.apply(r"east-2 on \S+: its host does not answer", r"east-1 on \S+: .*quorum", code=4)
+    assert deployment.reader.hosts.processes() == before
+    deployed = deployment.reader.hosts.root / host(11) / "etc/pki/east/broker.crt"
+    assert deployed.read_text() == (deployment.reader.work / "pki/east/broker.crt").read_text()
+    issued = deployed.read_text()
+    assert "renewed" not in deployment.sealane("domain renew", "pending until a rerun: east-2", code=4)
+    deployment.sealane("domain renew --within=100d", r"east-3 on \S+ has its new certificates", code=4)
+    assert deployed.read_text() != issued
+    deployment.sites["east"][2] = 14
+    deployment.save()
+    deployment.sealane("domain renew", "has not been applied", code=78)
+    deployment.apply("add broker 2 to the voters of east: done", f"--forget={host(12)}")
+    deployment.boot(12)
+    deployment.sealane("topology drift", f"east-2 on {host(12)} has left the topology file", code=2)
+    deployment.apply(f"retire east-2 on {host(12)}: done")
+    deployment.sealane("cluster health --cluster=east --exit-when-healthy")
+
+
+def add_and_remove_voters(deployment):
+    east = deployment.sites["east"]
+    east |= {4: 15, 5: 16}
+    deployment.apply("add broker 5 to the voters of east: done")
+    deployment.power_off(13)
+    del east[1], east[3]
+    deployment.apply("unregister broker 1 from east: done", "unregister broker 3 from east: done")
+    east[4] = 17
+    deployment.apply(f"retire east-4 on {host(15)}: done", flags=f"--forget={host(13)}")
+    assert host(13) not in deployment.sealane("topology drift")
+    deployment.sealane("cluster health --cluster=east --exit-when-healthy")
+
+
+@contextlib.contextmanager
+def as_a_pair(deployment):
+    """Afterwards, the file from before the pair is applied."""
+    earlier = copy.deepcopy(deployment.sites)
+    with deployment.writing():
+        deployment.sites |= {"west": {1: 21}, "third": {1: 31}}
+        deployment.witness = "third"
+        deployment.apply("pair main is protected")
+    deployment.read_on(PAIR)
+    yield
+    retired = [brokers[1] for name, brokers in deployment.sites.items() if name != "east"]
+    with deployment.writing():
+        deployment.sites, deployment.witness = earlier, None
+        deployment.apply("so it undoes revision", "The clients of pair main fail", "west is retired", "group billing continues")
+    assert not any(map(deployment.runs_broker, retired))
+    deployment.read_on()
+    deployment.sealane("topology drift")
+
+
+def move_the_witness_and_the_standby(deployment):
+    del deployment.sites["third"]
+    deployment.sites["fourth"], deployment.witness = {1: 41}, "fourth"
+    deployment.apply("loses its witness third", "pair main is protected")
+    deployment.sites["west"] = {1: 22}
+    deployment.apply("west starts empty on its new hosts", "pair main is protected")
+    assert not any(map(deployment.runs_broker, (21, 31)))
+
+
+def keep_the_primary(deployment):
+    deployment.sealane("pair switchover main west --yes")
+    edited = copy.copy(deployment)
+    edited.sites = deployment.sites | {"west": {1: 23}}
+    edited.apply("switch over to the other cluster", code=78)
+    edited.sites, edited.witness = {"east": deployment.sites["east"]}, None
+    edited.apply("west has left the file, but it is the primary", code=78)
+    deployment.renew()
+    deployment.sealane("pair switchover main east --yes")
+
+
+def test_a_dead_host_is_replaced(deployment):
+    deployment.start({1: 11, 2: 12, 3: 13})
+    with deployment.writing():
+        replace_a_dead_host(deployment)
+    deployment.read_on()
+
+
+def test_the_file_from_before_a_pair_dissolves_it(deployment):
+    deployment.start({1: 11})
+    with as_a_pair(deployment):
+        # Earlier versions stored no revision.
+        deployment.reader.do("for d in hosts/*/etc; do mv $d/applied $d/saved; done")
+        earlier = copy.copy(deployment)
+        earlier.sites, earlier.witness = {"east": {1: 11}}, None
+        earlier.apply("First apply the file that has the pair", code=78)
+        deployment.reader.do("for d in hosts/*/etc; do mv $d/saved $d/applied; done")
+
+
+def test_one_apply_at_a_time_and_a_host_with_a_new_name(deployment):
+    deployment.start({1: 11})
+    reader, systemctl = deployment.reader, deployment.reader.hosts.root / host(11) / "bin/systemctl"
+    systemctl.parent.mkdir()
+    second = f"sealane topology apply other.yaml --yes >{reader.work}/second 2>&1"
+    systemctl.write_text(f'#!/bin/sh\n[ "$1" != restart ] || {{ rm "$0"; {second}; }}\n'
+                         f'exec {reader.hosts.root}/.programs/systemctl "$@"\n')  # fmt: skip
+    systemctl.chmod(0o755)
+    reader.do("cp topology.yaml other.yaml")
+    deployment.sealane("domain renew --within=100d", "has its new certificates")
+    deployment.options["log.retention.hours"] = 100
+    deployment.apply("east serves no clients while its only broker east-1 restarts")
+    assert "is applying this topology" in (reader.work / "second").read_text()
+    (reader.hosts.root / host(12)).symlink_to(host(11))
+    file = json.loads((reader.work / "topology.yaml").read_text())
+    listeners = [{"name": "tls", "address": f"{host(11)}:9093"}]
+    file["clusters"][0]["brokers"][0] |= {"host": host(12), "listeners": listeners, "admin": f"{host(11)}:9644"}
+    reader.write("topology.yaml", json.dumps(file))
+    deployment.sealane("topology apply --yes", "0 of 1 processes to change")
+
+
+@pytest.mark.long
+def test_a_single_broker_grows_to_three(deployment):
+    cluster = deployment.cluster
+    deployment.cluster = lambda name: cluster(name) | {"cluster_id": "MkU3OEVBNTcwNTJENDM2Qg"}
+    deployment.start({1: 11})
+    with deployment.writing():
+        deployment.sites["east"] |= {2: 12, 3: 13}
+        deployment.apply("add broker 3 to the voters of east: done")
+    deployment.read_on()
+
+
+@pytest.mark.long
+def test_a_year_of_changes(deployment, request, monkeypatch):
+    """With --older, that version deploys the first file, and its brokers and mirrors run throughout."""
+    current = deployment.reader.do("command -v sealane").strip()
+    if older := request.config.getoption("older"):
+        monkeypatch.setitem(deployment.reader.environment, "PATH", f"{older}:{deployment.reader.environment['PATH']}")
+    deployment.start({1: 11, 2: 12, 3: 13})
+    deployment.program = current
+    for change in (replace_a_dead_host, add_and_remove_voters):
+        with deployment.writing():
+            change(deployment)
+        deployment.read_on()
+    with as_a_pair(deployment):
+        for change in (move_the_witness_and_the_standby, keep_the_primary):
+            with deployment.writing(PAIR):
+                change(deployment)
+            deployment.read_on(PAIR)

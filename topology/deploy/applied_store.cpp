@@ -1,0 +1,223 @@
+#include "topology/deploy/applied_store.hpp"
+
+#include "common/base/shell_word.hpp"
+#include "common/base/text.hpp"
+#include "common/identity/sha256.hpp"
+#include "common/runtime/at_once.hpp"
+#include "topology/deploy/host_access.hpp"
+#include "topology/links/who_asks.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+using HostAnswers = std::map<std::string, Result<std::string>>;
+
+constexpr Duration kRecordTimeout = 30s;
+constexpr Duration kLockLease = 90s;
+constexpr Duration kRenewLockEvery = 15s;
+constexpr std::size_t kLockGrantors = 5;
+// By default, the sshd of a jump host drops connections when 10 are logging in.
+constexpr std::size_t kHostsAtOnce = 8;
+constexpr std::string_view kRecordAnswer = "sealane-applied 1 ";
+
+// Containers share the boot ID, and clones of a disk share the inode.
+constexpr std::string_view kReadRecord =
+    R"sh(boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null) &&
+    machine=$(stat -L -c "$boot:%d:%i" /etc/sealane 2>/dev/null) || machine=
+echo "sealane-applied 1 $machine"
+[ ! -f "$f.json" ] || cat "$f.json"
+echo
+)sh";
+
+constexpr std::string_view kOpenRecords = R"sh(umask 022
+mkdir -p "${f%/*}"
+umask 077
+exec 9<"${f%/*}"
+flock 9
+ends=0 holder=
+[ ! -f "$f.lock" ] || read -r ends holder <"$f.lock" || ends=0
+)sh";
+
+constexpr std::string_view kGrantLease = R"sh(left=$((ends - $(date +%s)))
+if [ "$holder" != "$me" ] && [ "$left" -gt 0 ] && [ "$left" -le "$lease" ]; then
+    echo "${holder#* } is applying this topology. If that command was killed, rerun in $left s" >&2
+    exit 3
+fi
+stored=$(cat "$f.json" 2>/dev/null | head -n 1 | tr -d '\n' | sha256sum)
+if [ "$holder" != "$me" ] && [ "${stored%% *}" != "$seen" ]; then
+    echo "another command has applied this topology meanwhile; rerun to see the new plan" >&2
+    exit 3
+fi
+echo "$(($(date +%s) + lease)) $me" >"$f.lock"
+)sh";
+
+constexpr std::string_view kWriteRecord = R"sh(printf '%s\n' "$record" >"$f.new"
+sync "$f.new"
+mv -f "$f.new" "$f.json"
+sync "${f%/*}"
+)sh";
+
+Task<HostAnswers> run_on_hosts(
+    OperationContext context,
+    const Topology& topology,
+    std::vector<std::string> hosts,
+    std::function<std::string(const std::string&)> script_for
+) {
+    HostAnswers answers;
+    const std::string head =
+        "{\nset -e\nf=/etc/sealane/applied/" + shell_word(topology.name.value) + "\n";
+    const auto run = [&](std::string host) -> Task<void> {
+        auto answer = co_await run_on_host(
+            context,
+            topology.reach,
+            host,
+            head + script_for(host) + "} </dev/null\n",
+            context.world.now() + kRecordTimeout
+        );
+        answers.emplace(std::move(host), std::move(answer));
+    };
+    co_await runtime::for_each_at_once<std::string>(
+        context.world, std::move(hosts), run, kHostsAtOnce
+    );
+    co_return answers;
+}
+
+Status check_enough_hosts(const HostAnswers& answers, std::size_t needed) {
+    Status refusal;
+    for (const auto& [host, answer] : answers) {
+        if (answer && --needed == 0) return {};
+        if (!answer)
+            refusal = fail(ErrorCode::kInvalidRequest, host + ": " + answer.error().detail());
+    }
+    return refusal;
+}
+
+Status add_host_copy(AppliedCopies& copies, const std::string& host, std::string_view answer) {
+    const std::size_t begin = answer.find(kRecordAnswer);
+    if (begin == std::string_view::npos)
+        return fail(ErrorCode::kMalformed, "its shell gave no answer");
+    answer.remove_prefix(begin + kRecordAnswer.size());
+    const std::string_view machine = answer.substr(0, answer.find('\n'));
+    answer.remove_prefix(std::min(machine.size() + 1, answer.size()));
+    answer = answer.substr(0, answer.find('\n'));
+    HostRecord& record = copies.hosts[host];
+    record = {machine.empty() ? host : std::string(machine), identity::sha256_hex(answer)};
+    if (answer.empty()) return {};
+    auto applied = parse_applied(answer);
+    if (!applied) {
+        copies.damaged.push_back(host);
+        return {};
+    }
+    record.serial = applied->serial;
+    const auto age = [](const AppliedTopology& one) {
+        return std::pair(one.serial, one.applied_at_ms);
+    };
+    if (age(*applied) > age(copies.newest)) copies.newest = *std::move(applied);
+    return {};
+}
+
+}  // namespace
+
+Task<AppliedCopies> read_applied(
+    OperationContext context,
+    const Topology& topology,
+    std::set<std::string> hosts,
+    std::set<std::string> forgotten
+) {
+    AppliedCopies copies;
+    const auto script = [](const std::string&) { return std::string(kReadRecord); };
+    std::vector<std::string> unasked(hosts.begin(), hosts.end());
+    while (!unasked.empty()) {
+        const HostAnswers answers = co_await run_on_hosts(context, topology, unasked, script);
+        for (const auto& [host, answer] : answers) {
+            const Status read =
+                answer ? add_host_copy(copies, host, *answer) : fail(answer.error());
+            if (!read) copies.silent.emplace(host, read.error());
+        }
+        unasked.clear();
+        for (const AppliedProcess& one : copies.newest.processes)
+            if (!forgotten.contains(one.host) && hosts.insert(one.host).second)
+                unasked.push_back(one.host);
+    }
+    co_return copies;
+}
+
+DeploymentLock::DeploymentLock(
+    OperationContext context, const Topology& topology, const AppliedCopies& seen
+)
+    // Ctrl-C must not keep the command from releasing its lock.
+    : context_{context.world, [] { return false; }},
+      topology_(topology),
+      seen_(seen),
+      holder_(context.world.random_uuid().to_string() + " " + who_sits_here()),
+      serial_(seen.newest.serial),
+      renewals_(context.world) {
+    // Commands with different files agree on the hosts that have the newest record.
+    for (const auto& [host, record] : seen.hosts)
+        if (record.serial == serial_ && grantors_.size() < kLockGrantors) grantors_.push_back(host);
+}
+
+Task<Status> DeploymentLock::request_lease() {
+    const Instant asked = context_.world.now();
+    const auto script = [this](const std::string& host) {
+        return concat(
+            "me=",
+            shell_word(holder_),
+            " lease=",
+            to_ms(kLockLease) / 1000,
+            " seen=",
+            seen_.hosts.at(host).digest,
+            "\n",
+            kOpenRecords,
+            kGrantLease
+        );
+    };
+    const HostAnswers answers = co_await run_on_hosts(context_, topology_, grantors_, script);
+    SEALANE_CO_CHECK(check_enough_hosts(answers, grantors_.size() / 2 + 1));
+    expires_ = asked + kLockLease;
+    co_return Status{};
+}
+
+Task<Status> DeploymentLock::acquire() {
+    SEALANE_CO_CHECK(co_await request_lease());
+    renewals_.spawn([this]() -> Task<void> {
+        while (co_await renewals_.sleep(kRenewLockEvery)) (void)co_await request_lease();
+    });
+    co_return Status{};
+}
+
+Task<void> DeploymentLock::release() {
+    co_await renewals_.stop_and_join();
+    const auto script = [this](const std::string&) {
+        return concat(
+            kOpenRecords, "[ \"$holder\" != ", shell_word(holder_), " ] || rm \"$f.lock\"\n"
+        );
+    };
+    (void)co_await run_on_hosts(context_, topology_, grantors_, script);
+}
+
+Status DeploymentLock::check() const {
+    if (context_.world.now() < expires_) return {};
+    return fail(
+        ErrorCode::kDeadlineExceeded,
+        "the hosts have not renewed this command's lock, so another one may be applying the "
+        "topology"
+    );
+}
+
+Task<Status> DeploymentLock::store(AppliedTopology applied) {
+    SEALANE_CO_CHECK(check());
+    applied.serial = ++serial_;
+    const std::string record = "record=" + shell_word(applied_json(applied)) + "\n";
+    const auto script = [&record](const std::string&) {
+        return concat(record, kOpenRecords, kWriteRecord);
+    };
+    std::vector<std::string> hosts;
+    for (const auto& [host, copy] : seen_.hosts) hosts.push_back(host);
+    co_return check_enough_hosts(co_await run_on_hosts(context_, topology_, hosts, script), 1);
+}
+
+}  // namespace sealane::topology

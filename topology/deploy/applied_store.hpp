@@ -1,0 +1,59 @@
+#pragma once
+// Every host keeps a copy of the applied topology in /etc/sealane/applied, where it can be read
+// while no cluster has a quorum. The newest copy counts.
+
+#include "common/runtime/task_group.hpp"
+#include "topology/deploy/applied_topology.hpp"
+
+namespace sealane::topology {
+
+struct HostRecord {
+    std::string machine;  // equal for two names of one host
+    std::string digest;   // of its copy
+    std::int64_t serial = 0;
+};
+
+struct AppliedCopies {
+    AppliedTopology newest;
+    std::map<std::string, HostRecord> hosts;  // that have answered
+    std::map<std::string, Error> silent;
+    std::vector<std::string> damaged;  // hosts whose copy cannot be read
+};
+
+// Asks `hosts`, and then the other hosts that the newest copy names, except the `forgotten` ones.
+[[nodiscard]] runtime::Task<AppliedCopies> read_applied(
+    OperationContext context,
+    const Topology& topology,
+    std::set<std::string> hosts,
+    std::set<std::string> forgotten
+);
+
+// The exclusive right to change a deployment. It is a lease from a majority of up to five hosts, so
+// that the lock of a killed command expires.
+class DeploymentLock {
+ public:
+    DeploymentLock(OperationContext context, const Topology& topology, const AppliedCopies& seen);
+
+    // Fails if another command holds the lock, or has stored something since `seen` was read.
+    // release() must follow, also after a failure.
+    [[nodiscard]] runtime::Task<Status> acquire();
+    [[nodiscard]] runtime::Task<void> release();
+    // Fails once the lease could not be renewed.
+    [[nodiscard]] Status check() const;
+    // Writes to all hosts that had answered. Fails if none has stored it.
+    [[nodiscard]] runtime::Task<Status> store(AppliedTopology applied);
+
+ private:
+    [[nodiscard]] runtime::Task<Status> request_lease();
+
+    OperationContext context_;
+    const Topology& topology_;
+    const AppliedCopies& seen_;
+    std::vector<std::string> grantors_;
+    std::string holder_;
+    std::int64_t serial_;
+    Instant expires_;
+    runtime::TaskGroup renewals_;
+};
+
+}  // namespace sealane::topology

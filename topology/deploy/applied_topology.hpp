@@ -1,0 +1,82 @@
+#pragma once
+// What a deployment remembers of the files that were applied: enough to find and retire whatever
+// leaves the file. It holds names and addresses, and no option, command or credential.
+
+#include "topology/deploy/host_plan.hpp"
+
+namespace sealane::topology {
+
+struct AppliedProcess {
+    std::string name;
+    std::string host;
+    std::string unit;
+    std::string cluster;  // empty for a mirror
+    [[nodiscard]] auto key() const { return std::tie(host, unit); }
+};
+
+// How the operator connects to a Sealane cluster.
+struct AppliedSite {
+    std::string name;
+    std::string domain;
+    std::string secrets;  // relative to the topology file; empty if the cluster has no TLS
+    std::string ca;
+    std::string server_name;
+    std::vector<std::string> bootstrap;
+    std::vector<std::string> address_map;  // each address is followed by its replacement
+    [[nodiscard]] auto key() const { return std::tie(name); }
+};
+
+struct AppliedLink {
+    std::string name;
+    std::string from;
+    std::string to;
+    std::string kind;
+    std::string pair;
+    std::string witness;
+    std::vector<std::string> include;
+    std::vector<std::string> exclude;
+    [[nodiscard]] auto key() const { return std::tie(name, pair, witness); }
+};
+
+// A topic, a topic's setting or a quota's limit that the file declares.
+struct AppliedContent {
+    std::string cluster;
+    std::string what;  // "retention.ms of topic orders"
+    [[nodiscard]] auto key() const { return std::tie(cluster, what); }
+};
+
+struct AppliedTopology {
+    std::int64_t revision = 0;  // 0: nothing was stored yet
+    std::int64_t serial = 0;    // grows with each write, also within a revision
+    std::string applied_by;
+    std::int64_t applied_at_ms = 0;
+    std::vector<std::string> digests;  // of the latest revisions; the last is that of `revision`
+    std::vector<AppliedProcess> processes;
+    std::vector<AppliedSite> sites;
+    std::vector<AppliedLink> links;
+    std::vector<AppliedContent> contents;
+};
+
+[[nodiscard]] std::string applied_json(const AppliedTopology& applied);
+// Unknown keys are ignored. kMalformed: the text is no such record.
+[[nodiscard]] Result<AppliedTopology> parse_applied(std::string_view text);
+
+// The file as the successor of `before`, which keeps its revision if the file deploys the same.
+[[nodiscard]] AppliedTopology next_revision(
+    const AppliedTopology& before, const Topology& topology, const std::vector<PlannedProcess>& all
+);
+// The entries of `before` that `file` lacks.
+[[nodiscard]] AppliedTopology departures(AppliedTopology before, const AppliedTopology& file);
+// `file` with the departed entries that still have to be retired.
+[[nodiscard]] AppliedTopology with_departures(
+    AppliedTopology file, const AppliedTopology& departed
+);
+// The earlier revision that deployed the same as this one. Empty if there is none.
+[[nodiscard]] std::optional<std::int64_t> repeated_revision(const AppliedTopology& applied);
+
+// The topology with the departed clusters, for connecting to them.
+[[nodiscard]] Topology with_departed_sites(Topology topology, const AppliedTopology& departed);
+// The topology with the departed links between its clusters, for reading their state.
+[[nodiscard]] Topology with_departed_links(Topology topology, const AppliedTopology& departed);
+
+}  // namespace sealane::topology

@@ -1,0 +1,60 @@
+#include "topology/deploy/certificate_delivery.hpp"
+
+#include "topology/base/suggested_command.hpp"
+#include "topology/deploy/certificate_ends.hpp"
+#include "topology/deploy/host_access.hpp"
+#include "topology/deploy/host_facts.hpp"
+
+namespace sealane::topology {
+
+Status check_renewable(const HostSurvey& survey) {
+    const std::string advice =
+        ", so no host was changed; see: " + SuggestedCommand{"topology plan"}.text();
+    if (survey.file.processes.empty())
+        return fail(ErrorCode::kBadConfig, "the topology has no hosts; use `sealane domain issue`");
+    if (survey.copies.hosts.empty())
+        return fail(ErrorCode::kDeadlineExceeded, "no host answers" + advice);
+    if (survey.file.revision != survey.copies.newest.revision)
+        return fail(ErrorCode::kBadConfig, "this topology file has not been applied" + advice);
+    for (const PlannedProcess& one : survey.processes)
+        for (const WantedFile* file : renewed_certificates(one))
+            if (is_authority_file(*file))
+                return fail(
+                    ErrorCode::kBadConfig, one.name + " has another " + file->path + advice
+                );
+    return {};
+}
+
+runtime::Task<Result<std::vector<std::string>>> deliver_certificates(
+    OperationContext context, const Topology& topology, ProgressSink& progress
+) {
+    constexpr Duration kCopyTimeout = 30s;
+    SEALANE_CO_TRY(const HostSurvey survey, co_await survey_hosts(context, topology, progress));
+    SEALANE_CO_CHECK(check_renewable(survey));
+    SEALANE_CO_CHECK(check_none_expired(survey.processes, context.world.wall()));
+    std::vector<std::string> pending;
+    DeploymentLock lock(context, topology, survey.copies);
+    Status locked = co_await lock.acquire();
+    for (const PlannedProcess& one : survey.processes) {
+        if (locked) locked = context.interrupted() ? fail(Error::stopped()) : lock.check();
+        if (!locked || one.is_retired) continue;
+        const std::string who = one.name + " on " + one.process.host;
+        if (one.trouble) pending.push_back(who + ": " + one.trouble->detail());
+        const auto files = renewed_certificates(one);
+        if (one.trouble || files.empty()) continue;
+        const auto copied = co_await run_on_host(
+            context,
+            topology.reach,
+            one.process.host,
+            change_script(one.process.unit, "", one.there, files, ServiceAction::kNone),
+            context.world.now() + kCopyTimeout
+        );
+        if (copied) progress.done(who + " has its new certificates");
+        if (!copied) pending.push_back(who + ": " + copied.error().detail());
+    }
+    co_await lock.release();
+    SEALANE_CO_CHECK(locked);
+    co_return pending;
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,181 @@
+#include "topology/deploy/deployment_report.hpp"
+
+#include "common/base/text.hpp"
+#include "topology/base/suggested_command.hpp"
+#include "topology/base/text_format.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using PlanLines = std::vector<std::string>;
+
+std::string plan_section(const std::string& heading, const PlanLines& lines) {
+    std::string text;
+    for (const std::string& line : lines) text += "  " + line + "\n";
+    return text.empty() ? text : heading + "\n" + text + "\n";
+}
+
+std::string revision_text(const HostSurvey& hosts) {
+    const AppliedTopology& before = hosts.copies.newest;
+    std::string text;
+    for (const std::string& host : hosts.copies.damaged)
+        text += "warning: the applied revision on " + host + " is damaged, and will be replaced\n";
+    if (before.revision == 0) return text;
+    text += concat(
+        "Revision ",
+        before.revision,
+        " was applied by ",
+        before.applied_by,
+        " at ",
+        utc_text(WallTime{before.applied_at_ms}),
+        ".\n"
+    );
+    const auto repeated = repeated_revision(hosts.file);
+    if (repeated && hosts.file.revision != before.revision)
+        text += concat(
+            "warning: this file is the earlier revision ",
+            *repeated,
+            ", so it undoes revision ",
+            before.revision,
+            "\n"
+        );
+    return text + "\n";
+}
+
+std::string removed_link_effect(const DeploymentPlan& planned, const AppliedLink& link) {
+    std::string text = "Link " + link.name + " stops";
+    if (const auto& lag = planned.unshipped.at(link.name); !lag) {
+        text += ", and it is not known how many records it has not shipped";
+    } else if (*lag > 0) {
+        text +=
+            concat(", and ", count_text(*lag), " records of ", link.from, " never reach ", link.to);
+    }
+    if (!link.pair.empty() || planned.topology.find_cluster(link.from) == nullptr) return text;
+    return text + ". To end its retention hold, run: " +
+           SuggestedCommand{"cluster release", {link.name}, {{"cluster", link.from}}}.text();
+}
+
+PlanLines effect_lines(const DeploymentPlan& planned) {
+    PlanLines lines;
+    for (const auto& [name, pair] : planned.pairs.removed)
+        lines.push_back(
+            "The clients of pair " + name + " fail until they use the primary's ordinary " +
+            "listeners, where their groups keep their offsets"
+        );
+    std::ranges::copy(planned.work.effects, std::back_inserter(lines));
+    const AppliedTopology& departed = planned.hosts.departed;
+    for (const AppliedLink& link : departed.links) {
+        if (planned.unshipped.contains(link.name)) {
+            lines.push_back(removed_link_effect(planned, link));
+        } else if (const Pair* const pair = planned.topology.find_pair(link.pair);
+                   pair != nullptr && !link.witness.empty() && pair->links[0] == link.name) {
+            lines.push_back(concat(
+                "Pair ",
+                link.pair,
+                " loses its witness ",
+                link.witness,
+                ", and cannot fail over by itself until another one runs"
+            ));
+        }
+    }
+    for (const AppliedContent& one : departed.contents)
+        if (planned.topology.find_cluster(one.cluster) != nullptr)
+            lines.push_back(
+                "The file no longer has " + one.what + ", which " + one.cluster + " keeps"
+            );
+    return lines;
+}
+
+PlanLines step_lines(const DeploymentPlan& planned) {
+    PlanLines lines;
+    for (const DeploymentStep& step : planned.work.steps)
+        lines.push_back(step_text(planned.situation, step));
+    if (planned.work.needs_second_round)
+        lines.emplace_back("plan again, and apply what is then possible");
+    return lines;
+}
+
+PlanLines pending_lines(const DeploymentPlan& planned) {
+    PlanLines lines;
+    for (const PendingChange& one : planned.work.pending)
+        lines.push_back(one.what + ": " + one.why);
+    for (const PlannedContents& one : planned.contents)
+        if (one.trouble)
+            lines.push_back("the topics and quotas of " + one.cluster + ": it does not answer");
+    return lines;
+}
+
+PlanLines unretired_lines(const DeploymentPlan& planned) {
+    PlanLines lines;
+    for (const PlannedProcess& one : planned.hosts.processes)
+        if (one.is_retired && one.trouble)
+            lines.push_back(concat(
+                one.name,
+                " on ",
+                one.process.host,
+                ": keep it off, or rerun when it answers. ",
+                "If it is gone for good, pass --forget=",
+                one.process.host
+            ));
+    return lines;
+}
+
+std::string refusals_text(const DeploymentPlan& planned) {
+    PlanLines lines;
+    for (const std::string& refusal : planned.pairs.refusals) lines.push_back("! " + refusal);
+    return plan_section("Refused", lines);
+}
+
+// The list of processes shows every step, unless some steps change a cluster.
+std::string decisions_text(const DeploymentPlan& planned, PlanDetail detail) {
+    const auto changes_cluster = [](const DeploymentStep& step) { return !step.process; };
+    const bool lists_steps = detail == PlanDetail::kDiff || planned.work.needs_second_round ||
+                             std::ranges::any_of(planned.work.steps, changes_cluster);
+    PairChanges pairs = planned.pairs;
+    pairs.refusals.clear();
+    return refusals_text(planned) +
+           (lists_steps ? plan_section("Steps", step_lines(planned)) : "") + pending_text(planned) +
+           plan_section("Retired, but not reachable", unretired_lines(planned)) +
+           contents_text(planned.contents) + plan_text(planned.hosts.processes, detail) +
+           pair_changes_text(pairs);
+}
+
+}  // namespace
+
+std::string planned_text(const DeploymentPlan& planned, PlanDetail detail) {
+    return revision_text(planned.hosts) + plan_section("Effects", effect_lines(planned)) +
+           decisions_text(planned, detail);
+}
+
+std::string pending_text(const DeploymentPlan& planned) {
+    return plan_section(
+        planned.work.needs_second_round ? "Pending until the next plan" : "Pending",
+        pending_lines(planned)
+    );
+}
+
+boost::json::object planned_json(const DeploymentPlan& planned) {
+    const auto array_of = [](const PlanLines& lines) {
+        return boost::json::array(lines.begin(), lines.end());
+    };
+    return {
+        {"applied_revision", planned.hosts.copies.newest.revision},
+        {"revision", planned.hosts.file.revision},
+        {"effects", array_of(effect_lines(planned))},
+        {"steps", array_of(step_lines(planned))},
+        {"pending", array_of(pending_lines(planned))},
+        {"processes", plan_json(planned.hosts.processes)},
+        {"contents", contents_json(planned.contents)},
+        {"pairs", pair_changes_json(planned.pairs)}
+    };
+}
+
+bool is_same_deployment(const DeploymentPlan& confirmed, const DeploymentPlan& now) {
+    return confirmed.hosts.file.revision == now.hosts.file.revision &&
+           confirmed.work.effects == now.work.effects &&
+           decisions_text(confirmed, PlanDetail::kDiff) == decisions_text(now, PlanDetail::kDiff);
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,270 @@
+// run_deployment: performs the planned steps.
+
+#include "topology/base/suggested_command.hpp"
+#include "topology/deploy/cluster_steps.hpp"
+#include "topology/deploy/deployment.hpp"
+#include "topology/deploy/host_access.hpp"
+#include "topology/deploy/host_facts.hpp"
+#include "topology/deploy/pair_offsets.hpp"
+#include "topology/deploy/pair_removal.hpp"
+#include "topology/deploy/step_safety.hpp"
+#include "topology/links/cluster_access.hpp"
+#include "topology/links/mirror_word.hpp"
+#include "topology/links/who_asks.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+using runtime::Task;
+
+constexpr Duration kContentsTimeout = 10s;
+constexpr Duration kCheckServicesEvery = 10s;
+
+constexpr const char* kCheckBrokerService = R"sh({
+case $(systemctl is-active sealane-broker) in failed | inactive)
+    last=$(journalctl --quiet --lines=1 --output=cat _SYSTEMD_UNIT=sealane-broker.service 2>/dev/null)
+    echo "the broker has exited${last:+ with: $last}; see journalctl -u sealane-broker there" >&2
+    exit 3
+esac
+} </dev/null
+)sh";
+
+Task<bool> is_listening(runtime::World& world, std::string address, Instant deadline) {
+    const auto endpoint = runtime::Endpoint::parse(address);
+    if (!endpoint) co_return false;
+    co_return (co_await world.network().connect(*endpoint, {}, deadline)).has_value();
+}
+
+std::string script_of_step(StepKind kind, const PlannedProcess& one) {
+    const auto script = [&one](const std::vector<const WantedFile*>& files, ServiceAction action) {
+        return change_script(one.process.unit, one.data_dir, one.there, files, action);
+    };
+    if (kind == StepKind::kRenewCertificates)
+        return script(renewed_certificates(one), ServiceAction::kNone);
+    if (kind == StepKind::kResume) return script(renewed_certificates(one), ServiceAction::kStart);
+    // An earlier step may have resumed a broker that the plan saw stopped.
+    return script(
+        one.changed(), kind == StepKind::kRestart ? ServiceAction::kRestart : one.action()
+    );
+}
+
+class Application {
+ public:
+    Application(
+        OperationContext context,
+        const DeploymentPlan& planned,
+        Duration patience,
+        ProgressSink& progress
+    )
+        : context_(context),
+          planned_(planned),
+          patience_(patience),
+          progress_(progress),
+          sites_(with_departed_sites(planned.topology, planned.hosts.departed)),
+          pool_(context.world, sites_),
+          lock_(context, planned.topology, planned.hosts.copies) {}
+
+    Task<Status> run() {
+        if (!any_work(planned_) && is_stored()) co_return Status();
+        Status done = co_await lock_.acquire();
+        if (done) done = co_await run_locked();
+        co_await pool_.stop();
+        co_await lock_.release();
+        co_return done;
+    }
+
+ private:
+    [[nodiscard]] Instant limit() const { return context_.world.now() + patience_; }
+
+    [[nodiscard]] AppliedTopology remaining() const {
+        return remaining_departures(planned_.hosts, planned_.work.unfinished);
+    }
+    [[nodiscard]] bool is_stored() const {
+        const AppliedCopies& copies = planned_.hosts.copies;
+        const auto has_newest = [&](const auto& host) {
+            return host.second.serial == copies.newest.serial;
+        };
+        return std::ranges::all_of(copies.hosts, has_newest) &&
+               applied_json(with_departures(planned_.hosts.file, remaining())) ==
+                   applied_json(copies.newest);
+    }
+
+    // The record names a process before it starts, and until it is retired, so that any later file
+    // finds it after an interruption.
+    Task<Status> run_locked() {
+        AppliedTopology file = planned_.hosts.file;
+        if (file.revision != planned_.hosts.copies.newest.revision) {
+            file.applied_by = who_sits_here();
+            file.applied_at_ms = context_.world.wall().ms;
+        }
+        if (!planned_.work.steps.empty())
+            SEALANE_CO_CHECK(co_await lock_.store(with_departures(file, planned_.hosts.departed)));
+        for (const DeploymentStep& step : planned_.work.steps) {
+            if (context_.interrupted()) co_return fail(Error::stopped());
+            SEALANE_CO_CHECK(lock_.check());
+            if (const Status done = co_await perform(step); !done)
+                co_return fail(done.error().in(step_text(planned_.situation, step)));
+        }
+        SEALANE_CO_CHECK(co_await lock_.store(with_departures(file, remaining())));
+        if (planned_.contents.empty() || !any_work(planned_)) co_return Status();
+        co_return co_await fill_clusters();
+    }
+
+    Task<Status> perform(const DeploymentStep& step) {
+        if (step.kind == StepKind::kBeginDissolution) co_return co_await begin_dissolution();
+        if (step.kind == StepKind::kFinishDissolution) co_return co_await finish_dissolution();
+        if (depends_on_cluster(step) || !step.awaited.empty()) {
+            SEALANE_CO_TRY(
+                auto options, client_options(sites_, *sites_.find_cluster(step.cluster))
+            );
+            have_little_patience(options);
+            client::ClusterClient cluster(context_.world, std::move(options));
+            const Status done =
+                co_await change_cluster({context_, cluster, planned_.situation, step});
+            co_await cluster.stop();
+            SEALANE_CO_CHECK(done);
+        } else {
+            SEALANE_CO_CHECK(co_await change_host(step));
+        }
+        if (is_dissolving_) SEALANE_CO_CHECK(co_await release_removed_links(pool_, planned_.pairs));
+        std::string doubt;
+        if (step.kind == StepKind::kReload) {
+            SEALANE_CO_TRY(
+                doubt, co_await check_reload(planned_.hosts.processes.at(*step.process))
+            );
+        }
+        progress_.done(step_text(planned_.situation, step) + ": done" + doubt);
+        co_return Status();
+    }
+
+    Task<Status> change_cluster(ClusterStep at) {
+        SEALANE_CO_CHECK(co_await at.begin(limit()));
+        // The consumers of a removed pair can commit until its listeners close.
+        if (planned_.pairs.clusters.contains(at.step.cluster) &&
+            (at.step.kind == StepKind::kRestart || at.step.kind == StepKind::kRestartSingle))
+            for (const std::string& pair :
+                 dropped_pair_listeners(planned_.hosts.processes.at(*at.step.process)))
+                SEALANE_CO_CHECK(co_await copy_pair_offsets(at.cluster, pair, progress_, limit()));
+        if (at.step.process) SEALANE_CO_CHECK(co_await change_host(at.step));
+        const Instant deadline = limit();
+        while (true) {
+            Status joined =
+                co_await at.complete(std::min(deadline, context_.world.now() + kCheckServicesEvery)
+                );
+            if (joined || context_.interrupted()) co_return joined;
+            SEALANE_CO_CHECK(co_await check_awaited_services(at.step));
+            if (context_.world.now() >= deadline) co_return joined;
+            progress_.update("waiting for " + at.step.cluster + ": " + joined.error().detail());
+        }
+    }
+
+    // A broker that has exited will not join, and only its log says why.
+    Task<Status> check_awaited_services(const DeploymentStep& step) {
+        for (const ProcessFacts& one : planned_.situation.processes) {
+            if (!one.is_wanted() || one.cluster != step.cluster || !step.awaited.contains(one.id))
+                continue;
+            const auto alive = co_await run_on_host(
+                context_, sites_.reach, one.host, kCheckBrokerService, limit()
+            );
+            if (!alive) co_return fail(alive.error().in(one.label()));
+        }
+        co_return Status();
+    }
+
+    Task<Status> change_host(const DeploymentStep& step) {
+        SEALANE_CO_CHECK(lock_.check());
+        const PlannedProcess& one = planned_.hosts.processes.at(*step.process);
+        SEALANE_CO_CHECK(co_await run_on_host(
+            context_, sites_.reach, one.process.host, script_of_step(step.kind, one), limit()
+        ));
+        co_return Status();
+    }
+
+    Task<Status> begin_dissolution() {
+        const PairChanges& changes = planned_.pairs;
+        for (const std::string& name : changes.clusters) {
+            SEALANE_CO_TRY(client::ClusterClient* const cluster, pool_.get(name));
+            for (const auto& [pair, removed] : changes.removed)
+                SEALANE_CO_CHECK(co_await copy_pair_offsets(*cluster, pair, progress_, limit()));
+        }
+        is_dissolving_ = true;
+        co_return co_await begin_pair_removal(pool_, changes);
+    }
+
+    Task<Status> finish_dissolution() {
+        const PairChanges& changes = planned_.pairs;
+        is_dissolving_ = false;
+        SEALANE_CO_CHECK(co_await finish_pair_removal(pool_, changes));
+        for (const auto& [name, pair] : changes.removed)
+            progress_.done("pair " + name + ": released at its clusters");
+        co_return Status();
+    }
+
+    // Asked again: what has just been started has said nothing yet.
+    Task<Status> fill_clusters() {
+        auto all = co_await look_at_contents(
+            context_, planned_.topology, context_.world.now() + kContentsTimeout
+        );
+        std::string impossible;
+        for (PlannedContents& one : all) {
+            const auto before =
+                std::ranges::find(planned_.contents, one.cluster, &PlannedContents::cluster);
+            if (before != planned_.contents.end() && before->trouble) continue;
+            if (one.trouble) co_return fail(one.trouble->in(one.cluster));
+            if (!one.plan.impossible.empty()) impossible = one.plan.impossible.front();
+            SEALANE_CO_CHECK(co_await change_contents(
+                context_, planned_.topology, std::move(one), progress_, limit()
+            ));
+        }
+        if (!impossible.empty()) co_return fail(ErrorCode::kInvalidRequest, impossible);
+        co_return Status();
+    }
+
+    // A mirror reads its file by itself, unless it hangs. If this machine does not reach its
+    // address, the result is a doubt.
+    Task<Result<std::string>> check_reload(const PlannedProcess& one) {
+        constexpr Duration kMirrorAnswerTimeout = 3s;
+        constexpr int kAttempts = 3;
+        runtime::World& world = context_.world;
+        for (const auto& [mirror, address] : mirror_addresses(planned_.topology)) {
+            if (!address.starts_with(one.process.host + ":")) continue;
+            for (int attempt = 1; !co_await ask_mirror(world, address, limit()); ++attempt) {
+                if (!co_await is_listening(world, address, world.now() + kMirrorAnswerTimeout))
+                    co_return ", but it may not have read its file, because nothing answers at " +
+                        address + "; see: " + SuggestedCommand{"topology drift"}.text();
+                if (attempt == kAttempts)
+                    co_return fail(
+                        ErrorCode::kDeadlineExceeded,
+                        one.name + " has its new file, but hangs at " + address + "; restart " +
+                            one.process.unit + " on " + one.process.host
+                    );
+            }
+        }
+        co_return "";
+    }
+
+    OperationContext context_;
+    const DeploymentPlan& planned_;
+    Duration patience_;
+    ProgressSink& progress_;
+    Topology sites_;
+    ClusterPool pool_;
+    DeploymentLock lock_;
+    bool is_dissolving_ = false;
+};
+
+}  // namespace
+
+Task<Status> run_deployment(
+    OperationContext context,
+    const DeploymentPlan& planned,
+    Duration patience,
+    ProgressSink& progress
+) {
+    Application application(context, planned, patience, progress);
+    co_return co_await application.run();
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,233 @@
+#include "topology/deploy/host_facts.hpp"
+
+#include "common/config/yaml.hpp"
+#include "topology/model/quorum.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+namespace sealane::topology {
+namespace {
+
+std::vector<config::Node> configured_list(std::string_view configuration, std::string_view key) {
+    config::Problems ignored("");
+    const config::Node root = config::parse_yaml(configuration, ignored);
+    const config::Node* const list = root.find(key);
+    return list == nullptr ? std::vector<config::Node>() : list->items;
+}
+
+std::string configured_value(const config::Node& mapping, std::string_view key) {
+    const config::Node* const value = mapping.find(key);
+    return value == nullptr ? "" : value->scalar;
+}
+
+BrokerId broker_id_in(std::string_view digits) {
+    return BrokerId(static_cast<std::int32_t>(config::parse_int(digits).value_or(kNoBroker.value)));
+}
+
+BrokerId id_of_broker(std::string_view name) {
+    return broker_id_in(name.substr(name.rfind('-') + 1));
+}
+
+// What a mirror's file says about the primary of a link.
+struct LinkTerms {
+    bool is_witness = false;
+    bool is_synchronous = false;
+    std::vector<std::string> values;
+    bool operator==(const LinkTerms&) const = default;
+};
+
+std::map<std::string, LinkTerms> link_terms_in(std::string_view configuration) {
+    std::map<std::string, LinkTerms> all;
+    for (const config::Node& half : configured_list(configuration, "halves")) {
+        LinkTerms& terms = all[configured_value(half, "link")];
+        terms.is_witness |= configured_value(half, "role") == "witness";
+        terms.is_synchronous |= half.find("synchronous") != nullptr;
+        for (const char* const key : {"pair", "lease.ms", "witness.peer", "automatic.failover"})
+            if (half.find(key) != nullptr)
+                terms.values.push_back(key + configured_value(half, key));
+    }
+    return all;
+}
+
+Need need_of(const PlannedProcess& one) {
+    if (one.is_retired) return Need::kRetirement;
+    if (one.action() == ServiceAction::kReload) return Need::kReload;
+    if (one.action() != ServiceAction::kNone) return Need::kRestart;
+    return one.has_work() ? Need::kKeys : Need::kNothing;
+}
+
+void add_broker_facts(const Topology& topology, const PlannedProcess& one, ProcessFacts& facts) {
+    facts.domain = topology.domain_of(facts.cluster);
+    facts.id = id_of_broker(one.name);
+    if (one.is_retired) return;
+    config::Problems ignored("");
+    const config::Node there = config::parse_yaml(one.configuration_there(), ignored);
+    facts.is_single = there.find("listeners") != nullptr &&
+                      there.find("controller.quorum.voters") == nullptr &&
+                      there.find("controller.quorum.bootstrap.servers") == nullptr;
+    if (one.has_data())
+        facts.data = one.configuration_there().empty() || one.there.unused_broker
+                         ? BrokerData::kUnconfigured
+                         : BrokerData::kOwn;
+    for (const config::Node& voter :
+         configured_list(one.configuration_there(), "controller.quorum.voters"))
+        facts.configured_voters.insert(broker_id_in(voter.scalar.substr(0, voter.scalar.find('@')))
+        );
+    for (const Broker& broker : topology.find_cluster(facts.cluster)->brokers)
+        for (const Listener& listener : broker.listeners)
+            if (const auto at = reachable_address(listener); at && broker.id == facts.id.value)
+                facts.addresses.insert(at->host + ":" + std::to_string(at->port));
+}
+
+ProcessFacts facts_of_process(
+    const Topology& topology, const PlannedProcess& one, const std::set<std::string>& skipped
+) {
+    ProcessFacts facts;
+    facts.name = one.name;
+    facts.host = one.process.host;
+    facts.cluster = one.process.cluster;
+    if (!one.trouble) facts.presence = one.there.active ? Presence::kRunning : Presence::kStopped;
+    facts.need = need_of(one);
+    facts.has_new_certificates = !renewed_certificates(one).empty();
+    facts.is_skipped = skipped.contains(facts.host) || skipped.contains(facts.cluster);
+    if (!facts.cluster.empty()) {
+        add_broker_facts(topology, one, facts);
+        return facts;
+    }
+    facts.domain = one.process.unit.substr(one.process.unit.find('@') + 1);
+    for (const std::string& name : skipped)
+        facts.is_skipped |= topology.domain_of(name) == facts.domain;
+    auto after = link_terms_in(one.wanted.front().content);
+    for (const auto& [link, terms] : link_terms_in(one.configuration_there()))
+        facts.is_former_witness |= terms.is_witness && !after[link].is_witness;
+    return facts;
+}
+
+void involve_cluster(JointChange& change, const Topology& topology, const std::string& cluster) {
+    if (topology.find_cluster(cluster) == nullptr) return;
+    change.clusters.insert(cluster);
+    change.domains.emplace(topology.domain_of(cluster));
+}
+
+void involve_link(JointChange& change, const Topology& topology, const AppliedLink& link) {
+    for (const std::string& cluster : {link.from, link.to, link.witness})
+        involve_cluster(change, topology, cluster);
+}
+
+// A new mirror of a running link changes no terms.
+std::set<std::string> links_with_new_terms(const std::vector<PlannedProcess>& all) {
+    std::set<std::string> changed;
+    std::set<std::string> missing;
+    std::set<std::string> running;
+    for (const PlannedProcess& one : all) {
+        if (!one.process.cluster.empty() || one.trouble) continue;
+        const auto before = link_terms_in(one.configuration_there());
+        for (const auto& [link, terms] : before) running.insert(link);
+        for (const auto& [link, terms] : link_terms_in(one.wanted.front().content)) {
+            if (before.contains(link) && before.at(link) != terms) changed.insert(link);
+            if (terms != LinkTerms{}) missing.insert(link);
+        }
+    }
+    std::ranges::set_difference(missing, running, std::inserter(changed, changed.end()));
+    return changed;
+}
+
+std::vector<JointChange> changes_of_terms(const Topology& topology, const HostSurvey& survey) {
+    const std::set<std::string> changed = links_with_new_terms(survey.processes);
+    std::vector<JointChange> all;
+    for (const AppliedLink& link : survey.file.links) {
+        if (!changed.contains(link.name)) continue;
+        const std::string what = link.pair.empty() ? "the change of link " + link.name
+                                                   : "the change of pair " + link.pair;
+        if (all.empty() || all.back().what != what) all.emplace_back().what = what;
+        involve_link(all.back(), topology, link);
+        for (const AppliedLink& former : survey.departed.links)
+            if (former.name == link.name) involve_link(all.back(), topology, former);
+    }
+    return all;
+}
+
+// A cluster that is down does not report a removed pair, so the applied revision counts too.
+std::optional<JointChange> dissolution_of(
+    const Topology& topology, const HostSurvey& survey, const PairChanges& pairs
+) {
+    JointChange change;
+    change.kind = JointChange::Kind::kDissolution;
+    std::set<std::string> names;
+    for (const AppliedLink& link : survey.departed.links) {
+        const bool loses_pair = !link.pair.empty() && topology.find_pair(link.pair) == nullptr;
+        if (!loses_pair && !pairs.leased_links.contains(link.name)) continue;
+        names.insert(loses_pair ? "pair " + link.pair : "link " + link.name);
+        involve_link(change, topology, link);
+    }
+    const std::size_t recorded = names.size();
+    for (const auto& [name, pair] : pairs.removed) names.insert("pair " + name);
+    for (const std::string& link : pairs.leased_links) names.insert("link " + link);
+    if (names.empty()) return std::nullopt;
+    // Without a revision, any cluster may take part.
+    if (names.size() > recorded)
+        for (const Cluster& cluster : topology.clusters)
+            involve_cluster(change, topology, cluster.name.value);
+    for (const std::string& name : names)
+        change.what += (change.what.empty() ? "the removal of " : ", ") + name;
+    if (pairs.trouble) change.obstacle = pairs.trouble->to_string();
+    return change;
+}
+
+std::set<std::string> pair_listeners_in(std::string_view configuration) {
+    std::set<std::string> pairs;
+    for (const config::Node& listener : configured_list(configuration, "listeners"))
+        if (const config::Node* const pair = listener.find("pair"))
+            pairs.insert(configured_value(*pair, "name"));
+    return pairs;
+}
+
+}  // namespace
+
+Situation situation_of(
+    const Topology& topology,
+    const HostSurvey& survey,
+    const PairChanges& pairs,
+    const std::set<std::string>& skipped
+) {
+    Situation situation;
+    for (const PlannedProcess& one : survey.processes) {
+        situation.processes.push_back(facts_of_process(topology, one, skipped));
+        const std::string& name = one.process.cluster;
+        if (name.empty() || std::ranges::count(situation.clusters, name, &ClusterFacts::name) > 0)
+            continue;
+        ClusterFacts& cluster = situation.clusters.emplace_back();
+        cluster.name = name;
+        if (one.is_retired) continue;
+        for (const std::int32_t id : voters_of(*topology.find_cluster(name)))
+            cluster.voters.emplace(id);
+        for (const AppliedProcess& applied : survey.copies.newest.processes)
+            if (applied.cluster == name) cluster.applied.insert(id_of_broker(applied.name));
+    }
+    situation.joint_changes = changes_of_terms(topology, survey);
+    if (auto dissolution = dissolution_of(topology, survey, pairs))
+        situation.joint_changes.push_back(*std::move(dissolution));
+    return situation;
+}
+
+std::set<std::string> dropped_pair_listeners(const PlannedProcess& one) {
+    std::set<std::string> pairs = pair_listeners_in(one.configuration_there());
+    for (const std::string& kept : pair_listeners_in(one.wanted.front().content)) pairs.erase(kept);
+    return pairs;
+}
+
+std::vector<const WantedFile*> renewed_certificates(const PlannedProcess& one) {
+    std::vector<const WantedFile*> files = one.changed();
+    std::erase_if(files, [&one](const WantedFile* file) {
+        const auto has = [&](const char* extension) {
+            const std::string path = std::filesystem::path(file->path).replace_extension(extension);
+            return std::ranges::count(one.wanted, path, &WantedFile::path) > 0;
+        };
+        return one.file_there(*file) == nullptr ||
+               !(is_authority_file(*file) || (has(".crt") && has(".key")));
+    });
+    return files;
+}
+
+}  // namespace sealane::topology

@@ -1,0 +1,25 @@
+#pragma once
+// Turns the files that hosts have, and those that they should have, into the planner's facts.
+
+#include "topology/deploy/host_survey.hpp"
+#include "topology/deploy/pair_changes.hpp"
+#include "topology/deploy/situation.hpp"
+
+namespace sealane::topology {
+
+// The processes keep their order. The clusters' states and roles are left for the caller to read.
+// `topology` includes the departed sites, and `skipped` has names of clusters and hosts.
+[[nodiscard]] Situation situation_of(
+    const Topology& topology,
+    const HostSurvey& survey,
+    const PairChanges& pairs,
+    const std::set<std::string>& skipped
+);
+
+// The pairs that a broker serves now, and will not serve after its change.
+[[nodiscard]] std::set<std::string> dropped_pair_listeners(const PlannedProcess& one);
+// The changed certificates of the process's own domains, with their keys. Unlike its other files,
+// they also suit the configuration that the host has now.
+[[nodiscard]] std::vector<const WantedFile*> renewed_certificates(const PlannedProcess& one);
+
+}  // namespace sealane::topology

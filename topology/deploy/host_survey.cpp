@@ -1,0 +1,94 @@
+#include "topology/deploy/host_survey.hpp"
+
+#include <algorithm>
+
+namespace sealane::topology {
+namespace {
+
+// A host that the file now calls by another name keeps its processes.
+void drop_renamed_hosts(HostSurvey& survey) {
+    const auto place_of = [&hosts = survey.copies.hosts](const AppliedProcess& one) {
+        return std::pair(
+            hosts.contains(one.host) ? hosts.at(one.host).machine : one.host, one.unit
+        );
+    };
+    std::set<std::pair<std::string, std::string>> places;
+    for (const AppliedProcess& one : survey.file.processes) places.insert(place_of(one));
+    std::erase_if(survey.departed.processes, [&](const AppliedProcess& one) {
+        return places.contains(place_of(one));
+    });
+}
+
+// Such a cluster was renamed, is completely retired, or is not on hosts.
+void drop_sites_without_brokers(AppliedTopology& departed) {
+    std::erase_if(departed.sites, [&departed](const AppliedSite& site) {
+        return std::ranges::count(departed.processes, site.name, &AppliedProcess::cluster) == 0;
+    });
+}
+
+bool is_same_process(const PlannedProcess& planned, const AppliedProcess& applied) {
+    return std::tie(planned.process.host, planned.process.unit) == applied.key();
+}
+
+}  // namespace
+
+runtime::Task<Result<HostSurvey>> survey_hosts(
+    OperationContext context,
+    const Topology& topology,
+    ProgressSink& progress,
+    std::set<std::string> forgotten
+) {
+    HostSurvey survey;
+    std::vector<PlannedProcess>& all = survey.processes;
+    SEALANE_CO_TRY(all, wanted_processes(topology));
+    std::set<std::string> hosts;
+    for (const PlannedProcess& one : all)
+        if (!one.is_retired) hosts.insert(one.process.host);
+    progress.update("reading the applied revision");
+    survey.copies = co_await read_applied(context, topology, hosts, forgotten);
+    survey.file = next_revision(survey.copies.newest, topology, all);
+    survey.departed = departures(survey.copies.newest, survey.file);
+    for (const std::string& host : forgotten) {
+        const auto is_there = [&host](const AppliedProcess& one) { return one.host == host; };
+        if (hosts.contains(host) || std::erase_if(survey.departed.processes, is_there) == 0)
+            co_return fail(ErrorCode::kBadConfig, "--forget: " + host + " is not a retired host");
+    }
+    drop_renamed_hosts(survey);
+    drop_sites_without_brokers(survey.departed);
+    for (const AppliedProcess& one : survey.departed.processes) {
+        std::erase_if(all, [&one](const auto& idle) { return is_same_process(idle, one); });
+        all.push_back(retired_process(one.name, {one.host, one.unit, one.cluster}));
+    }
+    for (PlannedProcess& one : all)
+        if (survey.copies.silent.contains(one.process.host))
+            one.trouble = survey.copies.silent.at(one.process.host);
+    co_await look_at_hosts(context, topology, all, progress);
+    // An idle mirror that no revision names has probably never run.
+    std::erase_if(all, [&survey](const PlannedProcess& one) {
+        const auto is_it = [&one](const auto& applied) { return is_same_process(one, applied); };
+        return one.is_retired && one.trouble &&
+               std::ranges::none_of(survey.departed.processes, is_it);
+    });
+    co_return survey;
+}
+
+AppliedTopology remaining_departures(
+    const HostSurvey& survey, const std::set<std::string>& unfinished
+) {
+    AppliedTopology left = survey.departed;
+    std::erase_if(left.processes, [&](const AppliedProcess& one) {
+        // A mirror that this run has retired is dropped by the next one.
+        const auto may_remain = [&](const PlannedProcess& planned) {
+            return is_same_process(planned, one) && (planned.trouble || !unfinished.empty());
+        };
+        return !unfinished.contains(one.cluster) &&
+               std::ranges::none_of(survey.processes, may_remain);
+    });
+    drop_sites_without_brokers(left);
+    std::erase_if(left.links, [&unfinished](const AppliedLink& link) {
+        return !unfinished.contains(link.from) && !unfinished.contains(link.to);
+    });
+    return left;
+}
+
+}  // namespace sealane::topology
