@@ -154,7 +154,7 @@ def replace_a_dead_host(deployment):
     deployment.sealane("domain renew --within=100d", r"east-3 on \S+ has its new certificates", code=4)
     assert deployed.read_text() != issued
     deployment.sites["east"][2] = 14
-    deployment.save()
+    deployment.renew()
     deployment.sealane("domain renew", "has not been applied", code=78)
     deployment.apply("add broker 2 to the voters of east: done", f"--forget={host(12)}")
     deployment.boot(12)

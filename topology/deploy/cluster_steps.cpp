@@ -38,11 +38,19 @@ Task<Status> repeat_with_state(
     }
 }
 
-Task<Status> drain_broker(const ClusterStep& at, const ClusterState& state, Instant deadline) {
+// A reassignment that ends while the state is read leaves both its old and its new replicas there.
+// A move planned from that would raise the replication factor, so the reassignments are read first.
+Task<Status> drain_broker(const ClusterStep& at, Instant deadline) {
+    client::ClusterAdmin admin(at.cluster);
+    SEALANE_CO_TRY(const auto ongoing, co_await admin.reassignments(deadline));
+    SEALANE_CO_TRY(const ClusterState state, co_await read_cluster_state(at.cluster, "", deadline));
+    for (const client::OngoingReassignment& one : ongoing)
+        if (const ClusterPartition* const partition = state.partition(one.partition);
+            partition != nullptr && partition->removing != one.removing)
+            co_return unless_obstacle("the cluster keeps moving the replicas");
     SEALANE_CO_TRY(const ReassignmentPlan moves, drain_moves(at.situation, at.step, state));
     std::vector<client::PartitionTarget> targets;
     for (const ReplicaMove& move : moves) targets.push_back({move.partition, move.to});
-    client::ClusterAdmin admin(at.cluster);
     if (!targets.empty()) {
         SEALANE_CO_TRY(const auto outcomes, co_await admin.reassign(std::move(targets), deadline));
         for (const client::PartitionOutcome& one : outcomes)
@@ -68,7 +76,7 @@ Task<Status> attempt_step(const ClusterStep& at, const ClusterState& state) {
         co_return co_await admin.remove_voter(broker, voter->directory, deadline);
     // A topic may have been placed on the broker between its drain and its stop.
     if (kind == StepKind::kDrain || kind == StepKind::kUnregister)
-        SEALANE_CO_CHECK(co_await drain_broker(at, state, deadline));
+        SEALANE_CO_CHECK(co_await drain_broker(at, deadline));
     if (kind == StepKind::kUnregister && state.broker(broker) != nullptr)
         co_return co_await admin.unregister_broker(broker, deadline);
     co_return Status{};
