@@ -586,7 +586,7 @@ def automatic_failover(reader):
         reader.do("echo second | kcat -F orders.conf -P -t orders")
     reader.expect("sealane pair status", "orders tokyo korea OK 0 in sync ...")
     reader.follow(RUNBOOK, "4. When the site is back", "5. Fail back")
-    reader.do("sealane pair resume orders && sealane topic delete drill.orders.check --pair=orders --yes")
+    reader.do("sealane topic delete drill.orders.check --pair=orders --yes")
     reader.follow(PAIRS, "2. Check the protection")
     check_pair_records(reader)
     reader.do("sealane topic create orders2 --cluster=korea && sealane topic create orders3 --cluster=korea")
