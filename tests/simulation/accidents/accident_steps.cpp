@@ -239,7 +239,9 @@ class AccidentSteps {
             if (rng_.chance(1, 3)) {
                 cluster_.trace("DELETE " + victim_->host() + " " + path);
                 delete_path(disk, path);
-            } else if (rng_.chance(1, 3)) {
+                continue;
+            }
+            if (rng_.chance(1, 3)) {
                 cluster_.trace("TRUNCATE " + victim_->host() + " " + path);
                 file->truncate(rng_.below(file->bytes().size() + 1));
             }
