@@ -147,6 +147,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps waiting for its disk for over 100 ms"
           description: Give the volume more IOPS or throughput, raise the producers' linger.ms, or add brokers and reassign partitions to them.
+          runbook_url: ops/docs/cluster/deploy.md#a-saturated-disk-or-shard-0
       - alert: SealaneShardSaturated
         expr: rate(sealane_shard_cpu_seconds_total{shard="0"}[5m]) > 0.9 and ignoring (shard) sealane_broker_ready
         for: 5m
@@ -154,6 +155,7 @@ groups:
         annotations:
           summary: "shard 0 of {{ $labels.instance }}, the thread that owns all partitions, uses over 90 % of a core"
           description: Raise the producers' linger.ms and batch.size, or add brokers and reassign partitions to them. More cores do not help.
+          runbook_url: ops/docs/cluster/deploy.md#a-saturated-disk-or-shard-0
       - alert: SealaneRetentionHeldBack
         expr: sealane_log_future_timestamp_partitions > 0
         for: 10m
