@@ -139,13 +139,24 @@ class Application {
         co_return Status();
     }
 
+    // Once a broker runs without the pair, it sends requests for the pair's groups to the wrong
+    // coordinator.
+    [[nodiscard]] std::set<std::string> pairs_about_to_close(const std::string& cluster) const {
+        std::optional<std::set<std::string>> pairs;
+        for (const PlannedProcess& one : planned_.hosts.processes) {
+            if (one.process.cluster != cluster || one.is_retired || !one.there.active) continue;
+            if (pairs && *pairs != dropped_pair_listeners(one)) return {};
+            pairs = dropped_pair_listeners(one);
+        }
+        return pairs.value_or(std::set<std::string>());
+    }
+
     Task<Status> change_cluster(ClusterStep at) {
         SEALANE_CO_CHECK(co_await at.begin(limit()));
-        // The consumers of a removed pair can commit until its listeners close.
-        if (planned_.pairs.clusters.contains(at.step.cluster) &&
-            (at.step.kind == StepKind::kRestart || at.step.kind == StepKind::kRestartSingle))
-            for (const std::string& pair :
-                 dropped_pair_listeners(planned_.hosts.processes.at(*at.step.process)))
+        // The consumers of a removed pair may have committed since an interrupted deployment.
+        if (changed_clusters_.insert(at.step.cluster).second &&
+            planned_.pairs.clusters.contains(at.step.cluster) && at.step.kind != StepKind::kResume)
+            for (const std::string& pair : pairs_about_to_close(at.step.cluster))
                 SEALANE_CO_CHECK(co_await copy_pair_offsets(at.cluster, pair, progress_, limit()));
         if (at.step.process) SEALANE_CO_CHECK(co_await change_host(at.step));
         const Instant deadline = limit();
@@ -252,6 +263,7 @@ class Application {
     Topology sites_;
     ClusterPool pool_;
     DeploymentLock lock_;
+    std::set<std::string> changed_clusters_;
     bool is_dissolving_ = false;
 };
 
