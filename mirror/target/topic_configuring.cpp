@@ -29,7 +29,10 @@ std::string setting_names(const std::vector<SettingChange>& changes) {
 }
 
 std::string withheld_text(
-    const std::vector<SettingChange>& withheld, const std::string& topic, const std::string& cluster
+    const std::vector<SettingChange>& withheld,
+    const TargetSettings& there,
+    const std::string& topic,
+    const std::string& cluster
 ) {
     std::string values;
     for (const auto& [name, value] : withheld)
@@ -41,7 +44,10 @@ std::string withheld_text(
         topic,
         " at ",
         cluster,
-        " would lose records; declare the topic's settings under that cluster, exclude them in the "
+        " would lose records",
+        keeps_everything(there) ? "; it now has no retention, and grows until the disks are full"
+                                : "",
+        "; declare the topic's settings under that cluster, exclude them in the "
         "link's topic_config, or set follow_retention there if the topic has one source"
     );
 }
@@ -212,7 +218,8 @@ Task<Result<std::string>> TopicKeeper::carry_settings(
             changes.push_back(std::move(change));
     auto [applied, withheld] = co_await guard_aggregate(topic, there, std::move(changes));
     changes = std::move(applied);
-    if (!withheld.empty()) warning = withheld_text(withheld, target_of(topic.name), half.cluster);
+    if (!withheld.empty())
+        warning = withheld_text(withheld, there, target_of(topic.name), half.cluster);
     bool spared = false;
     if (!changes.empty()) {
         SEALANE_CO_TRY(spared, co_await spares_local_producers(topic.name));

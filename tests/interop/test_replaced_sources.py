@@ -149,6 +149,17 @@ def test_a_backup_that_is_restored_after_the_renewal_is_not_repeated(store):
     store.verify()
 
 
+@pytest.mark.parametrize("hub_kind", ["sealane"])
+def test_the_plan_counts_restored_records_that_the_hub_has_compacted_away(store):
+    store.pair.create("s.prices", configs=COMPACT_SOON)
+    backup = store.write("s.prices", "saved", 10)
+    store.overwrite("s.prices", "saved-9", "target")
+    store.replace_disk()
+    store.pair.create("s.prices", configs=["cleanup.policy=compact"])
+    store.append("s.prices", backup)
+    assert "resumes at offset 9; up to 1 records may arrive a second time" in store.follow_advice()
+
+
 def test_a_late_backup_is_recognized_although_the_hub_has_deleted_its_first_records(store):
     store.pair.create("s.sales")
     backup = store.write("s.sales", "saved", 50)
@@ -431,3 +442,12 @@ def test_a_pair_accepts_a_rebuilt_source_at_both_clusters(reader):
     write("new")
     sites.must("pair", "switchover", PAIR, "tokyo", "--yes")
     write("moved")
+
+
+@pytest.mark.parametrize("hub_kind", ["sealane"])
+def test_the_status_names_a_hub_topic_that_a_restore_has_left_without_retention(store):
+    store.pair.create("s.sales", configs=["retention.ms=-1"])
+    store.write("s.sales", "saved", 1)
+    store.wait_complete()
+    store.pair.sealane("topic", "set", "s.sales", "retention.ms=604800000", "--cluster=source")
+    wait_for("the warning", lambda: "it now has no retention" in str(store.status()["warnings"]), SECONDS, store.status, 0.5)

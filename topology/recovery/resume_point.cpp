@@ -47,6 +47,7 @@ class ResumeSearch {
             point.uncertain = sides_.source_extent.end - point.after.next;
         }
         point.after.next = std::max(point.after.next, inherited);
+        point.uncertain = std::max(point.uncertain, uncompared_end_ - point.after.next);
         SEALANE_CO_CHECK(co_await mark_last_batch(point.after));
         co_return PartitionFinding{std::move(point)};
     }
@@ -93,6 +94,7 @@ class ResumeSearch {
         ResumePoint point{history_.origin, position, position.next, position};
         SEALANE_CO_TRY(const Offset inherited, co_await end_of_earlier_copies());
         point.after.next = std::max(position.next, inherited);
+        point.uncertain = std::max<std::int64_t>(0, uncompared_end_ - point.after.next);
         point.after.last_epoch = kNoLeaderEpoch;
         SEALANE_CO_CHECK(co_await mark_last_batch(point.after));
         co_return PartitionFinding{std::move(point)};
@@ -200,7 +202,11 @@ class ResumeSearch {
                 common,
                 co_await extend_common_records(sides_, copy, history_.has_schema_ids, common)
             );
-            if (common.last) end = std::max(end, common.last->source + 1);
+            if (!common.last) continue;
+            end = std::max(end, common.last->source + 1);
+            if (!sides_.compacted) continue;
+            const Offset copied = std::min(copy.position.next, sides_.source_extent.end);
+            uncompared_end_ = std::max(uncompared_end_, common.first_different.value_or(copied));
         }
         co_return end;
     }
@@ -221,6 +227,8 @@ class ResumeSearch {
     TopicPartition source_;
     TopicPartition target_;
     client::LogExtent source_log_;
+    // Up to here, the target may have had records of an earlier origin that it has compacted away.
+    Offset uncompared_end_{0};
 };
 
 }  // namespace
