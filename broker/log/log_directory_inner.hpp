@@ -27,6 +27,7 @@ struct LogDirectory::Inner {
     runtime::Task<void> free_spare_file();
     runtime::Task<Status> check_identity();
     runtime::Task<Status> note_journal(bool exists);
+    runtime::Task<Status> note_missing_journal(std::vector<TopicPartition> partitions);
     runtime::Task<Status> replay_journal(std::vector<TopicPartition> partitions);
     runtime::Task<Status> read_checkpoint();
     runtime::Task<Status> open_all(LogSettingsOf settings_of);

@@ -1,5 +1,6 @@
 // Opening a data directory: whose it is, and every log in it with bounded parallelism.
 
+#include "broker/log/journal_marker.hpp"
 #include "broker/log/log_directory_inner.hpp"
 #include "broker/log/segment_name.hpp"
 #include "broker/log/stored_batches.hpp"
@@ -18,6 +19,7 @@ constexpr std::string_view kIdentityFile = "meta.properties";
 constexpr std::string_view kRecoveryPointsFile = "recovery-point-offset-checkpoint";
 constexpr std::string_view kCleanStopFile = ".kafka_cleanshutdown";
 constexpr std::string_view kDurableOffsetsFile = "durable-offset-checkpoint";
+constexpr std::string_view kJournalDirectory = "journal";
 constexpr std::uint64_t kMaxTextFile = 64U << 20U;
 
 Uuid fresh_id(runtime::World& world) {
@@ -44,7 +46,7 @@ LogDirectory::Inner::Inner(
       journal(
           world,
           disk,
-          {.directory = path("journal"),
+          {.directory = path(kJournalDirectory),
            .max_bytes = config.journal_bytes,
            .max_logs = file_cache.descriptors() / 2,
            .announce = [this] { return note_journal(true); }}
@@ -120,7 +122,31 @@ Task<Status> LogDirectory::Inner::note_journal(bool exists) {
     );
 }
 
+// The durable offsets cannot show the loss of the last 200 ms, and only another replica could.
+Task<Status> LogDirectory::Inner::note_missing_journal(std::vector<TopicPartition> partitions) {
+    const auto listed = co_await world.files().list(path(kJournalDirectory));
+    if (listed || listed.error().code() != ErrorCode::kNotFound) co_return Status{};
+    const auto is_marker = [](const runtime::DirectoryEntry& entry) {
+        return parse_journal_marker(entry.name).has_value();
+    };
+    for (const TopicPartition& partition : partitions) {
+        if (high_watermarks.contains(partition)) continue;  // only replicated partitions have one
+        const auto entries = co_await world.files().list(path(partition.to_string()));
+        if (!entries || std::ranges::none_of(*entries, is_marker)) continue;
+        const std::string loss =
+            path(kJournalDirectory) +
+            " was missing after a crash. If the host lost power, partitions with one replica may "
+            "lack their last records. Putting it back while the broker is stopped repairs those "
+            "that are offline";
+        log.error("the journal is missing", {{"effect", loss}});
+        co_return co_await set_aside.note_loss(partition, loss);
+    }
+    co_return Status{};
+}
+
 Task<Status> LogDirectory::Inner::replay_journal(std::vector<TopicPartition> partitions) {
+    // On a full disk, the broker's log is the only record of it.
+    if (identity.has_journal) (void)co_await note_missing_journal(partitions);
     std::set<std::string> directories;
     for (const TopicPartition& partition : partitions)
         directories.insert(path(partition.to_string()));

@@ -94,7 +94,9 @@ Task<Status> PartitionLog::Inner::open() {
         bounds.purged_to = std::max(bounds.purged_to, std::min(opening.purged_to, end));
     }
     found_files.reset();
-    co_return Status{};
+    // A damaged log keeps its marker, so that a journal which is put back still repairs it.
+    if (offline || marked_from == kUnmarked) co_return Status{};
+    co_return co_await end_generation();
 }
 
 bool PartitionLog::Inner::was_found(std::string_view name) const {
@@ -219,10 +221,12 @@ Task<Status> PartitionLog::Inner::read_directory() {
     }
     for (const auto& entry : entries) {
         if (entry.is_directory) continue;
-        // The journal has been replayed. Recovery syncs the directory, which ends the generation.
-        const bool is_marker = parse_journal_marker(entry.name).has_value();
-        directory_dirty |= is_marker;
-        if (is_marker || is_left_over(entry.name)) {
+        if (parse_journal_marker(entry.name)) {
+            marked_from = Offset(0);
+            // Recovery must sync the log: without its journal, it may be only in the page cache.
+            directory_dirty = true;
+        }
+        if (is_left_over(entry.name)) {
             // That of a topic id which has been written since the listing is gone.
             const Status removed = co_await fs.remove(path(entry.name));
             if (!removed && removed.error().code() != ErrorCode::kNotFound) co_return removed;

@@ -171,11 +171,28 @@ TEST_F(JournalTest, ADirectoryThatIsPutBackGetsItsJournaledRecords) {
     EXPECT_EQ(values(0).size(), 3U);
 }
 
+TEST_F(JournalTest, AMissingJournalIsReportedAndCanBePutBack) {
+    start();
+    ASSERT_TRUE(append(0, "c"));
+    wait(config.promise_interval);
+    drop();
+    lose_unsynced_bytes();
+    ASSERT_TRUE(world.run(world.files().rename("/data/journal", "/elsewhere")));
+    ASSERT_TRUE(open());
+    EXPECT_TRUE(log(0).offline_cause());
+    EXPECT_EQ(directory->set_aside_store().entries().size(), 1U);
+    EXPECT_FALSE(world.run(directory->close()));
+    ASSERT_TRUE(world.run(world.files().rename("/elsewhere", "/data/journal")));
+    ASSERT_TRUE(open());
+    EXPECT_EQ(values(0).size(), 3U);
+}
+
 TEST_F(JournalTest, OnlyACleanStopLetsOlderVersionsOpenTheDirectory) {
     start();
     ASSERT_TRUE(append(0, "c"));
     EXPECT_FALSE(opens_in_older_versions());
     ASSERT_TRUE(open());
+    EXPECT_TRUE(directory->set_aside_store().entries().empty());
     ASSERT_TRUE(world.run(directory->close()));
     EXPECT_TRUE(opens_in_older_versions());
     EXPECT_TRUE(paths_with("journal").empty());
