@@ -12,6 +12,7 @@ from cluster import batches
 from cluster.ledger import RECORDS, Ledger
 from confluent_kafka.admin import AdminClient
 from harness import kcat
+from harness.journal import prevent_replay
 from harness.waiting import wait_for, wait_resolved
 from harness.workspace import Workspace
 
@@ -214,6 +215,7 @@ def test_a_leader_with_undetected_damage_destroys_no_intact_copy(cluster, damage
     originals = {}
     for topic in orders:
         (log,) = cluster.nodes[1].data.glob(f"{topic}-0/*.log")
+        prevent_replay(log.parent)
         data = log.read_bytes()
         position, _, size = list(batches.frames(data))[1]
         originals[topic] = data[position : position + size]
@@ -240,6 +242,7 @@ def test_a_flipped_leader_epoch_after_a_crash_costs_no_record(cluster):
         node.send(signal.SIGSTOP)
     cluster.kill()
     last = segments(cluster.nodes[1])[-1]
+    prevent_replay(last.parent)
     flip(last, list(batches.frames(last.read_bytes()))[-1][0] + 14)
     cluster.start().wait_whole()
     ledger.write(2)

@@ -7,6 +7,7 @@ import shutil
 
 import pytest
 from harness import producers
+from harness.journal import prevent_replay
 from harness.kafka_jars import KafkaBroker, set_up_tools
 from harness.network import address
 from harness.pair import BROKER, Link, Pair
@@ -323,6 +324,7 @@ def test_a_tail_that_a_kafka_hub_has_lost_is_replicated_again(store):
     store.write("s.sales", "tail", 20)
     store.wait_complete()
     store.pair.target.kill()
+    prevent_replay(log.parent)
     log.write_bytes(kept)
     for checkpoint in data.glob("*-offset-checkpoint"):
         checkpoint.unlink()

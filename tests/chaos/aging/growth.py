@@ -51,6 +51,7 @@ def side_files_limit(early, late):
 # The machine's load does not affect these.
 COUNTED = [
     Figure("side_files", "files beside the segments", "kB", side_files_limit),
+    Figure("journal", "journal", "MB", scaled("journal", 4, 16 * MB)),  # it doubles when a sync is slow
     Figure("compacted", "compacted topic", "kB", scaled("compacted", 1.5, 100 * KB)),
     Figure("state", "metadata and internal topics", "kB", scaled("state", 1, 750 * KB)),
     Figure("state_files", "number of their files", "", scaled("state_files", 1.5, 100)),
@@ -85,6 +86,8 @@ def disk_usage(directory):
             usage["segment_count"] += path.suffix == ".log"
         elif topic == SESSIONS:
             usage["compacted"] += size
+        elif path.parts[0] == "journal":
+            usage["journal"] += size
         elif topic != "__sealane_audit":  # its events are records, with a retention of 400 days
             usage.update(state=size, state_files=1)
     return usage

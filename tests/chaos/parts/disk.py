@@ -6,6 +6,7 @@ import time
 
 from harness import wire
 from harness.failures import check, line_with
+from harness.journal import prevent_replay
 from harness.kcat import kcat_produce, kcat_read
 from harness.pair import Link, Pair
 from harness.waiting import wait_for
@@ -98,6 +99,7 @@ def recovery_damage(bench, report):
     more = fill(broker, "torn", 20, first=200)
     broker.kill()
     hurt = segments(bench, "crashed-data", "hurt")[-1]
+    prevent_replay(hurt.parent)
     size = hurt.stat().st_size
     flip(hurt, size - 100)  # recovery looks at what lies behind the last index entry
     tail = segments(bench, "crashed-data", "torn")[-1]

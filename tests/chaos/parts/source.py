@@ -3,6 +3,7 @@ import json
 import time
 
 from harness.failures import check, line_with
+from harness.journal import prevent_replay
 from harness.kcat import kcat_read
 from harness.pair import Link, Pair
 from harness.waiting import wait_for
@@ -91,6 +92,7 @@ def truncated(report, pair):
         begin(pair, "stop", "s.cut")
         log = next((pair.bench.path("source-data") / "s.cut-0").glob("*.log"))
         pair.source.kill()
+        prevent_replay(log.parent)
         keep = log.stat().st_size // 2
         with log.open("r+b") as file:
             file.truncate(keep)
