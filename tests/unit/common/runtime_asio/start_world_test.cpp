@@ -51,12 +51,12 @@ class ThreadLimit {
     rlimit usual_limit_{};
 };
 
-// Three shards need 2 helpers, 4 threads for files, 3 for names and 4 for TLS. Each fails in turn.
+// Three shards need 2 helpers, 21 threads for files, 3 for names and 4 for TLS. Each fails in turn.
 TEST_F(WorldTest, StartsWithFewerThreadsOrSaysHowManyItNeeds) {
 #if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
     GTEST_SKIP() << "a sanitizer does not run under a limit on the address space";
 #endif
-    for (std::size_t threads = 0; threads <= 15; ++threads) {
+    for (std::size_t threads = 0; threads <= 30; ++threads) {
         const ThreadLimit limit(threads);
         const auto world = start_world(world_.log_sink(), {.shards = 3});
         ASSERT_EQ(world.has_value(), threads >= 5) << threads;
@@ -64,7 +64,7 @@ TEST_F(WorldTest, StartsWithFewerThreadsOrSaysHowManyItNeeds) {
             EXPECT_TRUE(world.error().detail().contains("needs at least 6"));
             continue;
         }
-        EXPECT_EQ((*world)->shards().loops().count(), threads == 15 ? 3U : 1U) << threads;
+        EXPECT_EQ((*world)->shards().loops().count(), threads == 30 ? 3U : 1U) << threads;
         const int code = (*world)->run([&world](StopSignal&) -> runtime::Task<int> {
             const auto free = co_await (*world)->files().free_bytes("/");
             co_return free ? 0 : 1;
