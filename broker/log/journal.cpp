@@ -102,7 +102,8 @@ Task<void> Journal::keep_writing() {
             fall_back(written.error());
             continue;
         }
-        const bool is_gathering = waiting_.size() == 1;
+        // Waiting gains nothing for a lone writer, or if the next block is full.
+        const bool is_gathering = waiting_.empty() ? block.ends.size() > 1 : waiting_.size() == 1;
         for (const auto& [weak, end] : block.ends)
             if (const auto generation = weak.lock()) generation->on_journaled(end);
         while (!unsynced_.empty() && bytes_since_write_back_ >= pace().bytes) write_back_next();

@@ -24,11 +24,11 @@ std::uint64_t next_journal_file_bytes(const JournalSpace& space) {
     return total + size <= space.limit ? size : 0;
 }
 
-// One block a millisecond leaves two thirds of 3,000 IOPS free. A few logs cause no more syncs than
-// they would without a journal, so they need not wait.
+// 400 blocks a second leave most of 3,000 IOPS free. A few logs cause no more syncs than they would
+// without a journal, so they need not wait.
 Duration journal_block_interval(std::size_t unsynced_logs) {
     constexpr std::size_t kManyUnsyncedLogs = 16;
-    return unsynced_logs < kManyUnsyncedLogs ? Duration::zero() : Duration(1ms);
+    return unsynced_logs < kManyUnsyncedLogs ? Duration::zero() : Duration(2500us);
 }
 
 // A round ends before Linux writes all dirty pages back at once, which it does after 30 s.

@@ -26,7 +26,9 @@ void LogTail::add(Offset base, Offset next, const BufferSlice& batches) {
 }
 
 const LogTail::Piece* LogTail::find(Offset offset) const {
-    const auto after = by_base_.upper_bound(offset);
+    // Followers and consumers usually ask for the newest piece.
+    const bool is_in_newest = !by_base_.empty() && by_base_.rbegin()->first <= offset;
+    const auto after = is_in_newest ? by_base_.end() : by_base_.upper_bound(offset);
     if (after == by_base_.begin()) return nullptr;
     const Piece& piece = *std::prev(after)->second;
     return offset < piece.next ? &piece : nullptr;
