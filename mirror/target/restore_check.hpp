@@ -2,6 +2,7 @@
 // RestoreCheck: looks for the signs of a restored source (common/link/restore_signs.hpp) before an
 // assignment's first records are appended.
 
+#include "common/kafka/messages/mirror_append.hpp"
 #include "common/link/origin_runs.hpp"
 #include "mirror/target/link_board.hpp"
 

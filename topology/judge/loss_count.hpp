@@ -26,7 +26,7 @@ struct LossCount {
     }
 
     [[nodiscard]] std::string text() const {
-        const std::string counted = count_text(records) + (records == 1 ? " record" : " records");
+        std::string counted = count_text(records) + (records == 1 ? " record" : " records");
         if (is_exact()) return counted;
         if (is_bounded)
             return "between " + count_text(records) + " and " + count_text(estimate()) + " records";
