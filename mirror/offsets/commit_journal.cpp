@@ -14,6 +14,7 @@ namespace sealane::mirror {
 
 JournalEntry JournalEntry::unchanged(const GroupSync::Committed& committed) {
     JournalEntry entry;
+    entry.is_checked = true;
     entry.source = committed.offset;
     if (committed.upstream) entry.copy = committed.upstream->committed;
     return entry;
@@ -26,6 +27,12 @@ bool JournalEntry::has_written(std::string_view link, const TargetCommit& commit
     return commit.offset == written || commit.offset == written_before;
 }
 
+// Another link takes this link's commit as read, and may have advanced it.
+bool JournalEntry::may_skip(std::string_view link, const TargetCommit& commit) const {
+    if (is_checked) return false;
+    return has_written(link, commit) || (written != kNoOffset && is_link_mark(commit.metadata));
+}
+
 std::optional<Offset> JournalEntry::decide(
     std::string_view link,
     const GroupSync::Committed& committed,
@@ -33,6 +40,7 @@ std::optional<Offset> JournalEntry::decide(
     const GroupSync::Place& place
 ) {
     const bool own = there && has_written(link, *there);
+    is_checked = !there || there->offset <= place.offset || !may_skip(link, *there);
     const auto write = [&] {
         written = place.offset;
         written_before = own ? there->offset : kNoOffset;
@@ -48,7 +56,7 @@ std::optional<Offset> JournalEntry::decide(
         source = now.source;
         copy = now.copy;
     }
-    if (!there) return write();
+    if (!there || !is_checked) return write();
     const bool by_link = own || is_link_mark(there->metadata);
     const bool is_outdated = there->offset == outdated;
     const bool may_rewind = own || (!by_link && there->epoch == kNoLeaderEpoch);

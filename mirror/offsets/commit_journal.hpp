@@ -8,6 +8,7 @@
 //   less, from a link                        always
 //   less, from a client                      if the source has committed since
 //   more, from this link or without epoch    if the source has moved back since
+//   more, from a link of 0.3.0 or earlier    once: it may have passed other sources' records
 //
 // It is stored in partition 2 of the link's topic at the target. Keys and values begin with int16
 // version 0. The key with an empty group holds the JournalHeader.
@@ -72,6 +73,8 @@ struct JournalEntry {
     // The target's commit that is older than `source` and still has to be replaced.
     Offset outdated = kNoOffset;
     bool rewinds = false;  // even by a lower offset
+    // The target's commit is known not to pass unread records. Version 0.3.0 drops this field.
+    bool is_checked = false;
     static void fields(auto& io, auto& m) {
         io.field("Source", m.source, kafka::Since{0});
         io.field("Copy", m.copy, kafka::Since{0});
@@ -79,6 +82,7 @@ struct JournalEntry {
         io.field("WrittenBefore", m.written_before, kafka::Since{0});
         io.field("Outdated", m.outdated, kafka::Since{0});
         io.field("Rewinds", m.rewinds, kafka::Since{0});
+        io.field("IsChecked", m.is_checked, kafka::Since{0}, kafka::Tagged{0});
     }
     friend bool operator==(const JournalEntry&, const JournalEntry&) = default;
 
@@ -95,7 +99,10 @@ struct JournalEntry {
     void settle() {
         outdated = kNoOffset;
         rewinds = false;
+        is_checked = true;
     }
+    // Whether an older version of `link` may have moved the commit past other sources' records.
+    [[nodiscard]] bool may_skip(std::string_view link, const TargetCommit& commit) const;
     [[nodiscard]] bool has_written(std::string_view link, const TargetCommit& commit) const;
 };
 

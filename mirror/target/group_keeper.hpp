@@ -71,6 +71,7 @@ class GroupKeeper {
     // Keeps the places in an aggregate of Apache Kafka before the records of other producers.
     [[nodiscard]] runtime::Task<void> hold_back_foreign(Some all);
     [[nodiscard]] Offset read_at_target(const Compared& one) const;
+    [[nodiscard]] Offset trusted_commit(const Compared& one) const;
     void decide(Compared& one);
     void count_reread(const std::string& group);
     [[nodiscard]] runtime::Task<void> write(std::string group);

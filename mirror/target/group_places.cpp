@@ -162,6 +162,12 @@ Offset GroupKeeper::read_at_target(const Compared& one) const {
     return counts ? upstream->offset : Offset(0);
 }
 
+// The group has read all records below this offset of the target, at one cluster or another.
+Offset GroupKeeper::trusted_commit(const Compared& one) const {
+    const bool counts = one.there && !journal_.may_skip(journal_key(one), *one.there);
+    return counts ? one.there->offset : Offset(0);
+}
+
 Task<void> GroupKeeper::translate(Some all) {
     co_await translate_from(all, Offset(0));
     const TopicPartition source = all.front()->source.which.source;
@@ -192,8 +198,7 @@ Task<void> GroupKeeper::translate_from(Some all, Offset copied_end) {
     const PartitionCopy& copy = carried->second.copy;
     for (const Compared* one : all) {
         query.source_offsets.push_back(copy.known_place(one->source.offset));
-        // A group has read all records below its offset at the target, at one cluster or another.
-        const Offset there = one->there ? one->there->offset : Offset(0);
+        const Offset there = trusted_commit(*one);
         query.read_here.push_back(
             one->source.upstream ? read_at_target(*one) : std::max(there, copied_end)
         );
@@ -281,8 +286,7 @@ Task<void> GroupKeeper::translate_foreign(Some all) {
             if (board_.context.half.begin.place != BeginAt::Place::kEarliest &&
                 offset < ranges.front().source)
                 at.only_first = true;
-            const auto back =
-                failover::translated_back(ranges, one->there ? one->there->offset : Offset(0));
+            const auto back = failover::translated_back(ranges, trusted_commit(*one));
             one->read_end = end_of_copies(ranges, offset);
             one->read_after_there =
                 std::min(offset, position) - back.value_or(ranges.front().source);
@@ -314,9 +318,7 @@ Task<void> GroupKeeper::hold_back_foreign(Some all) {
         // Below the log's start, a consumer would apply auto.offset.reset, which may skip records.
         Offset& place = one->place->offset;
         place = std::max(place, start->offset);
-        const Offset read = std::max(
-            {start->offset, read_at_target(*one), one->there ? one->there->offset : Offset(0)}
-        );
+        const Offset read = std::max({start->offset, read_at_target(*one), trusted_commit(*one)});
         const auto ranges = board_.foreign->position_of(copy->second).ranges;
         // A reset at the source goes back no further than to the record that it names.
         if (const auto exact = failover::translated(ranges, one->source.offset);

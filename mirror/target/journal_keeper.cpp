@@ -42,6 +42,12 @@ Task<Status> JournalKeeper::read() {
     co_return Status{};
 }
 
+bool JournalKeeper::may_skip(const JournalKey& key, const TargetCommit& there) const {
+    const auto found = journal_.entries.find(key);
+    const JournalEntry entry = found == journal_.entries.end() ? JournalEntry{} : found->second;
+    return is_read_ && entry.may_skip(board_.context.half.link, there);
+}
+
 std::optional<Offset> JournalKeeper::decide(
     const JournalKey& key,
     const GroupSync::Committed& committed,
@@ -58,8 +64,9 @@ std::optional<Offset> JournalKeeper::decide(
 
 void JournalKeeper::on_committed(const JournalKey& key) {
     JournalEntry& entry = journal_.entries[key];
-    if (entry.outdated != kNoOffset) changed_.insert(key);
+    const JournalEntry before = entry;
     entry.settle();
+    if (entry != before) changed_.insert(key);
 }
 
 void JournalKeeper::expire(const std::set<std::string>& target_groups) {

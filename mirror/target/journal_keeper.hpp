@@ -17,6 +17,7 @@ class JournalKeeper {
     void forget();
     // Reads the journal unless this session has done so.
     [[nodiscard]] runtime::Task<void> open();
+    [[nodiscard]] bool may_skip(const JournalKey& key, const TargetCommit& there) const;
     [[nodiscard]] std::optional<Offset> decide(
         const JournalKey& key,
         const GroupSync::Committed& committed,

@@ -295,6 +295,31 @@ TEST_P(Hub, AGroupStaysBeforeAnotherSourcesRecordsAndTheStatusSaysSo) {
     });
 }
 
+TEST_P(Hub, AnOffsetThatAnOlderMirrorMovedPastAnotherSourceGoesBack) {
+    run({}, [](LinkBench& b) -> Task<void> {
+        co_await open_site(b, "b");
+        co_await open_site(b, "a");
+        co_await write(b, "b", "late", 1);
+        const client::CommittedOffset old{
+            co_await hub_end(b), kNoLeaderEpoch, "sealane-link other 3"
+        };
+        EXPECT_TRUE(
+            co_await client::commit_offsets(b.cluster("target"), "g", {{kLog0, old}}, {}, b.soon())
+        );
+        co_await commit(b, "source", "b", 3);
+        EXPECT_EQ(co_await next_at_hub(b), "a0");
+
+        // What the group has read at the hub stays read, also below a commit of the link.
+        co_await commit(b, "target", "log", old.offset.value);
+        co_await write(b, "b", "next", 2);
+        co_await commit(b, "source", "b", 4);
+        const Offset advanced = co_await hub_offset(b);
+        EXPECT_GE(advanced, old.offset);
+        co_await restart(b);
+        EXPECT_EQ(co_await hub_offset(b), advanced);
+    });
+}
+
 TEST_P(Hub, RecordsBeforeTheLinksFirstOneAreNotSkipped) {
     run({}, [](LinkBench& b) -> Task<void> {
         co_await open_site(b, "b");

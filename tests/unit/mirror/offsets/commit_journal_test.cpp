@@ -41,6 +41,26 @@ TEST(CommitJournal, AResetAtTheTargetStaysUntilTheSourceCommitsAgain) {
     EXPECT_FALSE(one.replicate(51));
 }
 
+TEST(CommitJournal, AnOlderVersionsCommitIsCorrectedOnceButAConsumersStays) {
+    const JournalEntry of_older_version{.source = Offset(50), .written = Offset(90)};
+    for (const char* metadata : {"sealane-link a->b 50", "sealane-link c->b 7", "application"}) {
+        const TargetCommit too_far{Offset(90), kNoLeaderEpoch, metadata};
+        Journaled one{.entry = of_older_version, .there = too_far};
+        one.source.offset = Offset(50);
+        EXPECT_EQ(one.decide(), Offset(51)) << metadata;  // the target refuses this commit
+        EXPECT_EQ(one.replicate(50), Offset(51)) << metadata;
+        one.there = too_far;
+        EXPECT_FALSE(one.replicate(50)) << metadata;
+    }
+    Journaled consumed{.entry = of_older_version, .there = {}};
+    consumed.client_commits(90, LeaderEpoch(1));
+    EXPECT_FALSE(consumed.replicate(50));
+
+    Journaled new_link;
+    new_link.there = {Offset(90), kNoLeaderEpoch, "sealane-link c->b 7"};
+    EXPECT_FALSE(new_link.replicate(50));
+}
+
 TEST(CommitJournal, ARefusedCommitIsRepeatedUnlessAClientCommitsMeanwhile) {
     Journaled one;
     one.client_commits(5, LeaderEpoch(1));
