@@ -40,19 +40,29 @@ class ResumeSearch {
             go_back(point, common);
             point.before->has_lost_tail = has_lost_tail;
         }
-        SEALANE_CO_TRY(const Offset inherited, co_await end_of_earlier_copies());
-        if (!point.before && inherited == kNoOffset) {
+        SEALANE_CO_TRY(const EarlierCopies earlier, co_await find_earlier_copies());
+        if (!point.before && earlier.end == kNoOffset) {
             SEALANE_CO_TRY(const bool seems_restored, co_await repeats_from(point.after.next));
             if (!seems_restored) co_return PartitionFinding{};
             point.uncertain = sides_.source_extent.end - point.after.next;
         }
-        point.after.next = std::max(point.after.next, inherited);
-        point.uncertain = std::max(point.uncertain, uncompared_end_ - point.after.next);
+        co_return co_await resume_after(earlier, std::move(point));
+    }
+
+ private:
+    // The records of the source that the target has from an earlier origin.
+    struct EarlierCopies {
+        Offset end = kNoOffset;    // if there are any
+        Offset uncompared_end{0};  // up to here, the target may have compacted more of them away
+    };
+
+    Task<Result<PartitionFinding>> resume_after(EarlierCopies earlier, ResumePoint point) {
+        point.after.next = std::max(point.after.next, earlier.end);
+        point.uncertain = std::max(point.uncertain, earlier.uncompared_end - point.after.next);
         SEALANE_CO_CHECK(co_await mark_last_batch(point.after));
         co_return PartitionFinding{std::move(point)};
     }
 
- private:
     // Whether the mirror would stop at this offset, because restored records follow.
     Task<Result<bool>> repeats_from(Offset from) {
         if (history_.earlier.empty() || !history_.exists) co_return false;
@@ -92,12 +102,9 @@ class ResumeSearch {
                 {}, !common.last && position.next > sides_.source_extent.start
             };
         ResumePoint point{history_.origin, position, position.next, position};
-        SEALANE_CO_TRY(const Offset inherited, co_await end_of_earlier_copies());
-        point.after.next = std::max(position.next, inherited);
-        point.uncertain = std::max<std::int64_t>(0, uncompared_end_ - point.after.next);
         point.after.last_epoch = kNoLeaderEpoch;
-        SEALANE_CO_CHECK(co_await mark_last_batch(point.after));
-        co_return PartitionFinding{std::move(point)};
+        SEALANE_CO_TRY(const EarlierCopies earlier, co_await find_earlier_copies());
+        co_return co_await resume_after(earlier, std::move(point));
     }
 
     Task<Result<client::LogExtent>> read_extent(
@@ -188,11 +195,10 @@ class ResumeSearch {
         point.after.others = before.others;
     }
 
-    // Returns kNoOffset if the source has no record of an earlier origin.
-    Task<Result<Offset>> end_of_earlier_copies() {
-        Offset end = kNoOffset;
+    Task<Result<EarlierCopies>> find_earlier_copies() {
+        EarlierCopies found;
         // Without timestamps, a new topic could begin with equal records by chance.
-        if (sides_.stamps_times) co_return end;
+        if (sides_.stamps_times) co_return found;
         for (const CopiedLog& copy : history_.earlier) {
             SEALANE_CO_TRY(
                 CommonRecords common,
@@ -203,12 +209,13 @@ class ResumeSearch {
                 co_await extend_common_records(sides_, copy, history_.has_schema_ids, common)
             );
             if (!common.last) continue;
-            end = std::max(end, common.last->source + 1);
+            found.end = std::max(found.end, common.last->source + 1);
             if (!sides_.compacted) continue;
             const Offset copied = std::min(copy.position.next, sides_.source_extent.end);
-            uncompared_end_ = std::max(uncompared_end_, common.first_different.value_or(copied));
+            found.uncompared_end =
+                std::max(found.uncompared_end, common.first_different.value_or(copied));
         }
-        co_return end;
+        co_return found;
     }
 
     // The mark lets the mirror notice the next restore. A position inside a batch gets no epoch,
@@ -227,8 +234,6 @@ class ResumeSearch {
     TopicPartition source_;
     TopicPartition target_;
     client::LogExtent source_log_;
-    // Up to here, the target may have had records of an earlier origin that it has compacted away.
-    Offset uncompared_end_{0};
 };
 
 }  // namespace
