@@ -5,6 +5,7 @@
 #include <optional>
 #include <sys/mman.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 #include <vector>
 
@@ -38,6 +39,14 @@ std::optional<std::uint64_t> cached_pages(int fd, std::uint64_t at, std::size_t 
     return found.cached;
 }
 
+// cachestat also counts pages that a readahead is still loading, and sending those would block the
+// event loop. A readahead loads the last page last.
+bool is_loading(int fd, std::uint64_t at) {
+    std::byte probe{};
+    const iovec part{&probe, 1};
+    return ::preadv2(fd, &part, 1, static_cast<off_t>(at), RWF_NOWAIT) < 0 && errno == EAGAIN;
+}
+
 // The way of older kernels: a mapping that nobody touches, and which of its pages are there.
 bool all_resident(int fd, std::uint64_t at, std::size_t count) {
     const auto offset = static_cast<off_t>(at);
@@ -67,7 +76,8 @@ bool is_in_memory(int fd, std::uint64_t at, std::size_t count) {
     const std::uint64_t first = at / page_size() * page_size();
     const std::uint64_t length = at + count - first;
     if (const auto cached = cached_pages(fd, first, length)) {
-        return *cached >= (length + page_size() - 1) / page_size();
+        return *cached >= (length + page_size() - 1) / page_size() &&
+               !is_loading(fd, at + count - 1);
     }
     return all_resident(fd, first, length);
 }
