@@ -1,5 +1,8 @@
 #include "broker/log/tail_cache.hpp"
 
+#include <algorithm>
+#include <span>
+
 namespace sealane::broker {
 
 namespace {
@@ -18,39 +21,42 @@ void LogTail::add(Offset base, Offset next, const BufferSlice& batches) {
          next,
          batches.size() < kCopyBelow ? BufferSlice::copy_of(batches.view()) : batches}
     );
-    by_base_.emplace_hint(by_base_.end(), base, std::prev(pieces.end()));
+    SEALANE_ASSERT(entries_.empty() || entries_.back().base < base);
+    entries_.push_back({base, std::prev(pieces.end())});
     bytes_ += batches.size();
     cache_->bytes_ += batches.size();
-    while (bytes_ > cache_->max_bytes_per_log_) cache_->drop(by_base_.begin()->second);
-    while (cache_->bytes_ > cache_->max_bytes_) cache_->drop(pieces.begin());
+    while (bytes_ > cache_->max_bytes_per_log_) drop_oldest();
+    while (cache_->bytes() > cache_->max_bytes_) pieces.front().owner->drop_oldest();
 }
 
 const LogTail::Piece* LogTail::find(Offset offset) const {
+    const auto kept = std::span(entries_).subspan(dropped_);
     // Followers and consumers usually ask for the newest piece.
-    const bool is_in_newest = !by_base_.empty() && by_base_.rbegin()->first <= offset;
-    const auto after = is_in_newest ? by_base_.end() : by_base_.upper_bound(offset);
-    if (after == by_base_.begin()) return nullptr;
-    const Piece& piece = *std::prev(after)->second;
+    const bool is_in_newest = !kept.empty() && kept.back().base <= offset;
+    const auto after =
+        is_in_newest ? kept.end() : std::ranges::upper_bound(kept, offset, {}, &Entry::base);
+    if (after == kept.begin()) return nullptr;
+    const Piece& piece = *std::prev(after)->piece;
     return offset < piece.next ? &piece : nullptr;
 }
 
 void LogTail::drop_below(Offset offset) {
-    while (!by_base_.empty() && by_base_.begin()->second->next <= offset) {
-        cache_->drop(by_base_.begin()->second);
-    }
+    while (!entries_.empty() && entries_[dropped_].piece->next <= offset) drop_oldest();
 }
 
 void LogTail::clear() {
-    while (!by_base_.empty()) cache_->drop(by_base_.begin()->second);
+    while (!entries_.empty()) drop_oldest();
 }
 
-void TailCache::drop(std::list<LogTail::Piece>::iterator piece) {
-    LogTail& owner = *piece->owner;
-    const std::size_t size = piece->batches.size();
-    owner.bytes_ -= size;
-    bytes_ -= size;
-    owner.by_base_.erase(piece->base);
-    pieces_.erase(piece);
+void LogTail::drop_oldest() {
+    const auto piece = entries_[dropped_++].piece;
+    bytes_ -= piece->batches.size();
+    cache_->bytes_ -= piece->batches.size();
+    cache_->pieces_.erase(piece);
+    if (2 * dropped_ < entries_.size()) return;
+    // A new vector also returns the memory of a log that has become idle.
+    const auto kept = std::span(entries_).subspan(std::exchange(dropped_, 0));
+    entries_ = std::vector<Entry>(kept.begin(), kept.end());
 }
 
 }  // namespace sealane::broker

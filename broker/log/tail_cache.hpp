@@ -7,7 +7,7 @@
 #include "common/base/ids.hpp"
 
 #include <list>
-#include <map>
+#include <vector>
 
 namespace sealane::broker {
 
@@ -39,8 +39,15 @@ class LogTail {
 
  private:
     friend class TailCache;
+    struct Entry {
+        Offset base;
+        std::list<Piece>::iterator piece;
+    };
+    void drop_oldest();
+
     TailCache* cache_;
-    std::map<Offset, std::list<Piece>::iterator> by_base_;
+    std::vector<Entry> entries_;  // in the order of offsets; empty if all are dropped
+    std::size_t dropped_ = 0;     // entries at the front whose pieces are gone
     std::size_t bytes_ = 0;
 };
 
@@ -50,11 +57,12 @@ class TailCache {
         : max_bytes_(max_bytes), max_bytes_per_log_(max_bytes_per_log) {}
     TailCache(const TailCache&) = delete;
     TailCache& operator=(const TailCache&) = delete;
-    [[nodiscard]] std::size_t bytes() const { return bytes_; }
+    // Includes the bookkeeping, which exceeds the size of a small batch.
+    [[nodiscard]] std::size_t bytes() const { return bytes_ + pieces_.size() * kPieceOverhead; }
 
  private:
     friend class LogTail;
-    void drop(std::list<LogTail::Piece>::iterator piece);
+    static constexpr std::size_t kPieceOverhead = 160;
     std::size_t max_bytes_;
     std::size_t max_bytes_per_log_;
     std::size_t bytes_ = 0;

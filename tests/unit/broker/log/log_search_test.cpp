@@ -255,5 +255,25 @@ TEST(LogStates, DecideAboutDuplicatesAndRefusalsBeforeOffsetsAreGiven) {
     world.drop_all();
 }
 
+TEST(TailCacheLimit, SmallBatchesCountWithTheirBookkeepingAndTheNewestStay) {
+    TailCache cache(10'000, 10'000);
+    LogTail idle(cache);
+    LogTail busy(cache);
+    const auto batch = BufferSlice::copy_of(std::string(90, 'x'));
+    idle.add(Offset(0), Offset(1), batch);
+    for (int i = 0; i < 200; ++i) busy.add(Offset(2 * i), Offset(2 * i + 2), batch);
+    EXPECT_EQ(idle.find(Offset(0)), nullptr);
+    EXPECT_EQ(busy.bytes(), 40U * 90);
+    for (int offset = 0; offset <= 400; ++offset) {
+        const LogTail::Piece* piece = busy.find(Offset(offset));
+        ASSERT_EQ(piece != nullptr, offset >= 320 && offset < 400) << offset;
+        if (piece != nullptr) EXPECT_EQ(piece->base, Offset(offset / 2 * 2));
+    }
+    busy.drop_below(Offset(399));
+    EXPECT_EQ(busy.bytes(), 90U);
+    busy.clear();
+    EXPECT_EQ(cache.bytes(), 0U);
+}
+
 }  // namespace
 }  // namespace sealane::broker
