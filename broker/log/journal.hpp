@@ -44,6 +44,8 @@ class Journal {
     // Copies what the last process has journaled into the segments of these logs. It fails only if
     // the journal cannot be read. If a log cannot be written, its entries are kept.
     [[nodiscard]] runtime::Task<Status> recover(std::vector<std::string> log_directories);
+    // The files that recover() expected and did not find.
+    [[nodiscard]] const std::vector<std::string>& missing_files() const { return files_.missing(); }
     void start();
     // Removes the journal after all logs are closed. Fails if kept entries cannot be restored.
     [[nodiscard]] runtime::Task<Status> close();

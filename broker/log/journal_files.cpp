@@ -2,9 +2,11 @@
 
 #include "broker/log/segment_name.hpp"
 #include "common/base/mutants.hpp"
+#include "common/base/text.hpp"
 #include "common/runtime/resources.hpp"
 #include "common/runtime/urgent_syncs.hpp"
 
+#include <map>
 #include <ranges>
 
 namespace sealane::broker {
@@ -14,12 +16,23 @@ using runtime::Task;
 namespace {
 
 constexpr std::string_view kJournalFileSuffix = "journal";
+constexpr std::string_view kReceiptSuffix = "-exists";
 constexpr Duration kJournalRetryDelay = 5s;
 // A commit waits behind one piece at most, which takes 2 ms at 125 MiB/s.
 constexpr std::uint64_t kZeroedPiece = 256U << 10U;
 
 bool has_hold(const JournalHold& pooled) {
     return pooled.use_count() > 1;
+}
+
+std::optional<Offset> journal_file_number(std::string_view name) {
+    const auto parsed = parse_segment_file_name(name);
+    if (!parsed || parsed->suffix != kJournalFileSuffix) return std::nullopt;
+    return parsed->base;
+}
+
+Status unless_not_found(const Status& removed) {
+    return !removed && removed.error().code() == ErrorCode::kNotFound ? Status{} : removed;
 }
 
 }  // namespace
@@ -31,17 +44,34 @@ JournalFiles::JournalFiles(runtime::World& world, DiskSpace& disk, JournalConfig
       tasks_(world),
       asked_(world.waits()) {}
 
+std::string JournalFiles::data_directory() const {
+    return config_.directory.substr(0, config_.directory.rfind('/'));
+}
+
+std::string JournalFiles::receipt_of(const std::string& path) const {
+    return concat(data_directory(), "/.", path.substr(path.rfind('/') + 1), kReceiptSuffix);
+}
+
 Task<Result<std::vector<JournalHold>>> JournalFiles::load() {
-    const auto entries = co_await world_.files().list(config_.directory);
-    if (!entries && entries.error().code() == ErrorCode::kNotFound) co_return files_;
-    SEALANE_CO_CHECK(entries);
-    for (const runtime::DirectoryEntry& entry : *entries) {
-        const auto name = parse_segment_file_name(entry.name);
-        if (!name || name->suffix != kJournalFileSuffix) continue;
-        next_number_ = name->base.value + 1;
-        files_.push_back(std::make_shared<JournalFile>(
-            config_.directory + "/" + entry.name, entry.size, world_.now()
-        ));
+    std::map<Offset, std::optional<std::uint64_t>> sizes;
+    SEALANE_CO_TRY(const auto beside, co_await world_.files().list(data_directory()));
+    for (const runtime::DirectoryEntry& entry : beside) {
+        std::string_view name = entry.name;
+        if (!name.starts_with('.') || !name.ends_with(kReceiptSuffix)) continue;
+        name.remove_suffix(kReceiptSuffix.size());
+        if (const auto number = journal_file_number(name.substr(1))) sizes.try_emplace(*number);
+    }
+    if (const auto entries = co_await world_.files().list(config_.directory)) {
+        for (const runtime::DirectoryEntry& entry : *entries)
+            if (const auto number = journal_file_number(entry.name)) sizes[*number] = entry.size;
+    } else if (entries.error().code() != ErrorCode::kNotFound) {
+        co_return fail(entries.error());
+    }
+    for (const auto& [number, size] : sizes) {
+        const auto path = config_.directory + "/" + segment_file_name(number, kJournalFileSuffix);
+        if (!size) missing_.push_back(path);
+        files_.push_back(std::make_shared<JournalFile>(path, size.value_or(0), world_.now()));
+        next_number_ = number.value + 1;
     }
     co_return files_;
 }
@@ -120,11 +150,17 @@ Task<void> JournalFiles::maintain() {
 Task<void> JournalFiles::remove_expired() {
     for (std::size_t i = files_.size(); i-- > 0;) {
         if (has_hold(files_[i]) || files_[i]->expires > world_.now()) continue;
-        const Status removed = co_await world_.files().remove(files_[i]->path);
-        if (removed || removed.error().code() == ErrorCode::kNotFound)
+        if (co_await remove(files_[i]->path))
             files_.erase(files_.begin() + static_cast<std::ptrdiff_t>(i));
     }
     disk_.note_journal_bytes(bytes());
+}
+
+Task<Status> JournalFiles::remove(std::string path) {
+    auto& fs = world_.files();
+    SEALANE_CO_CHECK(unless_not_found(co_await fs.remove(receipt_of(path))));
+    SEALANE_CO_CHECK(co_await fs.sync_directory(data_directory()));
+    co_return unless_not_found(co_await fs.remove(std::move(path)));
 }
 
 Task<Status> JournalFiles::create(std::uint64_t size) {
@@ -133,9 +169,7 @@ Task<Status> JournalFiles::create(std::uint64_t size) {
     if (space().held == 0) {
         SEALANE_CO_CHECK(co_await config_.announce());
         SEALANE_CO_CHECK(co_await fs.make_directories(config_.directory));
-        SEALANE_CO_CHECK(
-            co_await fs.sync_directory(config_.directory.substr(0, config_.directory.rfind('/')))
-        );
+        SEALANE_CO_CHECK(co_await fs.sync_directory(data_directory()));
     }
     const std::string path =
         config_.directory + "/" + segment_file_name(Offset(next_number_++), kJournalFileSuffix);
@@ -150,15 +184,19 @@ Task<Status> JournalFiles::create(std::uint64_t size) {
         SEALANE_CO_CHECK(co_await file->write_at(at, zeros));
         SEALANE_CO_CHECK(co_await file->sync());
     }
-    if (!SEALANE_MUTANT("unsynced-journal-name"))
+    if (!SEALANE_MUTANT("unsynced-journal-name")) {
         SEALANE_CO_CHECK(co_await fs.sync_directory(config_.directory));
+        SEALANE_CO_CHECK(co_await fs.open(receipt_of(path), runtime::OpenMode::kCreate));
+        SEALANE_CO_CHECK(co_await fs.sync_directory(data_directory()));
+    }
     files_.back()->expires = world_.now() + kJournalFileIdleTime;
     co_return Status{};
 }
 
 Task<Status> JournalFiles::remove_all() {
-    files_.clear();
-    return world_.files().remove_tree(config_.directory);
+    for (; !files_.empty(); files_.pop_back())
+        SEALANE_CO_CHECK(co_await remove(files_.back()->path));
+    co_return co_await world_.files().remove_tree(config_.directory);
 }
 
 }  // namespace sealane::broker

@@ -1,6 +1,8 @@
 #pragma once
 // JournalFiles: the journal's pool of files. They are filled with zeros once and then reused,
 // because a sync of a growing file also has to write the file system's own journal.
+// While a file may have entries, an empty receipt beside the journal's directory says that it
+// exists.
 
 #include "broker/log/disk_space.hpp"
 #include "broker/log/journal_plan.hpp"
@@ -35,6 +37,8 @@ class JournalFiles {
 
     // Returns the files that the last process has left. They have expired.
     [[nodiscard]] runtime::Task<Result<std::vector<JournalHold>>> load();
+    // The paths for which load() found a receipt but no file.
+    [[nodiscard]] const std::vector<std::string>& missing() const { return missing_; }
     void start();
     // Returns null if no file is free. More files are then created in the background.
     [[nodiscard]] JournalHold take();
@@ -51,7 +55,10 @@ class JournalFiles {
     [[nodiscard]] JournalSpace space() const;
     [[nodiscard]] runtime::Task<void> maintain();
     [[nodiscard]] runtime::Task<void> remove_expired();
+    [[nodiscard]] runtime::Task<Status> remove(std::string path);
     [[nodiscard]] runtime::Task<Status> create(std::uint64_t size);
+    [[nodiscard]] std::string data_directory() const;
+    [[nodiscard]] std::string receipt_of(const std::string& path) const;
 
     runtime::World& world_;
     DiskSpace& disk_;
@@ -62,6 +69,7 @@ class JournalFiles {
     Instant paused_until_;
     std::int64_t next_number_ = 0;
     std::vector<JournalHold> files_;
+    std::vector<std::string> missing_;
 };
 
 }  // namespace sealane::broker

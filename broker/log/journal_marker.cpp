@@ -16,15 +16,23 @@ std::optional<Uuid> parse_journal_marker(std::string_view name) {
     return Uuid::parse(name.substr(kJournalMarkerPrefix.size()));
 }
 
+runtime::Task<Result<std::vector<Uuid>>> list_journal_markers(
+    runtime::FileSystem& files, std::string log_directory
+) {
+    SEALANE_CO_TRY(const auto entries, co_await files.list(std::move(log_directory)));
+    std::vector<Uuid> generations;
+    for (const runtime::DirectoryEntry& entry : entries)
+        if (const auto id = parse_journal_marker(entry.name)) generations.push_back(*id);
+    co_return generations;
+}
+
 runtime::Task<Status> remove_journal_markers(
     runtime::FileSystem& files, std::string log_directory
 ) {
     if (SEALANE_MUTANT("lasting-generation")) co_return Status{};
-    SEALANE_CO_TRY(const auto entries, co_await files.list(log_directory));
-    for (const runtime::DirectoryEntry& entry : entries) {
-        if (parse_journal_marker(entry.name))
-            SEALANE_CO_CHECK(co_await files.remove(log_directory + "/" + entry.name));
-    }
+    SEALANE_CO_TRY(const auto generations, co_await list_journal_markers(files, log_directory));
+    for (const Uuid& id : generations)
+        SEALANE_CO_CHECK(co_await files.remove(log_directory + "/" + journal_marker_name(id)));
     co_return co_await files.sync_directory(log_directory);
 }
 

@@ -12,6 +12,9 @@ namespace sealane::broker {
 
 [[nodiscard]] std::string journal_marker_name(const Uuid& generation);
 [[nodiscard]] std::optional<Uuid> parse_journal_marker(std::string_view name);
+[[nodiscard]] runtime::Task<Result<std::vector<Uuid>>> list_journal_markers(
+    runtime::FileSystem& files, std::string log_directory
+);
 // Durably ends the generations of a log. This must precede every change of its segments other than
 // an append or the deletion of the oldest ones.
 [[nodiscard]] runtime::Task<Status> remove_journal_markers(

@@ -17,7 +17,8 @@ Task<Status> Journal::recover(std::vector<std::string> log_directories) {
         const auto failed,
         co_await replay_journal(world_, found, std::move(log_directories), max_logs_)
     );
-    for (const auto& [directory, cause] : failed) kept_.emplace(directory, found);
+    for (const auto& [directory, failure] : failed)
+        if (!failure.files.empty()) kept_.emplace(directory, failure.files);
     co_return Status{};
 }
 
@@ -28,6 +29,8 @@ void Journal::keep(const std::string& log_directory, const JournalGeneration& ge
 
 Task<Status> Journal::restore(std::string log_directory) {
     if (!kept_.contains(log_directory)) co_return Status{};
+    // An opening is retried, and must not read the journal each time for a missing directory.
+    SEALANE_CO_CHECK(co_await world_.files().list(log_directory));
     // Each replay has a whole file in memory.
     const auto turn = co_await restore_turns_.take();
     const auto kept = kept_.find(log_directory);
@@ -36,7 +39,7 @@ Task<Status> Journal::restore(std::string log_directory) {
     SEALANE_CO_TRY(
         const auto failed, co_await replay_journal(world_, kept->second, directories, 2)
     );
-    if (!failed.empty()) co_return fail(failed.begin()->second);
+    if (!failed.empty()) co_return fail(failed.begin()->second.cause);
     forget(log_directory);
     co_return Status{};
 }
@@ -45,8 +48,14 @@ Task<Status> Journal::close() {
     co_await tasks_.stop_and_join();
     current_.reset();
     open_file_.reset();
+    std::vector<std::string> directories;
+    for (const auto& [directory, files] : kept_) directories.push_back(directory);
+    // Free files go first, because the replay may need their space.
     co_await files_.stop();
-    while (!kept_.empty()) SEALANE_CO_CHECK(co_await restore(kept_.begin()->first));
+    Status restored;
+    for (std::string& directory : directories)
+        if (Status one = co_await restore(std::move(directory)); !one) restored = std::move(one);
+    SEALANE_CO_CHECK(restored);
     co_return co_await files_.remove_all();
 }
 

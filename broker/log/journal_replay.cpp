@@ -9,6 +9,7 @@
 #include "common/runtime/resources.hpp"
 
 #include <ranges>
+#include <set>
 
 namespace sealane::broker {
 
@@ -29,13 +30,11 @@ class JournalReplay {
         );
     }
 
-    [[nodiscard]] bool has_work() const {
-        return std::ranges::any_of(logs_, [this](const auto& log) {
-            return !failed_.contains(log.second);
-        });
-    }
+    [[nodiscard]] bool has_work() const { return !logs_.empty() || !failed_.empty(); }
 
-    Task<void> apply(std::vector<JournalEntry> entries) {
+    Task<void> apply(JournalHold file, std::vector<JournalEntry> entries) {
+        std::set<std::string> owners;
+        bool has_unowned = false;
         std::ranges::sort(entries, {}, [](const JournalEntry& entry) {
             return std::tie(entry.generation, entry.place.segment, entry.place.position);
         });
@@ -47,14 +46,18 @@ class JournalReplay {
             } while (next != entries.end() && continues(first, run.size(), *next));
             // A directory that was copied under another partition's name has the marker too.
             const auto [from, to] = logs_.equal_range(first.generation);
+            has_unowned = has_unowned || from == to;
             for (const auto& [generation, directory] : std::ranges::subrange(from, to)) {
+                owners.insert(directory);
                 if (failed_.contains(directory)) continue;
                 note(directory, co_await restore(directory, first.place, run));
             }
         }
+        if (has_unowned) owners.insert(unlisted_.begin(), unlisted_.end());
+        for (const std::string& directory : owners) files_of_[directory].push_back(file);
     }
 
-    Task<std::map<std::string, Error>> finish() {
+    Task<std::map<std::string, FailedReplay>> finish() {
         std::vector<Target*> written;
         for (auto& [path, target] : targets_)
             if (target.is_written && !SEALANE_MUTANT("unsynced-replay")) written.push_back(&target);
@@ -64,6 +67,7 @@ class JournalReplay {
             note(target->directory, co_await (*file)->sync());
         };
         co_await runtime::for_each_at_once<Target*>(world_, written, sync, at_once_);
+        for (auto& [directory, failure] : failed_) failure.files = files_of_[directory];
         co_return failed_;
     }
 
@@ -83,15 +87,17 @@ class JournalReplay {
     }
 
     void note(const std::string& directory, const Status& done) {
-        if (!done) failed_.emplace(directory, done.error().in("replaying the journal"));
+        if (!done)
+            failed_.emplace(directory, FailedReplay{done.error().in("replaying the journal")});
     }
 
     Task<void> list_log(std::string directory) {
-        const auto entries = co_await world_.files().list(directory);
-        if (!entries) co_return note(directory, fail(entries.error()));
-        for (const runtime::DirectoryEntry& entry : *entries)
-            if (const auto generation = parse_journal_marker(entry.name))
-                logs_.emplace(*generation, directory);
+        const auto generations = co_await list_journal_markers(world_.files(), directory);
+        if (!generations) {
+            unlisted_.push_back(directory);
+            co_return note(directory, fail(generations.error()));
+        }
+        for (const Uuid& generation : *generations) logs_.emplace(generation, directory);
     }
 
     Task<Result<std::shared_ptr<runtime::File>>> open(Target& target) {
@@ -126,13 +132,15 @@ class JournalReplay {
     FileCache cache_;
     std::size_t at_once_;
     std::multimap<Uuid, std::string> logs_;
+    std::vector<std::string> unlisted_;  // any entry without a marker may belong to these logs
+    std::map<std::string, std::vector<JournalHold>> files_of_;
     std::map<std::string, Target> targets_;
-    std::map<std::string, Error> failed_;
+    std::map<std::string, FailedReplay> failed_;
 };
 
 }  // namespace
 
-Task<Result<std::map<std::string, Error>>> replay_journal(
+Task<Result<std::map<std::string, FailedReplay>>> replay_journal(
     runtime::World& world,
     std::vector<JournalHold> journal,
     std::vector<std::string> log_directories,
@@ -145,7 +153,7 @@ Task<Result<std::map<std::string, Error>>> replay_journal(
         const auto bytes =
             co_await runtime::read_file(world.files(), file->path, kLargestJournalFile);
         if (bytes) {
-            co_await replay.apply(read_journal_entries(*bytes));
+            co_await replay.apply(file, read_journal_entries(*bytes));
         } else if (bytes.error().code() != ErrorCode::kNotFound) {
             co_return fail(
                 bytes.error().code(),

@@ -8,8 +8,13 @@
 
 namespace sealane::broker {
 
+struct FailedReplay {
+    Error cause;
+    std::vector<JournalHold> files = {};  // those that may have entries of the log
+};
+
 // Returns the directories that could not be written. Fails if a journal file cannot be read.
-[[nodiscard]] runtime::Task<Result<std::map<std::string, Error>>> replay_journal(
+[[nodiscard]] runtime::Task<Result<std::map<std::string, FailedReplay>>> replay_journal(
     runtime::World& world,
     std::vector<JournalHold> journal,
     std::vector<std::string> log_directories,

@@ -124,20 +124,17 @@ Task<Status> LogDirectory::Inner::note_journal(bool exists) {
 
 // The durable offsets cannot show the loss of the last 200 ms, and only another replica could.
 Task<Status> LogDirectory::Inner::note_missing_journal(std::vector<TopicPartition> partitions) {
-    const auto listed = co_await world.files().list(path(kJournalDirectory));
-    if (listed || listed.error().code() != ErrorCode::kNotFound) co_return Status{};
-    const auto is_marker = [](const runtime::DirectoryEntry& entry) {
-        return parse_journal_marker(entry.name).has_value();
-    };
+    if (journal.missing_files().empty()) co_return Status{};
     for (const TopicPartition& partition : partitions) {
         if (high_watermarks.contains(partition)) continue;  // only replicated partitions have one
-        const auto entries = co_await world.files().list(path(partition.to_string()));
-        if (!entries || std::ranges::none_of(*entries, is_marker)) continue;
+        const auto markers =
+            co_await list_journal_markers(world.files(), path(partition.to_string()));
+        if (!markers || markers->empty()) continue;
         const std::string loss =
-            path(kJournalDirectory) +
-            " was missing after a crash. If the host lost power, partitions with one replica may "
-            "lack their last records. Putting it back while the broker is stopped repairs those "
-            "that are offline";
+            "journal files such as " + journal.missing_files().front() +
+            " were missing after a crash. If the host lost power, partitions with one replica may "
+            "lack their last records. Putting the files back while the broker is stopped repairs "
+            "the partitions that are offline";
         log.error("the journal is missing", {{"effect", loss}});
         co_return co_await set_aside.note_loss(partition, loss);
     }
@@ -145,8 +142,6 @@ Task<Status> LogDirectory::Inner::note_missing_journal(std::vector<TopicPartitio
 }
 
 Task<Status> LogDirectory::Inner::replay_journal(std::vector<TopicPartition> partitions) {
-    // On a full disk, the broker's log is the only record of it.
-    if (identity.has_journal) (void)co_await note_missing_journal(partitions);
     std::set<std::string> directories;
     for (const TopicPartition& partition : partitions)
         directories.insert(path(partition.to_string()));
@@ -154,9 +149,12 @@ Task<Status> LogDirectory::Inner::replay_journal(std::vector<TopicPartition> par
     for (const auto& [partition, offset] : promises)
         directories.insert(path(partition.to_string()));
     world.files().gather_syncs(partitions.size() >= kManyLogs);
-    Status replayed = co_await journal.recover({directories.begin(), directories.end()});
+    const Status replayed = co_await journal.recover({directories.begin(), directories.end()});
     world.files().gather_syncs(false);
-    co_return replayed;
+    SEALANE_CO_CHECK(replayed);
+    // On a full disk, the broker's log is the only record of it.
+    (void)co_await note_missing_journal(std::move(partitions));
+    co_return Status{};
 }
 
 Task<Status> LogDirectory::Inner::read_checkpoint() {

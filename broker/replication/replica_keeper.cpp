@@ -224,7 +224,7 @@ Task<void> ReplicaKeeper::report_lost(TopicPartition id, Uuid topic_id, ReplicaA
 }
 
 Task<void> ReplicaKeeper::report_found(TopicPartition id, Uuid topic_id) {
-    warn_if_failed("mended replica not reported", id, co_await ports_.report_found(id, topic_id));
+    warn_if_failed("repaired replica not reported", id, co_await ports_.report_found(id, topic_id));
 }
 
 Task<void> ReplicaKeeper::rebuild(TopicPartition id, Uuid topic_id, ReplicaAttempts& attempts) {

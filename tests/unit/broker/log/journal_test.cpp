@@ -187,6 +187,41 @@ TEST_F(JournalTest, AMissingJournalIsReportedAndCanBePutBack) {
     EXPECT_EQ(values(0).size(), 3U);
 }
 
+// No checkpoint knows of the last record yet, so the log itself looks intact.
+TEST_F(JournalTest, OneDeletedFileIsReportedOnce) {
+    start();
+    ASSERT_TRUE(append(0, "journaled"));
+    drop();
+    lose_unsynced_bytes();
+    for (const std::string& path : journal_files())
+        if (world.files().content(path).contains("journaled"))
+            ASSERT_TRUE(world.run(world.files().remove(path)));
+    for (int crash = 0; crash < 2; ++crash) {
+        ASSERT_TRUE(open());
+        EXPECT_FALSE(log(0).offline_cause());
+        EXPECT_EQ(directory->set_aside_store().entries().size(), 1U);
+        for (const char* value : {"d", "e", "f"}) ASSERT_TRUE(append(0, value));
+    }
+}
+
+TEST_F(JournalTest, CrashesAddNoFilesToThoseThatAFailedLogKeeps) {
+    start(3);
+    for (const int number : {0, 1}) ASSERT_TRUE(append(number, "c"));
+    drop();
+    lose_unsynced_bytes();
+    world.files().fail_matching("sync", kFirstSegment, ErrorCode::kIo);
+    ASSERT_TRUE(world.run(world.files().rename("/data/topic-1", "/elsewhere")));
+    for (int crash = 0; crash < 5; ++crash) {
+        ASSERT_TRUE(open());
+        wait(1s);
+        EXPECT_EQ(journal_files().size(), 1U);
+        for (const char* value : {"d", "e", "f"}) ASSERT_TRUE(append(2, value));
+    }
+    world.files().heal();
+    ASSERT_TRUE(open());
+    EXPECT_EQ(values(0).size(), 3U);
+}
+
 TEST_F(JournalTest, OnlyACleanStopLetsOlderVersionsOpenTheDirectory) {
     start();
     ASSERT_TRUE(append(0, "c"));
@@ -227,6 +262,8 @@ TEST_F(JournalTest, AnIdleJournalKeepsNoCopiesOfRecords) {
     ASSERT_TRUE(append(0, "c"));
     wait(kJournalFileIdleTime + 61s);
     EXPECT_TRUE(journal_files().empty());
+    ASSERT_TRUE(open());
+    EXPECT_TRUE(directory->set_aside_store().entries().empty());
 }
 
 // The first sync covers the bytes of the second append, so the next one ends without suspending.
