@@ -81,7 +81,7 @@ folders:
   topology/plan: {allow: [common/base, common/config, common/identity, topology/base, topology/model, topology/rules]}
   topology/base: {allow: [common/base, common/runtime], external: [spdlog, posix, codecs]}
   # Operations. They return typed results, so that commands, drills, the console and the simulation share them.
-  topology/cluster: {allow: [common, topology/base], external: [boost]}
+  topology/cluster: {allow: [common, topology/base, topology/judge], external: [boost]}
   topology/judge: {core: true, allow: [common/base, common/config, common/failover, common/identity, common/kafka, common/link, topology/base, topology/model]}
   topology/links: {allow: [common, topology/base, topology/judge, topology/model], external: [boost, posix]}
   topology/recovery: {allow: [common, topology/base, topology/judge, topology/model, topology/links, topology/verify], external: [boost]}
@@ -91,6 +91,6 @@ folders:
   topology/deploy: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/cluster, topology/links], external: [boost, posix]}
   topology/drill: {allow: [common, topology/base, topology/model, topology/plan, topology/cluster, topology/links, topology/recovery], external: [boost, spdlog, posix]}
   topology/demo: {allow: [common, topology/base, topology/model, topology/rules, topology/plan, topology/links, topology/deploy], external: [boost, posix]}
-  topology/console: {allow: [common, topology/audit, topology/base, topology/model, topology/rules, topology/cluster, topology/links, topology/deploy, topology/drill, topology/demo], external: [boost, posix]}
+  topology/console: {allow: [common, topology/audit, topology/base, topology/judge, topology/model, topology/rules, topology/cluster, topology/links, topology/deploy, topology/drill, topology/demo], external: [boost, posix]}
   # Only the command line prints, prompts, reads flags and returns exit codes. No other folder includes it.
   topology/cli: {allow: [common, topology], external: [boost, gflags, posix, spdlog, codecs]}

@@ -8,6 +8,7 @@
 #include "topology/cli/output.hpp"
 #include "topology/cli/topology_source.hpp"
 #include "topology/cluster/cluster_report.hpp"
+#include "topology/cluster/cluster_service.hpp"
 #include "topology/deploy/pair_changes.hpp"
 #include "topology/links/answer_report.hpp"
 #include "topology/links/backup_status.hpp"
@@ -33,52 +34,6 @@ struct ClusterGlance {
     std::string name;
     Result<ClusterState> state = ClusterState{};
 };
-
-// Links do not show that a cluster refuses writes. A cluster without any link gets an answer of its
-// own.
-void add_cluster_answer(
-    const ClusterGlance& cluster, bool has_links, std::vector<StatusAnswer>& answers
-) {
-    const std::string& name = cluster.name;
-    StatusFindings findings;
-    bool refuses_writes = false;
-    if (!cluster.state) {
-        findings.push_back({FindingKind::kClusterUnreachable, name});
-    } else if (const ClusterHealth health = judge_health(*cluster.state); !health.healthy()) {
-        findings.push_back(
-            {FindingKind::kClusterUnhealthy,
-             name,
-             "",
-             SuggestedCommand{"cluster health", {}, {{"cluster", name}}}}
-        );
-        refuses_writes = std::ranges::any_of(health.findings, [](const HealthFinding& one) {
-            return one.kind == "leaderless" || one.kind == "under-min-isr" ||
-                   one.kind == "disk-full" || one.kind == "log-offline";
-        });
-    }
-    StatusAnswer own = answer_for_findings(name, findings);
-    own.causes.clear();  // the lines below the table of clusters give them
-    // A pair knows in which order its clusters must start.
-    if (has_links && !cluster.state) own.next.urgency = kNeedsNoAction - 1;
-    if (!has_links) {
-        own.primary = name;
-        own.writes = cluster.state ? Writes::kYes : Writes::kUnknown;
-        own.writes_text = name + (cluster.state ? " accepts writes" : " could not be asked");
-    }
-    answers.push_back(std::move(own));
-    for (StatusAnswer& answer : answers) {
-        if (!refuses_writes || answer.primary != name || answer.writes >= Writes::kPartly) continue;
-        answer.writes = Writes::kPartly;
-        answer.writes_text = "partitions at " + name + " may refuse writes";
-    }
-}
-
-bool is_on_a_link(const Topology& topology, const std::string& cluster) {
-    return std::ranges::any_of(topology.links, [&cluster](const Link& link) {
-        return link.from == cluster || link.to == cluster ||
-               (link.witness && *link.witness == cluster);
-    });
-}
 
 // What is printed, collected in both forms.
 class StatusReport {
@@ -304,15 +259,16 @@ Task<ExitCode> glance_at_topology(CommandContext context) {
     auto [pairs, links, answers] = co_await gather_overview(pool, std::move(scope), *deadline);
     co_await pool.stop();
     co_await questions.join();
-    for (const ClusterGlance& one : clusters)
-        add_cluster_answer(one, is_on_a_link(*topology, one.name), answers);
-    for (const auto& [name, pair] : changes.removed) {
-        StatusAnswer& removed = answers.emplace_back(answer_for_findings(
-            name, {{FindingKind::kPairRemoved, name, "", SuggestedCommand{"topology apply"}}}
-        ));
-        removed.writes = Writes::kUnknown;
-        removed.writes_text = "a removed pair may hold back writes";
-    }
+    const std::set<std::string> linked = clusters_with_links(*topology);
+    for (const auto& [name, state] : clusters)
+        add_cluster_answer(
+            name,
+            state ? cluster_service_of(judge_health(*state)) : ClusterService::kUnreachable,
+            linked.contains(name),
+            answers
+        );
+    for (const auto& [name, pair] : changes.removed)
+        answers.push_back(answer_for_removed_pair(name));
     StatusReport report(context.invocation);
     report.add_answers(answers);
     report.add_clusters(clusters);

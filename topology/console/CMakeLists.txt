@@ -20,7 +20,7 @@ endforeach()
 configure_file(page_files.hpp.in ${CMAKE_BINARY_DIR}/generated/topology/console/page_files.hpp @ONLY)
 
 sealane_client_library(sealane_topology_console
-    SOURCES broker_metrics.cpp cluster_figures.cpp console_board.cpp console_changes.cpp console_guard.cpp
+    SOURCES broker_metrics.cpp cluster_figures.cpp console_board.cpp console_changes.cpp console_facts.cpp console_guard.cpp
             console_pages.cpp console_rows.cpp console_state.cpp difference_watch.cpp drill_watch.cpp
             groups_answer.cpp lag_history.cpp link_answer.cpp records_answer.cpp
             pair_rows.cpp pair_watch.cpp record_search.cpp topic_answer.cpp timeline_watch.cpp

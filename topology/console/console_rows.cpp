@@ -28,51 +28,10 @@ json::array broker_rows(const Cluster& cluster, const SeenCluster* seen) {
     return rows;
 }
 
-json::object finding(std::string_view what, std::string_view next) {
-    return {{"what", what}, {"next", next}};
-}
-
 json::object finding(
-    const HealthFinding& one, const Cluster& cluster, const OfferedCommands& commands
+    std::string_view what, std::string_view advice = "", std::string_view next = ""
 ) {
-    const std::string& name = cluster.name.value;
-    if (one.advice.starts_with("start ") && cluster.kind != ClusterKind::kKafka)
-        return finding(one.what, commands.start_line(name));
-    std::string what = one.advice.empty() ? one.what : one.what + "; " + one.advice;
-    constexpr std::string_view kLeadsToCommand = "; see";
-    if (what.ends_with(kLeadsToCommand)) what.resize(what.size() - kLeadsToCommand.size());
-    return finding(what, one.command ? commands.line(*one.command, name) : "");
-}
-
-// Returns an empty text for a link that needs no command.
-std::string next_command(
-    const Link& link,
-    const LinkStatus& status,
-    const SilentEnds& silent,
-    const OfferedCommands& commands
-) {
-    if (status.remedy) return commands.line(*status.remedy);
-    if (!status.followed_over.empty())
-        return commands.line({"link switchover", {status.followed_over}});
-    if (link.kind == LinkKind::kReplica && status.writes_at_target())
-        return status.lag_is_known ? commands.line({"link rejoin", {link.name.value}})
-                                   : commands.start_line(status.from);
-    switch (status.verdict) {
-        case LinkHealth::kBroken:
-            return commands.line({"link verify", {link.name.value}});
-        case LinkHealth::kTargetLost:
-            return commands.health_line(status.to);
-        case LinkHealth::kSourceLost:
-            return commands.health_line(status.from);
-        case LinkHealth::kUnreachable:
-            return commands.health_line(silent.cluster.empty() ? status.from : silent.cluster);
-        case LinkHealth::kStalled:
-            if (!silent.cluster.empty()) return commands.health_line(silent.cluster);
-            if (!silent.mirror.empty()) return commands.start_line(status.to);
-            return commands.line({"link status"});
-        default:
-            return "";
-    }
+    return {{"what", what}, {"advice", advice}, {"next", next}};
 }
 
 json::array broker_ids(const std::vector<BrokerId>& brokers) {
@@ -90,8 +49,19 @@ json::value ms_or_null(const std::optional<Duration>& span) {
     return span ? json::value(to_ms(*span)) : json::value();
 }
 
+void put_next_step(json::object& row, const NextStep& step, const OfferedCommands& commands) {
+    row["advice"] = step.advice;
+    row["urgency"] = step.urgency;
+    row["next"] = "";
+    if (!step.command) return;
+    SuggestedCommand command = *step.command;
+    // Without a topology, the only step is about the one cluster, which --cluster cannot name.
+    if (!commands.access.empty()) command.flags = commands.access;
+    row["next"] = commands.line(command);
+}
+
 json::object cluster_row(
-    const Cluster& cluster, const SeenCluster* seen, const OfferedCommands& commands
+    const Cluster& cluster, const SeenCluster* seen, bool has_links, const OfferedCommands& commands
 ) {
     json::object row{
         {"name", cluster.name.value},
@@ -100,35 +70,32 @@ json::object cluster_row(
         {"kind", commands.access.empty() ? json::value(name_of(cluster.kind)) : json::value()},
         {"verdict", nullptr},
         {"cause", ""},
-        {"next", ""},
         {"partitions", nullptr},
         {"brokers", broker_rows(cluster, seen)}
     };
+    const std::string& name = cluster.name.value;
+    put_next_step(
+        row,
+        seen == nullptr ? NextStep{} : answer_for_cluster(name, seen->service(), has_links).next,
+        commands
+    );
     json::array findings;
     if (seen != nullptr && !seen->answers) {
         row["verdict"] = name_of(ClusterVerdict::kUnavailable);
-        findings.push_back(finding(
-            "no broker answers: " + seen->trouble,
-            cluster.kind == ClusterKind::kKafka ? commands.health_line(cluster.name.value)
-                                                : commands.start_line(cluster.name.value)
-        ));
+        findings.push_back(finding("no broker answers: " + seen->trouble));
     } else if (seen != nullptr) {
         const ClusterVerdict verdict =
             seen->trouble.empty() ? seen->health.verdict : ClusterVerdict::kDegraded;
         row["verdict"] = name_of(verdict);
         if (seen->state) row["partitions"] = seen->state->partitions.size();
         if (!seen->trouble.empty())
-            findings.push_back(finding("some requests failed: " + seen->trouble, ""));
+            findings.push_back(finding("some requests failed: " + seen->trouble));
         for (const HealthFinding& one : seen->health.findings)
-            findings.push_back(finding(one, cluster, commands));
+            findings.push_back(
+                finding(one.what, one.advice, one.command ? commands.line(*one.command, name) : "")
+            );
     }
-    if (!findings.empty()) {
-        row["cause"] = findings.front().at("what");
-        const auto helps = std::ranges::find_if(findings, [](const json::value& one) {
-            return !one.at("next").as_string().empty();
-        });
-        if (helps != findings.end()) row["next"] = helps->at("next");
-    }
+    if (!findings.empty()) row["cause"] = findings.front().at("what");
     row["findings"] = std::move(findings);
     return row;
 }
@@ -164,7 +131,8 @@ std::optional<std::int64_t> size_at_leader(
 json::object link_row(
     const Link& link,
     const LinkStatus* status,
-    const SilentEnds& silent,
+    const NextStep& next,
+    const std::string& silent_mirror,
     std::optional<std::int64_t> lag_ms,
     const OfferedCommands& commands
 ) {
@@ -180,7 +148,6 @@ json::object link_row(
         {"topics", describe(link.topics, kPatternsShown)},
         {"verdict", nullptr},
         {"cause", ""},
-        {"next", ""},
         {"silent_mirror", nullptr},
         {"warnings", json::array()},
         {"lag", nullptr},
@@ -188,14 +155,14 @@ json::object link_row(
         {"lag_ms", number_or_null(lag_ms)},
         {"rpo_ms", ms_or_null(link.objectives.rpo)}
     };
+    put_next_step(row, next, commands);
     if (status == nullptr) return row;
     row["reads"] = status->from;
     row["writes"] = status->to;
     row["verdict"] = name_of(status->verdict);
     row["cause"] = cause_without_remedy(*status);
-    row["next"] = next_command(link, *status, silent, commands);
-    if (status->verdict == LinkHealth::kStalled && !silent.mirror.empty())
-        row["silent_mirror"] = silent.mirror;
+    if (status->verdict == LinkHealth::kStalled && !silent_mirror.empty())
+        row["silent_mirror"] = silent_mirror;
     row["warnings"] = json::array(status->warnings.begin(), status->warnings.end());
     for (const std::string& line : further_faults(*status, status->findings))
         row["warnings"].as_array().emplace_back(line);

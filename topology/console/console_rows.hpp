@@ -1,8 +1,8 @@
 #pragma once
 // Clusters and links as rows of the console (ops/docs/reference/console.md).
 
-#include "topology/cluster/cluster_health.hpp"
 #include "topology/cluster/cluster_reader.hpp"
+#include "topology/cluster/cluster_service.hpp"
 #include "topology/console/offered_commands.hpp"
 #include "topology/links/link_status.hpp"
 
@@ -19,22 +19,25 @@ struct SeenCluster {
     std::optional<ClusterState> state;  // the last that it told
     ClusterHealth health;
     std::string trouble;  // why it does not answer, or not everything
+    [[nodiscard]] ClusterService service() const {
+        return answers && trouble.empty() ? cluster_service_of(health)
+                                          : ClusterService::kUnreachable;
+    }
 };
 
-// What the console itself has found at the two ends of a link. A name is empty if all answer.
-struct SilentEnds {
-    std::string cluster = {};
-    std::string mirror = {};  // the domain of the mirror process
-};
+// Sets "advice", "next" and "urgency". The step is always one that topology/judge has chosen.
+void put_next_step(boost::json::object& row, const NextStep& step, const OfferedCommands& commands);
 
-// `seen` and `status` are null before the first query.
+// `seen` and `status` are null before the first query. `silent_mirror` is the domain of a mirror of
+// the link that does not respond, or empty.
 [[nodiscard]] boost::json::object cluster_row(
-    const Cluster& cluster, const SeenCluster* seen, const OfferedCommands& commands
+    const Cluster& cluster, const SeenCluster* seen, bool has_links, const OfferedCommands& commands
 );
 [[nodiscard]] boost::json::object link_row(
     const Link& link,
     const LinkStatus* status,
-    const SilentEnds& silent,
+    const NextStep& next,
+    const std::string& silent_mirror,
     std::optional<std::int64_t> lag_ms,
     const OfferedCommands& commands
 );

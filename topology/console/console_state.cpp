@@ -4,6 +4,7 @@
 #include "topology/cluster/cluster_reader.hpp"
 #include "topology/demo/admin_addresses.hpp"
 #include "topology/demo/demo_home.hpp"
+#include "topology/deploy/pair_changes.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/shrunk_copies.hpp"
 #include "topology/model/quorum.hpp"
@@ -30,6 +31,7 @@ constexpr Duration kLinkPatience = 10s;
 constexpr Duration kLinkShare = 5ms;
 constexpr Duration kPartitionShare = 1ms;
 constexpr Duration kSlowestScan = 10s;
+constexpr Duration kRemovedPairsEvery = 30s;
 constexpr Duration kEventfulFor = 30s;
 // A page that hears nothing for longer knows that nobody is there.
 constexpr Duration kBeat = 2s;
@@ -39,26 +41,12 @@ OfferedCommands offered_commands(const ConsoleContext& context, const Topology& 
     if (context.bootstrap) return {.access = context.bootstrap_flags};
     OfferedCommands commands;
     const bool is_demo = topology.file == context.home.topology_file();
-    commands.start = SuggestedCommand{is_demo ? "demo up" : "topology apply"};
     if (!is_demo) {
         commands.place = {{"topology", std::filesystem::absolute(topology.file).string()}};
     } else if (context.home.directory() != DemoHome::at("").directory()) {
         commands.place = {{"home", context.home.directory()}};
     }
     return commands;
-}
-
-// Without a status, its mirror has not been asked yet.
-boost::json::object backup_console_row(
-    const BackupLink& link, const std::optional<LinkStatus>& status
-) {
-    boost::json::object row =
-        link_row(shown_as_link(link), nullptr, {}, status ? status->lag_ms : std::nullopt, {});
-    if (!status) return row;
-    row["verdict"] = name_of(status->verdict);
-    row["cause"] = status->cause;
-    row["warnings"] = boost::json::array(status->warnings.begin(), status->warnings.end());
-    return row;
 }
 
 std::string line_of(const boost::json::object& document) {
@@ -78,18 +66,17 @@ ConsoleState::ConsoleState(ConsoleContext context, const Topology& topology)
       tasks_(context_.world) {
     board_.set("name", boost::json::string(topology.name.value));
     if (context_.bootstrap) pool_.open(topology.clusters.front().name.value, *context_.bootstrap);
+    board_.set("answer", nullptr);
+    facts_.linked_clusters = clusters_with_links(topology);
     for (const Cluster& cluster : topology.clusters)
-        put("clusters", cluster_row(cluster, nullptr, commands_));
+        put("clusters", cluster_row(cluster, nullptr, false, commands_));
     for (const Link& link : topology.links)
-        put("links", link_row(link, nullptr, {}, std::nullopt, commands_));
-    for (const BackupLink& link : topology.backups)
-        put("backups",
-            backup_console_row(
-                link,
-                mirrors_.contains(std::string(topology.domain_of(link.from.value)))
-                    ? std::nullopt
-                    : std::optional(backup_link_status(link, "", {}))
-            ));
+        put("links", link_row(link, nullptr, {}, "", std::nullopt, commands_));
+    for (const BackupLink& link : topology.backups) {
+        put("backups", link_row(shown_as_link(link), nullptr, {}, "", std::nullopt, commands_));
+        if (!mirrors_.contains(std::string(topology.domain_of(link.from.value))))
+            put_backup(link, backup_link_status(link, "", {}));
+    }
 }
 
 bool ConsoleState::is_demo() const {
@@ -107,6 +94,8 @@ void ConsoleState::start() {
         tasks_.spawn([this, domain] { return watch_mirror(domain); });
     for (const Link& link : topology_.links)
         tasks_.spawn([this, &link] { return watch_link(link); });
+    if (!context_.bootstrap) tasks_.spawn([this] { return watch_removed_pairs(); });
+    tasks_.spawn([this] { return watch_answer(); });
 }
 
 Task<void> ConsoleState::stop() {
@@ -146,28 +135,56 @@ Task<void> ConsoleState::tell(telemetry::EventStream& page) {
 }
 
 const SeenCluster* ConsoleState::cluster(const std::string& name) const {
-    const auto found = clusters_.find(name);
-    return found == clusters_.end() ? nullptr : &found->second;
+    const auto found = facts_.clusters.find(name);
+    return found == facts_.clusters.end() ? nullptr : &found->second;
 }
 const LinkStatus* ConsoleState::link(const std::string& name) const {
-    const auto found = links_.find(name);
-    return found == links_.end() ? nullptr : &found->second;
+    const auto found = facts_.links.find(name);
+    return found == facts_.links.end() ? nullptr : &found->second.fact;
 }
 const LagHistory* ConsoleState::history(const std::string& link) const {
     const auto found = histories_.find(link);
     return found == histories_.end() ? nullptr : &found->second;
 }
 
-SilentEnds ConsoleState::silent_ends(const LinkStatus& status) const {
-    SilentEnds silent;
-    // The target comes last, and so goes first, as it does in the link's cause.
-    for (const std::string& name : {status.from, status.to}) {
-        const SeenCluster* seen = cluster(name);
-        if (seen != nullptr && !seen->answers) silent.cluster = name;
+std::string ConsoleState::silent_mirror(const LinkStatus& status) const {
+    // The target goes first, as it does in the link's cause.
+    for (const std::string& name : {status.to, status.from}) {
         const auto page = pages_.find(std::string(topology_.domain_of(name)));
-        if (page != pages_.end() && !page->second) silent.mirror = page->first;
+        if (page != pages_.end() && !page->second) return page->first;
     }
-    return silent;
+    return "";
+}
+
+void ConsoleState::put_link(const Link& link) {
+    const LinkStatus* const status = this->link(link.name.value);
+    if (status == nullptr) return;
+    const auto lag_ms = histories_[link.name.value].lag_ms();
+    put("links",
+        link_row(link, status, facts_.step_for(link), silent_mirror(*status), lag_ms, commands_));
+}
+
+void ConsoleState::put_backup(const BackupLink& link, LinkStatus status) {
+    const NextStep next = answer_for_link(status, nullptr, status.from).next;
+    boost::json::object row =
+        link_row(shown_as_link(link), nullptr, next, "", status.lag_ms, commands_);
+    row["verdict"] = name_of(status.verdict);
+    row["cause"] = status.cause;
+    row["warnings"] = boost::json::array(status.warnings.begin(), status.warnings.end());
+    facts_.backups[link.name.value] = std::move(status);
+    put("backups", std::move(row));
+}
+
+void ConsoleState::set_pair(PairStatus status, Instant asked_at) {
+    auto& kept = facts_.pairs[status.pair];
+    kept = {std::move(status), asked_at};
+}
+
+void ConsoleState::set_roles(const ReplicaRoles& roles) {
+    for (const Link* one : roles.links)
+        if (one != nullptr) facts_.roles[one->name.value] = roles;
+    for (const Link* one : roles.links)
+        if (one != nullptr) put_link(*one);
 }
 
 void ConsoleState::put(const std::string& list, boost::json::object row) {
@@ -233,8 +250,9 @@ Task<void> ConsoleState::watch_cluster(const Cluster& cluster) {
         if (const SeenCluster* before = this->cluster(name)) seen.state = before->state;
         co_await look_at(name, seen);
         if (tasks_.stopping()) break;
-        const SeenCluster& kept = clusters_[name] = std::move(seen);
-        put("clusters", cluster_row(cluster, &kept, commands_));
+        const SeenCluster& kept = facts_.clusters[name] = std::move(seen);
+        put("clusters",
+            cluster_row(cluster, &kept, facts_.linked_clusters.contains(name), commands_));
         co_await rest(begun);
         while (!tasks_.stopping() && context_.world.now() < next_scan(begun)) {
             const Instant asked = context_.world.now();
@@ -285,8 +303,7 @@ Task<void> ConsoleState::watch_mirror(std::string domain) {
         }
         for (const BackupLink& link : topology_.backups)
             if (topology_.domain_of(link.from.value) == domain)
-                put("backups",
-                    backup_console_row(link, backup_link_status(link, mirrors_[domain], page)));
+                put_backup(link, backup_link_status(link, mirrors_[domain], page));
         pages_.insert_or_assign(domain, std::move(page));
         changed_.notify_all();
         co_await rest(begun);
@@ -300,7 +317,8 @@ bool ConsoleState::can_judge(const Link& link) const {
     if (link.or_from) clusters.push_back(link.or_from->value);
     return std::ranges::all_of(clusters, [this](const std::string& name) {
         const std::string domain(topology_.domain_of(name));
-        return clusters_.contains(name) && mirrors_.contains(domain) == pages_.contains(domain);
+        return facts_.clusters.contains(name) &&
+               mirrors_.contains(domain) == pages_.contains(domain);
     });
 }
 
@@ -319,11 +337,28 @@ Task<void> ConsoleState::watch_link(const Link& link) {
         add_mirror_word(topology_, mirrors_, pages_, status);
         std::optional<std::int64_t> records;
         if (status.lag_is_known) records = status.lag();
-        LagHistory& history = histories_[name];
-        history.add(context_.world.wall(), records, status.lag_ms);
-        const LinkStatus& kept = links_[name] = std::move(status);
-        put("links", link_row(link, &kept, silent_ends(kept), history.lag_ms(), commands_));
+        histories_[name].add(context_.world.wall(), records, status.lag_ms);
+        facts_.links[name] = {std::move(status), begun};
+        put_link(link);
         co_await rest_after_scan(begun, share);
+    }
+}
+
+Task<void> ConsoleState::watch_removed_pairs() {
+    while (!tasks_.stopping()) {
+        const Instant begun = context_.world.now();
+        const PairChanges changes = co_await look_at_pairs(pool_, sealane_clusters(topology_));
+        facts_.removed_pairs.clear();
+        for (const auto& [name, pair] : changes.removed) facts_.removed_pairs.insert(name);
+        co_await rest(begun, changes.removed.empty() ? kRemovedPairsEvery : kIdlePace);
+    }
+}
+
+Task<void> ConsoleState::watch_answer() {
+    while (!tasks_.stopping()) {
+        const Instant begun = context_.world.now();
+        set("answer", facts_.answer(topology_, commands_));
+        co_await rest(begun);
     }
 }
 

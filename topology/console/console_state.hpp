@@ -7,7 +7,7 @@
 #include "common/telemetry/admin_server.hpp"
 #include "topology/base/operation.hpp"
 #include "topology/console/console_board.hpp"
-#include "topology/console/console_rows.hpp"
+#include "topology/console/console_facts.hpp"
 #include "topology/console/lag_history.hpp"
 #include "topology/demo/demo_home.hpp"
 #include "topology/links/mirror_word.hpp"
@@ -44,6 +44,7 @@ class ConsoleState {
     [[nodiscard]] const ConsoleBoard& board() const { return board_; }
     [[nodiscard]] const MirrorAddresses& mirrors() const { return mirrors_; }
     [[nodiscard]] const MirrorPages& mirror_pages() const { return pages_; }
+    [[nodiscard]] const ConsoleFacts& facts() const { return facts_; }
     // As they were seen last; null: not yet.
     [[nodiscard]] const SeenCluster* cluster(const std::string& name) const;
     [[nodiscard]] const LinkStatus* link(const std::string& name) const;
@@ -51,6 +52,8 @@ class ConsoleState {
 
     // For those who look at more than clusters and links.
     void put(const std::string& list, boost::json::object row);
+    void set_pair(PairStatus status, Instant asked_at);
+    void set_roles(const ReplicaRoles& roles);
     void set(const std::string& name, boost::json::value value);
     [[nodiscard]] runtime::TaskGroup& tasks() { return tasks_; }
     // Until it is time to look again; `least` where looking costs more.
@@ -71,10 +74,14 @@ class ConsoleState {
     [[nodiscard]] runtime::Task<void> look_at(std::string name, SeenCluster& seen);
     [[nodiscard]] runtime::Task<void> watch_mirror(std::string domain);
     [[nodiscard]] runtime::Task<void> watch_link(const Link& link);
+    [[nodiscard]] runtime::Task<void> watch_removed_pairs();
+    [[nodiscard]] runtime::Task<void> watch_answer();
     [[nodiscard]] bool can_judge(const Link& link) const;
     [[nodiscard]] bool is_watched() const;
     void note_watched();
-    [[nodiscard]] SilentEnds silent_ends(const LinkStatus& status) const;
+    [[nodiscard]] std::string silent_mirror(const LinkStatus& status) const;
+    void put_link(const Link& link);
+    void put_backup(const BackupLink& link, LinkStatus status);
     // With the time here, since pages may be drawn on other machines.
     [[nodiscard]] boost::json::object told_since(std::uint64_t version) const;
 
@@ -84,8 +91,7 @@ class ConsoleState {
     MirrorAddresses mirrors_;
     MirrorPages pages_;
     ClusterPool pool_;
-    std::map<std::string, SeenCluster> clusters_;
-    std::map<std::string, LinkStatus> links_;
+    ConsoleFacts facts_;
     std::map<std::string, LagHistory> histories_;
     ConsoleBoard board_;
     Instant watched_at_;

@@ -4,7 +4,6 @@
 
 #include "topology/base/suggested_command.hpp"
 
-#include <optional>
 #include <string>
 
 namespace sealane::topology {
@@ -12,7 +11,6 @@ namespace sealane::topology {
 struct OfferedCommands {
     CommandFlags place = {};   // --topology or --home, so that a command works in any directory
     CommandFlags access = {};  // --bootstrap and its credentials; empty if there is a topology
-    std::optional<SuggestedCommand> start = std::nullopt;  // starts the processes that are down
 
     [[nodiscard]] std::string line(const SuggestedCommand& command) const {
         return command.text(place);
@@ -24,13 +22,6 @@ struct OfferedCommands {
     [[nodiscard]] std::string line(const SuggestedCommand& command, const std::string& cluster)
         const {
         return line(command.with(cluster_flags(cluster)));
-    }
-    [[nodiscard]] std::string health_line(const std::string& cluster) const {
-        return line({"cluster health"}, cluster);
-    }
-    // Without a command that starts the cluster's processes, it is the health check.
-    [[nodiscard]] std::string start_line(const std::string& cluster) const {
-        return start ? line(*start) : health_line(cluster);
     }
 };
 

@@ -2,6 +2,7 @@
 
 #include "common/base/text.hpp"
 #include "topology/base/text_format.hpp"
+#include "topology/judge/standby_readiness.hpp"
 #include "topology/model/graph.hpp"
 #include "topology/model/reverse_link.hpp"
 
@@ -16,10 +17,10 @@ std::string at_most_records(std::int64_t offsets) {
     return offsets == 1 ? "up to 1 record" : "up to " + count_text(offsets) + " records";
 }
 
-// Judges a pair that has a primary.
-class PairJudge {
+// Words the readiness of a pair that has a primary.
+class PairRowWriter {
  public:
-    PairJudge(const ShownPair& pair, const SeenPair& seen, std::size_t primary)
+    PairRowWriter(const ShownPair& pair, const SeenPair& seen, std::size_t primary)
         : pair_(pair),
           seen_(seen),
           side_(primary),
@@ -36,25 +37,33 @@ class PairJudge {
         row["standby"] = standby_;
         if (outward_ != nullptr) row["link"] = outward_->link;
         if (status_ != nullptr) fill_protection(row);
-        if (!seen_.answers.at(side_)) {
-            fill_lost_primary(row, commands);
-        } else if (awaits_rejoin()) {
-            fill_failed_over(row, commands);
-        } else {
-            fill_replicating(row, commands);
-        }
+        const StandbyReadiness readiness = judge_standby_readiness(
+            {.primary_responds = seen_.answers.at(side_),
+             .standby_responds = seen_.answers.at(1 - side_),
+             .outward = outward_,
+             .inward = inward_,
+             .has_rejoined = seen_.has_rejoined,
+             .is_pair = pair_.declared != nullptr,
+             .pair = status_,
+             .next = seen_.next}
+        );
+        const auto [verdict, cause, if_lost] = words_for(readiness);
+        row["verdict"] = verdict;
+        row["cause"] = cause;
+        row["if_primary_lost"] = if_lost;
+        json::array& problems = row["problems"].as_array();
+        // Beside a lost cluster or a change of roles, they are only symptoms.
+        if (status_ != nullptr && readiness > StandbyReadiness::kMoving)
+            for (const auto* texts : {&status_->problems, &status_->risks})
+                problems.insert(problems.end(), texts->begin(), texts->end());
+        if (readiness == StandbyReadiness::kReady && side_ != 0)
+            row["failback"] = commands.line(switchover());
     }
 
  private:
-    [[nodiscard]] bool standby_answers() const { return seen_.answers.at(1 - side_); }
-    [[nodiscard]] bool awaits_rejoin() const {
-        return inward_ != nullptr && inward_->writes_at_target() &&
-               inward_->followed_over.empty() && !seen_.has_rejoined;
-    }
-    // `verb` makes the standby the primary.
-    [[nodiscard]] SuggestedCommand takeover(const std::string& verb) const {
-        if (pair_.declared != nullptr) return {"pair " + verb, {pair_.name, standby_}};
-        return {"link " + verb, {outward_->link}};
+    [[nodiscard]] SuggestedCommand switchover() const {
+        if (pair_.declared != nullptr) return {"pair switchover", {pair_.name, standby_}};
+        return {"link switchover", {outward_->link}};
     }
 
     // Whether the loss of the primary depends on more than the lag of the link.
@@ -86,81 +95,69 @@ class PairJudge {
             };
     }
 
-    void fill_lost_primary(json::object& row, const OfferedCommands& commands) const {
-        row["verdict"] = "PRIMARY_LOST";
-        row["cause"] = "the primary " + primary_ + " does not answer";
-        if (!standby_answers() || outward_ == nullptr || awaits_rejoin()) {
-            row["if_primary_lost"] = "no standby can take over.";
-            return;
+    struct Words {
+        std::string verdict;
+        std::string cause;
+        std::string if_primary_lost = "no standby can take over.";
+    };
+
+    [[nodiscard]] Words words_for(StandbyReadiness readiness) const {
+        const std::string lost = "the primary " + primary_ + " does not answer";
+        switch (readiness) {
+            case StandbyReadiness::kAllLost:
+                return {"PRIMARY_LOST", lost};
+            case StandbyReadiness::kPrimaryLost:
+                return {"PRIMARY_LOST", lost, cost_after_loss()};
+            case StandbyReadiness::kFailedOver:
+                return {
+                    "FAILED_OVER",
+                    concat(primary_, " has taken over; ", cause_without_remedy(*inward_)),
+                    "no standby can take over until " + standby_ + " replicates " + primary_ + "."
+                };
+            case StandbyReadiness::kStandbyLost:
+                return {"NOT_READY", "the standby " + standby_ + " does not answer"};
+            case StandbyReadiness::kNoLink:
+                return {"NOT_READY", "no link replicates " + primary_ + " to " + standby_};
+            case StandbyReadiness::kMoving:
+                return {"MOVING", outward_->cause, ""};
+            case StandbyReadiness::kLinkNotOk:
+                return {
+                    "NOT_READY",
+                    concat("link ", outward_->link, " is ", name_of(outward_->verdict)),
+                    cost()
+                };
+            case StandbyReadiness::kJustMoved:
+                return {"MOVING", primary_ + " has just become the primary", cost()};
+            case StandbyReadiness::kHasProblem:
+                return {"NOT_READY", status_->problems.front(), cost()};
+            case StandbyReadiness::kAtRisk:
+                return {"AT_RISK", risk(), cost()};
+            case StandbyReadiness::kReady:
+                break;
         }
-        row["next"] = commands.line(takeover("failover"));
-        row["if_primary_lost"] =
-            is_guarded() ? forecast_sentence()
-                         : concat(
-                               "a failover loses the records that ",
-                               standby_,
-                               " lacks. Their number is unknown",
-                               outward_->last_lag
-                                   ? "; the last known lag is " + count_text(*outward_->last_lag)
-                                   : "",
-                               ". ",
-                               clients_sentence()
-                           );
+        return {"READY", "", cost()};
     }
 
-    void fill_failed_over(json::object& row, const OfferedCommands& commands) const {
-        row["verdict"] = "FAILED_OVER";
-        row["cause"] = concat(primary_, " has taken over; ", cause_without_remedy(*inward_));
-        row["if_primary_lost"] =
-            "no standby can take over until " + standby_ + " replicates " + primary_ + ".";
-        if (!standby_answers()) {
-            row["next"] = commands.start_line(standby_);
-        } else if (pair_.declared != nullptr) {
-            row["next"] = commands.line({"pair rejoin", {pair_.name}});
-        } else if (outward_ != nullptr) {
-            row["next"] = commands.line({"link rejoin", {inward_->link}});
-        }
+    [[nodiscard]] std::string risk() const {
+        if (status_ != nullptr && !status_->risks.empty()) return status_->risks.front();
+        return inward_ != nullptr && !inward_->runs() && outward_->cause.empty() ? inward_->cause
+                                                                                 : outward_->cause;
     }
-
-    void fill_replicating(json::object& row, const OfferedCommands& commands) const {
-        row["verdict"] = "NOT_READY";
-        row["if_primary_lost"] = "no standby can take over.";
-        if (!standby_answers()) {
-            row["cause"] = "the standby " + standby_ + " does not answer";
-            return;
-        }
-        if (outward_ == nullptr) {
-            row["cause"] = "no link replicates " + primary_ + " to " + standby_;
-            return;
-        }
-        if (outward_->switching_over || outward_->state == LinkState::kPromoting) {
-            row["verdict"] = "MOVING";
-            row["cause"] = outward_->cause;
-            row["if_primary_lost"] = "";
-            return;
-        }
-        if (outward_->state != LinkState::kPromoted)
-            row["if_primary_lost"] =
-                is_guarded() ? forecast_sentence() : loss_sentence() + " " + clients_sentence();
-        json::array& problems = row["problems"].as_array();
-        if (status_ != nullptr)
-            for (const auto* texts : {&status_->problems, &status_->risks})
-                problems.insert(problems.end(), texts->begin(), texts->end());
-        if (outward_->verdict != LinkHealth::kOk) {
-            row["cause"] = concat("link ", outward_->link, " is ", name_of(outward_->verdict));
-        } else if (pair_.declared != nullptr && status_ == nullptr) {
-            row["verdict"] = "MOVING";
-            row["cause"] = primary_ + " has just become the primary";
-        } else if (status_ != nullptr && (!status_->problems.empty() || !status_->is_protected())) {
-            if (status_->problems.empty()) row["verdict"] = "AT_RISK";
-            row["cause"] = (status_->problems.empty() ? status_->risks : status_->problems).front();
-            row["next"] = commands.line({"pair status", {pair_.name}});
-        } else {
-            row["verdict"] = "READY";
-            if (side_ != 0) row["failback"] = commands.line(takeover("switchover"));
-        }
+    [[nodiscard]] std::string cost() const {
+        if (outward_->has(FindingKind::kPromoted)) return "no standby can take over.";
+        return is_guarded() ? forecast_sentence() : loss_sentence() + " " + clients_sentence();
     }
-
+    [[nodiscard]] std::string cost_after_loss() const {
+        if (is_guarded()) return forecast_sentence();
+        return concat(
+            "a failover loses the records that ",
+            standby_,
+            " lacks. Their number is unknown",
+            outward_->last_lag ? "; the last known lag is " + count_text(*outward_->last_lag) : "",
+            ". ",
+            clients_sentence()
+        );
+    }
     [[nodiscard]] std::string loss_sentence() const {
         const LinkStatus& link = *outward_;
         if (!link.lag_is_known) return "the lag is unknown, and so is what a failover would lose.";
@@ -251,7 +248,6 @@ json::object pair_row(
         {"link", nullptr},
         {"verdict", nullptr},
         {"cause", ""},
-        {"next", ""},
         {"failback", ""},
         {"if_primary_lost", ""},
         {"problems", json::array()},
@@ -264,19 +260,16 @@ json::object pair_row(
     };
     if (pair.declared != nullptr && pair.declared->witness)
         row["witness"] = pair.declared->witness->value;
+    put_next_step(row, seen == nullptr ? NextStep{} : seen->next, commands);
     if (seen == nullptr) return row;
     for (const LinkStatus* link : seen->links)
         add_stranded_groups(link, row["problems"].as_array());
     if (seen->primary) {
-        PairJudge(pair, *seen, *seen->primary).fill(row, commands);
+        PairRowWriter(pair, *seen, *seen->primary).fill(row, commands);
         return row;
     }
     row["verdict"] = "MOVING";
     row["cause"] = "neither " + pair.clusters[0] + " nor " + pair.clusters[1] + " accepts writes";
-    row["next"] = commands.line(
-        pair.declared != nullptr ? SuggestedCommand{"pair status", {pair.name}}
-                                 : SuggestedCommand{"link status"}
-    );
     return row;
 }
 

@@ -28,6 +28,7 @@ struct SeenPair {
     bool has_rejoined = false;
     // A declared pair has one. It is refreshed less often, so it may be about the last primary.
     const PairStatus* status = nullptr;
+    NextStep next = {};
 };
 
 // `seen` is null before the first query.

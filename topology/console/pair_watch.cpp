@@ -29,7 +29,7 @@ void PairWatch::start() {
 }
 
 bool PairWatch::can_judge(const ShownPair& pair) const {
-    if (pair.declared != nullptr && !statuses_.contains(pair.name)) return false;
+    if (pair.declared != nullptr && !state_.facts().pairs.contains(pair.name)) return false;
     return std::ranges::all_of(pair.links, [this](const Link* link) {
         return link == nullptr || state_.link(link->name.value) != nullptr;
     });
@@ -40,7 +40,7 @@ Task<void> PairWatch::watch_listeners(const Pair& pair) {
     while (!state_.tasks().stopping()) {
         const Instant begun = world.now();
         PairStatus status = co_await pair_status(state_.pool(), pair, begun + kListenersTimeout);
-        statuses_[pair.name.value] = std::move(status);
+        state_.set_pair(std::move(status), begun);
         co_await state_.rest_after_scan(begun, kListenersEvery);
     }
 }
@@ -56,7 +56,6 @@ Task<void> PairWatch::find_primary(const ShownPair& pair, SeenPair& seen) {
     const auto before = std::exchange(seen.primary, std::nullopt);
     if (primary) seen.primary = *primary == pair.clusters[0] ? 0 : 1;
     if (seen.primary != before) seen.has_rejoined = false;
-    if (before && seen.primary != before) state_.note_event();
 }
 
 Task<void> PairWatch::watch(const ShownPair& pair) {
@@ -64,17 +63,27 @@ Task<void> PairWatch::watch(const ShownPair& pair) {
     while (!can_judge(pair))
         if (!co_await state_.tasks().sleep(std::max(kFirstRowsPoll, share))) co_return;
     SeenPair seen;
+    ReplicaRoles roles{pair.links};
+    co_await find_primary(pair, seen);
     while (!state_.tasks().stopping()) {
         const Instant begun = state_.context().world.now();
+        const std::pair before(seen.primary, seen.answers);
         co_await find_primary(pair, seen);
         if (state_.tasks().stopping()) break;
+        if (before != std::pair(seen.primary, seen.answers)) {
+            roles.changed_at = begun;
+            state_.note_event();
+        }
+        roles.primary = seen.primary ? pair.clusters.at(*seen.primary) : "";
+        state_.set_roles(roles);
+        seen.next = state_.facts().step_for(*pair.links[0]);
         for (const std::size_t side : {0U, 1U})
             if (const Link* link = pair.links.at(side))
                 seen.links.at(side) = state_.link(link->name.value);
         const LinkStatus* inward = seen.primary ? seen.links.at(1 - *seen.primary) : nullptr;
         if (inward != nullptr && inward->lag_is_known)
-            seen.has_rejoined = !inward->followed_over.empty();
-        if (pair.declared != nullptr) seen.status = &statuses_.at(pair.name);
+            seen.has_rejoined = inward->has(FindingKind::kSourceFollows);
+        if (pair.declared != nullptr) seen.status = &state_.facts().pairs.at(pair.name).fact;
         state_.put("pairs", pair_row(pair, &seen, state_.commands()));
         co_await state_.rest(begun, share);
     }

@@ -20,7 +20,6 @@ class PairWatch {
 
     ConsoleState& state_;
     std::vector<ShownPair> pairs_;
-    std::map<std::string, PairStatus> statuses_;  // of the declared pairs
 };
 
 }  // namespace sealane::topology

@@ -1,6 +1,7 @@
 #include "topology/links/answer_report.hpp"
 
 #include "common/base/text.hpp"
+#include "topology/judge/topology_answers.hpp"
 
 #include <algorithm>
 #include <array>
@@ -83,23 +84,29 @@ boost::json::value command_or_null(const std::optional<SuggestedCommand>& comman
 
 }  // namespace
 
+std::string writes_answer_text(const std::vector<StatusAnswer>& answers) {
+    return worst_answer_line(
+        answers,
+        &StatusAnswer::writes,
+        &StatusAnswer::writes_text,
+        {"yes", "UNKNOWN", "PARTLY", "NO", "SPLIT BRAIN"}
+    );
+}
+
+std::string protection_answer_text(const std::vector<StatusAnswer>& answers) {
+    return worst_answer_line(
+        answers,
+        &StatusAnswer::protection,
+        &StatusAnswer::protection_text,
+        {"yes", "AT RISK", "UNKNOWN", "NO"}
+    );
+}
+
 std::string answers_text(const std::vector<StatusAnswer>& answers) {
     if (answers.empty()) return "";
-    const NextStep& next = std::ranges::min_element(answers, {}, [](const StatusAnswer& one) {
-                               return one.next.urgency;
-                           })->next;
-    std::string text = "Writes:    " + worst_answer_line(
-                                           answers,
-                                           &StatusAnswer::writes,
-                                           &StatusAnswer::writes_text,
-                                           {"yes", "UNKNOWN", "PARTLY", "NO", "SPLIT BRAIN"}
-                                       );
-    text += "\nProtected: " + worst_answer_line(
-                                  answers,
-                                  &StatusAnswer::protection,
-                                  &StatusAnswer::protection_text,
-                                  {"yes", "AT RISK", "UNKNOWN", "NO"}
-                              );
+    const NextStep next = most_urgent_step(answers);
+    std::string text = "Writes:    " + writes_answer_text(answers);
+    text += "\nProtected: " + protection_answer_text(answers);
     text += "\nNext:      " + (next.advice.empty() ? "nothing to do" : next.advice) +
             (next.command ? ": " + next.command->text() : "") + "\n\n";
     std::string lines;

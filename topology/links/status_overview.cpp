@@ -1,6 +1,7 @@
 #include "topology/links/status_overview.hpp"
 
 #include "common/runtime/task_group.hpp"
+#include "topology/judge/topology_answers.hpp"
 #include "topology/links/backup_status.hpp"
 #include "topology/links/current_primary.hpp"
 #include "topology/model/reverse_link.hpp"
@@ -40,12 +41,7 @@ Task<std::optional<StatusAnswer>> gather_link_answer(
         const auto asked = std::ranges::find(all, back->name.value, &LinkStatus::link);
         if (asked != all.end()) reverse = *asked;
         if (!reverse) reverse = (co_await ask_links(pool, std::vector(1, back), deadline)).front();
-        // Between two waves, each cluster is the primary of some topics.
-        if (link->has_kafka() && (!status.drilled.empty() || !reverse->drilled.empty()) &&
-            status.target_follows() && reverse->target_follows())
-            co_return status.rests&& status.runs()
-                ? std::nullopt
-                : std::optional(answer_for_link(status, nullptr, status.from));
+        if (is_between_waves(status, *reverse)) co_return answer_between_waves(status);
         if (back < link && asked != all.end()) co_return std::nullopt;
         // The link that the file lists first begins at the original primary.
         link = std::min(link, back);
@@ -55,15 +51,14 @@ Task<std::optional<StatusAnswer>> gather_link_answer(
     co_return answer_for_link(status, reverse ? &*reverse : nullptr, primary);
 }
 
-// A pair's status covers only the link from its primary. While the pair has a problem, the faults
-// of the idle link are symptoms of it.
 void add_idle_link_answers(const Topology& topology, StatusOverview& overview) {
     for (const LinkStatus& status : overview.links) {
         const Link* const link = topology.find_link(status.link);
-        if (link == nullptr || status.runs() || status.verdict == LinkHealth::kPromoted) continue;
+        if (link == nullptr) continue;
         const auto pair = std::ranges::find(overview.pairs, link->pair, &PairStatus::pair);
-        if (pair != overview.pairs.end() && pair->is_ready())
-            overview.answers.push_back(answer_for_findings(status.link, status.findings));
+        if (pair == overview.pairs.end()) continue;
+        if (auto answer = answer_for_idle_link(status, *pair))
+            overview.answers.push_back(*std::move(answer));
     }
 }
 

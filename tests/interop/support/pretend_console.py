@@ -19,6 +19,8 @@ def cluster(name, verdict="DEGRADED"):
         "verdict": verdict,
         "cause": MARKUP,
         "next": MARKUP,
+        "advice": MARKUP,
+        "urgency": 7,
         "since_ms": 0,
         "partitions": 1,
         "findings": [{"what": MARKUP, "next": MARKUP}],
@@ -65,7 +67,9 @@ def failed_over():
         "link": "back",
         "verdict": "FAILED_OVER",
         "cause": MARKUP,
-        "next": "sealane topology apply",
+        "next": "",
+        "advice": "Start korea, or restore the network to it",
+        "urgency": 2,
         "failback": "",
         "if_primary_lost": "no standby can take over.",
         "witness": "seoul",
@@ -86,6 +90,7 @@ def state_of(clusters, links):
     names = [f"{MARKUP}{number}" for number in range(clusters)]
     return {
         "name": MARKUP,
+        "answer": {"writes": MARKUP, "protected": MARKUP, "advice": MARKUP, "next": MARKUP, "urgency": 7},
         "clusters": [cluster(name) for name in names],
         "links": [
             link(f"{MARKUP}{number}", names[number % clusters], names[(number * 7 + 1 + number // clusters) % clusters], number)

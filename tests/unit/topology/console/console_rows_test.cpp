@@ -1,5 +1,6 @@
 #include "topology/console/console_rows.hpp"
 
+#include "topology/console/console_facts.hpp"
 #include "topology/console/pair_rows.hpp"
 
 #include <gtest/gtest.h>
@@ -8,31 +9,28 @@ namespace sealane::topology {
 namespace {
 
 OfferedCommands commands_of_a_file() {
-    return {
-        .place = {{"topology", "/my files/t.yaml"}}, .start = SuggestedCommand{"topology apply"}
-    };
+    return {.place = {{"topology", "/my files/t.yaml"}}};
 }
 
-boost::json::object row_of_status(const LinkStatus& status, const SilentEnds& silent = {}) {
+boost::json::object row_of_status(const LinkStatus& status, const std::string& silent = "") {
     Link link;
     link.name.value = "a->b";
-    return link_row(link, &status, silent, std::nullopt, commands_of_a_file());
+    const NextStep next = answer_for_findings("a->b", status.findings).next;
+    return link_row(link, &status, next, silent, std::nullopt, commands_of_a_file());
 }
 
 TEST(ConsoleRows, NoCommandIsTakenFromTheTextOfACause) {
     LinkStatus status;
-    status.verdict = LinkHealth::kBroken;
-    status.cause = "the source said: sealane version; touch x";
+    status.add({FindingKind::kLinkBroken, "", "the source said: sealane version; touch x"});
     const auto row = row_of_status(status);
-    EXPECT_EQ(row.at("next"), "sealane link verify 'a->b' --topology='/my files/t.yaml'");
+    EXPECT_EQ(row.at("next"), "");
     EXPECT_EQ(row.at("cause"), "the source said: sealane version; touch x");
 }
 
 TEST(ConsoleRows, ARemedyIsQuotedAndShownOnce) {
     LinkStatus status;
-    status.verdict = LinkHealth::kBroken;
-    status.remedy = SuggestedCommand{"link renew", {"a->b", "$(x)"}};
-    status.cause = "to replicate it: " + status.remedy->text();
+    const SuggestedCommand renew{"link renew", {"a->b", "$(x)"}};
+    status.add({FindingKind::kTopicRecreated, "", "to replicate it: " + renew.text(), renew});
     const auto row = row_of_status(status);
     EXPECT_EQ(row.at("next"), "sealane link renew 'a->b' '$(x)' --topology='/my files/t.yaml'");
     EXPECT_EQ(row.at("cause"), "to replicate it");
@@ -40,10 +38,10 @@ TEST(ConsoleRows, ARemedyIsQuotedAndShownOnce) {
 
 TEST(ConsoleRows, AStalledLinkNamesTheMirrorThatIsDown) {
     LinkStatus status;
-    status.verdict = LinkHealth::kStalled;
-    const auto row = row_of_status(status, {.mirror = "korea"});
+    status.add({FindingKind::kMirrorDown, "a"});
+    const auto row = row_of_status(status, "korea");
     EXPECT_EQ(row.at("silent_mirror"), "korea");
-    EXPECT_EQ(row.at("next"), "sealane topology apply --topology='/my files/t.yaml'");
+    EXPECT_EQ(row.at("advice"), "Start the mirror of a");
     EXPECT_TRUE(row_of_status(status).at("silent_mirror").is_null());
 }
 
@@ -53,6 +51,7 @@ TEST(ConsoleRows, WithoutATopologyCommandsNameTheBootstrapAddress) {
     cluster.kind = ClusterKind::kKafka;
     SeenCluster seen;
     seen.answers = true;
+    seen.health.verdict = ClusterVerdict::kDegraded;
     seen.health.findings.push_back(
         {.kind = "broker",
          .what = "broker 2: see sealane version",
@@ -60,8 +59,12 @@ TEST(ConsoleRows, WithoutATopologyCommandsNameTheBootstrapAddress) {
          .advice = "start it, or move its replicas away",
          .command = SuggestedCommand{"cluster drain", {"2"}}}
     );
-    const auto row = cluster_row(cluster, &seen, {.access = {{"bootstrap", "one:9092,two:9092"}}});
-    EXPECT_EQ(row.at("next"), "sealane cluster drain 2 --bootstrap=one:9092,two:9092");
+    const auto row =
+        cluster_row(cluster, &seen, false, {.access = {{"bootstrap", "one:9092,two:9092"}}});
+    EXPECT_EQ(row.at("next"), "sealane cluster health --bootstrap=one:9092,two:9092");
+    EXPECT_EQ(
+        row.at("findings").at(0).at("next"), "sealane cluster drain 2 --bootstrap=one:9092,two:9092"
+    );
     EXPECT_TRUE(row.at("kind").is_null());
 }
 
@@ -110,10 +113,33 @@ TEST_F(ConsolePairRow, AnOutdatedForecastPromisesNothing) {
     EXPECT_EQ(row().at("if_primary_lost"), "no standby can take over.");
 }
 
-TEST_F(ConsolePairRow, ALostPrimaryNamesTheStandbyInItsCommand) {
+TEST_F(ConsolePairRow, OffersAFailoverOnlyIfTheStatusDoes) {
     seen.answers[0] = false;
+    link.pair = status.pair = "shop";
+    status.standby = "b";
+    status.primary_is_silent = true;
+    status.add({FindingKind::kClusterUnreachable, "a"});
+    ConsoleFacts facts;
+    facts.links["a->b"] = {outward, {}};
+    facts.roles["a->b"] = {{&link}, "a"};
+    const auto next = [&](Recovery recovery, bool is_heard) {
+        status.if_lost.recovery = recovery;
+        status.at_standby.hears_other = is_heard;
+        facts.pairs["shop"] = {status, {}};
+        seen.next = facts.step_for(link);
+        return std::string(row().at("next").as_string());
+    };
     EXPECT_EQ(row().at("verdict"), "PRIMARY_LOST");
-    EXPECT_EQ(row().at("next"), "sealane pair failover shop b");
+    EXPECT_EQ(next(Recovery::kManual, false), "sealane pair failover shop b");
+    EXPECT_EQ(next(Recovery::kManual, true), "");
+    EXPECT_EQ(next(Recovery::kAutomatic, false), "");
+    facts.roles["a->b"].changed_at = Instant() + 1s;
+    EXPECT_EQ(next(Recovery::kManual, false), "") << "the status is older than the roles";
+}
+
+TEST_F(ConsolePairRow, IsNotReadyWhileTheStatusHasANextStep) {
+    seen.next = answer_for_findings("b->a", {{FindingKind::kPaused}}).next;
+    EXPECT_EQ(row().at("verdict"), "AT_RISK");
 }
 
 }  // namespace

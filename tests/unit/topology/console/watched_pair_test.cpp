@@ -4,6 +4,8 @@
 #include "topology/console/record_search.hpp"
 #include "topology/console/records_answer.hpp"
 #include "topology/console/topic_answer.hpp"
+#include "topology/links/answer_report.hpp"
+#include "topology/links/status_overview.hpp"
 
 #include <boost/json/serialize.hpp>
 #include <gmock/gmock.h>
@@ -34,9 +36,26 @@ class WatchedPair : public PairBench {
         state.reset();
     }
 
+    Task<void> expect_answer_of_status() {
+        ClusterPool fresh(state->context().world, topology);
+        StatusScope scope;
+        for (const Link& one : topology.links) scope.links.push_back(&one);
+        const auto overview = co_await gather_overview(fresh, scope, fresh.world().now() + 30s);
+        co_await fresh.stop();
+        const NextStep step = most_urgent_step(overview.answers);
+        const std::string command = step.command ? state->commands().line(*step.command) : "";
+        const boost::json::value all = state->board().changes_since(0);
+        for (const char* path : {"/answer", "/pairs/0", "/links/0", "/links/1"}) {
+            EXPECT_EQ(all.at_pointer(path).at("advice"), step.advice.c_str()) << path;
+            EXPECT_EQ(all.at_pointer(path).at("next"), command.c_str()) << path;
+        }
+        EXPECT_EQ(all.at("answer").at("writes"), writes_answer_text(overview.answers).c_str());
+    }
+
     // Fields of the pair's row, once the console has caught up.
     Task<Texts> shown(Texts fields) {
-        co_await bench.sleep(20s);
+        co_await bench.sleep(60s);
+        co_await expect_answer_of_status();
         const boost::json::object& row = *state->board().row("pairs", "link");
         for (std::string& field : fields) {
             const boost::json::value& value = row.at(field);
@@ -70,10 +89,7 @@ TEST(WatchedPair, FollowsAFailoverAndTheRejoin) {
             ElementsAre("PRIMARY_LOST", "source", "link", "sealane link failover 'link'")
         );
         co_await pair.lose_primary();
-        EXPECT_THAT(
-            co_await pair.shown(fields),
-            ElementsAre("FAILED_OVER", "target", "back", "sealane topology apply")
-        );
+        EXPECT_THAT(co_await pair.shown(fields), ElementsAre("FAILED_OVER", "target", "back", ""));
         co_await pair.restart("source");
         EXPECT_THAT(
             co_await pair.shown(fields),

@@ -15,7 +15,7 @@ function headOf({ cluster, colour, roles }) {
   const place = [cluster.domain && `domain ${cluster.domain}`, cluster.datacenter, cluster.kind === "kafka" ? "Apache Kafka" : ""].filter(Boolean).join(" · ");
   // Findings that one command resolves share a card.
   const byCommand = Map.groupBy(cluster.findings, (one) => one.next || one);
-  const cards = [...byCommand.values()].map((same) => node("li", `trouble ${colour === "good" ? "none" : colour}`, ...same.map((one) => node("p", "", one.what)), command(same[0].next)));
+  const cards = [...byCommand.values()].map((same) => node("li", `trouble ${colour === "good" ? "none" : colour}`, ...same.map((one) => node("p", "", [one.what, one.advice].filter(Boolean).join("; "))), command(same[0].next)));
   return node("div", "summary", node("h1", "", cluster.name),
     node("p", "", ...roles.map(roleBadge), verdict(cluster.verdict, colour), " for ", lasting(cluster.since_ms)),
     place ? node("p", "soft", place) : null, node("ul", "troubles", ...cards));

@@ -6,7 +6,7 @@ import { command, keep, lasting, link as linkTo, node, section, table, time, ver
 import { eventList } from "./events.js";
 import { ask, clock, state } from "./live.js";
 import { pairCard } from "./pairs.js";
-import { awaitsRejoin, isIdle, linkColour, pairsOfLink } from "./problems.js";
+import { awaitsRejoin, isIdle, linkColour, pairsOfLink, stepOf } from "./problems.js";
 import { allowed, behind, count, counted, linkVerdict, measured, span } from "./words.js";
 
 const LOOK_MS = 2000;
@@ -37,7 +37,8 @@ function headOf(link) {
     node("h1", "", linkTo(link.reads, "cluster", link.reads), " → ", linkTo(target, "cluster", target), rests),
     node("p", "", verdict(linkVerdict(link), linkColour(link)), ...(linkVerdict(link) === "LATE" ? [] : [" for ", lasting(link.since_ms)]), ` · ${lag}`),
     node("p", "soft", `${link.name}: ${link.kind} of ${link.topics}`),
-    link.cause ? node("p", "", link.cause) : null, ...link.warnings.map((warning) => node("p", "care", warning)), command(link.next), actionsOf(link));
+    link.cause ? node("p", "", link.cause) : null, ...link.warnings.map((warning) => node("p", "care", warning)),
+    link.advice ? node("p", "", stepOf(link).text) : null, command(link.next), actionsOf(link));
 }
 
 function charts(place, history, link, rto) {

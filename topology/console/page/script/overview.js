@@ -1,6 +1,6 @@
 // The first page: the problems with their commands, the map, the pairs, and the same as tables.
 
-import { command, keep, lasting, link as linkTo, node, prose, searchBox, section, table, verdict } from "./elements.js";
+import { command, facts, keep, lasting, link as linkTo, node, prose, searchBox, section, table, verdict } from "./elements.js";
 import { ask, state } from "./live.js";
 import { sparkline } from "./chart.js";
 import { eventList } from "./events.js";
@@ -16,25 +16,34 @@ const EVENTS_SHOWN = 8;
 const PAIRS_SHOWN = 12;
 const HISTORY_EVERY_MS = 10_000;
 
-function problemCard({ verdict: word, colour, title, page, since_ms: since, cause, steps, affected }) {
+function problemCard({ verdict: word, colour, title, page, since_ms: since, cause, notes, steps, affected }) {
   const named = affected.slice(0, AFFECTED_SHOWN).flatMap((one, at) => [at ? ", " : "", linkTo(one.title, ...one.page)]);
   const others = affected.length > AFFECTED_SHOWN ? ` and ${count(affected.length - AFFECTED_SHOWN)} more` : "";
   return node("li", `trouble ${colour}`,
     node("p", "", verdict(word, colour), " ", page ? linkTo(title, ...page) : title, since === null ? null : node("span", "soft", " for ", lasting(since))),
-    cause ? node("p", "", ...prose(cause)) : null,
+    ...[cause, ...notes].filter(Boolean).map((words) => node("p", "", ...prose(words))),
     affected.length ? node("p", "", `Affects ${counted(affected.length, "link")}: `, ...named, others) : null,
     ...steps.flatMap((step) => [step.text ? node("p", "step", ...prose(step.text)) : null, command(step.next)]));
+}
+
+// The first three lines of `sealane status`.
+function answerLines(answer) {
+  const checking = "checking …";
+  const lines = facts(["Writes", answer?.writes ?? checking], ["Protected", answer?.protected ?? checking],
+    ["Next", answer ? answer.advice || "nothing to do" : checking, command(answer?.next)]);
+  lines.classList.add("answer");
+  return lines;
 }
 
 function summary(found, isAsking) {
   if (found.length) {
     const isFailover = found.every((problem) => problem.verdict === "FAILED_OVER");
     return node("div", "summary",
-      node("h1", found[0].colour, isFailover ? "Failed over; no standby yet" : counted(found.length, "problem")),
+      node("h1", found[0].colour, isFailover ? "Failed over; no standby yet" : counted(found.length, "problem")), answerLines(state.answer),
       node("ul", "troubles", ...found.slice(0, PROBLEMS_SHOWN).map(problemCard)),
       found.length > PROBLEMS_SHOWN ? node("p", "soft", `and ${count(found.length - PROBLEMS_SHOWN)} more, below`) : null);
   }
-  return node("div", "summary", node("h1", isAsking ? "none" : "good", isAsking ? "Asking the clusters …" : "No problems"),
+  return node("div", "summary", node("h1", isAsking ? "none" : "good", isAsking ? "Asking the clusters …" : "No problems"), answerLines(state.answer),
     node("p", "soft", `${counted(state.clusters.size, "cluster")}, ${counted(state.links.size, "link")}`));
 }
 
@@ -101,8 +110,8 @@ export function overview(visit) {
 
   function update() {
     const [allClusters, allLinks, allPairs] = [state.clusters, state.links, state.pairs].map((rows) => [...rows.values()]);
-    const isAsking = !state.name || [...allClusters, ...allLinks, ...allPairs].some((one) => !one.verdict);
-    const now = JSON.stringify([problems().slice(0, PROBLEMS_SHOWN), problems().length, allClusters.length, allLinks.length, isAsking]);
+    const isAsking = !state.name || !state.answer || [...allClusters, ...allLinks, ...allPairs].some((one) => !one.verdict);
+    const now = JSON.stringify([problems().slice(0, PROBLEMS_SHOWN), problems().length, allClusters.length, allLinks.length, isAsking, state.answer]);
     if (now !== drawn) top.replaceChildren(summary(problems(), isAsking));
     drawn = now;
     map.update(allClusters, allLinks);

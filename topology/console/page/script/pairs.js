@@ -2,7 +2,7 @@
 
 import { command, facts, link as linkTo, node, prose, time, verdict } from "./elements.js";
 import { state } from "./live.js";
-import { pairColour, pairsOfCluster, pairsOfWitness } from "./problems.js";
+import { pairColour, pairsOfCluster, pairsOfWitness, stepOf } from "./problems.js";
 import { measured, pairTitle } from "./words.js";
 
 const ROLES_SHOWN = 3;
@@ -55,6 +55,6 @@ export function pairCard(pair) {
     pair.if_primary_lost ? node("p", "", node("b", "", pair.verdict === "PRIMARY_LOST" ? `If ${pair.primary} stays down, ` : `If ${pair.primary} is lost now, `), pair.if_primary_lost) : null,
     pair.hold && !notes.some((note) => note.includes(" on hold ")) ? node("p", "soft", `On hold by ${pair.hold.by} since `, time(pair.hold.since_ms), pair.hold.reason ? `: ${pair.hold.reason}` : "") : null,
     pair.last_failover ? node("p", "soft", ...prose(`Last failover: ${pair.last_failover.text}.`)) : null,
-    ...notes.map((note) => node("p", "soft", ...prose(note))), command(pair.next),
+    ...notes.map((note) => node("p", "soft", ...prose(note))), pair.advice ? node("p", "", stepOf(pair).text) : null, command(pair.next),
     pair.failback ? node("p", "soft", `To fail back to ${pair.standby}:`) : null, command(pair.failback));
 }

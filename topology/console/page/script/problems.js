@@ -1,4 +1,5 @@
 // What needs attention: the colour of each cluster and link, and one problem for each cause.
+// The steps and their urgency come from topology/judge.
 
 import { state } from "./live.js";
 import { allowed, behind, colourOf, isLate, linkTitle, linkVerdict, pairTitle, worstFirst } from "./words.js";
@@ -56,17 +57,27 @@ export function linkColour(link) {
 export const clusterColour = (cluster) => (isReplaced(cluster.name) ? "care" : colourOf(cluster.verdict));
 export const pairColour = (pair) => (pair.verdict === "READY" && pair.problems.length ? "care" : colourOf(pair.verdict));
 
-// Each problem is {verdict, colour, title, page, since_ms, cause, steps: [{text, next}], affected: [{title, page}]}.
+export const stepOf = (row) => ({ text: row.advice ? `${row.advice}${row.next ? ":" : "."}` : "", next: row.next });
+
+// A problem shows only the most urgent steps of its rows.
+function addStep(problem, row) {
+  const step = stepOf(row);
+  if (!(step.text || step.next) || row.urgency > problem.urgency) return problem;
+  if (row.urgency < problem.urgency) problem.steps = [];
+  problem.urgency = row.urgency;
+  if (!problem.steps.some((one) => one.text === step.text && one.next === step.next)) problem.steps.push(step);
+  return problem;
+}
+
+// Each problem is {verdict, colour, title, page, since_ms, cause, notes, urgency, steps: [{text, next}], affected: [{title, page}]}.
 class Problems {
   byCause = new Map();
   ofLink = new Map();
 
   open(cause, row, facts) {
-    if (!this.byCause.has(cause)) {
-      const steps = row.next ? [{ text: "", next: row.next }] : [];
-      this.byCause.set(cause, { verdict: row.verdict, since_ms: row.since_ms, cause: row.cause, steps, affected: [], ...facts });
-    }
-    return this.byCause.get(cause);
+    if (!this.byCause.has(cause))
+      this.byCause.set(cause, { verdict: row.verdict, since_ms: row.since_ms, cause: row.cause, notes: [], urgency: Infinity, steps: [], affected: [], ...facts });
+    return addStep(this.byCause.get(cause), row);
   }
 
   ofCluster(name) {
@@ -76,8 +87,7 @@ class Problems {
   // Pairs that have failed over between the same two clusters share a problem.
   ofFailover(pair) {
     const problem = this.open(`failover ${JSON.stringify([pair.primary, pair.standby])}`, pair, { colour: "care", title: `${pair.standby} → ${pair.primary}`, page: ["cluster", pair.primary] });
-    if (pair.last_failover?.automatic) problem.steps.unshift({ text: `Pair ${pair.name}: ${pair.last_failover.text}.`, next: "" });
-    if (pair.next && !problem.steps.some((step) => step.next === pair.next)) problem.steps.push({ text: "", next: pair.next });
+    if (pair.last_failover?.automatic) problem.notes.push(`Pair ${pair.name}: ${pair.last_failover.text}.`);
     return problem;
   }
 
@@ -88,7 +98,7 @@ class Problems {
     const [title, page] = [linkTitle(link), ["link", link.name]];
     const down = ["PAUSED", "BROKEN"].includes(link.verdict) ? undefined : [link.writes ?? link.to, link.reads].find(isDown);
     let problem = null;
-    if (down !== undefined) problem = this.ofCluster(down);
+    if (down !== undefined) problem = addStep(this.ofCluster(down), link);
     else if (link.silent_mirror) problem = this.open(`mirror ${link.silent_mirror}`, link, { colour, title: `mirror of domain ${link.silent_mirror}`, page: null });
     problem?.affected.push({ title, page });
     const cause = [link.cause, isLate(link) ? behind(link) + allowed(link) : ""].filter(Boolean).join("; ");
@@ -100,7 +110,7 @@ class Problems {
   behindPair(pair) {
     if (pair.verdict === "PRIMARY_LOST") return this.byCause.get(`cluster ${pair.primary}`);
     if (pair.verdict !== "NOT_READY" && pair.verdict !== "AT_RISK") return undefined;
-    return this.ofLink.get(pair.link) ?? [...pair.clusters, pair.witness].map((name) => this.byCause.get(`cluster ${name}`)).find(Boolean) ??
+    return [pair.link, ...pair.links].map((name) => this.ofLink.get(name)).find(Boolean) ?? [...pair.clusters, pair.witness].map((name) => this.byCause.get(`cluster ${name}`)).find(Boolean) ??
       this.byCause.get(`failover ${JSON.stringify([pair.primary, pair.standby])}`);
   }
 
@@ -109,8 +119,7 @@ class Problems {
     if (!isTrouble(colour) || isFailedOver(pair)) return;
     const known = this.behindPair(pair);
     if (!known) this.open(`pair ${pair.name}`, pair, { colour, title: pairTitle(pair), page: ["link", pair.link ?? pair.links[0]], cause: pair.cause || pair.problems[0] });
-    else if (pair.verdict === "PRIMARY_LOST" && pair.recovery === "automatic") known.steps.push({ text: `Pair ${pair.name}: ${pair.if_primary_lost}`, next: "" });
-    else if (pair.verdict === "PRIMARY_LOST" && pair.next) known.steps.push({ text: `If it stays down, fail ${pair.declared ? `pair ${pair.name} ` : ""}over to ${pair.standby}:`, next: pair.next });
+    else addStep(known, pair);
   }
 }
 
@@ -126,5 +135,7 @@ export const problems = perVersion(() => {
   for (const pair of state.pairs.values()) found.addPair(pair);
   for (const backup of state.backups.values())
     if (isTrouble(colourOf(backup.verdict))) found.open(`backup ${backup.name}`, backup, { colour: colourOf(backup.verdict), title: `backup ${backup.name}`, page: null });
+  // No row shows a pair that the topology file lacks, for example.
+  if (!found.byCause.size && state.answer?.advice) found.open("topology", state.answer, { verdict: "AT_RISK", colour: "care", title: state.name, page: null, since_ms: null });
   return [...found.byCause.values()].sort(worstFirst((problem) => problem.colour));
 });
