@@ -1,6 +1,7 @@
 # Alerts for Prometheus on brokers and mirrors. Load them with `rule_files`, and give each target the label
 # `cluster` in the scrape configuration when one Prometheus watches several clusters.
-# Where to look when one fires: ops/docs/cluster/monitoring.md.
+# Each runbook URL leads to the manual that `sealane console` serves. To change that address, see
+# ops/docs/cluster/monitoring.md#alerts.
 groups:
   # A process that is down pages once. The alerts that follow from it stay quiet through these series.
   - name: sealane-causes
@@ -62,7 +63,7 @@ groups:
         labels: {severity: critical}
         annotations:
           finding: cluster-unreachable
-          runbook_url: ops/docs/disaster-recovery/failover.md
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/failover.md
           summary: "no broker or mirror of {{ $labels.site }} answers"
           description: "`sealane status` shows whether its standby has taken over, and what to run if not."
 
@@ -80,7 +81,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          runbook_url: ops/docs/cluster/troubleshooting.md#a-broker-does-not-start
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#a-broker-does-not-start
           summary: "{{ $labels.instance }} does not answer"
           description: A broker or mirror is down, or its admin address cannot be reached.
       - alert: SealaneCertificateExpiresSoon
@@ -88,7 +89,7 @@ groups:
         labels: {severity: warning}
         annotations:
           finding: certificate-expiring
-          runbook_url: ops/docs/cluster/security.md#certificate-rotation
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/security.md#certificate-rotation
           summary: "{{ $labels.file }} of {{ $labels.instance }} expires soon"
           description: >-
             Renew it with `sealane domain issue`, and deploy it with `sealane topology apply`. For ca.crt or chain.pem, rotate the CA.
@@ -97,7 +98,8 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/security.md#certificate-rotation
+          finding: certificate-expiring
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/security.md#certificate-rotation
           summary: "{{ $labels.instance }} could not restart or reconnect because of TLS files"
           description: Open connections still work. `sealane status` or the log of the process names the file and the cause.
       - alert: SealaneWritesRefused
@@ -105,7 +107,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          runbook_url: ops/docs/cluster/scale.md#replace-a-failed-broker
+          finding: cluster-unhealthy
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/scale.md#replace-a-failed-broker
           summary: "{{ $value }} partitions led by {{ $labels.instance }} refuse acks=all"
           description: Fewer replicas are in sync than min.insync.replicas. `sealane cluster health` names the brokers.
       - alert: SealaneUnderReplicated
@@ -113,7 +116,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/scale.md#replace-a-failed-broker
+          finding: cluster-unhealthy
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/scale.md#replace-a-failed-broker
           summary: "{{ $value }} partitions led by {{ $labels.instance }} are under-replicated"
           description: Losing another broker may stop writes. `sealane cluster health` names the replicas that are out of sync.
       - alert: SealaneNoController
@@ -121,14 +125,16 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          runbook_url: ops/docs/cluster/troubleshooting.md#the-metadata-quorum-is-lost
+          finding: cluster-unhealthy
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#the-metadata-quorum-is-lost
           summary: "cluster {{ $labels.cluster }} has {{ $value }} active controllers"
           description: No topic, broker or leader can change until the metadata quorum has a leader.
       - alert: SealaneLogOffline
         expr: sealane_log_offline_partitions > 0
         labels: {severity: critical}
         annotations:
-          runbook_url: ops/docs/cluster/disk-full.md
+          finding: cluster-unhealthy
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "{{ $value }} logs of {{ $labels.instance }} refuse appends after a disk error"
           description: The broker's log names file and position. Look at the disk, then restart the broker.
       - alert: SealaneDiskFilling
@@ -136,7 +142,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/disk-full.md
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "the disk of {{ $labels.instance }} will be full soon"
           description: "`sealane cluster health` shows the time that is left. Shorten retention or enlarge the disk."
       - alert: SealaneDiskSaturated
@@ -147,7 +153,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps waiting for its disk for over 100 ms"
           description: Give the volume more IOPS or throughput, raise the producers' linger.ms, or add brokers and reassign partitions to them.
-          runbook_url: ops/docs/cluster/deploy.md#a-saturated-disk-or-shard-0
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/deploy.md#a-saturated-disk-or-shard-0
       - alert: SealaneShardSaturated
         expr: rate(sealane_shard_cpu_seconds_total{shard="0"}[5m]) > 0.9 and ignoring (shard) sealane_broker_ready
         for: 5m
@@ -155,13 +161,13 @@ groups:
         annotations:
           summary: "shard 0 of {{ $labels.instance }}, the thread that owns all partitions, uses over 90 % of a core"
           description: Raise the producers' linger.ms and batch.size, or add brokers and reassign partitions to them. More cores do not help.
-          runbook_url: ops/docs/cluster/deploy.md#a-saturated-disk-or-shard-0
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/deploy.md#a-saturated-disk-or-shard-0
       - alert: SealaneRetentionHeldBack
         expr: sealane_log_future_timestamp_partitions > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/disk-full.md
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "a future timestamp holds back retention in {{ $value }} partitions of {{ $labels.instance }}"
           description: "`sealane cluster health` names the partition and the offset."
       - alert: SealaneBrokerCannotCommit
@@ -169,28 +175,31 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          runbook_url: ops/docs/cluster/troubleshooting.md#a-disk-hangs-or-a-broker-is-isolated
+          finding: cluster-unhealthy
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#a-disk-hangs-or-a-broker-is-isolated
           summary: "{{ $labels.instance }} cannot commit: {{ $labels.cause }}"
           description: "`sealane cluster health` shows whether other brokers have taken over. Check the broker's volume or network."
       - alert: SealaneDiskFull
         expr: sealane_disk_writable == 0 or sealane_replication_lack_room > 0 or increase(sealane_log_no_space_total[5m]) > 0
         labels: {severity: critical}
         annotations:
-          runbook_url: ops/docs/cluster/disk-full.md
+          finding: cluster-unhealthy
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/disk-full.md
           summary: "the disk of {{ $labels.instance }} is full"
           description: Its partitions are led elsewhere meanwhile. Free room or shorten retention; the broker goes on by itself.
       - alert: SealaneStoredBytesDamaged
         expr: increase(sealane_log_corrupt_reads_total[5m]) > 0 or increase(sealane_replication_scrub_finds_total[5m]) > 0
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/troubleshooting.md#a-replica-is-damaged
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#a-replica-is-damaged
           summary: "{{ $labels.instance }} found corrupt data on disk"
           description: The replica is copied again from its leader. If this repeats, the disk is failing.
       - alert: SealaneRecordsLost
         expr: sealane_log_lost_record_sets > 0
         labels: {severity: critical}
         annotations:
-          runbook_url: ops/docs/cluster/troubleshooting.md#records-were-set-aside
+          finding: cluster-unhealthy
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#records-were-set-aside
           summary: "{{ $labels.instance }} has set aside records that their partition has lost"
           description: Run sealane cluster health, which names the records, when they expire, and the command that reads them.
       - alert: SealaneCleanupPaused
@@ -198,7 +207,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/troubleshooting.md#retention-and-compaction-are-paused
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md#retention-and-compaction-are-paused
           summary: "Retention and compaction are paused on {{ $labels.instance }}"
           description: Check the settings of the topics, then run the command that sealane cluster health prints.
       - alert: SealaneCompactionStuck
@@ -206,7 +215,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/troubleshooting.md
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md
           summary: "{{ $value }} compacted logs of {{ $labels.instance }} grow without bound"
           description: The broker's log says why they cannot be compacted.
       - alert: SealaneHandshakesFail
@@ -214,14 +223,14 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/security.md#certificate-rotation
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/security.md#certificate-rotation
           summary: "TLS handshakes with {{ $labels.instance }} fail"
           description: A peer's certificate is wrong, expired or revoked. The broker's log names it.
       - alert: SealaneConnectionsRefused
         expr: increase(sealane_server_refused_total[5m]) > 0
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/deploy.md#sizing
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/deploy.md#sizing
           summary: "{{ $labels.instance }} refuses connections"
           description: The broker's connection limit, or that of one client address, is reached.
 
@@ -230,7 +239,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/rolling-upgrades.md
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/rolling-upgrades.md
           summary: "{{ $labels.instance }} has not applied a change to its configuration file"
           description: A broker applies a changed file when it restarts. A mirror has refused the file, and its log says why.
 
@@ -243,7 +252,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          runbook_url: ops/docs/replication/troubleshooting.md#verdicts
+          finding: '{{ if eq $labels.verdict "BROKEN" }}link-broken{{ else }}link-stalled{{ end }}'
+          runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#verdicts
           summary: "link {{ $labels.link }} is {{ $labels.verdict }}"
           description: "`sealane link status` says why."
       - alert: SealaneLinkPartitionsStopped
@@ -252,7 +262,7 @@ groups:
         labels: {severity: critical}
         annotations:
           finding: link-broken
-          runbook_url: ops/docs/replication/troubleshooting.md#causes-of-stopped-partitions
+          runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#causes-of-stopped-partitions
           summary: "{{ $value }} partitions of {{ $labels.link }} are not being replicated"
           description: They stay stopped until an operator acts. `sealane link status` has the causes.
       - alert: SealaneLinkBehind
@@ -261,7 +271,7 @@ groups:
         labels: {severity: warning}
         annotations:
           finding: lagging
-          runbook_url: ops/docs/replication/troubleshooting.md#find-the-cause
+          runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#find-the-cause
           summary: "link {{ $labels.link }} is {{ $value | humanizeDuration }} behind"
           description: A failover now would lose more than 5 s of records. Set this threshold to your RPO.
       - alert: SealaneBackupBehind
@@ -270,7 +280,7 @@ groups:
         labels: {severity: warning}
         annotations:
           finding: lagging
-          runbook_url: ops/docs/disaster-recovery/backup.md
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/backup.md
           summary: "the newest restore point of {{ $labels.link }} is {{ $value | humanizeDuration }} old"
           description: "`sealane link status` says why. Set this threshold to the backup's RPO."
       - alert: SealaneLinkApart
@@ -282,7 +292,7 @@ groups:
         labels: {severity: critical}
         annotations:
           finding: link-stalled
-          runbook_url: ops/docs/replication/troubleshooting.md#connection-problems
+          runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#connection-problems
           summary: "the source and target sides of {{ $labels.link }} are not connected"
           description: A mirror process is down, or the link's address cannot be reached.
       - alert: SealaneRecordsSkipped
@@ -290,7 +300,7 @@ groups:
         labels: {severity: critical}
         annotations:
           finding: records-skipped
-          runbook_url: ops/docs/replication/troubleshooting.md#the-gap-ledger
+          runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#the-gap-ledger
           summary: "records of {{ $labels.link }} were lost at the source before they were replicated"
           description: The gap ledger of the target's mirror lists them (gaps.jsonl).
       - alert: SealaneSourceGaveUp
@@ -299,7 +309,7 @@ groups:
         labels: {severity: critical}
         annotations:
           finding: records-expired
-          runbook_url: ops/docs/replication/troubleshooting.md#retention-hold-at-the-source
+          runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#retention-hold-at-the-source
           summary: "records for {{ $labels.link }} expired at {{ $labels.instance }} before they were replicated"
           description: The source's retention hold has a time limit. Start the link's mirror; see sealane cluster health.
       - alert: SealaneLeaseVoterLost
@@ -307,7 +317,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/disaster-recovery/pairs.md#split-brain-protection
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/pairs.md#split-brain-protection
           summary: "a broker of {{ $labels.cluster }} has no lease from the {{ $labels.voter }} of {{ $labels.link }}"
           description: Writes stop when the last lease expires, and a failover needs the witness. See sealane link status.
       - alert: SealaneLeaseExpired
@@ -319,7 +329,7 @@ groups:
         labels: {severity: critical}
         annotations:
           finding: lease-expired
-          runbook_url: ops/docs/disaster-recovery/recovery.md#override-the-lease
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/recovery.md#override-the-lease
           summary: "clients cannot write the topics of {{ $labels.link }} at a broker of {{ $labels.cluster }}"
           description: Its lease has run out. The standby may have taken over, so run `sealane status` before anything else.
 
@@ -334,7 +344,7 @@ groups:
         labels: {severity: critical}
         annotations:
           finding: not-serving
-          runbook_url: ops/docs/disaster-recovery/failover.md
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/failover.md
           summary: "no broker that Prometheus reaches serves the clients of pair {{ $labels.pair }}"
           description: The primary is lost, its lease has expired, or a switchover is stuck. `sealane pair status` says what to run.
       - alert: SealanePairSplitBrain
@@ -343,7 +353,7 @@ groups:
         labels: {severity: critical}
         annotations:
           finding: split-brain
-          runbook_url: ops/docs/disaster-recovery/recovery.md#rejoin-the-old-primary
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/recovery.md#rejoin-the-old-primary
           summary: "both clusters of pair {{ $labels.pair }} accept writes"
           description: The old primary has not been fenced after a failover. Stop it, or restore the connection between the mirrors.
       - alert: SealanePairImpaired
@@ -352,7 +362,7 @@ groups:
         labels: {severity: warning}
         annotations:
           finding: cannot-commit
-          runbook_url: ops/docs/cluster/troubleshooting.md
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/troubleshooting.md
           summary: "partitions of pair {{ $labels.pair }} cannot commit at {{ $labels.cluster }}"
           description: This cluster can neither serve the pair nor take it over. `sealane pair status` says why.
       - alert: SealaneLinkHasOneMirrorLeft
@@ -363,7 +373,7 @@ groups:
         labels: {severity: warning}
         annotations:
           finding: mirror-missing
-          runbook_url: ops/docs/replication/links.md#run-several-mirrors
+          runbook_url: http://127.0.0.1:9600/ops/docs/replication/links.md#run-several-mirrors
           summary: "only one mirror still runs link {{ $labels.link }}"
           description: Its loss would stop replication. `sealane status` names the mirror that is down.
       - alert: SealaneMirrorCannotReachPeer
@@ -372,7 +382,7 @@ groups:
         labels: {severity: warning}
         annotations:
           finding: peer-unreachable
-          runbook_url: ops/docs/replication/troubleshooting.md#connection-problems
+          runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#connection-problems
           summary: "mirror {{ $labels.instance }} cannot reach a broker or mirror of its pair"
           description: The pair may not survive the loss of another mirror. `sealane pair status` names both ends.
       - alert: SealanePairDisconnected
@@ -381,14 +391,14 @@ groups:
         labels: {severity: warning}
         annotations:
           finding: no-contact
-          runbook_url: ops/docs/replication/troubleshooting.md#connection-problems
+          runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#connection-problems
           summary: "brokers of {{ $labels.cluster }} have no view of the other cluster of pair {{ $labels.pair }}"
           description: After five minutes clients forget the standby, and some would not follow a failover. Check the other cluster and the mirrors.
       - alert: SealanePairPrimaryChanged
         expr: max by (pair, cluster) (sealane_pair_primary) == 1 and max by (pair, cluster) (max_over_time(sealane_pair_primary[5m] offset 10m)) == 0
         labels: {severity: info}
         annotations:
-          runbook_url: ops/docs/disaster-recovery/failover.md#3-check-the-applications
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/failover.md#3-check-the-applications
           summary: "{{ $labels.cluster }} has become the primary of pair {{ $labels.pair }}"
           description: A switchover or failover has happened. `sealane pair status` shows whether the old primary is a standby again.
       - alert: SealanePairOutOfSync
@@ -397,7 +407,7 @@ groups:
         labels: {severity: warning}
         annotations:
           finding: out-of-sync
-          runbook_url: ops/docs/disaster-recovery/pairs.md#2-check-the-protection
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/pairs.md#2-check-the-protection
           summary: "the standby of pair {{ $labels.pair }} is out of sync"
           description: A failover now may lose records, and none happens automatically. `sealane pair status` says why.
       - alert: SealanePairWritesStalled
@@ -406,7 +416,7 @@ groups:
         labels: {severity: critical}
         annotations:
           finding: writes-stalled
-          runbook_url: ops/docs/disaster-recovery/recovery.md#override-the-lease
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/recovery.md#override-the-lease
           summary: "writes to pair {{ $labels.pair }} have waited {{ $value | humanizeDuration }} for the standby"
           description: The primary may not continue alone, or cannot reach the witness. `sealane pair status` says what to run.
       - alert: SealaneAutomaticFailoverNotReady
@@ -415,7 +425,7 @@ groups:
         labels: {severity: warning}
         annotations:
           finding: no-automatic-failover
-          runbook_url: ops/docs/disaster-recovery/pairs.md#2-check-the-protection
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/pairs.md#2-check-the-protection
           summary: "the standby of link {{ $labels.link }} would not take over by itself"
           description: It is out of sync, cannot reach the witness, is on hold, or has just failed over. See `sealane pair status`.
       - alert: SealaneAutomaticFailover
@@ -430,7 +440,7 @@ groups:
         labels: {severity: critical}
         annotations:
           finding: failed-over-recently
-          runbook_url: ops/docs/disaster-recovery/failover.md#3-check-the-applications
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/failover.md#3-check-the-applications
           summary: "the standby of link {{ $labels.link }} has taken over by itself"
           description: The primary's site was lost within the last hour. `sealane pair status` reports what happened.
 
@@ -441,7 +451,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/security.md#when-events-are-missing
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/security.md#when-events-are-missing
           summary: "{{ $labels.instance }} has audit events that are not in the audit log"
           description: The audit topic refuses writes, or a client sends many refused requests. See `sealane events`.
       - alert: SealaneDrillFailed
@@ -452,14 +462,14 @@ groups:
           ) == 0
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/disaster-recovery/drills.md#read-the-result
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/drills.md#read-the-result
           summary: "the last {{ $labels.kind }} of {{ $labels.subject }} did not pass"
           description: "`sealane events drill` has the reason."
       - alert: SealaneDrillOverdue
         expr: min by (subject) (sealane_drill_last_passed_age_seconds) > 8 * 86400
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/disaster-recovery/drills.md#schedule-rehearsals
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/drills.md#schedule-rehearsals
           summary: "no drill of {{ $labels.subject }} has passed for {{ $value | humanizeDuration }}"
           description: Run `sealane drill run --rehearse`, and set this threshold to your schedule.
       - alert: SealaneDrillMissing
@@ -469,7 +479,7 @@ groups:
         for: 2d
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/disaster-recovery/drills.md#schedule-rehearsals
+          runbook_url: http://127.0.0.1:9600/ops/docs/disaster-recovery/drills.md#schedule-rehearsals
           summary: "no passed drill of pair {{ $labels.subject }} is on record"
           description: None has passed, or the topic of the drill records was deleted. Run `sealane drill run --rehearse`.
 
@@ -481,7 +491,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/monitoring.md#configuration-drift
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/monitoring.md#configuration-drift
           summary: "{{ $value }} differences from topology {{ $labels.topology }}"
           description: "`sealane topology drift` names them."
       - alert: SealaneDriftUnknown
@@ -489,6 +499,6 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          runbook_url: ops/docs/cluster/monitoring.md#configuration-drift
+          runbook_url: http://127.0.0.1:9600/ops/docs/cluster/monitoring.md#configuration-drift
           summary: "the drift of topology {{ $labels.topology }} is unknown"
           description: A host or cluster did not answer, or nothing has been compared for a day.

@@ -2,6 +2,7 @@
 
 #include "topology/console/groups_answer.hpp"
 #include "topology/console/link_answer.hpp"
+#include "topology/console/manual_files.hpp"
 #include "topology/console/page_files.hpp"
 #include "topology/console/topic_answer.hpp"
 
@@ -54,6 +55,17 @@ telemetry::AdminServer::LateHandler late(Ask ask) {
     };
 }
 
+// Every page has the same HTML, whose script fetches and renders the Markdown.
+void serve_manual(telemetry::AdminServer& server) {
+    const PageFile html =
+        *std::ranges::find(kPageFiles, std::string_view("/manual.html"), &PageFile::path);
+    for (const ManualFile& file : manual_files())
+        server.handle(file.path, [html, file](const HttpRequest& request) {
+            if (request.parameter("raw").empty()) return HttpResponse{200, html.type, html.text};
+            return HttpResponse{200, "text/plain; charset=utf-8", file.markdown};
+        });
+}
+
 }  // namespace
 
 ConsolePages::ConsolePages(ConsoleContext context, const Topology& topology)
@@ -83,6 +95,7 @@ void ConsolePages::serve_on(telemetry::AdminServer& server) {
         server.handle(file.path, [&file](const HttpRequest&) {
             return HttpResponse{200, file.type, file.text};
         });
+    serve_manual(server);
     server.handle("/v1/state", [this](const HttpRequest&) { return document(state_.json()); });
     server.handle("/v1/history", [this](const HttpRequest&) {
         return document(history_json(state_));

@@ -75,6 +75,8 @@ metrics:
   # Both need the Prometheus Operator. The alerts cover all clusters, so enable them in one release only.
   serviceMonitor: false
   alerts: false
+  # The alerts link to the manual at this address: a console, or your copy of the source tree.
+  runbookUrl: http://127.0.0.1:9600
   kafkaNames: false  # also scrape /metrics/kafka
   # Releases with the same site page once when all of them are down. Default: the namespace.
   site: ""

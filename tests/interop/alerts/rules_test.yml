@@ -105,7 +105,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, link: a->b, verdict: STALLED}
             exp_annotations:
-              runbook_url: ops/docs/replication/troubleshooting.md#verdicts
+              finding: link-stalled
+              runbook_url: http://127.0.0.1:9600/ops/docs/replication/troubleshooting.md#verdicts
               summary: link a->b is STALLED
               description: "`sealane link status` says why."
     promql_expr_test:

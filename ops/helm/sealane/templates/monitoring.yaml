@@ -38,5 +38,7 @@ kind: PrometheusRule
 metadata:
   name: {{ $name }}
   labels: {{- toYaml $labels | nindent 4 }}
-spec: {{- .Files.Get "files/sealane.rules.yml" | fromYaml | toYaml | nindent 2 }}
+{{- $console := "http://127.0.0.1:9600" }}
+{{- $runbooks := .Values.metrics.runbookUrl | default $console | trimSuffix "/" }}
+spec: {{- .Files.Get "files/sealane.rules.yml" | replace $console $runbooks | fromYaml | toYaml | nindent 2 }}
 {{- end }}

@@ -78,7 +78,9 @@ TEST(Catalogue, TheManualAndTheAlertsShareItsCodes) {
     std::map<std::string, int> counts;
     for (std::string word; rules >> word;) {
         ++counts[word];
-        if (word == "finding:" && rules >> word) EXPECT_TRUE(codes.contains(word)) << word;
+        // tests/interop/alerts checks the code that is a template.
+        if (word == "finding:" && rules >> word && word != "'{{")
+            EXPECT_TRUE(codes.contains(word)) << word;
     }
     EXPECT_GT(counts["finding:"], 0);
     EXPECT_EQ(counts["runbook_url:"], counts["alert:"]) << "each alert links to its remedy";
