@@ -4,6 +4,7 @@
 #include "common/config/backup_keys.hpp"
 #include "common/config/endpoint.hpp"
 #include "common/config/link_keys.hpp"
+#include "common/config/link_option_table.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/properties.hpp"
 #include "common/config/service_keys.hpp"
@@ -30,11 +31,9 @@ constexpr auto config_names(HalfRole) {
         config::EnumName{HalfRole::kWitness, "witness"}
     };
 }
-constexpr auto config_names(OnGap) {
-    return std::array{
-        config::EnumName{OnGap::kStop, "stop"}, config::EnumName{OnGap::kLedger, "ledger"}
-    };
-}
+
+static_assert(config::kLeaseLimits.min == kafka::kShortestLeaseMs);
+static_assert(config::kLeaseLimits.max == kafka::kLongestLeaseMs);
 
 namespace {
 
@@ -94,12 +93,10 @@ void read_names(
     });
 }
 
-void read_begin(ObjectReader& reader, HalfConfig& half) {
+void read_begin(ObjectReader& reader, const std::string& place, HalfConfig& half) {
     using Place = BeginAt::Place;
     MirrorMakerBefore before;
     before.alias = half.link.substr(0, half.link.find("->"));
-    std::string place = "earliest";
-    reader.optional("begin", place, config::not_empty());
     const bool named = reader.optional("mirrormaker.alias", before.alias, config::not_empty());
     before.offsets_topic = "mm2-offsets." + before.alias + ".internal";
     const bool kept =
@@ -122,12 +119,6 @@ void read_begin(ObjectReader& reader, HalfConfig& half) {
     const auto time = config::parse_time(place);
     half.begin.place = Place::kTime;
     if (time) half.begin.time = *time;
-    if (!time)
-        reader.wrong(
-            "begin",
-            "'" + place + "' is not a valid starting position",
-            "write earliest, latest, mirrormaker, or a time such as 2026-12-01T08:00:00Z"
-        );
 }
 
 void read_existing_records(ObjectReader& reader, HalfConfig& half) {
@@ -166,10 +157,8 @@ void check_regexes(ObjectReader& reader, const HalfConfig& half) {
     check("groups", half.groups_exclude);
 }
 
-void read_acls(ObjectReader& reader, HalfConfig& half) {
-    reader.optional("acls", half.acls);
-    std::string text;
-    if (!reader.optional("acls.principals", text, config::not_empty())) return;
+void parse_acl_principals(ObjectReader& reader, const std::string& text, HalfConfig& half) {
+    if (text.empty()) return;
     const auto rules = identity::PrincipalRules::parse(text);
     if (rules) half.acl_principals = *rules;
     if (!rules)
@@ -178,6 +167,23 @@ void read_acls(ObjectReader& reader, HalfConfig& half) {
             rules.error().detail(),
             "write them as in ssl.principal.mapping.rules: RULE:^CN=(.*),O=a$/CN=$1,O=b/, DEFAULT"
         );
+}
+
+void read_half_options(ObjectReader& reader, HalfConfig& half) {
+    const config::LinkEntry entry{
+        config::LinkEntry::Kind::kMirrorHalf,
+        half.link.substr(0, half.link.find("->")),
+        half.kind == LinkKind::kReplica
+    };
+    config::DeclaredLinkOptions options;
+    config::read_link_option_keys(reader, entry, options);
+    static_cast<config::LinkOptions&>(half) = options;
+    half.lease = options.lease.value_or(half.lease);
+    half.linger = options.linger.value_or(half.linger);
+    if (options.connections > 0) half.connections = options.connections;
+    parse_acl_principals(reader, options.acl_principals, half);
+    read_begin(reader, options.begin, half);
+    config::read_declared_topics(reader, half.topic_policy);
 }
 
 void read_kafka_role(ObjectReader& reader, HalfConfig& half) {
@@ -219,23 +225,10 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.required("kind", half.kind);
     read_names(reader, "topics", half.topics_include, half.topics_exclude);
     read_names(reader, "groups", half.groups_include, half.groups_exclude);
-    reader.optional(
-        "queue.bytes", half.queue_bytes, config::bytes(static_cast<std::int64_t>(kQueueBytesMin))
-    );
-    reader.optional("connections", half.connections, config::range(1, 64));
-    reader.optional("linger.ms", half.linger, config::millis(0, 1000));
-    reader.optional("on.gap", half.on_gap);
-    reader.optional("group.prefix", half.group_prefix);
-    reader.optional("target.topic", half.target_topic);
-    half.renames = config::read_renames(reader);
-    half.topic_policy = config::read_topic_policy(reader, '.');
-    config::read_declared_topics(reader, half.topic_policy);
-    half.bandwidth = config::read_bandwidth(reader);
-    reader.optional("standby", half.standby);
+    read_half_options(reader, half);
     reader.optional("standby.quick", half.standby_is_quick);
     for (const auto& [first, second] : config::read_address_map(reader, "second.mirrors"))
         half.second_mirrors[{first.host, first.port, ""}] = {second.host, second.port, ""};
-    reader.optional("automatic.failover", half.automatic_failover);
     reader.optional("reverse.link", half.reverse_link, config::not_empty());
     reader.optional("other.socket", half.other_socket);
     reader.optional("other.peer", half.other_peer, config::not_empty());
@@ -244,21 +237,11 @@ void read_half(ObjectReader& reader, MirrorConfig& out) {
     reader.optional("target.pair", half.target_pair, config::not_empty());
     reader.optional("target.cluster", half.target_cluster, config::not_empty());
     reader.optional("target.links", half.target_links, config::not_empty());
-    reader.optional(
-        "lease.ms", half.lease, config::millis(kafka::kShortestLeaseMs, kafka::kLongestLeaseMs)
-    );
-    reader.optional("pair", half.pair, config::not_empty());
     read_names(reader, "synchronous", half.synchronous_include, half.synchronous_exclude);
-    reader.optional("degrade.after.ms", half.degrade_after, config::millis(1000, 3'600'000));
     reader.optional("witness.socket", half.witness_socket);
     reader.optional("witness.peer", half.witness_peer, config::not_empty());
-    half.schemas = config::read_schema_topics(
-        reader, half.link.substr(0, half.link.find("->")), half.kind == LinkKind::kReplica, '.'
-    );
-    read_begin(reader, half);
     read_existing_records(reader, half);
     check_regexes(reader, half);
-    read_acls(reader, half);
     read_kafka_role(reader, half);
     out.halves.push_back(std::move(half));
 }

@@ -1,6 +1,7 @@
 #pragma once
 // The words of a link's configuration.
 
+#include "common/config/link_options.hpp"
 #include "common/kafka/messages/mirror_types.hpp"
 
 #include <cstdint>
@@ -20,9 +21,7 @@ enum class LinkKind : std::int8_t {
 // which has a vote on who may write.
 enum class HalfRole { kConsumer, kProducer, kWitness };
 
-// What to do about records that can no longer be had (expired, truncated away, corrupt): stop the
-// partition with its cause, or list them in the gap ledger and go on behind them.
-enum class OnGap { kStop, kLedger };
+using OnGap = config::OnGap;
 
 [[nodiscard]] constexpr std::string_view name_of(LinkKind kind) {
     return kind == LinkKind::kReplica ? "replica" : "aggregate";

@@ -162,8 +162,8 @@ Status validate_half(const HalfConfig& half, const MirrorConfig& config) {
         return bad(half, "schemas needs schema.registry at cluster " + half.cluster);
     if (half.topics_include.empty())
         return bad(half, "no topics are included; write topics: {include: [\"*\"]}");
-    if (half.queue_bytes < kQueueBytesMin)
-        return bad(half, "queue.bytes must be at least " + std::to_string(kQueueBytesMin));
+    if (half.queue_bytes < config::kQueueBytesMin)
+        return bad(half, "queue.bytes must be at least " + std::to_string(config::kQueueBytesMin));
     if (half.kind == LinkKind::kReplica && half.target_topic != "{topic}")
         return bad(half, "a replica keeps the topic's name; remove target.topic");
     if (half.kind == LinkKind::kReplica && !half.group_prefix.empty())

@@ -25,9 +25,6 @@
 
 namespace sealane::mirror {
 
-// Smaller queues would hold less than one batch.
-inline constexpr std::uint64_t kQueueBytesMin = 1ULL << 20U;
-
 // How to reach one cluster of this domain.
 struct ClusterAccess {
     std::string name;
@@ -79,7 +76,7 @@ struct LinkAccess {
 // One half of one link. The patterns are those of NameFilter (mirror/link/name_filter.hpp). Both
 // halves filter: the consumer half's patterns say what may leave its domain, the producer half's
 // what it takes in.
-struct HalfConfig {
+struct HalfConfig : config::LinkOptions {
     std::string link;  // the same on both halves
     HalfRole role = HalfRole::kConsumer;
     std::string cluster;  // name of a ClusterAccess: source (consumer) or target (producer)
@@ -95,21 +92,6 @@ struct HalfConfig {
     std::vector<std::string> topics_exclude;
     std::vector<std::string> groups_include;  // empty: no group offsets are carried
     std::vector<std::string> groups_exclude;
-    // Producer half. Bytes on the way between reading and the target's acknowledgement; also what
-    // the consumer half may have sent without being asked for more.
-    std::uint64_t queue_bytes = 32ULL << 20U;
-    OnGap on_gap = OnGap::kStop;  // producer half
-    // Producer half of an aggregate link: put before group names at the target, because groups of
-    // several sources with one name would otherwise overwrite each other. Empty: names kept.
-    std::string group_prefix;
-    // Producer half: name of the source topic's target, "{topic}" stands for the source's name.
-    // Aggregate links only; a replica keeps the name.
-    std::string target_topic = "{topic}";
-    std::vector<config::RenameRule> renames = {};  // they take precedence over `target_topic`
-    config::TopicPolicy topic_policy = {};         // producer half
-    // Record bytes per second; 0: no limit. If both halves set one, the lower applies. It can
-    // change while the half runs.
-    std::int64_t bandwidth = 0;
     // Consumer half: after a small fetch the next waits so long. A fetch, and the append that it
     // ends in, cost nearly the same whatever they hold.
     Duration linger = std::chrono::milliseconds(2);
@@ -119,11 +101,7 @@ struct HalfConfig {
     // Both halves of an aggregate link. As in MirrorMaker, the link copies every setting that the
     // source topic itself has, and none of the source cluster's defaults.
     bool copies_all_topic_settings = false;
-    // Access control entries of carried topics and groups follow, if both halves say so.
-    bool acls = false;
     identity::PrincipalRules acl_principals = {};  // producer half: who is who at the target
-    // Other mirrors of the domain run this half too, and one of them is active.
-    bool standby = false;
     // With `standby`: the mirrors call the same source side, so a standby mirror does not connect.
     // It takes over within 2 s.
     bool standby_is_quick = false;
@@ -145,17 +123,11 @@ struct HalfConfig {
     Duration lease{0};
     std::optional<runtime::Endpoint> witness_socket = std::nullopt;
     std::string witness_peer = {};
-    // Replica links: the pair whose view the link relays from its source to its target, if both
-    // halves name it.
-    std::string pair = {};
-    // Consumer half of a pair's link: the topics whose writers wait for the standby, and how long
-    // they wait before the primary continues alone. Without a time, it never does.
+    // Consumer half of a pair's link: the topics whose writers wait for the standby.
     std::vector<std::string> synchronous_include = {};
     std::vector<std::string> synchronous_exclude = {};
-    std::optional<Duration> degrade_after = std::nullopt;
     [[nodiscard]] bool is_synchronous() const { return !synchronous_include.empty(); }
-    bool automatic_failover = false;  // both halves of a pair's link with a witness
-    std::string reverse_link = {};    // the pair's other link
+    std::string reverse_link = {};  // the pair's other link
     // An unattended rejoin hands no ACLs over.
     [[nodiscard]] bool may_rejoin() const {
         return !pair.empty() && !reverse_link.empty() && !acls;
@@ -171,11 +143,9 @@ struct HalfConfig {
 
     // Kafka assigns its own offsets, so a replica there is written like an aggregate.
     [[nodiscard]] LinkKind copy_kind() const { return into_kafka ? LinkKind::kAggregate : kind; }
-    config::SchemaTopics schemas = {};  // both halves of an aggregate link
     // An aggregate has no place for open transactions, so it is read up to the first of them.
     [[nodiscard]] bool reads_committed() const { return copy_kind() == LinkKind::kAggregate; }
     [[nodiscard]] std::int32_t lease_ms() const { return static_cast<std::int32_t>(to_ms(lease)); }
-    [[nodiscard]] config::TopicNaming naming() const { return {renames, target_topic}; }
     // The mirrors of a domain in turn, beginning with `first` and starting over after the last.
     [[nodiscard]] runtime::Endpoint mirror_at(const runtime::Endpoint& first, std::size_t turn)
         const;

@@ -4,6 +4,7 @@
 #include "common/config/address_map.hpp"
 #include "common/config/backup_keys.hpp"
 #include "common/config/link_keys.hpp"
+#include "common/config/link_option_table.hpp"
 #include "common/config/object_reader.hpp"
 #include "common/config/service_keys.hpp"
 #include "common/config/yaml.hpp"
@@ -45,11 +46,6 @@ constexpr auto config_names(FailoverMode) {
     return std::array{
         config::EnumName{FailoverMode::kManual, "manual"},
         config::EnumName{FailoverMode::kAutomatic, "automatic"}
-    };
-}
-constexpr auto config_names(OnGap) {
-    return std::array{
-        config::EnumName{OnGap::kStop, "stop"}, config::EnumName{OnGap::kLedger, "ledger"}
     };
 }
 constexpr auto config_names(ListenerSecurity) {
@@ -360,16 +356,7 @@ void check_renaming(ObjectReader& r, const Link& link) {
     }
 }
 
-void read_begin(ObjectReader& r, Link& link, bool replica) {
-    if (!r.optional("begin", link.begin)) return;
-    const bool known = link.begin == "earliest" || link.begin == "latest" ||
-                       link.begin == "mirrormaker" || config::parse_time(link.begin);
-    if (!known)
-        r.wrong(
-            "begin",
-            "'" + link.begin + "' is not a valid starting position",
-            "write earliest, latest, mirrormaker, or a time such as 2026-12-01T08:00:00Z"
-        );
+void check_begin(ObjectReader& r, const Link& link, bool replica) {
     if (link.begin == "mirrormaker" && replica)
         r.wrong(
             "begin",
@@ -379,9 +366,8 @@ void read_begin(ObjectReader& r, Link& link, bool replica) {
         );
 }
 
-void read_acls(ObjectReader& r, Link& link) {
+void check_link_acls(ObjectReader& r, Link& link) {
     link.acls_mark = r.mark_of("acls");
-    r.optional("acls", link.acls);
     if (link.acls && !link.target_topic.contains("{topic}"))
         r.wrong(
             "acls",
@@ -394,7 +380,7 @@ void read_acls(ObjectReader& r, Link& link) {
             "rename merges topics, so a principal that may read one of them would read all",
             "leave it out, or give each topic its own name"
         );
-    if (!r.optional("acl_principals", link.acl_principals, config::not_empty())) return;
+    if (link.acl_principals.empty()) return;
     const auto rules = identity::PrincipalRules::parse(link.acl_principals);
     if (!rules)
         r.wrong(
@@ -440,7 +426,6 @@ void read_isolation(ObjectReader& r, Link& link) {
     OnIsolation policy =
         link.witness && !link.pair.empty() ? OnIsolation::kStop : OnIsolation::kWrite;
     r.optional("on_isolation", policy);
-    r.optional("lease", link.lease, config::millis(5'000, 600'000));
     if (policy == OnIsolation::kWrite) {
         if (link.witness || link.lease)
             r.wrong(
@@ -458,16 +443,14 @@ void read_isolation(ObjectReader& r, Link& link) {
     if (!link.lease) link.lease = std::chrono::seconds(link.witness ? 15 : 120);
 }
 
-void read_shaping(ObjectReader& r, Link& link, bool replica) {
+void check_shaping(ObjectReader& r, Link& link, bool replica) {
     link.topic_config_mark = r.mark_of("topic_config");
     link.replication_factor_mark = r.mark_of("replication_factor");
-    link.topic_policy = config::read_topic_policy(r, '_');
     if (replica && link.topic_policy.alter_shared)
         r.wrong("alter_shared_topics", "a replica has no local producers", "leave it out");
-    link.bandwidth = config::read_bandwidth(r);
 }
 
-// The keys that links and pairs have in common.
+// The keys that links and pairs have in common, beside those of config::link_option_table().
 void read_link_options(ObjectReader& r, Link& link) {
     r.object("objectives", [&](ObjectReader& inner) {
         link.objectives.mark = inner.mark();
@@ -475,12 +458,7 @@ void read_link_options(ObjectReader& r, Link& link) {
         inner.optional("rto", link.objectives.rto, config::millis(0));
     });
     r.optional("detection", link.detection, config::millis(100, 3'600'000));
-    r.optional("on_gap", link.on_gap);
     read_isolation(r, link);
-    r.optional("standby", link.standby);
-    r.optional("linger", link.linger, config::millis(0, 1000));
-    r.optional("connections", link.connections, config::range(1, 64));
-    r.optional("queue_bytes", link.queue_bytes, config::bytes(1 << 20U, std::int64_t{4} << 30U));
 }
 
 Link read_link(ObjectReader& r, const Topology& known) {
@@ -493,19 +471,17 @@ Link read_link(ObjectReader& r, const Topology& known) {
     const bool kind_known = r.required("kind", link.kind);
     read_required_selection(r, "topics", link.topics);
     read_selection(r, "groups", link.groups);
+    const bool replica = kind_known && link.kind == LinkKind::kReplica;
+    config::read_link_option_keys(
+        r, {config::LinkEntry::Kind::kTopologyLink, link.from.value, replica}, link
+    );
     read_link_options(r, link);
     link.target_topic_mark = r.mark_of("target_topic");
-    r.optional("target_topic", link.target_topic);
-    r.optional("group_prefix", link.group_prefix);
-    read_begin(r, link, kind_known && link.kind == LinkKind::kReplica);
     link.rename_mark = r.mark_of("rename");
-    link.renames = config::read_renames(r);
     link.schemas_mark = r.mark_of("schemas");
-    link.schemas = config::read_schema_topics(
-        r, link.from.value, kind_known && link.kind == LinkKind::kReplica, '_'
-    );
-    read_shaping(r, link, kind_known && link.kind == LinkKind::kReplica);
-    read_acls(r, link);
+    check_begin(r, link, replica);
+    check_shaping(r, link, replica);
+    check_link_acls(r, link);
     if (kind_known) check_renaming(r, link);
     if (kind_known && link.kind == LinkKind::kReplica && link.or_from)
         r.wrong("from", "a replica has one source", "name one cluster");
@@ -617,7 +593,7 @@ void read_synchronous(ObjectReader& r, Pair& pair, Link& link) {
         r.optional(kKey, never);
         pair.degrade_after.reset();
     } else {
-        r.optional(kKey, pair.degrade_after, config::millis(1000, 3'600'000));
+        r.optional(kKey, pair.degrade_after, config::kDegradeAfterLimits);
     }
     link.synchronous = pair.synchronous;
     link.degrade_after = pair.degrade_after;
@@ -650,10 +626,11 @@ void read_pair(ObjectReader& r, Topology& topology) {
     link.pair = pair.name.value;
     link.topics = pair.topics;
     link.groups = pair.groups;
+    config::read_link_option_keys(r, {config::LinkEntry::Kind::kTopologyPair}, link);
     link.acls_mark = r.mark_of("acls");
     r.optional("acls", pair.acls);  // the links replicate none of the clusters' own
     read_link_options(r, link);
-    read_shaping(r, link, true);
+    check_shaping(r, link, true);
     read_failover(r, pair, link);
     read_synchronous(r, pair, link);
     if (!has_clusters) return;

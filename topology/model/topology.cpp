@@ -255,8 +255,5 @@ std::string_view name_of(LinkKind kind) {
     if (kind == LinkKind::kBackup) return "backup";
     return kind == LinkKind::kReplica ? "replica" : "aggregate";
 }
-std::string_view name_of(OnGap policy) {
-    return policy == OnGap::kStop ? "stop" : "ledger";
-}
 
 }  // namespace sealane::topology

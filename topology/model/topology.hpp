@@ -7,6 +7,7 @@
 #include "common/base/loopback.hpp"
 #include "common/base/time.hpp"
 #include "common/config/backup_settings.hpp"
+#include "common/config/link_options.hpp"
 #include "common/config/scalar.hpp"
 #include "common/config/service_access.hpp"
 #include "common/config/topic_naming.hpp"
@@ -177,7 +178,7 @@ struct Crossing {
 
 // A link of kind kBackup is a BackupLink, never a Link.
 enum class LinkKind : std::uint8_t { kReplica, kAggregate, kBackup };
-enum class OnGap : std::uint8_t { kStop, kLedger };
+using OnGap = config::OnGap;
 
 struct Objectives {
     std::optional<Duration> rpo;
@@ -185,7 +186,7 @@ struct Objectives {
     Mark mark;
 };
 
-struct Link {
+struct Link : config::DeclaredLinkOptions {
     Text name;  // "source->target" when the file names none
     Text from;
     // Aggregate links: the other one of a pair of clusters that take turns. The link reads from the
@@ -201,47 +202,20 @@ struct Link {
     Objectives objectives;
     // The source counts as lost after this silence; part of every RTO.
     Duration detection = std::chrono::seconds(10);
-    OnGap on_gap = OnGap::kStop;
-    // on_isolation: stop. For so long clients of the source go on writing without a word of the
-    // target or the witness. None: for ever.
-    std::optional<Duration> lease;
-    std::optional<Text> witness;      // a third cluster
-    bool automatic_failover = false;  // as in its pair
-    Selection synchronous;            // these two likewise
-    std::optional<Duration> degrade_after;
-    // Aggregate links: names at the target; "{topic}" is the source's name.
-    std::string target_topic = "{topic}";
+    std::optional<Text> witness;  // a third cluster
+    Selection synchronous;        // as in its pair
     Mark target_topic_mark;
-    std::vector<config::RenameRule> renames;  // they take precedence over `target_topic`
     Mark rename_mark;
-    config::SchemaTopics schemas;
     Mark schemas_mark;
-    config::TopicPolicy topic_policy;
     Mark topic_config_mark;
     Mark replication_factor_mark;
-    std::int64_t bandwidth = 0;  // bytes per second; 0: no limit
-    std::string group_prefix;    // put before group names at the target
-    // From where topics are copied of which the target has nothing: earliest, latest, mirrormaker,
-    // or a time.
-    std::string begin = "earliest";
-    // Access rights of carried topics and groups follow; the rules say who is who at the target, as
-    // in ssl.principal.mapping.rules.
-    bool acls = false;
     Mark acls_mark;
-    std::string acl_principals;
-    bool standby = false;  // several hosts run its mirror: one carries, the others stand by
-    std::optional<Duration>
-        linger;  // for which small records are gathered; none: as the mirror has it
-    std::int64_t queue_bytes = 32LL << 20U;
-    std::int32_t connections = 0;  // 0: the mirror's default
-    std::string pair;  // the pair that the link follows from; empty: the file lists the link
     Mark mark;
     bool from_kafka = false;  // only replica links have these two set
     bool into_kafka = false;
     std::string wave_of;  // the whole link, if this is the part of it that --topic selects
     [[nodiscard]] bool has_kafka() const { return from_kafka || into_kafka; }
     [[nodiscard]] std::vector<Text> sources() const;
-    [[nodiscard]] config::TopicNaming naming() const { return {renames, target_topic}; }
     // The link once for each of its targets, as its `to`.
     [[nodiscard]] std::vector<Link> per_target() const;
     // As in Topology::meetings().
@@ -408,6 +382,5 @@ struct Topology {
 
 [[nodiscard]] std::string_view name_of(ClusterKind kind);
 [[nodiscard]] std::string_view name_of(LinkKind kind);
-[[nodiscard]] std::string_view name_of(OnGap policy);
 
 }  // namespace sealane::topology

@@ -1,5 +1,6 @@
 #include "topology/plan/render.hpp"
 
+#include "common/config/link_option_table.hpp"
 #include "common/config/yaml.hpp"
 #include "topology/model/access_files.hpp"
 #include "topology/model/declared_settings.hpp"
@@ -351,6 +352,18 @@ std::string targets_block(const Topology& topology, const Link& flow, bool produ
 
 enum class Role { kConsumer, kProducer };
 
+config::LinkOptionLines half_options(
+    const Topology& topology, const Link& link, Role role, bool has_two_mirrors
+) {
+    const bool producer = role == Role::kProducer;
+    config::DeclaredLinkOptions options = link;
+    options.standby = has_two_mirrors || (producer && link.standby);
+    if (link.synchronous.include.empty()) options.degrade_after.reset();
+    if (link.kind != LinkKind::kAggregate) options.target_topic.clear();
+    if (producer) options.topic_policy = policy_at_target(topology, link);
+    return {std::move(options), producer ? config::LinkSide::kTarget : config::LinkSide::kSource};
+}
+
 // For each mirror of the domains that a half calls, the next one of its domain.
 std::string second_mirrors_block(const Topology& topology, const Link& link, Role role) {
     const Text& own = role == Role::kProducer ? link.to : link.from;
@@ -411,51 +424,29 @@ std::string half_block(
     out += "    topics: " + selection(link.topics.include, exclude);
     if (!link.groups.include.empty())
         out += "    groups: " + selection(link.groups.include, link.groups.exclude);
-    if (link.acls) out += "    acls: true\n";
-    out += config::schemas_line(link.schemas);
-    if (!link.pair.empty()) out += "    pair: " + yaml_quote(link.pair) + "\n";
-    if (link.lease) out += "    lease.ms: " + std::to_string(to_ms(*link.lease)) + "\n";
+    const Text& own = producer ? link.to : link.from;
+    const bool has_two = topology.mirrors_of(topology.domain_of(own.value)).size() > 1;
+    config::LinkOptionLines lines = half_options(topology, link, role, has_two);
+    out += lines.through(&Link::lease);
     if (link.witness)
         out += meeting_block(
             topology, link.call_of_witness(producer ? link.to : link.from), "witness.", options
         );
-    if (link.automatic_failover) out += "    automatic.failover: true\n";
+    out += lines.through(&Link::automatic_failover);
     if (link.automatic_failover || (!link.pair.empty() && !link.synchronous.include.empty())) {
         const auto& both = topology.find_pair(link.pair)->links;
         out += "    reverse.link: " + yaml_quote(both[both[0] == link.name.value ? 1 : 0].value) +
                "\n";
     }
     out += second_mirrors_block(topology, link, role) + kafka_role_block(topology, link, role);
-    if (!producer && !link.synchronous.include.empty()) {
+    if (!producer && !link.synchronous.include.empty())
         out += "    synchronous: " + selection(link.synchronous.include, link.synchronous.exclude);
-        if (link.degrade_after)
-            out += "    degrade.after.ms: " + std::to_string(to_ms(*link.degrade_after)) + "\n";
-    }
-    const Text& own = producer ? link.to : link.from;
-    const bool has_two = topology.mirrors_of(topology.domain_of(own.value)).size() > 1;
-    if (has_two || (producer && link.standby)) out += "    standby: true\n";
+    out += lines.through(&Link::standby);
     if (has_two && producer) out += "    standby.quick: true\n";
-    if (!producer && link.linger)
-        out += "    linger.ms: " + std::to_string(to_ms(*link.linger)) + "\n";
-    if (!producer && link.bandwidth > 0)
-        out += "    bandwidth: " + config::format_bytes(link.bandwidth) + "/s\n";
-    if (!producer) return out;
-    if (!link.acl_principals.empty())
-        out += "    acls.principals: " + yaml_quote(link.acl_principals) + "\n";
-    out += "    queue.bytes: " + std::to_string(link.queue_bytes) + "\n";
-    if (link.connections > 0) out += "    connections: " + std::to_string(link.connections) + "\n";
-    out += "    on.gap: " + std::string(name_of(link.on_gap)) + "\n";
-    if (link.begin != "earliest") out += "    begin: " + yaml_quote(link.begin) + "\n";
-    if (link.begin == "mirrormaker")
+    out += lines.through(&Link::begin);
+    if (producer && link.begin == "mirrormaker")
         out += "    mirrormaker.alias: " + yaml_quote(link.from.value) + "\n";
-    if (!link.group_prefix.empty())
-        out += "    group.prefix: " + yaml_quote(link.group_prefix) + "\n";
-    if (link.kind == LinkKind::kAggregate)
-        out += "    target.topic: " + yaml_quote(link.target_topic) + "\n";
-    if (!link.renames.empty()) out += "    rename:\n";
-    for (const config::RenameRule& rule : link.renames)
-        out += "      - {from: " + yaml_quote(rule.from) + ", to: " + yaml_quote(rule.to) + "}\n";
-    return out + config::policy_lines(policy_at_target(topology, link), '.');
+    return out + lines.rest();
 }
 
 // Halves on its own host come to a socket, the others to links.address.

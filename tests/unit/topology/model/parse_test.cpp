@@ -99,7 +99,7 @@ TEST(TopologyFile, IsReadCompletely) {
     EXPECT_EQ(link.objectives.rto, Duration(60s));
     EXPECT_EQ(link.detection, Duration(2s));
     EXPECT_EQ(link.on_gap, OnGap::kLedger);
-    EXPECT_EQ(link.queue_bytes, 64 << 20);
+    EXPECT_EQ(link.queue_bytes, 64U << 20U);
     EXPECT_EQ(link.begin, "mirrormaker");
     EXPECT_TRUE(link.standby);
     EXPECT_EQ(link.target_topic, "old.{topic}");

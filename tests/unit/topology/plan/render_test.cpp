@@ -53,6 +53,40 @@ mirror::HalfConfig half_of(
     return {};
 }
 
+// `topology apply` restarts a mirror whose file differs from what a released version has rendered.
+TEST(RenderMirror, KeepsTheReleasedOrderAndSpellingOfOptions) {
+    const auto topology = parse_topology(
+        R"(version: 1
+name: t
+domains: [{name: a}]
+clusters:
+  - {name: a, domain: a, brokers: [{id: 1, listeners: [{name: t, address: 'a:1'}]}]}
+  - {name: b, domain: a, brokers: [{id: 1, listeners: [{name: t, address: 'b:1'}]}]}
+links:
+  - {from: a, to: b, kind: aggregate, topics: [x], acls: true, acl_principals: DEFAULT,
+     standby: true, linger: 2ms, connections: 8, bandwidth: 1MiB/s, begin: mirrormaker,
+     group_prefix: a, replication_factor: 1}
+)",
+        "t"
+    );
+    ASSERT_TRUE(topology) << topology.error().detail();
+    const std::string text = render_mirror(*topology, "a").value_or("");
+    EXPECT_THAT(text, HasSubstr("acls: true\n    linger.ms: 2\n    bandwidth: 1MiB/s\n  - link"));
+    EXPECT_THAT(text, testing::EndsWith(R"(
+    acls: true
+    standby: true
+    acls.principals: DEFAULT
+    queue.bytes: 33554432
+    connections: 8
+    on.gap: stop
+    begin: mirrormaker
+    mirrormaker.alias: a
+    group.prefix: a
+    target.topic: "{topic}"
+    replication.factor: 1
+)"));
+}
+
 TEST(RenderMirror, PassesOnHowALinkShapesItsTopics) {
     const auto topology = parse_topology(
         R"(version: 1
